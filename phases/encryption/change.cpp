@@ -10,6 +10,7 @@
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
+#include "phases/certs/rotate_cluster.h"
 #include "phases/stored_configuration.h"
 
 namespace kcluster {
@@ -116,6 +117,7 @@ std::optional<EncryptionChange> settled_change(const EncryptionPlan& plan,
     require_alike(servers, hands.files);
     change = wished_change(plan, hands, servers.size());
     if (!change) return std::nullopt;
+    refuse_during_rotation(api);  // which may replace the key that seals the change
     begin_encryption_change(*change, key, api);
     change = read_encryption_change(api, key);  // another node may have been first
   }

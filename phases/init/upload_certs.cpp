@@ -11,6 +11,7 @@
 #include "kube/tokens.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
+#include "phases/certs/rotate_cluster.h"
 #include "phases/encryption/notes.h"
 #include "pki/seal.h"
 
@@ -115,6 +116,7 @@ UploadedCerts upload_certs(const UploadCertsPlan& plan, const Secret& certificat
                            const Files& files, Client& api, const Clock& clock) {
   const auto key = certificate_key_bytes(certificate_key);
   refuse_during_encryption_change(api);
+  refuse_during_rotation(api);
   const auto contents = read_files(plan, files);
   const auto now = clock.now();
   Json secret = {{"apiVersion", "v1"},

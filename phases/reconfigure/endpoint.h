@@ -6,7 +6,7 @@
 #include "host/system.h"
 #include "kube/client.h"
 #include "phases/api.h"
-#include "plan/reconfigure_endpoint.h"
+#include "plan/reconfigure/endpoint.h"
 #include "workflow/phase.h"
 
 namespace kcluster {

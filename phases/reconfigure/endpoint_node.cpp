@@ -6,40 +6,12 @@
 #include "phases/certs/authority.h"
 #include "phases/reconfigure/endpoint.h"
 
+#include "phases/reconfigure/draft.h"
+
 namespace kcluster {
 namespace {
 
 constexpr const char* kKubelet = "kubelet";
-
-Sans with_name(Sans sans, const std::string& host) {
-  (parse_ip(host) ? sans.ips : sans.dns).push_back(host);
-  return tidy(sans);
-}
-
-bool serves(const Certificate& leaf, const std::string& host) {
-  return missing_sans(leaf.sans(), with_name({}, host)).empty();
-}
-
-Certificate certificate_at(const std::string& path, const Files& files) {
-  if (const auto found = read_certificates(files, path)) return found->front();
-  throw Error(path + " does not exist; it is the API server's certificate",
-              "create it: kcluster init phase certs apiserver");
-}
-
-/// Signed by the same authority, for as long as the one before.
-Certificate signed_anew(const EndpointPlan& plan, const Certificate& old, const Files& files,
-                        Time now) {
-  const auto authority = read_authority(files, plan.node.authority, plan.authority_key, now);
-  const auto key = read_key(files, plan.node.key);
-  if (!authority || !authority->key)
-    throw Error("without " + plan.authority_key + " no certificate can be signed here",
-                "have the CA sign " + plan.node.certificate + " with the name " + plan.host +
-                    ", then run the same command again");
-  if (!key) throw Error(plan.node.key + " is missing", "restore it");
-  CertificateSpec spec{old.subject(), with_name(old.sans(), plan.host), old.usages(),
-                       old.not_before(), old.not_after()};
-  return Certificate::leaf(spec, *key, authority->certificates.front(), *authority->key);
-}
 
 Endpoint verified(const EndpointPlan& plan, const std::string& url, const Files& files) {
   Endpoint endpoint;
@@ -67,10 +39,8 @@ bool runs_with_an_older_one(const Files& files, const System& system) {
 }  // namespace
 
 void name_in_certificate(const EndpointPlan& plan, Files& files, Time now) {
-  const auto old = certificate_at(plan.node.certificate, files);
-  if (serves(old, plan.host)) return;
-  files.write(plan.node.certificate, signed_anew(plan, old, files, now).pem(),
-              {0644, Secrecy::open});
+  change_sans({plan.node.certificate, plan.node.key, plan.node.authority}, {plan.host}, {}, files,
+              now);
 }
 
 void await_name(const EndpointPlan& plan, const Files& files, const Dial& dial,

@@ -6,6 +6,7 @@
 #include "etcd/health.h"
 #include "manifest/static_pod.h"
 #include "phases/etcd/identity.h"
+#include "phases/etcd/spare.h"
 #include "phases/kubelet.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/rest.h"
@@ -37,15 +38,6 @@ std::map<std::string, std::string> hashes_of(const std::map<std::string, Running
   std::map<std::string, std::string> hashes;
   for (const auto& [component, pod] : running) hashes[component] = pod.hash;
   return hashes;
-}
-
-/// Another voter that is well; 0: there is none.
-std::uint64_t another_voter(const EtcdHealth& health, std::uint64_t but) {
-  for (const auto& each : health.members)
-    if (each.member.id != but && !each.member.learner &&
-        quorum_fault(each, health.alarms_fault).empty())
-      return each.member.id;
-  return 0;
 }
 
 void require_voters(const EtcdHealth& health) {
@@ -84,18 +76,7 @@ void make_dispensable(const UpgradedPod& next, const UpgradePlan& plan, const Fi
   const auto health = look_at_health(*etcd);
   require_voters(health);
   end_downgrade(next.text, health, *etcd, sink);
-  if (health.members.size() == 1) return;
-  const auto own = etcd->status(access->endpoints.front());
-  const auto quorum = health.quorum();
-  if (const auto against = quorum.against_stopping(own.member_id)) {
-    if (!quorum.is_pair())
-      throw Error(*against, "start the other members first: kcluster etcd members");
-    tell(sink,
-         {Event::Kind::warning, kEtcd, *against + ": the API does not respond during this time"});
-  }
-  if (own.leader != own.member_id) return;
-  etcd->move_leader(another_voter(health, own.member_id));
-  tell(sink, {Event::Kind::did, kEtcd, "moved leadership to another member"});
+  spare_member(health, *etcd, sink);
 }
 
 /// Beside the journal, which a dry run has none of.

@@ -24,6 +24,8 @@ inline constexpr Rpc<ContainerStatusRequest, ContainerStatusResponse> container_
     "/runtime.v1.RuntimeService/ContainerStatus"};
 inline constexpr Rpc<StopContainerRequest, StopContainerResponse> stop_container{
     "/runtime.v1.RuntimeService/StopContainer"};
+inline constexpr Rpc<ExecSyncRequest, ExecSyncResponse> exec_sync{
+    "/runtime.v1.RuntimeService/ExecSync"};
 
 inline constexpr Rpc<ListImagesRequest, ListImagesResponse> list_images{
     "/runtime.v1.ImageService/ListImages"};

@@ -140,14 +140,14 @@ MaybeProof prove_swap_risk(const Examination& seen) {
 MaybeProof prove_address_gone(const Examination& seen) {
   for (const auto& manifest : seen.manifests) {
     if (manifest.address.empty() || has_address(seen, manifest.address)) continue;
-    return Proof{
-        manifest.component,
-        fmt::format("it is configured with {}, which is not an address of this node",
-                    manifest.address),
-        {manifest.path, "addresses of this node: " + own_addresses(seen)},
-        fmt::format("restore the address (`ip addr add {0} dev INTERFACE`, and permanently in the "
-                    "network configuration), or reset the node and join it again",
-                    manifest.address)};
+    return Proof{manifest.component,
+                 fmt::format("it is configured with {}, which is not an address of this node",
+                             manifest.address),
+                 {manifest.path, "addresses of this node: " + own_addresses(seen)},
+                 fmt::format("move the node to its new address (`kcluster reconfigure address "
+                             "NEW`), or restore the old one (`ip addr add {0} dev INTERFACE`, and "
+                             "permanently in the network configuration)",
+                             manifest.address)};
   }
   return std::nullopt;
 }

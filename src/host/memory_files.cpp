@@ -45,7 +45,8 @@ std::optional<Stat> MemoryFiles::look(const Path& path) const {
 
 Path MemoryFiles::resolved(const Path& path) const {
   const std::shared_lock hold(lock_);
-  return below_ ? below_->resolved(path) : tree_.follow(path / "x").parent_path();
+  const auto here = tree_.follow(path / "x").parent_path();
+  return below_ ? below_->resolved(here) : here;
 }
 
 Space MemoryFiles::space(const Path& path) const {

@@ -49,8 +49,7 @@ std::string RenamedHost::remedy() const {
         registered, paths::kubelet_flags);
   return fmt::format(
       "`hostnamectl set-hostname {0} && systemctl restart kubelet`; or, to keep the new host name, "
-      "add --hostname-override={0} to KUBELET_EXTRA_ARGS in /etc/default/kubelet (RPM packages: "
-      "/etc/sysconfig/kubelet) and restart the kubelet",
+      "`kcluster reconfigure address`, which gives the kubelet --hostname-override={0}",
       registered);
 }
 

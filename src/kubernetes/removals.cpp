@@ -59,7 +59,7 @@ constexpr RemovedFlag kFlags[] = {
     {"kubelet", "storage-driver-secure", 37},
     {"kubelet", "storage-driver-table", 37},
     {"kubelet", "storage-driver-user", 37},
-    // 38: none in the sources of v1.38.0-beta.0; not tried on binaries
+    // 38: v1.37.3 against v1.38.0-rc.0
 };
 
 constexpr RemovedFlag kEtcdFlags[] = {

@@ -1,6 +1,6 @@
 #pragma once
 #include "host/files.h"
-#include "plan/reconfigure_endpoint.h"
+#include "plan/reconfigure/endpoint.h"
 
 namespace kcluster {
 

@@ -8,6 +8,7 @@
 #include "cli/init/command.h"
 #include "cli/output.h"
 #include "cli/reach.h"
+#include "cli/reconfigure/change.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
 #include "observe/etcd.h"
@@ -122,6 +123,7 @@ void add_certs(CLI::App& command, Session& session) {
   add_check_expiration(command, session);
   add_certs_renew(command, session);
   add_certs_recover(command, session);
+  add_rotate_ca(command, session);
   add_approve_serving(command, session);
   add_generate_csr(command, session);
   add_certificate_key(command, session);

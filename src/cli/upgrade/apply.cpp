@@ -12,6 +12,7 @@
 #include "phases/images/bundle.h"
 #include "phases/kubelet.h"
 #include "phases/preflight.h"
+#include "phases/reconfigure/journal.h"
 #include "plan/upgrade/removals.h"
 
 namespace kcluster {
@@ -117,6 +118,7 @@ void run(const Globals& globals, const Options& options) {
   if (options.drain.wanted && wanted.bundle)  // nothing is evicted for a damaged one
     open_bundle_file(wanted.bundle, here.files, told_advance("bundle", here.tell, node.stop()));
   if (!wanted.apply.dry_run) node.hold();
+  refuse_open_change(here.files);
   check_node(options, wanted, here);
   if (options.which == UpgradeCommand::apply)
     upgrade_control_plane(wanted, !options.yes && !wanted.apply.force_upgrade, node);

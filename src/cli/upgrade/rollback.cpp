@@ -11,6 +11,7 @@
 #include "cli/upgrade/command.h"
 #include "cli/upgrade/rollback_data.h"
 #include "kubernetes/versions.h"
+#include "phases/reconfigure/journal.h"
 #include "workflow/transact.h"
 
 namespace kcluster {
@@ -89,6 +90,8 @@ void run(const Globals& globals, const Options& options) {
   undoable(ports.files);  // where there is nothing to undo, nobody is waited for
   node.hold();
   const auto begun = undoable(ports.files);
+  refuse_open_change(ports.files);
+  refuse_superseded(begun.spec.id, ports.files);
   const auto plan = plan_of(begun, ports);
   refuse_newer_kubelets(begun, plan, ports);
   std::unique_ptr<RollbackData> data;

@@ -8,6 +8,7 @@
 #include "kubernetes/versions.h"
 #include "plan/pods/control_plane.h"
 #include "plan/pods/etcd.h"
+#include "plan/pods/plain.h"
 
 namespace kcluster {
 namespace {
@@ -40,26 +41,6 @@ void take_trust_folders(const Json& server, Surroundings& around) {
           return string_in(volume, "/hostPath/path") == folder;
         }))
       around.trust_folders.push_back(folder);
-}
-
-void drop_extras(ControlPlaneComponent& component) {
-  component.extra_args.clear();
-  component.extra_volumes.clear();
-  component.extra_envs.clear();
-}
-
-Config without_extras(Config config) {
-  auto& cluster = config.cluster;
-  const ClusterConfiguration usual;
-  for (ControlPlaneComponent* each : {static_cast<ControlPlaneComponent*>(&cluster.api_server),
-                                      &cluster.controller_manager, &cluster.scheduler})
-    drop_extras(*each);
-  cluster.local_etcd.extra_args.clear();
-  cluster.local_etcd.extra_envs.clear();
-  cluster.local_etcd.image_repository.clear();
-  cluster.local_etcd.data_dir = usual.local_etcd.data_dir;
-  cluster.image_repository = usual.image_repository;
-  return config;
 }
 
 std::map<std::string, StaticPodPlan> pods_of(const Config& config, const Surroundings& around) {

@@ -35,15 +35,15 @@ const ManagedFolder kHardening{paths::hardening,
 const ManagedFolder kNetwork{"/etc/cni/net.d", {"10-kcluster.conflist", ".10-kcluster*.kcluster"}};
 const ManagedFolder kAddresses{"/var/lib/cni/networks", {"kcluster"}};
 // The archive of before an upgrade stays: it is the last that is left of the cluster's data.
-const ManagedFolder kUpgrade{
-    paths::upgrade,
-    {"files", "objects", "aside", "upgrade.json", "drain.json", "etcd.json", kTemporary},
-    ManagedFolder::Folder::goes};
+const ManagedFolder kUpgrade{paths::upgrade,
+                             {"files", "objects", "aside", "upgrade.json", "drain.json",
+                              "etcd.json", "superseded.json", kTemporary},
+                             ManagedFolder::Folder::goes};
 const ManagedFolder kState{
     paths::state,
     {"init.json", "join.json", "last-backup.json", "etcd-restore", "encryption-aside", "rest.json",
      "rest.lock", "renewal.json", "certs-recovery.json", "certs-before", "encryption-etcd.json",
-     "restarts-etcd.json", kTemporary, "reset.json"},
+     "restarts-etcd.json", "reconfigure", "ca-rotation", kTemporary, "reset.json"},
     ManagedFolder::Folder::goes};
 
 std::string first_of(std::initializer_list<std::string> values) {
@@ -71,7 +71,7 @@ std::string cri_socket(const ResetConfiguration& wanted, const SeenReset& seen) 
 
 /// What lies in the certificates' folder, and in its folder for etcd.
 std::vector<ManagedFolder> certificates(const std::string& folder) {
-  ManagedFolder own{folder, {"sa.key", "sa.pub", kTemporary}},
+  ManagedFolder own{folder, {"sa.key", "sa.pub", "ca-signing.crt", kTemporary}},
       etcd{folder + "/etcd", {kTemporary}, ManagedFolder::Folder::goes};
   constexpr std::string_view below = "etcd/";
   for (const auto& row : certificate_table()) {

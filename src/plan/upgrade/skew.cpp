@@ -130,23 +130,22 @@ std::vector<Placed> running_etcd(const SeenVersions& seen,
 }
 
 /// Only before the first member has gone up: afterwards the way is forward.
-void judge_etcd_floor(const std::vector<Placed>& members, const Version& target,
-                      const std::string& running, Faults& out) {
+void judge_etcd_floor(const std::vector<Placed>& members, const Version& target, Faults& out) {
   const auto [oldest, newest] = std::minmax_element(members.begin(), members.end(), older);
   for (const auto& floor : etcd_floors()) {
     const Version least{3, floor.minor - 1, floor.patch};
     if (target.minor != floor.minor || newest->version.minor != least.minor) continue;
     if (oldest->version >= least || (floor.rolling_only && members.size() == 1)) continue;
     const auto number = least.text().substr(1);
-    out.push_back(
-        fault(Kind::forcible, kEtcdSkew,
-              fmt::format("etcd 3.{} needs every member at {} or newer first: {} runs {}",
-                          floor.minor, number, oldest->node, oldest->version.text().substr(1)),
-              fmt::format("set etcd.local.imageTag to {}-0 (`kubectl -n kube-system edit configmap "
-                          "kubeadm-config`), run `kcluster upgrade apply {}` here and `kcluster "
-                          "upgrade node` on the other control planes, then remove the tag; or keep "
-                          "etcd as it is with --etcd-upgrade=false",
-                          number, running)));
+    out.push_back(fault(
+        Kind::forcible, kEtcdSkew,
+        fmt::format("etcd 3.{} needs every member at {} or newer first: {} runs {}", floor.minor,
+                    number, oldest->node, oldest->version.text().substr(1)),
+        fmt::format(
+            "run `kcluster reconfigure apply --set etcd.local.imageTag={}-0` here and `kcluster "
+            "reconfigure node` on the other control planes, then `kcluster reconfigure apply "
+            "--unset etcd.local.imageTag`; or keep etcd as it is with --etcd-upgrade=false",
+            number)));
   }
 }
 
@@ -196,7 +195,7 @@ std::vector<VersionFault> etcd_faults(const SeenVersions& seen,
               fmt::format("etcd {} is a minor version older than {}, which {} runs", tag,
                           newest.version.text().substr(1), newest.node),
               "set etcd.local.imageTag to the version that runs, or --etcd-upgrade=false"));
-  judge_etcd_floor(running, *target, seen.configured, out);
+  judge_etcd_floor(running, *target, out);
   return out;
 }
 

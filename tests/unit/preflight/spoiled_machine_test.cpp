@@ -19,7 +19,22 @@ void swap_on(Node& n) {
   n.write("/proc/swaps", "Filename Type Size Used Priority\n/dev/sda2\tpartition\t99\t0\t-2\n");
 }
 
+void of_version(Node& n, const std::string& version) {
+  n.config.cluster.kubernetes_version = version;
+  n.seen.kubelet_version = version;
+  n.system.machine.programs["kubelet --version"] = {0, "Kubernetes " + version + "\n", ""};
+}
+
 const Spoiled kMachine[] = {
+    {"ipvs with v1.37",
+     [](Node& n) {
+       of_version(n, "v1.37.3");
+       n.config.proxy["mode"] = "ipvs";
+       n.write("/proc/net/ip_vs", "");
+     },
+     "KernelModules", kWarning, "ipvs is deprecated"},
+    {"no getent with v1.38", [](Node& n) { of_version(n, "v1.38.0-rc.0"); }, "FileExisting-getent",
+     kWarning, "getent"},
     {"an ordinary user", [](Node& n) { n.system.machine.facts.uid = 1000; }, "IsPrivilegedUser",
      kError, "root"},
     {"one CPU", [](Node& n) { n.system.machine.facts.cpus = 1; }, "NumCPU", kError, "1 CPU"},

@@ -21,7 +21,6 @@ struct EndpointPlan {
   std::string host;      ///< the name that API servers must serve
   std::string url;       ///< "https://k8s.example.com:6443"
   SeenEndpointNode node;
-  std::string authority_key;  ///< path; the authority's
   ApiPlan api;
   Duration limit = std::chrono::minutes(2);  ///< for the API server to take its certificate up
 };

@@ -1,4 +1,4 @@
-#include "plan/reconfigure_endpoint.h"
+#include "plan/reconfigure/endpoint.h"
 
 #include "base/error.h"
 #include "config/syntax.h"
@@ -6,13 +6,6 @@
 #include "kubernetes/ports.h"
 
 namespace kcluster {
-namespace {
-
-std::string key_beside(const std::string& certificate) {
-  return certificate.substr(0, certificate.rfind('.')) + ".key";
-}
-
-}  // namespace
 
 EndpointPlan plan_endpoint(const std::string& wanted, const SeenEndpointNode& node) {
   const auto parsed = parse_host_port(wanted);
@@ -26,7 +19,6 @@ EndpointPlan plan_endpoint(const std::string& wanted, const SeenEndpointNode& no
   plan.endpoint = whole.text();
   plan.url = "https://" + plan.endpoint;
   plan.node = node;
-  plan.authority_key = node.authority.empty() ? "" : key_beside(node.authority);
   plan.api = {paths::admin_conf, paths::super_admin_conf, node.local_url};
   return plan;
 }

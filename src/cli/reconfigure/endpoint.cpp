@@ -1,10 +1,11 @@
-#include <CLI/App.hpp>
 #include <fmt/format.h>
+#include <CLI/App.hpp>
 
 #include "base/text.h"
 #include "cli/init/command.h"
 #include "cli/node.h"
 #include "cli/output.h"
+#include "cli/reconfigure/change.h"
 #include "cli/session.h"
 #include "cli/tables.h"
 #include "kube/kubeconfig.h"
@@ -52,18 +53,17 @@ void run(const Globals& globals, const Options& options) {
 
 }  // namespace
 
-void add_reconfigure(CLI::App& command, Session& session) {
-  command.require_subcommand(1);
-  auto* c = command.add_subcommand("endpoint", "set the control-plane endpoint");
+void add_reconfigure_endpoint(CLI::App& command, Session& session) {
   auto options = std::make_shared<Options>();
-  c->add_option("endpoint", options->endpoint, "HOST or HOST:PORT of a load balancer or DNS name")
+  command
+      .add_option("endpoint", options->endpoint, "HOST or HOST:PORT of a load balancer or DNS name")
       ->required();
-  c->add_option("--skip-phases", options->skip_phases, "phases to skip, comma-separated")
+  command.add_option("--skip-phases", options->skip_phases, "phases to skip, comma-separated")
       ->delimiter(',');
-  c->add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
-  c->footer(phase_list<EndpointPlan>(endpoint_table()));
-  add_output(*c, session.globals);
-  runs(*c, session, [&session, options] { run(session.globals, *options); });
+  command.add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
+  command.footer(phase_list<EndpointPlan>(endpoint_table()));
+  add_output(command, session.globals);
+  runs(command, session, [&session, options] { run(session.globals, *options); });
 }
 
 }  // namespace kcluster

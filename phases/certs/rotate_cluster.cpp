@@ -1,0 +1,193 @@
+#include "phases/certs/rotate_cluster.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "host/rfc3339.h"
+#include "kube/cluster_info.h"
+#include "kube/objects.h"
+#include "kubernetes/names.h"
+#include "phases/encryption/notes.h"
+#include "phases/reconfigure/cluster.h"
+#include "pki/digest.h"
+#include "pki/seal.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kName = "kcluster-ca-rotation";
+constexpr const char* kMark = "/metadata/annotations/kcluster~1ca-rotation";
+constexpr const char* kKeys = "/api/v1/namespaces/kube-system/secrets/kcluster-ca-rotation";
+
+Secret sealing_key(const Secret& key) { return Secret(hmac_sha256(key, kName)); }
+
+/// Names a key in the Secret, by the public halves of the key that opens it and of itself.
+std::string entry_of(const std::string& pems) { return hex(sha256(pems)).substr(0, 16); }
+
+Rotation rotation_in(const Json& map) {
+  return parse_rotation(Json::parse(string_in(map, "/data/rotation"), nullptr, false),
+                        std::string("ConfigMap kube-system/") + kName);
+}
+
+/// API servers only ever add CAs to this ConfigMap, so aggregated API servers would go on trusting
+/// the old ones.
+void drop_from_aggregation(const Rotation& rotation, Client& api) {
+  api.change(system_config_map("extension-apiserver-authentication"), [&](Json& map) {
+    for (const auto& [part, key] : {std::pair{"cluster", "client-ca-file"},
+                                    std::pair{"front-proxy", "requestheader-client-ca-file"}})
+      if (rotation.parts.contains(part) && map["data"].contains(key))
+        map["data"][key] = trust_bundle(rotation, part, map["data"][key]);
+  });
+}
+
+void publish_cluster_ca(const Rotation& rotation, Client& api, const Clock& clock) {
+  if (api.get(cluster_info_path)) {
+    const auto info = read_cluster_info(api);
+    const auto kubeconfig =
+        cluster_info_kubeconfig(info.server, trust_bundle(rotation, "cluster", info.authorities));
+    api.change(cluster_info_path, [&](Json& map) { map["data"]["kubeconfig"] = kubeconfig; });
+  }
+  clock.await("the CA bundle in every namespace", std::chrono::minutes(5),
+              [&]() -> std::optional<std::string> {
+                const auto maps =
+                    api.get("/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt")
+                        .value_or(Json());
+                for (const auto& map : list_in(maps, "/items"))
+                  if (string_in(map, "/data/ca.crt").find(rotation.parts.at("cluster").to) ==
+                      std::string::npos)
+                    return "the controller manager has not updated " +
+                           string_in(map, "/metadata/namespace");
+                return std::nullopt;
+              });
+}
+
+/// The controller manager fills an emptied Secret with a token of the present key.
+void reissue_token_secrets(Client& api, const Tell& sink) {
+  const auto secrets =
+      api.get("/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token")
+          .value_or(Json());
+  for (auto secret : list_in(secrets, "/items")) {
+    secret.update({{"apiVersion", "v1"}, {"kind", "Secret"}});
+    api.change(api.path_of(secret), [](Json& live) {
+      if (live.contains("data")) live["data"].erase("token");
+    });
+    tell(sink, {Event::Kind::warning, object_title(secret),
+                "it gets a new token; replace the copies that you keep elsewhere"});
+  }
+}
+
+}  // namespace
+
+std::optional<Rotation> read_rotation(const Client& api) {
+  const auto path = system_config_map(kName);
+  // a kubelet may only ask during a rotation
+  const auto map = api.look(path) == Presence::present ? api.get(path) : std::nullopt;
+  return map ? std::optional(rotation_in(*map)) : std::nullopt;
+}
+
+void refuse_during_rotation(const Client& api) {
+  if (read_rotation(api))
+    throw Error("a CA rotation is under way",
+                "finish it first; see `kcluster certs rotate-ca --status`");
+}
+
+void begin_rotation(const NewRotation& made, const RotationKeys& old, Client& api) {
+  Json secret{{"apiVersion", "v1"},
+              {"kind", "Secret"},
+              {"metadata", {{"name", kName}, {"namespace", names::kube_system}}}};
+  for (const auto& [name, key] : old) {
+    const auto& pair = made.rotation.parts.at(name);
+    secret["data"][entry_of(pair.from + pair.to)] =
+        base64(seal(made.keys.at(name), sealing_key(key)));
+    secret["data"][entry_of(pair.to + pair.from)] =
+        base64(seal(key, sealing_key(made.keys.at(name))));
+  }
+  // added to, never replaced: two control planes may begin at once, and only one wins below
+  if (!old.empty() && !api.create_or_keep(secret))
+    api.change(kKeys, [&](Json& live) { live["data"].update(secret["data"]); });
+  share_with_nodes(kName, api);
+  unshare_certificates(api);
+  const auto map = config_map(names::kube_system, kName,
+                              {{"rotation", rotation_document(made.rotation).dump(2)}});
+  if (made.rotation.compromised)
+    api.create_or_update(map);
+  else if (!api.create_or_keep(map))
+    refuse_during_rotation(api);
+}
+
+void update_rotation(const Rotation& before, const Rotation& after, Client& api) {
+  api.change(system_config_map(kName), [&](Json& map) {
+    if (const auto now = rotation_in(map).mark(); now != before.mark() && now != after.mark())
+      throw Error("the rotation was advanced from another node meanwhile",
+                  "see `kcluster certs rotate-ca --status`");
+    map["data"]["rotation"] = rotation_document(after).dump(2);
+  });
+}
+
+RotationKeys stage_keys(const Rotation& rotation, RotationKeys present, const Client& api) {
+  const auto secret = api.get(kKeys).value_or(Json());
+  for (auto& entry : present) {
+    const auto& pair = rotation.parts.at(entry.first);
+    const bool has_new = is_key_of(entry.second, pair.to);
+    if (has_new && rotation.stage == RotationStage::drop) continue;
+    // Also where the other key does not sign yet: that it opens proves who made the rotation.
+    const auto sealed = unbase64(string_in(
+        secret, "/data/" + entry_of(has_new ? pair.to + pair.from : pair.from + pair.to)));
+    const auto other =
+        attempt([&] { return unseal(sealed.value_or(""), sealing_key(entry.second)); });
+    if (!other || !is_key_of(*other, has_new ? pair.from : pair.to))
+      throw Error(fmt::format("this node's {} does not open Secret kube-system/{}",
+                              rotatable(entry.first).key_file, kName),
+                  rotation.compromised ? "use --from with the file from the first control plane"
+                                       : "check that all control planes have the same key");
+    if (!is_key_of(entry.second, rotation.signer(entry.first))) entry.second = other->clone();
+  }
+  return present;
+}
+
+bool has_stage(const Rotation& rotation, const Json& node) {
+  return !rotation.involves(role_of(node)) || string_in(node, kMark) == rotation.mark();
+}
+
+std::vector<Json> pending_nodes(const Rotation& rotation, const Client& api) {
+  auto nodes = cluster_nodes(api);
+  std::erase_if(nodes, [&](const Json& node) { return has_stage(rotation, node); });
+  return nodes;
+}
+
+void mark_stage(const Rotation& rotation, const std::string& node, Client& api) {
+  api.change("/api/v1/nodes/" + node,
+             [&](Json& live) { live[Json::json_pointer(kMark)] = rotation.mark(); });
+}
+
+void settle_stage(Rotation& rotation, Client& api, const Clock& clock, const Tell& sink) {
+  const auto pending = pending_nodes(rotation, api);
+  if (!rotation.settled.empty() ||
+      std::ranges::count(pending, NodeRole::control_plane, role_of) > 0)
+    return;
+  if (rotation.stage == RotationStage::drop) drop_from_aggregation(rotation, api);
+  if (rotation.parts.contains("cluster")) publish_cluster_ca(rotation, api, clock);
+  if (rotation.parts.contains("sa") &&
+      (rotation.compromised || rotation.stage == RotationStage::sign))
+    reissue_token_secrets(api, sink);
+  // pods are dated in whole seconds
+  const auto next_second = std::chrono::ceil<Seconds>(clock.now());
+  clock.await("the next second", std::chrono::minutes(1), [&] {
+    return clock.now() < next_second ? std::optional<std::string>("") : std::nullopt;
+  });
+  rotation.settled = rfc3339(next_second);
+  update_rotation(rotation, rotation, api);
+}
+
+void end_rotation(Client& api) {
+  api.remove(kKeys);
+  for (const auto* kind : {"rolebindings", "roles"})
+    api.remove(fmt::format("/apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/{}/{}", kind,
+                           kName));
+  api.remove(system_config_map(kName));
+}
+
+}  // namespace kcluster

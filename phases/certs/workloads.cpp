@@ -1,0 +1,88 @@
+#include "phases/certs/workloads.h"
+
+#include <fmt/format.h>
+
+#include "base/json_in.h"
+#include "kube/eviction.h"
+#include "kube/readiness.h"
+
+namespace kcluster {
+namespace {
+
+using Reason = std::optional<std::string>;
+
+std::vector<Json> all_pods(const Client& api) {
+  return list_in(api.get("/api/v1/pods").value_or(Json()), "/items");
+}
+
+bool is_stale(const Json& pod, const std::string& since) {
+  const auto phase = string_in(pod, "/status/phase"), started = string_in(pod, "/status/startTime");
+  if (phase == "Succeeded" || phase == "Failed" || started.empty() || started >= since)
+    return false;
+  for (const auto& volume : list_in(pod, "/spec/volumes"))
+    for (const auto& source : list_in(volume, "/projected/sources"))
+      if (source.contains("serviceAccountToken")) return true;
+  return false;
+}
+
+/// The pods of one controller.
+struct Workload {
+  std::vector<Json> stale;
+  int ready = 0;
+  std::string name, terminating;
+};
+
+std::map<std::string, Workload> workloads(const std::string& since, const Client& api) {
+  std::map<std::string, Workload> by_uid;
+  for (const auto& pod : all_pods(api))
+    for (const auto& owner : list_in(pod, "/metadata/ownerReferences")) {
+      if (value_in(owner, "/controller") != true) continue;
+      auto& workload = by_uid[string_in(owner, "/uid")];
+      workload.name = string_in(pod, "/metadata/namespace") + "/" + string_in(owner, "/name");
+      if (!string_in(pod, "/metadata/deletionTimestamp").empty())
+        workload.terminating = pod_title(pod);
+      else if (readiness(pod).ready || string_in(pod, "/status/phase") == "Succeeded")
+        ++workload.ready;
+      if (is_stale(pod, since)) workload.stale.push_back(pod);
+    }
+  return by_uid;
+}
+
+}  // namespace
+
+std::string pod_title(const Json& pod) {
+  return string_in(pod, "/metadata/namespace") + "/" + string_in(pod, "/metadata/name");
+}
+
+std::vector<Json> stale_pods(const std::string& since, const Client& api) {
+  auto pods = all_pods(api);
+  std::erase_if(pods, [&](const Json& pod) { return !is_stale(pod, since); });
+  return pods;
+}
+
+void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock) {
+  auto before = workloads(since, api);
+  std::erase_if(before, [](const auto& entry) { return entry.second.stale.empty(); });
+  for (bool evicted = true; std::exchange(evicted, false);)
+    clock.await("workloads to restart", limit, [&]() -> Reason {
+      auto now = workloads(since, api);
+      Reason waiting;
+      for (const auto& [uid, first] : before) {
+        const auto& workload = now[uid];
+        if (!workload.terminating.empty())
+          waiting = workload.terminating + " is terminating";
+        else if (workload.ready < first.ready)
+          waiting =
+              fmt::format("{} has {} of {} pods ready", first.name, workload.ready, first.ready);
+        else if (workload.stale.empty())
+          continue;
+        else if (const auto refused = evict(workload.stale.front(), api))
+          waiting = pod_title(workload.stale.front()) + ": " + *refused;
+        else
+          evicted = true;
+      }
+      return evicted ? std::nullopt : waiting;
+    });
+}
+
+}  // namespace kcluster

@@ -1,0 +1,25 @@
+#include "phases/etcd/spare.h"
+
+namespace kcluster {
+
+void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink) {
+  const auto quorum = health.quorum();
+  if (quorum.voters() == 1) return;
+  const auto own = etcd.status(etcd.endpoints().front());
+  if (const auto against = quorum.against_stopping(own.member_id)) {
+    if (!quorum.is_pair())
+      throw Error(*against, "start the other members first: kcluster etcd members");
+    tell(sink,
+         {Event::Kind::warning, "etcd", *against + ": the API does not respond during this time"});
+  }
+  if (own.leader != own.member_id) return;
+  for (const auto& each : health.members) {
+    if (each.member.id == own.member_id || each.member.learner ||
+        !quorum_fault(each, health.alarms_fault).empty())
+      continue;
+    etcd.move_leader(each.member.id);
+    return tell(sink, {Event::Kind::did, "etcd", "moved leadership to another member"});
+  }
+}
+
+}  // namespace kcluster

@@ -1,0 +1,12 @@
+#pragma once
+#include "base/event.h"
+#include "etcd/etcd.h"
+#include "etcd/health.h"
+
+namespace kcluster {
+
+/// Before the member at etcd's first endpoint stops: throws Error unless the others keep their
+/// quorum (one of two always pauses etcd, which is told), and moves the leadership away from it.
+void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& tell);
+
+}  // namespace kcluster

@@ -1,0 +1,171 @@
+#include "phases/reconfigure/configure.h"
+
+#include <fmt/format.h>
+
+#include "base/error.h"
+#include "base/yaml.h"
+#include "kube/pod_command.h"
+#include "kubernetes/paths.h"
+#include "manifest/merge_pod.h"
+#include "manifest/pod_form.h"
+#include "manifest/pod_items.h"
+#include "manifest/static_pod.h"
+#include "phases/reconfigure/draft.h"
+#include "pki/subject.h"
+#include "plan/certs/certificates.h"
+#include "plan/kubelet.h"
+#include "plan/pods/control_plane.h"
+#include "plan/pods/etcd.h"
+#include "plan/pods/here.h"
+#include "plan/pods/plain.h"
+#include "plan/reconfigure/settings.h"
+
+namespace kcluster {
+namespace {
+
+using Items = std::vector<PodItem>;
+using ItemKind = ManualChange::Kind;
+
+std::string repository_of(const std::string& image) {
+  const auto name = image.substr(0, image.find('@'));
+  return image_tag(name).empty() ? name : name.substr(0, name.rfind(':'));
+}
+
+/// Only etcd's tag is a setting. It moves within a minor version, and never down.
+std::string changed_image(const std::string& before, const std::string& after,
+                          const std::string& here) {
+  const auto repository =
+      repository_of(repository_of(before) == repository_of(after) ? here : after);
+  const auto kept = here.substr(repository_of(here).size());
+  if (image_tag(before) == image_tag(after)) return repository + kept;
+  const auto running = Version::parse(image_tag(here.substr(0, here.find('@'))));
+  const auto wanted = Version::parse(image_tag(after));
+  if (running && wanted && *wanted <= *running) return repository + kept;
+  if (!running || !wanted || wanted->minor != running->minor)
+    throw Error(fmt::format("etcd {} is not a patch release of the running {}", image_tag(after),
+                            image_tag(here)),
+                "set the tag with `kubectl -n kube-system edit configmap kubeadm-config`, then run "
+                "`kcluster upgrade apply` with the running version, which takes a backup",
+                Exit::usage);
+  return repository + ":" + image_tag(after);
+}
+
+/// Another control plane may have adopted its own; this one's data stays where it is.
+bool is_fixed(const std::string& component, const PodItem& item) {
+  return item.kind == ItemKind::flag ? is_fixed_flag(component, item.name)
+                                     : item.name == "etcd-data";
+}
+
+void configure_pod(Json& pod, const std::string& component, const Items& before, Items after) {
+  const auto here = pod_items(pod, component);
+  for (const auto& item : before)
+    if (item_value(after, item.kind, item.name).is_null())
+      after.push_back({item.kind, item.name, nullptr});
+  for (auto item : after) {
+    const auto& old = item_value(before, item.kind, item.name);
+    const auto& running = item_value(here, item.kind, item.name);
+    if (item.value == old || item.value == running || is_fixed(component, item)) continue;
+    if (item.kind == ItemKind::flag && !item_value(here, ItemKind::other, whole_command).is_null())
+      throw Error("the command in " + manifest_path(component) + " is not a plain list of flags",
+                  "change --" + item.name + " there by hand");
+    if (item.kind == ItemKind::image) item.value = changed_image(old, item.value, running);
+    put_item(pod, component, item);
+  }
+}
+
+/// What was written into kubeadm-config by hand and never reached this manifest counts as new.
+void forget_unapplied(Items& before, const Items& plain, const Items& here) {
+  for (auto& item : before) {
+    const auto& usual = item_value(plain, item.kind, item.name);
+    if (item.kind != ItemKind::image && item_value(here, item.kind, item.name) == usual)
+      item.value = usual;
+  }
+}
+
+void configure_certificates(const Config& before, const Config& after, Files& files, Time now) {
+  const auto old = plan_certificates(before), plan = plan_certificates(after);
+  for (const auto& row : plan.rows) {
+    if (row.sans.empty()) continue;
+    const auto& previous = old.row(row.name).sans;
+    auto added = missing_sans(previous, row.sans);
+    if (row.name == "apiserver") added = after.cluster.api_server.cert_sans;
+    if (added.empty() && previous == row.sans) continue;
+    change_sans({row.certificate, row.key, plan.row(row.authority).certificate}, added,
+                missing_sans(row.sans, previous), files, now);
+  }
+}
+
+/// Applies what differs between two documents to a third.
+void carry_over(const Json& before, const Json& after, Json& target) {
+  for (const auto& [key, value] : before.items())
+    if (!after.contains(key)) target.erase(key);
+  for (const auto& [key, value] : after.items()) {
+    const auto old = before.value(key, Json::object());
+    if (value == old) continue;
+    if (value.is_object() && old.is_object() && target[key].is_object())
+      carry_over(old, value, target[key]);
+    else
+      target[key] = value;
+  }
+}
+
+PodsHere pods_here(const Config& config, const Surroundings& around, const Files& files) {
+  Manifests manifests;
+  for (const auto* component : kStaticPods)
+    if (const auto text = files.read(manifest_path(component))) manifests[component] = *text;
+  return plan_pods_here(manifests, config, around, false);
+}
+
+}  // namespace
+
+std::map<std::string, Json> generated_pods(const Config& config, Surroundings around) {
+  around.proxies.clear();
+  const auto plan = plan_control_plane(config, around);
+  std::map<std::string, Json> pods;
+  for (const auto* pod : {&plan.apiserver, &plan.controller_manager, &plan.scheduler})
+    pods[pod->name] = pod_form(static_pod(*pod));
+  if (const auto etcd = plan_etcd(config, around); etcd.local)
+    pods["etcd"] = pod_form(static_pod(etcd.pod));
+  return pods;
+}
+
+void configure_control_plane(const Config& before, const Config& after, const Surroundings& around,
+                             Files& files, Time now) {
+  const auto old = generated_pods(before, around);
+  // both with the node's present trust folders, so that only settings differ
+  const auto plain = generated_pods(without_extras(before), around);
+  for (const auto& next : generated_pods(after, around)) {
+    const auto& component = next.first;
+    edit_pod(files, component, [&](Json& pod) {
+      auto base = pod_items(old.at(component), component);
+      forget_unapplied(base, pod_items(plain.at(component), component), pod_items(pod, component));
+      configure_pod(pod, component, base, pod_items(next.second, component));
+    });
+  }
+  configure_certificates(before, after, files, now);
+}
+
+bool configure_kubelet(const Config& before, const Config& after, const Surroundings& around,
+                       Files& files) {
+  bool changed = false;
+  edit_file(files, paths::kubelet_config, [&](const std::string& text) {
+    const auto here = one_mapping(text, paths::kubelet_config).value_or(Json::object());
+    auto next = here;
+    carry_over(plan_kubelet(before, around).config, plan_kubelet(after, around).config, next);
+    changed = next != here;
+    return changed ? write_yaml(next) : text;
+  });
+  return changed;
+}
+
+std::vector<ManualChange> manual_edits(const Config& config, const Surroundings& around,
+                                       const Files& files) {
+  const auto here = pods_here(config, around, files);
+  std::vector<ManualChange> edits;
+  for (const auto& [component, pod] : here.configured)
+    for (auto& edit : merged_pod(pod, {}, here, config.cluster.kubernetes_version.text()).changes)
+      if (edit.kept) edits.push_back(std::move(edit));
+  return edits;
+}
+
+}  // namespace kcluster

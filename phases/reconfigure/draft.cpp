@@ -1,0 +1,125 @@
+#include "phases/reconfigure/draft.h"
+
+#include <algorithm>
+#include <span>
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "base/yaml.h"
+#include "manifest/pod_form.h"
+#include "manifest/static_pod.h"
+#include "phases/certs/authority.h"
+#include "pki/certificate.h"
+#include "plan/pods/mounts.h"
+#include "status/health_probes.h"
+
+namespace kcluster {
+namespace {
+
+bool reads_changed_file(const std::vector<std::string>& command, const NodeChange& change) {
+  return std::ranges::any_of(command, [&](const std::string& word) {
+    const bool reloads = word.starts_with("--tls-cert-file=");
+    return !reloads && change.writes(word.substr(word.find('=') + 1));
+  });
+}
+
+Sans sans_of(const std::vector<std::string>& list) {
+  Sans sans;
+  for (const auto& name : list) (parse_ip(name) ? sans.ips : sans.dns).push_back(name);
+  return tidy(sans);
+}
+
+}  // namespace
+
+FileState file_state(const Files& files, const std::string& path) {
+  const auto stat = files.look(path);
+  if (!stat || stat->kind == Stat::Kind::folder) return {};
+  if (stat->kind == Stat::Kind::link)
+    return {FileState::Kind::link, std::make_shared<const Secret>(files.resolved(path).string())};
+  return {FileState::Kind::file, std::make_shared<const Secret>(files.read(path).value_or("")),
+          stat->mode};
+}
+
+void take_draft(const MemoryFiles& draft, const Files& node, NodeChange& change) {
+  for (const auto& touched : draft.changes()) {
+    FileEdit edit{touched.path, file_state(node, touched.path), file_state(draft, touched.path)};
+    if (edit.before != edit.after && !change.writes(edit.path))
+      change.files.push_back(std::move(edit));
+  }
+  for (const std::string component : kStaticPods) {
+    const auto pod = read_pod(draft, component);
+    if (pod.is_null()) continue;
+    if (change.writes(manifest_path(component)) ||
+        reads_changed_file(component_command(component, draft), change))
+      change.restarts.pods.push_back(component);
+    const auto image = string_in(pod_container(pod, component), "/image");
+    if (image != string_in(pod_container(read_pod(node, component), component), "/image"))
+      change.images.push_back(image);
+  }
+}
+
+void edit_file(Files& files, const std::string& path,
+               const std::function<std::string(const std::string&)>& edit) {
+  const auto text = files.read(path);
+  if (!text) return;
+  const Secret edited(edit(*text));
+  if (edited.reveal() != *text)
+    files.write(path, edited.reveal(), {files.look(files.resolved(path))->mode, Secrecy::secret});
+}
+
+Json read_pod(const Files& files, const std::string& component) {
+  const auto path = manifest_path(component);
+  const auto text = files.read(path);
+  if (!text) return nullptr;
+  const auto pod = one_mapping(*text, path);
+  if (!pod || pod_fault(*pod))
+    throw Error(path + " is not a valid static pod manifest",
+                "correct it first; `kcluster doctor` shows the fault");
+  return pod_form(*pod);
+}
+
+void edit_pod(Files& files, const std::string& component, const std::function<void(Json&)>& edit) {
+  edit_file(files, manifest_path(component), [&](const std::string& text) {
+    const auto before = read_pod(files, component);
+    auto pod = before;
+    edit(pod);
+    return pod == before ? text : write_yaml(pod_form(pod));
+  });
+}
+
+std::vector<std::string> san_list(const Sans& sans) {
+  auto list = sans.dns;
+  list.insert(list.end(), sans.ips.begin(), sans.ips.end());
+  return list;
+}
+
+void change_sans(const SignedFiles& pair, const std::vector<std::string>& added,
+                 const std::vector<std::string>& removed, Files& files, Time now) {
+  const auto chain = read_certificates(files, pair.certificate);
+  if (!chain)
+    throw Error(pair.certificate + " does not exist", "create it: kcluster init phase certs all");
+  const auto& old = chain->front();
+  auto list = san_list(old.sans());
+  const auto dropped =
+      std::erase_if(list, [&](const auto& name) { return std::ranges::count(removed, name) > 0; });
+  const auto missing = missing_sans(sans_of(list), sans_of(added));
+  if (dropped == 0 && missing.empty()) return;
+  list.insert(list.end(), missing.begin(), missing.end());
+
+  const auto ca_key = Path(pair.ca_certificate).replace_extension(".key").string();
+  const auto ca = read_authority(files, pair.ca_certificate, ca_key, now);
+  if (!ca || !ca->key)
+    throw Error("without " + ca_key + " no certificate can be signed here",
+                "have the CA sign " + pair.certificate + " with the names " + join(list, ", ") +
+                    ", then run the same command again");
+  const auto key = read_key(files, pair.key);
+  if (!key) throw Error(pair.key + " is missing", "restore it");
+  const CertificateSpec spec{old.subject(), sans_of(list), old.usages(), old.not_before(),
+                             old.not_after()};
+  auto pem = Certificate::leaf(spec, *key, ca->certificates.front(), *ca->key).pem();
+  for (const auto& intermediate : std::span(*chain).subspan(1)) pem += intermediate.pem();
+  files.write(pair.certificate, pem, {files.look(files.resolved(pair.certificate))->mode});
+}
+
+}  // namespace kcluster

@@ -1,0 +1,223 @@
+#include "phases/reconfigure/table.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "base/attempt.h"
+#include "base/text.h"
+#include "etcd/health.h"
+#include "etcd/refusal.h"
+#include "kube/kubeconfig.h"
+#include "kube/kubelet_access.h"
+#include "kube/pod_command.h"
+#include "kubernetes/names.h"
+#include "manifest/static_pod.h"
+#include "phases/certs/authority.h"
+#include "phases/etcd/identity.h"
+#include "phases/etcd/spare.h"
+#include "phases/images/bundle.h"
+#include "phases/reconfigure/address.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/reconfigure/followers.h"
+#include "phases/reset/leave_etcd.h"
+#include "phases/rest.h"
+#include "phases/wait_control_plane.h"
+#include "phases/wait_doctor.h"
+#include "plan/cluster.h"
+#include "status/health_probes.h"
+
+namespace kcluster {
+namespace {
+
+using Reason = std::optional<std::string>;
+constexpr const char* kServer = "kube-apiserver";
+constexpr const char* kKubelet = "kubelet.service";
+constexpr Seconds kKubeletStable{4};  // it is healthy before it has checked all of its settings
+
+Millis limit_of(const NodeChange& change) {
+  return std::chrono::duration_cast<Millis>(change.limit);
+}
+
+std::string flag_of(const char* component, const char* flag, const Files& files) {
+  return flag_value(component_command(component, files), flag).value_or("");
+}
+
+bool has_member(const Files& files) { return files.look(manifest_path("etcd")).has_value(); }
+
+/// This node's own member, or the external etcd, by the manifests as they are now.
+std::shared_ptr<Etcd> open_etcd(const Ports& ports) {
+  const auto server = [&](const char* flag) { return flag_of(kServer, flag, ports.files); };
+  const auto urls = has_member(ports.files) ? flag_of("etcd", "advertise-client-urls", ports.files)
+                                            : server("etcd-servers");
+  const auto access = etcd_access_of(
+      {split(urls, ','), server("etcd-cafile"), server("etcd-certfile"), server("etcd-keyfile")},
+      ports.files);
+  if (!access)
+    throw Error("the client certificate for etcd is missing",
+                "create it: kcluster init phase certs apiserver-etcd-client");
+  return ports.etcd(*access);
+}
+
+/// A member that does not respond, or has no leader, can stop without costing anything.
+void check_etcd(const NodeChange& change, Ports& ports) {
+  ports.files.remove(kChangeEtcdNote);
+  const auto etcd = open_etcd(ports);
+  const auto own = attempt([&] { return etcd->status(etcd->endpoints().front()); });
+  if (!change.forward_only && !change.undoing && !own && change.restarts_pod("etcd"))
+    throw Error("this node's etcd does not respond: " + own.why,
+                "find the cause first: kcluster doctor");
+  if (!own || own->leader == 0) return;
+  note_etcd_identity(kChangeEtcdNote, *etcd, ports.files);
+  if (change.restarts_pod("etcd") && !change.forward_only)
+    spare_member(look_at_health(*etcd), *etcd, ports.tell);
+}
+
+void write_files(const NodeChange& change, Files& files) {
+  for (const auto& [path, before, after] : change.files) {
+    if (after.kind == FileState::Kind::absent)
+      files.remove(path);
+    else if (after.kind == FileState::Kind::link)
+      files.link(after.content->reveal(), path);
+    else
+      files.write(path, after.content->reveal(), {after.mode, Secrecy::secret});
+  }
+}
+
+void swap_files(const NodeChange& change, Ports& ports) {
+  const auto put = [&] {
+    write_files(change, ports.files);
+    for (const auto& pod : change.restarts.pods)
+      if (!change.writes(manifest_path(pod))) put_back(change.restarts, pod, ports.files);
+    if (change.kubelet) ports.system.unit(kKubelet, UnitAction::refresh);
+  };
+  const auto runtime = [&] { return ports.cri(change.restarts.cri_socket); };
+  if (!change.restarts.pods.empty())
+    return exchange(change.restarts, put, runtime, ports.files, ports.system, ports.tell);
+  put();
+  if (change.kubelet) ports.system.unit(kKubelet, UnitAction::restart);
+}
+
+/// A member that moved reaches its peers before they know its new URL, so it can tell them itself.
+void announce_peer_urls(const NodeChange& change, Etcd& etcd, const Ports& ports) {
+  const auto urls = split(flag_of("etcd", "initial-advertise-peer-urls", ports.files), ',');
+  ports.clock.await("etcd to accept the new peer URL", limit_of(change), [&] {
+    return not_yet(
+        [&] { etcd.update_peer_urls(etcd.status(etcd.endpoints().front()).member_id, urls); });
+  });
+}
+
+/// A component that fails three times is not waited for any longer: the API may be down meanwhile.
+void await_component(const std::string& component, const NodeChange& change, const Missing& missing,
+                     const WaitEyes& eyes) {
+  const bool can_roll_back =
+      change.restarts_pod(component) && !change.undoing && !change.forward_only;
+  std::set<std::string> failures;
+  const auto check = [&] {
+    for (const auto& each : can_roll_back ? eyes.cri.containers() : std::vector<Container>{})
+      if (each.name == component && each.pod_namespace == names::kube_system &&
+          each.state == Container::State::exited)
+        failures.insert(each.id);
+    if (failures.size() >= 3) throw Error("it keeps exiting");
+    return missing();
+  };
+  await_explained(component + " to become healthy", change.limit, check, component, eyes);
+}
+
+void await_etcd(const NodeChange& change, const Ports& ports, const WaitEyes& eyes) {
+  const auto etcd = open_etcd(ports);
+  if (has_member(ports.files)) {
+    const auto leaderless = [&] { return no_leader_yet(*etcd, etcd->endpoints().front()); };
+    await_component("etcd", change, leaderless, eyes);
+    if (!change.address_after.empty()) announce_peer_urls(change, *etcd, ports);
+  }
+  await_etcd_identity(kChangeEtcdNote, *etcd, ports.files, ports.clock);
+}
+
+Reason unanswered(const Endpoint& peer, const std::string& path, const Ports& ports) {
+  const auto answer = attempt([&] { return ports.http(peer)->get(path); });
+  if (!answer) return answer.why;
+  return answer->ok() ? Reason() : fmt::format("{} returns {}", path, answer->status);
+}
+
+void await_kubelet(const NodeChange& change, const Ports& ports, const WaitEyes& eyes) {
+  const auto missing = [&]() -> Reason {
+    const auto since = ports.system.running_since(kKubelet);
+    if (!since || ports.clock.now() - *since < kKubeletStable) return "it is starting";
+    return unanswered(kubelet_access(ports.files).endpoint, "/api/v1/nodes/" + change.node, ports);
+  };
+  await_explained("the kubelet to reach the cluster", change.limit, missing, "kubelet", eyes);
+}
+
+void await_health(const NodeChange& change, Ports& ports) {
+  const auto cri = ports.cri(change.restarts.cri_socket);
+  const WaitEyes eyes{ports.files, ports.system, ports.clock, *cri, ports.http};
+  const WaitPlan limits{.kubelet_limit = change.limit};
+  wait_kubelet(limits, eyes);
+  if (!change.restarts.pods.empty()) await_etcd(change, ports, eyes);
+  if (change.control_plane) {
+    auto server = own_endpoint(ports.files);
+    const auto certificate = flag_of(kServer, "tls-cert-file", ports.files);
+    if (change.writes(certificate))  // trust that one alone, to see that it is served
+      server.authorities = read_certificates(ports.files, certificate)->front().pem();
+    for (const auto* component : {kServer, "kube-controller-manager", "kube-scheduler"}) {
+      const auto probe = component_probe(component, limits, server, ports.files);
+      const auto missing = [&] { return unanswered(probe.endpoint, probe.path, ports); };
+      await_component(component, change, missing, eyes);
+    }
+  }
+  if (change.kubelet) await_kubelet(change, ports, eyes);
+}
+
+void update_cluster(const NodeChange& change, Ports& ports) {
+  auto api = own_client(ports);
+  if (!change.address_after.empty()) publish_address(change, api);
+  // Marks first: this node's own mark still protects its previous settings from being dropped.
+  if (!change.settings_after.is_null() && !change.undoing) mark_followers(change, api);
+  edit_objects(change, api, ports.tell);
+  if (!change.settings_after.is_null() && change.undoing) mark_followers(change, api);
+  if (change.proxy) replace_proxy_pod(change.node, api);
+  if (!change.undoing) await_addons(change, api, ports.clock, ports.tell);
+}
+
+bool touches_node(const NodeChange& change) { return !change.files.empty() || change.kubelet; }
+
+constexpr Phase<NodeChange> kChange[] = {
+    {.name = "images",
+     .summary = "pull new images",
+     .run = [](auto& p, auto& w) { provide_images({p.images}, p.restarts.cri_socket, w); },
+     .wanted = [](auto& p) { return !p.images.empty(); }},
+    {.name = "etcd",
+     .summary = "check that etcd keeps its quorum",
+     .run = check_etcd,
+     .wanted = [](auto& p) { return !p.restarts.pods.empty(); }},
+    {.name = "swap",
+     .summary = "write the files and restart what reads them",
+     .run = swap_files,
+     .wanted = touches_node},
+    {.name = "health",
+     .summary = "wait until this node is healthy",
+     .run = await_health,
+     .wanted = touches_node},
+    {.name = "cluster",
+     .summary = "update the cluster's objects",
+     .run = update_cluster,
+     .wanted = [](auto& p) { return !p.objects.empty() || p.proxy; }},
+};
+
+}  // namespace
+
+std::span<const Phase<NodeChange>> change_table() { return kChange; }
+
+Endpoint own_endpoint(const Files& files) {
+  if (!files.look(manifest_path(kServer))) return kubelet_access(files).endpoint;
+  auto own = endpoint(read_kubeconfig(paths::admin_conf, files));
+  own.url = component_probe(kServer, {}, own, files).endpoint.url;
+  return own;
+}
+
+Client own_client(const Ports& ports) {
+  return Client(ports.http(own_endpoint(ports.files)), {&ports.clock, std::chrono::minutes(1)});
+}
+
+}  // namespace kcluster
