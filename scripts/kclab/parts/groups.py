@@ -6,7 +6,7 @@ from typing import Iterable
 
 from . import images, kernel, kubernetes, others, released
 from .part import Part, in_order
-from .versions import CURRENT, FIRST_CLUSTER, OTHERS, PREVIOUS
+from .versions import CURRENT, FIRST_CLUSTER, NEXT, OTHERS, PREVIOUS
 
 
 def parts(name: str) -> list[Part]:
@@ -76,5 +76,6 @@ def everything() -> list[Part]:
 _GROUPS = {
     "core": core, "compare": compare, "etcds": etcds, "upgrade": upgrade, "all": everything,
     "minors": minors, "machine": machine, CURRENT: core, PREVIOUS: upgrade, FIRST_CLUSTER: first_release,
+    NEXT: lambda: images.of(NEXT),
 }
 NAMES = tuple(_GROUPS)

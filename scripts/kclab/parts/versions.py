@@ -4,15 +4,16 @@ from __future__ import annotations
 
 CURRENT = "v1.37.3"  # what clusters are made with
 PREVIOUS = "v1.36.8"  # what upgrades start from
+NEXT = "v1.38.0-rc.0"  # a pre-release, which `scripts/test --all` upgrades to
 # Of the other supported minors only kubeadm is built, for `scripts/test --all` to compare with.
-OTHERS = ("v1.34.12", "v1.35.12", "v1.38.0-rc.0")
+OTHERS = ("v1.34.12", "v1.35.12", NEXT)
 # kcluster's first release, and what its clusters start from in `scripts/test --all`.
 FIRST_RELEASE = "02ef066"
 FIRST_CLUSTER = "v1.35.4"
 
 ETCD = "3.6.16"  # with etcdctl and etcdutl
 OTHER_ETCDS = ("3.5.35", "3.7.3")  # servers of the lines beside it, for snapshots from and to them
-ETCD_OF = {CURRENT: "3.7.3", PREVIOUS: ETCD, FIRST_CLUSTER: ETCD}  # what the etcd image of each version holds
+ETCD_OF = {NEXT: "3.7.3", CURRENT: "3.7.3", PREVIOUS: ETCD, FIRST_CLUSTER: ETCD}  # what each one's etcd image holds
 CNI = "1.9.1"
 COREDNS = "1.14.2"
 LINUX = "7.2"  # of `scripts/lab machine`; Debian sid must have its source package
