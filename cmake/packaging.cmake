@@ -23,7 +23,7 @@ set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "libc6 (>= 2.34), libgcc-s1 (>= 7), libstdc++6 (>= 11), libssl3 (>= 3.0.0), \
 libcurl4 (>= 7.81), libsystemd0 (>= 249)")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "containerd | containerd.io | cri-o, kubelet, iproute2, nftables")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS kubectl)
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "kubectl, keepalived, openssh-client")
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "bootstrap and manage Kubernetes clusters
 kcluster turns machines with a container runtime and a kubelet into a
 Kubernetes cluster, and manages it: upgrades, backups, restores,

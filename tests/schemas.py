@@ -53,7 +53,9 @@ def hold(words: Sequence[str], printed: str) -> None:
     plain = [word for word in words if not word.startswith("/")]
     if not asks_for_json(plain) or not printed.strip() or not can_check():
         return
-    schema = schema_of(plain)
+    # one table over all machines has the same form for every command
+    table = "--file" in plain and plain[0] not in ("apply", "etcd")
+    schema = schema_of(["exec"] if table else plain)
     if schema is None:
         raise AssertionError(f"docs/schemas has nothing for kcluster {' '.join(plain)}")
     for document in documents(printed):

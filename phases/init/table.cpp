@@ -21,6 +21,7 @@
 #include "phases/init/wait_leaders.h"
 #include "phases/kubelet.h"
 #include "phases/network/pod_network.h"
+#include "phases/network/virtual_ip.h"
 #include "phases/preflight.h"
 #include "phases/wait_control_plane.h"
 
@@ -163,6 +164,10 @@ void approve_serving_certificates(const InitPlan& plan, Ports& ports) {
 
 constexpr Row kInit[] = {
     {"preflight", "run preflight checks and pull images", check_and_pull},
+    {.name = "virtual-ip",
+     .summary = "start keepalived with the virtual IP",
+     .run = [](auto& p, auto& w) { start_virtual_ip(p.virtual_ip, p.wait.advertise_address, w); },
+     .wanted = [](auto& p) { return !p.virtual_ip.empty(); }},
     {"certs", "generate the CAs and certificates", nullptr, kCerts,
      [](auto& p, auto& w, auto due) { make_keys_ahead(p.certificates, due, w.files); }},
     {"kubeconfig", "generate the kubeconfig files", nullptr, kKubeconfigs,
@@ -207,6 +212,7 @@ constexpr Row kInit[] = {
      [](auto& p, auto& w) {
        auto api = admin(p, w);
        mark_control_plane(p.mark, api, w.clock);
+       if (!p.virtual_ip.empty()) share_virtual_ip(p.virtual_ip, p.server, api, w);
      }},
     {"bootstrap-token", "create the bootstrap token and its permissions",
      [](auto& p, auto& w) {

@@ -16,6 +16,7 @@
 #include "phases/join/kubelet_bootstrap.h"
 #include "phases/kubelet.h"
 #include "phases/network/bridge.h"
+#include "phases/network/virtual_ip.h"
 #include "phases/preflight.h"
 #include "phases/wait_control_plane.h"
 
@@ -89,6 +90,10 @@ void check_cluster(const JoinPlan& plan, Ports& ports) {
 
 void check_members(const JoinPlan& plan, Ports& ports) {
   refuse_during_encryption_change(cluster_admin(plan, ports));
+  if (const auto shared = shared_virtual_ip(cluster_admin(plan, ports)); !shared.empty()) {
+    require_keepalived(ports.files);
+    virtual_ip_interface(shared, plan.wait.advertise_address, ports.system);
+  }
   if (plan.etcd.local) {
     const auto etcd = etcd_of(plan, ports);
     await_quorum(plan.etcd, *etcd, ports.clock);
@@ -149,6 +154,11 @@ constexpr Row kControlPlaneJoin[] = {
      [](auto& p, auto& w) {
        auto api = admin_client(p.api, w.files, w.http, w.clock);
        bind_kubelet_client(api);
+     }},
+    {"virtual-ip", "share the cluster's virtual IP, if it has one",
+     [](auto& p, auto& w) {
+       auto api = admin_client(p.api, w.files, w.http, w.clock);
+       join_virtual_ip(api, w);
      }},
     {"approve-serving",
      "approve the kubelets' serving certificates",

@@ -164,7 +164,7 @@ std::vector<ManualChange> manual_edits(const Config& config, const Surroundings&
   std::vector<ManualChange> edits;
   for (const auto& [component, pod] : here.configured)
     for (auto& edit : merged_pod(pod, {}, here, config.cluster.kubernetes_version.text()).changes)
-      if (edit.kept) edits.push_back(std::move(edit));
+      if (edit.kept && edit.here != edit.configured) edits.push_back(std::move(edit));
   return edits;
 }
 

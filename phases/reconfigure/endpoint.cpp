@@ -1,5 +1,7 @@
 #include "phases/reconfigure/endpoint.h"
 
+#include "phases/network/virtual_ip.h"
+
 namespace kcluster {
 namespace {
 
@@ -18,11 +20,22 @@ constexpr Row control_plane_row(const char* name, const char* summary,
   return {name, summary, run, {}, nullptr, is_control_plane};
 }
 
+void take_virtual_ip(const EndpointPlan& plan, Ports& ports) {
+  auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+  if (shared_virtual_ip(api) == plan.host) return join_virtual_ip(api, ports);
+  start_virtual_ip(plan.host, plan.shares_from, ports);
+  share_virtual_ip(plan.host, plan.url, api, ports);
+}
+
 constexpr Row kEndpoint[] = {
     control_plane_row("certificate", "add the name to the API server's certificate",
                       [](auto& p, auto& w) { name_in_certificate(p, w.files, w.clock.now()); }),
     control_plane_row("wait", "wait until the API server serves it",
                       [](auto& p, auto& w) { await_name(p, w.files, w.http, w.clock); }),
+    {.name = "virtual-ip",
+     .summary = "start keepalived with the virtual IP",
+     .run = take_virtual_ip,
+     .wanted = [](auto& p) { return !p.shares_from.empty(); }},
     {"reach", "check that the endpoint leads to this cluster",
      [](auto& p, auto& w) { reach_endpoint(p, w.files, w.http); }},
     control_plane_row("kubeadm-config", "store the endpoint in the cluster's configuration",

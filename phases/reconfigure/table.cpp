@@ -69,8 +69,11 @@ void check_etcd(const NodeChange& change, Ports& ports) {
                 "find the cause first: kcluster doctor");
   if (!own || own->leader == 0) return;
   note_etcd_identity(kChangeEtcdNote, *etcd, ports.files);
-  if (change.restarts_pod("etcd") && !change.forward_only)
-    spare_member(look_at_health(*etcd), *etcd, ports.tell);
+  if (!change.restarts_pod("etcd")) return;
+  // members that drop their CA at once cannot keep a quorum with each other
+  const bool splits =
+      change.forward_only && change.writes(flag_of("etcd", "trusted-ca-file", ports.files));
+  if (!splits) spare_member(look_at_health(*etcd), *etcd, ports.tell);
 }
 
 void write_files(const NodeChange& change, Files& files) {

@@ -8,6 +8,7 @@
 #include "base/attempt.h"
 #include "kubernetes/paths.h"
 #include "phases/network/bridge.h"
+#include "phases/network/virtual_ip.h"
 #include "phases/reset/clearing.h"
 #include "phases/stop_pod.h"
 #include "phases/timer_unit.h"
@@ -111,6 +112,7 @@ void leave_bridge(Files& files, System& system, const Tell& sink) {
 
 void leave_timers(Files& files, System& system, const Tell& sink) {
   const auto done = attempt([&] {
+    leave_virtual_ip(files, system);
     remove_timers(files, system);
     return true;
   });

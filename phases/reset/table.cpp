@@ -25,7 +25,7 @@ constexpr Row kCleanup[] = {
      [](auto& p, auto& w) { remove_pods(runtime(p.cleanup.cri_socket, w), w.tell); }},
     {"pod-network", "remove this node from the bridge network",
      [](auto&, auto& w) { leave_bridge(w.files, w.system, w.tell); }},
-    {"timers", "remove kcluster's timers",
+    {"timers", "remove kcluster's timers and give up the virtual IP",
      [](auto&, auto& w) { leave_timers(w.files, w.system, w.tell); }},
     {"mounts", "unmount the pods' volumes",
      [](auto& p, auto& w) { unmount_volumes(p.cleanup, w.files, w.system, w.tell); }},

@@ -1,6 +1,9 @@
 #include "phases/restore/table.h"
 
+#include "base/attempt.h"
 #include "base/error.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/reconfigure/table.h"
 #include "phases/rest.h"
 
 namespace kcluster {
@@ -21,6 +24,21 @@ void take_off(const EtcdRestorePlan& plan, Ports& ports) {
   set_aside(
       plan.aside, [&] { return ports.cri(plan.aside.cri_socket); }, ports.files, ports.system,
       ports.tell);
+}
+
+/// A new machine has no keepalived running yet, and the workers look for the cluster at that
+/// address.
+void regain_virtual_ip(Ports& ports) {
+  if (!ports.files.look(paths::admin_conf)) return;
+  const auto joined = attempt([&] {
+    auto api = own_client(ports);
+    return join_virtual_ip(api, ports), true;
+  });
+  if (!joined)
+    tell(ports.tell,
+         {Event::Kind::warning, "virtual IP",
+          joined.why +
+              "; if the cluster has one: kcluster reconfigure endpoint --virtual-ip ADDRESS"});
 }
 
 constexpr Part kNote{"note", "record the cluster's current state",
@@ -44,9 +62,11 @@ constexpr Part kStartEtcd{"etcd", "start etcd", [](auto& p, auto& w) {
                           }};
 constexpr Part kProve{"prove", "compare members and data with the snapshot",
                       [](auto& p, auto& w) { prove_etcd(p, w.files, w.etcd, w.tell); }};
-constexpr Part kComponents{
-    "control-plane", "start the rest of the control plane",
-    [](auto& p, auto& w) { start_components(p, w.files, Watching(p, w).eyes); }};
+constexpr Part kComponents{"control-plane", "start the rest of the control plane",
+                           [](auto& p, auto& w) {
+                             start_components(p, w.files, Watching(p, w).eyes);
+                             regain_virtual_ip(w);
+                           }};
 constexpr Part kTokens{
     "tokens", "delete bootstrap tokens restored from the backup",
     [](auto& p, auto& w) { remove_revived_tokens(p, w.files, w.http, w.clock, w.tell); }};

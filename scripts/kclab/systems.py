@@ -14,6 +14,7 @@ RELEASES = {"debian12": "bookworm", "debian13": "trixie"}
 RUNTIMES = (BUILT, *RELEASES)
 
 _RESOLVED = "systemd-resolved"
+_SSH = ("openssh-server", "sudo", "libfaketime", "keepalived")
 _SETUP = tuple(REPOSITORY / "scripts" / name for name in ("setup-container.sh", "setup-common.sh"))
 _LAB = tuple(PACKAGE / "files/usr/local/lib" / name for name in ("lab-modules", "lab-runtime"))
 
@@ -24,6 +25,7 @@ class System:
 
     runtime: str = BUILT
     resolved: bool = False
+    ssh: bool = False  # sshd, and the user ubuntu with sudo; keepalived can be installed
 
     def folders(self) -> list[Path]:
         """The read-only layers of its root, the topmost first; those that are missing are built."""
@@ -31,7 +33,9 @@ class System:
         if self == System():
             return found
         suite = RELEASES.get(self.runtime, rootfs.SUITE)
-        found = _with(found, "packages", (suite, "containerd", _RESOLVED))
+        found = _with(found, "packages", (suite, "containerd", _RESOLVED, *(_SSH if self.ssh else ())))
+        if self.ssh:
+            found = _with(found, "ssh", ())
         if self.runtime in RELEASES:
             found = _with(found, "runtime", (), (*_SETUP, *_LAB))
         return _with(found, "resolved", ()) if self.resolved else found

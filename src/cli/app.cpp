@@ -15,9 +15,11 @@
 #include "cli/command_log.h"
 #include "cli/doctor.h"
 #include "cli/flag_rules.h"
+#include "cli/machines/commands.h"
 #include "cli/session.h"
 #include "cli/slip.h"
 #include "cli/typed_words.h"
+#include "cli/virtual_ip.h"
 
 namespace kcluster {
 namespace {
@@ -25,6 +27,7 @@ namespace {
 constexpr Command kCommands[] = {
     {"init", "create a cluster with this node as its first control plane", add_init},
     {"join", "add this node to a cluster as a worker or control plane", add_join},
+    {"apply", "make the machines of a file a cluster, and keep it so, over ssh", add_apply},
     {"upgrade", "upgrade a cluster, or roll the upgrade back", add_upgrade},
     {"reset", "undo init or join on this node", add_reset},
     {"preflight", "check whether this node meets the requirements; changes nothing", add_preflight},
@@ -34,6 +37,10 @@ constexpr Command kCommands[] = {
     {"etcd", "inspect and maintain the cluster's etcd", add_etcd},
     {"pod-network", "manage this node's part of the bridge network (--pod-network bridge)",
      add_pod_network},
+    {"virtual-ip", "maintain this control plane's part of the virtual IP (--virtual-ip)",
+     add_virtual_ip},
+    {"exec", "run a command as root on the machines of a file", add_exec},
+    {"agent", "serve kcluster apply, which starts this over ssh", add_agent},
     {"node", "remove a node from the cluster", add_node},
     {"token", "manage bootstrap tokens", add_token},
     {"join-command", "print a ready-to-run join command", add_join_command},
@@ -59,7 +66,7 @@ void add_globals(CLI::App& app, Globals& globals) {
       ->check(CLI::Range(0, 10));
   app.add_option("--vmodule", globals.vmodule,
                  "kubeadm's log levels by source file; has no effect");
-  app.add_option("--progress", globals.progress, "lines, live or json (on stderr)");
+  app.add_option("--progress", globals.progress, "lines, live, json or none (on stderr)");
 }
 
 using Words = std::span<const std::string>;

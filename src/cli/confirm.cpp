@@ -1,6 +1,8 @@
 #include "cli/confirm.h"
 
 #include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
 
 #include <cstdio>
 #include <iostream>
@@ -10,9 +12,12 @@
 
 namespace kcluster {
 
-void confirm(const std::string& question, const std::string& flag) {
+void confirm(const std::string& question, const std::string& flag, const std::stop_token& stop) {
   fmt::print("{} [y/N]: ", question);
   std::fflush(stdout);
+  // signals come as a stop, which does not end a read
+  for (pollfd input{STDIN_FILENO, POLLIN, 0}; ::poll(&input, 1, 100) == 0;)
+    if (stop.stop_requested()) throw Interrupted();
   std::string answer;
   std::getline(std::cin, answer);
   answer = lower(trim(answer));

@@ -5,6 +5,7 @@
 
 #include "base/attempt.h"
 #include "cli/command_log.h"
+#include "cli/machines/commands.h"
 #include "cli/node.h"
 #include "cli/output.h"
 #include "cli/reach.h"
@@ -90,7 +91,11 @@ void add_doctor(CLI::App& command, Session& session) {
                      "also write a support archive (tar, mode 0600), secrets masked");
   command.add_option("-o,--output", session.globals.output, "table, json or yaml")
       ->check(CLI::IsMember({"table", "text", "json", "yaml"}));
-  runs(command, session, [&session, options] { run(session.globals, *options); });
+  const auto machines = add_machines_file(command);
+  runs(command, session, [&session, options, machines] {
+    if (!machines->file.empty()) return doctor_on_machines(session.globals, *machines);
+    run(session.globals, *options);
+  });
 }
 
 }  // namespace kcluster

@@ -36,7 +36,7 @@ std::optional<std::string> variable(const std::string& name) {
 /// Man pages and support bundles are files, but change nothing of a node.
 bool is_about_this_node(const Globals& globals) {
   return globals.rootfs == "/" && globals.command != "kcluster man" &&
-         globals.command != "kcluster doctor";
+         globals.command != "kcluster doctor" && globals.command != "kcluster apply";
 }
 
 }  // namespace

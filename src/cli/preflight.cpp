@@ -8,6 +8,7 @@
 #include "cli/node.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/virtual_ip.h"
 #include "phases/preflight.h"
 #include "preflight/run.h"
 #include "report/preflight.h"
@@ -24,6 +25,7 @@ void run_preflight(const Globals& globals, const InitOptions& options) {
   Node node(globals, Node::Effects::real);
   Ports& ports = node.ports();
   const Prepared prepared = prepare_init(options, Scope::part, ports);
+  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, node.observed());
   const auto& plan = prepared.plan.preflight;
   PreflightReport report{"init", run_checks(init_checks(), plan.checks, look(ports))};
   apply_ignores(report.checks, plan.ignored);

@@ -137,6 +137,7 @@ struct Screen {
 }  // namespace
 
 Tell progress_renderer(Progress progress, int verbosity) {
+  if (progress == Progress::none) return [](const Event&) {};
   auto screen = std::make_shared<Screen>();
   screen->progress = progress;
   screen->verbosity = verbosity;
@@ -150,11 +151,12 @@ Tell progress_renderer(Progress progress, int verbosity) {
 const char* event_name(Event::Kind kind) { return kKinds[static_cast<int>(kind)]; }
 
 Progress choose_progress(const std::string& name) {
+  if (name == "none") return Progress::none;
   if (name == "json") return Progress::json;
   if (name == "lines") return Progress::lines;
   if (name == "live") return Progress::live;
   if (!name.empty())
-    throw Error("unknown progress format " + name, "use --progress lines, live or json",
+    throw Error("unknown progress format " + name, "use --progress lines, live, json or none",
                 Exit::usage);
   return isatty(STDERR_FILENO) ? Progress::live : Progress::lines;
 }

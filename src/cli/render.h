@@ -5,7 +5,7 @@
 
 namespace kcluster {
 
-enum class Progress { lines, live, json };
+enum class Progress { lines, live, json, none };
 
 /// How events reach stderr: plain lines in a pipe, a live line on a terminal, JSON lines on
 /// request. The verbosity is -v: at 0 phases and waits, from 1 every change that the ports tell.

@@ -5,6 +5,7 @@
 #include "base/warnings.h"
 #include "cli/confirm.h"
 #include "cli/init/command.h"
+#include "cli/machines/commands.h"
 #include "cli/node.h"
 #include "cli/output.h"
 #include "cli/tables.h"
@@ -30,10 +31,11 @@ ResetConfiguration read_wishes(const ResetFlags& flags, const Ports& ports) {
 }
 
 // As kubeadm, whose preflight asks: a single other phase does not.
-void ask(const ResetConfiguration& wanted, const ResetPlan& plan, const Selection& selection) {
+void ask(const ResetConfiguration& wanted, const ResetPlan& plan, const Selection& selection,
+         const std::stop_token& stop) {
   if (wanted.force || wanted.dry_run || !selected(selection, "preflight")) return;
   fmt::print("{}", plan.losses);
-  confirm("Are you sure you want to proceed?", "--force");
+  confirm("Are you sure you want to proceed?", "--force", stop);
 }
 
 void run_reset(const Globals& globals, const ResetOptions& options, const std::string& phase) {
@@ -47,7 +49,7 @@ void run_reset(const Globals& globals, const ResetOptions& options, const std::s
   const auto seen = observe_reset(ports.files, ports.system, ports.etcd);
   const auto plan = plan_reset(wanted, seen, options.choices);
   const auto steps = due_steps<ResetPlan>(reset_table(), plan, ports, selection);
-  ask(wanted, plan, selection);
+  ask(wanted, plan, selection, node.stop());
   run_steps(steps, ports.tell, node.stop());
   print_outcome(ports.report, node.would_change(), globals.output);
 }
@@ -69,6 +71,23 @@ void add_flags(CLI::App& c, ResetOptions& o) {
              "continue even if the other etcd members lose their quorum");
 }
 
+/// -f means --force here, as in kubeadm. Followed by a file it means --file, and skips no prompt.
+void add_reset_of_machines(CLI::App& command, Session& session,
+                           const std::shared_ptr<ResetOptions>& options) {
+  const auto machines = add_machines_file(command, {"--force"});
+  auto* file = command.get_option("--file");
+  auto* word = command.add_option("machines", machines->file, "after -f: the same as --file")
+                   ->check(CLI::ExistingFile)
+                   ->needs("--force");
+  for (auto* local : file->get_excludes()) word->excludes(local);
+  command.get_subcommand("phase")->excludes(file)->excludes(word);
+  const auto* yes = command.add_flag("-y,--yes")->description("with --file: do not prompt");
+  runs(command, session, [&session, options, machines, yes] {
+    if (machines->file.empty()) return run_reset(session.globals, *options, "");
+    reset_all_machines(session.globals, *machines, yes->count() > 0 && yes->as<bool>());
+  });
+}
+
 }  // namespace
 
 void add_reset(CLI::App& command, Session& session) {
@@ -79,6 +98,7 @@ void add_reset(CLI::App& command, Session& session) {
        [&session, options](const auto& words) {
          run_reset(session.globals, *options, join(words, "/"));
        }});
+  add_reset_of_machines(command, session, options);
 }
 
 }  // namespace kcluster

@@ -7,10 +7,13 @@
 
 #include "base/attempt.h"
 #include "base/text.h"
+#include "cli/machines/commands.h"
 #include "cli/node.h"
 #include "cli/output.h"
 #include "cli/reach.h"
 #include "cli/session.h"
+#include "cli/virtual_ip.h"
+#include "cli/watch.h"
 #include "config/duration.h"
 #include "kubernetes/paths.h"
 #include "report/cluster_status.h"
@@ -78,7 +81,7 @@ class Parts {
 
 struct StatusOptions {
   std::string kubeconfig, timeout = "10s";
-  bool exit_code = false;
+  bool exit_code = false, watch = false;
 };
 
 Millis timeout_of(const std::string& text) {
@@ -96,16 +99,23 @@ void run(const Globals& globals, const StatusOptions& options) {
   std::vector<std::string> unseen;
   const auto cluster = asker(options.kubeconfig, ports, unseen);
   const auto etcd = etcd_here(ports, unseen);
+  const auto look = [&](const ShowSoon& soon) {
+    auto status =
+        look_at_cluster({ports.files, ports.clock, ports.http, cluster, etcd, timeout}, soon);
+    status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
+    ports.report.results = cluster_status_results(status, ports.clock.now());
+    report_virtual_ip(ports, ports.report.results);
+    return status;
+  };
+  if (options.watch)
+    return watch_report([&] { return look({}), ports.report; }, globals.output, node.stop());
   Parts parts;
   const auto show = [&](const ClusterStatus& status) {
     parts.print(cluster_status_results(status, ports.clock.now()));
     fmt::print(stderr, "waiting for {} (up to {})\n", join(status.pending, ", "), options.timeout);
   };
   const bool text = globals.output == "text";
-  auto status = look_at_cluster({ports.files, ports.clock, ports.http, cluster, etcd, timeout},
-                                {text ? show : std::function<void(const ClusterStatus&)>()});
-  status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
-  ports.report.results = cluster_status_results(status, ports.clock.now());
+  const auto status = look(text ? ShowSoon{show} : ShowSoon{});
   if (text)
     parts.print(ports.report.results);
   else
@@ -125,8 +135,15 @@ void add_status(CLI::App& command, Session& session) {
   command.add_flag("--exit-code", options->exit_code,
                    "exit with 0 if healthy, 4 if not everything answered in time, 5 if degraded, 6 "
                    "if down (default: 1 if no API server answers, else 0)");
+  command.add_flag("-w,--watch", options->watch, "keep the view up to date until Ctrl-C")
+      ->excludes("--exit-code");
+  const auto machines = add_machines_file(command, {"--watch"});
   add_output(command, session.globals);
-  runs(command, session, [&session, options] { run(session.globals, *options); });
+  runs(command, session, [&session, options, machines] {
+    if (!machines->file.empty())
+      return status_of_machines(session.globals, *machines, options->watch);
+    run(session.globals, *options);
+  });
 }
 
 }  // namespace kcluster

@@ -21,7 +21,9 @@ constexpr NodeTurn kTurns[] = {
     {"etcd backup", kAMoment, By::itself},
     {"etcd drill", kAMoment, By::itself},        // in a folder of its own, with a lock of its own
     {"pod-network sync", kAMoment, By::itself},  // pods need their routes during an upgrade, too
-    {"recover", Millis(0), By::itself},          // its timer looks every few seconds
+    {"virtual-ip sync", kAMoment, By::itself},
+    {"agent", kAMoment, By::itself},     // the steps that it starts take their turns
+    {"recover", Millis(0), By::itself},  // its timer looks every few seconds
 };
 
 constexpr std::string_view kFolders[] = {paths::kubernetes, paths::kubelet, paths::state,

@@ -38,6 +38,8 @@ Json typed(Type type, const std::string& text, const std::string& key) {
   if (type == Type::texts && !text.starts_with('['))
     return text.empty() ? Json::array() : Json(split(text, ','));
   const auto documents = read_yaml(text, key);
+  if (documents.size() == 1 && type == Type::object && !documents.front().root.is_object())
+    throw Error(key + " takes a mapping", "write it as {key: value, key: value}", Exit::usage);
   if (documents.size() == 1) return documents.front().root;
   throw Error(key + " needs a value", "to remove it: --unset " + key, Exit::usage);
 }
@@ -70,9 +72,7 @@ struct Assignment {
   Json item(std::string_view list) const {
     if (!value) return nullptr;
     if (list != "extraVolumes") return {{"value", *value}};
-    if (auto volume = typed(Type::object, *value, key); volume.is_object()) return volume;
-    throw Error(key + " takes a mapping",
-                "for example: {hostPath: /etc/audit, mountPath: /etc/audit}", Exit::usage);
+    return typed(Type::object, *value, key);
   }
 
   /// The schema says where the key ends: names in maps may contain dots.

@@ -28,9 +28,12 @@ struct Pipe {
 // dup2 clears close-on-exec, so the child keeps exactly its three streams
 struct Streams {
   posix_spawn_file_actions_t actions;
-  Streams(const Pipe& out, const Pipe& err) {
+  Streams(int input, const Pipe& out, const Pipe& err) {
     posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    if (input >= 0)
+      posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
+    else
+      posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
     posix_spawn_file_actions_adddup2(&actions, out.writing.get(), STDOUT_FILENO);
     posix_spawn_file_actions_adddup2(&actions, err.writing.get(), STDERR_FILENO);
   }
@@ -40,7 +43,7 @@ struct Streams {
 // our threads block signals; a child that inherited that could not be ended
 struct Attributes {
   posix_spawnattr_t value;
-  Attributes() {
+  explicit Attributes(bool own_group) {
     sigset_t none, all;
     sigemptyset(&none);
     sigfillset(&all);
@@ -48,8 +51,8 @@ struct Attributes {
     posix_spawnattr_setsigmask(&value, &none);
     posix_spawnattr_setsigdefault(&value, &all);
     posix_spawnattr_setpgroup(&value, 0);
-    posix_spawnattr_setflags(
-        &value, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP);
+    posix_spawnattr_setflags(&value, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF |
+                                         (own_group ? POSIX_SPAWN_SETPGROUP : 0));
   }
   ~Attributes() { posix_spawnattr_destroy(&value); }
 };
@@ -70,10 +73,10 @@ std::vector<std::string> plain_environment() {
 
 }  // namespace
 
-Child::Child(const std::vector<std::string>& argv) {
+Child::Child(const std::vector<std::string>& argv, int input) : own_group_(input < 0) {
   Pipe out, err;
-  const Streams streams(out, err);
-  const Attributes attributes;
+  const Streams streams(input, out, err);
+  const Attributes attributes(own_group_);
   const auto environment = plain_environment();
   const int code = ::posix_spawnp(&pid_, argv.at(0).c_str(), &streams.actions, &attributes.value,
                                   pointers(argv).data(), pointers(environment).data());
@@ -93,7 +96,7 @@ Child::~Child() {
 }
 
 void Child::signal_group(int number) const {
-  if (pid_ > 0) ::kill(-pid_, number);
+  if (pid_ > 0) ::kill(own_group_ ? -pid_ : pid_, number);
 }
 
 int Child::wait() {

@@ -12,7 +12,9 @@ namespace kcluster {
 class Child {
  public:
   /// Throws std::system_error, ENOENT when there is no such program.
-  explicit Child(const std::vector<std::string>& argv);
+  /// With a descriptor as its standard input it stays in our process group instead, where it may
+  /// prompt on the terminal.
+  explicit Child(const std::vector<std::string>& argv, int input = -1);
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
   ~Child();
@@ -25,6 +27,7 @@ class Child {
 
  private:
   pid_t pid_ = -1;
+  bool own_group_;
   Fd out_, err_, handle_;
 };
 

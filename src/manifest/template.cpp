@@ -73,6 +73,8 @@ class Filler {
   bool placed_ = false;  // the node is a value now, whose own text is nobody's template
 };
 
+}  // namespace
+
 const Template& find_template(std::string_view template_name) {
   const auto all = templates();
   const auto found =
@@ -82,8 +84,6 @@ const Template& find_template(std::string_view template_name) {
                 "this is a bug in kcluster; please report it");
   return *found;
 }
-
-}  // namespace
 
 std::vector<Json> fill_text(const Template& source, const TemplateValues& values) {
   Filler filler(source.name, values);

@@ -16,6 +16,9 @@ struct Template {
 
 std::span<const Template> templates();
 
+/// As it is, nothing filled in. Throws Error for an unknown name.
+const Template& find_template(std::string_view template_name);
+
 /// Values by the names that stand between @ signs in a template.
 using TemplateValues = std::map<std::string, Json>;
 

@@ -67,6 +67,10 @@ std::string recover_service(const std::string& program) {
 
 std::string recover_timer() { return fill_plain("recover.timer", {}); }
 
+std::string virtual_ip_sync_service(const std::vector<std::string>& command) {
+  return service("virtual-ip-sync.service", command);
+}
+
 std::string keeper_service(const std::string& program) {
   return fill_plain("pod-network.service",
                     {{"condition", paths::kubelet_conf}, {"program", unit_word(program)}});

@@ -30,6 +30,9 @@ std::string recover_service(const std::string& program);
 /// The timer that starts it every five seconds meanwhile, for the case that the command is killed.
 std::string recover_timer();
 
+/// The service that keeps the virtual IP's peers up to date: it runs those words.
+std::string virtual_ip_sync_service(const std::vector<std::string>& command);
+
 /// The systemd service that brings this node's part of the bridge network up to date once: it runs
 /// `PROGRAM pod-network sync`, allowed to change the network and its own files, and says something
 /// in the journal only when something changed or failed.

@@ -75,7 +75,9 @@ class Reconfigure(Changes):
 
     def test_4_a_flag_that_keeps_the_api_server_from_starting_is_taken_back(self):
         before = self.stored()
-        self.assert_refused(self.control, [*APPLY, "--set=apiServer.extraArgs.authorization-mode=Nod"], '"Nod"', 1)
+        self.assert_refused(
+            self.control, [*APPLY, "--set=apiServer.extraArgs.authorization-mode=Nod"], "not a valid mode", 1
+        )
         self.assertEqual(self.stored(), before)
         self.assertEqual(result(self.control, "reconfigure", "status")["last"]["state"], "undone")
 
@@ -89,6 +91,8 @@ class Reconfigure(Changes):
             self.assertEqual(behind(result(self.worker, "reconfigure", "status")), ["cka-worker1"])
             result(self.worker, "reconfigure", "node")
             self.assertEqual(max_pods(), pods)
+            for node in self.nodes:
+                kcluster(node, "config", "diff").check()
             self.assertEqual(behind(result(self.control, "reconfigure", "status")), [])
 
     @long

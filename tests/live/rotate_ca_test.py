@@ -5,10 +5,13 @@ from collections import Counter
 
 from extent import ALL, long
 from kclab import web
+from kclab.cluster import configured
 from kclab.parts.images import WEB_TAG
+from kclab.settings import KUBERNETES
 from kclab.shell import wait
 from live import kubeadm_suite
 from live.changes import Changes, kcluster, result, sh
+from live.clusters import booted, unmade
 from live.strike import at_phase, strike
 
 ROTATE = ["certs", "rotate-ca", "--yes"]
@@ -140,7 +143,8 @@ class RotateCa(Rotating):
         words = [*ROTATE, "all", "--compromised", "--progress=json"]
         self.assertIn("cannot use the API", strike(self.control, ["kcluster", *words], at_phase("health")).out)
         self.assertEqual(result(self.control, *words)["rotation"]["pending"], ["cka-worker1"])
-        wait("a refusal for the pod", 60, lambda: self.answers()["60/000"], 1)
+        old_bundle = ["curl", "--cacert", "/etc/kubernetes/pki/ca.crt", f"https://{self.control.address}:6443"]
+        self.assertIn(f"{self.worker.exec(old_bundle).code}/000", REFUSALS)
         self.take_over(self.worker, "worker")
         self.assertNotIn(b"PRIVATE", self.worker.read("/root/new.json"))
         self.finish("--restart-workloads")
@@ -166,3 +170,34 @@ class RotateCaOfThree(Rotating):
         self.finish()
         self.assertNotEqual(self.trusted(self.third)[1], self.before[1])
         self.cluster.wait_settled()
+
+
+@long
+class RotateHardened(Rotating):
+    """Its kubelets serve with certificates of the cluster's CA, which expires next month."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = unmade(cls, "liverotateh")
+        cls.control, cls.worker = cls.nodes = [cls.cluster.control, booted(cls.cluster.lab, "cka-worker1")]
+        cls.control.push(configured(cls.control, KUBERNETES), "/root/cluster.yaml")
+        sh(cls.control, "kcluster init phase certs ca --config /root/cluster.yaml")
+        sh(
+            cls.control,
+            "cd /etc/kubernetes/pki; openssl x509 -in ca.crt -signkey ca.key -days 30 -out new; mv new ca.crt",
+        )
+        cls.control.exec([*cls.cluster.init_command(), "--profile=hardened"]).check()
+        cls.cluster.join(cls.worker)
+        cls.cluster.wait_settled()
+
+    def test_everything_is_rotated(self):
+        expiry = ["certs", "check-expiration", "--warn-days=60"]
+        self.assertIn("expires within 60 days: ca", kcluster(self.control, *expiry).err)
+        account = {"name": "legacy", "annotations": {"kubernetes.io/service-account.name": "default"}}
+        kind = {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/service-account-token"}
+        web.apply(self.cluster, kind | {"metadata": account})
+        self.rotate_all()
+        kcluster(self.control, *expiry).check()
+        token = self.cluster.kubectl("get", "secret", "legacy", "-o=jsonpath={.data.token}").check().out
+        header = b"Authorization: Bearer " + base64.b64decode(token)
+        self.control.exec(["curl", "-skf", "-H@-", f"https://{self.control.address}:6443/api"], header).check()

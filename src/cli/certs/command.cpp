@@ -6,6 +6,7 @@
 #include "base/attempt.h"
 #include "base/text.h"
 #include "cli/init/command.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/reach.h"
 #include "cli/reconfigure/change.h"
@@ -94,7 +95,12 @@ void add_check_expiration(CLI::App& certs, Session& session) {
   c->add_option("--warn-days", options->warn_days, "exit 1 if anything expires within N days")
       ->check(CLI::Range(0, 36500));
   add_object_output(*c, session.globals);
-  runs(*c, session, [&session, options] { check_expiration(session.globals, *options); });
+  const auto machines = add_machines_file(*c, {"--warn-days"});
+  runs(*c, session, [&session, options, machines] {
+    if (!machines->file.empty())
+      return expiration_on_machines(session.globals, *machines, options->warn_days);
+    check_expiration(session.globals, *options);
+  });
 }
 
 void add_certificate_key(CLI::App& certs, Session& session) {

@@ -148,7 +148,7 @@ class RotateCa {
                                     cluster);
   }
 
-  bool confirmed() { return confirm_change("Go ahead?", options_, globals_, ports_.report); }
+  bool confirmed() { return confirm_change("Go ahead?", options_, globals_, node_); }
 
   void change_node(const NodeChange& change) {
     supersede_upgrade(node_.command(), ports_.files);

@@ -5,10 +5,12 @@
 
 #include "base/warnings.h"
 #include "cli/init/command.h"
+#include "cli/machines/commands.h"
 #include "cli/node.h"
 #include "cli/reach.h"
 #include "config/join.h"
 #include "config/load.h"
+#include "config/machines.h"
 #include "config/migrate_file.h"
 #include "config/print.h"
 #include "config/reset.h"
@@ -21,7 +23,9 @@ namespace {
 void validate_file(const Globals& globals, const std::string& path) {
   Node node(globals, Node::Effects::real);
   const auto& ports = node.ports();
-  tell_warnings(ports.tell, check_configuration(read_configuration(path, ports.files), path));
+  const auto text = read_configuration(path, ports.files);
+  tell_warnings(ports.tell, has_machines(text, path) ? load_machines(text, path).warnings
+                                                     : check_configuration(text, path));
   fmt::print("ok\n");
 }
 
@@ -89,6 +93,7 @@ void add_upgrade_defaults(CLI::App& print, Session& session) {
 void add_print(CLI::App& config, Session& session) {
   auto* print = config.add_subcommand("print", "print default configurations");
   print->require_subcommand(1);
+  add_print_machines(*print, session);
   add_reset_defaults(*print, session);
   add_upgrade_defaults(*print, session);
   auto* command = print->add_subcommand("init-defaults", "print the default init configuration");

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "cli/advance.h"
 #include "cli/etcd/backup.h"
+#include "cli/machines/commands.h"
 #include "cli/node.h"
 #include "cli/output.h"
 #include "cli/reach.h"
@@ -26,22 +27,6 @@ namespace {
 BackupNames names_of(const BackupOptions& options) {
   if (options.snapshot_only) return snapshot_names;
   return options.encrypt ? sealed_names : archive_names;
-}
-
-struct Target {
-  Path file;
-  std::optional<Path> folder;  ///< named by the user, where older ones may be pruned
-};
-
-Target target_of(const BackupOptions& options, const Files& files, Time now) {
-  const Path path = absolute(options.place);
-  const auto seen = files.look(path);
-  const bool is_folder = !path.has_filename() || (seen && seen->kind == Stat::Kind::folder);
-  if (!is_folder && options.keep)
-    throw Error(fmt::format("{} is not a directory", path.string()), "--keep needs a directory",
-                Exit::usage);
-  if (!is_folder) return {path, std::nullopt};
-  return {path / backup_name(names_of(options), now), path};
 }
 
 void check(const BackupOptions& options) {
@@ -95,18 +80,6 @@ ArchivePlan plan_of(const Path& file, const EtcdHealth& health, Ports& ports) {
   return plan;
 }
 
-void prune(const BackupOptions& options, const Target& target, Ports& ports) {
-  if (!options.keep || !target.folder) return;
-  const auto [begin, end] = names_of(options);
-  Json gone = Json::array();
-  std::string words;
-  for (const auto& path : prune_backups(*target.folder, begin, end, options.keep, ports.files)) {
-    gone.push_back(path.string());
-    words += fmt::format("removed {}\n", path.string());
-  }
-  if (!gone.empty()) ports.report.results.push_back({"pruned", std::move(gone), words});
-}
-
 SnapshotReport save(const BackupOptions& options, const Path& file, const BackupFrom& from,
                     const EtcdHealth& health, Node& node) {
   auto& ports = node.ports();
@@ -137,11 +110,10 @@ void note(const SnapshotReport& saved, const Path& file, Node& node) {
 }
 
 void run(const Globals& globals, const BackupOptions& options) {
-  check(options);
   if (settle_backup_timer(globals, options)) return;
   Node node(globals, Node::Effects::real);
   auto& ports = node.ports();
-  const auto target = target_of(options, ports.files, ports.clock.now());
+  const auto target = backup_target(options, ports.files, ports.clock.now());
   const auto reached = reach_etcd(options.access, ports.files);
   const auto etcd = ports.etcd(etcd_access(reached, ports.files));
   const auto health = look_at_health(*etcd);
@@ -157,11 +129,34 @@ void run(const Globals& globals, const BackupOptions& options) {
   tell(ports.tell, {Event::Kind::ended, "backup", "saved and verified"});
   note(saved, target.file, node);
   ports.report.results.push_back(snapshot_result(saved, target.file.string()));
-  prune(options, target, ports);
+  prune_target(options, target, ports);
   print_results(ports.report, globals.output);
 }
 
 }  // namespace
+
+BackupTarget backup_target(const BackupOptions& options, const Files& files, Time now) {
+  const Path path = absolute(options.place);
+  const auto seen = files.look(path);
+  const bool is_folder = !path.has_filename() || (seen && seen->kind == Stat::Kind::folder);
+  if (!is_folder && options.keep)
+    throw Error(fmt::format("{} is not a directory", path.string()), "--keep needs a directory",
+                Exit::usage);
+  if (!is_folder) return {path, std::nullopt};
+  return {path / backup_name(names_of(options), now), path};
+}
+
+void prune_target(const BackupOptions& options, const BackupTarget& target, Ports& ports) {
+  if (!options.keep || !target.folder) return;
+  const auto [begin, end] = names_of(options);
+  Json gone = Json::array();
+  std::string words;
+  for (const auto& path : prune_backups(*target.folder, begin, end, options.keep, ports.files)) {
+    gone.push_back(path.string());
+    words += fmt::format("removed {}\n", path.string());
+  }
+  if (!gone.empty()) ports.report.results.push_back({"pruned", std::move(gone), words});
+}
 
 void add_etcd_backup(CLI::App& etcd, Session& session) {
   auto options = std::make_shared<BackupOptions>();
@@ -188,7 +183,13 @@ void add_etcd_backup(CLI::App& etcd, Session& session) {
   add_etcd_access(*command, options->access);
   command->add_flag("--dry-run", options->dry_run, "show what would be saved; save nothing");
   add_output(*command, session.globals);
-  runs(*command, session, [&session, options] { run(session.globals, *options); });
+  const auto machines = add_machines_file(*command, {"place", "--snapshot-only", "--encrypt",
+                                                     "--key-file", "--passphrase-fd", "--keep"});
+  runs(*command, session, [&session, options, machines] {
+    check(*options);
+    if (!machines->file.empty()) return back_up_from_machines(session.globals, *machines, *options);
+    run(session.globals, *options);
+  });
 }
 
 }  // namespace kcluster

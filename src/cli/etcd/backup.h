@@ -1,6 +1,7 @@
 #pragma once
 #include "cli/etcd/seal_source.h"
 #include "cli/etcd/snapshot.h"
+#include "workflow/ports.h"
 
 namespace kcluster {
 
@@ -14,6 +15,15 @@ struct BackupOptions {
   std::size_t keep = 0;
   SealOptions seal;
 };
+
+struct BackupTarget {
+  Path file;
+  std::optional<Path> folder;  ///< named by the user, where older ones may be pruned
+};
+
+BackupTarget backup_target(const BackupOptions& options, const Files& files, Time now);
+/// --keep; reports what it removes.
+void prune_target(const BackupOptions& options, const BackupTarget& target, Ports& ports);
 
 /// --install-timer and --remove-timer; false: neither was asked for.
 bool settle_backup_timer(const Globals& globals, const BackupOptions& options);

@@ -46,13 +46,13 @@ BegunRestore chosen(const RestoreOptions& options, const BackupFile& backup,
               Exit::usage);
 }
 
-void ask(const RestoreOptions& options, const EtcdRestorePlan& plan) {
+void ask(const RestoreOptions& options, const EtcdRestorePlan& plan, const std::stop_token& stop) {
   if (options.force) return;
   fmt::print(
       "This stops the control plane and restores etcd from {}.\nEverything written since that "
       "backup is lost; the current data is kept in {}.\n",
       plan.file, plan.old);
-  confirm("Are you sure you want to proceed?", "--force");
+  confirm("Are you sure you want to proceed?", "--force", stop);
 }
 
 /// Its data would be unreadable under another authority's names and keys.
@@ -107,7 +107,7 @@ void restore_here(const Globals& globals, const RestoreOptions& options) {
   if (!options.dry_run) node.hold();
   const auto settled = settle_restore(options, backup, source, ports);
   if (options.dry_run) return rehearse(settled.plan, backup, globals, ports);
-  ask(options, settled.plan);
+  ask(options, settled.plan, node.stop());
   restore_settled(settled, node);
   print_results(ports.report, globals.output);
 }

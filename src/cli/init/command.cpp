@@ -6,6 +6,7 @@
 #include "cli/node.h"
 #include "cli/output.h"
 #include "cli/tables.h"
+#include "cli/virtual_ip.h"
 #include "config/node_range.h"
 #include "phases/init/table.h"
 #include "workflow/steps.h"
@@ -38,6 +39,7 @@ void run_init(const Globals& globals, const InitOptions& options, const std::str
   const Prepared prepared = prepare_held(options, phase, node);
   if (prepared.finished && phase.empty()) return print_standing(globals.output);
   if (options.phase.print_manifest) return print_addons(prepared.plan, phase);
+  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, node.observed());
   if (prepared.settled.init.dry_run) node.rehearse();
   node.expect(prepared.settled.init.node.name, first_node_ranges(prepared.settled.cluster));
   const auto show = [&] {

@@ -27,6 +27,7 @@ struct InitOptions {
   std::string profile;               ///< "" or "hardened"
   std::string encrypt_secrets;       ///< "secretbox", …; empty: as the configuration has it
   BundleChoice bundle;
+  std::string virtual_ip;
 };
 
 /// kubeadm init's flags, under the same names.

@@ -59,6 +59,9 @@ void add_init_flags(CLI::App& command, InitOptions& options) {
   add_cluster_flags(command, options.flags);
   add_node_flags(command, options.flags);
   add_secret_flags(command, options.flags);
+  command.add_option("--virtual-ip", options.virtual_ip,
+                     "free address of this subnet that the control planes share as their endpoint; "
+                     "needs keepalived");
   add_bundle_choice(command, options.bundle);
   command
       .add_option(

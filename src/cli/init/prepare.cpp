@@ -18,6 +18,8 @@
 #include "plan/settle.h"
 #include "workflow/journal.h"
 
+#include "plan/endpoint.h"
+
 namespace kcluster {
 namespace {
 
@@ -56,6 +58,14 @@ Config profiled(Config wishes, const InitOptions& options, const Tell& sink) {
   for (const auto& sentence : harden(wishes))
     tell(sink, {Event::Kind::warning, "--profile " + options.profile, sentence});
   return wishes;
+}
+
+void use_virtual_ip(const std::string& address, ClusterConfiguration& cluster) {
+  auto& endpoint = cluster.control_plane_endpoint;
+  if (!endpoint.empty() && endpoint_host(endpoint) != address)
+    throw Error("--virtual-ip differs from the control-plane endpoint " + endpoint,
+                "remove one of them", Exit::usage);
+  endpoint = address;  // with the API server's port
 }
 
 void redirect(const PhaseOptions& options, const Config& settled, const Ports& ports,
@@ -114,6 +124,7 @@ Prepared prepare_init(const Config& wishes, const InitOptions& options, Scope sc
   Prepared prepared;
   Config wanted = profiled(wishes, options, observed.tell);
   if (!options.encrypt_secrets.empty()) encrypt_secrets(wanted.cluster);
+  if (!options.virtual_ip.empty()) use_virtual_ip(options.virtual_ip, wanted.cluster);
   check_phase_names("", wanted.init.skip_phases);
   const Seen seen =
       observe_node(observed.files, observed.system, observed.cri, wanted.init.node.cri_socket);
@@ -133,6 +144,7 @@ Prepared prepare_init(const Config& wishes, const InitOptions& options, Scope sc
                             {prepared.beginning, options.pod_network, options.flags.upload_certs,
                              !options.flags.skip_token_print,
                              !options.flags.skip_certificate_key_print, options.encrypt_secrets});
+  prepared.plan.virtual_ip = options.virtual_ip;
   prepared.plan.pull.bundle = options.bundle;
   redirect(options.phase, prepared.settled, observed, prepared.plan);
   check_early(prepared.plan, around, observed);

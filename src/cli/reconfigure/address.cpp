@@ -178,7 +178,7 @@ void run(const Globals& globals, const Options& options) {
   auto done = resume_change(options, node);
   const auto change = plan_move(options, node);
   ports.report.results.push_back(change_result(change, 0));
-  if (!change.empty() && confirm_change("Apply this?", options, globals, ports.report)) {
+  if (!change.empty() && confirm_change("Apply this?", options, globals, node)) {
     if (!change.address_after.empty()) supersede_upgrade(node.command(), ports.files);
     apply_change({change}, node);
     done = change;

@@ -108,7 +108,8 @@ std::size_t count_control_planes(const Client& api) {
 }
 
 bool confirm_change(const std::string& question, const ChangeOptions& options,
-                    const Globals& globals, Report& report) {
+                    const Globals& globals, Node& node) {
+  auto& report = node.ports().report;
   if (options.dry_run) return false;
   if (globals.output == "text") {
     print_results(report, globals.output);
@@ -119,7 +120,7 @@ bool confirm_change(const std::string& question, const ChangeOptions& options,
     throw Error("-o " + globals.output + " leaves no room for a prompt", "add --yes or --dry-run",
                 Exit::usage);
   }
-  if (!options.yes) confirm(question, "--yes");
+  if (!options.yes) confirm(question, "--yes", node.stop());
   return true;
 }
 

@@ -29,7 +29,7 @@ std::size_t count_control_planes(const Client& api);
 
 /// Prints the report so far, and asks. False in a dry run.
 bool confirm_change(const std::string& question, const ChangeOptions& options,
-                    const Globals& globals, Report& report);
+                    const Globals& globals, Node& node);
 
 /// As one transaction, in turn with the other control planes.
 void apply_change(const ChangeJournal& journal, Node& node);

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
 
+#include "base/error.h"
 #include "base/text.h"
 #include "cli/init/command.h"
 #include "cli/node.h"
@@ -8,17 +9,22 @@
 #include "cli/reconfigure/change.h"
 #include "cli/session.h"
 #include "cli/tables.h"
+#include "cli/virtual_ip.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
 #include "observe/endpoint_node.h"
+#include "observe/membership.h"
+#include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/endpoint.h"
+#include "phases/reconfigure/table.h"
+#include "plan/pods/static_pod.h"
 #include "workflow/steps.h"
 
 namespace kcluster {
 namespace {
 
 struct Options {
-  std::string endpoint;
+  std::string endpoint, virtual_ip;
   std::vector<std::string> skip_phases;
   bool dry_run = false;
 };
@@ -38,9 +44,30 @@ void reach_cluster(const EndpointPlan& plan, Node& node) {
   node.reach(endpoint(read_kubeconfig(path, node.observed().files)));
 }
 
+EndpointPlan plan_of(const Options& options, const Ports& observed) {
+  if (options.endpoint.empty() && options.virtual_ip.empty())
+    throw Error("no endpoint was given", "name HOST:PORT, or use --virtual-ip ADDRESS",
+                Exit::usage);
+  const auto node = observe_endpoint_node(observed.files);
+  if (options.virtual_ip.empty()) return plan_endpoint(options.endpoint, node);
+  if (!node.control_plane)
+    throw Error("only control planes share a virtual IP",
+                "on a worker: kcluster reconfigure endpoint " + options.virtual_ip, Exit::usage);
+  const auto own = observe_membership(observed.files).control_plane->local_api;
+  const auto shared = shared_virtual_ip(own_client(observed));
+  if (shared.empty())
+    require_virtual_ip(options.virtual_ip, own.advertise_address, observed);
+  else if (shared != options.virtual_ip)
+    throw Error("the cluster already has the virtual IP " + shared + ", which its nodes depend on",
+                "use that one", Exit::usage);
+  auto plan = plan_endpoint(host_port(options.virtual_ip, own.bind_port), node);
+  plan.shares_from = own.advertise_address;
+  return plan;
+}
+
 void run(const Globals& globals, const Options& options) {
   Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
-  const auto plan = plan_endpoint(options.endpoint, observe_endpoint_node(node.observed().files));
+  const auto plan = plan_of(options, node.observed());
   node.hold();
   reach_cluster(plan, node);
   Ports& ports = node.ports();
@@ -55,9 +82,12 @@ void run(const Globals& globals, const Options& options) {
 
 void add_reconfigure_endpoint(CLI::App& command, Session& session) {
   auto options = std::make_shared<Options>();
+  command.add_option("endpoint", options->endpoint,
+                     "HOST or HOST:PORT of a load balancer or DNS name");
   command
-      .add_option("endpoint", options->endpoint, "HOST or HOST:PORT of a load balancer or DNS name")
-      ->required();
+      .add_option("--virtual-ip", options->virtual_ip,
+                  "instead: a free address that the control planes share; needs keepalived")
+      ->excludes("endpoint");
   command.add_option("--skip-phases", options->skip_phases, "phases to skip, comma-separated")
       ->delimiter(',');
   command.add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");

@@ -151,7 +151,7 @@ void show_and_apply(const View& view, const NodeChange& change, const Options& o
       others.value.empty()
           ? "Apply this?"
           : fmt::format("Apply this here, with {} more to follow?", others.value.size());
-  const bool applied = !change.empty() && confirm_change(question, options, globals, report);
+  const bool applied = !change.empty() && confirm_change(question, options, globals, node);
   if (applied) apply_change({change}, node);
   report.results.push_back(
       {"applied", applied, applied ? "done; to undo it: kcluster reconfigure rollback\n" : ""});
@@ -254,7 +254,7 @@ void roll_back(const Options& options, const Globals& globals, Node& node) {
   results.push_back(
       settings_result(setting_changes(back.change.settings_before, back.change.settings_after)));
   results.push_back(change_result(back.change, 0));
-  const bool applied = confirm_change("Roll back?", options, globals, ports.report);
+  const bool applied = confirm_change("Roll back?", options, globals, node);
   if (applied) apply_change(back, node);
   results.push_back({"applied", applied, applied ? "rolled back\n" : ""});
   if (applied) report_followers(ports);

@@ -193,7 +193,7 @@ void upgrade_control_plane(const UpgradeWishes& wanted, bool asks, Node& node) {
   if (wanted.phase == kPreflight) return look_only(plan, selection, node);
   if (asks && wanted.phase.empty())
     confirm(fmt::format("Upgrade {} from {} to {}?", plan.node, begun.spec.from, begun.spec.to),
-            "--yes");
+            "--yes", node.stop());
   apply(begun, plan, selection, node);
 }
 

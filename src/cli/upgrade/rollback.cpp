@@ -52,7 +52,8 @@ void refuse_newer_kubelets(const BegunUpgrade& begun, const UpgradePlan& plan, P
 }
 
 /// What is about to be done, in words, and the user's leave.
-void ask(const BegunUpgrade& begun, const UpgradePlan& plan, const RollbackData* data) {
+void ask(const BegunUpgrade& begun, const UpgradePlan& plan, const RollbackData* data,
+         const std::stop_token& stop) {
   std::string kept = " etcd keeps its current data.";
   if (data) {
     fmt::print("etcd will be restored from {}.\n{}", data->file(), lost_result(data->lost()).words);
@@ -60,7 +61,7 @@ void ask(const BegunUpgrade& begun, const UpgradePlan& plan, const RollbackData*
   }
   confirm(
       fmt::format("Roll back {} from {} to {}?{}", plan.node, begun.spec.to, begun.spec.from, kept),
-      "--yes");
+      "--yes", stop);
 }
 
 Result result_of(const BegunUpgrade& begun, const UpgradePlan& plan) {
@@ -96,7 +97,7 @@ void run(const Globals& globals, const Options& options) {
   refuse_newer_kubelets(begun, plan, ports);
   std::unique_ptr<RollbackData> data;
   if (options.restore_data) data = std::make_unique<RollbackData>(begun, node);
-  if (!options.yes) ask(begun, plan, data.get());
+  if (!options.yes) ask(begun, plan, data.get(), node.stop());
   const auto turn = control_plane_turn(node);
   turn->take();
   go_back(begun, plan, ports, node.stop());

@@ -20,6 +20,7 @@ struct EndpointPlan {
   std::string endpoint;  ///< as kubeadm-config keeps it, "k8s.example.com:6443"
   std::string host;      ///< the name that API servers must serve
   std::string url;       ///< "https://k8s.example.com:6443"
+  std::string shares_from;  ///< this node's own address, if `host` is a virtual IP to take
   SeenEndpointNode node;
   ApiPlan api;
   Duration limit = std::chrono::minutes(2);  ///< for the API server to take its certificate up

@@ -29,8 +29,9 @@ TEST_CASE("every row of the table of turns is of a command that there is") {
 }
 
 TEST_CASE("every command takes its turn before it changes the node, but those that say why not") {
-  const std::set<std::string> itself{"kcluster etcd backup", "kcluster etcd drill",
-                                     "kcluster pod-network sync", "kcluster recover"};
+  const std::set<std::string> itself{
+      "kcluster agent",      "kcluster virtual-ip sync",  "kcluster etcd backup",
+      "kcluster etcd drill", "kcluster pod-network sync", "kcluster recover"};
   std::set<std::string> found;
   for (const auto& command : commands())
     if (turn_of(command).by == By::itself) found.insert(command);

@@ -53,8 +53,9 @@ struct UpgradeWorld {
   /// Every file below /etc/kubernetes and the kubelet's, and what the cluster keeps.
   std::string all() const;
 
- private:
   Ports ports_over(Files& with, System& on, std::shared_ptr<Life> life);
+
+ private:
   void collect(const Path& folder, std::string& text) const;
 };
 

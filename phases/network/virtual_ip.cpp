@@ -1,0 +1,206 @@
+#include "phases/network/virtual_ip.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/shell.h"
+#include "base/text.h"
+#include "host/rfc3339.h"
+#include "kube/kubeconfig.h"
+#include "kube/kubelet_access.h"
+#include "kube/objects.h"
+#include "kube/pod_command.h"
+#include "kube/readiness.h"
+#include "kubernetes/names.h"
+#include "kubernetes/paths.h"
+#include "manifest/template.h"
+#include "manifest/units.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/timer_unit.h"
+#include "status/health_probes.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kName = "kcluster-virtual-ip";
+constexpr const char* kUnit = "kcluster-virtual-ip.service";
+constexpr const char* kSync = "kcluster-virtual-ip-sync";
+constexpr const char* kOwn = "/metadata/annotations/kcluster~1vrrp-address";
+constexpr const char* kPeers = "/metadata/annotations/kcluster~1vrrp-peers";
+// A removed node that stopped hearing the holder before it noticed would claim the address.
+constexpr std::chrono::hours kFarewell{1};
+
+Path state_path() { return Path(paths::state) / "virtual-ip.json"; }
+Path config_path() { return Path(paths::state) / "keepalived.conf"; }
+Path unit_path() { return Path(paths::systemd_units) / kUnit; }
+
+std::vector<std::string> addresses_of(const VirtualIp& ip) {
+  std::vector<std::string> addresses;
+  for (const auto& peer : ip.peers) addresses.push_back(peer.first);
+  return addresses;
+}
+
+std::string config_text(const VirtualIp& ip, const System& system) {
+  const auto interface = virtual_ip_interface(ip.address, ip.own, system);
+  const auto address = *parse_ip(ip.address);
+  // Without a peer keepalived would use VRRP's multicast group, and disturb routers with the same
+  // ID. These groups are reserved for experiments (RFC 4727), so nobody listens there.
+  const auto* nobody = address.family == Ip::Family::v4 ? "224.0.0.254" : "ff02::114";
+  const auto peers = ip.peers.empty() ? nobody : join(addresses_of(ip), "\n    ");
+  return fill_plain("keepalived.conf",
+                    {{"check", shell_quoted(system.facts().program) + " virtual-ip check"},
+                     {"interface", interface},
+                     {"router", std::to_string(address.bytes.at(address.bits() / 8 - 1) % 255 + 1)},
+                     {"own", ip.own},
+                     {"peers", peers},
+                     {"address", ip.address}});
+}
+
+void run_keepalived(const VirtualIp& ip, Files& files, System& system) {
+  const auto state =
+      Json{{"address", ip.address}, {"own", ip.own}, {"peers", ip.peers}}.dump(2) + "\n";
+  if (!files.look(paths::state)) files.make_dir(paths::state, 0700);
+  const bool changed = files.write(config_path(), config_text(ip, system), {0600}) ||
+                       files.read(state_path()) != state;
+  files.write(unit_path(), fill_plain("virtual-ip.service", {{"config", config_path().string()}}),
+              {0644});
+  if (!system.active(kUnit)) {
+    system.unit(kUnit, UnitAction::refresh);
+    system.unit(kUnit, UnitAction::enable);
+    system.unit(kUnit, UnitAction::start);
+  } else if (changed) {  // a restart would give the address away
+    const auto reload = system.run({"systemctl", "kill", "--kill-who=main", "--signal=HUP", kUnit});
+    if (reload.exit != 0)
+      throw Error("cannot reload keepalived: " + reload.err,
+                  std::string("systemctl status ") + kUnit);
+  }
+  files.write(state_path(), state, {0600});
+}
+
+void stop_keepalived(Files& files, System& system) {
+  if (files.look(unit_path()) && system.unit_file_state(kUnit)) {
+    system.unit(kUnit, UnitAction::stop);
+    system.unit(kUnit, UnitAction::disable);
+  }
+  for (const auto& path : {unit_path(), config_path(), state_path()}) files.remove(path);
+}
+
+void keep_leaving_peers(const VirtualIp& before, Time now, VirtualIp& ip) {
+  for (const auto& [peer, left] : before.peers)
+    if (const auto since = parse_time(left).value_or(now);
+        now - since < kFarewell && peer != ip.own)
+      ip.peers.try_emplace(peer, rfc3339(since));
+}
+
+}  // namespace
+
+std::optional<VirtualIp> read_virtual_ip(const Files& files) {
+  const auto root = Json::parse(files.read(state_path()).value_or(""), nullptr, false);
+  VirtualIp ip{string_in(root, "/address"), string_in(root, "/own")};
+  for (const auto& [peer, left] : value_in(root, "/peers").items())
+    ip.peers[peer] = string_in(left, "");
+  return ip.address.empty() ? std::nullopt : std::optional(ip);
+}
+
+std::string shared_virtual_ip(const Client& api) {
+  return string_in(api.get(system_config_map(kName)).value_or(Json()), "/data/address");
+}
+
+std::string virtual_ip_interface(const std::string& address, const std::string& own,
+                                 const System& system) {
+  const auto ip = parse_ip(address);
+  if (!ip)
+    throw Error("invalid virtual IP \"" + address + "\"",
+                "use a free address of the control planes' subnet", Exit::usage);
+  for (const auto& each : system.facts().addresses) {
+    if (each.ip != own) continue;
+    const auto subnet = *parse_cidr(fmt::format("{}/{}", each.ip, each.prefix));
+    if (subnet.contains(*ip) && ip->text() != own) return each.interface;
+    throw Error(fmt::format("{} cannot be the virtual IP of a control plane at {}", address, own),
+                "use a free address in " + subnet.text(), Exit::usage);
+  }
+  throw Error(own + " is not an address of this machine",
+              "check the API server's advertise address", Exit::usage);
+}
+
+void require_keepalived(const Files& files) {
+  if (!files.look(kKeepalived))
+    throw Error("a virtual IP needs keepalived on every control plane",
+                "apt-get install -y keepalived", Exit::preflight);
+}
+
+bool has_address(const std::string& address, const System& system) {
+  return std::ranges::any_of(system.facts().addresses, [&](const auto& each) {
+    return parse_ip(each.ip) == parse_ip(address);
+  });
+}
+
+void start_virtual_ip(const std::string& address, const std::string& own, Ports& ports) {
+  const auto before = read_virtual_ip(ports.files);
+  run_keepalived(before && before->address == address ? *before : VirtualIp{address, own},
+                 ports.files, ports.system);
+}
+
+void share_virtual_ip(const std::string& address, const std::string& url, Client& api,
+                      Ports& ports) {
+  auto server = endpoint(read_kubeconfig(paths::admin_conf, ports.files));
+  server.url = url;
+  ports.clock.await("the virtual IP", std::chrono::minutes(1), [&]() -> std::optional<std::string> {
+    const auto answer = attempt([&] { return ports.http(server)->get("/readyz"); });
+    if (!answer) throw Silence(answer.why, std::string("journalctl -u ") + kUnit);
+    return std::nullopt;
+  });
+  api.create_or_update(config_map(names::kube_system, kName, {{"address", address}}));
+  join_virtual_ip(api, ports);
+}
+
+void join_virtual_ip(Client& api, Ports& ports) {
+  if (shared_virtual_ip(api).empty()) return;
+  require_keepalived(ports.files);
+  sync_virtual_ip(api, ports);
+  const auto service =
+      virtual_ip_sync_service({ports.system.facts().program, "virtual-ip", "sync"});
+  install_timer({kSync, service, fill_plain("virtual-ip-sync.timer", {}),
+                 "run `kcluster virtual-ip sync` after a control plane joins or leaves"},
+                ports.files, ports.system, ports.tell);
+}
+
+void sync_virtual_ip(Client& api, Ports& ports) {
+  const auto name = kubelet_access(ports.files).node;
+  const auto path = "/api/v1/nodes/" + name;
+  if (!api.get(path)) return stop_keepalived(ports.files, ports.system);
+  VirtualIp ip{shared_virtual_ip(api),
+               flag_value(component_command("kube-apiserver", ports.files), "advertise-address")
+                   .value_or("")};
+  if (ip.address.empty())
+    return;  // as after the restore of an older backup: kubeconfigs still need it
+  const auto before = read_virtual_ip(ports.files);
+  const auto nodes =
+      api.get(std::string("/api/v1/nodes?labelSelector=") + names::control_plane_label)
+          .value_or(Json());
+  bool known = true;
+  for (const auto& node : list_in(nodes, "/items")) {
+    const auto peer = parse_ip(string_in(node, kOwn));
+    if (!peer || string_in(node, "/metadata/name") == name) continue;
+    ip.peers.try_emplace(peer->text());
+    if (readiness(node).ready &&
+        std::ranges::count(split(string_in(node, kPeers), ','), ip.own) == 0)
+      known = false;
+  }
+  if (before) keep_leaving_peers(*before, ports.clock.now(), ip);
+  if (known || (before && before->own == ip.own)) run_keepalived(ip, ports.files, ports.system);
+  api.change(path, [&](Json& node) {
+    node[Json::json_pointer(kOwn)] = ip.own;
+    node[Json::json_pointer(kPeers)] = join(addresses_of(ip), ",");
+  });
+}
+
+void leave_virtual_ip(Files& files, System& system) {
+  remove_timer(kSync, files, system);
+  stop_keepalived(files, system);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,114 @@
+#include "cli/machines/board.h"
+
+#include <fmt/format.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "report/template.h"
+
+namespace kcluster {
+namespace {
+
+using Steady = std::chrono::steady_clock;
+
+double seconds_since(Steady::time_point began) {
+  return std::chrono::duration<double>(Steady::now() - began).count();
+}
+
+winsize terminal_size() {
+  winsize size{};
+  return ::ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 1 && size.ws_col > 1
+             ? size
+             : winsize{24, 80};
+}
+
+}  // namespace
+
+std::string printable(std::string text) {
+  std::erase_if(text,
+                [](unsigned char c) { return (c < ' ' && c != '\n' && c != '\t') || c == 0x7f; });
+  return text;
+}
+
+Board::Board(Progress progress) : progress_(progress) {
+  if (progress == Progress::live)
+    ticker_ = std::jthread([this](const std::stop_token& stop) { tick(stop); });
+}
+
+void Board::tick(const std::stop_token& stop) {
+  std::condition_variable_any pause;
+  std::unique_lock held(lock_);
+  while (!pause.wait_for(held, stop, std::chrono::milliseconds(200),
+                         [&] { return stop.stop_requested(); }))
+    if (!lines_.empty()) draw();
+}
+
+void Board::draw(const std::string& above) {
+  const auto size = terminal_size();
+  auto screen = (drawn_ > 0 ? fmt::format("\033[{}A\r\033[J", drawn_) : "") + above;
+  drawn_ = 0;
+  std::size_t width = 0;
+  for (const auto& entry : lines_) width = std::max(width, entry.first.size());
+  for (const auto& [machine, line] : lines_) {
+    if (drawn_ + 1 == size.ws_row || (!line.running && lines_.size() >= size.ws_row)) continue;
+    const auto time = line.running ? fmt::format("{:.0f} s", seconds_since(line.began)) : "";
+    const auto text =
+        fmt::format("{:<{}}  {:>5}  {}  {}", machine, width, time, line.action, line.detail);
+    screen += text.substr(0, std::min<std::size_t>(text.find('\n'), size.ws_col - 1U)) + "\n";
+    ++drawn_;
+  }
+  fmt::print(stderr, "{}", screen);
+}
+
+void Board::update(const std::string& machine, const Json& event) {
+  const auto kind = string_in(event, "/event"), subject = printable(string_in(event, "/subject")),
+             text = printable(string_in(event, "/text"));
+  const auto print = [&](const std::string& words) {
+    if (progress_ == Progress::lines) fmt::print(stderr, "{}: {}\n", machine, words);
+  };
+  if (kind == "warning" || kind == "notice") {
+    const auto words =
+        (kind == "warning" ? "warning: " : "") + subject + (subject.empty() ? "" : ": ") + text;
+    return progress_ == Progress::live ? draw(machine + ": " + words + "\n") : print(words);
+  }
+  if (kind != "began" && kind != "ended" && kind != "failed") return;
+  auto& line = lines_[machine];
+  if (!subject.empty()) {
+    line.detail = "[" + subject + "]";
+    if (kind == "began") print(line.detail + " " + text);
+  } else if (kind == "began") {
+    line = {text, "", Steady::now(), true};
+    print(text);
+  } else {
+    line.running = false;
+    line.detail = fmt::format("{} ({:.1f} s)", kind == "ended" ? "done" : "failed",
+                              seconds_since(line.began));
+    print(line.detail);
+  }
+}
+
+void Board::show(const std::string& machine, Json event) {
+  const std::lock_guard held(lock_);
+  update(machine, event);
+  event["machine"] = machine;
+  if (progress_ == Progress::json) fmt::print(stderr, "{}\n", json_text(event));
+}
+
+void Board::close() {
+  const std::lock_guard held(lock_);
+  if (progress_ == Progress::live) draw();
+  lines_.clear();
+  drawn_ = 0;
+}
+
+std::vector<std::string> Board::running() {
+  const std::lock_guard held(lock_);
+  std::vector<std::string> actions;
+  for (const auto& [machine, line] : lines_)
+    if (line.running) actions.push_back(machine + ": " + line.action);
+  return actions;
+}
+
+}  // namespace kcluster

@@ -1,0 +1,38 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/session.h"
+
+/// The commands that work on the machines of a file, over ssh.
+namespace kcluster {
+
+struct BackupOptions;
+
+struct MachinesOptions {
+  std::string file;  ///< "": the command is about this node
+  bool accept_new_host_keys = false;
+  int sudo_password_fd = -1;
+};
+
+/// Adds --file, and -f where that is free. It excludes the command's flags so far, but for those
+/// named and --output.
+std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
+                                                   const std::vector<std::string>& compatible = {});
+
+void add_apply(CLI::App& command, Session& session);
+void add_exec(CLI::App& command, Session& session);
+void add_agent(CLI::App& command, Session& session);
+void add_print_machines(CLI::App& print, Session& session);
+
+void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch);
+void doctor_on_machines(const Globals& globals, const MachinesOptions& options);
+void expiration_on_machines(const Globals& globals, const MachinesOptions& options,
+                            std::optional<unsigned> warn_days);
+void back_up_from_machines(const Globals& globals, const MachinesOptions& options,
+                           const BackupOptions& backup);
+void reset_all_machines(const Globals& globals, const MachinesOptions& options, bool yes);
+
+}  // namespace kcluster

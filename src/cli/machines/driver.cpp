@@ -1,0 +1,95 @@
+#include "cli/machines/driver.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+#include <CLI/App.hpp>
+#include <algorithm>
+
+#include "base/warnings.h"
+#include "cli/etcd/seal_source.h"
+#include "cli/init/command.h"
+#include "machines/agent.h"
+
+namespace kcluster {
+namespace {
+
+/// Waiting is shown on the board, by machine.
+Globals without_progress(Globals globals) {
+  globals.progress = "none";
+  return globals;
+}
+
+LoginOptions login_options(const MachinesOptions& options, const std::stop_token& stop) {
+  const auto password = [options, stop] {
+    if (options.sudo_password_fd < 0 && !::isatty(STDERR_FILENO))
+      throw Error("sudo asks for a password, and there is no terminal",
+                  "allow sudo without one, or use --sudo-password-fd");
+    return read_passphrase(options.sudo_password_fd, Ask::once,
+                           {"sudo password on the machines: ", "use --sudo-password-fd"}, stop);
+  };
+  return {options.accept_new_host_keys, ::isatty(STDIN_FILENO) != 0, password};
+}
+
+}  // namespace
+
+Driver::Driver(const Globals& globals, const MachinesOptions& options)
+    : node(without_progress(globals), Node::Effects::real),
+      file(load_machines(read_configuration(options.file, node.ports().files), options.file)),
+      board(choose_progress(globals.progress)),
+      login(login_options(options, node.stop()), node.ports(), node.stop()),
+      fleet(file, login,
+            [this](const std::string& machine, const Json& event) { board.show(machine, event); }) {
+  tell_warnings(progress_renderer(choose_progress(globals.progress), 0), file.warnings);
+}
+
+void Driver::locked(const std::function<void()>& work) {
+  const auto& ports = node.ports();
+  const auto host = ports.system.facts();
+  const auto user = ports.environment("USER").value_or("user " + std::to_string(host.uid));
+  try {
+    fleet.lock(fmt::format("{}@{} ({})", user, host.hostname, node.command()));
+    board.close();
+    work();
+    board.close();
+  } catch (Interrupted& stop) {
+    for (const auto& action : board.running())
+      stop.findings.push_back(
+          {Finding::Weight::warning, "", "", "goes on without this command: " + action});
+    throw;
+  }
+}
+
+std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
+                                                   const std::vector<std::string>& compatible) {
+  auto options = std::make_shared<MachinesOptions>();
+  const auto local = command.get_options([&](const CLI::Option* option) {
+    const auto name = option->get_name();
+    return name != "--help" && name != "--output" && std::ranges::count(compatible, name) == 0;
+  });
+  // an empty name, as from an unset variable, must not turn the command on this node
+  const auto named = [](const std::string& name) {
+    return std::string(name.empty() ? "the file name is empty" : "");
+  };
+  auto* file = command
+                   .add_option(command.get_option_no_throw("-f") ? "--file" : "-f,--file",
+                               options->file, "work on the machines of this file, over ssh")
+                   ->check(CLI::Validator(named, ""));
+  for (auto* option : local) file->excludes(option);
+  command.add_flag("--accept-new-host-keys", options->accept_new_host_keys,
+                   "trust ssh host keys that are not known yet");
+  command.add_option(
+      "--sudo-password-fd", options->sudo_password_fd,
+      "read the machines' sudo password from this file descriptor; default: prompt if needed");
+  return options;
+}
+
+void add_agent(CLI::App& command, Session& session) {
+  runs(command, session, [&session] {
+    auto globals = without_progress(session.globals);
+    globals.log.reset();  // its steps keep their own
+    Node node(globals, Node::Effects::real);
+    serve_driver(STDIN_FILENO, STDOUT_FILENO, node.ports());
+  });
+}
+
+}  // namespace kcluster

@@ -1,0 +1,28 @@
+#pragma once
+#include <functional>
+
+#include "cli/machines/board.h"
+#include "cli/machines/commands.h"
+#include "cli/node.h"
+#include "cli/session.h"
+#include "config/machines.h"
+#include "machines/fleet.h"
+#include "machines/login.h"
+
+namespace kcluster {
+
+/// This end of a command over several machines. Connections open at their first use.
+struct Driver {
+  Driver(const Globals& globals, const MachinesOptions& options);
+
+  /// Runs work that changes machines, with all of them locked. An interruption says what goes on.
+  void locked(const std::function<void()>& work);
+
+  Node node;
+  MachinesFile file;
+  Board board;
+  Login login;
+  Fleet fleet;
+};
+
+}  // namespace kcluster

@@ -1,0 +1,34 @@
+#include "cli/watch.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+#include <condition_variable>
+#include <mutex>
+
+#include "base/error.h"
+#include "cli/output.h"
+#include "phases/preflight.h"
+
+namespace kcluster {
+
+void watch_report(const std::function<Report()>& look, const std::string& output,
+                  const std::stop_token& stop) {
+  std::mutex lock;
+  std::unique_lock held(lock);
+  std::condition_variable_any pause;
+  const char* between = output == "yaml"                              ? "---\n"
+                        : output == "text" && ::isatty(STDOUT_FILENO) ? "\033[H\033[J"
+                                                                      : "\n";
+  try {
+    do {
+      const auto report = look();
+      fmt::print("{}", between);
+      print_results(report, output);
+    } while (std::fflush(stdout) == 0 && !pause.wait_for(held, stop, std::chrono::seconds(2),
+                                                         [&] { return stop.stop_requested(); }));
+  } catch (const Interrupted&) {
+    return;  // the usual way to end
+  }
+}
+
+}  // namespace kcluster

@@ -1,0 +1,274 @@
+#include "config/machines.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <filesystem>
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "base/yaml.h"
+#include "config/check.h"
+#include "config/decode.h"
+#include "config/documents.h"
+#include "config/faults.h"
+#include "config/load.h"
+#include "config/migrate.h"
+#include "config/rules.h"
+#include "config/schema.h"
+#include "config/syntax.h"
+#include "config/take.h"
+
+namespace kcluster {
+namespace {
+
+using enum Type;
+constexpr Field kSsh[] = {{"user"}, {"port", integer}, {"identityFile"}, {"host"}};
+constexpr Field kTaint[] = {{"key"}, {"value"}, {"effect"}};
+constexpr Field kMachine[] = {{"name"},
+                              {"address"},
+                              {"role"},
+                              {"ssh", object, kSsh},
+                              {"labels", text_map},
+                              {"taints", objects, kTaint}};
+constexpr Field kEndpoint[] = {{"virtualIP"}};
+constexpr Field kBackup[] = {{"schedule"}, {"keep", integer}, {"directory"}};
+constexpr Field kFields[] = {{"ssh", object, Fields(kSsh).first(3)},
+                             {"machines", objects, kMachine},
+                             {"endpoint", object, kEndpoint},
+                             {"install"},
+                             {"podNetwork"},
+                             {"backup", object, kBackup}};
+constexpr Kind kMachinesKind{{}, kMachinesApi, "Machines", kFields};
+constexpr const char* kExample = "see `kcluster config print machines-defaults`";
+
+bool is_machines(const YamlDocument& yaml) {
+  return string_in(yaml.root, "/kind") == kMachinesKind.name ||
+         string_in(yaml.root, "/apiVersion") == kMachinesApi;
+}
+
+bool is_label_value(const std::string& value) {
+  return value.empty() || (is_qualified_name(value) && value.find('/') == value.npos);
+}
+
+class Decoder {
+ public:
+  Decoder(const YamlDocument& yaml, MachinesFile& file, Faults& faults)
+      : yaml_(yaml), file_(file), faults_(faults) {}
+
+  void decode() {
+    if (at("/apiVersion") != kMachinesApi)
+      invalid("/apiVersion", "version", std::string("use ") + kMachinesApi);
+    if (at("/kind") != kMachinesKind.name) invalid("/kind", "kind", "use Machines");
+    check(kMachinesKind, yaml_, faults_);
+    ssh("/ssh", file_.ssh);
+    for (std::size_t i = 0; i < list_in(yaml_.root, "/machines").size(); ++i)
+      machine(fmt::format("/machines/{}", i));
+    std::stable_partition(file_.machines.begin(), file_.machines.end(),
+                          [](const auto& each) { return each.control_plane; });
+    if (!at("/endpoint/virtualIP").empty()) file_.virtual_ip = address("/endpoint/virtualIP");
+    install();
+    take::text(yaml_.root, "podNetwork", file_.pod_network);
+    if (file_.has_network_manifest()) file_.pod_network = beside_file(file_.pod_network);
+    if (value_in(yaml_.root, "/backup").is_object()) backup(file_.backup.emplace());
+  }
+
+ private:
+  std::string at(const std::string& pointer) const { return string_in(yaml_.root, pointer); }
+
+  void invalid(const std::string& pointer, const char* what, const std::string& remedy) {
+    faults_.error(
+        yaml_, pointer,
+        at(pointer).empty() ? "is missing" : fmt::format("invalid {} \"{}\"", what, at(pointer)),
+        remedy);
+  }
+
+  void unique(const std::string& pointer, const std::string& value,
+              std::map<std::string, int>& lines) {
+    const auto [first, fresh] = lines.emplace(value, line_of(yaml_, pointer));
+    if (!fresh)
+      faults_.error(yaml_, pointer,
+                    fmt::format("{} is already used in line {}", value, first->second),
+                    "use each name and address once");
+  }
+
+  void number(const std::string& pointer, unsigned& target) {
+    const auto& value = value_in(yaml_.root, pointer);
+    if (!value.is_number_integer()) return;
+    if (value >= 1 && value <= 65535)
+      target = value;
+    else
+      faults_.error(yaml_, pointer, value.dump() + " is out of range", "use 1 to 65535");
+  }
+
+  std::string beside_file(const std::string& path) const {
+    if (path.starts_with('~')) return path;
+    return std::filesystem::absolute(std::filesystem::path(faults_.source()).parent_path() / path)
+        .lexically_normal();
+  }
+
+  std::string address(const std::string& pointer) {
+    const auto ip = parse_ip(at(pointer));
+    if (ip && ip->global_unicast())
+      unique(pointer, ip->text(), addresses_);
+    else
+      invalid(pointer, "IP address",
+              "use one that the other machines can reach; a host name for ssh goes into ssh.host");
+    return ip ? ip->text() : "";
+  }
+
+  /// ssh passes both to the shell of a ProxyCommand.
+  void ssh(const std::string& pointer, SshTarget& target) {
+    for (const auto& [key, value] :
+         {std::pair{"/user", &target.user}, std::pair{"/host", &target.host}}) {
+      const auto given = at(pointer + key);
+      if (given.starts_with('-') ||
+          lower(given).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-:@") != given.npos)
+        invalid(pointer + key, "name", "use letters, digits, '.', '_' and '-'");
+      if (!given.empty()) *value = given;
+    }
+    if (const auto key = at(pointer + "/identityFile"); !key.empty())
+      target.identity_file = beside_file(key);
+    number(pointer + "/port", target.port);
+  }
+
+  void marks(const std::string& pointer, MachineSpec& spec) {
+    for (const auto& [key, value] : value_in(yaml_.root, pointer + "/labels").items()) {
+      spec.labels[key] = string_in(value, "");
+      if (!is_qualified_name(key) || !is_label_value(spec.labels[key]))
+        faults_.error(yaml_, pointer + "/labels", "invalid label \"" + key + "\"",
+                      "use up to 63 letters, digits, '.', '_' and '-' in key and value");
+    }
+    NodeRegistration node;
+    decode_node({{"taints", value_in(yaml_.root, pointer + "/taints")}}, node);
+    if (!node.taints) return;
+    rules::Found found;
+    rules::node(node, found);
+    for (auto& finding : found.take()) {
+      finding.name.replace(0, finding.name.find('.'), path_of(pointer));
+      faults_.place(yaml_, finding);
+    }
+    spec.taints = Json::array();
+    for (const auto& taint : *node.taints) {
+      spec.taints.push_back({{"key", taint.key}, {"effect", taint.effect}});
+      if (!taint.value.empty()) spec.taints.back()["value"] = taint.value;
+    }
+  }
+
+  void machine(const std::string& pointer) {
+    MachineSpec spec{at(pointer + "/name"), address(pointer + "/address"),
+                     at(pointer + "/role") == "control-plane", file_.ssh};
+    if (is_dns_subdomain(spec.name))
+      unique(pointer + "/name", spec.name, names_);
+    else
+      invalid(pointer + "/name", "node name", "use lower-case letters, digits, '-' and '.'");
+    if (!spec.control_plane && at(pointer + "/role") != "worker")
+      invalid(pointer + "/role", "role", "use control-plane or worker");
+    spec.ssh.host = spec.address;
+    ssh(pointer + "/ssh", spec.ssh);
+    marks(pointer, spec);
+    file_.machines.push_back(spec);
+  }
+
+  void install() {
+    constexpr std::string_view kBundle = "bundle ";
+    const auto given = at("/install");
+    file_.install_packages = given.empty() || given == "packages";
+    if (given.starts_with(kBundle))
+      file_.bundle = beside_file(std::string(trim(given.substr(kBundle.size()))));
+    else if (!file_.install_packages && given != "nothing")
+      invalid("/install", "value", "use packages, bundle FILE or nothing");
+  }
+
+  void backup(BackupSchedule& backup) {
+    take::text(yaml_.root["backup"], "schedule", backup.schedule);
+    take::text(yaml_.root["backup"], "directory", backup.directory);
+    number("/backup/keep", backup.keep);
+    if (!backup.directory.starts_with('/'))
+      invalid("/backup/directory", "directory", "use an absolute path on the control planes");
+    backup.directory = std::filesystem::path(backup.directory).lexically_normal();
+  }
+
+  const YamlDocument& yaml_;
+  MachinesFile& file_;
+  Faults& faults_;
+  std::map<std::string, int> names_, addresses_;
+};
+
+void take_kubeadm_documents(std::string_view source_text, const YamlDocument& machines,
+                            MachinesFile& file, Faults& faults) {
+  auto documents = read_documents(source_text, faults.source(), faults, Others::passed_over);
+  migrate(documents, faults);
+  for (const auto& [kind, yaml] : documents) {
+    file.documents[std::string(kind->name)] = yaml.root;
+    file.documents[std::string(kind->name)]["apiVersion"] =
+        kind->api_version == kOldApi ? kCurrentApi : kind->api_version;
+    if (kind->role != Role::init) continue;
+    for (const auto* own : {"/nodeRegistration/name", "/nodeRegistration/taints",
+                            "/localAPIEndpoint/advertiseAddress"})
+      if (!value_in(yaml.root, own).is_null())
+        faults.error(yaml, own, "differs from machine to machine",
+                     "remove it; the list of machines sets it");
+    if (value_in(yaml.root, "/dryRun") == true)
+      faults.error(yaml, "/dryRun", "is not for this file", "use kcluster apply --dry-run");
+  }
+  if (!Version::parse(string_in(file.documents["ClusterConfiguration"], "/kubernetesVersion")))
+    faults.error(machines, "",
+                 "the file needs a ClusterConfiguration with a kubernetesVersion such as v1.37.3",
+                 kExample);
+}
+
+void check_endpoint(const YamlDocument& yaml, const MachinesFile& file, Faults& faults) {
+  const auto control_planes = std::ranges::count(file.machines, true, &MachineSpec::control_plane);
+  const auto named = parse_host_port(
+      string_in(file.documents.at("ClusterConfiguration"), "/controlPlaneEndpoint"));
+  if (control_planes == 0)
+    faults.error(yaml, "/machines", "has no control plane",
+                 "give a machine the role control-plane");
+  if (control_planes > 1 && !named && file.virtual_ip.empty())
+    faults.error(
+        yaml, "/machines", "several control planes need one address for all",
+        "add `endpoint: {virtualIP: ADDRESS}`, or a load balancer as controlPlaneEndpoint");
+  if (named && !file.virtual_ip.empty() && named->host != file.virtual_ip)
+    faults.error(yaml, "/endpoint/virtualIP",
+                 "differs from the controlPlaneEndpoint " + named->text(), "remove one of them");
+}
+
+}  // namespace
+
+std::string MachinesFile::endpoint() const {
+  auto parsed =
+      parse_host_port(virtual_ip.empty() ? config.cluster.control_plane_endpoint : virtual_ip);
+  if (parsed && parsed->port.empty())
+    parsed->port = std::to_string(config.init.local_api.bind_port);
+  return parsed ? parsed->text() : "";
+}
+
+bool has_machines(std::string_view source_text, std::string_view source) {
+  return std::ranges::any_of(read_yaml(source_text, source), is_machines);
+}
+
+MachinesFile load_machines(std::string_view source_text, const std::string& source) {
+  auto documents = read_yaml(source_text, source);
+  std::erase_if(documents, std::not_fn(is_machines));
+  if (documents.size() != 1)
+    throw Error(source + " must contain exactly one Machines document", kExample, Exit::usage);
+  MachinesFile file;
+  Faults faults(source);
+  Decoder(documents.front(), file, faults).decode();
+  take_kubeadm_documents(source_text, documents.front(), file, faults);
+  check_endpoint(documents.front(), file, faults);
+  faults.settle();
+
+  auto loaded = load_init(source_text, source);
+  std::erase_if(loaded.warnings, [](const Finding& each) {
+    return each.what.find(kMachinesApi) != std::string::npos;
+  });
+  file.warnings = std::move(loaded.warnings);
+  file.config = std::move(loaded.config);
+  if (file.pod_network == "bridge" && file.config.cluster.networking.pod_subnet.empty())
+    file.documents["ClusterConfiguration"]["networking"]["podSubnet"] = "10.244.0.0/16";
+  return file;
+}
+
+}  // namespace kcluster

@@ -1,0 +1,56 @@
+#pragma once
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "host/child.h"
+#include "host/clock.h"
+#include "host/fd.h"
+
+namespace kcluster {
+
+/// Splits what arrives on a descriptor into lines. Throws Error for one of more than 128 MiB.
+class LineReader {
+ public:
+  explicit LineReader(int fd) : fd_(fd) {}
+
+  /// The next line without its newline; nullopt if none is complete within `limit`, or at the end.
+  std::optional<std::string> next(Millis limit);
+  /// Whether the other end is closed, even if lines are still to be read.
+  bool hangs_up() const;
+  bool ended() const { return ended_; }
+
+ private:
+  int fd_;
+  std::string buffer_;
+  std::size_t searched_ = 0;
+  bool ended_ = false;
+};
+
+/// A program that is spoken to over its standard input and output, until its owner goes.
+class Dialog {
+ public:
+  /// Throws std::system_error, ENOENT when there is no such program.
+  Dialog(const std::vector<std::string>& argv, std::stop_token stop);
+
+  /// From any thread. What is sent to a program that has ended is lost: receive() shows that.
+  void send(std::string_view bytes);
+  /// nullopt: it has ended. Throws Interrupted.
+  std::optional<std::string> receive();
+  /// The last lines of its standard error.
+  const std::vector<std::string>& errors() const { return errors_; }
+
+ private:
+  Dialog(const std::vector<std::string>& argv, std::stop_token stop, std::pair<Fd, Fd> input);
+
+  std::stop_token stop_;
+  Child child_;
+  Fd input_;
+  LineReader out_, err_;
+  std::vector<std::string> errors_;
+  std::mutex sending_;
+};
+
+}  // namespace kcluster

@@ -1,0 +1,224 @@
+#include "machines/agent.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <future>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "host/dialog.h"
+#include "host/fd.h"
+#include "host/lock.h"
+#include "host/probe.h"
+#include "host/process.h"
+#include "host/random.h"
+#include "host/rfc3339.h"
+#include "host/scratch_folder.h"
+#include "kube/kubelet_flag.h"
+#include "kubernetes/paths.h"
+#include "machines/facts.h"
+#include "machines/protocol.h"
+#include "machines/step.h"
+#include "manifest/template.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/reconfigure/table.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kLock = "/run/kcluster/apply.lock";
+constexpr Seconds kProbe{3};
+
+Json outcome_json(const Outcome& outcome) {
+  return {{"exit", outcome.exit}, {"out", outcome.out}, {"err", outcome.err}};
+}
+
+std::string bytes_in(const Json& request, const char* pointer) {
+  return unbase64(string_in(request, pointer)).value_or("");
+}
+
+class Agent {
+ public:
+  Agent(int input, int output, Ports& ports)
+      : requests_(input),
+        output_(output),
+        ports_(ports),
+        scratch_(ports.files, "/run/kcluster/agent-" + hex(random_bytes(4))) {}
+
+  void serve() {
+    write_all(output_, std::string(kAgentReady) + "\n");
+    while (const auto line = requests_.next(kDriverGone))
+      if (!line->empty()) say(answer(Json::parse(*line, nullptr, false)));
+  }
+
+ private:
+  void say(const Json& message) const { write_all(output_, message_line(message)); }
+
+  Json answer(const Json& request) {
+    static const std::map<std::string, Json (Agent::*)(const Json&)> operations{
+        {"lock", &Agent::lock},   {"facts", &Agent::facts},           {"time", &Agent::time},
+        {"probe", &Agent::probe}, {"virtual-ip", &Agent::virtual_ip}, {"run", &Agent::run},
+        {"step", &Agent::step},   {"attach", &Agent::attach},         {"api", &Agent::api},
+        {"read", &Agent::read},   {"write", &Agent::write},           {"install", &Agent::install},
+        {"spool", &Agent::spool}};
+    try {
+      return {{"result", (this->*operations.at(request.at("op")))(request)}};
+    } catch (const Interrupted&) {
+      throw;
+    } catch (const Error& error) {
+      return {{"error", error.what()},
+              {"remedy", error.remedy},
+              {"silence", dynamic_cast<const Silence*>(&error) != nullptr}};
+    } catch (const std::exception& error) {
+      return {{"error", error.what()}};
+    }
+  }
+
+  /// Waits a moment, for the agent of a driver that has only just ended.
+  Json lock(const Json& request) {
+    const auto note = fmt::format("{} has been working on this machine since {}",
+                                  string_in(request, "/who"), rfc3339(ports_.clock.now()));
+    const auto taken = [&] {
+      return (lock_ = lock_file(kLock, note)) ? std::nullopt : ports_.files.read(kLock);
+    };
+    if (attempt([&] { return ports_.clock.await("the lock", kProbe, taken), true; })) return {};
+    throw Error(ports_.files.read(kLock).value_or(""),
+                fmt::format("wait for that run; the lock ends {} s after its connection",
+                            kDriverGone.count()));
+  }
+
+  Json facts(const Json&) { return observe_machine(ports_.files, ports_.system); }
+
+  Json time(const Json&) {
+    return std::chrono::duration_cast<Millis>(ports_.clock.now().time_since_epoch()).count();
+  }
+
+  /// Those of the targets that do not answer.
+  Json probe(const Json& request) {
+    const auto& targets = request.at("targets");
+    std::vector<std::future<bool>> answers;
+    for (const auto& target : targets)
+      answers.push_back(std::async(std::launch::async, [&target] {
+        return answers_tcp(target.at("address"), target.at("port"), kProbe);
+      }));
+    Json silent = Json::array();
+    for (std::size_t i = 0; i < answers.size(); ++i)
+      if (!answers[i].get()) silent.push_back(targets[i]);
+    return silent;
+  }
+
+  Json virtual_ip(const Json& request) {
+    if (request.at("new")) check_virtual_ip(request.at("address"), request.at("own"), ports_);
+    return virtual_ip_interface(request.at("address"), request.at("own"), ports_.system);
+  }
+
+  /// "kcluster" is this program, with admin.conf whatever root's own kubeconfig is.
+  Json run(const Json& request) {
+    ports_.files.write(scratch_.path() / "input", bytes_in(request, "/input"),
+                       {0600, Secrecy::secret});
+    std::vector<std::string> argv = request.at("argv");
+    if (argv.at(0) == "kcluster") {
+      argv[0] = ports_.system.facts().program;
+      argv.insert(argv.begin(), {"env", "-u", "HOME", "-u", "KUBECONFIG"});
+    }
+    argv.insert(argv.begin(),
+                {"sh", "-c", R"(cd "$0" && exec "$@" <input)", scratch_.path().string()});
+    std::stop_source stop;
+    auto running =
+        std::async(std::launch::async, [&] { return run_program(argv, {}, stop.get_token()); });
+    while (running.wait_for(Millis(100)) != std::future_status::ready)
+      if (requests_.hangs_up()) stop.request_stop();
+    const auto outcome = running.get();
+    ports_.files.remove(scratch_.path() / "input");
+    return outcome_json(outcome);
+  }
+
+  Json follow() {
+    auto heard = std::chrono::steady_clock::now();
+    const auto pause = [&] {
+      const auto now = std::chrono::steady_clock::now();
+      if (requests_.next(Millis(100))) heard = now;
+      if (requests_.ended() || now - heard > kDriverGone) throw Interrupted();
+    };
+    return outcome_json(follow_step(
+        ports_, [this](const Json& event) { say(event); }, pause));
+  }
+
+  Json step(const Json& request) {
+    start_step({request.at("summary"), request.at("argv"), Secret(bytes_in(request, "/input"))},
+               ports_);
+    return follow();
+  }
+
+  Json attach(const Json&) {
+    const auto summary = running_step(ports_);
+    if (!summary) return {};
+    say({{"event", "notice"}, {"subject", "still running from before"}, {"text", *summary}});
+    return follow();
+  }
+
+  Json api(const Json& request) {
+    const auto peer = ports_.http(own_endpoint(ports_.files));
+    const auto response =
+        request.at("method") == "GET"
+            ? peer->get(request.at("path"))
+            : peer->send({request.at("method"), request.at("path"), request.at("body"),
+                          request.at("type"), Secrecy::secret});
+    return {{"status", response.status}, {"body", response.body}};
+  }
+
+  /// A directory on disk that ends with the connection.
+  Json spool(const Json&) {
+    return spool_.emplace(ports_.files, kAgentCache / scratch_.path().filename()).path().string();
+  }
+
+  Json read(const Json& request) {
+    const std::string path = request.at("path");
+    const std::uint64_t offset = request.at("offset");
+    const auto file = ports_.files.open(path);
+    if (!file) throw Error(path + " does not exist");
+    std::string piece(std::min(file->size() - std::min(offset, file->size()), kTransferPiece),
+                      '\0');
+    file->read(offset, piece);
+    return base64(piece);
+  }
+
+  /// In pieces; an empty one ends the file.
+  Json write(const Json& request) {
+    if (!upload_) upload_ = ports_.files.create(string_in(request, "/path"), {0600});
+    const auto piece = bytes_in(request, "/data");
+    if (piece.empty())
+      std::exchange(upload_, nullptr)->keep();
+    else
+      upload_->append(piece);
+    return {};
+  }
+
+  /// What kcluster's package would bring: the program, its scripts and the kubelet's drop-in.
+  Json install(const Json& request) {
+    auto& files = ports_.files;
+    for (const auto* name : {"setup-common.sh", "setup-container.sh", "setup-kubetools.sh"})
+      files.write(Path(kAgentCache) / name, find_template(name).text, {0755});
+    if (kubelet_flag(files, "--bootstrap-kubeconfig").path.empty())
+      files.write(Path(paths::systemd_units) / "kubelet.service.d/10-kcluster.conf",
+                  find_template("10-kcluster.conf").text, {0644});
+    files.write(string_in(request, "/program"), files.read(ports_.system.facts().program).value(),
+                {0755});
+    return {};
+  }
+
+  LineReader requests_;
+  int output_;
+  Ports& ports_;
+  ScratchFolder scratch_;
+  std::optional<ScratchFolder> spool_;
+  std::unique_ptr<HeldLock> lock_;
+  std::unique_ptr<NewFile> upload_;
+};
+
+}  // namespace
+
+void serve_driver(int input, int output, Ports& ports) { Agent(input, output, ports).serve(); }
+
+}  // namespace kcluster

@@ -1,0 +1,10 @@
+#pragma once
+#include "workflow/ports.h"
+
+namespace kcluster {
+
+/// The machine's end of machines/protocol.h: serves requests from `input` until that ends or stays
+/// silent.
+void serve_driver(int input, int output, Ports& ports);
+
+}  // namespace kcluster

@@ -1,0 +1,314 @@
+#include "machines/apply.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <atomic>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "kube/bootstrap_token.h"
+#include "kube/client.h"
+#include "kube/readiness.h"
+#include "machines/protocol.h"
+#include "machines/survey.h"
+#include "phases/network/pod_network.h"
+#include "plan/cluster.h"
+#include "plan/images.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/documents.h"
+
+namespace kcluster {
+namespace {
+
+using Do = MachineAction::Kind;
+using Words = std::vector<std::string>;
+using Reason = std::optional<std::string>;
+constexpr Millis kHealthy = std::chrono::minutes(5);
+
+std::string cached(const char* name) { return Path(kAgentCache) / name; }
+
+/// Also on a machine that has no kcluster installed, or another one.
+void reset_machine(Remote& remote, const MachineFacts& facts) {
+  remote.step("reset", {facts.same_program ? facts.program : cached("kcluster"), "--progress=json",
+                        "reset", "--force", "--allow-quorum-loss"});
+}
+
+class Applier {
+ public:
+  Applier(const MachinesFile& file, const Survey& survey, const ApplyPlan& plan, Fleet& fleet,
+          Ports& here)
+      : file_(file), survey_(survey), plan_(plan), fleet_(fleet), here_(here) {}
+
+  bool run() {
+    const bool complete = std::ranges::all_of(
+        plan_.stages, [this](const ApplyStage& stage) { return run_stage(stage); });
+    if (const auto token =
+            Token::parse(string_in(invitation_, "/token")))  // it expires by itself otherwise
+      attempt([&] {
+        return Client(leader().api())
+            .remove("/api/v1/namespaces/kube-system/secrets/" + token_secret_name(token->id));
+      });
+    if (complete) await_newcomers();
+    return complete;
+  }
+
+ private:
+  const SeenMachine& seen(const std::string& name) const { return survey_.machine(name); }
+  Remote& leader() const { return fleet_.at(survey_.leader); }
+  Client api() const { return Client(leader().api(), {&here_.clock, std::chrono::minutes(1)}); }
+
+  bool run_stage(const ApplyStage& stage) {
+    std::atomic<bool> go_on = true;
+    all_at_once(stage.lanes.size(), [&](std::size_t lane) {
+      for (const auto& action : stage.lanes[lane]) {
+        if (fleet_.failure(action.machine)) return;  // a worker, in an earlier stage
+        if (fleet_.perform(action.machine, action.summary, [&] { run_action(action, stage); }))
+          continue;
+        if (stage.disruptive || seen(action.machine).spec.control_plane) go_on = false;
+        return;
+      }
+    });
+    return go_on;
+  }
+
+  void run_action(const MachineAction& action, const ApplyStage& stage) {
+    try {
+      dispatch(action);
+      if (stage.disruptive)
+        here_.clock.await("the cluster to be healthy", kHealthy,
+                          [&] { return unhealthy(action.machine); });
+    } catch (Error& error) {
+      if (action.kind == Do::upgrade_node || action.kind == Do::upgrade_kubelet)
+        error.remedy +=
+            "; to go back: reinstall the previous kubelet where it was replaced, then run "
+            "`kcluster upgrade rollback` on each upgraded control plane, " +
+            survey_.leader + " last";
+      if (action.kind == Do::follow) error.remedy += "; to go back: apply the previous file";
+      throw;
+    }
+  }
+
+  void dispatch(const MachineAction& action) {
+    switch (action.kind) {
+      case Do::send_program:
+        return send_program(action);
+      case Do::install:
+        return install(action, missing_packages(file_, seen(action.machine)));
+      case Do::load_bundle:
+        return load_bundle(action);
+      case Do::init:
+        return init(action);
+      case Do::reconfigure:
+        return command(action, {"reconfigure", "apply", "--yes", "--config=-"},
+                       settings_documents(file_));
+      case Do::follow:
+        return command(action, {"reconfigure", "node"});
+      case Do::endpoint:
+        return set_endpoint(action);
+      case Do::upgrade:
+        return upgrade(action, {"apply", file_.version(), "--yes"});
+      case Do::upgrade_node:
+        return upgrade(action, {"node"});
+      case Do::upgrade_kubelet:
+        return upgrade_kubelet(action);
+      case Do::join:
+        return join_cluster(action);
+      case Do::pod_network:
+        return apply_network();
+      case Do::mark:
+        return mark(seen(action.machine).spec);
+      case Do::backup_timer:
+        return schedule_backups(action);
+      case Do::remove:
+        return remove(action);
+    }
+  }
+
+  void command(const MachineAction& action, Words words, std::string_view input = {}) {
+    words.insert(words.begin(), {seen(action.machine).facts->program, "--progress=json"});
+    fleet_.at(action.machine).step(action.summary, words, input);
+  }
+
+  void send_program(const MachineAction& action) {
+    fleet_.at(action.machine).call("install", {{"program", seen(action.machine).facts->program}});
+  }
+
+  void install(const MachineAction& action, const Words& packages) {
+    const auto version = file_.version();
+    const std::map<std::string, Words> scripts{
+        {"containerd",
+         {cached("setup-container.sh"), "--sandbox-image", pause_image(file_.config.cluster)}},
+        {"kubelet", {cached("setup-kubetools.sh"), version}},
+        {"keepalived",
+         {"bash", "-c", ". \"$0\" && require_system && apt_install keepalived",
+          cached("setup-common.sh")}}};
+    send_program(action);  // with the scripts
+    for (const auto& package : packages)
+      fleet_.at(action.machine).step("install " + package, scripts.at(package));
+  }
+
+  void load_bundle(const MachineAction& action) {
+    auto& remote = fleet_.at(action.machine);
+    const auto bundle = here_.files.open(file_.bundle);
+    if (!bundle) throw Error(file_.bundle + " no longer exists");
+    remote.upload(*bundle, cached("bundle.tar"));
+    command(action, {"bundle", "load", cached("bundle.tar"),
+                     "--cri-socket=" + file_.config.init.node.cri_socket});
+    remote.run({"rm", cached("bundle.tar")});
+  }
+
+  void init(const MachineAction& action) {
+    Words words{"init", "--config=-", "--skip-token-print"};
+    if (file_.pod_network == "bridge") words.emplace_back("--pod-network=bridge");
+    if (!file_.virtual_ip.empty()) words.push_back("--virtual-ip=" + file_.virtual_ip);
+    command(action, words, init_documents(file_, seen(action.machine).spec));
+  }
+
+  void set_endpoint(const MachineAction& action) {
+    const bool shares = seen(action.machine).spec.control_plane && !file_.virtual_ip.empty();
+    command(action, {"reconfigure", "endpoint",
+                     shares ? "--virtual-ip=" + file_.virtual_ip : file_.endpoint()});
+  }
+
+  void upgrade(const MachineAction& action, Words words) {
+    words.insert(words.begin(), "upgrade");
+    const auto& init = file_.config.init;
+    for (const auto& check : init.node.ignore_preflight_errors)
+      words.push_back("--ignore-preflight-errors=" + check);
+    if (!init.patches_directory.empty()) words.push_back("--patches=" + init.patches_directory);
+    command(action, words);
+  }
+
+  Words draining(Words words) const {
+    if (plan_.force) words.emplace_back("--force");
+    return words;
+  }
+
+  /// The first run leaves the node drained until the new kubelet is there.
+  void upgrade_kubelet(const MachineAction& action) {
+    upgrade(action, draining({"node", "--drain"}));
+    if (seen(action.machine).facts->kubelet == file_.version()) return;
+    install(action, {"kubelet"});
+    upgrade(action, draining({"node", "--drain"}));
+  }
+
+  Json invitation() {
+    const std::lock_guard held(inviting_);
+    if (!invitation_.is_null()) return invitation_;
+    Words words{"join-command", "--ttl=2h"};
+    const auto needs_keys = [this](const MachineAction& action) {
+      return action.kind == Do::join && seen(action.machine).spec.control_plane;
+    };
+    if (std::ranges::any_of(plan_.actions(), needs_keys)) words.emplace_back("--control-plane");
+    return invitation_ = leader().query(words);
+  }
+
+  void join_cluster(const MachineAction& action) {
+    command(action, {"join", "--config=-"},
+            join_document(file_, seen(action.machine).spec, invitation()));
+  }
+
+  void apply_network() {
+    auto client = api();
+    pod_network({PodNetworkPlan::Kind::manifest, file_.pod_network}, here_.files, here_.system,
+                client, here_.clock, {});
+    client.create_or_update(network_receipt(file_, here_.files));
+  }
+
+  void mark(const MachineSpec& spec) {
+    api().change("/api/v1/nodes/" + spec.name, [&](Json& node) { node = marked_node(node, spec); });
+  }
+
+  void schedule_backups(const MachineAction& action) {
+    require_success(
+        fleet_.at(action.machine).run({"mkdir", "-p", "-m", "700", file_.backup->directory}));
+    auto words = backup_words(*file_.backup);
+    words.insert(words.end(), {"--install-timer", "--schedule=" + file_.backup->schedule});
+    command(action, words);
+  }
+
+  /// A Node says its own address, so the machine there is reset only if it is that very node.
+  void remove(const MachineAction& action) {
+    MachineSpec spec{action.machine, internal_address(survey_.nodes.at(action.machine)), false,
+                     file_.ssh};
+    spec.ssh.host = spec.address;
+    const auto facts = attempt([&] { return fleet_.at(spec).facts(); });
+    command({action.kind, survey_.leader, "remove " + spec.name},
+            draining({"node", "remove", spec.name}));
+    if (facts && facts->node == spec.name && facts->cas == seen(survey_.leader).facts->cas)
+      return reset_machine(fleet_.at(spec), *facts);
+    fleet_.warn(spec.name, "not reset; run `kcluster reset` there: " +
+                               (facts ? spec.address + " is not this node" : facts.why));
+  }
+
+  /// Of the control planes in the file and of that machine; other workers may be down.
+  Reason unhealthy(const std::string& machine) {
+    const auto status = leader().query({"status"});
+    if (list_in(status, "/components").empty() || string_in(status, "/cluster/endpoint").empty())
+      return "no API server responds";
+    for (const auto& component : status["components"]) {
+      const auto listed =
+          std::ranges::find(file_.machines, string_in(component, "/node"), &MachineSpec::name);
+      if (listed != file_.machines.end() && (listed->control_plane || listed->name == machine) &&
+          component.at("well") != true)
+        return fmt::format("{} on {}: {}", string_in(component, "/name"), listed->name,
+                           string_in(component, "/why"));
+    }
+    return std::nullopt;
+  }
+
+  /// Their timers would do it within seconds; twice, as a newcomer waits until the others know it.
+  void sync_virtual_ips() {
+    for (int round = 0; round < 2; ++round)
+      fleet_.each([](const MachineSpec& spec, Remote& remote) {
+        if (spec.control_plane)
+          remote.run({"systemctl", "start", "kcluster-virtual-ip-sync.service"});
+      });
+  }
+
+  void await_newcomers() {
+    const auto is_new_peer = [](const SeenMachine& each) {
+      return each.spec.control_plane && !each.is_member();
+    };
+    if (!file_.virtual_ip.empty() && std::ranges::any_of(survey_.machines, is_new_peer))
+      sync_virtual_ips();
+    if (file_.pod_network == "none") return;  // without one no node becomes ready
+    fleet_.each([this](const MachineSpec& spec, Remote&) {
+      const auto missing = [&] {
+        return unready(api().get("/api/v1/nodes/" + spec.name).value_or(Json()));
+      };
+      if (!seen(spec.name).is_member())
+        fleet_.perform(spec.name, "wait until the node is ready",
+                       [&] { here_.clock.await("the node to be ready", kHealthy, missing); });
+    });
+  }
+
+  const MachinesFile& file_;
+  const Survey& survey_;
+  const ApplyPlan& plan_;
+  Fleet& fleet_;
+  Ports& here_;
+  std::mutex inviting_;
+  Json invitation_;
+};
+
+}  // namespace
+
+bool apply_plan(const MachinesFile& file, const Survey& survey, const ApplyPlan& plan, Fleet& fleet,
+                Ports& here) {
+  return Applier(file, survey, plan, fleet, here).run();
+}
+
+void reset_machines(const Survey& survey, Fleet& fleet) {
+  const auto reset = [&](const MachineSpec& spec) {
+    fleet.perform(spec.name, "reset",
+                  [&] { reset_machine(fleet.at(spec), *survey.machine(spec.name).facts); });
+  };
+  fleet.each([&](const MachineSpec& spec, Remote&) {
+    if (!spec.control_plane) reset(spec);
+  });
+  for (auto machine = survey.machines.rbegin(); machine != survey.machines.rend(); ++machine)
+    if (machine->spec.control_plane) reset(machine->spec);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,86 @@
+#include "machines/facts.h"
+
+#include <fmt/format.h>
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "host/probe.h"
+#include "kube/join_command.h"
+#include "kube/kubeconfig.h"
+#include "kube/pod_command.h"
+#include "kubernetes/paths.h"
+#include "kubernetes/ports.h"
+#include "kubernetes/versions.h"
+#include "observe/node.h"
+#include "phases/certs/recover_kubelet.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/reconfigure/draft.h"
+#include "phases/timer_unit.h"
+#include "phases/upgrade/drain.h"
+#include "phases/upgrade/notes.h"
+#include "plan/pods/mounts.h"
+#include "workflow/journal.h"
+
+namespace kcluster {
+namespace {
+
+std::string unfinished_command(const Files& files) {
+  for (const auto command : {Journaled::init, Journaled::join})
+    if (const auto journal = read_journal(files, command); journal && !journal->finished)
+      return command == Journaled::init ? "init" : "join";
+  if (const auto upgrade = read_upgrade(files);
+      upgrade && upgrade->state == BegunUpgrade::State::open)
+    return upgrade->saved.choices.whole ? "upgrade apply" : "upgrade node";
+  return read_drained(files) ? "drain" : "";
+}
+
+void observe_member(const Files& files, MachineFacts& facts) {
+  const auto kubelet = kubelet_identity(files, {});
+  facts.node = kubelet.node;
+  facts.cas = pins_of(kubelet.authorities, paths::kubelet_conf);
+  facts.server = kubelet.server;
+  const auto server = read_pod(files, "kube-apiserver");
+  if (server.is_null()) return;
+  const auto image = string_in(pod_container(server, "kube-apiserver"), "/image");
+  const auto version = Version::parse(image_tag(image.substr(0, image.find('@'))));
+  facts.control_plane = version ? version->text() : image;
+  facts.server = read_kubeconfig(paths::admin_conf, files).server;
+}
+
+}  // namespace
+
+MachineFacts observe_machine(const Files& files, const System& system) {
+  const auto host = system.facts();
+  MachineFacts facts;
+  for (const auto& address : host.addresses)
+    if (!address.loopback) facts.addresses.push_back(address.ip);
+  const std::string installed(trim(system.ask({"sh", "-c", "command -v kcluster"}).out));
+  facts.program =
+      installed.empty() ? "/usr/local/bin/kcluster" : files.resolved(installed).string();
+  facts.same_program = facts.program == host.program;
+  facts.kubelet = kubelet_version(system).value_or("");
+  facts.runtime = !cri_sockets(files).empty();
+  facts.keepalived = files.look(kKeepalived).has_value();
+  facts.unfinished = unfinished_command(files);
+  for (const auto* kind : {"service", "timer"})
+    facts.backup_units +=
+        files.read(fmt::format("{}/{}.{}", paths::systemd_units, etcd_backup_timer, kind))
+            .value_or("");
+  if (files.look(paths::kubelet_conf)) observe_member(files, facts);
+  return facts;
+}
+
+void check_virtual_ip(const std::string& address, const std::string& own, const Ports& observed) {
+  virtual_ip_interface(address, own, observed.system);
+  if (const auto shared = read_virtual_ip(observed.files); shared && shared->address == address)
+    return;
+  // Behind a firewall a machine still answers the ARP request that the connection causes.
+  if (answers_tcp(address, ports::apiserver, Millis(500)) ||
+      !observed.system.ask({"ip", "neighbour", "show", "to", address, "nud", "reachable"})
+           .out.empty())
+    throw Error("the virtual IP " + address + " is already in use",
+                "choose a free address outside the DHCP range", Exit::preflight);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,67 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+#include "config/machines.h"
+#include "machines/login.h"
+#include "machines/remote.h"
+
+namespace kcluster {
+
+/// Gets a machine's progress events, from any thread. Those of a whole action have no subject.
+using MachineEvents = std::function<void(const std::string& machine, const Json& event)>;
+
+/// Runs job(0) … job(count - 1), each on a thread of its own, and throws the first failure.
+void all_at_once(std::size_t count, const std::function<void(std::size_t)>& job);
+
+/// The connections to a file's machines, and what has failed on which.
+class Fleet {
+ public:
+  Fleet(const MachinesFile& file, Login& login, MachineEvents events)
+      : file_(file), login_(login), events_(std::move(events)) {}
+
+  /// Connects at the first use. Also for a machine that is not in the file.
+  Remote& at(const MachineSpec& machine);
+  Remote& at(const std::string& name);
+
+  /// Runs the job for every machine that has not failed, side by side.
+  void each(const std::function<void(const MachineSpec&, Remote&)>& job);
+  /// Whether the job succeeded; else the machine has failed. Only an interruption is thrown.
+  bool attempt_on(const std::string& machine, const std::function<void()>& job);
+  /// The same, shown as one action of that machine.
+  bool perform(const std::string& machine, const std::string& summary,
+               const std::function<void()>& job);
+  void warn(const std::string& machine, const std::string& text) const;
+
+  /// Locks every machine in that user's name, and waits for steps of an earlier run.
+  void lock(const std::string& who);
+
+  std::optional<Finding> failure(const std::string& machine) const;
+  std::vector<Finding> failures() const;
+  /// Throws Error (exit preflight) with these faults and all failures, but for unreachable workers.
+  void refuse_if_unfit(std::vector<Finding> faults = {}) const;
+  /// Throws Error that names every machine that failed.
+  void require_no_failure() const;
+  /// Forgets the failures and their connections, to try again.
+  void retry();
+
+ private:
+  void fail(const std::string& machine, const Error& error);
+
+  const MachinesFile& file_;
+  Login& login_;
+  MachineEvents events_;
+  mutable std::mutex lock_;
+  std::map<std::string, std::unique_ptr<Remote>> remotes_;
+  std::map<std::string, Finding> failures_;
+  std::set<std::string> unreachable_;
+};
+
+}  // namespace kcluster

@@ -1,0 +1,32 @@
+#pragma once
+#include <string>
+
+#include "base/json.h"
+#include "host/clock.h"
+#include "plan/machines/plan.h"
+
+/// `kcluster apply` keeps one ssh connection to each machine, with `kcluster agent` at its other
+/// end. Both are the same build. They exchange lines of JSON: a request {"op": …}, any number of
+/// {"event": …}, then {"result": …} or {"error": …}. Empty lines show that the driver is alive.
+namespace kcluster {
+
+inline constexpr const char* kAgentReady = "kcluster: ready";
+/// On a machine: the copy of kcluster that was sent (templates/start-agent.sh), and other
+/// transfers.
+inline constexpr const char* kAgentCache = "/var/cache/kcluster";
+inline constexpr Seconds kHeartbeat{3};
+/// After this long without a line the agent ends, which frees the machine's lock.
+inline constexpr Seconds kDriverGone{20};
+/// Of a file in one message, in bytes.
+inline constexpr std::size_t kTransferPiece = 1U << 20;
+
+/// Output of programs need not be UTF-8.
+inline std::string message_line(const Json& message) {
+  return message.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet, runtime,
+                                   keepalived, node, cas, server, control_plane, unfinished,
+                                   backup_units)
+
+}  // namespace kcluster

@@ -1,0 +1,222 @@
+#include "machines/survey.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "base/text.h"
+#include "config/syntax.h"
+#include "host/await.h"
+#include "kube/client.h"
+#include "kube/objects.h"
+#include "kubernetes/names.h"
+#include "kubernetes/ports.h"
+#include "manifest/units.h"
+#include "observe/stored_configuration.h"
+#include "phases/network/bridge.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/reconfigure/cluster.h"
+#include "pki/digest.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/documents.h"
+
+namespace kcluster {
+namespace {
+
+constexpr Seconds kClockSkew{5};
+
+/// Whoever was interrupted in a cluster-wide command goes on with it.
+int claim_to_lead(const SeenMachine& machine) {
+  if (!machine.spec.control_plane) return -1;
+  if (machine.facts->unfinished == "upgrade apply") return 3;
+  return machine.is_member() ? 2 : machine.facts->unfinished == "init" ? 1 : 0;
+}
+
+bool is_backup_due(const MachinesFile& file, const SeenMachine& machine) {
+  if (!file.backup || !machine.spec.control_plane) return false;
+  auto command = backup_words(*file.backup);
+  command.insert(command.begin(), machine.facts->program);
+  return machine.facts->backup_units !=
+         backup_service(command) + backup_timer(file.backup->schedule);
+}
+
+void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
+  const auto plan = leader.query({"reconfigure", "plan", "--config=-"}, settings_documents(file));
+  const auto note = [&](const Json& node) {
+    survey.reconfigured[node.at("node")] =
+        join(node.at("restarts").get<std::vector<std::string>>(), ", ");
+  };
+  survey.settings = plan.at("settings");
+  if (!list_in(plan, "/change/files").empty() || !list_in(plan, "/change/objects").empty())
+    note(plan["change"]);
+  for (const auto& node : list_in(plan, "/behind")) note(node);
+}
+
+void read_cluster(const MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
+  const Client api(leader.api(), {&here.clock, Seconds(30)});
+  const auto stored = stored_configuration(api);
+  survey.version = stored.kubernetes_version.text();
+  auto endpoint = parse_host_port(stored.control_plane_endpoint);
+  if (endpoint && endpoint->port.empty())
+    endpoint->port = std::to_string(file.config.init.local_api.bind_port);
+  survey.endpoint = endpoint ? endpoint->text() : "";
+  survey.virtual_ip = shared_virtual_ip(api);
+  for (const auto& node : cluster_nodes(api))
+    survey.nodes[string_in(node, "/metadata/name")] = node;
+  if (file.pod_network != "none" && (file.pod_network == "bridge") != bridge_wanted(api))
+    throw Error("a running cluster cannot change to or from the bridge network",
+                "set `podNetwork: none` to leave its network as it is");
+  if (!file.has_network_manifest()) return;
+  const auto receipt = network_receipt(file, here.files);
+  survey.network_due =
+      value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") != receipt["data"];
+}
+
+/// Before its packages are installed, only the machine itself can be judged.
+bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
+  return check == "Disk" || check == "Clock" ||
+         (spec.control_plane &&
+          (check == "NumCPU" || check == "Mem" || check == "Port" || check == "NetworkRanges"));
+}
+
+void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote& remote) {
+  auto missing = missing_packages(file, machine);
+  std::erase(missing, "keepalived");
+  if (missing.empty() && !machine.spec.control_plane)
+    return require_success(
+        remote.run({"kcluster", "join", "phase", "preflight", "node", "--config=-"},
+                   join_document(file, machine.spec, nullptr)));
+  auto assumed = file;
+  if (std::ranges::count(missing, "containerd") > 0)
+    assumed.documents["InitConfiguration"]["nodeRegistration"]["criSocket"] =
+        "unix:///run/containerd/containerd.sock";
+  const auto report =
+      remote.query({"preflight", "--config=-"}, init_documents(assumed, machine.spec));
+  std::string faults;
+  for (const auto& check : list_in(report, "/checks"))
+    for (const auto& finding : list_in(check, "/findings"))
+      if (finding.at("weight") == "error" &&
+          (missing.empty() || is_about_hardware(check.at("name"), machine.spec)))
+        faults += fmt::format("\n  {}: {}; {}", string_in(finding, "/name"),
+                              string_in(finding, "/what"), string_in(finding, "/remedy"));
+  if (!faults.empty()) throw Error("preflight failed" + faults, kIgnoreInFile);
+}
+
+/// Between members, the cluster's health says more.
+void check_ports(const MachinesFile& file, const Survey& survey, const SeenMachine& from,
+                 Remote& remote) {
+  Json targets = Json::array();
+  for (const auto& to : survey.machines) {
+    if (!to.facts || &to == &from || (to.is_member() && from.is_member())) continue;
+    const auto add = [&](unsigned port) {
+      targets.push_back({{"name", to.spec.name}, {"address", to.spec.address}, {"port", port}});
+    };
+    if (to.spec.control_plane) add(file.config.init.local_api.bind_port);
+    if (from.spec.control_plane) add(ports::kubelet);
+    if (!from.spec.control_plane || !to.spec.control_plane || file.config.cluster.external_etcd)
+      continue;
+    add(ports::etcd_client);
+    add(ports::etcd_peer);
+  }
+  std::vector<std::string> blocked;
+  for (const auto& target : remote.call("probe", {{"targets", targets}}))
+    blocked.push_back(string_in(target, "/name") + " port " + target.at("port").dump());
+  if (!blocked.empty())
+    throw Error("it cannot reach " + join(blocked, ", "),
+                "open these TCP ports in the firewalls between them");
+}
+
+/// Only as much as the time of the call cannot explain.
+Millis clock_offset(Remote& remote, const Clock& clock) {
+  const auto before = clock.now();
+  const Time there(Millis(remote.call("time").get<std::int64_t>()));
+  return std::chrono::duration_cast<Millis>(
+      there - std::clamp(there, before, std::max(before, clock.now())));
+}
+
+void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
+                   Remote& remote) {
+  if (!machine.is_member() && machine.facts->unfinished.empty())
+    run_preflight(file, machine, remote);
+  check_ports(file, survey, machine, remote);
+  if (machine.spec.control_plane && !file.virtual_ip.empty())
+    remote.call("virtual-ip",
+                {{"address", file.virtual_ip},
+                 {"own", machine.spec.address},
+                 {"new", machine.spec.name == survey.leader && survey.virtual_ip.empty()}});
+  if (machine.backup_due &&
+      remote.run({"systemd-analyze", "calendar", "--", file.backup->schedule}).exit != 0)
+    throw Error("invalid backup.schedule \"" + file.backup->schedule + "\"",
+                "use one such as daily; see systemd.time(7)");
+}
+
+}  // namespace
+
+std::vector<std::string> backup_words(const BackupSchedule& backup) {
+  return {"etcd",  "backup", backup.directory,           "--progress",
+          "lines", "--keep", std::to_string(backup.keep)};
+}
+
+Json network_receipt(const MachinesFile& file, const Files& files) {
+  return config_map(
+      names::kube_system, "kcluster-apply",
+      {{"podNetwork", "sha256:" + hex(sha256(files.read(file.pod_network).value_or("")))}});
+}
+
+std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) {
+  std::vector<Millis> sorted;
+  for (const auto& entry : offsets) sorted.push_back(entry.second);
+  std::sort(sorted.begin(), sorted.end());
+  std::vector<Finding> faults;
+  for (const auto& [name, offset] : offsets)
+    if (const auto skew = offset - sorted[sorted.size() / 2]; std::chrono::abs(skew) > kClockSkew)
+      faults.push_back(
+          {Finding::Weight::error, name, "",
+           fmt::format("its clock is {} {} the others", in_words(std::chrono::abs(skew)),
+                       skew > Millis(0) ? "ahead of" : "behind"),
+           "on every machine: timedatectl set-ntp true"});
+  return faults;
+}
+
+Survey survey_machines(const MachinesFile& file, Fleet& fleet) {
+  Survey survey;
+  for (const auto& spec : file.machines) survey.machines.push_back({spec});
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    machine.facts = remote.facts();
+    machine.backup_due = is_backup_due(file, machine);
+  });
+  fleet.refuse_if_unfit();
+  const auto& leader = *std::ranges::max_element(survey.machines, {}, claim_to_lead);
+  survey.leader = leader.spec.name;
+  survey.exists = leader.is_member();
+  return survey;
+}
+
+void survey_cluster(const MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
+                    const Ports& here, Survey& survey) {
+  fleet.refuse_if_unfit(identity_faults(survey));
+  survey.network_due = file.has_network_manifest();
+  if (survey.exists)
+    fleet.attempt_on(survey.leader,
+                     [&] { read_cluster(file, fleet.at(survey.leader), here, survey); });
+  fleet.refuse_if_unfit();
+  fleet.refuse_if_unfit(apply_faults(file, survey, choices));
+
+  std::mutex lock;
+  std::map<std::string, Millis> offsets;
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    const auto& machine = survey.machine(spec.name);
+    check_machine(file, survey, machine, remote);
+    // settings come before an upgrade, so an unfinished one has them already
+    if (survey.exists && spec.name == survey.leader &&
+        !machine.facts->unfinished.starts_with("upgrade"))
+      plan_settings(file, remote, survey);
+    const auto offset = clock_offset(remote, here.clock);
+    const std::lock_guard held(lock);
+    offsets[spec.name] = offset;
+  });
+  fleet.refuse_if_unfit(clock_faults(offsets));
+}
+
+}  // namespace kcluster

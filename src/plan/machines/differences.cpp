@@ -1,0 +1,186 @@
+#include "plan/machines/differences.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "base/text.h"
+#include "kubernetes/names.h"
+#include "plan/endpoint.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kApplied = "/metadata/annotations/kcluster~1applied";
+
+Finding fault(const std::string& subject, const std::string& what, const std::string& remedy) {
+  return {Finding::Weight::error, subject, "", what, remedy};
+}
+
+bool has_taint(const Json& taints, const Json& taint) {
+  return std::any_of(taints.begin(), taints.end(), [&](const Json& each) {
+    return string_in(each, "/key") == string_in(taint, "/key") &&
+           string_in(each, "/effect") == string_in(taint, "/effect");
+  });
+}
+
+void replace_taints(const Json& before, const Json& wanted, Json& node) {
+  const auto present = list_in(node, "/spec/taints");
+  Json taints = Json::array();
+  for (const auto& taint : present)
+    if (std::count(wanted.begin(), wanted.end(), taint) > 0 ||
+        (!has_taint(before, taint) && !has_taint(wanted, taint)))
+      taints.push_back(taint);
+  for (const auto& taint : wanted)
+    if (!has_taint(taints, taint)) taints.push_back(taint);
+  if (taints != present) node["spec"]["taints"] = taints;
+}
+
+std::optional<Finding> identity_fault(const SeenMachine& machine,
+                                      const std::vector<std::string>& cas) {
+  const auto& spec = machine.spec;
+  const auto& facts = *machine.facts;
+  if (std::ranges::count(facts.addresses, spec.address) == 0)
+    return fault(spec.name, spec.address + " is not an address of this machine",
+                 "use one of " + join(facts.addresses, ", ") +
+                     "; an address only for ssh goes into ssh.host");
+  if (facts.node.empty()) return std::nullopt;
+  if (std::ranges::find_first_of(facts.cas, cas) == facts.cas.end())
+    return fault(spec.name,
+                 fmt::format("it is node {} of another cluster, at {}", facts.node, facts.server),
+                 "check its address, or run `kcluster reset` there");
+  if (facts.node != spec.name)
+    return fault(spec.name, "it is registered as " + facts.node,
+                 "use that name: nodes cannot be renamed");
+  if (machine.is_member() && spec.control_plane == facts.control_plane.empty())
+    return fault(spec.name, "it has the other role",
+                 "remove it from the file, apply with --prune, then add it with its new role");
+  return std::nullopt;
+}
+
+void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
+                   std::vector<Finding>& faults) {
+  const auto& name = machine.spec.name;
+  if (machine.is_member() && !survey.nodes.contains(name))
+    return faults.push_back(fault(name, "its node was removed from the cluster",
+                                  "run `kcluster reset` there, and it joins again"));
+  if (!machine.is_member() && machine.facts->unfinished.empty() && survey.nodes.contains(name))
+    faults.push_back(
+        fault(name, "the cluster has a node of this name, but this machine is in no cluster",
+              "if it was reinstalled, on a control plane: kcluster node remove " + name));
+  if (file.install_packages) return;
+  auto missing = missing_packages(file, machine);
+  if (machine.is_member() && machine.facts->kubelet != file.version() &&
+      running_kubelet(survey, machine) != file.version())
+    missing.emplace_back("kubelet");
+  std::ranges::replace(missing, std::string("kubelet"), "kubelet " + file.version());
+  if (!missing.empty())
+    faults.push_back(
+        fault(name, "it lacks " + join(missing, ", "), "install that, or set `install: packages`"));
+}
+
+void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<Finding>& faults) {
+  const auto wanted = *Version::parse(file.version()),
+             running = Version::parse(survey.version).value_or(wanted);
+  if (wanted < running)
+    faults.push_back(fault(
+        "kubernetesVersion", "the cluster already runs " + survey.version,
+        "set that version; to undo an upgrade, on each control plane: kcluster upgrade rollback"));
+  if (wanted.minor > running.minor + 1)
+    faults.push_back(fault("kubernetesVersion", "it skips a minor version after " + survey.version,
+                           fmt::format("apply v1.{} first", running.minor + 1)));
+  if (!survey.endpoint.empty() && !file.endpoint().empty() &&
+      (survey.endpoint != file.endpoint() || survey.virtual_ip != file.virtual_ip))
+    faults.push_back(fault(
+        "endpoint",
+        "the cluster's is " + survey.endpoint + (survey.virtual_ip.empty() ? "" : ", a virtual IP"),
+        "write that into the file, or change it on every node: kcluster reconfigure endpoint"));
+}
+
+}  // namespace
+
+std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine) {
+  std::vector<std::string> missing;
+  const auto& socket = file.config.init.node.cri_socket;
+  const bool containerd = socket.empty() || socket.ends_with("/run/containerd/containerd.sock");
+  if (!machine.is_member() && !machine.facts->runtime && containerd)
+    missing.emplace_back("containerd");
+  if (!machine.is_member() && machine.facts->kubelet != file.version())
+    missing.emplace_back("kubelet");
+  if (machine.spec.control_plane && !file.virtual_ip.empty() && !machine.facts->keepalived)
+    missing.emplace_back("keepalived");
+  return missing;
+}
+
+std::string running_kubelet(const Survey& survey, const SeenMachine& machine) {
+  return string_in(survey.nodes.at(machine.spec.name), "/status/nodeInfo/kubeletVersion");
+}
+
+std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey) {
+  std::vector<std::string> unlisted;
+  for (const auto& node : survey.nodes)
+    if (std::ranges::count(file.machines, node.first, &MachineSpec::name) == 0)
+      unlisted.push_back(node.first);
+  return unlisted;
+}
+
+std::string internal_address(const Json& node) {
+  const auto* internal = of_type(list_in(node, "/status/addresses"), "InternalIP");
+  const auto ip = parse_ip(internal ? string_in(*internal, "/address") : "");
+  return ip ? ip->text() : "";
+}
+
+Json applied_marks(const Json& node) {
+  return Json::parse(string_in(node, kApplied), nullptr, false);
+}
+
+Json marked_node(Json node, const MachineSpec& spec) {
+  const auto before = applied_marks(node);
+  if (!before.is_object() && spec.labels.empty() && spec.taints.is_null()) return node;
+  auto& labels = node["metadata"]["labels"];
+  labels.update(spec.labels);
+  for (const auto& [key, value] : value_in(before, "/labels").items())
+    if (!spec.labels.contains(key)) labels.erase(key);
+
+  Json usual = Json::array();
+  if (spec.control_plane)
+    usual.push_back({{"key", names::control_plane_label}, {"effect", "NoSchedule"}});
+  const auto& old = value_in(before, "/taints");
+  if (old.is_array() || spec.taints.is_array())
+    replace_taints(old.is_array() ? old : usual, spec.taints.is_array() ? spec.taints : usual,
+                   node);
+  node[Json::json_pointer(kApplied)] =
+      Json{{"labels", spec.labels}, {"taints", spec.taints}}.dump();
+  return node;
+}
+
+std::vector<Finding> identity_faults(const Survey& survey) {
+  const auto& cas = survey.machine(survey.leader).facts->cas;
+  std::vector<Finding> faults;
+  for (const auto& machine : survey.machines)
+    if (const auto found = machine.facts ? identity_fault(machine, cas) : std::nullopt)
+      faults.push_back(*found);
+  return faults;
+}
+
+std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
+                                  const ApplyChoices& choices) {
+  std::vector<Finding> faults;
+  if (survey.exists) check_cluster(file, survey, faults);
+  if (!faults.empty()) return faults;
+  for (const auto& machine : survey.machines)
+    if (machine.facts) check_machine(file, survey, machine, faults);
+  for (const auto& name : unlisted_nodes(file, survey)) {
+    const auto& node = survey.nodes.at(name);
+    if (choices.prune && !survey.endpoint.empty() &&
+        internal_address(node) == endpoint_host(survey.endpoint))
+      faults.push_back(fault(name, "its address is the cluster's endpoint",
+                             "keep it, or first run on every node: kcluster reconfigure endpoint"));
+    if (survey.version != file.version())
+      faults.push_back(fault(name, "it is not in the file, so the upgrade would leave it behind",
+                             "add it, or remove it with --prune before you raise the version"));
+  }
+  return faults;
+}
+
+}  // namespace kcluster

@@ -1,0 +1,31 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "config/machines.h"
+#include "plan/machines/plan.h"
+
+/// Where machines and their Nodes differ from the file.
+namespace kcluster {
+
+/// Of "containerd", "kubelet" and "keepalived". A member's kubelet is replaced later, drained.
+std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine);
+/// The version that the machine's Node reports.
+std::string running_kubelet(const Survey& survey, const SeenMachine& machine);
+std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey);
+/// "" unless the Node has a valid one.
+std::string internal_address(const Json& node);
+
+/// The Node with the file's labels and taints. An annotation remembers them, so that those which
+/// leave the file are removed and all others stay.
+Json marked_node(Json node, const MachineSpec& spec);
+/// That annotation: labels and taints.
+Json applied_marks(const Json& node);
+
+/// Machines that are not what the file calls them, or are of another cluster than the leader.
+std::vector<Finding> identity_faults(const Survey& survey);
+/// What else the file asks for that cannot be done.
+std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
+                                  const ApplyChoices& choices);
+
+}  // namespace kcluster

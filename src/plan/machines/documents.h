@@ -1,0 +1,23 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "config/join.h"
+#include "config/machines.h"
+
+/// The configuration files that `kcluster apply` feeds to commands on the machines.
+namespace kcluster {
+
+std::string init_documents(const MachinesFile& file, const MachineSpec& machine);
+/// `invitation`: what `kcluster join-command -o json` printed; the text is a secret then. Null
+/// gives one that only serves the checks that need no cluster.
+std::string join_document(const MachinesFile& file, const MachineSpec& machine,
+                          const Json& invitation);
+/// For `kcluster reconfigure`: without version and endpoint, which other steps change.
+std::string settings_documents(const MachinesFile& file);
+
+/// The file of a cluster that exists. `machines`: its Machines document so far.
+std::string describe_cluster(Json machines, const std::vector<Json>& nodes, const Json& settings,
+                             const JoinConfiguration& member);
+
+}  // namespace kcluster

@@ -1,0 +1,186 @@
+#include "plan/machines/plan.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "base/error.h"
+#include "base/text.h"
+#include "plan/machines/differences.h"
+
+namespace kcluster {
+namespace {
+
+using Do = MachineAction::Kind;
+using Lane = std::vector<MachineAction>;
+
+class Planner {
+ public:
+  Planner(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices)
+      : file_(file), survey_(survey), choices_(choices), version_(file.version()) {
+    for (const auto& machine : survey.machines)
+      if (machine.facts) reached_.push_back(machine);
+    std::stable_partition(reached_.begin(), reached_.end(),
+                          [&](const auto& each) { return each.spec.name == survey.leader; });
+  }
+
+  ApplyPlan plan() {
+    side_by_side(&Planner::prepare);
+    if (!survey_.exists) add({{{{Do::init, survey_.leader, "create the cluster, " + version_}}}});
+    rolling(&Planner::reconfigure);
+    rolling(&Planner::endpoint);
+    rolling(&Planner::upgrade_control_plane);
+    rolling(&Planner::upgrade_kubelet);
+    joins();
+    side_by_side(&Planner::complete);
+    removals();
+    plan_.force = choices_.force;
+    return plan_;
+  }
+
+ private:
+  using Rule = Lane (Planner::*)(const SeenMachine&) const;
+
+  void add(ApplyStage stage) {
+    std::erase_if(stage.lanes, [](const Lane& lane) { return lane.empty(); });
+    if (!stage.lanes.empty()) plan_.stages.push_back(std::move(stage));
+  }
+
+  void side_by_side(Rule rule) {
+    ApplyStage stage;
+    for (const auto& machine : reached_) stage.lanes.push_back((this->*rule)(machine));
+    add(stage);
+  }
+
+  /// Members only: control planes one by one, then workers in batches.
+  void rolling(Rule rule) {
+    const auto workers = std::ranges::count(file_.machines, false, &MachineSpec::control_plane);
+    const auto size = batch_size(choices_.batch, static_cast<std::size_t>(workers));
+    std::vector<Lane> batch;
+    for (const auto& machine : reached_) {
+      if (auto lane = machine.is_member() ? (this->*rule)(machine) : Lane(); !lane.empty())
+        batch.push_back(lane);
+      if (machine.spec.control_plane || batch.size() == size) add({std::exchange(batch, {}), true});
+    }
+    add({batch, true});
+  }
+
+  Lane prepare(const SeenMachine& machine) const {
+    const auto& name = machine.spec.name;
+    Lane lane;
+    if (!machine.facts->same_program)
+      lane.push_back({Do::send_program, name, "install kcluster as " + machine.facts->program});
+    if (const auto missing = missing_packages(file_, machine); !missing.empty())
+      lane.push_back({Do::install, name, "install " + join(missing, ", ")});
+    if (!file_.bundle.empty() && (!machine.is_member() || !upgrade_kubelet(machine).empty()))
+      lane.push_back({Do::load_bundle, name, "load the bundle's images"});
+    return lane;
+  }
+
+  Lane reconfigure(const SeenMachine& machine) const {
+    const auto& name = machine.spec.name;
+    const auto due = survey_.reconfigured.find(name);
+    if (due == survey_.reconfigured.end()) return {};
+    return {{name == survey_.leader ? Do::reconfigure : Do::follow, name,
+             "apply the changed settings", due->second}};
+  }
+
+  Lane endpoint(const SeenMachine& machine) const {
+    const auto wanted = file_.endpoint();
+    if (wanted.empty() ||
+        (machine.facts->server == "https://" + wanted && !survey_.endpoint.empty()))
+      return {};
+    return {{Do::endpoint, machine.spec.name, "use the endpoint " + wanted,
+             machine.spec.control_plane ? "kube-proxy" : "kubelet"}};
+  }
+
+  Lane upgrade_control_plane(const SeenMachine& machine) const {
+    const auto& facts = *machine.facts;
+    const bool first = facts.unfinished == "upgrade apply" ||
+                       (machine.spec.name == survey_.leader && survey_.version != version_);
+    if (!machine.spec.control_plane ||
+        (!first && facts.control_plane == version_ && facts.unfinished != "upgrade node"))
+      return {};
+    return {{first ? Do::upgrade : Do::upgrade_node, machine.spec.name,
+             "upgrade the control plane to " + version_, "etcd, control plane"}};
+  }
+
+  Lane upgrade_kubelet(const SeenMachine& machine) const {
+    if (running_kubelet(survey_, machine) == version_ && machine.facts->unfinished != "drain")
+      return {};
+    return {{Do::upgrade_kubelet, machine.spec.name, "drain, upgrade the kubelet to " + version_,
+             "kubelet, pods"}};
+  }
+
+  /// etcd takes one learner at a time, so the control planes share a lane.
+  void joins() {
+    ApplyStage stage{{Lane()}};
+    for (const auto& machine : reached_) {
+      if (machine.is_member() || machine.spec.name == survey_.leader) continue;
+      if (machine.spec.control_plane)
+        stage.lanes.front().push_back({Do::join, machine.spec.name, "join as a control plane"});
+      else
+        stage.lanes.push_back({{Do::join, machine.spec.name, "join as a worker"}});
+    }
+    add(stage);
+  }
+
+  Lane complete(const SeenMachine& machine) const {
+    const auto& spec = machine.spec;
+    Lane lane;
+    if (spec.name == survey_.leader && survey_.network_due)
+      lane.push_back({Do::pod_network, spec.name, "apply " + file_.pod_network});
+    const auto node = machine.is_member() ? survey_.nodes.at(spec.name) : Json::object();
+    if (marked_node(node, spec) != node)
+      lane.push_back({Do::mark, spec.name, "set labels and taints"});
+    if (machine.backup_due)
+      lane.push_back({Do::backup_timer, spec.name, "schedule backups: " + file_.backup->schedule});
+    return lane;
+  }
+
+  void removals() {
+    for (const auto& name : unlisted_nodes(file_, survey_)) {
+      if (choices_.prune)
+        add({{{{Do::remove, name, "drain, remove from the cluster, reset", "pods"}}}, true});
+      else
+        plan_.unlisted.push_back(name);
+    }
+  }
+
+  const MachinesFile& file_;
+  const Survey& survey_;
+  const ApplyChoices& choices_;
+  std::string version_;
+  std::vector<SeenMachine> reached_;  ///< the leader first
+  ApplyPlan plan_;
+};
+
+}  // namespace
+
+const SeenMachine& Survey::machine(const std::string& name) const {
+  return *std::ranges::find_if(machines,
+                               [&](const SeenMachine& each) { return each.spec.name == name; });
+}
+
+std::vector<MachineAction> ApplyPlan::actions() const {
+  std::vector<MachineAction> all;
+  for (const auto& stage : stages)
+    for (const auto& lane : stage.lanes) all.insert(all.end(), lane.begin(), lane.end());
+  return all;
+}
+
+std::size_t batch_size(const std::string& batch, std::size_t workers) {
+  std::size_t number = 0;
+  const std::string_view unit =
+      std::from_chars(batch.data(), batch.data() + batch.size(), number).ptr;
+  if (number > 0 && unit.empty()) return number;
+  if (number > 0 && number <= 100 && unit == "%")
+    return std::max<std::size_t>(1, workers * number / 100);
+  throw Error("invalid --batch \"" + batch + "\"",
+              "use a number of workers such as 2, or a share such as 10%", Exit::usage);
+}
+
+ApplyPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices) {
+  return Planner(file, survey, choices).plan();
+}
+
+}  // namespace kcluster

@@ -1,0 +1,100 @@
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "config/machines.h"
+
+namespace kcluster {
+
+/// What a machine says of itself.
+struct MachineFacts {
+  std::vector<std::string> addresses;
+  std::string program;  ///< where its kcluster is, or belongs
+  bool same_program = false;
+  std::string kubelet;  ///< the installed version; "": none
+  bool runtime = false, keepalived = false;
+  std::string node;              ///< its registered name; "": it is in no cluster
+  std::vector<std::string> cas;  ///< pins of its cluster's CAs
+  std::string server;            ///< at which it reaches its cluster
+  std::string control_plane;     ///< the version of its API server; "": it has none
+  std::string unfinished;        ///< "init", "join", "upgrade apply", "upgrade node", "drain" or ""
+  std::string backup_units;      ///< the text of the backup's service and timer
+};
+
+struct SeenMachine {
+  MachineSpec spec;
+  std::optional<MachineFacts> facts;  ///< nullopt: unreachable
+  bool backup_due = false;
+
+  bool is_member() const {
+    return facts && !facts->node.empty() && facts->unfinished != "init" &&
+           facts->unfinished != "join";
+  }
+};
+
+/// The machines of a file and their cluster.
+struct Survey {
+  std::vector<SeenMachine> machines;
+  std::string leader;  ///< the control plane through which the cluster is managed
+  bool exists = false;
+  std::string version, endpoint, virtual_ip;
+  std::map<std::string, Json> nodes;
+  bool network_due = false;
+  /// Of `kcluster reconfigure plan`: the settings that change, and what restarts on which node.
+  Json settings = Json::array();
+  std::map<std::string, std::string> reconfigured;
+
+  /// It must be in the file.
+  const SeenMachine& machine(const std::string& name) const;
+};
+
+struct MachineAction {
+  enum class Kind {
+    send_program,
+    install,
+    load_bundle,
+    init,
+    reconfigure,
+    follow,
+    endpoint,
+    upgrade,
+    upgrade_node,
+    upgrade_kubelet,
+    join,
+    pod_network,
+    mark,
+    backup_timer,
+    remove
+  };
+  Kind kind;
+  std::string machine, summary, restarts;
+};
+
+/// Lanes run side by side, the actions of a lane in order.
+struct ApplyStage {
+  std::vector<std::vector<MachineAction>> lanes;
+  bool disruptive =
+      false;  ///< any failure ends the run, and the cluster must be healthy afterwards
+};
+
+struct ApplyPlan {
+  std::vector<ApplyStage> stages;
+  std::vector<std::string> unlisted;  ///< nodes that are not in the file, and stay
+  bool force = false;                 ///< drains also evict pods without a controller
+
+  std::vector<MachineAction> actions() const;
+};
+
+struct ApplyChoices {
+  std::string batch = "10%";  ///< of the workers, or a number
+  bool prune = false, force = false;
+};
+
+/// At least 1. Throws Error (exit usage) for an invalid --batch.
+std::size_t batch_size(const std::string& batch, std::size_t workers);
+
+ApplyPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices);
+
+}  // namespace kcluster

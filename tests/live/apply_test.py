@@ -1,0 +1,359 @@
+"""`kcluster apply` over real sshd, as an ordinary user with sudo."""
+
+import json
+import os
+import signal
+import subprocess
+import unittest
+from contextlib import contextmanager
+from itertools import pairwise
+
+from extent import long
+from kclab import network
+from kclab.cluster import Cluster
+from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.seed import bring_images, bring_programs
+from kclab.settings import CONTROL, CONTROL_PLANES
+from kclab.shell import run, wait
+from kclab.systems import BARE, System
+from live import package_server
+from live.changes import kcluster, process, result, sh
+from live.clusters import own_lab
+from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site
+from live.strike import at_phase, strike
+
+WORKERS = ("cka-worker1", "cka-worker2")
+EVENTS = ["kcluster", *APPLY, "--progress=json"]
+SUDOERS = "/etc/sudoers.d/ubuntu"
+KEYS = "/home/ubuntu/.ssh/authorized_keys"
+UNAME = "/usr/local/bin/uname"
+# What is done to a worker, how it is undone, and what the error says.
+FAULTS = (
+    (f"mv {KEYS} /root", f"mv /root/authorized_keys {KEYS}", "ssh login was refused"),
+    ("mv /usr/bin/sudo /root", "mv /root/sudo /usr/bin", "sudo is not installed"),
+    (f"mv {SUDOERS} /root", f"mv /root/ubuntu {SUDOERS}", "sudo asks for a password"),
+    (f"echo 'echo aarch64' >{UNAME}; chmod +x {UNAME}", f"rm {UNAME}", "it is arm64"),
+    (
+        "printf 'FAKETIME=+10m\\nLD_PRELOAD=%s\\n' /usr/lib/*/faketime/libfaketimeMT.so.1 >/etc/clock;"
+        "echo Defaults env_file=/etc/clock >/etc/sudoers.d/clock",
+        "rm /etc/sudoers.d/clock",
+        "ahead of the others",
+    ),
+    ("iptables -A INPUT -p tcp --dport 10250 -j DROP", "iptables -F INPUT", "cannot reach cka-worker1 port 10250"),
+    ("sysctl net.ipv4.ip_forward=0", "sysctl net.ipv4.ip_forward=1", "ip_forward"),
+)
+
+
+def cable(node, state):
+    run(["ip", "-netns", node.switch, "link", "set", network.port(node.address), state]).check()
+
+
+@contextmanager
+def spoiled(node, spoil, repair):
+    sh(node, spoil)
+    try:
+        yield
+    finally:
+        sh(node, repair)
+
+
+def on_terminal(node, words, answers):
+    """Types each answer after its prompt; the exit code, and all that the terminal showed."""
+    argv = node.command(["script", "--quiet", "--return", "--command", " ".join(words), "/dev/null"])
+    with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0) as program:
+        shown = recent = ""
+        while piece := os.read(program.stdout.fileno(), 65536).decode(errors="replace"):
+            shown, recent = shown + piece, recent + piece
+            for prompt, answer in answers.items():
+                if prompt in recent:
+                    program.stdin.write(answer.encode())
+                    recent = ""
+        return program.wait(), shown
+
+
+class Applying(unittest.TestCase):
+    def assert_refused(self, says, words=APPLY):
+        refused = self.site.run(*words)
+        self.assertIn(says, refused.err)
+        self.assertEqual((refused.code, refused.err.count("\n  [ERROR]")), (2, 1), refused.err)
+
+    def assert_ready(self, version=CURRENT):
+        nodes = result(self.site.nodes[0], "status")["nodes"]
+        found = {node["name"]: (node["ready"], node["cordoned"], node["version"]) for node in nodes}
+        self.assertEqual(found, dict.fromkeys(self.site.machines, (True, False, version)))
+
+    def node(self, name):
+        return json.loads(self.site.cluster.kubectl("get", "node", name, "-o", "json").check().out)
+
+
+class Apply(Applying):
+    @classmethod
+    def setUpClass(cls):
+        cls.site = Site(own_lab(cls, "liveapply"), (CONTROL, *WORKERS))
+        cls.laptop = cls.site.laptop
+        cls.control, cls.worker, cls.other = cls.site.nodes
+
+    def test_0_each_fault_gets_one_error_and_nothing_is_changed(self):
+        self.assertIn("host key is not known", self.site.run(*APPLY[:-1]).err)
+        for spoil, repair, says in FAULTS:
+            with self.subTest(says), spoiled(self.worker, spoil, repair):
+                self.assert_refused(says)
+        for part, key, value, says in (
+            (self.site.machines[self.worker.name], "ssh", {"host": "nowhere.invalid"}, "host name is unknown"),
+            (self.site.document, "endpoint", {"virtualIP": self.laptop.address}, "already in use"),
+        ):
+            part[key] = value
+            with self.subTest(says):
+                self.assert_refused(says)
+            del part[key]
+        self.assertIn("create the cluster", self.site.run(*APPLY, "--dry-run").check().out)
+        for node in self.site.nodes:
+            self.assertEqual(
+                node.exec(["ls", "/usr/local/bin/kcluster", "/var/lib/kcluster", "/etc/kubernetes"]).out, ""
+            )
+
+    def test_1_from_nothing_to_ready_with_one_prompt_for_the_plan_and_one_for_sudo(self):
+        password = "c0rrect-h0rse"
+        for node in (self.control, self.worker):
+            node.exec(["chpasswd"], f"ubuntu:{password}".encode()).check()
+            sh(node, f"sed -i s/NOPASSWD/PASSWD/ {SUDOERS}")
+            self.addCleanup(sh, node, f"sed -i s/PASSWD/NOPASSWD/ {SUDOERS}")
+        sh(self.laptop, "rm -f /root/.ssh/known_hosts")
+        self.site.document["backup"] = {"keep": 3}
+        self.site.write()
+        answers = {"(yes/no": "yes\n", "sudo password": f"{password}\n", "[y/N]": "y\n"}
+        code, shown = on_terminal(self.laptop, ["kcluster", "apply", "-f", FILE], answers)
+        self.assertEqual(code, 0, shown[-3000:])
+        self.assertEqual([shown.count(each) for each in (*answers, password)], [3, 1, 1, 0])
+        self.assertRegex(shown, r"cka-control +\d+ s +create the cluster.*\[wait-control-plane\]")
+        self.assert_ready()
+        logs = sh(self.control, "journalctl; cat /var/log/kcluster/*") + sh(
+            self.worker, "journalctl -t sudo -t systemd"
+        )
+        self.assertNotRegex(logs, rf"{password}|\b[a-z0-9]{{6}}\.[a-z0-9]{{16}}\b")
+        self.worker.exec(
+            ["kubectl", "--kubeconfig=/dev/stdin", "get", "--raw=/api"], self.laptop.read(".kube/config")
+        ).check()
+        sh(self.control, "systemctl is-active kcluster-etcd-backup.timer")
+
+    def test_2_again_there_are_no_changes(self):
+        self.assertEqual(self.site.run(*APPLY).check().out, "no changes\n")
+
+    def test_3_labels_and_taints_follow_the_file(self):
+        machine, taint = self.site.machines[self.worker.name], {"key": "batch", "effect": "NoSchedule"}
+        for labels, taints in (({"disk": "ssd"}, [taint]), ({}, None)):
+            machine.update(labels=labels, taints=taints)
+            self.assertEqual(self.site.apply(), ["cka-worker1: set labels and taints"])
+            node = self.node(self.worker.name)
+            self.assertEqual(
+                (node["metadata"]["labels"].get("disk"), node["spec"].get("taints")), (labels.get("disk"), taints)
+            )
+
+    def test_4_other_commands_show_one_table_over_all_machines(self):
+        self.site.cluster.wait_settled()
+        for words, row in (
+            (["status"], "Ready"),
+            (["doctor"], "(healthy|risk)"),
+            (["certs", "check-expiration"], r"ca\.crt"),
+        ):
+            table = kcluster(self.laptop, *words, "-f", FILE).check().out
+            for name in self.site.machines:
+                self.assertRegex(table, f"(?m)^{name} .*{row}")
+            result(self.laptop, *words, "--file", FILE)
+        done = kcluster(
+            self.laptop, "exec", "-f", FILE, "--", "sh", "-c", "echo \"$(id -un) 'a b'\"; test -d /var/lib/etcd/member"
+        )
+        self.assertRegex(done.out, "cka-control +0 +root 'a b'\ncka-worker1 +1 ")
+        self.assertIn("failed on cka-worker1, cka-worker2", done.err)
+        sh(self.laptop, "umask 077; head -c 32 /dev/urandom >key")
+        result(self.laptop, "etcd", "backup", "saved", "--file", FILE, "--encrypt", "--key-file=key")
+        sh(self.laptop, "kcluster etcd verify saved --key-file=key")
+        wait("the end of its copy", 10, lambda: "backup" not in self.control.exec(["find", "/var/cache/kcluster"]).out)
+        with subprocess.Popen(self.laptop.command(["kcluster", "exec", "-f", FILE, "--", "sleep", "999"])):
+            wait("the command", 30, lambda: self.worker.exec(["pgrep", "-x", "sleep"]).ok)
+            sh(self.laptop, "pkill -INT -x kcluster")
+        wait("its end after Ctrl-C", 30, lambda: not self.worker.exec(["pgrep", "-x", "sleep"]).ok)
+        for node, flags in ((self.laptop, f"-f {FILE}"), (self.control, "")):
+            self.assertEqual(sh(node, f"kcluster status --watch {flags} | grep -c -m 2 '^cka-worker1 .*Ready'"), "2\n")
+
+    def test_5_a_second_person_is_told_and_ctrl_c_says_what_goes_on(self):
+        def second_person(event):
+            if at_phase("swap")(event):
+                self.assertRegex(
+                    kcluster(self.laptop, *APPLY).err, r"@laptop \(kcluster apply\) has been working .* since 20"
+                )
+            return at_phase("swap")(event)
+
+        self.site.settings = "apiServer: {extraArgs: [{name: audit-log-maxage, value: '30'}]}"
+        self.assertRegex(self.site.run(*APPLY, "--dry-run").check().out, "audit-log-maxage +not set +30")
+        struck = strike(self.laptop, EVENTS, second_person, signal.SIGINT)
+        self.assertEqual(struck.code, 130, struck.words)
+        self.assertIn("goes on without this command: cka-control", "".join(struck.words))
+        self.assertEqual(self.site.apply(), [])
+        self.assertIn("--audit-log-maxage=30", process(self.control, "kube-apiserver"))
+
+    def test_6_a_machine_that_left_the_file_is_only_removed_with_prune(self):
+        del self.site.machines[self.other.name]
+        self.assertIn("not in the file: cka-worker2", self.site.run(*APPLY).check().out)
+        self.site.apply("--prune")
+        self.assert_ready()
+        sh(self.other, "test ! -e /etc/kubernetes/kubelet.conf")
+
+    def test_7_a_worker_whose_network_is_cut_is_brought_in_by_the_next_run(self):
+        self.site.enlist(self.other)
+        self.site.write()
+        struck = strike(self.laptop, EVENTS, lambda event: at_phase("discovery")(event) and cable(self.other, "down"))
+        self.assertIn("cka-worker2: the connection was lost", "".join(struck.words))
+        self.site.machines[self.worker.name]["labels"] = {"meanwhile": "yes"}
+        others = self.site.run(*APPLY)
+        self.assertEqual(others.code, 1, others.err)
+        self.assertIn("cka-worker2: it is unreachable", others.err)
+        self.assertIn("meanwhile", self.node(self.worker.name)["metadata"]["labels"])
+        cable(self.other, "up")
+        self.site.apply()
+        self.site.cluster.wait_ready()
+        self.assert_ready()
+
+    def test_8_the_cluster_gets_a_virtual_ip_and_a_control_plane_comes_and_goes(self):
+        self.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
+        second = self.site.add("cka-control2")
+        self.site.apply("--batch=100%")
+        self.assert_ready()
+        sh(second, "systemctl is-active kcluster-virtual-ip")
+        self.assertIn(VIRTUAL_IP, sh(self.worker, "grep server: /etc/kubernetes/kubelet.conf"))
+        self.assertEqual((self.site.apply(), len(self.site.holders())), ([], 1))
+        del self.site.machines[second.name]
+        self.site.apply("--prune")
+        self.assertEqual(len(result(self.control, "etcd", "status")["etcd"]["members"]), 1)
+        wait("the virtual IP on the first", 30, lambda: self.site.holders() == [CONTROL])
+        self.assertEqual(result(self.control, "status")["virtualIP"], {"address": VIRTUAL_IP, "held": True})
+
+    @long
+    def test_8b_a_restore_brings_the_virtual_ip_back(self):
+        sh(self.control, "kcluster etcd backup saved.tar; kcluster reset phase cleanup-node timers")
+        self.assertEqual(self.site.holders(), [])
+        sh(self.control, "kcluster etcd restore saved.tar --force")
+        self.assertEqual(self.site.holders(), [CONTROL])
+
+    def test_9_reset_asks_before_it_deletes_the_cluster(self):
+        self.assertEqual(on_terminal(self.laptop, ["exec", "kcluster", "reset", "-f", FILE], {"[y/N]": "\x03"})[0], 130)
+        self.assertIn("aborted", kcluster(self.laptop, "reset", "-f", FILE).err)
+        kcluster(self.laptop, "reset", "-f", FILE, "--yes").check()
+        self.assertEqual(self.site.holders(), [])
+        for node in self.site.nodes:
+            sh(node, "test ! -e /etc/kubernetes/kubelet.conf -a ! -e /var/lib/kcluster")
+
+
+@long
+class ApplyFive(Applying):
+    @classmethod
+    def setUpClass(cls):
+        cls.site = Site(own_lab(cls, "liveapply5"), (*CONTROL_PLANES, *WORKERS), PREVIOUS)
+        cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
+
+    def test_1_the_driver_is_killed_in_each_step_and_run_again(self):
+        self.site.write()
+        installing = lambda event: event.get("text") == "install keepalived"  # noqa: E731
+        for moment in (installing, *map(at_phase, ("certs/ca", "discovery", "etcd-join"))):
+            struck = strike(self.site.laptop, EVENTS, moment)
+            self.assertTrue(struck.killed, struck.words)
+        self.site.apply()
+        self.site.cluster.wait_settled()
+        self.assert_ready(PREVIOUS)
+
+    def test_2_a_raised_version_upgrades_them_in_order(self):
+        self.site.version = CURRENT
+        for node in self.site.nodes:
+            bring_images(node, CURRENT)
+        for node in self.site.nodes[:-1]:
+            bring_programs(node, CURRENT)
+        package_server.start(type(self), self.site.lab, self.site.nodes[-1], CURRENT)
+        order = [line.partition(":")[0] for line in self.site.apply("--dry-run")]
+        self.assertEqual(order, [*CONTROL_PLANES, *CONTROL_PLANES, *WORKERS])
+        for phase in ("control-plane/swap", "drain"):
+            struck = strike(self.site.laptop, EVENTS, at_phase(phase))
+            self.assertTrue(struck.killed, struck.words)
+        self.site.apply()
+        self.assert_ready()
+        self.assertEqual(self.site.apply(), [])
+
+    def test_3_the_address_leaves_an_api_server_that_hangs(self):
+        (name,) = self.site.holders()
+        with spoiled(self.site.lab.node(name), "pkill -STOP -x kube-apiserver", "pkill -CONT -x kube-apiserver"):
+            wait("another holder", 30, lambda: self.site.holders() not in ([], [name]))
+        self.site.cluster.wait_settled()
+
+    def test_4_the_address_outlives_its_holder(self):
+        (name,) = self.site.holders()
+        ask = f"while sleep 0.2; do (curl -skfm1 -o /dev/null https://{VIRTUAL_IP}:6443/version && date +%s.%N) & done"
+        argv = self.site.laptop.command(["timeout", "20", "sh", "-c", ask])
+        with subprocess.Popen(argv, stdout=subprocess.PIPE) as client:
+            times = [float(client.stdout.readline()) for _ in range(5)]
+            self.site.lab.node(name).kill()
+            times += map(float, client.stdout)
+        print(f"without an answer for {max(after - before for before, after in pairwise(times)):.1f} s")
+        sh(self.site.laptop, f"curl -skf https://{VIRTUAL_IP}:6443/version")
+        self.assertEqual(len(self.site.holders()), 1)
+
+    def test_5_a_removed_control_plane_gives_the_address_up_by_itself(self):
+        for node in self.site.nodes:
+            node.up()
+        self.site.cluster.wait_settled()
+        (name,) = self.site.holders()
+        other = next(node for node in self.site.nodes if node.name != name)
+        kcluster(other, "node", "remove", name).check()
+        wait("the end of its keepalived", 90, lambda: not self.site.lab.node(name).exec(["pgrep", "keepalived"]).ok, 1)
+        wait("one holder", 30, lambda: len(self.site.holders()) == 1)
+
+
+@long
+class ApplyAfterKubeadm(Applying):
+    @classmethod
+    def setUpClass(cls):
+        cls.site = Site(own_lab(cls, "liveapplyk"), (CONTROL, WORKERS[0]))
+        cls.control, cls.worker = cls.site.nodes
+        cls.theirs = Cluster(cls.site.lab, cls.control, "kubeadm")
+        if code := cls.theirs.init():
+            raise AssertionError(f"kubeadm init ended with {code}")
+        cls.theirs.join(cls.worker)
+        cls.theirs.connect()
+        cls.site.document["podNetwork"] = "none"
+
+    def test_1_its_printed_file_only_installs_kcluster(self):
+        self.site.cluster.equip(self.control)
+        self.site.laptop.push(sh(self.control, "SUDO_USER=ubuntu kcluster config print machines").encode(), FILE)
+        plan = result(self.site.laptop, *APPLY)["plan"]
+        self.assertEqual([each["action"] for each in plan], ["install kcluster as /usr/local/bin/kcluster"])
+
+    def test_2_a_manifest_is_applied_when_it_changes(self):
+        self.site.document["podNetwork"] = "network.yaml"
+        self.addCleanup(self.site.document.update, podNetwork="none")
+        for name in ("first", "second"):
+            self.site.laptop.push(
+                f"{{apiVersion: v1, kind: Namespace, metadata: {{name: {name}}}}}".encode(), "network.yaml"
+            )
+            self.assertEqual((self.site.apply(), self.site.apply()), (["cka-control: apply /root/network.yaml"], []))
+            self.theirs.kubectl("get", "namespace", name).check()
+
+    def test_3_a_bare_machine_gets_its_packages_and_later_a_bundle(self):
+        bare = self.site.enlist(self.site.lab.node(WORKERS[1]).up(None, System(BARE, ssh=True)))
+        sh(bare, "/usr/local/lib/lab-modules")
+        package_server.start(type(self), self.site.lab, bare, CURRENT)
+        self.site.document["install"] = "nothing"
+        self.assert_refused("it lacks containerd, kubelet")
+        self.site.document["install"] = "packages"
+        self.assertIn("cka-worker2: install containerd, kubelet", self.site.apply())
+        self.node(bare.name)
+        sh(bare, "kcluster reset --force; /usr/local/lib/lab-runtime")
+        self.assert_refused("kcluster node remove cka-worker2")
+        sh(self.control, "kcluster node remove cka-worker2; kcluster bundle create --output images.tar")
+        self.site.laptop.push(self.control.read("images.tar"), "images.tar")
+        self.site.document["install"] = "bundle images.tar"
+        self.site.apply()
+        self.assertIn("kube-proxy", sh(bare, "ctr -n k8s.io images ls -q"))
+
+    def test_4_a_machine_of_another_cluster_is_refused(self):
+        sh(self.worker, "kcluster reset --force")
+        self.assertEqual(Cluster(self.site.lab, self.worker).init(), 0)
+        self.assert_refused("of another cluster")
+        self.assert_refused("of another cluster", ["reset", "--file", FILE, "--yes"])

@@ -1,0 +1,51 @@
+#include <catch2/catch.hpp>
+
+#include "host/dialog.h"
+#include "host/interrupt.h"
+#include "machines/login.h"
+#include "machines/remote.h"
+#include "machines/survey.h"
+
+using namespace kcluster;
+
+namespace {
+
+/// A machine that answers the first request with these lines, and hangs up.
+Remote scripted(const std::string& lines, const std::function<void(const Json&)>& events = {}) {
+  return {std::make_unique<Dialog>(
+              std::vector<std::string>{"sh", "-c", "read -r request; printf '%s\\n' \"$0\"", lines},
+              std::stop_token()),
+          events};
+}
+
+}  // namespace
+
+TEST_CASE("lines that are no message are skipped, and a hang-up is no verdict") {
+  const Interrupt ignores_sigpipe;
+  int events = 0;
+  auto remote =
+      scripted("sudo: unable to resolve host\n[1]\n{\"event\": \"began\"}\n{\"result\": 7}",
+               [&](const Json&) { ++events; });
+  CHECK(remote.call("time") == 7);
+  CHECK(events == 1);
+  CHECK_THROWS_AS(remote.call("time"), Unreachable);
+}
+
+TEST_CASE("a command's error arrives with its remedy and without secrets") {
+  try {
+    require_success(
+        {1, "", "warning: first\nerror: bad token abcdef.0123456789abcdef\n  try: again\n"});
+    FAIL("it succeeded");
+  } catch (const Error& error) {
+    CHECK_THAT(error.what(), Catch::StartsWith("bad token") && !Catch::Contains("0123456789"));
+    CHECK(error.remedy == "again");
+  }
+}
+
+TEST_CASE("clocks are compared with each other, not with the driver's") {
+  const Millis hour = std::chrono::hours(1);
+  const auto faults =
+      clock_faults({{"a", hour}, {"b", hour + Seconds(1)}, {"c", hour - Seconds(30)}});
+  REQUIRE(faults.size() == 1);
+  CHECK(faults[0].name + ": " + faults[0].what == "c: its clock is 30s behind the others");
+}

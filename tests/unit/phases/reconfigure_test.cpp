@@ -1,0 +1,181 @@
+#include <catch2/catch.hpp>
+
+#include "base/json_in.h"
+#include "base/yaml.h"
+#include "config/join.h"
+#include "host/memory_files.h"
+#include "kube/client.h"
+#include "kubernetes/paths.h"
+#include "manifest/pod_items.h"
+#include "manifest/static_pod.h"
+#include "phases/certs/rotate_cluster.h"
+#include "phases/certs/rotate_node.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/reconfigure/configure.h"
+#include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/followers.h"
+#include "phases/reconfigure/journal.h"
+#include "phases/reconfigure/transaction.h"
+#include "phases/stored_configuration.h"
+#include "plan/certs/rotation.h"
+#include "plan/pods/manual_changes.h"
+#include "plan/reconfigure/change.h"
+#include "plan/reconfigure/settings.h"
+#include "plan/upgrade/plan.h"
+#include "tests/support/mortal_ports.h"
+#include "tests/unit/phases/upgrade_world.h"
+
+using namespace kcluster;
+
+namespace {
+
+/// The control plane of the upgrade's tests, with a worker beside it.
+struct World : UpgradeWorld {
+  World() {
+    for (const std::string name : {"cka-control", "worker"})
+      api->put("/api/v1/nodes/" + name, {{"kind", "Node"}, {"metadata", {{"name", name}}}});
+  }
+
+  Json with(const std::vector<std::string>& assignments) const {
+    return requested_settings(stored, {.set = assignments}, member, {});
+  }
+
+  NodeChange plan_change(const std::vector<std::string>& assignments) {
+    NodeChange change{.node = "cka-control",
+                      .control_plane = true,
+                      .settings_before = stored,
+                      .settings_after = with(assignments)};
+    change.restarts = {{}, kChangeFolder / "aside", "", "/usr/bin/kcluster"};
+    const auto after = node_config(change.settings_after, member);
+    MemoryFiles draft(&files);
+    configure_control_plane(config, after, {}, draft, clock.now());
+    take_draft(draft, files, change);
+    plan_stored_settings(Client(api), change);
+    return change;
+  }
+
+  void run(const ChangeJournal& journal) {
+    auto ports = ports_over(files, system, {});
+    run_change(journal, ports, {});
+  }
+
+  /// Whether it got to its end before its process died at that change.
+  bool survives(const NodeChange& change, unsigned last) {
+    const auto life = std::make_shared<Life>(last, Tear::after);
+    MortalFiles mortal_files(files, life);
+    MortalSystem mortal_system(system, life);
+    auto ports = ports_over(mortal_files, mortal_system, life);
+    try {
+      return run_change({change}, ports, {}), true;
+    } catch (const Crash&) {
+      return false;
+    }
+  }
+
+  void edit_by_hand(const std::string& component, const std::string& flag,
+                    const std::string& value) {
+    edit_pod(files, component, [&](Json& pod) {
+      put_item(pod, component, {ManualChange::Kind::flag, flag, Json::array({value})});
+    });
+  }
+
+  bool worker_is_behind() const {
+    return !value_in(*api->object("/api/v1/nodes/worker"), kBehindPointer).is_null();
+  }
+
+  Config config = upgraded_config(node_to_upgrade(), kUpgradedFrom, {});
+  JoinConfiguration member{.node = config.init.node,
+                           .control_plane = JoinControlPlane{config.init.local_api}};
+  Json stored = settings_of(config);
+};
+
+}  // namespace
+
+TEST_CASE("a change that is killed anywhere is continued, or rolled back, from its journal") {
+  World whole;
+  const auto before = whole.all();
+  const auto change = whole.plan_change(
+      {"scheduler.extraArgs.v=2", "apiServer.certSANs=a.test", "kubelet.maxPods=9"});
+  whole.run({change});
+  const bool back = GENERATE(false, true);
+  for (unsigned last = 1;; ++last) {
+    CAPTURE(back, last);
+    World world;
+    if (world.survives(change, last)) break;
+    const auto journal = read_change(world.files);
+    if (!back)
+      world.run(journal.value_or(ChangeJournal{change}));
+    else if (journal)
+      world.run(rollback_of(*journal, world.files));
+    REQUIRE(world.all() == (back ? before : whole.all()));
+    REQUIRE(world.system.active("kubelet"));
+    if (!back) REQUIRE(world.worker_is_behind());
+  }
+}
+
+TEST_CASE("a setting wins over a manual edit of the same flag, and leaves others alone") {
+  World world;
+  world.edit_by_hand("kube-apiserver", "v", "9");
+  world.edit_by_hand("kube-apiserver", "profiling", "false");
+  CHECK(world.plan_change({}).empty());
+  world.run({world.plan_change({"apiServer.extraArgs.v=2"})});
+  CHECK_THAT(*world.files.read(kServerPod), Catch::Contains("--v=2") &&
+                                                Catch::Contains("--profiling=false") &&
+                                                !Catch::Contains("--v=9"));
+  world.edit_by_hand("kube-apiserver", "v", "3");
+  CHECK_THROWS_WITH(rollback_of(*read_change(world.files), world.files),
+                    Catch::Contains("would lose that"));
+}
+
+TEST_CASE("a configuration that somebody else stored meanwhile is kept, and the node goes back") {
+  World world;
+  const auto change = world.plan_change({"apiServer.extraArgs.v=2", "kubelet.maxPods=9"});
+  Client api(world.api);
+  change_configuration(api, [](Json& cluster) { cluster["clusterName"] = "theirs"; });
+  const auto before = world.all();
+  CHECK_THROWS_WITH(world.run({change}), Catch::Contains("was changed while"));
+  CHECK(world.all() == before);
+  CHECK_FALSE(world.worker_is_behind());
+}
+
+TEST_CASE("adopt takes etcd's directory and image, but nothing that names this node") {
+  World world;
+  const auto etcd = manifest_path("etcd");
+  auto moved = world.config;
+  moved.cluster.local_etcd = {.image_repository = "mirror.test", .data_dir = "/data/etcd"};
+  world.files.write(etcd, write_yaml(generated_pods(moved, {}).at("etcd")), {0600});
+  world.edit_by_hand("kube-apiserver", "bind-address", "192.168.1.20");
+  const auto taken = adopted(world.config, {}, world.files);
+  CHECK(settings_of(taken) == settings_of(moved));
+
+  World follower;  // keeps its own data where it is
+  configure_control_plane(follower.config, taken, {}, follower.files, follower.clock.now());
+  CHECK_THAT(*follower.files.read(etcd),
+             Catch::Contains("mirror.test/etcd:") && !Catch::Contains("/data/etcd"));
+}
+
+TEST_CASE("etcd's tag moves up within its minor version only") {
+  World world;
+  CHECK(world.plan_change({"etcd.local.imageTag=3.6.99-0"}).images ==
+        std::vector<std::string>{"registry.k8s.io/etcd:3.6.99-0"});
+  CHECK(world.plan_change({"etcd.local.imageTag=3.6.1-0"}).files.empty());
+  CHECK_THROWS_WITH(world.plan_change({"etcd.local.imageTag=3.7.0-0"}),
+                    Catch::Contains("not a patch release"));
+}
+
+TEST_CASE("a rotation's keys open only for a control plane, and only unaltered") {
+  World world;
+  Client api(world.api);
+  const auto old = [&] { return signing_keys({"etcd"}, paths::pki, world.files); };
+  const auto fresh = [&] {
+    return new_rotation({"etcd"}, world.config.cluster, world.files, world.clock.now());
+  };
+  const auto made = fresh();
+  begin_rotation(made, old(), api);
+  CHECK_THROWS_WITH(begin_rotation(fresh(), old(), api), Catch::Contains("under way"));
+  auto rotation = *read_rotation(api);
+  rotation.stage = RotationStage::sign;
+  CHECK(stage_keys(rotation, old(), api).at("etcd").reveal() == made.keys.at("etcd").reveal());
+  CHECK_THROWS_WITH(stage_keys(rotation, fresh().keys, api), Catch::Contains("does not open"));
+  CHECK_THROWS_WITH(stage_keys(fresh().rotation, old(), api), Catch::Contains("does not open"));
+}

@@ -1,0 +1,103 @@
+#include <fmt/format.h>
+#include <catch2/catch.hpp>
+
+#include "base/text.h"
+#include "config/machines.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/plan.h"
+
+using namespace kcluster;
+
+namespace {
+
+/// Control planes c0… and workers w0…, all members of a v1.36.8 cluster.
+struct Site {
+  Site(int control_planes, int workers) {
+    file.config.cluster.kubernetes_version = survey.version = "v1.36.8";
+    survey.leader = "c0";
+    survey.exists = true;
+    for (int i = 0; i < control_planes + workers; ++i) {
+      const bool control_plane = i < control_planes;
+      const MachineSpec spec{
+          control_plane ? fmt::format("c{}", i) : fmt::format("w{}", i - control_planes),
+          fmt::format("10.0.0.{}", i + 1), control_plane};
+      file.machines.push_back(spec);
+      survey.machines.push_back({spec, MachineFacts{{spec.address},
+                                                    "/usr/bin/kcluster",
+                                                    true,
+                                                    survey.version,
+                                                    true,
+                                                    true,
+                                                    spec.name,
+                                                    {"ca"},
+                                                    "",
+                                                    control_plane ? survey.version : ""}});
+      survey.nodes[spec.name]["status"]["nodeInfo"]["kubeletVersion"] = survey.version;
+    }
+  }
+
+  /// Stages apart by blanks, lanes by "|", a lane's actions by ">".
+  std::string order(const ApplyChoices& choices = {}) const {
+    std::string text;
+    for (const auto& stage : plan_apply(file, survey, choices).stages) {
+      for (const auto& lane : stage.lanes) {
+        for (const auto& action : lane) text += action.machine + ">";
+        text.back() = '|';
+      }
+      text.back() = ' ';
+    }
+    return std::string(trim(text));
+  }
+
+  MachinesFile file;
+  Survey survey;
+};
+
+}  // namespace
+
+TEST_CASE("new control planes join one by one, new workers side by side") {
+  Site site(3, 2);
+  CHECK(site.order().empty());
+  for (auto& machine : site.survey.machines) machine.facts->node.clear();
+  site.survey.exists = false;
+  site.survey.nodes.clear();
+  CHECK(site.order() == "c0 c1>c2|w0|w1");
+}
+
+TEST_CASE("an upgrade takes control planes one by one, then the reachable workers in batches") {
+  Site site(2, 6);
+  site.file.config.cluster.kubernetes_version = "v1.37.3";
+  site.survey.machines[3].facts.reset();
+  CHECK(site.order({"40%"}) == "c0 c1 c0 c1 w0|w2 w3|w4 w5");
+  CHECK(batch_size("10%", 3) == 1);
+  for (const auto* bad : {"0", "", "101%", "2x", "-1"})
+    CHECK_THROWS_WITH(batch_size(bad, 3), Catch::Contains("invalid --batch"));
+}
+
+TEST_CASE("a file that the cluster cannot follow is refused") {
+  Site site(1, 1);
+  const auto fault = [&] { return apply_faults(site.file, site.survey, {}).at(0).what; };
+  auto& version = site.file.config.cluster.kubernetes_version;
+  version = "v1.36.1";
+  CHECK(fault() == "the cluster already runs v1.36.8");
+  version = "v1.38.0";
+  CHECK_THAT(fault(), Catch::Contains("skips a minor"));
+  version = "v1.37.3";
+  site.survey.nodes["forgotten"];
+  CHECK_THAT(fault(), Catch::Contains("leave it behind"));
+  site.survey.machines[1].spec.control_plane = true;
+  CHECK(identity_faults(site.survey).at(0).what == "it has the other role");
+}
+
+TEST_CASE("labels and taints of others stay") {
+  const auto node = Json::parse(R"({"metadata": {"labels": {"theirs": "1"}}, "spec": {"taints": [
+    {"key": "theirs", "effect": "NoExecute"},
+    {"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}]}})");
+  const MachineSpec open{.control_plane = true, .labels = {{"ours", "1"}}, .taints = Json::array()};
+  const auto marked = marked_node(node, open);
+  CHECK(marked["spec"]["taints"] == Json::array({node["spec"]["taints"][0]}));
+  CHECK(marked_node(marked, open) == marked);
+  auto back = marked_node(marked, {.control_plane = true});
+  back["metadata"].erase("annotations");
+  CHECK(back == node);
+}
