@@ -114,7 +114,7 @@ def _upgrade(tool: str, node: Node) -> Round:
     return done
 
 
-def _bound(node: Node, component: str) -> Bound:
+def stop_and_start(node: Node, component: str, grace: int = GRACE) -> Bound:
     """Stopped by hand as an upgrade does it, etcd when nobody asks it any more; the kubelet starts it
     again."""
     with Watched(node) as watched:
@@ -123,7 +123,7 @@ def _bound(node: Node, component: str) -> Bound:
         if component == "etcd":
             node.exec(["pkill", "-KILL", "-x", COMPONENTS[SERVER][0]]).check()
         asked = now()
-        stop = f"kill {pid}; timeout {GRACE} tail -s 0.05 -f /dev/null --pid={pid} || kill -KILL {pid}"
+        stop = f"kill {pid}; timeout {grace} tail -s 0.05 -f /dev/null --pid={pid} || kill -KILL {pid}"
         node.exec(["sh", "-c", stop])
         wait(f"another {component}", 60, lambda: _pid(node, component) not in (0, pid), 0.05)
         for each in {component, SERVER}:
@@ -174,7 +174,7 @@ def apply(tool: Path) -> float:
         taken[tool.name].append(done)
         if tool.name == "kcluster":
             for component, seen in bounds.items():
-                seen.append(_bound(node, component))
+                seen.append(stop_and_start(node, component))
     return done.whole
 
 
