@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <condition_variable>
 #include <mutex>
 
 #include "base/attempt.h"
+#include "host/pause.h"
 #include "workflow/node_lock.h"
 
 namespace kcluster {
@@ -13,15 +13,6 @@ namespace {
 
 constexpr Millis kBetweenTries{2000}, kRecovery{120000};
 constexpr unsigned kRenewals = 6;  // in a lifetime, so that some may fail
-
-/// False: it is to end.
-bool rest(const std::stop_token& stop, Millis span) {
-  std::mutex lock;
-  std::condition_variable_any woken;
-  std::unique_lock hold(lock);
-  woken.wait_for(hold, stop, span, [] { return false; });
-  return !stop.stop_requested();
-}
 
 /// Of a thread that has nobody to tell: the next try may get through. Also an interruption, which
 /// the command itself sees.
@@ -94,7 +85,7 @@ void ClusterTurn::keep() {
   servers_.reopen();
   renewing_ = std::jthread([this](const std::stop_token& stop) {
     const auto span = std::chrono::duration_cast<Millis>(plan_.lifetime) / kRenewals;
-    while (rest(stop, span))
+    while (pause_for(span, stop))
       try_to([this] { servers_.ask([this](const auto& api) { lease_.renew(*api); }); });
   });
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
@@ -132,6 +133,17 @@ void edit_objects(const NodeChange& change, Client& api, const Tell& sink) {
       else
         object[field] = edit.after;
     });
+  }
+}
+
+void refuse_if_overtaken(const NodeChange& change, const Client& api) {
+  for (const auto& edit : change.objects) {
+    const auto object = attempt([&] { return api.get(edit.path).value(); });
+    if (object && value_in(*object, edit.pointer) != edit.after)
+      throw Error(object_title(*object) + " was changed after `" + change.command + "`",
+                  "see `kcluster reconfigure status`, and set the previous values with `kcluster "
+                  "reconfigure apply`",
+                  Exit::usage);
   }
 }
 

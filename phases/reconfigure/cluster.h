@@ -35,6 +35,9 @@ void plan_addon_edits(const Config& before, const Config& after, const Client& a
 /// A field that somebody changed meanwhile is never overwritten: that is an Error, or while undoing
 /// a warning.
 void edit_objects(const NodeChange& change, Client& api, const Tell& tell);
+/// Throws Error (exit usage) if a later change has replaced what this one stored. An API that does
+/// not respond passes: a rollback may be what brings it back.
+void refuse_if_overtaken(const NodeChange& change, const Client& api);
 /// Waits for the first new pod of each changed addon. Throws Error if it crashes or has no image.
 void await_addons(const NodeChange& change, const Client& api, const Clock& clock,
                   const Tell& tell);

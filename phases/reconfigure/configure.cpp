@@ -13,6 +13,7 @@
 #include "phases/reconfigure/draft.h"
 #include "pki/subject.h"
 #include "plan/certs/certificates.h"
+#include "plan/components.h"
 #include "plan/kubelet.h"
 #include "plan/pods/control_plane.h"
 #include "plan/pods/etcd.h"
@@ -109,6 +110,17 @@ void carry_over(const Json& before, const Json& after, Json& target) {
   }
 }
 
+/// As forget_unapplied(): without the stored settings that never reached this node's file.
+Json applied_kubelet_settings(Config config, const Surroundings& around, const Json& here) {
+  const auto stored = plan_kubelet(config, around).config;
+  config.kubelet = complete_kubelet({.cluster = config.cluster});
+  const auto usual = plan_kubelet(config, around).config;
+  auto applied = stored;
+  for (const auto& [key, value] : stored.items())
+    if (!here.contains(key) && !usual.contains(key)) applied.erase(key);
+  return applied;
+}
+
 PodsHere pods_here(const Config& config, const Surroundings& around, const Files& files) {
   Manifests manifests;
   for (const auto* component : kStaticPods)
@@ -151,7 +163,8 @@ bool configure_kubelet(const Config& before, const Config& after, const Surround
   edit_file(files, paths::kubelet_config, [&](const std::string& text) {
     const auto here = one_mapping(text, paths::kubelet_config).value_or(Json::object());
     auto next = here;
-    carry_over(plan_kubelet(before, around).config, plan_kubelet(after, around).config, next);
+    carry_over(applied_kubelet_settings(before, around, here), plan_kubelet(after, around).config,
+               next);
     changed = next != here;
     return changed ? write_yaml(next) : text;
   });

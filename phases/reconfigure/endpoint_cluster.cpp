@@ -5,11 +5,12 @@
 #include "phases/reconfigure/endpoint.h"
 #include "phases/stored_configuration.h"
 
+#include "phases/reconfigure/cluster.h"
+
 namespace kcluster {
 namespace {
 
 constexpr const char* kProxyConfig = "/api/v1/namespaces/kube-system/configmaps/kube-proxy";
-constexpr const char* kProxy = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy";
 constexpr const char* kAnnotation = "kcluster/control-plane-endpoint";
 
 /// A text of a ConfigMap's data, changed; the same text when there is nothing to change.
@@ -40,10 +41,10 @@ void name_in_cluster_info(const EndpointPlan& plan, Client& api) {
 }
 
 void name_in_kube_proxy(const EndpointPlan& plan, Client& api) {
-  if (!api.get(kProxy)) return;
+  if (!api.get(kProxyDaemonSet)) return;
   edit_data(api, kProxyConfig, "kubeconfig.conf",
             [&](const std::string& text) { return with_server(text, "kube-proxy", plan.url); });
-  api.change(kProxy, [&](Json& daemons) {
+  api.change(kProxyDaemonSet, [&](Json& daemons) {
     daemons["spec"]["template"]["metadata"]["annotations"][kAnnotation] = plan.endpoint;
   });
 }

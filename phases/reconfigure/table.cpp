@@ -59,6 +59,11 @@ std::shared_ptr<Etcd> open_etcd(const Ports& ports) {
   return ports.etcd(*access);
 }
 
+/// Members that drop their CA at once have no quorum until most of them have done so.
+bool splits_etcd(const NodeChange& change, const Files& files) {
+  return change.forward_only && change.writes(flag_of("etcd", "trusted-ca-file", files));
+}
+
 /// A member that does not respond, or has no leader, can stop without costing anything.
 void check_etcd(const NodeChange& change, Ports& ports) {
   ports.files.remove(kChangeEtcdNote);
@@ -69,11 +74,8 @@ void check_etcd(const NodeChange& change, Ports& ports) {
                 "find the cause first: kcluster doctor");
   if (!own || own->leader == 0) return;
   note_etcd_identity(kChangeEtcdNote, *etcd, ports.files);
-  if (!change.restarts_pod("etcd")) return;
-  // members that drop their CA at once cannot keep a quorum with each other
-  const bool splits =
-      change.forward_only && change.writes(flag_of("etcd", "trusted-ca-file", ports.files));
-  if (!splits) spare_member(look_at_health(*etcd), *etcd, ports.tell);
+  if (change.restarts_pod("etcd") && !splits_etcd(change, ports.files))
+    spare_member(look_at_health(*etcd), *etcd, ports.tell);
 }
 
 void write_files(const NodeChange& change, Files& files) {
@@ -131,7 +133,11 @@ void await_etcd(const NodeChange& change, const Ports& ports, const WaitEyes& ey
   const auto etcd = open_etcd(ports);
   if (has_member(ports.files)) {
     const auto leaderless = [&] { return no_leader_yet(*etcd, etcd->endpoints().front()); };
-    await_component("etcd", change, leaderless, eyes);
+    if (splits_etcd(change, ports.files))  // its log is full of TLS errors meanwhile
+      ports.clock.await("most control planes to have the new etcd CA", limit_of(change),
+                        leaderless);
+    else
+      await_component("etcd", change, leaderless, eyes);
     if (!change.address_after.empty()) announce_peer_urls(change, *etcd, ports);
   }
   await_etcd_identity(kChangeEtcdNote, *etcd, ports.files, ports.clock);

@@ -52,7 +52,10 @@ ChangeJournal rollback_of(const ChangeJournal& journal, const Files& files) {
 
 void run_change(ChangeJournal journal, Ports& ports, const ChangeHooks& hooks) {
   const auto roll_back = [&] {
-    if (journal.phase.empty() || journal.change.undoing || journal.change.forward_only) return;
+    if (journal.phase.empty() || journal.change.undoing) return;
+    if (journal.change.forward_only)
+      return tell(ports.tell, {Event::Kind::notice, journal.change.node,
+                               "not rolled back; run the same command again to continue"});
     tell(ports.tell, {Event::Kind::notice, journal.change.node, "rolling back"});
     auto back = rollback_of(journal, ports.files);
     write_change(back, ports.files);

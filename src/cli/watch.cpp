@@ -2,20 +2,16 @@
 
 #include <fmt/format.h>
 #include <unistd.h>
-#include <condition_variable>
-#include <mutex>
 
 #include "base/error.h"
 #include "cli/output.h"
+#include "host/pause.h"
 #include "phases/preflight.h"
 
 namespace kcluster {
 
 void watch_report(const std::function<Report()>& look, const std::string& output,
                   const std::stop_token& stop) {
-  std::mutex lock;
-  std::unique_lock held(lock);
-  std::condition_variable_any pause;
   const char* between = output == "yaml"                              ? "---\n"
                         : output == "text" && ::isatty(STDOUT_FILENO) ? "\033[H\033[J"
                                                                       : "\n";
@@ -24,8 +20,7 @@ void watch_report(const std::function<Report()>& look, const std::string& output
       const auto report = look();
       fmt::print("{}", between);
       print_results(report, output);
-    } while (std::fflush(stdout) == 0 && !pause.wait_for(held, stop, std::chrono::seconds(2),
-                                                         [&] { return stop.stop_requested(); }));
+    } while (std::fflush(stdout) == 0 && pause_for(Seconds(2), stop));
   } catch (const Interrupted&) {
     return;  // the usual way to end
   }

@@ -85,7 +85,8 @@ MaybeProof prove_api_down(const Examination& seen) {
                "this node cannot reach it",
                {seen.api.silence},
                "check that the control plane is running (`kcluster doctor` there), and the path to "
-               "it: route, firewall, load balancer, DNS name"};
+               "it: route, firewall, load balancer, DNS name; if it has a new address: `kcluster "
+               "reconfigure address --endpoint HOST:PORT`"};
 }
 
 MaybeProof prove_api_unready(const Examination& seen) {

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 #include <algorithm>
-#include <condition_variable>
 
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "diagnosis/mask.h"
+#include "host/pause.h"
 #include "machines/login.h"
 #include "machines/protocol.h"
 
@@ -39,11 +39,7 @@ class RemoteApi : public Http {
 };
 
 void beat(const std::stop_token& stop, Dialog* dialog) {
-  std::mutex lock;
-  std::unique_lock held(lock);
-  std::condition_variable_any pause;
-  while (!pause.wait_for(held, stop, kHeartbeat, [&] { return stop.stop_requested(); }))
-    dialog->send("\n");
+  while (pause_for(kHeartbeat, stop)) dialog->send("\n");
 }
 
 }  // namespace

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from itertools import pairwise
 
 from extent import long
-from kclab import network
+from kclab import network, web
 from kclab.cluster import Cluster
 from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images, bring_programs
@@ -301,9 +301,27 @@ class ApplyFive(Applying):
         self.site.cluster.wait_settled()
         (name,) = self.site.holders()
         other = next(node for node in self.site.nodes if node.name != name)
-        kcluster(other, "node", "remove", name).check()
+        # etcd refuses for some seconds after a member has come back
+        wait("its removal", 60, lambda: kcluster(other, "node", "remove", name).ok, 2)
         wait("the end of its keepalived", 90, lambda: not self.site.lab.node(name).exec(["pgrep", "keepalived"]).ok, 1)
         wait("one holder", 30, lambda: len(self.site.holders()) == 1)
+
+
+@long
+class ApplyStops(Applying):
+    def test_an_upgrade_ends_at_its_first_failure_and_names_the_way_back(self):
+        self.site = Site(own_lab(type(self), "liveapplys"), (CONTROL, *WORKERS), PREVIOUS)
+        self.site.apply()
+        web.bring(self.site.nodes[1])
+        web.serve(self.site.cluster, "unmanaged", self.site.nodes[1])
+        for node in self.site.nodes:
+            bring_images(node, CURRENT)
+            bring_programs(node, CURRENT)
+        self.site.version = CURRENT
+        self.assertRegex(self.site.run(*APPLY).err, "(?s)cka-worker1: .*default/unmanaged.*kcluster upgrade rollback")
+        self.assertEqual(self.node(WORKERS[1])["status"]["nodeInfo"]["kubeletVersion"], PREVIOUS)
+        self.site.apply("--force")
+        self.assert_ready()
 
 
 @long

@@ -141,6 +141,18 @@ class Reconfigure(Changes):
             wait(f"a healthy {node.name}", 120, lambda node=node: kcluster(node, "doctor").ok, 2)
         result(self.worker, "status")
 
+    def test_8b_a_renamed_control_plane_keeps_its_node_name(self):
+        sh(self.control, "hostname renamed-too; systemctl restart kubelet")
+        wait("its static pods' doubles", 60, lambda: "etcd-renamed-too" in sh(self.control, "ls /var/log/pods"), 1)
+        self.assertIn("kcluster reconfigure address", kcluster(self.control, "doctor").out)
+        self.assertNotIn(
+            "renamed-too",
+            [each["node"] for each in json.loads(kcluster(self.control, "status", "-ojson").out)["components"]],
+        )
+        result(self.control, *MOVE)
+        for words in (["doctor"], ["status", "--exit-code"]):
+            wait(words[0], 120, lambda words=words: kcluster(self.control, *words).ok, 2)
+
     def test_9_kubeadm_accepts_the_cluster(self):
         self.assert_kubeadm_accepts()
         sh(self.control, "sed -i s/192.168.1.20/192.168.1.30/ /root/cluster.yaml")

@@ -2,6 +2,7 @@
 
 import base64
 from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 
 from extent import ALL, long
 from kclab import web
@@ -163,10 +164,13 @@ class RotateCaOfThree(Rotating):
 
     def test_2_a_compromised_etcd_ca_is_replaced_as_the_members_come_back(self):
         words = [*ROTATE, "etcd", "--compromised"]
-        self.assertIn("etcd", kcluster(self.control, *words, "--timeout=15s").err.rpartition("error:")[2])
-        for node in (self.second, self.third):
-            self.take_over(node, "control-plane")
-        self.assertEqual(result(self.control, *words)["rotation"]["pending"], [])
+        with ThreadPoolExecutor() as pool:
+            first = pool.submit(result, self.control, *words)
+            waiting = ["grep", "-rq", "most control planes to have", "/var/log/kcluster"]
+            wait("the first member, alone", 60, lambda: self.control.exec(waiting).ok, 1)
+            for node in (self.second, self.third):
+                self.take_over(node, "control-plane")
+            first.result()
         self.finish()
         self.assertNotEqual(self.trusted(self.third)[1], self.before[1])
         self.cluster.wait_settled()

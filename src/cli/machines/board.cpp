@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "base/json_in.h"
+#include "host/pause.h"
 #include "report/template.h"
 
 namespace kcluster {
@@ -38,11 +39,10 @@ Board::Board(Progress progress) : progress_(progress) {
 }
 
 void Board::tick(const std::stop_token& stop) {
-  std::condition_variable_any pause;
-  std::unique_lock held(lock_);
-  while (!pause.wait_for(held, stop, std::chrono::milliseconds(200),
-                         [&] { return stop.stop_requested(); }))
+  while (pause_for(Millis(200), stop)) {
+    const std::lock_guard held(lock_);
     if (!lines_.empty()) draw();
+  }
 }
 
 void Board::draw(const std::string& above) {

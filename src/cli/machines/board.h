@@ -1,5 +1,5 @@
 #pragma once
-#include <condition_variable>
+#include <chrono>
 #include <map>
 #include <mutex>
 #include <stop_token>

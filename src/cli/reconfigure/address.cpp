@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "base/attempt.h"
-#include "base/json_in.h"
 #include "base/net.h"
 #include "base/text.h"
 #include "cli/node.h"
@@ -30,6 +29,7 @@
 #include "phases/reconfigure/endpoint.h"
 #include "phases/reconfigure/journal.h"
 #include "phases/reconfigure/table.h"
+#include "plan/machines/differences.h"
 #include "plan/reconfigure/change.h"
 #include "plan/reconfigure/endpoint.h"
 #include "report/reconfigure.h"
@@ -120,8 +120,7 @@ bool is_registered_elsewhere(const std::string& name, const std::string& wanted,
   if (!node)
     throw Error("the cluster cannot be reached: " + node.why,
                 "if the control plane moved too, move it first, then add --endpoint HOST:PORT");
-  const auto* internal = of_type(list_in(*node, "/status/addresses"), "InternalIP");
-  const auto known = internal ? string_in(*internal, "/address") : "";
+  const auto known = internal_address(*node);
   return !is_own(known, ports.system) || (!wanted.empty() && known != wanted);
 }
 

@@ -248,6 +248,8 @@ void roll_back(const Options& options, const Globals& globals, Node& node) {
     throw Error("the last change moved this node",
                 "to move it back: kcluster reconfigure address " + journal->change.address_before,
                 Exit::usage);
+  if (journal->finished)
+    refuse_if_overtaken(journal->change, Client(ports.http(own_endpoint(ports.files))));
   auto back = rollback_of(*journal, ports.files);
   back.change.limit = change_limit(options);
   auto& results = ports.report.results;

@@ -138,6 +138,26 @@ TEST_CASE("a configuration that somebody else stored meanwhile is kept, and the 
   CHECK_FALSE(world.worker_is_behind());
 }
 
+TEST_CASE("a change that a later one has overtaken is not rolled back") {
+  World world;
+  const auto change = world.plan_change({"apiServer.extraArgs.v=2"});
+  world.run({change});
+  Client api(world.api);
+  refuse_if_overtaken(change, api);
+  change_configuration(api, [](Json& cluster) { cluster["clusterName"] = "later"; });
+  CHECK_THROWS_WITH(refuse_if_overtaken(change, api), Catch::Contains("was changed after"));
+}
+
+TEST_CASE("settings that were only added to the ConfigMaps reach the node") {
+  World world;
+  const auto edited =
+      node_config(world.with({"apiServer.extraArgs.v=2", "kubelet.maxPods=9"}), world.member);
+  configure_control_plane(edited, edited, {}, world.files, world.clock.now());
+  CHECK_THAT(*world.files.read(kServerPod), Catch::Contains("--v=2"));
+  CHECK(configure_kubelet(edited, edited, {}, world.files));
+  CHECK(*world.files.read(paths::kubelet_config) == "kind: KubeletConfiguration\nmaxPods: 9\n");
+}
+
 TEST_CASE("adopt takes etcd's directory and image, but nothing that names this node") {
   World world;
   const auto etcd = manifest_path("etcd");
