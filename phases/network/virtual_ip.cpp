@@ -68,6 +68,7 @@ void run_keepalived(const VirtualIp& ip, Files& files, System& system) {
   files.write(unit_path(), fill_plain("virtual-ip.service", {{"config", config_path().string()}}),
               {0644});
   if (!system.active(kUnit)) {
+    files.write(state_path(), state, {0600});  // first: it shows a second run whose address it is
     system.unit(kUnit, UnitAction::refresh);
     system.unit(kUnit, UnitAction::enable);
     system.unit(kUnit, UnitAction::start);

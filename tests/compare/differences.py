@@ -28,9 +28,10 @@ ROWS = [
                "nothing. What it needs for that is in /var/lib/kcluster (mode 0700)."),
     Difference("all", "Commands that change a node take turns, and those that restart etcd or an API server take turns "
                "in the whole cluster."),
-    Difference("all", "Commands of kcluster's own: preflight, status, doctor, audit, etcd, encryption, pod-network, "
-               "join-command, node remove, reconfigure, bundle, recover, upgrade status and rollback, certs recover and "
-               "approve-serving, config diff."),
+    Difference("all", "Commands of kcluster's own: apply, exec, agent, virtual-ip, "
+               "preflight, status, doctor, audit, etcd, encryption, pod-network, "
+               "join-command, node remove, reconfigure, bundle, recover, upgrade status and rollback, certs recover, "
+               "rotate-ca and approve-serving, config diff."),
     Difference("all", "-o go-template has no define, template, break, continue, slice or escaping functions. Templates "
                "print whole numbers without an exponent."),
     Difference("configuration", "Unknown keys of kubeadm.k8s.io documents are refused, with the nearest known one; "
@@ -70,7 +71,8 @@ ROWS = [
     Difference("init", "An object in the cluster that already says what would be written is not touched, nor are the "
                "labels, annotations and fields that users added to it; kubeadm's update removes them."),
     Difference("init", "Phases of kcluster's own: controller-accounts (creates the controllers' service accounts, for "
-               "which the controller manager needs five seconds), pod-network, leaders, encryption (with "
+               "which the controller manager needs five seconds), pod-network, leaders, "
+               "virtual-ip (with --virtual-ip), encryption (with "
                "--encrypt-secrets), hardening and approve-serving (with --profile hardened)."),
     Difference("init", "Clusters created with `--profile hardened` or `--encrypt-secrets` need files in "
                "/etc/kubernetes/hardening and /etc/kubernetes/encryption on every control plane. `kcluster join` creates "
@@ -84,6 +86,8 @@ ROWS = [
                "etcd-join."),
     Difference("join", "A further control plane also checks the version of an external etcd; kubeadm does so only in "
                "init."),
+    Difference("join", "A control plane shares the cluster's virtual IP (phase control-plane-join/virtual-ip). After "
+               "kubeadm's join, `kcluster reconfigure endpoint --virtual-ip` does that."),
     Difference("token", "`token create` refuses a token or other flags beside --config; kubeadm ignores the token."),
     Difference("token", "`token list` prints one aligned table."),
     Difference("reset", "Only files that kubeadm, kcluster or the kubelet created are removed, kcluster's own CNI "

@@ -10,16 +10,18 @@ import time
 import unittest
 from collections.abc import Callable
 
-from kclab.cluster import configured
+from kclab.cluster import Cluster, configured
 from kclab.settings import KUBERNETES
-from live.clusters import unmade
+from kclab.systems import System
+from live.clusters import booted, own_lab
+from live.ssh_site import VIRTUAL_IP
 from live.strike import Event, Struck, strike
 
 CONFIG = "/root/cluster.yaml"
 JOURNAL = "/var/lib/kcluster/init.json"
 # with all that has a phase of its own
 INIT = ["kcluster", "init", "--config", CONFIG, "--pod-network", "bridge", "--upload-certs",
-        "--profile", "hardened", "--encrypt-secrets", "--progress", "json"]
+        "--profile", "hardened", "--encrypt-secrets", "--virtual-ip", VIRTUAL_IP, "--progress", "json"]
 RESET = ["kcluster", "reset", "--force"]
 SUMS = "find /etc/kubernetes -type f ! -name '.*' ! -name kubelet.conf -exec sha256sum {} +"
 WAITING = "wait-control-plane"
@@ -44,8 +46,11 @@ class Resume(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.cluster = unmade(cls, "liveresume")
-        cls.node = cls.cluster.control
+        lab = own_lab(cls, "liveresume")
+        cls.node = booted(lab, system=System(ssh=True))
+        cls.node.exec(["apt-get", "install", "-y", "--no-install-recommends", "keepalived"]).check()
+        cls.cluster = Cluster(lab, cls.node)
+        cls.cluster.equip(cls.node)
         cls.node.push(configured(cls.node, KUBERNETES), CONFIG)
 
     def setUp(self) -> None:
