@@ -284,6 +284,8 @@ class ApplyFive(Applying):
         self.site.cluster.wait_settled()
 
     def test_4_the_address_outlives_its_holder(self):
+        for node in self.site.nodes[:3]:  # one that has just joined takes part once the others know it
+            wait("its keepalived", 60, lambda node=node: node.exec(["pgrep", "keepalived"]).ok)
         (name,) = self.site.holders()
         ask = f"while sleep 0.2; do (curl -skfm1 -o /dev/null https://{VIRTUAL_IP}:6443/version && date +%s.%N) & done"
         argv = self.site.laptop.command(["timeout", "20", "sh", "-c", ask])
