@@ -23,7 +23,7 @@ def parser() -> argparse.ArgumentParser:
     top.add_argument("--lab", default=None, help=argparse.SUPPRESS)
     commands_of = top.add_subparsers(required=True, metavar="COMMAND")
     _cluster(commands_of, common)
-    _node(commands_of.add_parser("node", help="one node's life"), common)
+    _node(commands_of.add_parser("node", help="start, stop or enter one node"), common)
     return top
 
 
@@ -43,10 +43,10 @@ def _cluster(where: Parsers, common: argparse.ArgumentParser) -> None:
     up.add_argument("--version", default=KUBERNETES, help=f"Kubernetes version ({KUBERNETES})")
     up.add_argument("--config", help="a configuration instead of scripts/kclab/cluster.yaml")
     up.add_argument("--control-planes", type=int, choices=range(1, len(CONTROL_PLANES) + 1), default=1,
-                    help="more than one stand behind haproxy")
+                    help="several run behind haproxy")
     up.add_argument("--workers", type=int, choices=range(len(WORKERS) + 1), default=len(WORKERS))
     _system(up)
-    up.add_argument("--no-build", action="store_true", help="take what is built as it is")
+    up.add_argument("--no-build", action="store_true", help="use the existing build")
     join = _add(where, common, "join", "boot a node and make it a worker", commands.join)
     join.add_argument("name", metavar="NODE")
     join.add_argument("--with", dest="tool", choices=TOOLS, default=TOOLS[0])
@@ -61,8 +61,8 @@ def _cluster(where: Parsers, common: argparse.ArgumentParser) -> None:
     parts.add_argument("groups", nargs="*")
     _add(where, common, "machine", "test the package on a machine with its own kernel", commands.machine)
     _add(where, common, "routes", "give the nodes of a cluster by kubeadm their pod network", commands.routes)
-    _add(where, common, "status", "what runs in every lab", commands.status)
-    _add(where, common, "down", "take everything of the lab away", commands.down)
+    _add(where, common, "status", "list the nodes of every lab", commands.status)
+    _add(where, common, "down", "remove the lab with its nodes and networks", commands.down)
 
 
 def _system(made: argparse.ArgumentParser) -> None:

@@ -35,7 +35,7 @@ void put_name(std::string& head, const std::string& name) {
   if (name.size() <= kName) return put(head, 0, name);
   const auto slash = name.find('/', name.size() - kName - 1);
   if (slash == name.npos || slash > kPrefix || slash == 0)
-    throw Error(fmt::format("the name {} does not fit into an archive", name));
+    throw Error(fmt::format("the name {} is too long for an archive", name));
   put(head, 0, std::string_view(name).substr(slash + 1));
   put(head, 345, std::string_view(name).substr(0, slash));
 }

@@ -62,7 +62,7 @@ YamlCause yaml_cause(std::string_view text, int line) {
   const int last = std::min(line, static_cast<int>(lines.size()));
   for (int number = last; number > std::max(0, last - kLinesAbove); --number)
     if (auto found = cause_in(lines[static_cast<std::size_t>(number - 1)], number)) return *found;
-  return {line, 0, "this line does not fit the lines above it",
+  return {line, 0, "this line does not match the structure above it",
           "check its indentation and the space after each colon; put values that contain \": \" in "
           "quotes"};
 }

@@ -97,10 +97,10 @@ Json applied(Json object, const Patch& patch) {
     return object;
   } catch (const Json::exception& why) {
     throw fault(
-        patch.file, "does not fit " + patch.target + ": " + why.what(),
+        patch.file, "does not apply to " + patch.target + ": " + why.what(),
         "correct its paths; `kcluster init phase control-plane all --dry-run` shows the manifest");
   } catch (const std::invalid_argument& why) {
-    throw fault(patch.file, "does not fit " + patch.target + ": " + why.what(),
+    throw fault(patch.file, "does not apply to " + patch.target + ": " + why.what(),
                 "correct the patch");
   }
 }

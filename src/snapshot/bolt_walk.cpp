@@ -114,8 +114,8 @@ class Walk {
     for (const auto& item : page.items()) {
       const bool is_bucket = item.flags == BoltPage::bucket_flag;
       if (is_bucket != (level == Level::buckets))
-        damages_.add(place(page.id()), is_bucket ? "a bucket lies within a bucket"
-                                                 : "a key lies outside of all buckets");
+        damages_.add(place(page.id()), is_bucket ? "a bucket is nested in a bucket"
+                                                 : "a key is outside all buckets");
       else if (is_bucket)
         bucket(page, item);
       else

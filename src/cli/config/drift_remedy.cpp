@@ -51,7 +51,7 @@ std::string drift_remedy(std::span<const Drift> drifts, const std::optional<Conf
   for (const auto& each : drifts)
     if (!each.remedy.empty()) return each.remedy + "; then compare again";
   const auto back = config ? way_back(drifts, *config) : "";
-  return (back.empty() ? "" : "to go back to the configuration: " + back + "; or ") +
+  return (back.empty() ? "" : "to revert to the configuration: " + back + "; or ") +
          "to update the configuration: kubectl -n kube-system edit cm kubeadm-config";
 }
 

@@ -222,7 +222,7 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   command->add_option("file", options->backup.file, "backup archive or snapshot");
   add_backup_choice(*command, options->backup);
   auto& choices = options->choices;
-  command->add_flag("--undo", options->undo, "go back to the data from before the restore");
+  command->add_flag("--undo", options->undo, "revert to the data from before the restore");
   command->add_flag("--discard-writes", choices.discard_writes,
                     "with --undo: discard everything written since the restore");
   command
