@@ -72,6 +72,7 @@ std::optional<std::string> Dialog::receive() {
   for (;;) {
     auto line = out_.next(kTick);
     while (const auto error = err_.next(out_.ended() ? kTick : Millis(0))) {
+      if (takes_ && takes_(*error)) continue;
       if (errors_.size() == kErrorLines) errors_.erase(errors_.begin());
       errors_.emplace_back(trim(*error));
     }

@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <stop_token>
@@ -41,6 +42,8 @@ class Dialog {
   std::optional<std::string> receive();
   /// The last lines of its standard error.
   const std::vector<std::string>& errors() const { return errors_; }
+  /// From now on receive() shows it each line of standard error, and drops those that it takes.
+  void filter_errors(std::function<bool(std::string_view)> takes) { takes_ = std::move(takes); }
 
  private:
   Dialog(const std::vector<std::string>& argv, std::stop_token stop, std::pair<Fd, Fd> input);
@@ -50,6 +53,7 @@ class Dialog {
   Fd input_;
   LineReader out_, err_;
   std::vector<std::string> errors_;
+  std::function<bool(std::string_view)> takes_;
   std::mutex sending_;
 };
 

@@ -77,6 +77,7 @@ class Agent {
 
   /// Waits a moment, for the agent of a driver that has only just ended.
   Json lock(const Json& request) {
+    if (lock_) return {};
     const auto note = fmt::format("{} has been working on this machine since {}",
                                   string_in(request, "/who"), rfc3339(ports_.clock.now()));
     const auto taken = [&] {

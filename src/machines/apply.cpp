@@ -10,6 +10,7 @@
 #include "kube/client.h"
 #include "kube/readiness.h"
 #include "machines/protocol.h"
+#include "machines/queues.h"
 #include "machines/survey.h"
 #include "phases/network/pod_network.h"
 #include "plan/cluster.h"
@@ -40,16 +41,16 @@ class Applier {
       : file_(file), survey_(survey), plan_(plan), fleet_(fleet), here_(here) {}
 
   bool run() {
-    const bool complete = std::ranges::all_of(
-        plan_.stages, [this](const ApplyStage& stage) { return run_stage(stage); });
+    for (const auto& stage : plan_.stages) start(stage);
+    await_newcomers();
+    queues_.await_all();
     if (const auto token =
             Token::parse(string_in(invitation_, "/token")))  // it expires by itself otherwise
       attempt([&] {
         return Client(leader().api())
             .remove("/api/v1/namespaces/kube-system/secrets/" + token_secret_name(token->id));
       });
-    if (complete) await_newcomers();
-    return complete;
+    return !stopped_;
   }
 
  private:
@@ -57,18 +58,25 @@ class Applier {
   Remote& leader() const { return fleet_.at(survey_.leader); }
   Client api() const { return Client(leader().api(), {&here_.clock, std::chrono::minutes(1)}); }
 
-  bool run_stage(const ApplyStage& stage) {
-    std::atomic<bool> go_on = true;
-    all_at_once(stage.lanes.size(), [&](std::size_t lane) {
-      for (const auto& action : stage.lanes[lane]) {
-        if (fleet_.failure(action.machine)) return;  // a worker, in an earlier stage
-        if (fleet_.perform(action.machine, action.summary, [&] { run_action(action, stage); }))
-          continue;
-        if (stage.disruptive || seen(action.machine).spec.control_plane) go_on = false;
-        return;
-      }
-    });
-    return go_on;
+  /// A lane waits for its own machines and the leader, so a slow or lost worker delays no other.
+  /// Only what disrupts the cluster runs alone.
+  void start(const ApplyStage& stage) {
+    stage.disruptive ? queues_.await_all() : queues_.await(survey_.leader);
+    for (const auto& lane : stage.lanes) {
+      Words machines;
+      for (const auto& action : lane) machines.push_back(action.machine);
+      queues_.add(machines, [this, &lane, &stage] { run_lane(lane, stage); });
+    }
+    if (stage.disruptive) queues_.await_all();
+  }
+
+  void run_lane(const std::vector<MachineAction>& lane, const ApplyStage& stage) {
+    for (const auto& action : lane) {
+      if (stopped_ || fleet_.failure(action.machine)) return;
+      if (!fleet_.perform(action.machine, action.summary, [&] { run_action(action, stage); }) &&
+          (stage.disruptive || seen(action.machine).spec.control_plane))
+        stopped_ = true;
+    }
   }
 
   void run_action(const MachineAction& action, const ApplyStage& stage) {
@@ -80,10 +88,10 @@ class Applier {
     } catch (Error& error) {
       if (action.kind == Do::upgrade_node || action.kind == Do::upgrade_kubelet)
         error.remedy +=
-            "; to go back: reinstall the previous kubelet where it was replaced, then run "
+            "; to roll back: reinstall the previous kubelet where it was replaced, then run "
             "`kcluster upgrade rollback` on each upgraded control plane, " +
             survey_.leader + " last";
-      if (action.kind == Do::follow) error.remedy += "; to go back: apply the previous file";
+      if (action.kind == Do::follow) error.remedy += "; to roll back: apply the previous file";
       throw;
     }
   }
@@ -258,29 +266,35 @@ class Applier {
   }
 
   /// Their timers would do it within seconds; twice, as a newcomer waits until the others know it.
-  void sync_virtual_ips() {
-    for (int round = 0; round < 2; ++round)
-      fleet_.each([](const MachineSpec& spec, Remote& remote) {
-        if (spec.control_plane)
-          remote.run({"systemctl", "start", "kcluster-virtual-ip-sync.service"});
-      });
+  void sync_virtual_ips(const Words& control_planes) {
+    for (int round = 0; round < 2 && !stopped_; ++round)
+      for (const auto& name : control_planes)
+        fleet_.attempt_on(name, [&] {
+          fleet_.at(name).run({"systemctl", "start", "kcluster-virtual-ip-sync.service"});
+        });
+  }
+
+  void await_ready(const std::string& node) {
+    const auto missing = [&] {
+      return stopped_ ? Reason() : unready(api().get("/api/v1/nodes/" + node).value_or(Json()));
+    };
+    if (!stopped_)
+      fleet_.perform(node, "wait until the node is ready",
+                     [&] { here_.clock.await("the node to be ready", kHealthy, missing); });
   }
 
   void await_newcomers() {
-    const auto is_new_peer = [](const SeenMachine& each) {
-      return each.spec.control_plane && !each.is_member();
-    };
-    if (!file_.virtual_ip.empty() && std::ranges::any_of(survey_.machines, is_new_peer))
-      sync_virtual_ips();
+    queues_.await(survey_.leader);
+    Words control_planes;
+    for (const auto& machine : file_.machines)
+      if (machine.control_plane) control_planes.push_back(machine.name);
+    const auto is_new = [this](const std::string& name) { return !seen(name).is_member(); };
+    if (!file_.virtual_ip.empty() && std::ranges::any_of(control_planes, is_new))
+      queues_.add(control_planes, [this, control_planes] { sync_virtual_ips(control_planes); });
     if (file_.pod_network == "none") return;  // without one no node becomes ready
-    fleet_.each([this](const MachineSpec& spec, Remote&) {
-      const auto missing = [&] {
-        return unready(api().get("/api/v1/nodes/" + spec.name).value_or(Json()));
-      };
-      if (!seen(spec.name).is_member())
-        fleet_.perform(spec.name, "wait until the node is ready",
-                       [&] { here_.clock.await("the node to be ready", kHealthy, missing); });
-    });
+    for (const auto& machine : file_.machines)
+      if (is_new(machine.name))
+        queues_.add({machine.name}, [this, &machine] { await_ready(machine.name); });
   }
 
   const MachinesFile& file_;
@@ -290,6 +304,8 @@ class Applier {
   Ports& here_;
   std::mutex inviting_;
   Json invitation_;
+  std::atomic<bool> stopped_ = false;
+  Queues queues_;  ///< last, so that its jobs end first
 };
 
 }  // namespace

@@ -2,27 +2,55 @@
 
 #include <fmt/format.h>
 #include <algorithm>
-#include <future>
 
 #include "base/text.h"
+#include "machines/queues.h"
 
 namespace kcluster {
 
-void all_at_once(std::size_t count, const std::function<void(std::size_t)>& job) {
-  std::vector<std::future<void>> running;
-  for (std::size_t i = 0; i < count; ++i) running.push_back(std::async(std::launch::async, job, i));
-  for (auto& each : running) each.get();
+void Fleet::connect() {
+  roll_call_.emplace(file_.machines, [this](const MachineSpec& machine, const auto& responds) {
+    const auto in_time = [&] {
+      if (!responds())
+        throw Unreachable("it responded too late for this run", "run the same command again");
+    };
+    record_failure(machine.name, [&] { open(machine, in_time); });
+    return !is_unfit(machine);
+  });
+  for (const auto& name : roll_call_->silent()) {
+    const Finding silence{Finding::Weight::error, name, "", "it has not responded yet",
+                          "run the same command again"};
+    const std::lock_guard held(lock_);
+    if (failures_.try_emplace(name, silence).second) unreachable_.insert(name);
+  }
 }
 
-Remote& Fleet::at(const MachineSpec& machine) {
+bool Fleet::admit_latecomers() {
+  const auto late = roll_call_ ? roll_call_->late() : std::set<std::string>();
+  const auto unfit = [this](const MachineSpec& machine) { return is_unfit(machine); };
+  if (late.empty() || std::ranges::any_of(file_.machines, unfit)) return false;
+  for (const auto& name : late) {
+    failures_.erase(name);
+    unreachable_.erase(name);
+  }
+  latecomers_ = true;
+  lock(who_);
+  return true;
+}
+
+Remote& Fleet::open(const MachineSpec& machine, const std::function<void()>& responds) {
   std::unique_lock held(lock_);
   if (remotes_.contains(machine.name)) return *remotes_[machine.name];
   held.unlock();
   auto remote = std::make_unique<Remote>(
-      login_.open(machine.ssh),
+      login_.open(machine.ssh, responds),
       [this, name = machine.name](const Json& event) { events_(name, event); });
   held.lock();
   return *remotes_.try_emplace(machine.name, std::move(remote)).first->second;
+}
+
+Remote& Fleet::at(const MachineSpec& machine) {
+  return open(machine, [] {});
 }
 
 Remote& Fleet::at(const std::string& name) {
@@ -30,21 +58,28 @@ Remote& Fleet::at(const std::string& name) {
 }
 
 void Fleet::each(const std::function<void(const MachineSpec&, Remote&)>& job) {
-  all_at_once(file_.machines.size(), [&](std::size_t i) {
-    const auto& machine = file_.machines[i];
-    attempt_on(machine.name, [&] { job(machine, at(machine)); });
-  });
+  Queues queues;
+  for (const auto& machine : file_.machines)
+    queues.add({machine.name},
+               [&] { attempt_on(machine.name, [&] { job(machine, at(machine)); }); });
+  queues.await_all();
 }
 
 void Fleet::fail(const std::string& machine, const Error& error) {
   const std::lock_guard held(lock_);
   failures_[machine] = {Finding::Weight::error, machine, "",
                         join(split(error.what(), '\n'), "\n    "), error.remedy};
-  if (dynamic_cast<const Unreachable*>(&error)) unreachable_.insert(machine);
+  if (dynamic_cast<const Unreachable*>(&error))
+    unreachable_.insert(machine);
+  else
+    unreachable_.erase(machine);
 }
 
 bool Fleet::attempt_on(const std::string& machine, const std::function<void()>& job) {
-  if (failure(machine)) return false;
+  return !failure(machine) && record_failure(machine, job);
+}
+
+bool Fleet::record_failure(const std::string& machine, const std::function<void()>& job) {
   try {
     job();
     return true;
@@ -73,6 +108,7 @@ void Fleet::warn(const std::string& machine, const std::string& text) const {
 }
 
 void Fleet::lock(const std::string& who) {
+  who_ = who;
   each([&](const MachineSpec&, Remote& remote) { remote.call("lock", {{"who", who}}); });
   refuse_if_unfit();
   each([](const MachineSpec&, Remote& remote) { remote.call("attach"); });
@@ -90,13 +126,19 @@ std::vector<Finding> Fleet::failures() const {
   return all;
 }
 
+bool Fleet::is_unfit(const MachineSpec& machine) const {
+  const std::lock_guard held(lock_);
+  return failures_.contains(machine.name) &&
+         (machine.control_plane || !unreachable_.contains(machine.name));
+}
+
 void Fleet::refuse_if_unfit(std::vector<Finding> faults) const {
   for (const auto& machine : file_.machines)
-    if (const auto found = failure(machine.name);
-        found && (machine.control_plane || !unreachable_.contains(machine.name)))
-      faults.push_back(*found);
+    if (is_unfit(machine)) faults.push_back(*failure(machine.name));
   if (faults.empty()) return;
   Error error("the checks failed; nothing was changed", "", Exit::preflight);
+  if (latecomers_)
+    error = Error("the checks failed for workers that responded late; the other machines are done");
   error.findings = std::move(faults);
   throw error;
 }

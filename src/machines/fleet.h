@@ -12,20 +12,25 @@
 #include "config/machines.h"
 #include "machines/login.h"
 #include "machines/remote.h"
+#include "machines/roll_call.h"
 
 namespace kcluster {
 
 /// Gets a machine's progress events, from any thread. Those of a whole action have no subject.
 using MachineEvents = std::function<void(const std::string& machine, const Json& event)>;
 
-/// Runs job(0) … job(count - 1), each on a thread of its own, and throws the first failure.
-void all_at_once(std::size_t count, const std::function<void(std::size_t)>& job);
-
 /// The connections to a file's machines, and what has failed on which.
 class Fleet {
  public:
   Fleet(const MachinesFile& file, Login& login, MachineEvents events)
       : file_(file), login_(login), events_(std::move(events)) {}
+
+  /// Connects to all machines now. Workers that are still silent when the others are connected
+  /// count as unreachable, so that nobody waits for their timeout.
+  void connect();
+  /// Waits for that timeout. True if some responded after all and nothing else has failed: they are
+  /// then connected and locked like the others.
+  bool admit_latecomers();
 
   /// Connects at the first use. Also for a machine that is not in the file.
   Remote& at(const MachineSpec& machine);
@@ -53,6 +58,10 @@ class Fleet {
   void retry();
 
  private:
+  Remote& open(const MachineSpec& machine, const std::function<void()>& responds);
+  bool record_failure(const std::string& machine, const std::function<void()>& job);
+  /// Whether it has failed in a way that keeps a run from starting.
+  bool is_unfit(const MachineSpec& machine) const;
   void fail(const std::string& machine, const Error& error);
 
   const MachinesFile& file_;
@@ -62,6 +71,9 @@ class Fleet {
   std::map<std::string, std::unique_ptr<Remote>> remotes_;
   std::map<std::string, Finding> failures_;
   std::set<std::string> unreachable_;
+  std::string who_;
+  bool latecomers_ = false;
+  std::optional<RollCall> roll_call_;  ///< last, so that it ends first
 };
 
 }  // namespace kcluster

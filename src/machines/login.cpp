@@ -18,6 +18,8 @@ namespace {
 constexpr const char *kConnected = "kcluster: connected", *kPassword = "kcluster: password",
                      *kSend = "kcluster: send";
 constexpr std::string_view kMachine = "kcluster: machine ";
+/// ssh has heard the machine itself: unlike -v, LogLevel is not passed on to a jump host's ssh.
+constexpr std::string_view kGreeting = "debug1: Remote protocol version";
 
 /// What ssh, sudo or the shell say when they fail; the first match counts.
 struct Complaint {
@@ -58,11 +60,31 @@ void refuse_known(const std::vector<std::string>& lines) {
     throw Error(fmt::format("{} ({})", known->what, last_line(lines)), known->remedy);
 }
 
-/// Skips what login scripts print.
-bool connects(Dialog& dialog) {
-  while (const auto line = dialog.receive())
-    if (line->ends_with(kConnected)) return true;
-  return false;
+/// What ssh says only because of its LogLevel.
+bool is_debug_output(std::string_view line) {
+  return line.starts_with("debug1: ") || line.starts_with("Authenticated to ") ||
+         line.starts_with("Transferred: ") || line.starts_with("Bytes per second: ");
+}
+
+/// Skips what login scripts print. A shared connection (ControlMaster) shows no greeting.
+bool connects(Dialog& dialog, const std::function<void()>& responds) {
+  dialog.filter_errors([&](std::string_view line) {
+    if (line.starts_with(kGreeting)) responds();
+    return is_debug_output(line);
+  });
+  auto line = dialog.receive();
+  while (line && !line->ends_with(kConnected)) line = dialog.receive();
+  dialog.filter_errors(is_debug_output);
+  if (line) responds();
+  return line.has_value();
+}
+
+/// Whether the user's ssh configuration sets a ConnectTimeout, which an option would override.
+bool has_own_timeout(std::vector<std::string> ssh, const std::string& host, const System& system) {
+  ssh.insert(ssh.end(), {"-G", "--", host});
+  return std::ranges::any_of(split(system.ask(ssh).out, '\n'), [](const std::string& line) {
+    return line.starts_with("connecttimeout ") && !line.ends_with(" none");
+  });
 }
 
 /// The login shell only has to understand single quotes. sudo's prompt is a line of the dialog.
@@ -80,7 +102,7 @@ std::string remote_command() {
 std::unique_ptr<Dialog> Login::dial(const SshTarget& target, const char* batch_mode) {
   std::vector<std::string> argv{"ssh",
                                 "-T",
-                                "-oConnectTimeout=5",
+                                "-oLogLevel=DEBUG1",
                                 "-oServerAliveInterval=5",
                                 "-oServerAliveCountMax=3",
                                 std::string("-oBatchMode=") + batch_mode};
@@ -88,6 +110,7 @@ std::unique_ptr<Dialog> Login::dial(const SshTarget& target, const char* batch_m
   if (!target.user.empty()) argv.insert(argv.end(), {"-l", target.user});
   if (target.port != 0) argv.insert(argv.end(), {"-p", std::to_string(target.port)});
   if (!target.identity_file.empty()) argv.insert(argv.end(), {"-i", target.identity_file});
+  if (!has_own_timeout(argv, target.host, ports_.system)) argv.emplace_back("-oConnectTimeout=5");
   argv.insert(argv.end(), {"--", target.host, remote_command()});
   try {
     return std::make_unique<Dialog>(argv, stop_);
@@ -145,14 +168,15 @@ void Login::start_agent(Dialog& dialog) {
               "check that `sudo true` works there over ssh");
 }
 
-std::unique_ptr<Dialog> Login::open(const SshTarget& target) {
+std::unique_ptr<Dialog> Login::open(const SshTarget& target,
+                                    const std::function<void()>& responds) {
   auto dialog = dial(target, "yes");
-  bool connected = connects(*dialog);
+  bool connected = connects(*dialog, responds);
   if (const auto* known = complaint_in(dialog->errors());
       !connected && known && known->promptable && options_.terminal) {
     const std::lock_guard held(prompting_);
     dialog = dial(target, "no");
-    connected = connects(*dialog);
+    connected = connects(*dialog, responds);
   }
   if (!connected) {
     refuse_known(dialog->errors());

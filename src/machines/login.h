@@ -33,8 +33,9 @@ class Login {
   Login(LoginOptions options, const Ports& ports, std::stop_token stop)
       : options_(std::move(options)), ports_(ports), stop_(std::move(stop)) {}
 
-  /// Throws Unreachable, or Error with the cause and its remedy.
-  std::unique_ptr<Dialog> open(const SshTarget& target);
+  /// Throws Unreachable, or Error with the cause and its remedy. `responds` is called once the
+  /// machine's sshd has responded, before any prompt, and may throw to give up.
+  std::unique_ptr<Dialog> open(const SshTarget& target, const std::function<void()>& responds);
 
  private:
   struct Build {

@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
+#include <iterator>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -127,27 +129,56 @@ Result save_kubeconfig(const Path& path, Remote& leader, Files& files) {
   return result;
 }
 
+/// Checks the machines, shows the plan and carries it out.
+struct Round {
+  Round(const Globals& globals, const Options& options, Driver& driver)
+      : survey(survey_machines(driver.file, driver.fleet)) {
+    auto& ports = driver.node.ports();
+    auto& fleet = driver.fleet;
+    survey_cluster(driver.file, options.choices, fleet, ports, survey);
+    plan = plan_apply(driver.file, survey, options.choices);
+    for (const auto& skipped : fleet.failures())
+      fleet.warn(skipped.name, "left out: " + skipped.what);
+    ports.report.results = plan_results(survey, plan);
+    applied =
+        !plan.stages.empty() && confirm_change("Apply this plan?", options, globals, driver.node);
+    complete = !applied || apply_plan(driver.file, survey, plan, fleet, ports);
+    driver.board.close();
+  }
+
+  Survey survey;
+  ApplyPlan plan;
+  bool applied = false, complete = false;
+};
+
+/// The text has shown each round's plan before it ran; JSON gets both as one.
+void add_round(Round& first, const Round& second, std::vector<Result>& results) {
+  std::ranges::copy(second.plan.stages, std::back_inserter(first.plan.stages));
+  first.applied |= second.applied;
+  results = plan_results(first.survey, first.plan);
+  if (first.applied)
+    for (auto& result : results) result.words.clear();
+}
+
 void plan_and_apply(const Globals& globals, const Options& options, Driver& driver) {
   auto& ports = driver.node.ports();
-  auto& fleet = driver.fleet;
-  auto survey = survey_machines(driver.file, fleet);
-  survey_cluster(driver.file, options.choices, fleet, ports, survey);
-  const auto plan = plan_apply(driver.file, survey, options.choices);
-  for (const auto& skipped : fleet.failures())
-    fleet.warn(skipped.name, "left out: " + skipped.what);
-  auto& results = ports.report.results = plan_results(survey, plan);
-  const bool applied =
-      !plan.stages.empty() && confirm_change("Apply this plan?", options, globals, driver.node);
-  const bool complete = !applied || apply_plan(driver.file, survey, plan, fleet, ports);
-  results.push_back({"applied", applied, ""});
-  if (complete && !options.dry_run)
-    results.push_back(
-        save_kubeconfig(user_kubeconfig(options, ports), fleet.at(survey.leader), ports.files));
+  auto& results = ports.report.results;
+  Round round(globals, options, driver);
+  std::optional<Result> kubeconfig;
+  if (round.complete && !options.dry_run)
+    kubeconfig = save_kubeconfig(user_kubeconfig(options, ports),
+                                 driver.fleet.at(round.survey.leader), ports.files);
+  if (round.complete && driver.fleet.admit_latecomers())
+    add_round(round, Round(globals, options, driver), results);
+  results.push_back({"applied", round.applied, ""});
+  if (kubeconfig) results.push_back(*kubeconfig);
 }
 
 void run(const Globals& globals, const MachinesOptions& machines, const Options& options) {
   Driver driver(globals, machines);
   check_local_files(options, driver);
+  // a plan that is only shown, or that someone is asked about, must be complete
+  if (options.yes && !options.dry_run) driver.fleet.connect();
   const auto work = [&] { plan_and_apply(globals, options, driver); };
   options.dry_run ? work() : driver.locked(work);
   Json failed = Json::array();

@@ -72,7 +72,8 @@ struct MachineAction {
   std::string machine, summary, restarts;
 };
 
-/// Lanes run side by side, the actions of a lane in order.
+/// Lanes run side by side, the actions of a lane in order. Unless a stage is disruptive, its lanes
+/// wait only for earlier work on their own machines and on the leader.
 struct ApplyStage {
   std::vector<std::vector<MachineAction>> lanes;
   bool disruptive =
