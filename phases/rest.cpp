@@ -9,6 +9,7 @@
 #include "base/json_in.h"
 #include "kubernetes/paths.h"
 #include "manifest/units.h"
+#include "phases/network/virtual_ip.h"
 #include "phases/static_pods.h"
 #include "phases/stop_pod.h"
 #include "phases/timer_unit.h"
@@ -118,6 +119,7 @@ std::shared_ptr<Cri> lay_to_rest(const AsidePlan& plan,
                 "run the command on the node itself, with kubelet.service installed");
   auto cri = runtime();
   cri->version();  // it has to answer before the kubelet rests
+  if (std::ranges::any_of(plan.pods, is_needed_for_api)) hand_over_virtual_ip(files, system, sink);
   arm(plan, files, system, sink);
   system.unit(kKubelet, UnitAction::stop);
   return cri;

@@ -6,6 +6,8 @@
 
 #include "base/unix_time.h"
 #include "host/rfc3339.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/static_pods.h"
 
 namespace kcluster {
 namespace {
@@ -42,6 +44,7 @@ bool of_interest(const Renewal& one, const RenewalPlan& plan) {
 }
 
 void restart(const RenewPlan& plan, Ports& ports, std::string_view component) {
+  if (is_needed_for_api(component)) hand_over_virtual_ip(ports.files, ports.system, ports.tell);
   restart_user(*plan.restarts.find(component), Restarter(plan.restarts, ports).restart);
 }
 

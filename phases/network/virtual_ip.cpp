@@ -199,6 +199,20 @@ void sync_virtual_ip(Client& api, Ports& ports) {
   });
 }
 
+// A keepalived that stops tells its peers to take over at once, and it comes back as a backup. So
+// there is nothing to undo if the command is killed.
+void hand_over_virtual_ip(const Files& files, System& system, const Tell& sink) {
+  const auto ip = read_virtual_ip(files);
+  const auto is_member = [](const auto& peer) { return peer.second.empty(); };
+  if (!ip || std::ranges::none_of(ip->peers, is_member) || !has_address(ip->address, system))
+    return;
+  const auto done = attempt([&] { return system.unit(kUnit, UnitAction::restart), true; });
+  if (done)
+    tell(sink, {Event::Kind::did, ip->address, "handed over the virtual IP"});
+  else
+    tell(sink, {Event::Kind::warning, ip->address, "cannot hand over the virtual IP: " + done.why});
+}
+
 void leave_virtual_ip(Files& files, System& system) {
   remove_timer(kSync, files, system);
   stop_keepalived(files, system);

@@ -41,6 +41,9 @@ void join_virtual_ip(Client& api, Ports& ports);
 /// Updates keepalived's peers. A newcomer starts only when the others know it, or it would hear
 /// nobody and claim the address too. A node that was removed from the cluster stops.
 void sync_virtual_ip(Client& api, Ports& ports);
+/// Before this node's API server stops: if the node holds the address, another control plane takes
+/// it now, not seconds later by the health check. A failure is only a warning.
+void hand_over_virtual_ip(const Files& files, System& system, const Tell& sink);
 void leave_virtual_ip(Files& files, System& system);
 
 }  // namespace kcluster

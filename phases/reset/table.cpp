@@ -1,6 +1,7 @@
 #include "phases/reset/table.h"
 
 #include "base/error.h"
+#include "phases/network/virtual_ip.h"
 #include "phases/preflight.h"
 #include "phases/reset/clean_node.h"
 #include "phases/reset/leave_etcd.h"
@@ -41,6 +42,7 @@ constexpr Row kResetRows[] = {
      [](auto& p, auto& w) { note_hints(p.hints, w.files); }},
     {"remove-etcd-member", "remove this node's etcd member and its data",
      [](auto& p, auto& w) {
+       hand_over_virtual_ip(w.files, w.system, w.tell);
        leave_etcd(p.etcd, w.files, w.system, w.etcd, runtime(p.etcd.cri_socket, w), w.clock,
                   w.tell);
      }},

@@ -5,6 +5,7 @@ import os
 import signal
 import subprocess
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from itertools import pairwise
 
@@ -26,6 +27,7 @@ WORKERS = ("cka-worker1", "cka-worker2")
 EVENTS = ["kcluster", *APPLY, "--progress=json"]
 SUDOERS = "/etc/sudoers.d/ubuntu"
 KEYS = "/home/ubuntu/.ssh/authorized_keys"
+AUDIT = "apiServer.extraArgs.audit-log-maxage"
 UNAME = "/usr/local/bin/uname"
 # What is done to a worker, how it is undone, and what the error says.
 FAULTS = (
@@ -93,6 +95,10 @@ class Apply(Applying):
         cls.laptop = cls.site.laptop
         cls.control, cls.worker, cls.other = cls.site.nodes
 
+    def ssh_config(self, text):
+        self.laptop.push(text.encode(), "/root/.ssh/config")
+        return spoiled(self.laptop, "true", "rm .ssh/config")
+
     def test_0_each_fault_gets_one_error_and_nothing_is_changed(self):
         self.assertIn("host key is not known", self.site.run(*APPLY[:-1]).err)
         for spoil, repair, says in FAULTS:
@@ -138,6 +144,33 @@ class Apply(Applying):
 
     def test_2_again_there_are_no_changes(self):
         self.assertEqual(self.site.run(*APPLY).check().out, "no changes\n")
+
+    def test_2b_the_users_ssh_configuration_agent_and_jump_host_count(self):
+        config = f"Host inner\n HostName {self.other.address}\n ProxyJump ubuntu@{self.control.address}\n"
+        self.site.machines[self.other.name]["ssh"] = {"host": "inner"}
+        self.addCleanup(self.site.machines[self.other.name].pop, "ssh")
+        direct = f"INPUT -s {self.laptop.address} -j REJECT"
+        with (
+            self.ssh_config(config),
+            spoiled(self.other, f"iptables -A {direct}", f"iptables -D {direct}"),
+            spoiled(self.laptop, "mv .ssh/id_ed25519 hidden", "mv hidden .ssh/id_ed25519"),
+        ):
+            self.assertIn("ssh login was refused", self.site.run(*APPLY).err)
+            with_agent = f"ssh-agent sh -c 'ssh-add -q hidden && kcluster {' '.join(APPLY)}'"
+            self.assertEqual(sh(self.laptop, with_agent), "no changes\n")
+
+    def test_2c_nobody_waits_for_a_silent_worker_and_it_catches_up_once_it_responds(self):
+        gate = f"until [ -e /root/open ]; do sleep 0.1; done; exec ssh -W %h:%p ubuntu@{self.control.address}"
+        for node in (self.worker, self.other):
+            self.site.machines[node.name]["labels"] = {"round": node.name}
+        config = f"Host {self.other.address}\n ConnectTimeout 3000\n ProxyCommand sh -c '{gate}'\n"
+        with self.ssh_config(config), ThreadPoolExecutor() as pool:
+            applying = pool.submit(self.site.apply)
+            try:
+                wait("the other's label", 60, lambda: "round" in self.node(self.worker.name)["metadata"]["labels"])
+            finally:
+                sh(self.laptop, "touch open")
+            self.assertEqual(applying.result(), [f"{name}: set labels and taints" for name in WORKERS])
 
     def test_3_labels_and_taints_follow_the_file(self):
         machine, taint = self.site.machines[self.worker.name], {"key": "batch", "effect": "NoSchedule"}
@@ -201,14 +234,17 @@ class Apply(Applying):
 
     def test_7_a_worker_whose_network_is_cut_is_brought_in_by_the_next_run(self):
         self.site.enlist(self.other)
+        self.site.machines[self.worker.name]["labels"] = {"meanwhile": "yes"}
         self.site.write()
         struck = strike(self.laptop, EVENTS, lambda event: at_phase("discovery")(event) and cable(self.other, "down"))
         self.assertIn("cka-worker2: the connection was lost", "".join(struck.words))
-        self.site.machines[self.worker.name]["labels"] = {"meanwhile": "yes"}
+        actions = [(each["machine"], each["event"]) for each in struck.events if not each["subject"]]
+        self.assertLess(actions.index((self.worker.name, "ended")), actions.index((self.other.name, "failed")))
+        self.site.machines[self.worker.name]["labels"] = {"later": "yes"}
         others = self.site.run(*APPLY)
         self.assertEqual(others.code, 1, others.err)
         self.assertIn("cka-worker2: it is unreachable", others.err)
-        self.assertIn("meanwhile", self.node(self.worker.name)["metadata"]["labels"])
+        self.assertIn("later", self.node(self.worker.name)["metadata"]["labels"])
         cable(self.other, "up")
         self.site.apply()
         self.site.cluster.wait_ready()
@@ -273,9 +309,12 @@ class ApplyFive(Applying):
         for phase in ("control-plane/swap", "drain"):
             struck = strike(self.site.laptop, EVENTS, at_phase(phase))
             self.assertTrue(struck.killed, struck.words)
-        self.site.apply()
+        with self.client("upgrade"):
+            self.site.apply()
         self.assert_ready()
         self.assertEqual(self.site.apply(), [])
+        logs = "".join(sh(node, "cat /var/log/kcluster/*upgrade*") for node in self.site.nodes[:3])
+        self.assertIn("handed over the virtual IP", logs)
 
     def test_3_the_address_leaves_an_api_server_that_hangs(self):
         (name,) = self.site.holders()
@@ -283,23 +322,46 @@ class ApplyFive(Applying):
             wait("another holder", 30, lambda: self.site.holders() not in ([], [name]))
         self.site.cluster.wait_settled()
 
-    def test_4_the_address_outlives_its_holder(self):
-        for node in self.site.nodes[:3]:  # one that has just joined takes part once the others know it
+    def holder(self):
+        """Once all control planes are healthy and take part."""
+        for node in self.site.nodes[:3]:
+            wait("its API server", 120, lambda node=node: kcluster(node, "virtual-ip", "check").ok, 1)
             wait("its keepalived", 60, lambda node=node: node.exec(["pgrep", "keepalived"]).ok)
-        (name,) = self.site.holders()
-        ask = f"while sleep 0.2; do (curl -skfm1 -o /dev/null https://{VIRTUAL_IP}:6443/version && date +%s.%N) & done"
-        argv = self.site.laptop.command(["timeout", "20", "sh", "-c", ask])
-        with subprocess.Popen(argv, stdout=subprocess.PIPE) as client:
-            times = [float(client.stdout.readline()) for _ in range(5)]
-            self.site.lab.node(name).kill()
+        wait("one holder", 30, lambda: len(self.site.holders()) == 1)
+        return self.site.lab.node(self.site.holders()[0])
+
+    @contextmanager
+    def client(self, occasion):
+        """Asks five times a second, each time on a new connection, and prints its longest wait."""
+        get = f"curl -skfm1 -o /dev/null https://{VIRTUAL_IP}:6443/version"
+        ask = f"rm -f enough; while sleep 0.2 && [ ! -e enough ]; do ({get} && date +%s.%N) & done"
+        with subprocess.Popen(self.site.laptop.command(["sh", "-c", ask]), stdout=subprocess.PIPE) as client:
+            try:
+                times = [float(client.stdout.readline()) for _ in range(5)]
+                yield
+                wait("an answer", 30, lambda: self.site.laptop.exec(["sh", "-c", f"sleep 2; {get}"]).ok)
+            finally:
+                sh(self.site.laptop, "touch enough")
             times += map(float, client.stdout)
-        print(f"without an answer for {max(after - before for before, after in pairwise(times)):.1f} s")
-        sh(self.site.laptop, f"curl -skf https://{VIRTUAL_IP}:6443/version")
-        self.assertEqual(len(self.site.holders()), 1)
+        print(f"{occasion}: no answer for {max(after - before for before, after in pairwise(times)):.1f} s")
+
+    def test_3b_the_holder_hands_the_address_over_before_it_restarts_its_api_server(self):
+        for words in (["certs", "renew", "apiserver"], ["reconfigure", "apply", "-y", f"--set={AUDIT}=7"]):
+            holder = self.holder()
+            with self.client(" ".join(words[:2])):
+                self.assertIn("handed over the virtual IP", kcluster(holder, *words, "-v1").check().err)
+            self.assertNotEqual(self.holder().name, holder.name)
+
+    def test_4_the_address_outlives_its_holder(self):
+        for _ in range(5):
+            holder = self.holder()
+            with self.client("power cut"):
+                holder.kill()
+            self.assertEqual(len(self.site.holders()), 1)
+            holder.up()
 
     def test_5_a_removed_control_plane_gives_the_address_up_by_itself(self):
-        for node in self.site.nodes:
-            node.up()
+        self.holder()
         self.site.cluster.wait_settled()
         (name,) = self.site.holders()
         other = next(node for node in self.site.nodes if node.name != name)

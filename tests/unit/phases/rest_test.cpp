@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "base/error.h"
+#include "base/json.h"
 #include "cri/memory_cri.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
@@ -97,6 +98,26 @@ TEST_CASE("static pods are taken off with the kubelet at rest, etcd last") {
   for (const auto& change : n.cri->changes()) done.push_back(change.subject);
   CHECK(done == std::vector<std::string>{"container-kube-apiserver", "pod-kube-apiserver",
                                          "container-etcd", "pod-etcd"});
+}
+
+TEST_CASE("the holder of a virtual IP hands it over before its API server stops") {
+  const auto [address, peers, pod, expected] = GENERATE(table<std::string, Json, std::string, bool>(
+      {{"192.168.1.20", {{"192.168.1.23", ""}}, "kube-apiserver", true},
+       {"192.168.1.20", {{"192.168.1.23", ""}}, "etcd", true},
+       {"192.168.1.20", {{"192.168.1.23", ""}}, "kube-scheduler", false},
+       {"192.168.1.10", {{"192.168.1.23", ""}}, "etcd", false},  // another node holds it
+       {"192.168.1.20", {{"192.168.1.23", "2026-01-01T00:00:00Z"}}, "etcd", false},  // it has left
+       {"192.168.1.20", Json::object(), "etcd", false}}));
+  Node n;
+  n.plan.pods = {pod};
+  n.files.write(Path(paths::state) / "virtual-ip.json",
+                Json{{"address", address}, {"peers", peers}}.dump(), {});
+  n.exchange_by(n.files, n.system);
+  const auto& changes = n.system.changes();
+  const auto at = [&](const char* unit) {
+    return std::ranges::find(changes, unit, &SystemChange::subject) - changes.begin();
+  };
+  CHECK((at("kcluster-virtual-ip") < at("kubelet")) == expected);
 }
 
 TEST_CASE("what is aside already is left alone") {
