@@ -4,6 +4,7 @@
 #include "kube/kubelet_access.h"
 #include "kube/renamed_host.h"
 #include "phases/api.h"
+#include "phases/certs/rotate_cluster.h"
 #include "phases/encryption/notes.h"
 #include "phases/images/bundle.h"
 #include "phases/init/bootstrap_token.h"
@@ -90,6 +91,7 @@ void check_cluster(const JoinPlan& plan, Ports& ports) {
 
 void check_members(const JoinPlan& plan, Ports& ports) {
   refuse_during_encryption_change(cluster_admin(plan, ports));
+  refuse_during_rotation(cluster_admin(plan, ports));
   if (const auto shared = shared_virtual_ip(cluster_admin(plan, ports)); !shared.empty()) {
     require_keepalived(ports.files);
     virtual_ip_interface(shared, plan.wait.advertise_address, ports.system);

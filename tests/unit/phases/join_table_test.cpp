@@ -87,6 +87,23 @@ TEST_CASE("a worker's join run twice changes nothing the second time") {
   CHECK(world.cluster.api->sent().size() == sent);
 }
 
+TEST_CASE("a control plane does not join during a CA rotation, even with copied keys") {
+  World world;
+  const auto ca = world.cluster.authority.pem();
+  const Json rotation{{"version", 1},
+                      {"stage", "trust"},
+                      {"parts", {{"cluster", {{"from", ca}, {"to", ca}}}}}};
+  world.cluster.put_config("kcluster-ca-rotation", "rotation", rotation.dump());
+  Kubeconfig admin;
+  admin.server = world.cluster.server;
+  admin.authorities = ca;
+  world.plan.role = NodeRole::control_plane;
+  world.plan.api.admin_conf = "/admin.conf";
+  world.files.write("/admin.conf", kubeconfig_text(admin), {});
+  const auto steps = due_steps<JoinPlan>(join_table(), world.plan, world.ports, {"check-etcd", {}});
+  CHECK_THROWS_WITH(run_steps(steps, {}, {}), Catch::Contains("a CA rotation is under way"));
+}
+
 TEST_CASE("the bootstrap token never reaches the worker's files") {
   World world;
   world.plan.access.token = std::make_shared<const Secret>("abcdef.0123456789abcdef");
