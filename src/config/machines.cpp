@@ -234,6 +234,14 @@ void check_endpoint(const YamlDocument& yaml, const MachinesFile& file, Faults& 
                  "differs from the controlPlaneEndpoint " + named->text(), "remove one of them");
 }
 
+void check_endpoint_port(const YamlDocument& yaml, const MachinesFile& file, Faults& faults) {
+  const auto named = parse_host_port(file.config.cluster.control_plane_endpoint);
+  if (named && !named->port.empty() && named->text() != file.endpoint())
+    faults.error(yaml, "/endpoint/virtualIP",
+                 "cannot serve the port of the controlPlaneEndpoint " + named->text(),
+                 "remove that port, or set it as localAPIEndpoint.bindPort");
+}
+
 }  // namespace
 
 std::string MachinesFile::endpoint() const {
@@ -266,6 +274,8 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   });
   file.warnings = std::move(loaded.warnings);
   file.config = std::move(loaded.config);
+  check_endpoint_port(documents.front(), file, faults);
+  faults.settle();
   if (file.pod_network == "bridge" && file.config.cluster.networking.pod_subnet.empty())
     file.documents["ClusterConfiguration"]["networking"]["podSubnet"] = "10.244.0.0/16";
   return file;

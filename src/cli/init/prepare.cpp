@@ -6,6 +6,7 @@
 #include "cli/reach.h"
 #include "config/load.h"
 #include "config/print.h"
+#include "config/syntax.h"
 #include "config/validate.h"
 #include "kube/kubeconfig.h"
 #include "observe/node.h"
@@ -60,11 +61,15 @@ Config profiled(Config wishes, const InitOptions& options, const Tell& sink) {
   return wishes;
 }
 
-void use_virtual_ip(const std::string& address, ClusterConfiguration& cluster) {
-  auto& endpoint = cluster.control_plane_endpoint;
+void use_virtual_ip(const std::string& address, Config& config) {
+  auto& endpoint = config.cluster.control_plane_endpoint;
   if (!endpoint.empty() && endpoint_host(endpoint) != address)
     throw Error("--virtual-ip differs from the control-plane endpoint " + endpoint,
                 "remove one of them", Exit::usage);
+  const auto port = parse_host_port(endpoint).value_or(HostPort()).port;
+  if (!port.empty() && port != std::to_string(config.init.local_api.bind_port))
+    throw Error("a virtual IP cannot serve the port of the control-plane endpoint " + endpoint,
+                "remove that port, or set it as the API server's bind port", Exit::usage);
   endpoint = address;  // with the API server's port
 }
 
@@ -124,7 +129,7 @@ Prepared prepare_init(const Config& wishes, const InitOptions& options, Scope sc
   Prepared prepared;
   Config wanted = profiled(wishes, options, observed.tell);
   if (!options.encrypt_secrets.empty()) encrypt_secrets(wanted.cluster);
-  if (!options.virtual_ip.empty()) use_virtual_ip(options.virtual_ip, wanted.cluster);
+  if (!options.virtual_ip.empty()) use_virtual_ip(options.virtual_ip, wanted);
   check_phase_names("", wanted.init.skip_phases);
   const Seen seen =
       observe_node(observed.files, observed.system, observed.cri, wanted.init.node.cri_socket);
