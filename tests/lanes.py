@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 TESTS = Path(__file__).resolve().parent
-LANES = 3  # four overload two cores
+LANES = 4  # a lab keeps about half a core busy
 # Seconds that each class took; `scripts/test --record live` rewrites it.
 DURATIONS = TESTS / "live" / "durations.json"
 LIMIT = 2700  # seconds; a class that takes longer is ended, so that the run ends and says where it hung

@@ -33,6 +33,9 @@ LIVE = "live"
 QUICK = "quick"  # needs no build; the other lanes start only if it passes
 POLITE = 19  # what runs while nodes do: their limits of time are real, and the parts come first
 TIMED = (LIVE, "etcd")  # lanes whose servers elect leaders: a starved member loses its own
+# Nanoseconds by which a timer may fire late, in everything that the tests start. Dozens of Go programs
+# then wake up together, which saves a node a sixth of its CPU time at init and a third when it is idle.
+TIMER_SLACK = 4_000_000
 ROOTS = {"packages", "machine", LIVE}  # suites that make root file systems
 ETCD_TAGS = ("[samples-3.6]", "[starts-3.5]", "~[lines]", "[samples-3.5]", "[samples-3.7]",
              "[starts-3.6]", "[starts-3.7]", "[drill]")
@@ -271,6 +274,7 @@ def long_ones(names: list[str]) -> list[str]:
 
 
 def main(names: list[str]) -> int:
+    Path("/proc/self/timerslack_ns").write_text(str(TIMER_SLACK))
     names = long_ones(names)
     unknown = [name for name in names if name not in SUITES]
     if unknown:

@@ -6,19 +6,21 @@ import re
 import subprocess
 import unittest
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 from compare import oracle
 
 
-def help_of(tool: Path, words: list[str]) -> str:
+@cache
+def help_of(tool: Path, *words: str) -> str:
     done = subprocess.run([str(tool), *words, "--help"], capture_output=True, text=True, check=False)
     return done.stdout + done.stderr
 
 
 def tree(kubeadm: Path, words: list[str]) -> Iterator[tuple[list[str], set[str]]]:
     """Every command with its flags, long and short."""
-    text = help_of(kubeadm, words)
+    text = help_of(kubeadm, *words)
     flags = re.findall(r"^  (?:(-\w), |    )(--[\w-]+)", text.partition("\nUsage:")[2], re.M)
     yield words, {name for names in flags for name in names if name}
     below = text.partition("\nAvailable Commands:\n")[2].partition("\n\n")[0]
@@ -37,7 +39,7 @@ class Commands(unittest.TestCase):
     def missing(self, words, flags):
         # A command takes the flags of those above it. Below `phase` all share one help.
         depth = words.index("phase") + 1 if "phase" in words else len(words)
-        text = "".join(help_of(oracle.KCLUSTER, words[:i]) for i in {0, 1, depth})
+        text = "".join(help_of(oracle.KCLUSTER, *words[:i]) for i in {0, 1, depth})
         names = {name for name in words[-1:] if name not in ("all", "help")}
         if words[:2] == ["certs", "renew"]:
             names = set()  # arguments here; certs_test compares them

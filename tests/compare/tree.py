@@ -6,9 +6,11 @@ import base64
 import datetime
 import re
 import subprocess
+from functools import cache
 from pathlib import Path
 
 
+@cache
 def openssl(*argv: str, given: bytes) -> str:
     return subprocess.run(["openssl", *argv], input=given, capture_output=True, check=True).stdout.decode()
 

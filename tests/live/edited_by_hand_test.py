@@ -178,6 +178,7 @@ class EditedByHand(Edited):
         self.assertEqual(self.rows(), before)
         self.cluster.wait_settled()
 
+    @long
     def test_2_the_old_directory_may_have_been_emptied(self) -> None:
         before = self.rows()
         self.control.exec(["sh", "-c", "rm -rf /var/lib/etcd/member"]).check()

@@ -1,4 +1,4 @@
-"""`scripts/lab up` and `down` as a user runs them: three control planes and a worker."""
+"""`scripts/lab up` and `down` as a user runs them: two control planes, or three with --all, and a worker."""
 
 from __future__ import annotations
 
@@ -7,11 +7,13 @@ import subprocess
 import unittest
 from pathlib import Path
 
+from extent import ALL
 from kclab import Lab, network
-from kclab.settings import REPOSITORY
+from kclab.settings import CONTROL_PLANES, REPOSITORY
 from live.clusters import own_lab
 
-NODES = ["cka-control", "cka-control2", "cka-control3", "cka-worker1"]
+COUNT = 3 if ALL else 2
+NODES = [*CONTROL_PLANES[:COUNT], "cka-worker1"]
 
 
 def command_line(pid: int) -> bytes:
@@ -44,7 +46,7 @@ class LabCommand(unittest.TestCase):
         self.assertNotIn(b"haproxy", command_line(pids[0]))
 
     def up(self) -> None:
-        done = self.command("up", "--no-build", "--control-planes", "3", "--workers", "1")
+        done = self.command("up", "--no-build", "--control-planes", str(COUNT), "--workers", "1")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertEqual(re.findall(r"^(\S+) +Ready ", done.stdout, re.MULTILINE), NODES)
         self.assertEqual(re.findall(r"(\S+) reaches the web server", done.stderr), NODES)

@@ -141,6 +141,7 @@ class Reconfigure(Changes):
             wait(f"a healthy {node.name}", 120, lambda node=node: kcluster(node, "doctor").ok, 2)
         result(self.worker, "status")
 
+    @long
     def test_8b_a_renamed_control_plane_keeps_its_node_name(self):
         sh(self.control, "hostname renamed-too; systemctl restart kubelet")
         wait("its static pods' doubles", 60, lambda: "etcd-renamed-too" in sh(self.control, "ls /var/log/pods"), 1)

@@ -81,6 +81,7 @@ class Reset(unittest.TestCase):
         self.assertTrue(done.ok, done.err)
         self.assertFalse(self.node.exec(["ls", "/var/lib/kubelet/pods"]).ok)
 
+    @long
     def test_a_busy_volume_stays_until_it_is_free(self) -> None:
         wait("a mounted volume", 60, lambda: b"kubernetes.io~" in self.node.read("/proc/mounts"))
         self.node.exec(["systemd-run", "--unit=holder", "bash", "-c", HOLD]).check()
@@ -135,6 +136,7 @@ class Reset(unittest.TestCase):
         self.assertEqual(self.left(), [])
         self.assertEqual(self.cluster.init(KUBERNETES), 0)
 
+    @long
     def test_phases_of_their_own(self) -> None:
         self.assertTrue(self.reset("phase", "preflight", "--force").ok)
         self.assertTrue(self.reset("phase", "remove-etcd-member").ok)
@@ -143,6 +145,7 @@ class Reset(unittest.TestCase):
         self.assertTrue(self.reset("phase", "cleanup-node").ok)
         self.assertEqual(self.left(), [])
 
+    @long
     def test_kubeadms_cluster_is_reset_as_well(self) -> None:
         self.reset("--force")
         self.node.push(configured(self.node, KUBERNETES), CONFIG)

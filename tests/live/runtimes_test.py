@@ -99,6 +99,7 @@ class Runtimes(Mixed):
     def test_4_pods_find_names_whatever_answers_their_node(self) -> None:
         self.pods_find_names()
 
+    @long
     def test_5_a_bundle_of_one_runtime_is_loaded_by_the_others(self) -> None:
         provide(CURRENT)
         source, *others = self.workers[0], self.control, self.workers[1]
@@ -113,6 +114,7 @@ class Runtimes(Mixed):
             self.assertIn("already has every image of the bundle", done.out)
             self.assertLessEqual({"kube-proxy", "kube-apiserver"}, self.new_images(node))
 
+    @long
     def test_6_it_is_upgraded(self) -> None:
         self.upgrade(self.control, "apply", CURRENT, "--yes").check()
         for node in self.workers:

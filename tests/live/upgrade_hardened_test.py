@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import unittest
 
+from extent import long
 from kclab import Node
 from kclab.cluster import configured
 from kclab.parts.versions import CURRENT, PREVIOUS
@@ -17,6 +18,7 @@ from live.hardened_test import FILES, KEY, POINTS, TIMER
 from live.strangers import answered
 
 
+@long
 class HardenedUpgrade(Encrypted):
     """One control plane, and a node that kubeadm joins; in order."""
 

@@ -7,6 +7,7 @@ import re
 import unittest
 
 from compare import differences
+from extent import long
 from kclab.cluster import Cluster
 from kclab.parts import versions
 from kclab.seed import bring_images
@@ -149,6 +150,7 @@ class UpgradePlan(unittest.TestCase):
         self.assertRegex(objects["Deployment kube-system/coredns"], r"\+ +(- )?image: .*:v1.14.6")
         self.assertRegex(objects["DaemonSet kube-system/kube-proxy"], rf"\+ +(- )?image: .*:{KUBERNETES}")
 
+    @long
     def test_5_to_kubeadm_an_upgraded_cluster_is_one_of_its_own(self) -> None:
         bring_images(self.node, KUBERNETES)
         self.addCleanup(self.go_back)

@@ -125,6 +125,7 @@ class Upgrade(unittest.TestCase):
         self.assertIn(struck.code, (130, 128 + signal.SIGPIPE))  # nobody takes its last words
         self.assertEqual(self.upgrade_status()["state"], "undone")
 
+    @long
     def test_data_are_put_back_where_the_user_says_so(self) -> None:
         self.kubectl("create", "configmap", "written-before").check()
         self.control.exec(APPLY, timeout=300).check()

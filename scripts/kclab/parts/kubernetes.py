@@ -33,7 +33,7 @@ def e2e_kubeadm(version: str) -> Part:
     output = f"{folder(version)}/e2e_kubeadm.test"
 
     def build(step: Step) -> None:
-        rest = ("-ldflags=-s -w", "-o", str(step.output(output)), f"{MODULE}/test/e2e_kubeadm")
+        rest = ("-vet=off", "-ldflags=-s -w", "-o", str(step.output(output)), f"{MODULE}/test/e2e_kubeadm")
         _go(step, version, ("test", "-c"), rest)
 
     return Part(f"e2e_kubeadm-{version}", (output,), (RECIPE, version), build)
