@@ -7,6 +7,7 @@ sees them as its roots; otherwise the kubelets of all nodes would share one /kub
 import os
 import signal
 from collections.abc import Iterator
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
@@ -77,12 +78,17 @@ class Groups:
             left = self.pids()
             for pid in left:
                 _kill(pid)
+            self._thaw_all()
             return not left
 
-        for pid in self.pids():
-            _kill(pid)
-        self.freeze("THAWED")
         wait("end of the killed node's processes", 30, gone)
+
+    def _thaw_all(self) -> None:
+        """Inner groups, too: runc freezes a container for a moment, and may be killed in it."""
+        for folder in self.folders:
+            for group in _tree(folder) if (folder / "freezer.state").exists() else ():
+                with suppress(OSError):  # the group has vanished
+                    (group / "freezer.state").write_text("THAWED")
 
     def remove(self) -> None:
         """Removes the empty groups. A group is busy for a moment after its last process."""

@@ -39,11 +39,17 @@ class LabCommand(unittest.TestCase):
                 self.up()
         pids = self.lab.balancer().pids()
         self.assertEqual(len(pids), 1)
+        self.freeze_a_container()
         done = self.command("down")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(network.namespaces(f"kcl-{self.lab.name}"), [])
         self.assertEqual((Lab(self.lab.name).remains(), self.lab.folder.exists()), ([], False))
         self.assertNotIn(b"haproxy", command_line(pids[0]))
+
+    def freeze_a_container(self) -> None:
+        """As a runc leaves it that is killed at the wrong moment."""
+        folders = self.lab.node(NODES[0]).groups.folders
+        next(state for folder in folders for state in folder.glob("kubepods*/**/cri-*/freezer.state")).write_text("FROZEN")
 
     def up(self) -> None:
         done = self.command("up", "--no-build", "--control-planes", str(COUNT), "--workers", "1")
