@@ -29,16 +29,15 @@ void RollCall::finish(const std::string& machine, bool go_on) {
   awaited_.erase(machine);
   silent_.erase(machine);
   stopped_ |= !go_on;
-  finished_.notify_all();
+  if (closed_ || !awaited_.empty() || (stopped_ && !silent_.empty())) return;
+  closed_ = true;
+  closing_.set_value(silent_);
 }
 
 std::set<std::string> RollCall::silent() {
-  std::unique_lock held(lock_);
-  finished_.wait(held, [this] { return awaited_.empty() && (silent_.empty() || !stopped_); });
-  closed_ = true;
-  if (!silent_.empty()) return silent_;
-  held.unlock();
-  return late();  // none; it throws what a dial threw
+  auto silent = closing_.get_future().get();
+  if (silent.empty()) late();  // throws what a dial threw
+  return silent;
 }
 
 std::set<std::string> RollCall::late() {

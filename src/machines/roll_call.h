@@ -1,5 +1,4 @@
 #pragma once
-#include <condition_variable>
 #include <functional>
 #include <future>
 #include <mutex>
@@ -20,11 +19,11 @@ class RollCall {
   /// Connects to one machine. False: its failure stops the run.
   using Dial = std::function<bool(const MachineSpec&, const Responds&)>;
 
-  /// The machines must outlive it.
+  /// The machines must outlive it, and include a control plane.
   RollCall(const std::vector<MachineSpec>& machines, Dial dial);
 
   /// Waits for the control planes and every worker that responds; the other workers. If the run
-  /// stops anyway it waits for all, so that every fault is named.
+  /// stops anyway it waits for all, so that every fault is named. Call it once.
   std::set<std::string> silent();
   /// Waits for the silent ones, too; those of them that responded after all.
   std::set<std::string> late();
@@ -36,7 +35,7 @@ class RollCall {
 
   Dial dial_;
   std::mutex lock_;
-  std::condition_variable finished_;
+  std::promise<std::set<std::string>> closing_;  ///< gets those that are silent then
   std::set<std::string> awaited_, silent_, late_;
   bool closed_ = false, stopped_ = false;
   std::vector<std::shared_future<void>> calls_;  ///< last, so that they end first
