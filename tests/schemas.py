@@ -5,24 +5,40 @@ The distribution's jsonschema does it, by the distribution's python.
 
 from __future__ import annotations
 
+import atexit
 import functools
 import json
 import subprocess
 from collections.abc import Iterator, Sequence
 from pathlib import Path
+from threading import RLock
 
 SCHEMAS = Path(__file__).resolve().parent.parent / "docs" / "schemas" / "v1"
-VALIDATOR = ["/usr/bin/python3", "-m", "jsonschema", "--base-uri", f"{SCHEMAS.as_uri()}/"]
+VALIDATOR = ["/usr/bin/python3", "-Wignore", str(Path(__file__).with_name("validator.py"))]
 ASKED = ("-ojson", "-o=json", "--output=json")
+_TURN = RLock()
 
 
 @functools.cache
+def _validator() -> subprocess.Popen | None:
+    process = subprocess.Popen(VALIDATOR, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    atexit.register(process.communicate)
+    if process.stdout.readline():
+        return process
+    print("warning: python3-jsonschema is missing: no output is held against docs/schemas", flush=True)
+    return None
+
+
 def can_check() -> bool:
     """Whether jsonschema is installed; scripts/setup-build --tests does it."""
-    there = subprocess.run([*VALIDATOR, "--version"], capture_output=True).returncode == 0
-    if not there:
-        print("warning: python3-jsonschema is missing: no output is held against docs/schemas", flush=True)
-    return there
+    with _TURN:
+        return _validator() is not None
+
+
+def _faults(schema: Path, document: object) -> list[str]:
+    with _TURN:
+        print(json.dumps([str(schema), document]), file=_validator().stdin, flush=True)
+        return json.loads(_validator().stdout.readline())
 
 
 def asks_for_json(words: Sequence[str]) -> bool:
@@ -59,6 +75,5 @@ def hold(words: Sequence[str], printed: str) -> None:
     if schema is None:
         raise AssertionError(f"docs/schemas has nothing for kcluster {' '.join(plain)}")
     for document in documents(printed):
-        done = subprocess.run([*VALIDATOR, str(schema)], input=json.dumps(document), capture_output=True, text=True)
-        if done.returncode:
-            raise AssertionError(f"kcluster {' '.join(plain)} is not what {schema.name} says:\n{done.stderr[-3000:]}")
+        if faults := "\n".join(_faults(schema, document)):
+            raise AssertionError(f"kcluster {' '.join(plain)} is not what {schema.name} says:\n{faults[-3000:]}")

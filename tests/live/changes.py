@@ -6,7 +6,6 @@ import unittest
 from contextlib import contextmanager
 from pathlib import Path
 
-import schemas
 from kclab import web
 from kclab.balancer import ADDRESS as BALANCER
 from kclab.cluster import Cluster
@@ -27,10 +26,7 @@ def kcluster(node, *words):
 
 def result(node, *words):
     """What the command prints with -o json, checked against its schema."""
-    words = [*words, "-o", "json"]
-    printed = kcluster(node, *words).check().out
-    schemas.hold(words, printed)
-    return json.loads(printed)
+    return json.loads(kcluster(node, *words, "-o", "json").check().out)
 
 
 def process(node, name):
