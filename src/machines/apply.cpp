@@ -267,11 +267,13 @@ class Applier {
 
   /// Their timers would do it within seconds; twice, as a newcomer waits until the others know it.
   void sync_virtual_ips(const Words& control_planes) {
-    for (int round = 0; round < 2 && !stopped_; ++round)
+    const Words sync{"systemctl", "start", "kcluster-virtual-ip-sync.service"};
+    for (int round = 0; round < 2 && !stopped_; ++round) {
+      Queues all;
       for (const auto& name : control_planes)
-        fleet_.attempt_on(name, [&] {
-          fleet_.at(name).run({"systemctl", "start", "kcluster-virtual-ip-sync.service"});
-        });
+        all.add({name}, [&] { fleet_.attempt_on(name, [&] { fleet_.at(name).run(sync); }); });
+      all.await_all();
+    }
   }
 
   void await_ready(const std::string& node) {
