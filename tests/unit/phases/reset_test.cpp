@@ -134,6 +134,16 @@ TEST_CASE("a reset takes away what is ours and tells what it left") {
              !Catch::Contains("delete lo") && !Catch::Contains("rm -r /etc/kubernetes/pki\n"));
 }
 
+TEST_CASE("the holder of a virtual IP hands it over before a reset stops anything") {
+  Node n;
+  n.files.write("/var/lib/kcluster/virtual-ip.json",
+                R"({"address": "192.168.1.20", "peers": {"192.168.1.23": ""}})", {});
+  n.reset();
+  CHECK(n.system.changes().front().subject == "kcluster-virtual-ip");
+  CHECK(n.system.changes().front().action == UnitAction::restart);
+  CHECK(n.clean());
+}
+
 TEST_CASE("a second reset changes nothing") {
   Node n;
   n.reset();
