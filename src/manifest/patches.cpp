@@ -60,12 +60,20 @@ Patch::Kind kind_of(const std::string& file) {
               "name it <target>[suffix][+strategic|+merge|+json].yaml");
 }
 
-Finding ignored(const PatchFile& file, const std::string& why) {
+/// A backup copy must not be renamed over its original.
+std::string renaming(const std::string& name, std::span<const PatchFile> files) {
+  const auto proper = name.substr(0, name.find('.')) + ".yaml";
+  const auto has_it = [&](const PatchFile& other) { return file_name(other.path) == proper; };
+  return std::ranges::any_of(files, has_it)
+             ? "merge it into " + proper + ", or move it out of the directory"
+             : "to apply it, rename it to " + proper;
+}
+
+Finding ignored(const PatchFile& file, const std::string& why, std::span<const PatchFile> files) {
   const std::string name = file_name(file.path);
   if (!target_of(name) && target_of(name + ".yaml"))
     return {Finding::Weight::warning, "", file.path,
-            "the file is ignored: its name must end in .yaml or .json",
-            "to apply it, rename it to " + name.substr(0, name.find('.')) + ".yaml"};
+            "the file is ignored: its name must end in .yaml or .json", renaming(name, files)};
   const std::vector<std::string> known(std::begin(kTargets), std::end(kTargets));
   const auto near = did_you_mean(name.substr(0, name.find_first_of("+.")), known);
   return {Finding::Weight::warning, "", file.path, "the file is ignored: " + why,
@@ -113,7 +121,7 @@ PatchSet parse_patches(std::span<const PatchFile> files) {
     const auto target = target_of(file_name(file.path));
     if (!target || file.text.empty()) {
       out.ignored.push_back(
-          ignored(file, target ? "it is empty" : "its name does not start with a target"));
+          ignored(file, target ? "it is empty" : "its name does not start with a target", files));
       continue;
     }
     const auto kind = kind_of(file.path);

@@ -25,6 +25,15 @@ class Typed(RootTest):
         self.assertRegex(done.stderr, r"(?s)must end in \.yaml.*rename it to kube-apiserver\.yaml")
         self.assertIn("must end in .yaml", self.run_here("upgrade", "node", "--patches", "/patches").stderr)
 
+    def test_a_backup_of_a_patch_is_not_told_to_replace_its_original(self):
+        (self.root / "patches").mkdir()
+        for name in ("kube-apiserver.yaml", "kube-apiserver.yaml.bak"):
+            (self.root / "patches" / name).write_text("spec: {}\n")
+        (self.root / "patched.yaml").write_text("patches: {directory: /patches}\n" + SOUND)
+        said = self.run_here("init", "phase", "control-plane", "all", "--config", "/patched.yaml").stderr
+        self.assertIn("merge it into kube-apiserver.yaml", said)
+        self.assertNotIn("rename", said)
+
     def test_addons_are_printed_and_kubeconfigs_go_where_they_are_wanted(self):
         printed = self.run_here("init", "phase", "addon", "kube-proxy", "--print-manifest", "--config", "/sound.yaml")
         self.assertIn("kind: DaemonSet", printed.stdout)
