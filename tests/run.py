@@ -106,6 +106,7 @@ def program(path: Path, *words: str, **environment: str) -> Counts:
 def unit() -> Counts:
     build("dev")
     paths = [path for path in sorted(DEV.glob("unit_*")) if os.access(path, os.X_OK) and path.is_file()]
+    paths.sort(key=lambda path: -path.stat().st_size)  # the longest first: none is left to run alone
     with ThreadPoolExecutor(UNIT_PROGRAMS) as pool:
         counts = list(pool.map(program, paths))
     return sum(good for good, _ in counts), sum(bad for _, bad in counts)
