@@ -306,10 +306,10 @@ class ApplyFive(Applying):
         package_server.start(type(self), self.site.lab, self.site.nodes[-1], CURRENT)
         order = [line.partition(":")[0] for line in self.site.apply("--dry-run")]
         self.assertEqual(order, [*CONTROL_PLANES, *CONTROL_PLANES, *WORKERS])
-        for phase in ("control-plane/swap", "drain"):
-            struck = strike(self.site.laptop, EVENTS, at_phase(phase))
-            self.assertTrue(struck.killed, struck.words)
         with self.client("upgrade"):
+            for phase in ("control-plane/swap", "drain"):
+                struck = strike(self.site.laptop, EVENTS, at_phase(phase))
+                self.assertTrue(struck.killed, struck.words)
             self.site.apply()
         self.assert_ready()
         self.assertEqual(self.site.apply(), [])
