@@ -9,14 +9,6 @@ void set_blob(CURL* easy, CURLoption option, const std::string& bytes) {
   set(easy, option, &blob);
 }
 
-void set_protocols(CURL* easy) {
-#if LIBCURL_VERSION_NUM >= 0x075500
-  set(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-#else
-  set(easy, CURLOPT_PROTOCOLS, static_cast<long>(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-#endif
-}
-
 // a peer that goes away in the handshake leaves a system error or an early end, one that speaks no
 // TLS or an older one an error of OpenSSL's
 bool cut_off(const std::string& text) {
@@ -37,11 +29,18 @@ void set_identity(CURL* easy, const Endpoint& endpoint) {
 
 }  // namespace
 
-void set_manners(CURL* easy) {
-  set_protocols(easy);
+void set_manners(CURL* easy, Endpoint::Location location) {
+  constexpr long kRedirects = 10;
+  set(easy, CURLOPT_PROTOCOLS, static_cast<long>(CURLPROTO_HTTP | CURLPROTO_HTTPS));
   set(easy, CURLOPT_NOSIGNAL, 1L);
-  set(easy, CURLOPT_PROXY, "");
-  set(easy, CURLOPT_NOPROXY, "*");
+  if (location == Endpoint::Location::internet) {
+    set(easy, CURLOPT_FOLLOWLOCATION, 1L);
+    set(easy, CURLOPT_MAXREDIRS, kRedirects);
+    set(easy, CURLOPT_REDIR_PROTOCOLS, static_cast<long>(CURLPROTO_HTTPS));
+  } else {
+    set(easy, CURLOPT_PROXY, "");
+    set(easy, CURLOPT_NOPROXY, "*");
+  }
   set(easy, CURLOPT_USERAGENT, "kcluster/" KCLUSTER_VERSION);
   set(easy, CURLOPT_TCP_KEEPALIVE, 1L);
 }

@@ -1,4 +1,7 @@
 #pragma once
+// The program runs with libcurl 7.81 and newer, whichever compiled it: it uses only what 7.81 has,
+// also where later versions deprecate that.
+#define CURL_DISABLE_DEPRECATION
 #include <curl/curl.h>
 #include <fmt/format.h>
 
@@ -24,8 +27,8 @@ void set(CURL* easy, CURLoption option, Value value) {
                             curl_easy_strerror(code)));
 }
 
-/// No proxies, no signals, no protocol but HTTP, our name.
-void set_manners(CURL* easy);
+/// No signals, no protocol but HTTP, our name; proxies and redirects only for the internet.
+void set_manners(CURL* easy, Endpoint::Location location);
 
 /// The endpoint's authorities and our identity; the endpoint must outlive the transfer.
 void set_peer(CURL* easy, const Endpoint& endpoint);

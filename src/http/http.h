@@ -12,6 +12,8 @@ namespace kcluster {
 /// One TLS peer and who we are to it.
 struct Endpoint {
   enum class Verify { yes, no };
+  /// internet: through the proxy that the environment names, and redirects to https are followed.
+  enum class Location { cluster, internet };
   std::string url;                 ///< "https://192.168.1.20:6443", no path, no trailing slash
   std::string authorities;         ///< PEM; empty with Verify::yes: the system's own
   std::string client_certificate;  ///< PEM; empty: none
@@ -21,6 +23,7 @@ struct Endpoint {
   std::string server_name;         ///< checked instead of the URL's host when not empty
   std::chrono::milliseconds timeout{10000};
   std::size_t largest_body = 64u << 20;  ///< bytes; a longer answer is an Error
+  Location location = Location::cluster;
 };
 
 struct Request {

@@ -7,8 +7,8 @@
 
 namespace kcluster {
 
-/// A peer over libcurl: HTTP/1.1 with connections kept alive, TLS 1.2 or newer, no proxies and no
-/// authorities but those of the endpoint. A stop ends a request within a second as Interrupted.
+/// A peer over libcurl: HTTP/1.1 with connections kept alive, TLS 1.2 or newer, and no CAs but
+/// those of the endpoint. A stop ends a request within a second as Interrupted.
 std::shared_ptr<Http> make_http(const Endpoint& endpoint, std::stop_token stop);
 
 }  // namespace kcluster

@@ -15,7 +15,7 @@ bool equal(const Held& left, const Held& right) {
 bool equal(const Endpoint& left, const Endpoint& right) {
   return left.url == right.url && left.server_name == right.server_name &&
          left.verify == right.verify && left.timeout == right.timeout &&
-         left.authorities == right.authorities &&
+         left.location == right.location && left.authorities == right.authorities &&
          left.client_certificate == right.client_certificate &&
          equal(left.client_key, right.client_key) && equal(left.token, right.token);
 }
