@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/error.h"
 #include "base/json_in.h"
@@ -22,6 +23,8 @@ std::string node_path(const std::string& node) { return "/api/v1/nodes/" + node;
 std::string title(const Json& pod) {
   return string_in(pod, "/metadata/namespace") + "/" + string_in(pod, "/metadata/name");
 }
+
+std::string uid_of(const Json& pod) { return string_in(pod, "/metadata/uid"); }
 
 /// The kind of the controller that would make it anew; "" without one.
 std::string controller(const Json& pod) {
@@ -83,7 +86,7 @@ class Evictions {
     std::optional<Refusal> refusal;
   };
 
-  Tried& tried_for(const Json& pod) { return tried_[string_in(pod, "/metadata/uid")]; }
+  Tried& tried_for(const Json& pod) { return tried_[uid_of(pod)]; }
 
   /// What stands against it; "" when it is on its way out.
   std::string ask(const Json& pod) {
@@ -136,10 +139,18 @@ void refuse_unmanaged(const DrainPlan& plan, const Client& api) {
 void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& sink) {
   refuse_unmanaged(plan, api);
   cordon(plan.node, api);
+  // The replacement of a pod that tolerates the cordon, such as Calico's operator, may come back.
+  std::set<std::string> at_cordon;
+  for (const auto& pod : due_pods(plan.node, api)) at_cordon.insert(uid_of(pod));
+  const auto remaining = [&] {
+    auto pods = due_pods(plan.node, api);
+    std::erase_if(pods, [&](const Json& pod) { return !at_cordon.contains(uid_of(pod)); });
+    return pods;
+  };
   Evictions evictions(api, clock, sink);
   clock.await("node " + plan.node + " to be drained",
               std::chrono::duration_cast<Millis>(plan.limit), [&]() -> std::optional<std::string> {
-                auto missing = evictions.go_on(due_pods(plan.node, api));
+                auto missing = evictions.go_on(remaining());
                 if (!missing || !silent(plan.node, api)) return missing;
                 tell(sink,
                      {Event::Kind::warning, plan.node,

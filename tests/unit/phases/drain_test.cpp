@@ -26,11 +26,13 @@ Json pod(const std::string& name, const std::string& owner, const std::string& n
 struct Guarded : FakeApi {
   std::map<std::string, int> guarded;  ///< refusals left, by pod
   std::vector<std::string> asked;
+  std::function<void()> on_eviction = [] {};
 
   Response send(const Request& request) override {
     const auto path = ApiPath::parse(request.path);
     if (!path || path->subresource != "eviction") return FakeApi::send(request);
     asked.push_back(path->name);
+    on_eviction();
     if (guarded[path->name]-- <= 0) return FakeApi::send(request);
     const Json status = {
         {"kind", "Status"},
@@ -86,6 +88,15 @@ TEST_CASE("draining again evicts nobody") {
   const auto asked = c.http->asked.size();
   c.drain();
   CHECK(c.http->asked.size() == asked);
+}
+
+TEST_CASE("the replacement of a pod that tolerates the cordon is left alone") {
+  Cluster c;
+  c.http->on_eviction = [&] {
+    c.put(pod("again-" + std::to_string(c.http->asked.size()), "ReplicaSet"));
+  };
+  c.drain();
+  CHECK(c.http->asked == std::vector<std::string>{"web-1"});
 }
 
 TEST_CASE("a budget is waited for") {
