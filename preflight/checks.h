@@ -31,6 +31,8 @@ Findings check_hostname(const CheckPlan& plan, const Look& look);
 Findings check_advertise_address(const CheckPlan& plan, const Look& look);
 // ranges.cpp
 Findings check_ranges(const CheckPlan& plan, const Look& look);
+// previous_network.cpp
+Findings check_previous_network(const CheckPlan& plan, const Look& look);
 // ports.cpp
 Findings check_ports(const CheckPlan& plan, const Look& look);
 // proxy.cpp

@@ -20,6 +20,8 @@ constexpr Check kInit[] = {
     {"Hostname", "the node's name is valid and resolves", check_hostname},  // any node
     {"AdvertiseAddress", "the advertise address belongs to this node", check_advertise_address},
     {"NetworkRanges", "pod and Service ranges do not overlap the host's network", check_ranges},
+    {"PreviousPodNetwork", "nothing of a previous pod network is in the way",
+     check_previous_network},                                                       // any node
     {"HTTPProxy", "the API server is reached without an HTTP proxy", check_proxy},  // any node
     {"HTTPProxyCIDR", "pod and Service traffic bypasses the HTTP proxy", check_range_proxy},
     {"Port", "the control plane's and the kubelet's ports are free", check_ports},  // any node

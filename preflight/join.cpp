@@ -35,6 +35,8 @@ constexpr Check kJoined[] = {
     {"CgroupDriver", "runtime and kubelet use the same cgroup driver", check_cgroup_driver},
     {"SandboxImage", "the runtime uses the sandbox image of this Kubernetes version",
      check_sandbox_image},
+    {"PreviousPodNetwork", "nothing of a previous pod network is in the way",
+     check_previous_network},
     {"KubeletVersion", "the kubelet's version fits the control plane's", check_kubelet_version},
 };
 

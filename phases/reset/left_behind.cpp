@@ -6,6 +6,8 @@
 #include <future>
 
 #include "base/attempt.h"
+#include "base/text.h"
+#include "phases/reset/clearing.h"
 
 namespace kcluster {
 namespace {
@@ -47,19 +49,32 @@ std::vector<Left> left_etcd(const LeftPlan& plan, const Look&) {
                " del --prefix /registry/"}};
 }
 
+// Routes come before the links that they go with.
 constexpr LeftRow kRows[] = {
-    {"mounts", left_mounts},   {"pods", left_pods},
-    {"files", left_files},     {"kubeconfigs", left_kubeconfigs},
-    {"iptables", left_rules},  {"ip6tables", left_rules_of_ipv6},
-    {"nftables", left_tables}, {"ipvs", left_balancing},
-    {"links", left_links},     {"users", left_users},
-    {"node", left_node},       {"external-etcd", left_etcd},
+    {"mounts", left_mounts},
+    {"pods", left_pods},
+    {"files", left_files},
+    {"network-state", left_network_state},
+    {"kubeconfigs", left_kubeconfigs},
+    {"iptables", left_rules},
+    {"ip6tables", left_rules_of_ipv6},
+    {"nftables", left_tables},
+    {"ipvs", left_balancing},
+    {"routes", left_routes},
+    {"links", left_links},
+    {"users", left_users},
+    {"node", left_node},
+    {"external-etcd", left_etcd},
 };
 
-std::string words(const std::vector<Left>& all) {
+bool is_of_network(const Left& left) { return left.cleaning != Left::Cleaning::none; }
+
+std::string words(const std::vector<Left>& all, const LeftPlan& plan) {
   if (all.empty()) return "Nothing of the cluster is left on this node.\n";
   std::string text = "Left on this node, with the command that removes it:\n\n";
   for (const auto& left : all) text += fmt::format("  {}\n      {}\n", left.what, left.command);
+  if (!plan.clean_network && std::ranges::any_of(all, is_of_network))
+    text += "\nTo remove all that belongs to the pod network: kcluster reset --clean-network\n";
   return text;
 }
 
@@ -94,11 +109,29 @@ std::vector<Left> find_all(const LeftPlan& plan, const Look& look) {
 
 std::span<const LeftRow> left_rows() { return kRows; }
 
+void clean_network(const LeftPlan& plan, const Look& look, Files& files, System& system,
+                   const Tell& sink) {
+  Clearing clearing(system.mounts(), files);
+  for (const auto& left : find_all(plan, look)) {
+    if (!is_of_network(left)) continue;
+    const auto problem = attempt([&] {
+      if (left.cleaning == Left::Cleaning::file) return clearing.remove(left.path), std::string();
+      const auto outcome = system.run({"sh", "-c", left.command});
+      return outcome.exit == 0 ? "" : "`" + left.command + "`: " + std::string(trim(outcome.err));
+    });
+    if (problem && problem->empty())
+      tell(sink, {Event::Kind::did, left.what, "removed"});
+    else
+      tell(sink, {Event::Kind::warning, left.what, problem ? *problem : problem.why});
+  }
+}
+
 void tell_left(const LeftPlan& plan, const Look& look, Report& report) {
-  const auto all = find_all(plan, look);
+  auto all = find_all(plan, look);
+  for (auto& left : all) left.ours = left.ours || (plan.clean_network && is_of_network(left));
   const bool ours = std::any_of(all.begin(), all.end(), [](const Left& left) { return left.ours; });
   if (ours && plan.judged) refuse_end(all);
-  report.results.push_back({"left", to_json(all), words(all)});
+  report.results.push_back({"left", to_json(all), words(all, plan)});
 }
 
 }  // namespace kcluster

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/event.h"
 #include "base/report.h"
 #include "plan/reset/plan.h"
 #include "preflight/check.h"
@@ -15,6 +16,10 @@ struct Left {
   std::string what;
   std::string command;  ///< that takes it away
   bool ours = false;    ///< should have gone
+  /// How --clean-network removes it: not at all, by its command, or as the file at `path`.
+  enum class Cleaning { none, command, file };
+  Cleaning cleaning = Cleaning::none;
+  std::string path = {};
 };
 
 /// A row of the table of what a reset leaves.
@@ -28,15 +33,22 @@ std::span<const LeftRow> left_rows();
 /// that should have gone.
 void tell_left(const LeftPlan& plan, const Look& look, Report& report);
 
+/// Removes what pod networks and kube-proxy left. What cannot be removed is a warning here, and an
+/// error in tell_left.
+void clean_network(const LeftPlan& plan, const Look& look, Files& files, System& system,
+                   const Tell& tell);
+
 // left_files.cpp
 std::vector<Left> left_mounts(const LeftPlan& plan, const Look& look);
 std::vector<Left> left_files(const LeftPlan& plan, const Look& look);
 std::vector<Left> left_kubeconfigs(const LeftPlan& plan, const Look& look);
+std::vector<Left> left_network_state(const LeftPlan& plan, const Look& look);
 // left_network.cpp
 std::vector<Left> left_rules(const LeftPlan& plan, const Look& look);
 std::vector<Left> left_rules_of_ipv6(const LeftPlan& plan, const Look& look);
 std::vector<Left> left_tables(const LeftPlan& plan, const Look& look);
 std::vector<Left> left_balancing(const LeftPlan& plan, const Look& look);
+std::vector<Left> left_routes(const LeftPlan& plan, const Look& look);
 std::vector<Left> left_links(const LeftPlan& plan, const Look& look);
 
 }  // namespace kcluster

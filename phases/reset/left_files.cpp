@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "kubernetes/pod_networks.h"
 #include "phases/reset/left_behind.h"
 
 namespace kcluster {
@@ -39,6 +40,24 @@ bool on_the_way(const Path& path, const LeftPlan& plan) {
                      [&](const ManagedFolder& folder) { return lies_in(folder.path, path); });
 }
 
+/// Podman, nerdctl and the runtimes' packages keep files there, too.
+bool is_pod_networks_file(const Path& path) {
+  const auto name = path.filename().string();
+  return path.parent_path() == cni::directory && !name.ends_with(".disabled") &&
+         !name.starts_with("nerdctl") && !name.starts_with(".nerdctl") && name != "cni.lock" &&
+         name.find("podman") == name.npos && name.find("crio") == name.npos;
+}
+
+/// What Calico and flannel remember of the node, and the addresses that they handed out.
+constexpr const char* kNetworkState[] = {"/run/flannel", "/var/lib/calico", "/var/lib/cni/flannel",
+                                         "/var/lib/cni/networks/cbr0",
+                                         "/var/lib/cni/networks/k8s-pod-network"};
+
+Left network_file(const Path& path, const std::string& what, const Files& files) {
+  return {path.string() + what, "rm -r " + word(path.string()), false, Left::Cleaning::file,
+          files.resolved(path.parent_path()) / path.filename()};
+}
+
 std::string home_of(const std::string& user, const Files& files) {
   for (const auto& line : split(files.read("/etc/passwd").value_or(""), '\n')) {
     const auto fields = split(line, ':');
@@ -64,10 +83,22 @@ std::vector<Left> left_files(const LeftPlan& plan, const Look& look) {
   for (const auto& folder : plan.folders)
     for (const auto& name : look.files.list(folder.path).value_or(std::vector<std::string>{})) {
       const Path path = Path(folder.path) / name;
-      if (name == "lost+found" || is_ours(folder, name) || on_the_way(path, plan)) continue;
-      found.push_back(
-          {path.string() + ", which kcluster did not create", "rm -r " + word(path.string())});
+      if (name == "lost+found" || is_package_placeholder(name) || is_ours(folder, name) ||
+          on_the_way(path, plan))
+        continue;
+      const std::string foreign = ", which kcluster did not create";
+      found.push_back(is_pod_networks_file(path)
+                          ? network_file(path, foreign, look.files)
+                          : Left{path.string() + foreign, "rm -r " + word(path.string())});
     }
+  return found;
+}
+
+std::vector<Left> left_network_state(const LeftPlan&, const Look& look) {
+  std::vector<Left> found;
+  for (const auto* path : kNetworkState)
+    if (look.files.look(path))
+      found.push_back(network_file(path, ", the state of a pod network", look.files));
   return found;
 }
 

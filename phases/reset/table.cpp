@@ -32,6 +32,12 @@ constexpr Row kCleanup[] = {
      [](auto& p, auto& w) { unmount_volumes(p.cleanup, w.files, w.system, w.tell); }},
     {"files", "remove generated files",
      [](auto& p, auto& w) { remove_files(p.cleanup, w.files, w.system); }},
+    {"network",
+     "remove the rules, links, routes and files of the pod network",
+     [](auto& p, auto& w) { clean_network(p.left, look(w), w.files, w.system, w.tell); },
+     {},
+     nullptr,
+     [](auto& p) { return p.left.clean_network; }},
     {"left", "list what is left", [](auto& p, auto& w) { tell_left(p.left, look(w), w.report); }},
 };
 

@@ -69,12 +69,14 @@ void add_flags(CLI::App& c, ResetOptions& o) {
   c.add_option("--skip-phases", f.skip_phases, "phases to skip, comma-separated")->delimiter(',');
   c.add_flag("--allow-quorum-loss", o.choices.allow_quorum_loss,
              "continue even if the other etcd members lose their quorum");
+  c.add_flag("--clean-network", o.choices.clean_network,
+             "also remove the firewall rules, links, routes and CNI files of the pod network");
 }
 
 /// -f means --force here, as in kubeadm. Followed by a file it means --file, and skips no prompt.
 void add_reset_of_machines(CLI::App& command, Session& session,
                            const std::shared_ptr<ResetOptions>& options) {
-  const auto machines = add_machines_file(command, {"--force"});
+  const auto machines = add_machines_file(command, {"--force", "--clean-network"});
   auto* file = command.get_option("--file");
   auto* word = command.add_option("machines", machines->file, "after -f: the same as --file")
                    ->check(CLI::ExistingFile)
@@ -84,7 +86,8 @@ void add_reset_of_machines(CLI::App& command, Session& session,
   const auto* yes = command.add_flag("-y,--yes")->description("with --file: do not prompt");
   runs(command, session, [&session, options, machines, yes] {
     if (machines->file.empty()) return run_reset(session.globals, *options, "");
-    reset_all_machines(session.globals, *machines, yes->count() > 0 && yes->as<bool>());
+    reset_all_machines(session.globals, *machines, options->choices,
+                       yes->count() > 0 && yes->as<bool>());
   });
 }
 

@@ -33,6 +33,7 @@ struct SeenCluster {
   SharedCertificates shared;           ///< looked at where a certificate key is there to open them
   std::optional<SeenNode> same_name;   ///< a Node that has this node's name already
   std::optional<std::chrono::seconds> clock_ahead;  ///< see observe/discovery.h
+  bool bridge = false;                              ///< its pod network is kcluster's bridge
 };
 
 }  // namespace kcluster

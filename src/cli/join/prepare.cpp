@@ -8,6 +8,7 @@
 #include "observe/discovery.h"
 #include "observe/node.h"
 #include "observe/surroundings.h"
+#include "phases/network/bridge.h"
 #include "plan/images.h"
 #include "plan/join/settle.h"
 
@@ -95,6 +96,7 @@ void complete_join(PreparedJoin& prepared, Ports& observed) {
   auto cluster = observe_cluster(api, settled.node.name, observed.clock);
   if (settled.control_plane && settled.control_plane->certificate_key)
     cluster.shared = observe_shared_certificates(api);
+  cluster.bridge = bridge_wanted(api);
   cluster.clock_ahead = found.clock_ahead;
   cluster.server = found.server;
   cluster.authorities = found.bootstrap.authorities;

@@ -1,6 +1,7 @@
 #include "plan/preflight.h"
 #include "config/syntax.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/pod_networks.h"
 #include "kubernetes/ports.h"
 #include "plan/cluster.h"
 
@@ -57,6 +58,7 @@ CheckPlan plan_joined_checks(const Config& joined, const JoinConfiguration& sett
   plan.advertise_address = own.advertise_address;
   plan.addresses = own.addresses;
   plan.clock_ahead = cluster.clock_ahead;
+  if (cluster.bridge) plan.cni_file = cni::bridge_file;
   plan.same_name = cluster.same_name;
   if (settled.control_plane && !settled.control_plane->certificate_key)
     plan.shared_files = shared_files(joined);

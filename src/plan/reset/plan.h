@@ -41,6 +41,7 @@ struct SeenReset {
 /// What the command line says beside the configuration.
 struct ResetChoices {
   bool allow_quorum_loss = false;
+  bool clean_network = false;
 };
 
 /// How this node leaves etcd's cluster. Nothing is done when there is no etcd here.
@@ -76,6 +77,7 @@ struct LeftPlan {
   std::string cri_socket;
   std::vector<ManagedFolder> folders;  ///< all that were cleaned
   std::string external_etcd;           ///< URLs where the cluster's data stay; empty: none
+  bool clean_network = false;          ///< what pod networks left is removed, too
 };
 
 /// Everything `reset` will do, settled before its first phase.
