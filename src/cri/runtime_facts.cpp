@@ -18,12 +18,21 @@ std::string cgroup_driver(const Json& config) {
   return systemd.is_boolean() && systemd.get<bool>() ? "systemd" : "cgroupfs";
 }
 
+/// containerd 2.1 replaced binDir by binDirs.
+std::vector<std::string> plugin_directories(const Json& config) {
+  std::vector<std::string> found;
+  for (const auto& each : list_in(config, "/cni/binDirs")) found.push_back(string_in(each, ""));
+  if (const auto one = string_in(config, "/cni/binDir"); found.empty() && !one.empty())
+    found.push_back(one);
+  return found;
+}
+
 }  // namespace
 
 RuntimeSettings parse_settings(const std::string& config) {
   const auto root = Json::parse(config, nullptr, false);
   if (!root.is_object()) return {};
-  return {string_in(root, "/sandboxImage"), cgroup_driver(root)};
+  return {string_in(root, "/sandboxImage"), cgroup_driver(root), plugin_directories(root)};
 }
 
 RuntimeSettings settings_of(const Cri& cri) {

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cri/cri.h"
 
@@ -11,6 +12,7 @@ namespace kcluster {
 struct RuntimeSettings {
   std::string sandbox_image;  ///< the image that every pod's sandbox is made from
   std::string cgroup_driver;  ///< "systemd", "cgroupfs"; containerd before 2.0 alone says it here
+  std::vector<std::string> cni_plugin_directories = {};
 };
 
 /// What some runtimes tell and few commands ask for. A Cri that can tell it is one of these, too.

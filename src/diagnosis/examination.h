@@ -35,6 +35,7 @@ struct Examination {
     std::string silence;  ///< why it did not answer
     bool network_ready = true;
     std::string reason, cgroup_driver;
+    std::vector<std::string> plugin_directories = {};  ///< of CNI; empty: it does not say
   };
   struct Cni {
     std::string configuration;  ///< the file that counts; "": none
@@ -43,6 +44,7 @@ struct Examination {
     std::vector<std::string> types;            ///< of its plugins
     std::vector<std::string> missing_plugins;  ///< programs that it names
     bool bridges = false;                      ///< it connects pods by a Linux bridge
+    std::string plugins_elsewhere = {};        ///< a directory that has the missing ones
   };
   struct Kernel {
     std::vector<std::string> swaps;

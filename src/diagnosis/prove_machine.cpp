@@ -160,6 +160,13 @@ MaybeProof prove_ip_forward(const Examination& seen) {
 
 MaybeProof prove_bridge_filter(const Examination& seen) {
   if (seen.role == Examination::Role::none || !seen.cni.bridges) return std::nullopt;
+  if (seen.kernel.ip_forward.has_value() && !seen.kernel.bridge_filter.has_value())
+    return Proof{"kernel",
+                 "br_netfilter is not loaded, so pods on a Linux bridge cannot reach Services, and "
+                 "flannel does not start",
+                 {"there is no /proc/sys/net/bridge"},
+                 "`modprobe br_netfilter && echo br_netfilter > "
+                 "/etc/modules-load.d/br_netfilter.conf`"};
   return setting_off(seen.kernel.bridge_filter, "net.bridge.bridge-nf-call-iptables",
                      "pods on a Linux bridge cannot reach Services");
 }

@@ -82,9 +82,21 @@ MaybeProof prove_cni_unreadable(const Examination& seen) {
 
 MaybeProof prove_cni_plugin(const Examination& seen) {
   if (seen.role == Examination::Role::none || seen.cni.missing_plugins.empty()) return std::nullopt;
+  const auto& directories = seen.runtime.plugin_directories;
+  const auto what = fmt::format("it uses plugins that are not in {}: {}",
+                                directories.empty() ? "/opt/cni/bin" : join(directories, ", "),
+                                join(seen.cni.missing_plugins, ", "));
+  if (!seen.cni.plugins_elsewhere.empty())
+    return Proof{
+        seen.cni.configuration,
+        what,
+        {"they are in " + seen.cni.plugins_elsewhere + ", where the runtime does not look"},
+        fmt::format("set bin_dir (bin_dirs from containerd 2.1 on) to \"{}\" in "
+                    "/etc/containerd/config.toml, then `systemctl restart containerd`",
+                    seen.cni.plugins_elsewhere)};
   return Proof{
       seen.cni.configuration,
-      "it uses plugins that are not in /opt/cni/bin: " + join(seen.cni.missing_plugins, ", "),
+      what,
       {},
       "install the CNI plugins (package kubernetes-cni or containernetworking-plugins), or restart "
       "the network's pod on this node, which installs its own"};

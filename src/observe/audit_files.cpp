@@ -6,6 +6,7 @@
 #include "kube/kubeconfig.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/pod_networks.h"
 #include "observe/audit_parts.h"
 #include "pki/certificate.h"
 
@@ -39,7 +40,8 @@ void add_tree(const std::string& folder, const Files& files, Map& all, int depth
   const auto names = attempt([&] { return files.list(folder); });
   if (!names) found->second.fault = names.why;
   if (!names || !*names) return;
-  for (const auto& name : **names) add_tree(folder + "/" + name, files, all, depth + 1);
+  for (const auto& name : **names)
+    if (!is_package_placeholder(name)) add_tree(folder + "/" + name, files, all, depth + 1);
 }
 
 }  // namespace

@@ -44,7 +44,6 @@ void note(const Part& part, Examination& seen) {
 void look_at_machine(const ExamineEyes& eyes, Examination& seen) {
   seen.kernel = examine_kernel(eyes.files);
   seen.disks = examine_disks(eyes.files, eyes.system, seen.unseen);
-  seen.cni = examine_cni(eyes.files);
   if (eyes.files.look(paths::rest)) seen.at_rest = paths::rest;
   if (seen.role == Examination::Role::control_plane) seen.manifests = examine_manifests(eyes.files);
   if (seen.role != Examination::Role::none)
@@ -77,6 +76,7 @@ Examination examine(const ExamineEyes& eyes) {
   note(etcd_side, seen);
   note(api_side, seen);
   seen.runtime = std::move(runtime_side.runtime);
+  seen.cni = examine_cni(eyes.files, seen.runtime.plugin_directories);
   seen.told = std::move(runtime_side.told);
   tell_crashes(runtime_side.crashes, seen);
   seen.kubelet.active = seen.told.kubelet_active;

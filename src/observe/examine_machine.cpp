@@ -5,6 +5,8 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "host/swaps.h"
+#include "kube/node_network.h"
+#include "kubernetes/pod_networks.h"
 #include "observe/examine_parts.h"
 #include "observe/reset.h"
 
@@ -21,11 +23,9 @@ constexpr const char* kFolders[] = {"/",
                                     "/var/log/pods",
                                     "/etc/kubernetes",
                                     "/tmp"};
-constexpr const char* kCniFolder = "/etc/cni/net.d";
 /// Where the runtimes and distributions keep plugins.
-constexpr const char* kPluginFolders[] = {"/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"};
+const std::vector<std::string> kPluginFolders{"/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"};
 constexpr const char* kCniResults = "/var/lib/cni/results";  // libcni's notes, for every runtime
-constexpr const char* kCniEndings[] = {".conf", ".conflist", ".json"};
 
 /// Folders of one file system share its inodes; the first stands for them.
 bool is_first(const std::vector<Examination::Disk>& disks, const Examination::Disk& disk) {
@@ -53,17 +53,6 @@ std::optional<bool> setting(const Files& files, const char* path) {
   return trim(**text) == "1";
 }
 
-/// The runtimes take the first by name.
-std::string first_configuration(const Files& files) {
-  const auto names = attempt([&] { return files.list(kCniFolder); });
-  if (!names || !*names) return "";
-  for (const auto& name : **names)
-    if (std::any_of(std::begin(kCniEndings), std::end(kCniEndings),
-                    [&](const char* ending) { return name.ends_with(ending); }))
-      return std::string(kCniFolder) + "/" + name;
-  return "";
-}
-
 /// Of a list of plugins, or of a single one.
 std::vector<std::string> plugin_types(const Json& configuration) {
   std::vector<std::string> types;
@@ -73,9 +62,12 @@ std::vector<std::string> plugin_types(const Json& configuration) {
   return types;
 }
 
-bool installed(const std::string& type, const Files& files) {
-  return std::any_of(std::begin(kPluginFolders), std::end(kPluginFolders),
-                     [&](const char* folder) { return files.look(Path(folder) / type); });
+/// The first of the directories that has the plugin; "": none.
+std::string directory_with(const std::string& type, const std::vector<std::string>& directories,
+                           const Files& files) {
+  for (const auto& directory : directories)
+    if (files.look(Path(directory) / type)) return directory;
+  return "";
 }
 
 }  // namespace
@@ -109,9 +101,10 @@ std::vector<Examination::Disk> examine_disks(const Files& files, const System& s
   return disks;
 }
 
-Examination::Cni examine_cni(const Files& files) {
+Examination::Cni examine_cni(const Files& files, const std::vector<std::string>& directories) {
   Examination::Cni cni;
-  cni.configuration = first_configuration(files);
+  if (const auto names = cni_configurations(files); !names.empty())
+    cni.configuration = Path(cni::directory) / names.front();
   cni.used = files.look(kCniResults).has_value();
   if (cni.configuration.empty()) return cni;
   const auto text = attempt([&] { return files.read(cni.configuration).value_or(""); });
@@ -124,10 +117,13 @@ Examination::Cni examine_cni(const Files& files) {
   for (const auto& type : cni.types) {
     if (type.empty() || type.find('/') != type.npos)
       cni.fault = "a plugin in it has no usable type";
-    else if (!installed(type, files))
+    else if (directory_with(type, directories.empty() ? kPluginFolders : directories, files)
+                 .empty())
       cni.missing_plugins.push_back(type);
-    cni.bridges = cni.bridges || type == "bridge";
+    cni.bridges = cni.bridges || type == "bridge" || type == "flannel";
   }
+  if (!cni.missing_plugins.empty())
+    cni.plugins_elsewhere = directory_with(cni.missing_plugins.front(), kPluginFolders, files);
   return cni;
 }
 

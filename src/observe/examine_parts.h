@@ -16,7 +16,8 @@ using LateOnes = std::vector<Examination::Component>;
 Examination::Kernel examine_kernel(const Files& files);
 std::vector<Examination::Disk> examine_disks(const Files& files, const System& system,
                                              Unseen& unseen);
-Examination::Cni examine_cni(const Files& files);
+/// `directories`: where the runtime looks for plugins; empty: it does not say.
+Examination::Cni examine_cni(const Files& files, const std::vector<std::string>& directories = {});
 // examine_runtime.cpp
 struct RuntimeSide {
   Examination::Runtime runtime;

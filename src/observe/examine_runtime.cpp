@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/late.h"
+#include "cri/runtime_facts.h"
 #include "diagnosis/causes.h"
 #include "observe/examine_parts.h"
 #include "observe/node.h"
@@ -81,6 +82,8 @@ RuntimeSide examine_runtime(const ExamineEyes& eyes) {
   side.runtime.network_ready = state->network_ready;
   side.runtime.reason = state->reason;
   side.runtime.cgroup_driver = state->cgroup_driver;
+  if (const auto settings = attempt([&] { return settings_of(*cri); }))
+    side.runtime.plugin_directories = settings->cni_plugin_directories;
   const auto all = attempt([&] { return cri->containers(); });
   side.told = gather(all, eyes.system, eyes.files);
   if (all)

@@ -35,6 +35,14 @@ TEST_CASE("no log line leads to the advice to reset a node that is still in its 
 
 TEST_CASE("nothing is wrong with a healthy node") { CHECK(find_ailments(healthy_node()).empty()); }
 
+TEST_CASE("br_netfilter is missed by a network with a bridge, and by no other") {
+  auto seen = healthy_node();
+  seen.kernel.bridge_filter.reset();
+  CHECK(find_ailments(seen).empty());
+  seen.cni.bridges = true;
+  CHECK(roots(seen) == Names{"bridge-filter"});
+}
+
 TEST_CASE("every row of the table is proved by evidence that was recorded for it") {
   std::set<std::string_view> proved;
   for (const auto& recorded : recorded_ailments()) {

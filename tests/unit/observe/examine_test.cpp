@@ -5,6 +5,7 @@
 
 #include "base/late.h"
 #include "base/yaml.h"
+#include "cri/runtime_facts.h"
 #include "diagnosis/ailments.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
@@ -170,6 +171,21 @@ TEST_CASE("the pod network's configuration: none, damaged, with a plugin that is
   CHECK(seen.fault.empty());
   CHECK(seen.bridges);
   CHECK(seen.missing_plugins == std::vector<std::string>{"portmap"});
+}
+
+TEST_CASE("a plugin counts only where the runtime looks, and flannel uses a bridge") {
+  ExaminedWorld world;
+  world.files.write("/etc/cni/net.d/10-flannel.conflist", R"({"plugins":[{"type":"flannel"}]})",
+                    {});
+  world.files.write("/opt/cni/bin/flannel", "", {0755});
+  const auto debian = parse_settings(R"({"cni": {"binDir": "/usr/lib/cni"}})");
+  const auto seen = examine_cni(world.files, debian.cni_plugin_directories);
+  CHECK(seen.bridges);
+  CHECK(seen.missing_plugins == std::vector<std::string>{"flannel"});
+  CHECK(seen.plugins_elsewhere == "/opt/cni/bin");
+  const auto newer =
+      parse_settings(R"({"cni": {"binDir": "", "binDirs": ["/a", "/opt/cni/bin"]}})");
+  CHECK(examine_cni(world.files, newer.cni_plugin_directories).missing_plugins.empty());
 }
 
 TEST_CASE("the kubelet's configuration: missing, damaged, with swap allowed") {
