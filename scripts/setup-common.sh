@@ -5,11 +5,19 @@ set -euo pipefail
 
 dry_run=
 updated=
+apt_root=/etc/apt # where apt reads its sources; see use_private_sources
+apt_said=         # the output of the last apt command
+update_problems=  # the warnings and errors of the last `apt-get update`
+lock_limit=600    # seconds; cloud-init and unattended-upgrades keep apt busy on a new machine
 
 fail() { # ERROR REMEDY [STATUS]
   echo "error: $1" >&2
   echo "  try: $2" >&2
   exit "${3:-1}"
+}
+
+warn() { # TEXT
+  echo "warning: $1" >&2
 }
 
 change() { # COMMAND...
@@ -21,7 +29,7 @@ change() { # COMMAND...
   fi
 }
 
-# Writes what comes on stdin, unless it is there already; returns 1 then.
+# Writes what comes on stdin, unless it is there already; returns 1 then. A file that exists keeps its mode.
 put() { # FILE
   local text
   text=$(cat)
@@ -33,20 +41,30 @@ put() { # FILE
     printf '%s\n' "$text" | sed 's/^/    /'
     return 0
   fi
+  printf '%s\n' "$text" | write_file "$1" || exit
+}
+
+write_file() { # FILE
+  local target
+  target=$(readlink -m "$1")
   echo "writing $1"
-  mkdir -p "$(dirname "$1")"
-  printf '%s\n' "$text" >"$1.kcluster-new"
-  chmod 0644 "$1.kcluster-new"
-  mv "$1.kcluster-new" "$1"
+  (umask 022 && mkdir -p "${target%/*}" && umask 077 && cat >"$target.kcluster-new") &&
+    chmod "$(stat -c %a "$target" 2>/dev/null || echo 644)" "$target.kcluster-new" &&
+    mv "$target.kcluster-new" "$target" && return
+  fail "cannot write $1" "check that its file system is writable and has free space"
+}
+
+os_release() { # KEY
+  # shellcheck source=/dev/null
+  (. /etc/os-release && echo "${!1:-}")
 }
 
 require_system() {
   local system
-  # shellcheck source=/dev/null
-  system=$(. /etc/os-release && echo "$ID $VERSION_ID")
+  system="$(os_release ID) $(os_release VERSION_ID)"
   case $system in
-    "ubuntu 22.04" | "ubuntu 24.04" | "debian 12") ;;
-    *) fail "this is $system; supported are Ubuntu 22.04 and 24.04, and Debian 12" \
+    "ubuntu 22.04" | "ubuntu 24.04" | "ubuntu 26.04" | "debian 12" | "debian 13") ;;
+    *) fail "this is $system; supported are Ubuntu 22.04, 24.04 and 26.04, and Debian 12 and 13" \
       "install what --help names by hand, then let \`kcluster preflight\` check it" 3 ;;
   esac
   if [ -z "$dry_run" ] && [ "$(id -u)" -ne 0 ]; then
@@ -58,53 +76,194 @@ installed() { # PACKAGE
   dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null | grep -qx installed
 }
 
-# apt-get install of those that are missing; PACKAGE=VERSION as apt takes it.
+# Runs apt-get or apt-mark, and again for as long as another program holds one of their locks. apt's own timeout covers
+# only dpkg's lock, not those of the package lists and of the downloads.
+run_apt() { # COMMAND...
+  local status holder shown='' deadline=$((SECONDS + lock_limit))
+  [ -z "$dry_run" ] || { echo "would run: $*" && return; }
+  echo "running: $*"
+  while true; do
+    # needrestart would restart services of its own choice, also on a node of a running cluster
+    apt_said=$(LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 "$@" 2>&1 </dev/null) && status=0 || status=$?
+    holder=$(grep -m 1 -E 'Could not get lock|lock was locked by' <<<"$apt_said") || true
+    [ "$status" -ne 0 ] && [ -n "$holder" ] && [ "$SECONDS" -lt "$deadline" ] || return "$status"
+    [ "$holder" = "$shown" ] || echo "waiting for another package manager, for up to $((lock_limit / 60)) minutes: ${holder#E: }"
+    shown=$holder
+    sleep 1
+  done
+}
+
+# The last lines of a program's output, indented and without the passwords of URLs, for an error message.
+last_lines() { # TEXT
+  sed -E '/^\s*$/d; s,://[^/@ ]+@,://,g; s/^/    /' <<<"$1" | tail -n 12
+}
+
+fail_apt() { # ERROR REMEDY
+  local remedy=$2
+  case $apt_said in
+    *"Could not get lock"* | *"lock was locked by"*) remedy="wait until that program has ended, then run this again" ;;
+    *"dpkg was interrupted"*) remedy="dpkg --configure -a" ;;
+    *) [ -z "$update_problems" ] || remedy="fix what apt-get update reports above; $remedy" ;;
+  esac
+  fail "$1:"$'\n'"${update_problems:+$update_problems$'\n'}$(last_lines "$apt_said")" "$remedy"
+}
+
+# A repository that has nothing to do with Kubernetes may be broken, so only the installation decides.
+update_package_lists() {
+  [ -z "$updated" ] || return 0
+  refresh_keys
+  apt_get update || [[ $apt_said != *"Could not get lock"* ]] || fail_apt "apt-get update failed" ""
+  update_problems=$(last_lines "$(grep -E '^[EW]: ' <<<"$apt_said" || true)")
+  [ -z "$update_problems" ] || warn "apt-get update reported problems:"$'\n'"$update_problems"
+  updated=1
+}
+
+apt_get() { # VERB ARGUMENT...
+  local private=()
+  [ "$apt_root" = /etc/apt ] || private=(-o "Dir::Etc::SourceList=$apt_root/sources.list"
+    -o "Dir::Etc::SourceParts=$apt_root/sources.list.d" -o APT::Get::List-Cleanup=false)
+  run_apt apt-get "$1" -q "${private[@]}" "${@:2}"
+}
+
+# PACKAGE=VERSION as apt takes it. Configuration files that were prepared or edited stay as they are.
+try_install() { # PACKAGE...
+  update_package_lists
+  apt_get install -y --no-install-recommends --allow-downgrades --allow-change-held-packages \
+    -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
+}
+
+apt_install() { # PACKAGE...
+  try_install "$@" || fail_apt "apt-get could not install $*" "\`apt-cache policy ${1%%=*}\` lists the available versions"
+}
+
+# Installs those that are missing.
 install_packages() { # PACKAGE...
   local package missing=()
   for package in "$@"; do
-    installed "${package%%=*}" || missing+=("$package")
+    installed "$package" || missing+=("$package")
   done
   if [ ${#missing[@]} -gt 0 ]; then
     apt_install "${missing[@]}"
   fi
 }
 
-apt_install() { # ARGUMENT...
-  export DEBIAN_FRONTEND=noninteractive
-  if [ -z "$updated" ]; then
-    change apt-get update -q || fail "apt-get update failed" "check that this machine can reach its package servers"
-    updated=1
-  fi
-  change apt-get install -y -q --no-install-recommends "$@" ||
-    fail "apt-get could not install $*" "see its output above; \`apt-cache policy ${1%%=*}\` lists the available versions"
-}
-
-# A package repository whose key is kept for it alone (signed-by), fetched over TLS once.
-add_repository() { # NAME URL KEY-URL SUITE...
-  local name=$1 url=$2 key_url=$3 keyring=/etc/apt/keyrings/$1.asc
-  shift 3
-  if [ ! -s "$keyring" ]; then
-    install_packages ca-certificates curl
-    fetch_key "$key_url" "$keyring"
-  fi
-  if echo "deb [signed-by=$keyring] $url $*" | put "/etc/apt/sources.list.d/$name.list"; then
-    updated=
-  fi
-}
-
-fetch_key() { # URL FILE
-  local key
-  if [ -n "$dry_run" ]; then
-    echo "would fetch the key $1 into $2"
-    return
-  fi
-  key=$(curl -fsSL --proto '=https' --max-time 60 "$1") ||
-    fail "$1 cannot be fetched" "check that this machine can reach it and that the version exists"
-  case $key in
-    "-----BEGIN PGP PUBLIC KEY BLOCK-----"*) ;;
-    *) fail "$1 is not a public key" "check whether a proxy intercepts the request" ;;
+# Where a project publishes its packages.
+repository_url() { # NAME MINOR
+  case $1 in
+    kubernetes) echo "https://pkgs.k8s.io/core:/stable:/$2/deb/" ;;
+    cri-o) echo "https://download.opensuse.org/repositories/isv:/cri-o:/stable:/$2/deb/" ;;
+    docker) echo "https://download.docker.com/linux/$(os_release ID)" ;;
   esac
-  printf '%s\n' "$key" | put "$2"
+}
+
+key_url() { # NAME MINOR
+  if [ "$1" = docker ]; then echo "$(repository_url "$@")/gpg"; else echo "$(repository_url "$@")Release.key"; fi
+}
+
+# Matches the lines of apt's sources that name this repository, at the project or at a mirror.
+repository_pattern() { # NAME
+  case $1 in
+    kubernetes) echo '^[^#]*core:?/stable:?/v1[.]' ;;
+    cri-o) echo '^[^#]*cri-o:?/stable:?/v1[.]' ;;
+    docker) echo '^[^#]*(download[.]docker[.]com|docker-ce)/linux' ;;
+  esac
+}
+
+# The file among apt's sources that has this repository, whoever wrote it; nothing if there is none.
+source_file() { # NAME
+  {
+    grep -lsE "$(repository_pattern "$1")" "$apt_root"/sources.list "$apt_root"/sources.list.d/*.{list,sources}
+    grep -lsE '^ *(deb |URIs:)' "$apt_root/sources.list.d/$1".{list,sources}
+  } | sed -n 1p || true
+}
+
+# Makes the packages of that minor version available. A source that is there keeps its server, options and keyring.
+add_repository() { # NAME [MINOR]
+  local name=$1 minor=${2:-} file lines suite=/
+  file=$(source_file "$name")
+  if [ -z "$file" ]; then
+    install_packages ca-certificates curl
+    [ "$name" != docker ] || suite="$(os_release VERSION_CODENAME) stable"
+    refresh_key "$(key_url "$name" "$minor")" "/etc/apt/keyrings/$name.asc" any
+    put "$apt_root/sources.list.d/$name.list" \
+      <<<"deb [signed-by=/etc/apt/keyrings/$name.asc] $(repository_url "$name" "$minor") $suite"
+    updated=
+  elif [ -n "$minor" ]; then
+    lines=$(repository_pattern "$name")
+    grep -qE "$lines" "$file" || lines='^[^#]*://'
+    if ! grep -E "$lines" "$file" | grep -wF "$minor" >/dev/null &&
+      sed -E "\\,$lines,s/\\bv1[.][0-9]+\\b/$minor/" "$file" | put "$file"; then
+      updated=
+    fi
+  fi
+}
+
+# From here on, apt reads a copy of its sources, and only the copy is changed.
+use_private_sources() {
+  apt_root=$(mktemp -d)
+  trap 'rm -r "$apt_root"' EXIT
+  mkdir "$apt_root/sources.list.d"
+  touch "$apt_root/sources.list"
+  cp /etc/apt/sources.list "$apt_root" 2>/dev/null || true
+  cp /etc/apt/sources.list.d/*.{list,sources} "$apt_root/sources.list.d" 2>/dev/null || true
+}
+
+# The projects extend the lifetime of their keys, so a stored copy expires although the key does not. One expired key
+# breaks `apt-get update` for everything.
+refresh_keys() {
+  local name file entry keyring minor accept
+  command -v curl >/dev/null || return 0
+  for name in kubernetes cri-o docker; do
+    file=$(source_file "$name")
+    [ -n "$file" ] || continue
+    entry=$(grep -v '^ *#' "$file")
+    [[ $file == *.sources ]] || entry=$(grep -E "$(repository_pattern "$name")" <<<"$entry" || echo "$entry")
+    keyring=$(grep -oiE 'signed-by[=:] */[^] ,]+' <<<"$entry" | sed -n '1s,^[^/]*,,p') || true
+    minor=$(grep -owE 'v1[.][0-9]+' <<<"$entry" | sed -n 1p) || true
+    # a keyring of another name may hold the keys of other repositories, too
+    [[ ${keyring##*/} == "$name"* && ($name = docker || -n $minor) ]] || continue
+    if [[ $entry == *"$(repository_url "$name" "$minor" | sed 's,/$,,')"* ]]; then accept=any; else accept=same; fi
+    refresh_key "$(key_url "$name" "$minor")" "$keyring" $accept
+  done
+}
+
+# Prints a key in binary form, whether it comes with ASCII armor or without.
+binary_key() { # FILE
+  if grep -q -- '-----BEGIN PGP' "$1"; then
+    tr -d '\r' <"$1" | sed -n '/^$/,/^[=-]/{/^[=-]/q;p}' | base64 -d
+  else
+    cat "$1"
+  fi
+}
+
+# The start of the public key packet, which stays the same when a key's lifetime is extended.
+key_identity() { # FILE
+  binary_key "$1" 2>/dev/null | od -An -tx1 | sed -n 1,3p
+}
+
+# Keys come from the project over TLS, never from a mirror. "same" replaces only an older copy of that very key, because
+# a mirror may be signed with a key of its own.
+refresh_key() { # URL KEYRING any|same
+  local url=$1 keyring=$2 key problem=''
+  [[ ${refreshed:-} != *" $keyring "* ]] || return 0
+  refreshed="${refreshed:-} $keyring "
+  [ -z "$dry_run" ] || { echo "would fetch the key $url into $keyring" && return; }
+  key=$(mktemp)
+  if ! problem=$(curl -fsSL --proto '=https' --connect-timeout 10 --max-time 60 -o "$key" "$url" 2>&1); then
+    problem="cannot fetch $url: $problem"
+  elif [ "$(head -n 1 "$key" | tr -d '\r')" != "-----BEGIN PGP PUBLIC KEY BLOCK-----" ]; then
+    problem="$url is not a public key; a proxy may have intercepted the request"
+  elif [ "$3" = any ] || [ "$(key_identity "$key")" = "$(key_identity "$keyring")" ]; then
+    if [[ $keyring == *.asc ]]; then
+      put "$keyring" <"$key" || true
+    elif [ "$(binary_key "$key" | sha256sum)" != "$(sha256sum 2>/dev/null <"$keyring")" ]; then
+      binary_key "$key" | write_file "$keyring"
+    fi
+  fi
+  rm "$key"
+  [ -n "$problem" ] || return 0
+  [ -s "$keyring" ] || fail "$problem" "check that this machine can reach that server, and that the version exists"
+  warn "$problem; $keyring stays as it is"
 }
 
 enable_unit() { # UNIT

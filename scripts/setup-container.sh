@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 usage="usage: setup-container.sh [containerd|cri-o] [--from distribution|project] [--version v1.N]
-                          [--sandbox-image IMAGE] [--dry-run]
+                          [--sandbox-image IMAGE] [--ipv6] [--dry-run]
 
-Prepares this machine to run Kubernetes containers (Ubuntu 22.04 and 24.04, Debian 12; as root):
+Prepares this machine to run Kubernetes containers (Ubuntu 22.04, 24.04 and 26.04, Debian 12 and 13; as root):
   kernel modules   overlay, br_netfilter, now and at every boot
   sysctl           net.ipv4.ip_forward and net.bridge.bridge-nf-call-ip(6)tables = 1
-  runtime          containerd (the default) or CRI-O, with systemd as cgroup driver, enabled
+  runtime          containerd (the default) or CRI-O, with systemd as cgroup driver, enabled. One that is installed
+                   already, for example by Docker, is used, and its configuration keeps its other settings
 
   --from           distribution: its own package (containerd's default); project: the package repository of
                    Docker (containerd.io) or of CRI-O (its default: the distributions have none).
@@ -14,13 +15,14 @@ Prepares this machine to run Kubernetes containers (Ubuntu 22.04 and 24.04, Debi
                    image, where kcluster is installed to name it
   --sandbox-image  the image that every pod's sandbox is made from, for example of a registry of your own;
                    without it and --version the runtime keeps its default
+  --ipv6           also forward IPv6, for a cluster with IPv6 addresses
   --dry-run        say what would be done, change nothing
 
 It can be run again at any time and changes only what is missing."
 # shellcheck source=scripts/setup-common.sh
 . "$(dirname "$0")/setup-common.sh"
 
-runtime=containerd from='' version='' sandbox=''
+runtime=containerd from='' version='' sandbox='' ipv6=''
 
 read_words() {
   while [ $# -gt 0 ]; do
@@ -29,6 +31,7 @@ read_words() {
       --from) from=${2:-} && shift ;;
       --version) version=${2:-} && shift ;;
       --sandbox-image) sandbox=${2:-} && shift ;;
+      --ipv6) ipv6=1 ;;
       --dry-run) dry_run=1 ;;
       -h | --help) echo "$usage" && exit 0 ;;
       *) fail "unknown argument $1" "setup-container.sh --help" 3 ;;
@@ -65,98 +68,194 @@ find_sandbox() {
   fi
 }
 
+# A module that is built into the kernel does not always show in /sys/module.
+module_loaded() { # MODULE
+  [ -d "/sys/module/$1" ] && return
+  case $1 in
+    overlay) grep -qw overlay /proc/filesystems ;;
+    br_netfilter) [ -d /proc/sys/net/bridge ] ;;
+  esac
+}
+
 load_modules() {
   printf '%s\n' overlay br_netfilter | put /etc/modules-load.d/kubernetes.conf || true
   local module
   for module in overlay br_netfilter; do
-    if [ ! -d "/sys/module/$module" ]; then
+    if ! module_loaded "$module"; then
       change modprobe "$module" || fail "the kernel has no module $module" "install the distribution's own kernel"
     fi
   done
 }
 
-settings="net.bridge.bridge-nf-call-iptables = 1
-net.bridge.bridge-nf-call-ip6tables = 1
-net.ipv4.ip_forward = 1"
-
-settings_hold() {
-  local name
-  while read -r name _; do
-    [ "$(cat "/proc/sys/${name//.//}" 2>/dev/null)" = 1 ] || return 1
-  done <<<"$settings"
+settings_hold() { # SETTINGS
+  local name value
+  while read -r name _ value; do
+    [[ $name == */* ]] || name=${name//.//}
+    [ "$(cat "/proc/sys/$name" 2>/dev/null)" = "$value" ] || return 1
+  done <<<"$1"
 }
 
-apply_settings() {
-  local file=/etc/sysctl.d/99-kubernetes.conf
-  if echo "$settings" | put "$file" || ! settings_hold; then
-    change sysctl --quiet --load="$file" ||
-      fail "the kernel rejected $file" "load br_netfilter: modprobe br_netfilter"
+apply_settings() { # FILE SETTINGS REMEDY
+  if put "$1" <<<"$2" || ! settings_hold "$2"; then
+    change sysctl --quiet --load="$1" || fail "the kernel rejected $1" "$3"
   fi
 }
 
+forward_ipv4() {
+  apply_settings /etc/sysctl.d/99-kubernetes.conf "net.bridge.bridge-nf-call-iptables = 1
+net.bridge.bridge-nf-call-ip6tables = 1
+net.ipv4.ip_forward = 1" "load br_netfilter: modprobe br_netfilter"
+}
+
+# A host that forwards ignores router advertisements unless accept_ra is 2, and would lose its default route.
+forward_ipv6() {
+  local interface settings=''
+  for interface in $(ip -6 route show default proto ra 2>/dev/null | sed -nE 's/.*\bdev (\S+).*/\1/p' | sort -u); do
+    if [ "$(cat "/proc/sys/net/ipv6/conf/$interface/accept_ra")" != 0 ]; then # 0: a network manager handles them
+      settings+="net/ipv6/conf/$interface/accept_ra = 2"$'\n'
+    fi
+  done
+  apply_settings /etc/sysctl.d/99-kubernetes-ipv6.conf "${settings}net.ipv6.conf.all.forwarding = 1
+net.ipv6.conf.default.forwarding = 1" "enable IPv6: remove ipv6.disable=1 from the kernel's command line"
+}
+
+# The distribution's package would replace Docker's containerd.io, and remove Docker with it.
 install_containerd() {
   if [ "$from" = distribution ]; then
-    install_packages containerd
-    return
+    command -v containerd >/dev/null || install_packages containerd
+  elif ! installed containerd.io; then
+    add_repository docker
+    install_packages containerd.io
   fi
-  local id codename
-  # shellcheck source=/dev/null
-  read -r id codename < <(. /etc/os-release && echo "$ID $VERSION_CODENAME")
-  add_repository docker "https://download.docker.com/linux/$id" "https://download.docker.com/linux/$id/gpg" \
-    "$codename" stable
-  install_packages containerd.io
 }
 
-# The packages' own configurations leave the CRI out (containerd.io) or its plugins elsewhere (Debian).
+containerd_config=/etc/containerd/config.toml
+
+# Whether the file holds anything but a package's own settings and the line that switches CRI off.
+has_own_settings() {
+  [ -f $containerd_config ] || return 1
+  local sum
+  read -r sum _ < <(md5sum <$containerd_config)
+  [[ $(dpkg-query -W -f '${Conffiles}' containerd containerd.io 2>/dev/null) != *" $containerd_config $sum"* ]] &&
+    enable_cri <$containerd_config | grep -vE '^\s*(#.*|version\s*=.*|disabled_plugins\s*=\s*\[\s*\]\s*)?$' >/dev/null
+}
+
+# Filters a configuration: removes CRI from disabled_plugins, a list that may span several lines.
+enable_cri() {
+  awk '/^[ \t]*disabled_plugins[ \t]*=/ { inside = 1 }
+    inside { gsub(/["\047](cri|io\.containerd\.(grpc\.v1\.cri|cri\.v1\.[a-z]+))["\047][ \t]*,?[ \t]*/, "") }
+    inside && /\]/ { inside = 0 }
+    { print }'
+}
+
+# Filters a configuration: sets one key of one table, and leaves every other line as it is. With "keep", a value that is
+# there stays.
+set_key() { # TABLE KEY VALUE [keep]
+  awk -v table="$1" -v key="$2" -v value="$3" -v keep="${4:-}" '
+    function bare(text) { sub(/#.*/, "", text); gsub(/[][ \t\r"\047]/, "", text); return text }
+    /^[ \t]*\[/ { inside = bare($0) == bare(table); if (inside) header = NR }
+    inside && index(bare($0), key "=") == 1 {
+      found = 1
+      if (!keep && bare($0) != key "=" bare(value)) sub(/=.*/, "= " value)
+    }
+    { line[NR] = $0 }
+    END {
+      for (n = 1; n <= NR; n++) {
+        print line[n]
+        if (n == header && !found) { sub(/\[.*/, "", line[n]); print line[n] "  " key " = " value }
+      }
+      if (!header) printf "\n[%s]\n  %s = %s\n", table, key, value
+    }'
+}
+
+# What containerd would run with, defaults and imported files included.
+effective_config() { # TEXT
+  local file status=0
+  # beside the real file, for imports with relative paths
+  if [ -z "$dry_run" ] && [ -d "${containerd_config%/*}" ]; then
+    file=$(mktemp "${containerd_config%/*}/.kcluster-XXXXXX")
+  else
+    file=$(mktemp)
+  fi
+  printf '%s\n' "$1" >"$file"
+  containerd --config "$file" config dump 2>&1 || status=$?
+  rm "$file"
+  return $status
+}
+
+# Sets `config` to what Kubernetes needs of it. The tables have other names in each version of the format.
+edit_containerd_config() {
+  local cri='plugins."io.containerd.cri.v1.runtime"' images='plugins."io.containerd.cri.v1.images".pinned_images'
+  local sandbox_key=sandbox effective handler
+  case $(sed -nE '/^\s*\[/q; s/^\s*version\s*=\s*([0-9]+).*/\1/p' <<<"$config") in
+    '' | 1) cri=plugins.cri images=plugins.cri sandbox_key=sandbox_image ;;
+    2) cri='plugins."io.containerd.grpc.v1.cri"' images=$cri sandbox_key=sandbox_image ;;
+  esac
+  config=$(enable_cri <<<"$config")
+  effective=$(effective_config "$config") ||
+    fail "containerd cannot read $containerd_config:"$'\n'"$(last_lines "$effective")" "correct the file, or move it away"
+  handler=$(sed -nE "s/^\\s*default_runtime_name = ['\"](.+)['\"]/\\1/p" <<<"$effective")
+  # containerd 1 forgets the default runtime_type as soon as the file mentions the runtime
+  config=$(set_key "$cri.containerd.runtimes.${handler:-runc}" runtime_type '"io.containerd.runc.v2"' keep <<<"$config" |
+    set_key "$cri.containerd.runtimes.${handler:-runc}.options" SystemdCgroup true)
+  # Debian looks for plugins where its own package has them; pkgs.k8s.io, Calico and flannel install theirs elsewhere.
+  if grep -qE "^\\s*bin_dir = ['\"]/usr/lib/cni" <<<"$effective"; then
+    config=$(set_key "$cri.cni" bin_dir '"/opt/cni/bin"' <<<"$config")
+  elif ! grep -qE '^\s*bin_dirs? = .*/opt/cni/bin' <<<"$effective"; then
+    config=$(sed -E 's,^(\s*bin_dirs\s*=\s*\[),\1"/opt/cni/bin"\, ,' <<<"$config")
+  fi
+  [ -z "$sandbox" ] || config=$(set_key "$images" $sandbox_key "\"$sandbox\"" <<<"$config")
+  if ! effective=$(effective_config "$config") || ! grep -q '^ *SystemdCgroup = true' <<<"$effective"; then
+    fail "cannot set SystemdCgroup = true in $containerd_config; the file was not changed" \
+      "set it by hand, in that file or in the one it imports: \`containerd config dump\` shows the result"
+  fi
+}
+
+# Returns 1 if the file is as it should be. A dry run does not print it: it may hold the passwords of registries.
 configure_containerd() {
-  local file=/etc/containerd/config.toml
-  if grep -q '^ *SystemdCgroup = true' "$file" 2>/dev/null && ! grep -q '^disabled_plugins.*"cri"' "$file"; then
-    return 1
-  fi
-  if [ -n "$dry_run" ]; then
-    echo "would write $file: containerd's defaults with SystemdCgroup = true"
+  local config
+  if [ -n "$dry_run" ] && ! command -v containerd >/dev/null; then
+    echo "would write $containerd_config: containerd's defaults with SystemdCgroup = true"
     return 0
   fi
-  if [ -f "$file" ] && [ ! -f "$file.before-kcluster" ]; then
-    change cp -p "$file" "$file.before-kcluster"
+  if has_own_settings; then
+    config=$(cat $containerd_config)
+  else
+    config=$(containerd config default) ||
+      fail "containerd did not print its default configuration" "containerd config default"
   fi
-  local text
-  # Debian 13's defaults look for plugins where its own package has them, not that of pkgs.k8s.io.
-  text=$(containerd config default |
-    sed 's/SystemdCgroup = false/SystemdCgroup = true/; s,bin_dir = "/usr/lib/cni",bin_dir = "/opt/cni/bin",') ||
-    fail "containerd did not print its default configuration" "containerd config default"
-  grep -q 'SystemdCgroup = true' <<<"$text" ||
-    fail "containerd's defaults have no SystemdCgroup" "set it in $file by hand, as containerd's manual shows"
-  put "$file" <<<"$text" || true
+  edit_containerd_config
+  [ "$config" != "$(cat $containerd_config 2>/dev/null)" ] || return 1
+  if [ -n "$dry_run" ]; then
+    echo "would edit $containerd_config: CRI, the cgroup driver, the CNI plugins' directory, the sandbox image"
+    return 0
+  fi
+  if [ -f $containerd_config ] && [ ! -f $containerd_config.before-kcluster ]; then
+    change cp -p $containerd_config $containerd_config.before-kcluster || exit
+  fi
+  put $containerd_config <<<"$config"
 }
 
-# containerd 1 has the key sandbox_image, containerd 2 sandbox among its pinned images.
-set_containerd_sandbox() {
-  local file=/etc/containerd/config.toml text
-  if [ -z "$sandbox" ] || grep -Eqs "^ *sandbox(_image)? *= *['\"]${sandbox}['\"]" "$file"; then
-    return 1
+# Also true when an earlier run was interrupted between the edit and the restart.
+started_before() { # UNIT FILE
+  local started
+  started=$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value "$1" 2>/dev/null) &&
+    [ -n "$started" ] && [ -n "$(find "$2" -newermt "$started" ! -newermt now 2>/dev/null)" ]
+}
+
+run_unit() { # UNIT start|restart
+  if [ "$2" = restart ] || ! systemctl --quiet is-active "$1" 2>/dev/null; then
+    change systemctl "$2" "$1" ||
+      fail "$1 does not start:"$'\n'"$(last_lines "$(journalctl -q -u "$1" -n 8 -o cat)")" "journalctl -u $1"
   fi
-  if [ -n "$dry_run" ]; then
-    echo "would set the sandbox image $sandbox in $file"
-    return 0
-  fi
-  text=$(sed -E "s|^( *sandbox(_image)? *= *).*|\\1\"$sandbox\"|" "$file")
-  if ! grep -Fq "\"$sandbox\"" <<<"$text"; then
-    echo "$file names no sandbox image; \`kcluster preflight\` shows how to add $sandbox"
-    return 1
-  fi
-  put "$file" <<<"$text"
 }
 
 set_up_containerd() {
-  local changed=
+  local action=start
   install_containerd
   enable_unit containerd.service
-  if configure_containerd; then changed=1; fi
-  if set_containerd_sandbox; then changed=1; fi
-  if [ -n "$changed" ]; then
-    change systemctl restart containerd.service
-  fi
+  if configure_containerd || started_before containerd.service $containerd_config; then action=restart; fi
+  run_unit containerd.service $action
 }
 
 set_crio_sandbox() {
@@ -166,22 +265,44 @@ set_crio_sandbox() {
 
 # systemd is CRI-O's own default as cgroup driver.
 set_up_crio() {
-  local url=https://download.opensuse.org/repositories/isv:/cri-o:/stable:/$version/deb
-  add_repository cri-o "$url/" "$url/Release.key" /
-  install_packages cri-o
-  enable_unit crio.service
   local action=start
+  if ! command -v crio >/dev/null; then
+    add_repository cri-o "$version"
+    install_packages cri-o
+  fi
+  enable_unit crio.service
   if set_crio_sandbox; then action=restart; fi
-  if [ $action = restart ] || ! systemctl --quiet is-active crio.service 2>/dev/null; then
-    change systemctl $action crio.service
+  run_unit crio.service $action
+}
+
+# Without this file crictl tries one socket after the other, with a warning for each.
+configure_crictl() { # SOCKET
+  [ -e /etc/crictl.yaml ] || put /etc/crictl.yaml <<<"runtime-endpoint: unix://$1"
+}
+
+mention_other_runtime() { # SOCKET OTHER-SOCKET OTHER-UNIT
+  if [ -S "$2" ]; then
+    warn "$3 runs here, too. Either pass --cri-socket unix://$1 to kcluster init and join, or, if nothing such as Docker \
+needs it: systemctl disable --now $3"
   fi
 }
+
+containerd_socket=/run/containerd/containerd.sock crio_socket=/run/crio/crio.sock
 
 read_words "$@"
 check_words
 require_system
 load_modules
-apply_settings
+forward_ipv4
+[ -z "$ipv6" ] || forward_ipv6
 find_sandbox
-if [ "$runtime" = containerd ]; then set_up_containerd; else set_up_crio; fi
+if [ "$runtime" = containerd ]; then
+  set_up_containerd
+  configure_crictl $containerd_socket
+  mention_other_runtime $containerd_socket $crio_socket crio
+else
+  set_up_crio
+  configure_crictl $crio_socket
+  mention_other_runtime $crio_socket $containerd_socket containerd
+fi
 say_ready "$runtime is"

@@ -1,19 +1,22 @@
 #!/usr/bin/env bash
-usage="usage: setup-kubetools.sh VERSION [--dry-run]
+usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--dry-run]
 
-Installs kubelet and kubectl from pkgs.k8s.io (Ubuntu 22.04 and 24.04, Debian 12; as root):
-  VERSION          v1.36 (its newest patch) or v1.36.3 (that one)
+Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that apt's sources already name (Ubuntu 22.04,
+24.04 and 26.04, Debian 12 and 13; as root):
+  VERSION          v1.36 (its newest patch) or v1.36.3 (that one), newer or older than what is installed
   swap             switched off, now and at every boot: the kubelet does not start with it
-  hold             both stay at their version until a cluster's upgrade moves them
+  hold             kubelet and kubectl stay at their version until a cluster's upgrade moves them
 
+  --keep-swap      leave swap on, for a kubelet with failSwapOn: false
   --dry-run        say what would be done, change nothing
 
-It can be run again at any time and changes only what is missing; with another patch of the same or the next
-minor it upgrades both packages. kcluster comes as its own package."
+On a node of a cluster it changes only the version of the kubelet, and of kubectl if that is installed; swap and apt's
+sources stay as they are. It can be run again at any time. kcluster comes as its own package."
 # shellcheck source=scripts/setup-common.sh
 . "$(dirname "$0")/setup-common.sh"
 
 version=
+keep_swap=
 tools=(kubelet kubectl)
 
 read_words() {
@@ -21,6 +24,7 @@ read_words() {
   for word in "$@"; do
     case $word in
       --dry-run) dry_run=1 ;;
+      --keep-swap) keep_swap=1 ;;
       -h | --help) echo "$usage" && exit 0 ;;
       -*) fail "unknown flag $word" "setup-kubetools.sh --help" 3 ;;
       *) [ -z "$version" ] || fail "one VERSION, not also $word" "setup-kubetools.sh --help" 3
@@ -48,31 +52,40 @@ swap_off() {
   fi
 }
 
-# What apt calls the version: "kubelet=1.36.3-*"; of a minor alone, the newest.
+# What apt calls the version: "kubelet=1.36.3-*"; of a minor alone "kubelet=1.36.*", which is its newest patch.
 wanted() {
   local tool
   for tool in "${tools[@]}"; do
-    if [[ $version == v*.*.* ]]; then echo "$tool=${version#v}-*"; else echo "$tool"; fi
+    if [[ $version == v*.*.* ]]; then echo "$tool=${version#v}-*"; else echo "$tool=${version#v}.*"; fi
   done
 }
 
+# Never true of a minor alone: only the repository knows its newest patch.
 up_to_date() {
-  local tool there
+  local tool
   for tool in "${tools[@]}"; do
-    installed "$tool" || return 1
-    there=$(dpkg-query -W -f '${Version}' "$tool")
-    [[ $there == "${version#v}"[.-]* ]] || return 1
+    installed "$tool" && [[ $(dpkg-query -W -f '${Version}' "$tool") == "${version#v}"-* ]] || return 1
   done
+}
+
+add_kubernetes_repository() {
+  add_repository kubernetes "$(cut -d . -f 1-2 <<<"$version")"
 }
 
 install_tools() {
-  local minor url
-  minor=$(cut -d . -f 1-2 <<<"$version")
-  url=https://pkgs.k8s.io/core:/stable:/$minor/deb
-  add_repository kubernetes "$url/" "$url/Release.key" /
+  local packages
   if ! up_to_date; then
+    add_kubernetes_repository
     mapfile -t packages < <(wanted)
-    apt_install --allow-change-held-packages "${packages[@]}"
+    apt_install "${packages[@]}"
+  fi
+}
+
+# kcluster's remedies name it, but a cluster works without it.
+install_crictl() {
+  if ! command -v crictl >/dev/null; then
+    add_kubernetes_repository
+    try_install cri-tools || warn "crictl is not installed:"$'\n'"$(last_lines "$apt_said")"
   fi
 }
 
@@ -80,15 +93,22 @@ hold() {
   local tool
   for tool in "${tools[@]}"; do
     if ! grep -qx "$tool" <<<"$(apt-mark showhold)"; then  # a pipe would break at the first match
-      change apt-mark hold "$tool"
+      run_apt apt-mark hold "$tool" || fail_apt "apt-mark could not hold $tool" "apt-mark hold $tool"
     fi
   done
 }
 
 read_words "$@"
 require_system
-swap_off
-install_tools
+if [ -e /etc/kubernetes/kubelet.conf ]; then
+  installed kubectl || tools=(kubelet)
+  use_private_sources
+  install_tools
+else
+  [ -n "$keep_swap" ] || swap_off
+  install_tools
+  install_crictl
+fi
 hold
 enable_unit kubelet.service
-say_ready "kubelet and kubectl $version are"
+if [ ${#tools[@]} = 1 ]; then say_ready "kubelet $version is"; else say_ready "kubelet and kubectl $version are"; fi

@@ -24,7 +24,7 @@ FILES = ["/usr/bin/kcluster", "/usr/lib/systemd/system/kubelet.service.d/10-kclu
 LIST = r"""list() { find / -xdev \( -path /proc -o -path /given -o -path /var/lib/dpkg -o -path /var/log -o -path /tmp \
   -o -path /var/cache/ldconfig \) -prune -o -print | sort; }
 """
-INSTALL = "dpkg -i /given/kcluster_*.deb >/tmp/log 2>&1 || { cat /tmp/log; exit 1; }\n"
+INSTALL = "dpkg -i /given/kcluster_*_amd64.deb >/tmp/log 2>&1 || { cat /tmp/log; exit 1; }\n"
 KUBEADM = """mkdir -p /tmp/k/DEBIAN /tmp/k/usr/lib/systemd/system/kubelet.service.d
 printf 'Package: kubeadm\\nVersion: 1.36.3-1.1\\nArchitecture: amd64\\nMaintainer: a <a@b.c>\\nDescription: a\\n' \
   >/tmp/k/DEBIAN/control
@@ -95,7 +95,7 @@ class Package(unittest.TestCase):
     def test_it_is_installed_and_leaves_nothing(self):
         said = self.in_fresh_root("list >/tmp/before\n" + INSTALL + """
 kcluster version -o short
-/usr/share/kcluster/setup-container.sh --dry-run | tail -1
+/usr/share/kcluster/setup-container.sh --dry-run | grep restart
 kcluster config validate --config - <<'X'
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
@@ -127,6 +127,15 @@ ls /var/lib/kcluster
 """)
         self.assertIn("/var/lib/kcluster is kept, this node is in a cluster", said)
         self.assertIn("\ninit.json\n", said)
+
+    def test_the_kubelets_placeholder_does_not_make_a_node_a_member(self):
+        said = self.in_fresh_root(INSTALL + """
+mkdir -p /var/lib/kcluster /etc/kubernetes/manifests
+touch /var/lib/kcluster/init.json /etc/kubernetes/manifests/.kubelet-keep
+dpkg -P kcluster >/dev/null
+test -e /var/lib/kcluster || echo purged
+""")
+        self.assertEqual(said, "purged\n")
 
     def test_it_lies_beside_kubeadms_package(self):
         said = self.in_fresh_root(KUBEADM + INSTALL + """

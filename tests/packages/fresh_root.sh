@@ -1,5 +1,5 @@
 #!/bin/bash
-# fresh_root.sh ROOT SCRIPT FOLDER: runs SCRIPT in a fresh copy of the root file system ROOT, with FOLDER at
+# fresh_root.sh ROOT SCRIPT FOLDER: runs SCRIPT in a fresh copy of the root file system ROOT (layers: a:b), with FOLDER at
 # /given. Run it as `unshare --mount --pid --fork`: all of it is in memory and ends with the process.
 set -euo pipefail
 root=$1 script=$2 given=$3

@@ -1,0 +1,113 @@
+"""Signed apt repositories laid out as the projects' own are, with packages that behave like theirs."""
+
+import hashlib
+import tempfile
+from email.utils import formatdate
+from pathlib import Path
+
+from kclab import host
+from kclab.settings import CACHE, PACKAGE
+from kclab.shell import run
+
+KUBERNETES = "pkgs.k8s.io/core:/stable:/{minor}/deb"
+CRI_O = "download.opensuse.org/repositories/isv:/cri-o:/stable:/{minor}/deb"
+KUBELET_UNIT = "usr/lib/systemd/system/kubelet.service"
+PLACEHOLDER = "#!/bin/sh\necho 'this is only a placeholder' >&2\nexit 1\n"
+CRIO_UNIT = """[Service]
+RuntimeDirectory=crio
+ExecStart=socat UNIX-LISTEN:/run/crio/crio.sock,fork EXEC:true
+[Install]
+WantedBy=multi-user.target
+"""
+
+
+class Key:
+    """As the Kubernetes key: `expired` is a copy from before its lifetime was extended."""
+
+    def __init__(self, home):
+        host.provide(("gpg", "gpg-agent"))
+        home.mkdir(mode=0o700)
+        self.home = home
+        then = ("--faked-system-time=20200101T000000", "--passphrase=")
+        self.gpg(*then, "--quick-generate-key", "packages@example.org", "rsa2048", "sign", "1y")
+        self.expired, self.expired_binary = self.gpg("--armor", "--export"), self.gpg("--export")
+        listed = self.gpg("--with-colons", "--list-keys").decode().splitlines()
+        self.gpg("--quick-set-expire", next(line for line in listed if line.startswith("fpr")).split(":")[9], "2y")
+        self.current = self.gpg("--armor", "--export")
+
+    def gpg(self, *words, stdin=None):
+        try:
+            return run(["gpg", "--homedir", str(self.home), "--batch", "--quiet", *words], stdin).check().raw
+        finally:
+            run(["gpgconf", "--homedir", str(self.home), "--kill", "gpg-agent"])
+
+
+def pack(target, name, version, files, depends=""):
+    """`files` maps paths to texts or to files of this machine. Those with text in /etc are configuration files."""
+    target.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory() as scratch:
+        root = Path(scratch)
+        root.chmod(0o755)
+        control = f"Package: {name}\nVersion: {version}-1.1\nArchitecture: amd64\nMaintainer: a <a@example.org>\n"
+        own = {
+            "DEBIAN/control": control + (f"Depends: {depends}\n" if depends else "") + f"Description: {name}\n",
+            "DEBIAN/conffiles": "".join(f"/{path}\n" for path in files if path.startswith("etc/") and files[path]),
+        }
+        for path, content in (files | own).items():
+            (root / path).parent.mkdir(parents=True, exist_ok=True)
+            (root / path).write_bytes(content.read_bytes() if isinstance(content, Path) else content.encode())
+            (root / path).chmod(0o755 if "/bin/" in path else 0o644)
+        run(["dpkg-deb", "-Znone", "--root-owner-group", "--build", scratch, str(target)]).check()
+
+
+def sign(folder, key):
+    """Indexes the packages of a flat repository."""
+    entries = []
+    for deb in sorted(folder.glob("*.deb")):
+        digest = hashlib.sha256(deb.read_bytes()).hexdigest()
+        fields = run(["dpkg-deb", "--field", str(deb)]).check().out
+        entries.append(f"{fields}Filename: {deb.name}\nSize: {deb.stat().st_size}\nSHA256: {digest}\n")
+    packages = "\n".join(entries).encode()
+    (folder / "Packages").write_bytes(packages)
+    digest = hashlib.sha256(packages).hexdigest()
+    release = f"Date: {formatdate(usegmt=True)}\nSHA256:\n {digest} {len(packages)} Packages\n"
+    (folder / "InRelease").write_bytes(key.gpg("--clearsign", stdin=release.encode()))
+    (folder / "Release.key").write_bytes(key.current)
+
+
+def publish_kubernetes(served, key, versions, real=True, place=KUBERNETES):
+    """With `real` the packages hold the lab's kubelet and kubectl. crictl is always a placeholder."""
+    folders = set()
+    for version in versions:
+        folder, number = served / place.format(minor=version.rpartition(".")[0]), version[1:]
+        folders.add(folder)
+        program = {
+            name: CACHE / "bin" / f"kubernetes-{version}" / name if real else PLACEHOLDER
+            for name in ("kubelet", "kubectl")
+        }
+        kubelet = {
+            "usr/bin/kubelet": program["kubelet"],
+            KUBELET_UNIT: PACKAGE / "kubelet" / KUBELET_UNIT,
+            "etc/default/kubelet": f"# {number}\nKUBELET_EXTRA_ARGS=\n",
+            "etc/kubernetes/manifests/.kubelet-keep": "",
+            "var/lib/kubelet/.kubelet-keep": "",
+        }
+        pack(folder, "kubelet", number, kubelet, "kubernetes-cni, iptables")
+        pack(folder, "kubectl", number, {"usr/bin/kubectl": program["kubectl"]})
+    for folder in folders:
+        pack(folder, "kubernetes-cni", "1.9.1", {"etc/cni/net.d/.kubernetes-cni-keep": ""})
+        pack(folder, "cri-tools", "1.37.0", {"usr/bin/crictl": PLACEHOLDER})
+        sign(folder, key)
+
+
+def publish_cri_o(served, key, minor):
+    """CRI-O itself is not available. Its unit listens on CRI-O's socket, and answers nothing."""
+    folder = served / CRI_O.format(minor=minor)
+    files = {
+        "usr/bin/crio": PLACEHOLDER,
+        "usr/lib/systemd/system/crio.service": CRIO_UNIT,
+        "etc/cni/net.d/10-crio-bridge.conflist.disabled": "{}\n",
+        "etc/crictl.yaml": "runtime-endpoint: unix:///var/run/crio/crio.sock\n",
+    }
+    pack(folder, "cri-o", f"{minor[1:]}.0", files)
+    sign(folder, key)

@@ -1,0 +1,58 @@
+"""web_server.py ADDRESS PORT FOLDER: serves FOLDER/served/HOST/PATH over TLS, with the certificate of certify().
+
+A file NAME.redirect holds the URL that NAME has moved to. It prints its port once it listens.
+"""
+
+import http.server
+import ssl
+import subprocess
+import sys
+from pathlib import Path
+
+OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json"
+
+
+def certify(folder, names):
+    """A self-signed certificate for those host names; clients trust the file that is returned."""
+    certificate = folder / "tls.crt"
+    subprocess.run(
+        ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
+        + ["-keyout", folder / "tls.key", "-out", certificate, "-subj", "/CN=kcluster tests"]
+        + ["-addext", "subjectAltName=" + ",".join(f"DNS:{name}" for name in names)],
+        check=True,
+        capture_output=True,
+    )
+    return certificate
+
+
+def start(test, folder, address, port, inside=()):
+    """Until the end of the test's class, behind the command `inside`. Returns the port."""
+    argv = [*inside, sys.executable, __file__, address, str(port), str(folder)]
+    server = subprocess.Popen(argv, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+    test.addClassCleanup(server.communicate)
+    test.addClassCleanup(server.kill)
+    return int(server.stdout.readline())
+
+
+class Files(http.server.SimpleHTTPRequestHandler):
+    def send_head(self):
+        self.directory = f"{sys.argv[3]}/served/{Path(self.headers['Host'].partition(':')[0]).name}"
+        moved = Path(self.translate_path(self.path) + ".redirect")
+        if not moved.exists():
+            return super().send_head()
+        self.send_response(302)
+        self.send_header("Location", moved.read_text())
+        self.end_headers()
+        return None
+
+    def guess_type(self, path):
+        return OCI_MANIFEST if "/v2/" in path and "/manifests/" in path else super().guess_type(path)
+
+
+if __name__ == "__main__":
+    listener = http.server.ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Files)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(f"{sys.argv[3]}/tls.crt", f"{sys.argv[3]}/tls.key")
+    listener.socket = context.wrap_socket(listener.socket, server_side=True, do_handshake_on_connect=False)
+    print(listener.server_port, flush=True)
+    listener.serve_forever()
