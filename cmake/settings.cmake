@@ -38,11 +38,13 @@ endfunction()
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   # -Os halves the binary of -O3 and costs nothing: the heavy work is done in the libraries.
   # -g1: functions and lines, for backtraces (split_debug_symbols).
-  target_compile_options(settings INTERFACE -Os -g1 -ffunction-sections -fdata-sections)
+  # Tests are not optimized: they only call the code that is.
+  target_compile_options(settings INTERFACE $<IF:$<BOOL:$<TARGET_PROPERTY:IS_TEST>>,-O0,-Os> -g1
+    -ffunction-sections -fdata-sections)
   # -O2 merges the tails of strings; nobody links against the program, so no archive's symbol is exported.
   target_link_options(settings INTERFACE -Wl,--gc-sections -Wl,--as-needed -Wl,-O2 -Wl,--exclude-libs,ALL -Wl,--build-id)
   # GNU's other linker folds functions that are equal byte by byte, of templates mostly: a twelfth of the binary.
-  find_program(KCLUSTER_GOLD ld.gold)
+  find_program(KCLUSTER_GOLD NAMES ${CMAKE_LIBRARY_ARCHITECTURE}-ld.gold)
   if(KCLUSTER_GOLD)
     target_link_options(settings INTERFACE -fuse-ld=gold -Wl,--icf=safe)
   endif()

@@ -1,6 +1,6 @@
 # With -DKCLUSTER_STATIC=ON (the release preset) the program carries gRPC, protobuf, yaml-cpp and fmt in itself, and
-# runs wherever libcurl.so.4, libssl.so.3, libsystemd.so.0, libstdc++ and glibc have these names: on Debian 12
-# as on Ubuntu 22.04. tests/packages holds its libraries and its symbols' versions against that.
+# runs wherever libcurl.so.4, libssl.so.3, libsystemd.so.0, libstdc++ and glibc have these names: on every
+# supported Debian and Ubuntu. tests/packages holds its libraries and its symbols' versions against that.
 option(KCLUSTER_STATIC "Link gRPC, protobuf, yaml-cpp and fmt statically" OFF)
 
 if(KCLUSTER_STATIC)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""sbom.py KCLUSTER VERSION: what the program is made of and needs, as CycloneDX 1.5 on stdout.
+"""sbom.py KCLUSTER VERSION [ROOT]: what the program is made of and needs, as CycloneDX 1.5 on stdout.
 
-Versions are those of the distribution's packages on the machine that built it.
+Versions are those of the distribution's packages on the machine that built it, or in the ROOT of a cross build.
 """
 
 from __future__ import annotations
@@ -26,14 +26,15 @@ def needed(program: Path) -> list[str]:
     return re.findall(r"\(NEEDED\).*\[(.+)\]", ask("readelf", "-d", str(program)))
 
 
+def query(*argv: str) -> str:
+    root = Path(sys.argv[3] if len(sys.argv) > 3 else "/")
+    return ask("dpkg-query", f"--admindir={root / 'var/lib/dpkg'}", *argv)
+
+
 def owner(library: str) -> str:
-    """The package that brings a library of this name for this architecture."""
-    multiarch = ask("dpkg-architecture", "-qDEB_HOST_MULTIARCH").strip()
-    for folder in (f"/usr/lib/{multiarch}", f"/lib/{multiarch}"):
-        found = subprocess.run(["dpkg", "-S", f"{folder}/{library}"], capture_output=True, text=True)
-        if not found.returncode:
-            return found.stdout.split(":")[0]
-    return ask("dpkg", "-S", f"*/{library}").split(":")[0]  # ld-linux lies elsewhere
+    """The package that brings a library of this name; compilers and other architectures have theirs elsewhere."""
+    found = re.findall(r"(?m)^([^:]+)\S* (?:/usr)?/lib/[\w-]+-linux-gnu/[^/]+$", query("-S", f"*/{library}"))
+    return found[0]
 
 
 def distribution() -> str:
@@ -41,8 +42,7 @@ def distribution() -> str:
 
 
 def component(package: str, linkage: str) -> dict:
-    version, architecture, source = ask("dpkg-query", "-W", "-f", "${Version} ${Architecture} ${source:Package}",
-                                        package).split()
+    version, architecture, source = query("-W", "-f", "${Version} ${Architecture} ${source:Package}", package).split()
     purl = f"pkg:deb/{distribution()}/{package}@{version}?arch={architecture}"
     return {"type": "library", "bom-ref": purl, "name": package, "version": version, "purl": purl,
             "properties": [{"name": "kcluster:linkage", "value": linkage},

@@ -25,6 +25,7 @@ LANES = 4  # a lab keeps about half a core busy
 DURATIONS = TESTS / "live" / "durations.json"
 LIMIT = 2700  # seconds; a class that takes longer is ended, so that the run ends and says where it hung
 FAILURES: list[str] = []  # of every suite, to be repeated at the end: that is all that many CI logs keep
+SKIPPED: list[str] = []  # the reason of each test that was
 BAD = ("failures", "errors", "unexpected successes")  # of what unittest counts in its last line
 
 
@@ -61,9 +62,9 @@ class Outcome(NamedTuple):
     seconds: int
 
 
-def _one(name: str, log: Path, limit: float) -> Outcome:
+def _one(name: str, log: Path, limit: float, variables: dict[str, str]) -> Outcome:
     """Its output goes to the log as it comes, and to standard output as soon as it has failed."""
-    environment = {**os.environ, "PYTHONPATH": f"{TESTS.parent / 'scripts'}:{TESTS}"}
+    environment = {**os.environ, "PYTHONPATH": f"{TESTS.parent / 'scripts'}:{TESTS}", **variables}
     argv = [sys.executable, "-u", "-X", "faulthandler", "-m", "unittest", "-v", name]
     began = time.monotonic()
     with log.open("w") as output, subprocess.Popen(argv, cwd=TESTS.parent, env=environment, stdin=subprocess.DEVNULL,
@@ -75,6 +76,7 @@ def _one(name: str, log: Path, limit: float) -> Outcome:
             process.send_signal(signal.SIGABRT)  # faulthandler prints where it was
     printed = log.read_text(errors="replace")
     done = Outcome(*counts(printed, process.returncode), round(time.monotonic() - began))
+    SKIPPED.extend(re.findall(r"(?m)\bskipped ['\"](.*)['\"]$", printed))
     line = f"-- {name}: {done.passed} passed, {done.failed} failed in {done.seconds} s"
     if done.failed:
         FAILURES.append(f"{line}\n{printed[-2500:]}")
@@ -82,11 +84,11 @@ def _one(name: str, log: Path, limit: float) -> Outcome:
     return done
 
 
-def run_classes(names: Sequence[str], logs: Path, limit: float = LIMIT) -> dict[str, Outcome]:
+def run_classes(names: Sequence[str], logs: Path, limit: float = LIMIT, **variables: str) -> dict[str, Outcome]:
     """A line is printed as each ends; what it printed is in LOGS/NAME.log."""
     logs.mkdir(parents=True, exist_ok=True)
     with ThreadPoolExecutor(LANES) as pool:
-        return dict(zip(names, pool.map(lambda name: _one(name, logs / f"{name}.log", limit), names)))
+        return dict(zip(names, pool.map(lambda name: _one(name, logs / f"{name}.log", limit, variables), names)))
 
 
 def record(outcomes: dict[str, Outcome]) -> None:

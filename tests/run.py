@@ -12,6 +12,7 @@ import subprocess
 import sys
 import time
 import unittest
+from collections import Counter
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
@@ -103,13 +104,32 @@ def program(path: Path, *words: str, **environment: str) -> Counts:
     return good, bad
 
 
-def unit() -> Counts:
-    build("dev")
-    paths = [path for path in sorted(DEV.glob("unit_*")) if os.access(path, os.X_OK) and path.is_file()]
-    paths.sort(key=lambda path: -path.stat().st_size)  # the longest first: none is left to run alone
+def unit_programs(folder: Path) -> list[Path]:
+    """The longest first: none is left to run alone."""
+    paths = [path for path in sorted(folder.glob("unit_*")) if os.access(path, os.X_OK) and path.is_file()]
+    return sorted(paths, key=lambda path: -path.stat().st_size)
+
+
+def programs(paths: list[Path]) -> Counts:
     with ThreadPoolExecutor(UNIT_PROGRAMS) as pool:
         counts = list(pool.map(program, paths))
     return sum(good for good, _ in counts), sum(bad for _, bad in counts)
+
+
+def unit() -> Counts:
+    build("dev")
+    return programs(unit_programs(DEV))
+
+
+def arm64() -> Counts:
+    """The suites unit and cli for the arm64 build, under qemu-user."""
+    import emulation
+    run(["scripts/setup-cross"], check=True)
+    build("cross")
+    good, bad = programs([emulation.wrapper(path) for path in unit_programs(emulation.BUILD)])
+    done = lanes.run_classes(lanes.class_names(python_tests("cli")), emulation.BUILD / "cli",
+                             KCLUSTER_UNDER_TEST=str(emulation.wrapper(emulation.BUILD / "kcluster")))
+    return good + sum(each.passed for each in done.values()), bad + sum(each.failed for each in done.values())
 
 
 def etcd() -> Counts:
@@ -140,6 +160,7 @@ def tested(suite: unittest.TestSuite) -> Counts:
     result = unittest.TextTestRunner(stream=sys.stdout, verbosity=2).run(suite)
     bad = len(result.failures) + len(result.errors)
     lanes.FAILURES.extend(f"-- {case}\n{trace[-1500:]}" for case, trace in result.failures + result.errors)
+    lanes.SKIPPED.extend(reason for _, reason in result.skipped)
     return result.testsRun - bad - len(result.skipped), bad
 
 
@@ -208,13 +229,14 @@ SUITES = {
     "cli": ("release", cli, ()),
     "packages": ("release", packages, ()),
     "compare": ("release", compare, ("compare",)),
+    "arm64": ("release", arm64, ()),
     "unit": ("unit", unit, ()),
     "tidy": ("unit", tidy, ()),
     "etcd": ("etcd", etcd, ("core", "etcds")),
     LIVE: (LIVE, live, ("core", "etcds", "upgrade")),
     "machine": (LIVE, machine, ("core", "machine")),
 }
-ON_REQUEST = ("machine",)
+ON_REQUEST = {"machine", "arm64"}
 PARTS = ("core", "etcds", "upgrade", "compare", "minors", "machine")  # in the order in which they are waited for
 SANITIZED = ("unit", "etcd")  # lanes of the preset dev
 Suites = dict[str, tuple[str, Callable[[], Counts], tuple[str, ...]]]
@@ -270,6 +292,7 @@ def long_ones(names: list[str]) -> list[str]:
     if "--all" in names:
         os.environ["KCLUSTER_TEST_ALL"] = "1"
         SUITES["compare"] = ("release", compare, ("compare", "minors"))
+        ON_REQUEST.remove("arm64")
         say("with the long matrices")
     return [name for name in names if name not in ("--all", "--record")]
 
@@ -289,6 +312,8 @@ def main(names: list[str]) -> int:
     passed, failed = (sum(each) for each in zip(*counted))
     for failure in lanes.FAILURES:
         say(failure)
+    for reason, count in Counter(lanes.SKIPPED).items():
+        say(f"{count} skipped: {reason}")
     say(f"{passed} passed, {failed} failed")
     return 1 if failed or not passed else 0
 

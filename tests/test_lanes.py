@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from lanes import counts, run_classes
+from lanes import SKIPPED, counts, run_classes
 
 
 class Counts(unittest.TestCase):
@@ -32,6 +32,13 @@ class Lanes(unittest.TestCase):
         self.assertRegex(said.getvalue(), r"(?m)^-- test_lanes.Counts: 3 passed, 0 failed in \d+ s$")
         self.assertIn("has no attribute 'Missing'", said.getvalue())
         self.assertNotIn("test_what_failed", said.getvalue())
+
+    def test_skipped_tests_are_counted_with_their_reason(self) -> None:
+        with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(io.StringIO()):
+            Path(folder, "lacking.py").write_text(
+                "import unittest\nclass A(unittest.TestCase):\n def test(self): self.skipTest('no samples')\n")
+            run_classes(["lacking.A"], Path(folder), PYTHONPATH=folder)
+        self.assertEqual(SKIPPED.pop(), "no samples")
 
     def test_a_class_that_hangs_fails_instead_of_holding_up_the_run(self) -> None:
         with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(io.StringIO()) as said:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import tempfile
 import unittest
@@ -10,7 +11,7 @@ from pathlib import Path
 import schemas
 
 ROOT = Path(__file__).resolve().parents[2]
-KCLUSTER = ROOT / "build" / "release" / "kcluster"
+KCLUSTER = Path(os.environ.get("KCLUSTER_UNDER_TEST") or ROOT / "build" / "release" / "kcluster")
 FOLDERS = ["etc/ssl/certs", "usr/share/ca-certificates", "tmp", "proc", "var/lib"]
 
 API = "apiVersion: kubeadm.k8s.io/v1beta4\n"

@@ -6,6 +6,8 @@ import functools
 import subprocess
 from pathlib import Path
 
+from extent import ALL
+
 ROOT = Path(__file__).resolve().parents[2]
 KCLUSTER = ROOT / "build" / "release" / "kcluster"
 LIMIT = 1200  # s that an installation may take after its update: the machine is busy, the package servers are far
@@ -20,13 +22,14 @@ def ask(*argv: str, **more) -> str:
 
 @functools.cache
 def packages() -> Path:
-    """The folder they lie in; the suite has built the program."""
-    ask("scripts/package", "--built")
+    """The folder they lie in; the suite has built the program. With --all, for both architectures."""
+    ask("scripts/package", *([] if ALL else ["--built"]))
     return ROOT / "build" / "packages"
 
 
-def only(pattern: str) -> Path:
-    found = list(packages().glob(pattern))
+def only(pattern: str, architecture: str = "amd64") -> Path:
+    other = "arm64" if architecture == "amd64" else "amd64"
+    found = [path for path in packages().glob(pattern) if other not in path.name]
     if len(found) != 1:
         raise AssertionError(f"{pattern}: {found}")
     return found[0]

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 import unittest
 
-from packages.made import KCLUSTER, ask
+from extent import long
+from packages.made import KCLUSTER, ROOT, ask, packages
 
 NEEDED = {"libssl.so.3", "libcrypto.so.3", "libstdc++.so.6", "libm.so.6", "libgcc_s.so.1", "libc.so.6",
           "libcurl.so.4", "libsystemd.so.0"}
@@ -13,29 +14,40 @@ NEWEST = {"GLIBC": (2, 35), "GLIBCXX": (3, 4, 30), "CXXABI": (1, 3, 13), "OPENSS
           "LIBSYSTEMD": (249,)}
 
 
-def needed_versions() -> set[tuple[str, tuple[int, ...]]]:
+def needed_versions(program) -> set[tuple[str, tuple[int, ...]]]:
     """Of each library's versions that the linker will look for."""
-    text = ask("readelf", "-V", "-W", str(KCLUSTER))
+    text = ask("readelf", "-V", "-W", str(program))
     return {(name, tuple(map(int, number.split("."))))
             for name, number in re.findall(r"Name: ([A-Z]+)_(\d+(?:\.\d+)*)\b", text)}
 
 
 class Program(unittest.TestCase):
+    program = KCLUSTER
+
     def test_what_it_is_linked_to(self):
-        needed = set(re.findall(r"\(NEEDED\).*\[(.+)\]", ask("readelf", "-d", str(KCLUSTER))))
+        needed = set(re.findall(r"\(NEEDED\).*\[(.+)\]", ask("readelf", "-d", str(self.program))))
         self.assertEqual({name for name in needed if not name.startswith("ld-linux")}, NEEDED)
 
     def test_it_loads_no_library_by_name(self):
-        names = re.findall(rb"\0(lib[\w+-]+\.so\.\d+)\0", KCLUSTER.read_bytes())
+        names = re.findall(rb"\0(lib[\w+-]+\.so\.\d+)\0", self.program.read_bytes())
         self.assertEqual({name.decode() for name in names} - NEEDED, set())
 
     def test_no_symbol_is_newer_than_ubuntus_libraries(self):
-        found = needed_versions()
+        found = needed_versions(self.program)
         self.assertEqual({name for name, _ in found}, set(NEWEST))
         self.assertEqual([row for row in sorted(found) if row[1] > NEWEST[row[0]]], [])
 
     def test_it_is_stripped(self):
-        self.assertNotIn(".symtab", ask("readelf", "-S", "-W", str(KCLUSTER)))
+        self.assertNotIn(".symtab", ask("readelf", "-S", "-W", str(self.program)))
+
+
+@long
+class ProgramForArm64(Program):
+    program = ROOT / "build/cross/kcluster"
+
+    @classmethod
+    def setUpClass(cls):
+        packages()
 
 
 if __name__ == "__main__":
