@@ -14,7 +14,8 @@ machines:
 # Several control planes need this, or a controlPlaneEndpoint below.
 # endpoint: {virtualIP: 192.168.1.10}
 install: packages   # or `bundle FILE` (images only), or nothing
-podNetwork: bridge  # or a manifest's path, or none
+runtime: containerd # or cri-o
+podNetwork: bridge  # or none, or the paths or https URLs of manifests: [operator.yaml, resources.yaml]
 # backup: {schedule: daily, keep: 7, directory: /var/backups}
 ---
 # InitConfiguration, KubeletConfiguration and KubeProxyConfiguration may follow.

@@ -37,7 +37,8 @@ constexpr Field kFields[] = {{"ssh", object, Fields(kSsh).first(3)},
                              {"machines", objects, kMachine},
                              {"endpoint", object, kEndpoint},
                              {"install"},
-                             {"podNetwork"},
+                             {"runtime"},
+                             {"podNetwork", text_or_texts},
                              {"backup", object, kBackup}};
 constexpr Kind kMachinesKind{{}, kMachinesApi, "Machines", kFields};
 constexpr const char* kExample = "see `kcluster config print machines-defaults`";
@@ -68,8 +69,10 @@ class Decoder {
                           [](const auto& each) { return each.control_plane; });
     if (!at("/endpoint/virtualIP").empty()) file_.virtual_ip = address("/endpoint/virtualIP");
     install();
-    take::text(yaml_.root, "podNetwork", file_.pod_network);
-    if (file_.has_network_manifest()) file_.pod_network = beside_file(file_.pod_network);
+    file_.runtime = at("/runtime");
+    if (!file_.runtime.empty() && socket_of_runtime(file_.runtime).empty())
+      invalid("/runtime", "runtime", "use containerd or cri-o");
+    pod_network();
     if (value_in(yaml_.root, "/backup").is_object()) backup(file_.backup.emplace());
   }
 
@@ -180,6 +183,19 @@ class Decoder {
       invalid("/install", "value", "use packages, bundle FILE or nothing");
   }
 
+  void pod_network() {
+    std::vector<std::string> words;
+    for (const auto& word : list_in(yaml_.root, "/podNetwork"))
+      words.push_back(string_in(word, ""));
+    if (words.empty()) words.push_back(at("/podNetwork"));
+    try {
+      file_.pod_network =
+          parse_pod_network(words, std::filesystem::path(faults_.source()).parent_path());
+    } catch (const Error& error) {
+      faults_.error(yaml_, "/podNetwork", error.what(), error.remedy);
+    }
+  }
+
   void backup(BackupSchedule& backup) {
     take::text(yaml_.root["backup"], "schedule", backup.schedule);
     take::text(yaml_.root["backup"], "directory", backup.directory);
@@ -242,7 +258,35 @@ void check_endpoint_port(const YamlDocument& yaml, const MachinesFile& file, Fau
                  "remove that port, or set it as localAPIEndpoint.bindPort");
 }
 
+/// With the socket in the configuration, a second runtime on a machine does no harm.
+void settle_runtime(const YamlDocument& yaml, MachinesFile& file, Faults& faults) {
+  auto& socket = file.config.init.node.cri_socket;
+  if (file.runtime.empty()) return;
+  if (socket.empty()) {
+    socket = socket_of_runtime(file.runtime);
+    file.documents["InitConfiguration"]["nodeRegistration"]["criSocket"] = socket;
+  } else if (runtime_of_socket(socket) != file.runtime) {
+    faults.error(yaml, "/runtime", "does not match nodeRegistration.criSocket " + socket,
+                 "remove one of them");
+  }
+}
+
 }  // namespace
+
+std::string socket_of_runtime(std::string_view runtime) {
+  if (runtime == "containerd") return "unix:///var/run/containerd/containerd.sock";
+  return runtime == "cri-o" ? "unix:///var/run/crio/crio.sock" : "";
+}
+
+std::string runtime_of_socket(std::string_view socket) {
+  if (socket.ends_with("/run/containerd/containerd.sock")) return "containerd";
+  return socket.ends_with("/run/crio/crio.sock") ? "cri-o" : "";
+}
+
+void MachinesFile::set_pod_subnet(const std::string& ranges) {
+  config.cluster.networking.pod_subnet = ranges;
+  documents["ClusterConfiguration"]["networking"]["podSubnet"] = ranges;
+}
 
 std::string MachinesFile::endpoint() const {
   auto parsed =
@@ -275,9 +319,10 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   file.warnings = std::move(loaded.warnings);
   file.config = std::move(loaded.config);
   check_endpoint_port(documents.front(), file, faults);
+  settle_runtime(documents.front(), file, faults);
   faults.settle();
-  if (file.pod_network == "bridge" && file.config.cluster.networking.pod_subnet.empty())
-    file.documents["ClusterConfiguration"]["networking"]["podSubnet"] = "10.244.0.0/16";
+  if (file.has_bridge() && file.config.cluster.networking.pod_subnet.empty())
+    file.set_pod_subnet("10.244.0.0/16");
   return file;
 }
 

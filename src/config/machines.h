@@ -5,11 +5,16 @@
 #include <vector>
 
 #include "base/finding.h"
+#include "config/pod_network.h"
 #include "config/types.h"
 
 namespace kcluster {
 
 inline constexpr const char* kMachinesApi = "kcluster.dev/v1alpha1";
+
+/// The socket of "containerd" or "cri-o", and the reverse; "" for any other.
+std::string socket_of_runtime(std::string_view runtime);
+std::string runtime_of_socket(std::string_view socket);
 
 /// What is empty is left to ssh and its configuration.
 struct SshTarget {
@@ -36,8 +41,10 @@ struct MachinesFile {
   SshTarget ssh;                      ///< the defaults
   std::string virtual_ip;
   bool install_packages = true;
-  std::string bundle;                ///< path
-  std::string pod_network = "none";  ///< "bridge", or a manifest's path
+  std::string
+      runtime;         ///< "containerd" or "cri-o"; "": the one that a machine has, else containerd
+  std::string bundle;  ///< path
+  PodNetworkChoice pod_network;
   std::optional<BackupSchedule> backup;
 
   Config config;
@@ -47,7 +54,10 @@ struct MachinesFile {
   std::string version() const { return config.cluster.kubernetes_version.value()->text(); }
   /// HOST:PORT; "": the cluster has none.
   std::string endpoint() const;
-  bool has_network_manifest() const { return pod_network != "none" && pod_network != "bridge"; }
+  bool has_network_manifest() const { return !pod_network.sources.empty(); }
+  bool has_bridge() const { return pod_network.kind == PodNetworkChoice::Kind::bridge; }
+  /// In `config` and in `documents`.
+  void set_pod_subnet(const std::string& ranges);
 };
 
 bool has_machines(std::string_view text, std::string_view source);

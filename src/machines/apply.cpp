@@ -14,9 +14,9 @@
 #include "machines/survey.h"
 #include "phases/network/pod_network.h"
 #include "plan/cluster.h"
-#include "plan/images.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
+#include "plan/machines/setup.h"
 
 namespace kcluster {
 namespace {
@@ -29,9 +29,11 @@ constexpr Millis kHealthy = std::chrono::minutes(5);
 std::string cached(const char* name) { return Path(kAgentCache) / name; }
 
 /// Also on a machine that has no kcluster installed, or another one.
-void reset_machine(Remote& remote, const MachineFacts& facts) {
-  remote.step("reset", {facts.same_program ? facts.program : cached("kcluster"), "--progress=json",
-                        "reset", "--force", "--allow-quorum-loss"});
+void reset_machine(Remote& remote, const MachineFacts& facts, const ResetChoices& choices = {}) {
+  Words words{facts.same_program ? facts.program : cached("kcluster"), "--progress=json", "reset",
+              "--force", "--allow-quorum-loss"};
+  if (choices.clean_network) words.emplace_back("--clean-network");
+  remote.step("reset", words);
 }
 
 class Applier {
@@ -101,7 +103,7 @@ class Applier {
       case Do::send_program:
         return send_program(action);
       case Do::install:
-        return install(action, missing_packages(file_, seen(action.machine)));
+        return install(action, packages_to_set_up(file_, seen(action.machine)));
       case Do::load_bundle:
         return load_bundle(action);
       case Do::init:
@@ -142,17 +144,10 @@ class Applier {
   }
 
   void install(const MachineAction& action, const Words& packages) {
-    const auto version = file_.version();
-    const std::map<std::string, Words> scripts{
-        {"containerd",
-         {cached("setup-container.sh"), "--sandbox-image", pause_image(file_.config.cluster)}},
-        {"kubelet", {cached("setup-kubetools.sh"), version}},
-        {"keepalived",
-         {"bash", "-c", ". \"$0\" && require_system && apt_install keepalived",
-          cached("setup-common.sh")}}};
     send_program(action);  // with the scripts
     for (const auto& package : packages)
-      fleet_.at(action.machine).step("install " + package, scripts.at(package));
+      fleet_.at(action.machine)
+          .step("install " + package, setup_command(file_, package, kAgentCache));
   }
 
   void load_bundle(const MachineAction& action) {
@@ -167,7 +162,7 @@ class Applier {
 
   void init(const MachineAction& action) {
     Words words{"init", "--config=-", "--skip-token-print"};
-    if (file_.pod_network == "bridge") words.emplace_back("--pod-network=bridge");
+    if (file_.has_bridge()) words.emplace_back("--pod-network=bridge");
     if (!file_.virtual_ip.empty()) words.push_back("--virtual-ip=" + file_.virtual_ip);
     command(action, words, init_documents(file_, seen(action.machine).spec));
   }
@@ -218,9 +213,11 @@ class Applier {
 
   void apply_network() {
     auto client = api();
-    pod_network({PodNetworkPlan::Kind::manifest, file_.pod_network}, here_.files, here_.system,
-                client, here_.clock, {});
-    client.create_or_update(network_receipt(file_, here_.files));
+    auto config = file_.config;
+    config.init.node.name = survey_.leader;
+    pod_network(plan_pod_network(config, survey_.network, ""), here_.files, here_.system, client,
+                here_.clock, {});
+    client.create_or_update(network_receipt(survey_.network));
   }
 
   void mark(const MachineSpec& spec) {
@@ -293,7 +290,8 @@ class Applier {
     const auto is_new = [this](const std::string& name) { return !seen(name).is_member(); };
     if (!file_.virtual_ip.empty() && std::ranges::any_of(control_planes, is_new))
       queues_.add(control_planes, [this, control_planes] { sync_virtual_ips(control_planes); });
-    if (file_.pod_network == "none") return;  // without one no node becomes ready
+    if (file_.pod_network.kind == PodNetworkChoice::Kind::none)
+      return;  // without one no node becomes ready
     for (const auto& machine : file_.machines)
       if (is_new(machine.name))
         queues_.add({machine.name}, [this, &machine] { await_ready(machine.name); });
@@ -317,10 +315,11 @@ bool apply_plan(const MachinesFile& file, const Survey& survey, const ApplyPlan&
   return Applier(file, survey, plan, fleet, here).run();
 }
 
-void reset_machines(const Survey& survey, Fleet& fleet) {
+void reset_machines(const Survey& survey, const ResetChoices& choices, Fleet& fleet) {
   const auto reset = [&](const MachineSpec& spec) {
-    fleet.perform(spec.name, "reset",
-                  [&] { reset_machine(fleet.at(spec), *survey.machine(spec.name).facts); });
+    fleet.perform(spec.name, "reset", [&] {
+      reset_machine(fleet.at(spec), *survey.machine(spec.name).facts, choices);
+    });
   };
   fleet.each([&](const MachineSpec& spec, Remote&) {
     if (!spec.control_plane) reset(spec);

@@ -2,6 +2,7 @@
 #include "config/machines.h"
 #include "machines/fleet.h"
 #include "plan/machines/plan.h"
+#include "plan/reset/plan.h"
 #include "workflow/ports.h"
 
 namespace kcluster {
@@ -12,6 +13,6 @@ bool apply_plan(const MachinesFile& file, const Survey& survey, const ApplyPlan&
                 Ports& here);
 
 /// Resets the workers side by side, then the control planes one by one.
-void reset_machines(const Survey& survey, Fleet& fleet);
+void reset_machines(const Survey& survey, const ResetChoices& choices, Fleet& fleet);
 
 }  // namespace kcluster

@@ -8,6 +8,7 @@
 #include "host/probe.h"
 #include "kube/join_command.h"
 #include "kube/kubeconfig.h"
+#include "kube/node_network.h"
 #include "kube/pod_command.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
@@ -60,7 +61,9 @@ MachineFacts observe_machine(const Files& files, const System& system) {
       installed.empty() ? "/usr/local/bin/kcluster" : files.resolved(installed).string();
   facts.same_program = facts.program == host.program;
   facts.kubelet = kubelet_version(system).value_or("");
-  facts.runtime = !cri_sockets(files).empty();
+  facts.cri_sockets = cri_sockets(files);
+  for (const auto& network : machine_networks(host)) facts.networks.push_back(network.text());
+  if (const auto names = cni_configurations(files); !names.empty()) facts.cni_file = names.front();
   facts.keepalived = files.look(kKeepalived).has_value();
   facts.unfinished = unfinished_command(files);
   for (const auto* kind : {"service", "timer"})

@@ -67,8 +67,9 @@ void Fleet::each(const std::function<void(const MachineSpec&, Remote&)>& job) {
 
 void Fleet::fail(const std::string& machine, const Error& error) {
   const std::lock_guard held(lock_);
-  failures_[machine] = {Finding::Weight::error, machine, "",
-                        join(split(error.what(), '\n'), "\n    "), error.remedy};
+  auto lines = split(error.what(), '\n');
+  for (const auto& finding : error.findings) lines.push_back(finding.name + ": " + finding.what);
+  failures_[machine] = {Finding::Weight::error, machine, "", join(lines, "\n    "), error.remedy};
   if (dynamic_cast<const Unreachable*>(&error))
     unreachable_.insert(machine);
   else
@@ -105,6 +106,10 @@ bool Fleet::perform(const std::string& machine, const std::string& summary,
 
 void Fleet::warn(const std::string& machine, const std::string& text) const {
   events_(machine, {{"event", "warning"}, {"subject", ""}, {"text", text}});
+}
+
+void Fleet::notify(const std::string& machine, const std::string& text) const {
+  events_(machine, {{"event", "notice"}, {"subject", ""}, {"text", text}});
 }
 
 void Fleet::lock(const std::string& who) {

@@ -44,6 +44,7 @@ class Fleet {
   bool perform(const std::string& machine, const std::string& summary,
                const std::function<void()>& job);
   void warn(const std::string& machine, const std::string& text) const;
+  void notify(const std::string& machine, const std::string& text) const;
 
   /// Locks every machine in that user's name, and waits for steps of an earlier run.
   void lock(const std::string& who);

@@ -39,6 +39,8 @@ constexpr Complaint kComplaints[] = {
     {"Could not resolve hostname", "its host name is unknown", "check ssh.host and ~/.ssh/config"},
     {"sudo: not found", "sudo is not installed", "install it, or log in as root"},
     {"sudoers", "the user may not use sudo", "allow it in /etc/sudoers.d, or log in as root"},
+    {"I'm afraid I can't do that", "the user may not use sudo",  // sudo-rs
+     "allow it in /etc/sudoers.d, or log in as root"},
     {"not allowed to", "the user may not use sudo for every command",
      "allow it in /etc/sudoers.d, or log in as root"},
     {"shared libraries", "kcluster cannot start there", "apt-get install -y libcurl4"},
@@ -128,11 +130,17 @@ const Login::Build& Login::build_for(const std::string& machine) {
   const std::string wanted = machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : "";
   if (wanted.empty())
     throw Error("its architecture is " + machine, "use an amd64 or arm64 machine");
-  const auto path = ports_.system.facts().program + (wanted == architecture ? "" : "-" + wanted);
-  auto bytes = ports_.files.read(path);
+  const Path program = ports_.system.facts().program;
+  const Path beside = program.string() + (wanted == architecture ? "" : "-" + wanted);
+  auto bytes = ports_.files.read(beside);
+  if (!bytes)  // where the Debian package has it
+    bytes = ports_.files.read(program.parent_path().parent_path() / "lib/kcluster" /
+                              ("kcluster-" + wanted));
   if (!bytes)
     throw Error(fmt::format("it is {}, and this kcluster is built for {}", wanted, architecture),
-                fmt::format("put the {} build of this version at {}", wanted, path));
+                fmt::format("install kcluster's package, which has both builds, or copy "
+                            "kcluster-{} from its tarball to {}",
+                            wanted, beside.string()));
   const auto digest = hex(sha256(*bytes));
   return builds_[machine] = {std::move(*bytes), digest};
 }
@@ -154,8 +162,9 @@ void Login::start_agent(Dialog& dialog) {
         throw Error("sudo did not accept the password",
                     "run the command again; all machines get the same password");
       dialog.send(password().reveal());
-    } else if (line->starts_with(kMachine)) {
-      build = &build_for(line->substr(kMachine.size()));
+    } else if (const auto at = line->find(kMachine);
+               at != line->npos) {  // sudo-rs leaves "Password: "
+      build = &build_for(line->substr(at + kMachine.size()));
       dialog.send(fmt::format("{} {}\n", build->digest, build->bytes.size()));
     } else if (*line == kSend && build) {
       dialog.send(build->bytes);

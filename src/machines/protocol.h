@@ -25,8 +25,8 @@ inline std::string message_line(const Json& message) {
   return message.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet, runtime,
-                                   keepalived, node, cas, server, control_plane, unfinished,
-                                   backup_units)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
+                                   cri_sockets, keepalived, node, cas, server, control_plane,
+                                   unfinished, backup_units, networks, cni_file)
 
 }  // namespace kcluster

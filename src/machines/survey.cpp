@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "config/syntax.h"
@@ -11,12 +12,12 @@
 #include "kube/objects.h"
 #include "kubernetes/names.h"
 #include "kubernetes/ports.h"
+#include "manifest/template.h"
 #include "manifest/units.h"
 #include "observe/stored_configuration.h"
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/cluster.h"
-#include "pki/digest.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 
@@ -52,7 +53,7 @@ void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
   for (const auto& node : list_in(plan, "/behind")) note(node);
 }
 
-void read_cluster(const MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
+void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
   const Client api(leader.api(), {&here.clock, Seconds(30)});
   const auto stored = stored_configuration(api);
   survey.version = stored.kubernetes_version.text();
@@ -63,13 +64,55 @@ void read_cluster(const MachinesFile& file, Remote& leader, const Ports& here, S
   survey.virtual_ip = shared_virtual_ip(api);
   for (const auto& node : cluster_nodes(api))
     survey.nodes[string_in(node, "/metadata/name")] = node;
-  if (file.pod_network != "none" && (file.pod_network == "bridge") != bridge_wanted(api))
+  if (file.pod_network.kind != PodNetworkChoice::Kind::none &&
+      file.has_bridge() != bridge_wanted(api))
     throw Error("a running cluster cannot change to or from the bridge network",
                 "set `podNetwork: none` to leave its network as it is");
   if (!file.has_network_manifest()) return;
-  const auto receipt = network_receipt(file, here.files);
+  if (file.config.cluster.networking.pod_subnet.empty() && !stored.networking.pod_subnet.empty())
+    file.set_pod_subnet(stored.networking.pod_subnet.text());  // an earlier run took it
+  const auto receipt = network_receipt(survey.network);
   survey.network_due =
       value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") != receipt["data"];
+}
+
+void fit_network(MachinesFile& file, const Fleet& fleet, Survey& survey) {
+  std::vector<Cidr> networks;
+  for (const auto& machine : survey.machines)
+    for (const auto& text : machine.facts ? machine.facts->networks : std::vector<std::string>{})
+      if (const auto network = parse_cidr(text)) networks.push_back(*network);
+  for (const auto& machine : file.machines)  // an unreachable one may be in another network
+    if (const auto ip = parse_ip(machine.address)) networks.push_back({*ip, ip->bits()});
+  if (!survey.exists) require_complete_network(survey.network.manifests);
+  const auto fitted =
+      fit_ranges(survey.network.manifests, file.config.cluster.networking.pod_subnet,
+                 PodSubnetIs::open, networks);
+  if (!fitted.pod_subnet.empty()) file.set_pod_subnet(fitted.pod_subnet);
+  for (const auto& notice : fitted.notices) fleet.notify(survey.leader, notice);
+}
+
+/// By the scripts' own test, so that none of them refuses after other machines have changed.
+std::string unsupported_system(Remote& remote) {
+  const auto outcome = remote.run({"bash", "-c", ". ./input && require_system"},
+                                  find_template("setup-common.sh").text);
+  return attempt([&] { return require_success(outcome), true; }).why;
+}
+
+/// The findings that setup-container.sh fixes.
+constexpr const char* kFixedBySetup[] = {"CRI", "CgroupDriver", "ContainerRuntimeVersion",
+                                         "FileContent--proc-sys-net-ipv4-ip_forward",
+                                         "FileContent--proc-sys-net-ipv6-conf-default-forwarding"};
+
+/// The file as it would be if the machine's runtime were set up already.
+MachinesFile with_runtime_set_up(MachinesFile file, const SeenMachine& machine) {
+  const auto runtime = runtime_to_set_up(file, machine);
+  if (std::ranges::count(packages_to_set_up(file, machine), runtime) == 0) return file;
+  auto& node = file.documents["InitConfiguration"]["nodeRegistration"];
+  if (file.config.init.node.cri_socket.empty()) node["criSocket"] = socket_of_runtime(runtime);
+  const auto& ignored = file.config.init.node.ignore_preflight_errors;
+  if (std::ranges::count(ignored, "all", lower) == 0)
+    for (const auto* check : kFixedBySetup) node["ignorePreflightErrors"].push_back(check);
+  return file;
 }
 
 /// Before its packages are installed, only the machine itself can be judged.
@@ -82,14 +125,11 @@ bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
 void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote& remote) {
   auto missing = missing_packages(file, machine);
   std::erase(missing, "keepalived");
+  const auto assumed = with_runtime_set_up(file, machine);
   if (missing.empty() && !machine.spec.control_plane)
     return require_success(
         remote.run({"kcluster", "join", "phase", "preflight", "node", "--config=-"},
-                   join_document(file, machine.spec, nullptr)));
-  auto assumed = file;
-  if (std::ranges::count(missing, "containerd") > 0)
-    assumed.documents["InitConfiguration"]["nodeRegistration"]["criSocket"] =
-        "unix:///run/containerd/containerd.sock";
+                   join_document(assumed, machine.spec, nullptr)));
   const auto report =
       remote.query({"preflight", "--config=-"}, init_documents(assumed, machine.spec));
   std::string faults;
@@ -136,6 +176,10 @@ Millis clock_offset(Remote& remote, const Clock& clock) {
 
 void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
                    Remote& remote) {
+  if (file.install_packages && !machine.unsupported_system.empty() &&
+      (!missing_packages(file, machine).empty() || needs_new_kubelet(file, survey, machine)))
+    throw Error(machine.unsupported_system,
+                "install its packages yourself, and set `install: nothing`");
   if (!machine.is_member() && machine.facts->unfinished.empty())
     run_preflight(file, machine, remote);
   check_ports(file, survey, machine, remote);
@@ -157,10 +201,10 @@ std::vector<std::string> backup_words(const BackupSchedule& backup) {
           "lines", "--keep", std::to_string(backup.keep)};
 }
 
-Json network_receipt(const MachinesFile& file, const Files& files) {
-  return config_map(
-      names::kube_system, "kcluster-apply",
-      {{"podNetwork", "sha256:" + hex(sha256(files.read(file.pod_network).value_or("")))}});
+Json network_receipt(const PodNetwork& network) {
+  std::vector<std::string> digests;
+  for (const auto& manifest : network.manifests) digests.push_back("sha256:" + manifest.sha256);
+  return config_map(names::kube_system, "kcluster-apply", {{"podNetwork", join(digests, ",")}});
 }
 
 std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) {
@@ -185,6 +229,7 @@ Survey survey_machines(const MachinesFile& file, Fleet& fleet) {
     auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
     machine.facts = remote.facts();
     machine.backup_due = is_backup_due(file, machine);
+    machine.unsupported_system = unsupported_system(remote);
   });
   fleet.refuse_if_unfit();
   const auto& leader = *std::ranges::max_element(survey.machines, {}, claim_to_lead);
@@ -193,7 +238,7 @@ Survey survey_machines(const MachinesFile& file, Fleet& fleet) {
   return survey;
 }
 
-void survey_cluster(const MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
+void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
                     const Ports& here, Survey& survey) {
   fleet.refuse_if_unfit(identity_faults(survey));
   survey.network_due = file.has_network_manifest();
@@ -201,6 +246,7 @@ void survey_cluster(const MachinesFile& file, const ApplyChoices& choices, Fleet
     fleet.attempt_on(survey.leader,
                      [&] { read_cluster(file, fleet.at(survey.leader), here, survey); });
   fleet.refuse_if_unfit();
+  if (survey.network_due) fit_network(file, fleet, survey);
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
 
   std::mutex lock;

@@ -16,15 +16,16 @@ namespace kcluster {
 Survey survey_machines(const MachinesFile& file, Fleet& fleet);
 
 /// Adds their cluster, and checks that the file can be applied: preflight, versions, clocks, ports.
-void survey_cluster(const MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
+/// The survey must have its network. A file without a podSubnet gets that of its manifests.
+void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
                     const Ports& here, Survey& survey);
 
 /// The machines whose clocks are more than a few seconds from the median. `offsets`: from any one
 /// clock.
 std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets);
 
-/// The ConfigMap that says which manifest of a pod network was applied.
-Json network_receipt(const MachinesFile& file, const Files& files);
+/// The ConfigMap that says which manifests of a pod network were applied.
+Json network_receipt(const PodNetwork& network);
 /// The arguments of the `kcluster` that the backup timer runs.
 std::vector<std::string> backup_words(const BackupSchedule& backup);
 

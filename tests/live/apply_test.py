@@ -17,9 +17,9 @@ from kclab.seed import bring_images, bring_programs
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import run, wait
 from kclab.systems import BARE, System
-from live import package_server
 from live.changes import kcluster, process, result, sh
 from live.clusters import own_lab
+from live.internet import Internet
 from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site
 from live.strike import at_phase, strike
 
@@ -28,6 +28,7 @@ EVENTS = ["kcluster", *APPLY, "--progress=json"]
 SUDOERS = "/etc/sudoers.d/ubuntu"
 KEYS = "/home/ubuntu/.ssh/authorized_keys"
 AUDIT = "apiServer.extraArgs.audit-log-maxage"
+CNI = "/etc/cni/net.d"
 UNAME = "/usr/local/bin/uname"
 # What is done to a worker, how it is undone, and what the error says.
 FAULTS = (
@@ -42,7 +43,8 @@ FAULTS = (
         "ahead of the others",
     ),
     ("iptables -A INPUT -p tcp --dport 10250 -j DROP", "iptables -F INPUT", "cannot reach cka-worker1 port 10250"),
-    ("sysctl net.ipv4.ip_forward=0", "sysctl net.ipv4.ip_forward=1", "ip_forward"),
+    ("mv /usr/bin/mount /root", "mv /root/mount /usr/bin", "FileExisting-mount"),
+    (f"mkdir -p {CNI}; touch {CNI}/05-cilium.conflist", f"rm {CNI}/05-cilium.conflist", "reset --clean-network"),
 )
 
 
@@ -112,7 +114,10 @@ class Apply(Applying):
             with self.subTest(says):
                 self.assert_refused(says)
             del part[key]
-        self.assertIn("create the cluster", self.site.run(*APPLY, "--dry-run").check().out)
+        # as Docker leaves it; the next test's run has to set it up
+        sh(self.other, "sed -i '1a disabled_plugins = [\"io.containerd.grpc.v1.cri\"]' /etc/containerd/config.toml")
+        sh(self.other, "systemctl restart containerd; sysctl net.ipv4.ip_forward=0")
+        self.assertRegex(self.site.run(*APPLY, "--dry-run").check().out, "(?s)set up containerd.*create the cluster")
         for node in self.site.nodes:
             self.assertEqual(
                 node.exec(["ls", "/usr/local/bin/kcluster", "/var/lib/kcluster", "/etc/kubernetes"]).out, ""
@@ -303,7 +308,7 @@ class ApplyFive(Applying):
             bring_images(node, CURRENT)
         for node in self.site.nodes[:-1]:
             bring_programs(node, CURRENT)
-        package_server.start(type(self), self.site.lab, self.site.nodes[-1], CURRENT)
+        Internet(type(self), self.site.lab, self.site.nodes[-1:]).publish_packages(CURRENT)
         order = [line.partition(":")[0] for line in self.site.apply("--dry-run")]
         self.assertEqual(order, [*CONTROL_PLANES, *CONTROL_PLANES, *WORKERS])
         with self.client("upgrade"):
@@ -420,7 +425,7 @@ class ApplyAfterKubeadm(Applying):
     def test_3_a_bare_machine_gets_its_packages_and_later_a_bundle(self):
         bare = self.site.enlist(self.site.lab.node(WORKERS[1]).up(None, System(BARE, ssh=True)))
         sh(bare, "/usr/local/lib/lab-modules")
-        package_server.start(type(self), self.site.lab, bare, CURRENT)
+        Internet(type(self), self.site.lab, [bare]).publish_packages(CURRENT)
         self.site.document["install"] = "nothing"
         self.assert_refused("it lacks containerd, kubelet")
         self.site.document["install"] = "packages"

@@ -3,7 +3,7 @@
 import json
 
 from kclab.cluster import Cluster, configured
-from kclab.settings import KCLUSTER, KUBERNETES
+from kclab.settings import CONTROL, KCLUSTER, KUBERNETES
 from kclab.shell import wait
 from kclab.systems import BARE, System
 from live.changes import kcluster, result, sh
@@ -12,20 +12,22 @@ from live.clusters import booted
 FILE = "/root/machines.yaml"
 APPLY = ["apply", "--file", FILE, "--yes", "--accept-new-host-keys"]
 VIRTUAL_IP = "192.168.1.10"
+LAPTOP = System(BARE, ssh=True)
 
 
 class Site:
-    """`machines`, `document`, `version` and `settings` make up the file; they may be changed between runs."""
+    """`machines`, `document`, `version` and `settings` make up the file, less the lines with a word of `without`;
+    they may be changed between runs."""
 
-    def __init__(self, lab, names, version=KUBERNETES):
+    def __init__(self, lab, names, version=KUBERNETES, laptop=LAPTOP):
         self.lab, self.version = lab, version
-        self.laptop = lab.node("laptop", "192.168.1.50").up(None, System(BARE, ssh=True))
+        self.laptop = lab.node("laptop", "192.168.1.50").up(None, laptop)
         self.laptop.push(KCLUSTER, "/usr/bin/kcluster", "0755")
         sh(self.laptop, "ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519")
-        self.machines, self.settings = {}, ""
+        self.machines, self.settings, self.without = {}, "", ()
         self.document = {"ssh": {"user": "ubuntu"}, "podNetwork": "bridge"}
         self.nodes = [self.add(name) for name in names]
-        self.cluster = Cluster(lab, self.nodes[0])
+        self.cluster = Cluster(lab, lab.node(CONTROL))
 
     def add(self, name):
         return self.enlist(booted(self.lab, name, self.version, System(ssh=True)))
@@ -40,7 +42,8 @@ class Site:
     def write(self):
         own = {"apiVersion": "kcluster.dev/v1alpha1", "kind": "Machines", "machines": list(self.machines.values())}
         lines = configured(self.nodes[0], self.version).decode().splitlines(keepends=True)
-        theirs = "".join(line for line in lines if not any(key in line for key in ("advertiseAddress", "criSocket")))
+        left_out = ("advertiseAddress", "criSocket", *self.without)
+        theirs = "".join(line for line in lines if not any(key in line for key in left_out))
         theirs = theirs.replace("\nnetworking:", f"\n{self.settings}\nnetworking:")
         self.laptop.push(f"{json.dumps(own | self.document, indent=1)}\n---\n{theirs}".encode(), FILE)
 

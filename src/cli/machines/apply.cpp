@@ -30,11 +30,10 @@
 #include "observe/settings.h"
 #include "phases/images/bundle.h"
 #include "phases/network/bridge.h"
-#include "phases/network/pod_network.h"
+#include "phases/network/read_manifests.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/table.h"
-#include "plan/cluster.h"
 #include "plan/images.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/plan.h"
@@ -73,11 +72,6 @@ void check_local_files(const Options& options, Driver& driver) {
                   "create one: kcluster bundle create --kubernetes-version " + file.version(),
                   Exit::usage);
   }
-  if (!file.has_network_manifest()) return;
-  if (!ports.files.look(file.pod_network))
-    throw Error("podNetwork: there is no file " + file.pod_network,
-                "use bridge, none, or the path of a manifest", Exit::usage);
-  check_pod_network({PodNetworkPlan::Kind::manifest, file.pod_network}, ports.files);
 }
 
 std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
@@ -131,10 +125,11 @@ Result save_kubeconfig(const Path& path, Remote& leader, Files& files) {
 
 /// Checks the machines, shows the plan and carries it out.
 struct Round {
-  Round(const Globals& globals, const Options& options, Driver& driver)
+  Round(const Globals& globals, const Options& options, const PodNetwork& network, Driver& driver)
       : survey(survey_machines(driver.file, driver.fleet)) {
     auto& ports = driver.node.ports();
     auto& fleet = driver.fleet;
+    survey.network = network;
     survey_cluster(driver.file, options.choices, fleet, ports, survey);
     plan = plan_apply(driver.file, survey, options.choices);
     for (const auto& skipped : fleet.failures())
@@ -160,16 +155,17 @@ void add_round(Round& first, const Round& second, std::vector<Result>& results) 
     for (auto& result : results) result.words.clear();
 }
 
-void plan_and_apply(const Globals& globals, const Options& options, Driver& driver) {
+void plan_and_apply(const Globals& globals, const Options& options, const PodNetwork& network,
+                    Driver& driver) {
   auto& ports = driver.node.ports();
   auto& results = ports.report.results;
-  Round round(globals, options, driver);
+  Round round(globals, options, network, driver);
   std::optional<Result> kubeconfig;
   if (round.complete && !options.dry_run)
     kubeconfig = save_kubeconfig(user_kubeconfig(options, ports),
                                  driver.fleet.at(round.survey.leader), ports.files);
   if (round.complete && driver.fleet.admit_latecomers())
-    add_round(round, Round(globals, options, driver), results);
+    add_round(round, Round(globals, options, network, driver), results);
   results.push_back({"applied", round.applied, ""});
   if (kubeconfig) results.push_back(*kubeconfig);
 }
@@ -177,9 +173,10 @@ void plan_and_apply(const Globals& globals, const Options& options, Driver& driv
 void run(const Globals& globals, const MachinesOptions& machines, const Options& options) {
   Driver driver(globals, machines);
   check_local_files(options, driver);
+  const auto network = read_pod_network(driver.file.pod_network, driver.node.ports());
   // a plan that is only shown, or that someone is asked about, must be complete
   if (options.yes && !options.dry_run) driver.fleet.connect();
-  const auto work = [&] { plan_and_apply(globals, options, driver); };
+  const auto work = [&] { plan_and_apply(globals, options, network, driver); };
   options.dry_run ? work() : driver.locked(work);
   Json failed = Json::array();
   for (const auto& each : driver.fleet.failures())

@@ -10,6 +10,7 @@
 namespace kcluster {
 
 struct BackupOptions;
+struct ResetChoices;
 
 struct MachinesOptions {
   std::string file;  ///< "": the command is about this node
@@ -33,6 +34,7 @@ void expiration_on_machines(const Globals& globals, const MachinesOptions& optio
                             std::optional<unsigned> warn_days);
 void back_up_from_machines(const Globals& globals, const MachinesOptions& options,
                            const BackupOptions& backup);
-void reset_all_machines(const Globals& globals, const MachinesOptions& options, bool yes);
+void reset_all_machines(const Globals& globals, const MachinesOptions& options,
+                        const ResetChoices& choices, bool yes);
 
 }  // namespace kcluster

@@ -247,7 +247,8 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
   driver.fleet.require_no_failure();
 }
 
-void reset_all_machines(const Globals& globals, const MachinesOptions& options, bool yes) {
+void reset_all_machines(const Globals& globals, const MachinesOptions& options,
+                        const ResetChoices& choices, bool yes) {
   Driver driver(globals, options);
   Answers before;
   driver.locked([&] {
@@ -261,7 +262,7 @@ void reset_all_machines(const Globals& globals, const MachinesOptions& options, 
     if (!yes)
       confirm("Delete the cluster with all its data on " + join(names, ", ") + "?", "--yes",
               driver.node.stop());
-    reset_machines(survey, driver.fleet);
+    reset_machines(survey, choices, driver.fleet);
   });
   show(table_of(driver, before, {"STATE"},
                 [](const MachineSpec&, const Json&) { return Rows{{"reset"}}; }),

@@ -58,6 +58,12 @@ std::optional<Finding> identity_fault(const SeenMachine& machine,
   return std::nullopt;
 }
 
+bool ignores(const MachinesFile& file, const std::string& check) {
+  return std::ranges::any_of(
+      file.config.init.node.ignore_preflight_errors,
+      [&](const std::string& name) { return lower(name) == "all" || lower(name) == lower(check); });
+}
+
 void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
                    std::vector<Finding>& faults) {
   const auto& name = machine.spec.name;
@@ -68,11 +74,16 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
     faults.push_back(
         fault(name, "the cluster has a node of this name, but this machine is in no cluster",
               "if it was reinstalled, on a control plane: kcluster node remove " + name));
+  if (const auto& first = machine.facts->cni_file;
+      !machine.is_member() && !first.empty() && first < cni_file_of(survey.network) &&
+      first.find("multus") == std::string::npos && !ignores(file, "PreviousPodNetwork"))
+    faults.push_back(fault(
+        name,
+        "its runtime would use /etc/cni/net.d/" + first + " instead of this cluster's network",
+        "run `kcluster reset --clean-network` there, or move that file away"));
   if (file.install_packages) return;
   auto missing = missing_packages(file, machine);
-  if (machine.is_member() && machine.facts->kubelet != file.version() &&
-      running_kubelet(survey, machine) != file.version())
-    missing.emplace_back("kubelet");
+  if (needs_new_kubelet(file, survey, machine)) missing.emplace_back("kubelet");
   std::ranges::replace(missing, std::string("kubelet"), "kubelet " + file.version());
   if (!missing.empty())
     faults.push_back(
@@ -99,17 +110,40 @@ void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<F
 
 }  // namespace
 
+std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machine) {
+  const auto& socket = file.config.init.node.cri_socket;
+  const auto& present = machine.facts->cri_sockets;
+  if (machine.is_member()) return "";
+  if (!socket.empty()) return runtime_of_socket(socket);
+  return present.empty() ? "containerd" : present.size() == 1 ? runtime_of_socket(present[0]) : "";
+}
+
 std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine) {
   std::vector<std::string> missing;
-  const auto& socket = file.config.init.node.cri_socket;
-  const bool containerd = socket.empty() || socket.ends_with("/run/containerd/containerd.sock");
-  if (!machine.is_member() && !machine.facts->runtime && containerd)
-    missing.emplace_back("containerd");
+  const auto runtime = runtime_to_set_up(file, machine);
+  if (!runtime.empty() &&
+      std::ranges::count(machine.facts->cri_sockets, runtime, runtime_of_socket) == 0)
+    missing.push_back(runtime);
   if (!machine.is_member() && machine.facts->kubelet != file.version())
     missing.emplace_back("kubelet");
   if (machine.spec.control_plane && !file.virtual_ip.empty() && !machine.facts->keepalived)
     missing.emplace_back("keepalived");
   return missing;
+}
+
+std::vector<std::string> packages_to_set_up(const MachinesFile& file, const SeenMachine& machine) {
+  if (!file.install_packages) return {};
+  auto packages = missing_packages(file, machine);
+  const auto runtime = runtime_to_set_up(file, machine);
+  if (!runtime.empty() && std::ranges::count(packages, runtime) == 0 &&
+      machine.facts->unfinished.empty() && machine.unsupported_system.empty())
+    packages.insert(packages.begin(), runtime);
+  return packages;
+}
+
+bool needs_new_kubelet(const MachinesFile& file, const Survey& survey, const SeenMachine& machine) {
+  return machine.is_member() && machine.facts->kubelet != file.version() &&
+         running_kubelet(survey, machine) != file.version();
 }
 
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine) {

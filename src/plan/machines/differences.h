@@ -8,8 +8,15 @@
 /// Where machines and their Nodes differ from the file.
 namespace kcluster {
 
-/// Of "containerd", "kubelet" and "keepalived". A member's kubelet is replaced later, drained.
+/// Of "containerd", "cri-o", "kubelet" and "keepalived". A member's kubelet is replaced later.
 std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine);
+/// "containerd" or "cri-o", installed or not; "" for a member, and for any other runtime.
+std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machine);
+/// What the set-up scripts are run for: the missing packages, and the runtime of every new machine,
+/// because one that came with Docker or as a bare package does not suit Kubernetes yet.
+std::vector<std::string> packages_to_set_up(const MachinesFile& file, const SeenMachine& machine);
+/// Whether a member's kubelet has to be replaced for the file's version.
+bool needs_new_kubelet(const MachinesFile& file, const Survey& survey, const SeenMachine& machine);
 /// The version that the machine's Node reports.
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine);
 std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey);

@@ -13,6 +13,14 @@ namespace {
 using Do = MachineAction::Kind;
 using Lane = std::vector<MachineAction>;
 
+std::string set_up_summary(const std::vector<std::string>& packages,
+                           const std::vector<std::string>& missing) {
+  std::vector<std::string> parts;
+  if (packages != missing) parts.push_back("set up " + packages.front());
+  if (!missing.empty()) parts.push_back("install " + join(missing, ", "));
+  return join(parts, "; ");
+}
+
 class Planner {
  public:
   Planner(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices)
@@ -69,8 +77,9 @@ class Planner {
     Lane lane;
     if (!machine.facts->same_program)
       lane.push_back({Do::send_program, name, "install kcluster as " + machine.facts->program});
-    if (const auto missing = missing_packages(file_, machine); !missing.empty())
-      lane.push_back({Do::install, name, "install " + join(missing, ", ")});
+    if (const auto packages = packages_to_set_up(file_, machine); !packages.empty())
+      lane.push_back(
+          {Do::install, name, set_up_summary(packages, missing_packages(file_, machine))});
     if (!file_.bundle.empty() && (!machine.is_member() || !upgrade_kubelet(machine).empty()))
       lane.push_back({Do::load_bundle, name, "load the bundle's images"});
     return lane;
@@ -128,7 +137,8 @@ class Planner {
     const auto& spec = machine.spec;
     Lane lane;
     if (spec.name == survey_.leader && survey_.network_due)
-      lane.push_back({Do::pod_network, spec.name, "apply " + file_.pod_network});
+      lane.push_back(
+          {Do::pod_network, spec.name, "apply " + join(file_.pod_network.names(), ", ")});
     const auto node = machine.is_member() ? survey_.nodes.at(spec.name) : Json::object();
     if (marked_node(node, spec) != node)
       lane.push_back({Do::mark, spec.name, "set labels and taints"});

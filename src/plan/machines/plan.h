@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "config/machines.h"
+#include "plan/network_manifest.h"
 
 namespace kcluster {
 
@@ -14,19 +15,23 @@ struct MachineFacts {
   std::string program;  ///< where its kcluster is, or belongs
   bool same_program = false;
   std::string kubelet;  ///< the installed version; "": none
-  bool runtime = false, keepalived = false;
+  std::vector<std::string> cri_sockets;
+  bool keepalived = false;
   std::string node;              ///< its registered name; "": it is in no cluster
   std::vector<std::string> cas;  ///< pins of its cluster's CAs
   std::string server;            ///< at which it reaches its cluster
   std::string control_plane;     ///< the version of its API server; "": it has none
   std::string unfinished;        ///< "init", "join", "upgrade apply", "upgrade node", "drain" or ""
   std::string backup_units;      ///< the text of the backup's service and timer
+  std::vector<std::string> networks = {};  ///< that it has an address in, as CIDRs
+  std::string cni_file = {};               ///< the first in /etc/cni/net.d; "": none
 };
 
 struct SeenMachine {
   MachineSpec spec;
   std::optional<MachineFacts> facts;  ///< nullopt: unreachable
   bool backup_due = false;
+  std::string unsupported_system = {};  ///< why the set-up scripts would refuse it; "": they run
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -41,6 +46,7 @@ struct Survey {
   bool exists = false;
   std::string version, endpoint, virtual_ip;
   std::map<std::string, Json> nodes;
+  PodNetwork network;  ///< with its ranges fitted to the cluster, if it is due
   bool network_due = false;
   /// Of `kcluster reconfigure plan`: the settings that change, and what restarts on which node.
   Json settings = Json::array();

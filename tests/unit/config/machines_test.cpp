@@ -50,6 +50,9 @@ TEST_CASE("a fault in a file of machines is one finding with its line") {
        {"- {name: x, address: 10.0.0.3, role: worker, labels: {a: b c}}", "invalid label"},
        {"- {name: x, address: 10.0.0.3, role: worker, taints: [{key: a}]}",
         "machines[2].taints[0].effect"},
+       {"runtime: docker", "use containerd or cri-o"},
+       {"podNetwork: [bridge, calico.yaml]", "cannot be combined"},
+       {"podNetwork: {url: a}", "expected a string or a list of strings"},
        {"podnetwork: bridge", "did you mean podNetwork?"},
        {"install: yum", "bundle FILE"},
        {"backup: {keep: 0}", "out of range"}}));

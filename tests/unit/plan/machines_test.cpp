@@ -4,7 +4,9 @@
 #include "base/text.h"
 #include "config/machines.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/documents.h"
 #include "plan/machines/plan.h"
+#include "plan/machines/setup.h"
 
 using namespace kcluster;
 
@@ -26,7 +28,7 @@ struct Site {
                                                     "/usr/bin/kcluster",
                                                     true,
                                                     survey.version,
-                                                    true,
+                                                    {socket_of_runtime("containerd")},
                                                     true,
                                                     spec.name,
                                                     {"ca"},
@@ -61,7 +63,7 @@ TEST_CASE("new control planes join one by one, new workers side by side") {
   for (auto& machine : site.survey.machines) machine.facts->node.clear();
   site.survey.exists = false;
   site.survey.nodes.clear();
-  CHECK(site.order() == "c0 c1>c2|w0|w1");
+  CHECK(site.order() == "c0|c1|c2|w0|w1 c0 c1>c2|w0|w1");
 }
 
 TEST_CASE("an upgrade takes control planes one by one, then the reachable workers in batches") {
@@ -87,6 +89,43 @@ TEST_CASE("a file that the cluster cannot follow is refused") {
   CHECK_THAT(fault(), Catch::Contains("leave it behind"));
   site.survey.machines[1].spec.control_plane = true;
   CHECK(identity_faults(site.survey).at(0).what == "it has the other role");
+}
+
+TEST_CASE("a new machine's runtime is set up, whether it is there or not") {
+  using Words = std::vector<std::string>;
+  Site site(1, 0);
+  auto& machine = site.survey.machines[0];
+  CHECK(packages_to_set_up(site.file, machine).empty());
+  machine.facts->node.clear();
+  CHECK(packages_to_set_up(site.file, machine) == Words{"containerd"});
+  CHECK(missing_packages(site.file, machine).empty());
+  machine.unsupported_system = "this is fedora 42";
+  CHECK(packages_to_set_up(site.file, machine).empty());
+  site.file.config.init.node.cri_socket = socket_of_runtime("cri-o");
+  CHECK(missing_packages(site.file, machine) == Words{"cri-o"});
+}
+
+TEST_CASE("the set-up scripts are told what the file asks for") {
+  const auto file = load_machines(R"(
+apiVersion: kcluster.dev/v1alpha1
+kind: Machines
+machines: [{name: a, address: 10.0.0.1, role: control-plane}]
+runtime: cri-o
+---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+kubernetesVersion: v1.37.3
+networking: {podSubnet: "10.244.0.0/16,fd00::/56", serviceSubnet: "10.96.0.0/16,fd01::/112"}
+---
+{apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, failSwapOn: false}
+)",
+                                  "m.yaml");
+  CHECK_THAT(join(setup_command(file, "cri-o", "/s"), " "),
+             Catch::StartsWith("/s/setup-container.sh cri-o --version v1.37 ") &&
+                 Catch::EndsWith(" --ipv6"));
+  CHECK(join(setup_command(file, "kubelet", "/s"), " ") ==
+        "/s/setup-kubetools.sh v1.37.3 --keep-swap");
+  CHECK_THAT(init_documents(file, file.machines[0]), Catch::Contains("/crio/crio.sock"));
 }
 
 TEST_CASE("labels and taints of others stay") {

@@ -1,0 +1,46 @@
+#include "plan/machines/setup.h"
+
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "plan/images.h"
+#include "plan/pods/args.h"
+
+namespace kcluster {
+namespace {
+
+bool uses_ipv6(const MachinesFile& file) {
+  const auto is_ipv6 = [](const std::string& text) { return text.find(':') != std::string::npos; };
+  const auto& networking = file.config.cluster.networking;
+  return is_ipv6(networking.pod_subnet.text()) || is_ipv6(networking.service_subnet.text()) ||
+         std::ranges::any_of(file.machines, is_ipv6, &MachineSpec::address);
+}
+
+bool allows_swap(const MachinesFile& file) {
+  if (const auto flag = last_value(file.config.init.node.kubelet_extra_args, "fail-swap-on"))
+    return *flag == "false";
+  return value_in(file.config.kubelet, "/failSwapOn") == false;
+}
+
+}  // namespace
+
+std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
+                                       const std::string& directory) {
+  const auto version = file.version();
+  if (package == "keepalived")
+    return {"bash", "-c", ". \"$0\" && require_system && apt_install keepalived",
+            directory + "/setup-common.sh"};
+  if (package == "kubelet") {
+    std::vector<std::string> command{directory + "/setup-kubetools.sh", version};
+    if (allows_swap(file)) command.emplace_back("--keep-swap");
+    return command;
+  }
+  const auto minor = "v1." + std::to_string(file.config.cluster.kubernetes_version.value()->minor);
+  std::vector<std::string> command{
+      directory + "/setup-container.sh", package, "--version", minor, "--sandbox-image",
+      pause_image(file.config.cluster)};
+  if (uses_ipv6(file)) command.emplace_back("--ipv6");
+  return command;
+}
+
+}  // namespace kcluster

@@ -1,0 +1,14 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "config/machines.h"
+
+namespace kcluster {
+
+/// The command that sets up "containerd", "cri-o", "kubelet" or "keepalived" on a machine that has
+/// the set-up scripts in `directory`.
+std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
+                                       const std::string& directory);
+
+}  // namespace kcluster
