@@ -1,23 +1,11 @@
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "host/routes.h"
+#include "kubernetes/pod_networks.h"
 #include "preflight/checks.h"
 
 namespace kcluster {
 namespace {
-
-/// Beginnings of interfaces that belong to pod networks and kube-proxy: theirs are the ranges.
-constexpr std::string_view kPodInterfaces[] = {
-    "lo",  "cni",   "flannel", "cali",  "tunl0",  "vxlan.", "wireguard.", "cilium",
-    "lxc", "kube-", "veth",    "weave", "antrea", "ovn",    "kcluster"};
-
-bool of_pods(std::string_view interface) {
-  return std::any_of(std::begin(kPodInterfaces), std::end(kPodInterfaces), [&](auto beginning) {
-    return interface.substr(0, beginning.size()) == beginning;
-  });
-}
 
 /// A range and where the user writes it.
 struct Range {
@@ -32,7 +20,7 @@ std::string another(const Range& range) {
 bool judge_addresses(const Range& range, const Facts& facts, Findings& out) {
   for (const auto& address : facts.addresses) {
     const auto ip = parse_ip(address.ip);
-    if (!ip || !range.cidr.contains(*ip) || address.loopback || of_pods(address.interface))
+    if (!ip || !range.cidr.contains(*ip) || address.loopback || is_pod_interface(address.interface))
       continue;
     out.push_back(error("NetworkRanges",
                         fmt::format("the {} range {} contains this node's own address {} ({})",
@@ -46,8 +34,8 @@ bool judge_addresses(const Range& range, const Facts& facts, Findings& out) {
 // What lies behind a gateway stays reachable but for the hosts in the range.
 void judge_routes(const Range& range, const std::vector<Route>& routes, Findings& out) {
   for (const auto& route : routes) {
-    if (route.destination.prefix == 0 || of_pods(route.interface)) continue;
-    if (!route.destination.overlaps(range.cidr)) continue;
+    if (route.destination.prefix == 0 || is_pod_interface(route.interface)) continue;
+    if (!route.destination.overlaps(range.cidr) || route.is_blackhole()) continue;
     const bool on_link = route.gateway.unspecified();
     out.push_back(
         finding(on_link ? Finding::Weight::error : Finding::Weight::warning, "NetworkRanges",

@@ -19,7 +19,7 @@ const char* network_words(PodNetworkPlan::Kind network) {
     return "2. The pod network is installed (a bridge on each node). To watch the nodes become "
            "Ready:\n\n     kubectl get nodes --watch\n\n";
   if (network == PodNetworkPlan::Kind::manifest)
-    return "2. The pod network's manifest is applied. To watch its pods and the nodes become "
+    return "2. The pod network is installed. To watch its pods and the nodes become "
            "Ready:\n\n     kubectl get pods --all-namespaces --watch\n\n";
   return "2. Install a pod network by applying its manifest:\n\n     kubectl apply -f "
          "NETWORK.yaml\n\n";

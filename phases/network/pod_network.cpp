@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
-#include "base/error.h"
-#include "base/yaml.h"
+#include "base/attempt.h"
+#include "base/json_in.h"
 #include "kube/webhooks.h"
+#include "phases/network/address_check.h"
 #include "phases/network/bridge.h"
 
 namespace kcluster {
@@ -13,76 +14,91 @@ namespace {
 constexpr const char* manager = "kcluster";
 constexpr const char* definition = "CustomResourceDefinition";
 
-std::vector<Json> read_objects(const std::string& path, const Files& files) {
-  const auto text = files.read(path);
-  if (!text)
-    throw Error("the pod network's manifest " + path + " does not exist",
-                "set --pod-network to the path of a file on this node", Exit::usage);
-  std::vector<Json> objects;
-  for (auto& document : read_yaml(*text, path)) {
-    const bool list = document.root.is_object() && document.root.value("kind", "") == "List";
-    for (auto& object : list ? document.root["items"] : Json::array({document.root}))
-      objects.push_back(std::move(object));
-  }
-  return objects;
-}
-
 /// What others need: their kinds, then their namespaces.
 int rank(const Json& object) {
   const auto kind = object.value("kind", "");
   return kind == definition ? 0 : kind == "Namespace" ? 1 : 2;
 }
 
-bool established(const Json& live) {
-  const auto status = live.value("status", Json::object());
-  for (const auto& condition : status.value("conditions", Json::array()))
-    if (condition.value("type", "") == "Established")
-      return condition.value("status", "") == "True";
-  return false;
+/// Only a group with a dot can be that of a custom resource; any other unknown kind is a mistake.
+bool must_wait(const Json& object, const Client& api) {
+  const auto version = string_in(object, "/apiVersion");
+  return version.find('.') != version.npos && !api.knows(version, string_in(object, "/kind"));
 }
 
-bool served(const Json& custom, const Client& api) {
-  const auto live = api.get(api.path_of(custom));
-  if (!live || !established(*live)) return false;
-  const auto& spec = (*live)["spec"];
-  for (const auto& version : spec["versions"])
-    if (version.value("served", false) &&
-        !api.knows(spec.value("group", "") + "/" + version.value("name", ""),
-                   spec["names"].value("kind", "")))
-      return false;
-  return true;
-}
-
-void await_kinds(const std::vector<Json>& objects, const PodNetworkPlan& plan, const Client& api,
-                 const Clock& clock) {
-  for (const auto& object : objects) {
-    if (object.value("kind", "") != definition) continue;
-    const auto title = object_title(object);
-    await_written(api, clock, title + " to be served",
-                  std::chrono::duration_cast<Millis>(plan.limit),
-                  [&]() -> std::optional<std::string> {
-                    if (served(object, api)) return std::nullopt;
-                    return "the API server does not serve it yet";
-                  });
+/// In their order, except that an object waits for its kind: an operator may create it.
+void apply_objects(const PodNetworkPlan& plan, Client& api, const Clock& clock, const Tell& sink) {
+  std::vector<const Json*> objects, waiting;
+  for (const auto& manifest : plan.manifests)
+    for (const auto& object : manifest.objects) objects.push_back(&object);
+  std::ranges::stable_sort(objects, {}, [](const Json* object) { return rank(*object); });
+  for (const auto* object : objects)
+    must_wait(*object, api) ? waiting.push_back(object) : api.apply(*object, manager);
+  for (const auto* object : waiting) {
+    if (plan.limit == Duration::zero()) {
+      tell(sink, {Event::Kind::notice, object_title(*object),
+                  "would be applied once the cluster serves its kind"});
+      continue;
+    }
+    await_written(
+        api, clock,
+        "the kind " + string_in(*object, "/kind") + " of " + string_in(*object, "/apiVersion"),
+        std::chrono::duration_cast<Millis>(plan.limit), [&]() -> std::optional<std::string> {
+          if (!must_wait(*object, api)) return std::nullopt;
+          return "no CustomResourceDefinition provides it yet";
+        });
+    api.apply(*object, manager);
   }
 }
 
-void manifest(const PodNetworkPlan& plan, const Files& files, Client& api, const Clock& clock) {
-  auto objects = read_objects(plan.manifest, files);
-  std::stable_sort(objects.begin(), objects.end(),
-                   [](const Json& a, const Json& b) { return rank(a) < rank(b); });
-  const auto rest = std::find_if(objects.begin(), objects.end(),
-                                 [](const Json& object) { return rank(object) > 0; });
-  for (auto object = objects.begin(); object != rest; ++object) api.apply(*object, manager);
-  await_kinds(objects, plan, api, clock);
-  for (auto object = rest; object != objects.end(); ++object) api.apply(*object, manager);
+/// Why a pod does not run; "" if it does.
+std::string trouble_of(const Json& pod) {
+  const auto* scheduled = of_type(list_in(pod, "/status/conditions"), "PodScheduled");
+  if (scheduled && string_in(*scheduled, "/status") == "False")
+    return string_in(*scheduled, "/message");
+  for (const auto* list : {"/status/initContainerStatuses", "/status/containerStatuses"})
+    for (const auto& container : list_in(pod, list))
+      if (const auto reason = string_in(container, "/state/waiting/reason"); !reason.empty()) {
+        const auto message = string_in(container, "/state/waiting/message");
+        return message.empty() ? reason : reason + ": " + message;
+      }
+  return {};
+}
+
+/// A network's own pods use the host's network; the others only wait for them.
+std::vector<Finding> troubled_network_pods(const Client& api) {
+  constexpr std::size_t kMost = 5;
+  std::vector<Finding> found;
+  const auto pods = api.get("/api/v1/pods").value_or(Json());
+  for (const auto& pod : list_in(pods, "/items")) {
+    const auto trouble = trouble_of(pod);
+    if (value_in(pod, "/spec/hostNetwork") != true || trouble.empty()) continue;
+    const auto space = string_in(pod, "/metadata/namespace"),
+               name = string_in(pod, "/metadata/name");
+    found.push_back({Finding::Weight::error, space + "/" + name, "", trouble,
+                     "kubectl describe pod -n " + space + " " + name});
+    if (found.size() == kMost) break;
+  }
+  return found;
+}
+
+void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clock,
+                       const Tell& sink) {
+  try {
+    apply_objects(plan, api, clock, sink);
+    if (plan.limit != Duration::zero()) await_pod_address(plan, api, clock);
+  } catch (Error& error) {
+    if (!error.remedy.empty()) throw;
+    if (const auto pods = attempt([&] { return troubled_network_pods(api); }))
+      error.findings = *pods;
+    error.remedy =
+        "check that all manifests of the network are named and that its pods start (kubectl get "
+        "pods --all-namespaces), then run the same command again";
+    throw;
+  }
 }
 
 }  // namespace
-
-void check_pod_network(const PodNetworkPlan& plan, const Files& files) {
-  if (plan.kind == PodNetworkPlan::Kind::manifest) read_objects(plan.manifest, files);
-}
 
 void pod_network(const PodNetworkPlan& plan, Files& files, System& system, Client& api,
                  const Clock& clock, const Tell& tell) {
@@ -90,7 +106,7 @@ void pod_network(const PodNetworkPlan& plan, Files& files, System& system, Clien
     share_bridge(plan.pod_subnet, api);
     bridge_network(plan.bridge, api, files, system, clock, tell);
   }
-  if (plan.kind == PodNetworkPlan::Kind::manifest) manifest(plan, files, api, clock);
+  if (plan.kind == PodNetworkPlan::Kind::manifest) install_manifests(plan, api, clock, tell);
 }
 
 }  // namespace kcluster

@@ -8,12 +8,9 @@
 
 namespace kcluster {
 
-/// Throws Error (exit usage) when the manifest to apply is not there or is not YAML.
-void check_pod_network(const PodNetworkPlan& plan, const Files& files);
-
 /// none: nothing. bridge: shares in the cluster that its pods are bridged and does this node's part
-/// (phases/network/bridge.h); waits for the node's range. manifest: applies the file's objects
-/// server-side, definitions of custom kinds first and waited for.
+/// (phases/network/bridge.h); waits for the node's range. manifest: applies the objects
+/// server-side, each once the cluster serves its kind, and waits until a pod gets an address.
 void pod_network(const PodNetworkPlan& plan, Files& files, System& system, Client& api,
                  const Clock& clock, const Tell& tell);
 

@@ -20,7 +20,6 @@
 namespace kcluster {
 namespace {
 
-constexpr std::size_t kMaxBytes = 3u << 20;   // as much as an API server takes in one request
 constexpr std::size_t kMaxDepth = 250;        // half of what yaml-cpp's own stack guard allows
 constexpr std::size_t kMaxAliased = 200'000;  // nodes made by aliases, in all documents
 constexpr std::size_t kMaxPointerBytes = 64u << 20;  // beyond it lines are known for parents only
@@ -245,8 +244,10 @@ std::size_t utf8_length(std::string_view text) {
   return overlong || outside ? 0 : size;
 }
 
-void check_text(std::string_view text, std::string_view source) {
-  if (text.size() > kMaxBytes) fail(source, 1, "larger than 3 MiB");
+void check_text(std::string_view text, std::string_view source, std::size_t largest) {
+  if (text.size() > largest)
+    throw Error(fmt::format("{}:1: larger than {} MiB", source, largest >> 20),
+                "check that this is the right file", Exit::usage);
   int line = 1;
   for (std::size_t at = 0; at < text.size();) {
     const auto size = utf8_length(text.substr(at, 4));
@@ -268,14 +269,13 @@ void check_text(std::string_view text, std::string_view source) {
               Exit::usage);
 }
 
-}  // namespace
-
-std::vector<YamlDocument> read_yaml(std::string_view given, std::string_view source) {
+std::vector<YamlDocument> read_stream(std::string_view given, std::string_view source,
+                                      std::size_t largest) {
   const auto decoded = from_utf16(given);
   std::string text(decoded ? *decoded : given);
   // YAML allows CR alone as a line break; yaml-cpp does not know it
   if (text.find('\n') == text.npos) std::ranges::replace(text, '\r', '\n');
-  check_text(text, source);
+  check_text(text, source, largest);
   std::istringstream stream{text};
   Builder builder(source);
   try {
@@ -285,6 +285,16 @@ std::vector<YamlDocument> read_yaml(std::string_view given, std::string_view sou
     fail_syntax(text, source, fault.mark.is_null() ? 1 : fault.mark.line + 1);
   }
   return std::move(builder.documents);
+}
+
+}  // namespace
+
+std::vector<YamlDocument> read_yaml(std::string_view text, std::string_view source) {
+  return read_stream(text, source, kLargestRequest);
+}
+
+std::vector<YamlDocument> read_manifest_yaml(std::string_view text, std::string_view source) {
+  return read_stream(text, source, kLargestManifest);
 }
 
 std::optional<Json> one_mapping(std::string_view text, std::string_view source) {

@@ -21,6 +21,12 @@ struct YamlDocument {
 /// text that is not UTF-8 or not YAML, is too large, too deep, repeats a key, or expands aliases too far.
 std::vector<YamlDocument> read_yaml(std::string_view text, std::string_view source);
 
+/// The same for a file of API objects. It may have up to kLargestManifest bytes, because the API
+/// server's limit is for each object.
+std::vector<YamlDocument> read_manifest_yaml(std::string_view text, std::string_view source);
+inline constexpr std::size_t kLargestManifest = 64u << 20;
+inline constexpr std::size_t kLargestRequest = 3u << 20;  ///< bytes that an API server accepts
+
 /// The one document of a text, a mapping; nullopt for any other number or kind. Throws as read_yaml.
 std::optional<Json> one_mapping(std::string_view text, std::string_view source);
 

@@ -34,7 +34,9 @@ const char* words_of(UnitAction action) {
 std::string would_do(const SystemChange& change) {
   switch (change.kind) {
     case SystemChange::Kind::run:
-      return "run " + change.argv.front() + "\n";
+      // a shell's command line is one that kcluster would also print for the user to paste
+      return "run " + (change.argv.front() == "sh" ? change.argv.back() : change.argv.front()) +
+             "\n";
     case SystemChange::Kind::start:
       return "start " + change.argv.front() + "\n";
     case SystemChange::Kind::unmount:

@@ -15,8 +15,10 @@ bool is_list(const CLI::Option& option) {
 void set_rule(CLI::Option& option) {
   const bool flag = !option.get_lnames().empty() || !option.get_snames().empty();
   if (!flag || option.get_items_expected_max() == 0) return;
-  if (is_list(option))  // the value of a KEY=VALUE may contain commas
-    option.delimiter(option.get_type_name() == "KEY=VALUE" ? '\0' : ',')->allow_extra_args(false);
+  const bool has_commas =
+      option.get_type_name() == "KEY=VALUE" || option.get_type_name() == "MANIFEST";
+  if (is_list(option))
+    option.delimiter(has_commas ? '\0' : ',')->allow_extra_args(false);
   else
     option.multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
 }

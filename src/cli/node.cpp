@@ -79,6 +79,7 @@ struct Node::Parts {
 
   std::shared_ptr<Http> dial(const Endpoint& peer, const std::stop_token& stop) const {
     auto http = make_http(peer, stop);
+    if (peer.location == Endpoint::Location::internet) return http;  // a URL may hold a token
     if (log) http = logged(http, peer.url, log, [this] { keep_log(); });
     return paged(throttled(std::move(http), clock, peer.timeout));
   }

@@ -23,6 +23,7 @@ constexpr Expectation kExpected[] = {
     {Type::integer, "a whole number"},
     {Type::duration, "a duration such as 4m0s"},
     {Type::texts, "a list of strings"},
+    {Type::text_or_texts, "a string or a list of strings"},
     {Type::object, "a mapping"},
     {Type::objects, "a list of objects"},
     {Type::text_map, "a map of strings"},
@@ -142,6 +143,8 @@ class Checker {
         require(value.is_object(), value, field.type, pointer);
         if (value.is_object()) object(value, field.fields, pointer);
         return;
+      case Type::text_or_texts:
+        return value.is_string() ? check_ends(value, field, pointer) : list(value, field, pointer);
       case Type::texts:
       case Type::objects:
         return list(value, field, pointer);

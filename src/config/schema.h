@@ -14,6 +14,7 @@ enum class Type {
   integer,
   duration,  ///< text in Go's notation
   texts,
+  text_or_texts,
   object,  ///< with the row's fields
   objects,
   text_map,

@@ -6,11 +6,14 @@
 
 namespace kcluster {
 
-/// A row of the kernel's main routing tables that sends packets somewhere.
+/// A row of the kernel's main routing tables.
 struct Route {
   Cidr destination;  ///< prefix 0: a default route
   std::string interface;
   Ip gateway;  ///< unspecified: on the link itself
+
+  /// It drops packets, as those do that Calico adds for a node's own blocks of addresses.
+  bool is_blackhole() const { return interface == "*"; }
 };
 
 /// From /proc/net/route and /proc/net/ipv6_route, IPv4 first; malformed lines are left out.

@@ -7,6 +7,7 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
 #include "plan/encryption.h"
+#include "plan/images.h"
 #include "plan/pods/args.h"
 #include "plan/pods/static_pod.h"
 
@@ -83,19 +84,20 @@ WaitPlan plan_wait_control_plane(const Config& settled) {
           init.timeouts.kubelet_health_check, init.timeouts.control_plane_component_health_check};
 }
 
-PodNetworkPlan plan_pod_network(const Config& settled, const std::string& wanted,
+PodNetworkPlan plan_pod_network(const Config& settled, const PodNetwork& wanted,
                                 const std::string& program) {
-  PodNetworkPlan plan;
-  plan.limit = settled.init.timeouts.kubernetes_api_call;
-  if (wanted.empty() || wanted == "none") return plan;
-  plan.kind = wanted == "bridge" ? PodNetworkPlan::Kind::bridge : PodNetworkPlan::Kind::manifest;
-  if (plan.kind == PodNetworkPlan::Kind::manifest) {
-    plan.manifest = wanted;
-    return plan;
-  }
-  require_node_ranges(settled.cluster);
+  const auto& init = settled.init;
+  PodNetworkPlan plan{wanted.choice.kind, wanted.manifests};
   plan.pod_subnet = settled.cluster.networking.pod_subnet.text();
-  plan.bridge = {settled.init.node.name, program, plan.limit};
+  if (plan.kind == PodNetworkPlan::Kind::manifest) {
+    plan.limit =
+        init.dry_run ? Duration::zero() : init.timeouts.control_plane_component_health_check;
+    plan.node = init.node.name;
+    plan.image = pause_image(settled.cluster);
+  }
+  if (plan.kind != PodNetworkPlan::Kind::bridge) return plan;
+  require_node_ranges(settled.cluster);
+  plan.bridge = {init.node.name, program, init.timeouts.kubernetes_api_call};
   return plan;
 }
 

@@ -4,6 +4,7 @@
 
 #include "config/types.h"
 #include "plan/bridge.h"
+#include "plan/network_manifest.h"
 
 /// What init writes into the cluster, decided from the settled configuration before anything runs.
 namespace kcluster {
@@ -51,11 +52,14 @@ struct WaitPlan {
 };
 
 struct PodNetworkPlan {
-  enum class Kind { none, bridge, manifest };
+  using Kind = PodNetworkChoice::Kind;
   Kind kind = Kind::none;
-  std::string manifest;                      ///< path of the file to apply
-  Duration limit = std::chrono::minutes(1);  ///< for each thing waited for
-  std::string pod_subnet;                    ///< bridge: of all pods
+  std::vector<NetworkManifest> manifests;
+  /// For each thing waited for: kinds that an operator creates, a pod's address. 0: a dry run, in
+  /// which nothing starts that could be waited for.
+  Duration limit = std::chrono::minutes(4);
+  std::string node, image;  ///< of the pod that shows that the network works
+  std::string pod_subnet;   ///< of all pods
   BridgePlan bridge;
 };
 
@@ -65,10 +69,9 @@ UploadCertsPlan plan_upload_certs(const Config& settled);
 MarkControlPlanePlan plan_mark_control_plane(const Config& settled);
 BootstrapTokenPlan plan_bootstrap_token(const Config& settled);
 WaitPlan plan_wait_control_plane(const Config& settled);
-/// `wanted`: "none", "bridge" or the path of a manifest (empty: none). Throws Error (exit usage)
-/// for "bridge" without a pod range, or when the controller manager is told to give none.
-/// `program`: path of kcluster itself.
-PodNetworkPlan plan_pod_network(const Config& settled, const std::string& wanted,
+/// Throws Error (exit usage) for the bridge without a pod range, or when the controller manager is
+/// told to give none. `program`: path of kcluster itself.
+PodNetworkPlan plan_pod_network(const Config& settled, const PodNetwork& wanted,
                                 const std::string& program);
 
 }  // namespace kcluster

@@ -62,6 +62,7 @@ InitPlan plan_init(const Config& settled, const Seen& seen, const Surroundings& 
   plan_node(plan, settled, around);
   plan_cluster(plan, settled, around);
   plan.pod_network = plan_pod_network(settled, choices.pod_network, seen.program);
+  plan.preflight.checks.cni_file = cni_file_of(choices.pod_network);
   plan.certificates_uploaded = choices.upload_certs;
   if (secrets_are_encrypted(settled.cluster))
     plan.encryption =

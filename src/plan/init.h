@@ -50,7 +50,7 @@ struct InitPlan {
 /// What the command line says beside the configuration.
 struct InitChoices {
   Beginning beginning = Beginning::fresh;
-  std::string pod_network;  ///< "none", "bridge" or a manifest's path
+  PodNetwork pod_network;
   bool upload_certs = false;
   bool show_token = true, show_certificate_key = true;
   std::string encryption = {};  ///< "secretbox"; empty: as the configuration has it

@@ -23,13 +23,13 @@ void print_standing(const std::string& output) {
 /// for another command may have changed it since: half of its files would look like another's.
 Prepared prepare_held(const InitOptions& options, const std::string& phase, Node& node) {
   const auto scope = phase.empty() ? Scope::whole : Scope::part;
-  const auto wishes = read_wishes(options.flags, node.observed());
-  auto prepared = prepare_init(wishes, options, scope, node.observed(), phase);
+  const auto input = read_init_input(options, node.observed());
+  auto prepared = prepare_init(input, options, scope, node.observed(), phase);
   if (prepared.settled.init.dry_run) return prepared;
   node.hold();
   Ports quiet = node.observed();
   quiet.tell = {};  // the warnings are told
-  return prepare_init(wishes, options, scope, quiet, phase);
+  return prepare_init(input, options, scope, quiet, phase);
 }
 
 void run_init(const Globals& globals, const InitOptions& options, const std::string& phase) {
@@ -51,6 +51,10 @@ void run_init(const Globals& globals, const InitOptions& options, const std::str
 }
 
 }  // namespace
+
+void check_phase_names(const std::string& phase, const std::vector<std::string>& skipped) {
+  check_names({phase, skipped}, row_names<InitPlan>(init_table()));
+}
 
 void add_init(CLI::App& command, Session& session) {
   auto options = std::make_shared<InitOptions>();

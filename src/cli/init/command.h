@@ -23,9 +23,9 @@ struct PhaseOptions {
 struct InitOptions {
   PhaseOptions phase;
   InitFlags flags;
-  std::string pod_network = "none";  ///< none, bridge or a manifest's path
-  std::string profile;               ///< "" or "hardened"
-  std::string encrypt_secrets;       ///< "secretbox", …; empty: as the configuration has it
+  std::vector<std::string> pod_network;  ///< none, bridge, or the sources of manifests
+  std::string profile;                   ///< "" or "hardened"
+  std::string encrypt_secrets;           ///< "secretbox", …; empty: as the configuration has it
   BundleChoice bundle;
   std::string virtual_ip;
 };
@@ -44,6 +44,7 @@ void print_addons(const InitPlan& plan, const std::string& phase);
 struct Prepared {
   Config settled;
   InitPlan plan;
+  PodNetworkChoice pod_network;
   Beginning beginning = Beginning::fresh;
   bool finished = false;  ///< this very cluster stands already
 };
@@ -56,16 +57,18 @@ enum class Scope { whole, part };
 /// the whole command when the node's journal holds other wishes. Phase: the one that runs alone.
 Prepared prepare_init(const InitOptions& options, Scope scope, Ports& observed,
                       const std::string& phase = {});
-/// The same with what read_wishes() has read, as standard input can be read only once.
-Prepared prepare_init(const Config& wishes, const InitOptions& options, Scope scope,
+
+/// What init reads only once: standard input cannot be read again, and a URL should not be.
+struct InitInput {
+  Config wishes;
+  PodNetwork pod_network;
+};
+InitInput read_init_input(const InitOptions& options, const Ports& ports);
+Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope scope,
                       Ports& observed, const std::string& phase = {});
 
 /// Throws Error (exit usage) for a name that is no phase, with the nearest one.
 void check_phase_names(const std::string& phase, const std::vector<std::string>& skipped);
-
-/// What would otherwise fail in a late phase, when much is done already. Patches that are left out
-/// are told as warnings. Throws Error (exit usage).
-void check_early(const InitPlan& plan, const Surroundings& around, const Ports& ports);
 
 /// The rows that are due: of one phase or part ("certs/ca"), or with "" of the whole table.
 /// `prepared` and `ports` must outlive them.
@@ -86,6 +89,6 @@ Config read_wishes(const InitFlags& flags, const Ports& ports);
 Json node_wishes(const NodeRegistration& node, const std::string& patches);
 
 /// What the journal keeps to recognise the same init by: the settled configuration, no secrets.
-Json wishes_of(const Config& settled, const InitOptions& options);
+Json wishes_of(const Config& settled, const InitOptions& options, const PodNetworkChoice& network);
 
 }  // namespace kcluster

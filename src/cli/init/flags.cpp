@@ -2,7 +2,6 @@
 
 #include "cli/bundle.h"
 #include "cli/init/command.h"
-#include "cli/reach.h"
 #include "plan/encryption.h"
 
 namespace kcluster {
@@ -75,10 +74,9 @@ void add_init_flags(CLI::App& command, InitOptions& options) {
       ->check(CLI::IsMember(std::vector<std::string>(kinds.begin(), kinds.end())));
   command
       .add_option("--pod-network", options.pod_network,
-                  "pod network: none, bridge, or the path of a manifest to apply")
-      ->transform([](const std::string& word) {
-        return word == "none" || word == "bridge" ? word : absolute(word);
-      });
+                  "pod network: none, bridge, or a manifest's path or https URL, with an optional "
+                  "#sha256=HEX; repeat it for several manifests")
+      ->type_name("MANIFEST");
 }
 
 }  // namespace kcluster

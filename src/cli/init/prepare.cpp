@@ -1,6 +1,8 @@
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/warnings.h"
 #include "cli/init/command.h"
+#include "cli/init/pod_network.h"
 #include "cli/init/unused_parts.h"
 #include "cli/node.h"
 #include "cli/reach.h"
@@ -9,10 +11,12 @@
 #include "config/syntax.h"
 #include "config/validate.h"
 #include "kube/kubeconfig.h"
+#include "manifest/patches.h"
 #include "observe/node.h"
 #include "observe/surroundings.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/upload_certs.h"
+#include "phases/network/read_manifests.h"
 #include "plan/certs/kubeconfigs.h"
 #include "plan/encryption.h"
 #include "plan/hardening.h"
@@ -107,7 +111,7 @@ Json node_wishes(const NodeRegistration& node, const std::string& patches) {
           {"patches", patches}};
 }
 
-Json wishes_of(const Config& settled, const InitOptions& options) {
+Json wishes_of(const Config& settled, const InitOptions& options, const PodNetworkChoice& network) {
   Json node = node_wishes(settled.init.node, settled.init.patches_directory);
   node["advertiseAddress"] = settled.init.local_api.advertise_address;
   node["bindPort"] = settled.init.local_api.bind_port;
@@ -115,29 +119,47 @@ Json wishes_of(const Config& settled, const InitOptions& options) {
           {"node", node},
           {"kubelet", settled.kubelet},
           {"proxy", settled.proxy},
-          {"podNetwork", options.pod_network},
+          {"podNetwork", journaled_pod_network(network)},
           {"uploadCerts", options.flags.upload_certs}};
 }
 
 Prepared prepare_init(const InitOptions& options, Scope scope, Ports& observed,
                       const std::string& phase) {
-  return prepare_init(read_wishes(options.flags, observed), options, scope, observed, phase);
+  return prepare_init(read_init_input(options, observed), options, scope, observed, phase);
 }
 
-Prepared prepare_init(const Config& wishes, const InitOptions& options, Scope scope,
+InitInput read_init_input(const InitOptions& options, const Ports& ports) {
+  return {read_wishes(options.flags, ports),
+          read_pod_network(pod_network_choice(options, ports.files), ports)};
+}
+
+Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope scope,
                       Ports& observed, const std::string& phase) {
   Prepared prepared;
-  Config wanted = profiled(wishes, options, observed.tell);
+  prepared.pod_network = input.pod_network.choice;
+  Config wanted = profiled(input.wishes, options, observed.tell);
   if (!options.encrypt_secrets.empty()) encrypt_secrets(wanted.cluster);
   if (!options.virtual_ip.empty()) use_virtual_ip(options.virtual_ip, wanted);
   check_phase_names("", wanted.init.skip_phases);
   const Seen seen =
       observe_node(observed.files, observed.system, observed.cri, wanted.init.node.cri_socket);
   fill_unused(wanted, phase, seen);
+  auto journal = read_journal(observed.files);
+  const bool resumed =
+      journal && still_there(*journal, observed.files, wanted.cluster.certificates_dir);
+  const bool finished = resumed && journal->finished && scope == Scope::whole;
+  if (finished && !input.pod_network.manifests.empty() &&
+      wanted.cluster.networking.pod_subnet.empty())  // it may have come from a manifest
+    wanted.cluster.networking.pod_subnet =
+        string_in(journal->wishes, "/cluster/networking/podSubnet");
+  if (!finished && phase.empty()) require_complete_network(input.pod_network.manifests);
+  const auto network =
+      finished ? input.pod_network : fit_pod_network(input.pod_network, wanted, phase, observed);
   prepared.settled = settle_valid(wanted, seen, observed.tell);
-  const auto journal = read_journal(observed.files);
-  if (journal && still_there(*journal, observed.files, prepared.settled.cluster.certificates_dir)) {
-    if (scope == Scope::whole) require_same_wishes(*journal, wishes_of(prepared.settled, options));
+  if (resumed) {
+    allow_other_manifests(*journal, network.choice);
+    if (scope == Scope::whole)
+      require_same_wishes(*journal, wishes_of(prepared.settled, options, network.choice));
     prepared.finished = journal->finished;
     prepared.beginning = Beginning::resumed;
   }
@@ -145,14 +167,14 @@ Prepared prepare_init(const Config& wishes, const InitOptions& options, Scope sc
   add_certificate_key(prepared.settled, journal);
   const auto around =
       observe_surroundings(prepared.settled, observed.files, observed.system, environment());
-  prepared.plan = plan_init(prepared.settled, seen, around,
-                            {prepared.beginning, options.pod_network, options.flags.upload_certs,
-                             !options.flags.skip_token_print,
-                             !options.flags.skip_certificate_key_print, options.encrypt_secrets});
+  prepared.plan = plan_init(
+      prepared.settled, seen, around,
+      {prepared.beginning, network, options.flags.upload_certs, !options.flags.skip_token_print,
+       !options.flags.skip_certificate_key_print, options.encrypt_secrets});
   prepared.plan.virtual_ip = options.virtual_ip;
   prepared.plan.pull.bundle = options.bundle;
   redirect(options.phase, prepared.settled, observed, prepared.plan);
-  check_early(prepared.plan, around, observed);
+  tell_warnings(observed.tell, parse_patches(around.patches).ignored);
   return prepared;
 }
 

@@ -10,7 +10,7 @@ namespace {
 
 Journal journal_of(const Prepared& prepared, const InitOptions& options) {
   Journal journal;
-  journal.wishes = wishes_of(prepared.settled, options);
+  journal.wishes = wishes_of(prepared.settled, options, prepared.pod_network);
   const auto& token = prepared.settled.init.bootstrap_tokens.front();
   journal.token = token.bearer()->clone();
   journal.certificate_key = prepared.settled.init.certificate_key->clone();

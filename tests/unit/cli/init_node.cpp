@@ -52,7 +52,7 @@ InitNode::InitNode(Files& disk) : files(disk), system(disk, *api) {
   files.write("/root/cluster.yaml", kConfig, {0644});
   options.flags.config = "/root/cluster.yaml";
   options.flags.upload_certs = true;
-  options.pod_network = "bridge";
+  options.pod_network = {"bridge"};
 }
 
 Ports InitNode::ports(Files& mortal, System& machine, std::shared_ptr<Life> life) {

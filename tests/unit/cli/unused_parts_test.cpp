@@ -64,7 +64,7 @@ TEST_CASE("certificates are made on a machine without kubelet, runtime and defau
               "encryptionAlgorithm: ECDSA-P256\n",
               {0644});
   node.options.flags.upload_certs = false;
-  node.options.pod_network = "none";
+  node.options.pod_network = {"none"};
   node.system.machine.programs.clear();
   Ports ports = node.ports(files, node.system, std::make_shared<Life>(~0u));
   const Prepared prepared = prepare_init(node.options, Scope::part, ports, "certs");

@@ -6,29 +6,75 @@
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "phases/network/read_manifests.h"
 #include "tests/support/fake_api.h"
 
 namespace kcluster {
 namespace {
 
-constexpr const char* kDefinitions =
-    "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/installations.operator.tigera.io";
+constexpr const char* kCheckPod = "/api/v1/namespaces/kube-system/pods/kcluster-network-check";
+constexpr const char* kGroup = "/apis/operator.tigera.io/v1";
 
+/// A cluster that serves the kind Installation once the object `provider` exists, and whose pods
+/// get the next of `addresses`.
 struct Network {
   std::shared_ptr<FakeApi> http = std::make_shared<FakeApi>();
   MemoryClock clock;
   MemoryFiles files;
   Client api{http, {&clock, Seconds(60)}};
   MemorySystem system;
+  Report report;
   PodNetworkPlan plan;
+  std::string provider = "installations.operator.tigera.io";
+  std::deque<std::string> addresses{"10.244.0.2"};
 
-  void apply(const char* path) {
-    plan.kind = PodNetworkPlan::Kind::manifest;
-    plan.manifest = path;
+  Network() {
+    http->answer(kGroup, FakeApi::status(404, "NotFound", "no such group"));
+    http->react([this](const ApiPath& path, Json& object) {
+      if (path.name == provider)
+        http->answer(
+            kGroup,
+            {200, R"({"resources": [{"name": "installations", "kind": "Installation"}]})", {}});
+      if (path.resource != "pods" || addresses.empty()) return;
+      object["status"]["podIP"] = addresses.front();
+      addresses.pop_front();
+    });
+  }
+
+  void apply(const std::vector<std::string>& texts) {
+    PodNetworkChoice choice{PodNetworkChoice::Kind::manifest};
+    for (const auto& text : texts) {
+      choice.sources.push_back({"/" + std::to_string(choice.sources.size()) + ".yaml"});
+      files.write(choice.sources.back().location, text, {});
+    }
+    plan.kind = choice.kind;
+    plan.node = "n1";
+    plan.manifests = read_pod_network(choice, {files, system, clock, report}).manifests;
     run();
   }
   void run() { pod_network(plan, files, system, api, clock, {}); }
+
+  std::vector<std::string> applied() const {
+    std::vector<std::string> kinds;
+    for (const auto& sent : http->sent())
+      if (sent.request.path.ends_with("?fieldManager=kcluster&force=true"))
+        kinds.push_back(Json::parse(sent.request.body)["kind"]);
+    return kinds;
+  }
 };
+
+const char* kInstallation = R"(
+apiVersion: operator.tigera.io/v1
+kind: Installation
+metadata: {name: default}
+spec: {calicoNetwork: {ipPools: [{cidr: 10.244.0.0/16}]}}
+)";
+const char* kOperator = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: operator}}";
+
+std::string config_map(std::size_t bytes) {
+  return "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: " +
+         std::string(bytes, 'x') + "}}\n";
+}
 
 const char* kManifest = R"(
 apiVersion: operator.tigera.io/v1
@@ -74,43 +120,66 @@ TEST_CASE("a bridge is shared in the cluster and laid down on the node") {
   CHECK(n.files.look("/etc/systemd/system/kcluster-pod-network.timer"));
 }
 
-TEST_CASE("a manifest is applied kinds first, namespaces next, and kinds are waited for") {
+TEST_CASE("a manifest is applied kinds first, namespaces next") {
   Network n;
-  n.files.write("/calico.yaml", kManifest, {});
-  n.http->react([](const ApiPath&, Json& object) {
-    if (object["kind"] == "CustomResourceDefinition")
-      object["status"]["conditions"] = {{{"type", "Established"}, {"status", "True"}}};
-  });
-  const Json served = {
-      {"kind", "APIResourceList"},
-      {"resources",
-       {{{"name", "installations"}, {"kind", "Installation"}, {"namespaced", false}}}}};
-  n.http->answer("/apis/operator.tigera.io/v1", {200, served.dump(), {}});
-  n.apply("/calico.yaml");
-  std::vector<std::string> kinds;
-  for (const auto& sent : n.http->sent()) {
-    CHECK(sent.request.path.find("fieldManager=kcluster&force=true") != std::string::npos);
-    kinds.push_back(Json::parse(sent.request.body)["kind"]);
-  }
-  CHECK(kinds == std::vector<std::string>{"CustomResourceDefinition", "Namespace", "Installation",
-                                          "ServiceAccount"});
+  n.apply({kManifest});
+  CHECK(n.applied() == std::vector<std::string>{"CustomResourceDefinition", "Namespace",
+                                                "Installation", "ServiceAccount"});
+  CHECK_FALSE(n.http->object(kCheckPod));
 }
 
-TEST_CASE("a kind that is never served is named") {
+TEST_CASE("an object waits for the operator that creates its kind, in whichever file it is") {
   Network n;
-  n.files.write("/calico.yaml", kManifest, {});
-  CHECK_THROWS_WITH(n.apply("/calico.yaml"), Catch::Contains("installations.operator.tigera.io"));
-  CHECK(n.http->object(kDefinitions));
+  n.provider = "operator";
+  n.apply({kInstallation, kOperator});
+  CHECK(n.applied() == std::vector<std::string>{"Deployment", "Installation"});
 }
 
-TEST_CASE("a manifest that does not exist is the user's mistake") {
+TEST_CASE("a kind that is never served is named, with the network's pods that do not start") {
   Network n;
+  n.http->put("/api/v1/namespaces/tigera/pods/operator-1", Json::parse(R"({
+    "metadata": {"namespace": "tigera", "name": "operator-1"}, "spec": {"hostNetwork": true},
+    "status": {"containerStatuses": [{"state": {"waiting": {"reason": "ImagePullBackOff"}}}]}})"));
   try {
-    n.apply("/none.yaml");
+    n.apply({kOperator, kInstallation});
     FAIL("no error");
   } catch (const Error& error) {
-    CHECK(error.exit == Exit::usage);
+    CHECK_THAT(render(error), Catch::Contains("the kind Installation of operator.tigera.io/v1") &&
+                                  Catch::Contains("ImagePullBackOff"));
   }
+}
+
+TEST_CASE("a network that gives no address is a failure, whatever an earlier check's pod got") {
+  Network n;
+  n.addresses.clear();
+  n.http->put(kCheckPod, {{"metadata", {{"name", "kcluster-network-check"}}},
+                          {"status", {{"podIP", "10.244.0.2"}}}});
+  CHECK_THROWS_WITH(n.apply({kOperator}), Catch::Contains("a pod on n1 to get an address"));
+  CHECK_FALSE(n.http->object(kCheckPod));
+}
+
+TEST_CASE("an address from another network does not count") {
+  Network n;
+  n.provider = "operator";
+  n.addresses = {"10.85.0.2"};
+  CHECK_THROWS_WITH(n.apply({kOperator, kInstallation}), Catch::Contains("it got 10.85.0.2"));
+  n.addresses = {"10.85.0.3", "10.244.0.2"};
+  CHECK_NOTHROW(n.run());
+}
+
+TEST_CASE("the API server's size limit holds for each object, not for the file") {
+  Network n;
+  n.apply({config_map(1600000) + config_map(1600000)});
+  CHECK(n.applied().size() == 2);
+  CHECK_THROWS_WITH(n.apply({config_map(3200000)}), Catch::Contains("ConfigMap a is larger"));
+}
+
+TEST_CASE("a manifest that does not exist or is empty is the user's mistake") {
+  Network n;
+  CHECK_THROWS_WITH(n.apply({"# nothing\n"}), Catch::Contains("contains no objects"));
+  CHECK_THROWS_WITH(read_pod_network({PodNetworkChoice::Kind::manifest, {{"/none.yaml"}}},
+                                     {n.files, n.system, n.clock, n.report}),
+                    Catch::Contains("/none.yaml does not exist"));
 }
 
 }  // namespace kcluster

@@ -1,0 +1,108 @@
+#include "phases/network/read_manifests.h"
+
+#include <fmt/format.h>
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "base/yaml.h"
+#include "kube/resource.h"
+#include "pki/digest.h"
+
+namespace kcluster {
+namespace {
+
+constexpr std::chrono::minutes kDownloadLimit{5};
+
+std::string user_authorities(const Ports& ports) {
+  for (const auto* variable : {"CURL_CA_BUNDLE", "SSL_CERT_FILE"}) {
+    const auto path = ports.environment(variable).value_or("");
+    if (path.empty()) continue;
+    if (auto text = ports.files.read(std::filesystem::absolute(path))) return *text;
+    throw Error(fmt::format("{} names {}, which does not exist", variable, path),
+                "correct the variable, or unset it", Exit::usage);
+  }
+  return {};
+}
+
+Response fetch(const ManifestSource& source, const Ports& ports) {
+  const auto& url = source.location;
+  const auto path = std::min(url.find_first_of("/?", url.find("//") + 2), url.size());
+  Endpoint server;
+  server.url = url.substr(0, path);
+  server.authorities = user_authorities(ports);
+  server.timeout = kDownloadLimit;
+  server.largest_body = kLargestManifest;
+  server.location = Endpoint::Location::internet;
+  try {
+    return ports.http(server)->get(url.substr(path));
+  } catch (const Interrupted&) {
+    throw;
+  } catch (const Error& error) {
+    throw Error(fmt::format("cannot download {}: {}", source.name(), error.what()),
+                "set https_proxy if this machine needs a proxy, and SSL_CERT_FILE for a CA that "
+                "it does not trust; or download the manifest and name the file");
+  }
+}
+
+std::string text_of(const ManifestSource& source, const Ports& ports) {
+  if (source.is_url()) {
+    auto response = fetch(source, ports);
+    if (response.ok()) return std::move(response.body);
+    throw Error(fmt::format("cannot download {}: the server responded with HTTP status {}",
+                            source.name(), response.status),
+                "check the URL");
+  }
+  if (auto text = ports.files.read(source.location)) return std::move(*text);
+  throw Error("the pod network's manifest " + source.location + " does not exist",
+              "use none, bridge, or the path or https URL of a manifest", Exit::usage);
+}
+
+/// `place`: "FILE:LINE"
+void add_object(Json object, const std::string& place, std::vector<Json>& objects) {
+  if (string_in(object, "/kind").ends_with("List") && object.contains("items")) {
+    for (const auto& item : list_in(object, "/items")) add_object(item, place, objects);
+    return;
+  }
+  for (const auto& [pointer, key] : {std::pair{"/apiVersion", "apiVersion"},
+                                     {"/kind", "kind"},
+                                     {"/metadata/name", "metadata.name"}})
+    if (string_in(object, pointer).empty())
+      throw Error(fmt::format("{}: this is not a Kubernetes object: it has no {}", place, key),
+                  "check that this is the manifest itself", Exit::usage);
+  if (object.dump(-1, ' ', false, Json::error_handler_t::replace).size() > kLargestRequest)
+    throw Error(fmt::format("{}: {} is larger than the {} MiB that the API server accepts", place,
+                            object_title(object), kLargestRequest >> 20),
+                "make that object smaller", Exit::usage);
+  objects.push_back(std::move(object));
+}
+
+NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports) {
+  const auto text = text_of(source, ports);
+  NetworkManifest manifest{source.name(), hex(sha256(text)), {}};
+  if (!source.sha256.empty() && manifest.sha256 != source.sha256)
+    throw Error(
+        fmt::format("{} has the SHA-256 {}, not {}", manifest.name, manifest.sha256, source.sha256),
+        "check that it is the version you mean before you change the checksum");
+  if (trim(text).starts_with('<'))
+    throw Error(manifest.name + " is a web page, not a manifest",
+                "use the link to the raw file; on GitHub that is raw.githubusercontent.com",
+                Exit::usage);
+  for (auto& document : read_manifest_yaml(text, manifest.name))
+    add_object(std::move(document.root), fmt::format("{}:{}", manifest.name, document.line),
+               manifest.objects);
+  if (manifest.objects.empty())
+    throw Error(manifest.name + " contains no objects", "download it again", Exit::usage);
+  return manifest;
+}
+
+}  // namespace
+
+PodNetwork read_pod_network(const PodNetworkChoice& choice, const Ports& ports) {
+  PodNetwork network{choice, {}};
+  for (const auto& source : choice.sources)
+    network.manifests.push_back(read_manifest(source, ports));
+  return network;
+}
+
+}  // namespace kcluster

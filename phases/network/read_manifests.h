@@ -1,0 +1,12 @@
+#pragma once
+#include "plan/network_manifest.h"
+#include "workflow/ports.h"
+
+namespace kcluster {
+
+/// Reads or downloads the manifests of the choice, if it has any. A download uses the proxy of the
+/// environment, and the system's CAs or those of SSL_CERT_FILE or CURL_CA_BUNDLE. Throws Error for
+/// one that cannot be had, has another checksum, or holds anything but API objects.
+PodNetwork read_pod_network(const PodNetworkChoice& choice, const Ports& ports);
+
+}  // namespace kcluster

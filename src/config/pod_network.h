@@ -1,0 +1,34 @@
+#pragma once
+#include <filesystem>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace kcluster {
+
+/// Where a manifest comes from: "PATH" or "https://URL", either with an optional "#sha256=HEX".
+struct ManifestSource {
+  std::string location;  ///< an absolute path, or the URL
+  std::string sha256;    ///< that the content must have, in lower case; "": any
+
+  bool is_url() const { return location.starts_with("https://"); }
+  /// For messages and journals: without a URL's query, which may hold a token.
+  std::string name() const;
+};
+
+/// What --pod-network, or podNetwork in the file of `kcluster apply`, asks for.
+struct PodNetworkChoice {
+  enum class Kind { none, bridge, manifest };
+  Kind kind = Kind::none;
+  std::vector<ManifestSource> sources;  ///< in the order in which they are applied
+
+  /// "none", "bridge", or the names of the sources.
+  std::vector<std::string> names() const;
+};
+
+/// Relative paths start at `directory`. Throws Error (exit usage) for a URL that is not https, an
+/// invalid checksum, and for "none" or "bridge" beside anything else.
+PodNetworkChoice parse_pod_network(std::span<const std::string> words,
+                                   const std::filesystem::path& directory);
+
+}  // namespace kcluster

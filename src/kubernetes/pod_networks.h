@@ -1,0 +1,24 @@
+#pragma once
+#include <string_view>
+
+/// What the well-known pod networks put on a node.
+namespace kcluster {
+
+namespace cni {
+inline constexpr const char* directory = "/etc/cni/net.d";
+inline constexpr const char* bridge_file = "10-kcluster.conflist";
+inline constexpr const char* calico_file = "10-calico.conflist";
+inline constexpr const char* flannel_file = "10-flannel.conflist";
+}  // namespace cni
+
+/// The network that writes this file of cni::directory ("Calico"); "" for any other file.
+std::string_view network_of_cni_file(std::string_view name);
+
+/// Whether the interface belongs to a pod network or to kube-proxy, or is the loopback: its
+/// addresses and routes say nothing about the machine's own networks.
+bool is_pod_interface(std::string_view name);
+
+/// Whether it is one of the empty files with which the packages of pkgs.k8s.io keep a directory.
+bool is_package_placeholder(std::string_view name);
+
+}  // namespace kcluster

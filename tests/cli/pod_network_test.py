@@ -1,0 +1,113 @@
+"""Manifests of pod networks from files and URLs: what is refused before anything changes, and what is taken."""
+
+import hashlib
+import os
+import select
+import socket
+import socketserver
+import tempfile
+import threading
+from pathlib import Path
+
+from cli.root import RootTest
+from servers import web_server
+
+FLANNEL = """apiVersion: v1
+kind: ConfigMap
+metadata: {name: kube-flannel-cfg}
+data: {net-conf.json: '{"Network": "100.99.0.0/16"}'}
+"""
+TAKEN = "--cluster-cidr=100.99.0.0/16"
+
+
+class Tunnel(socketserver.StreamRequestHandler):
+    """A proxy that connects everybody to the test's web server."""
+
+    def handle(self):
+        self.server.asked.append(self.rfile.readline().split()[1].decode())
+        while self.rfile.readline().strip():
+            pass
+        with socket.create_connection(("127.0.0.1", self.server.target)) as far:
+            self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
+            while data := (source := select.select([far, self.connection], [], [])[0][0]).recv(65536):
+                (self.connection if source is far else far).sendall(data)
+
+
+class PodNetworkManifests(RootTest):
+    @classmethod
+    def setUpClass(cls):
+        scratch = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(scratch.cleanup)
+        folder = Path(scratch.name)
+        cls.certificate = web_server.certify(folder, ("localhost", "manifests.invalid"))
+        cls.port = web_server.start(cls, folder, "127.0.0.1", 0)
+        cls.url = f"https://localhost:{cls.port}"
+        files = {
+            "localhost/flannel.yaml": FLANNEL,
+            "localhost/page": "\n<!DOCTYPE html>",
+            "localhost/latest.redirect": f"{cls.url}/flannel.yaml",
+            "localhost/plain.redirect": f"http://localhost:{cls.port}/flannel.yaml",
+            "manifests.invalid/flannel.yaml": FLANNEL,
+        }
+        for name, text in files.items():
+            (folder / "served" / name).parent.mkdir(parents=True, exist_ok=True)
+            (folder / "served" / name).write_text(text)
+
+    def setUp(self):
+        super().setUp()
+        (self.root / "ca.crt").write_bytes(self.certificate.read_bytes())
+        (self.root / "flannel.yaml").write_text(FLANNEL)
+        (self.root / "other,one.yaml").write_text("{apiVersion: v1, kind: Namespace, metadata: {name: other}}")
+
+    def init(self, *sources, **variables):
+        """The phase that shows podSubnet."""
+        environment = {"PATH": os.environ["PATH"], "SSL_CERT_FILE": "/ca.crt", **variables}
+        words = ["init", "phase", "control-plane", "controller-manager", "--config=/sound.yaml"]
+        return self.run_here(*words, *(f"--pod-network={source}" for source in sources), env=environment)
+
+    def assert_taken(self, done):
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(done.stderr.count("podSubnet is not set, so it is taken from flannel's network"), 1)
+        manifest = self.root / "etc/kubernetes/manifests/kube-controller-manager.yaml"
+        self.assertIn(TAKEN, manifest.read_text())
+        manifest.unlink()
+
+    def test_no_source_replaces_an_earlier_one(self):
+        self.assert_taken(self.init("/flannel.yaml", "/other,one.yaml"))
+        self.assert_taken(self.init(f"/flannel.yaml,{self.url}/flannel.yaml"))
+
+    def test_a_url_is_followed_and_its_checksum_compared(self):
+        self.assert_taken(self.init(f"{self.url}/latest#sha256={hashlib.sha256(FLANNEL.encode()).hexdigest()}"))
+
+    def test_the_users_proxy_counts(self):
+        with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Tunnel) as proxy:
+            proxy.asked, proxy.target = [], self.port
+            threading.Thread(target=proxy.serve_forever).start()
+            variables = {"https_proxy": f"http://127.0.0.1:{proxy.server_address[1]}", "no_proxy": "localhost"}
+            try:
+                done = self.init("https://manifests.invalid/flannel.yaml", f"{self.url}/flannel.yaml", **variables)
+            finally:
+                proxy.shutdown()
+        self.assert_taken(done)
+        self.assertEqual(proxy.asked, ["manifests.invalid:443"])
+
+    def test_what_cannot_be_used_is_named_and_nothing_changes(self):
+        before = self.snapshot()
+        for sources, variables, says in (
+            ([f"{self.url}/flannel.yaml#sha256={'0' * 64}"], {}, f"has the SHA-256 .*, not {'0' * 64}"),
+            (["/flannel.yaml#sha256=abc"], {}, 'invalid SHA-256 "abc"'),
+            ([f"{self.url}/gone?token=s3cret"], {}, "/gone: the server responded with HTTP status 404"),
+            ([f"{self.url}/page"], {}, "is a web page"),
+            ([f"{self.url}/plain"], {}, 'Protocol "http"'),
+            ([f"{self.url}/flannel.yaml"], {"SSL_CERT_FILE": ""}, "not trusted(.|\\n)*SSL_CERT_FILE"),
+            (["http://localhost/a.yaml"], {}, "is not an https URL"),
+            (["https://me:s3cret@localhost/a.yaml"], {}, "contains a user name or password"),
+            (["bridge", "/flannel.yaml"], {}, '"bridge" cannot be combined'),
+            (["/sound.yaml"], {}, "/sound.yaml:1: this is not a Kubernetes object"),
+        ):
+            with self.subTest(says):
+                done = self.init(*sources, **variables)
+                self.assertNotEqual(done.returncode, 0)
+                self.assertRegex(done.stderr, says)
+                self.assertNotIn("s3cret", done.stderr)
+        self.assertEqual(self.snapshot(), before)

@@ -1,0 +1,52 @@
+"""Stands in for the servers that nodes download from: packages, images and manifests, over HTTPS.
+
+It listens on a lab's switch, and a node finds it by its /etc/hosts; nothing is asked for outside.
+"""
+
+import tempfile
+from pathlib import Path
+
+from kclab.settings import GATEWAY, REPOSITORY
+from kclab.shell import run
+from servers import registry, repository, web_server
+
+NAMES = ("pkgs.k8s.io", "download.opensuse.org", "registry.k8s.io", "raw.githubusercontent.com")
+
+
+class Internet:
+    """Until the end of the test's class; the nodes trust it as a user's machines do the real servers."""
+
+    def __init__(self, test, lab, nodes):
+        scratch = tempfile.TemporaryDirectory()
+        test.addClassCleanup(scratch.cleanup)
+        folder = Path(scratch.name)
+        self.served, self.key = folder / "served", repository.Key(folder / "gnupg")
+        certificate = web_server.certify(folder, NAMES)
+        for node in nodes:
+            node.push(certificate, "/usr/local/share/ca-certificates/lab.crt")
+            node.exec(["update-ca-certificates"]).check()
+            node.exec(["sh", "-c", f"echo {GATEWAY} {' '.join(NAMES)} >>/etc/hosts"]).check()
+        web_server.start(test, folder, GATEWAY, 443, ["ip", "netns", "exec", lab.switch])
+
+    def publish_packages(self, *versions):
+        repository.publish_kubernetes(self.served, self.key, versions)
+
+    def publish_images(self, *versions):
+        for version in versions:
+            registry.publish_images(self.served, version)
+
+    def publish(self, url, content):
+        path = self.served / url.removeprefix("https://")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(content)
+
+
+def bring_package(*nodes):
+    """The Debian package of the program that is built, in the directory where its user types."""
+    with tempfile.TemporaryDirectory() as folder:
+        # cpack writes into the build directory, too
+        lock = ["flock", str(REPOSITORY / "build/release/CPackConfig.cmake")]
+        run([*lock, "cpack", "--config", lock[1], "-B", folder]).check()
+        for deb in Path(folder).glob("kcluster_*.deb"):
+            for node in nodes:
+                node.push(deb, f"/root/{deb.name}")
