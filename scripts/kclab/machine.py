@@ -10,6 +10,8 @@ from kclab.settings import LABS, PACKAGE
 
 # All that runc and the kubelet ask of the kernel beyond what nspawn allows by itself.
 _SYSCALLS = "@keyring bpf @mount @module @privileged @swap @reboot @clock @obsolete"
+# systemd 256 and 257 boot on cgroup v1 only when they are told so twice.
+_CGROUP_V1 = ("systemd.unified_cgroup_hierarchy=0", "SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1")
 # The lab takes care of its own locks; nspawn's would be left behind by a power cut.
 _ENVIRONMENT = {"SYSTEMD_NSPAWN_LOCK": "0"}
 
@@ -54,7 +56,7 @@ def _options(full_name: str, name: str, layers: Layers) -> list[str]:
         f"--network-namespace-path=/run/netns/{full_name}",
         "--capability=all", f"--system-call-filter={_SYSCALLS}", "--console=pipe",
         "--bind=/dev/kmsg", "--resolv-conf=off", "--timezone=off", "--link-journal=no",
-        *(f"--bind={disk}:{point}" for disk, point in layers.binds()), "--boot",
+        *(f"--bind={disk}:{point}" for disk, point in layers.binds()), "--boot", *_CGROUP_V1,
     ]
 
 

@@ -18,10 +18,10 @@ PACKAGES = (
     "systemd systemd-sysv dbus runc iptables nftables ebtables conntrack socat ethtool iproute2 "
     "kmod mount util-linux ca-certificates procps "
     # for hands and tests
-    "curl iputils-ping less "
-    # what kcluster is linked to
-    "libcurl4 libfmt9 libgrpc++1.51 libprotobuf-lite32 libspdlog1.10 libssl3 libsystemd0 libyaml-cpp0.7"
+    "curl iputils-ping less"
 ).split()
+# what a kcluster that was built on this machine is linked to; other releases get only the packaged one
+LIBRARIES = "libcurl4 libfmt9 libgrpc++1.51 libprotobuf-lite32 libspdlog1.10 libssl3 libsystemd0 libyaml-cpp0.7".split()
 # Nodes are many and short-lived: no manuals, and no timers that wake them.
 OPTIONS = (
     '--dpkgopt=path-exclude=/usr/share/man/*',
@@ -37,28 +37,32 @@ CUSTOM = (
 )
 
 
-def recipe() -> str:
+def _packages(suite: str) -> list[str]:
+    return [*PACKAGES, *LIBRARIES] if suite == SUITE else PACKAGES
+
+
+def recipe(suite: str = SUITE) -> str:
     """Twelve hex digits that change whenever the root would."""
-    text = "\n".join((SUITE, *PACKAGES, *OPTIONS, *CUSTOM))
+    text = "\n".join((suite, *_packages(suite), *OPTIONS, *CUSTOM))
     return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
-def ensure() -> Path:
+def ensure(suite: str = SUITE) -> Path:
     """The root's folder, built if it is not in the cache yet (about a minute)."""
-    folder = ROOTS / f"{SUITE}-{recipe()}"
+    folder = ROOTS / f"{suite}-{recipe(suite)}"
     with turn(ROOTS):  # nodes start and stop meanwhile
         if not folder.exists():
-            _build(folder)
+            _build(folder, suite)
     return folder
 
 
-def _build(folder: Path) -> None:
+def _build(folder: Path, suite: str) -> None:
     """Builds beside and renames: a half-built root never has the final name."""
-    say(f"building the nodes' root file system ({SUITE})")
+    say(f"building the nodes' root file system ({suite})")
     part = folder.with_name(f".{folder.name}")
     hooks = [f"--customize-hook={line}" for line in CUSTOM]
-    argv = ["mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(PACKAGES)}",
-            *OPTIONS, *hooks, SUITE, str(part)]
+    argv = ["mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(_packages(suite))}",
+            *OPTIONS, *hooks, suite, str(part)]
     for left in reversed(range(TRIES)):
         mounts.delete(part, within=CACHE)  # a killed run may even have left mounts in it
         done = run(argv, timeout=LIMIT)

@@ -15,6 +15,7 @@ RUNTIMES = (BUILT, *RELEASES)
 
 _RESOLVED = "systemd-resolved"
 _SSH = ("openssh-server", "sudo", "libfaketime", "keepalived")
+_RUST_TOOLS = ("sudo-rs", "rust-coreutils")
 _SETUP = tuple(REPOSITORY / "scripts" / name for name in ("setup-container.sh", "setup-common.sh"))
 _LAB = tuple(PACKAGE / "files/usr/local/lib" / name for name in ("lab-modules", "lab-runtime"))
 
@@ -26,16 +27,21 @@ class System:
     runtime: str = BUILT
     resolved: bool = False
     ssh: bool = False  # sshd, and the user ubuntu with sudo; keepalived can be installed
+    suite: str = rootfs.SUITE  # the Debian release of its whole root
+    rust_tools: bool = False  # sudo-rs and the Rust coreutils; needs ssh and Debian 13
 
     def folders(self) -> list[Path]:
         """The read-only layers of its root, the topmost first; those that are missing are built."""
-        found = [rootfs.ensure()]
+        found = [rootfs.ensure(self.suite)]
         if self == System():
             return found
-        suite = RELEASES.get(self.runtime, rootfs.SUITE)
-        found = _with(found, "packages", (suite, "containerd", _RESOLVED, *(_SSH if self.ssh else ())))
+        suite = RELEASES.get(self.runtime, self.suite)
+        more = (*(_SSH if self.ssh else ()), *(_RUST_TOOLS if self.suite != rootfs.SUITE else ()))
+        found = _with(found, "packages", (suite, "containerd", _RESOLVED, *more))
         if self.ssh:
             found = _with(found, "ssh", ())
+        if self.rust_tools:
+            found = _with(found, "rust-tools", ())
         if self.runtime in RELEASES:
             found = _with(found, "runtime", (), (*_SETUP, *_LAB))
         return _with(found, "resolved", ()) if self.resolved else found

@@ -7,31 +7,20 @@ registry. All else is done by the commands themselves.
 from __future__ import annotations
 
 import re
-import tempfile
 import unittest
-from pathlib import Path
 
-from kclab import Node
 from kclab.cluster import Cluster, configured
 from kclab.seed import bring_images
-from kclab.settings import CONTROL, KUBERNETES, REPOSITORY
-from kclab.shell import Result, run
+from kclab.settings import CONTROL, KUBERNETES
+from kclab.shell import Result
 from kclab.systems import BARE, System
-from live import package_server
 from live.clusters import own_lab, provide
 from live.consoles import README, lines_to_type
 from live.fitness import CONFIG
+from live.internet import Internet, bring_package
 
 INIT = "kcluster init --pod-network-cidr 10.244.0.0/16 --pod-network bridge"
 SCRIPTS = "/usr/share/kcluster/"
-
-
-def bring_package(node: Node) -> None:
-    """The Debian package of the program that is built, in the folder where its user types."""
-    with tempfile.TemporaryDirectory() as folder:
-        run(["cpack", "--config", str(REPOSITORY / "build/release/CPackConfig.cmake"), "-B", folder]).check()
-        for deb in Path(folder).glob("kcluster_*.deb"):
-            node.push(deb, f"/root/{deb.name}")
 
 
 class FirstScreen(unittest.TestCase):
@@ -43,7 +32,7 @@ class FirstScreen(unittest.TestCase):
         cls.cluster = Cluster(lab, cls.node)
         bring_package(cls.node)
         cls.node.exec(["/usr/local/lib/lab-modules"]).check()
-        package_server.start(cls, lab, cls.node, KUBERNETES)
+        Internet(cls, lab, [cls.node]).publish_packages(KUBERNETES)
 
     def type(self, line: str) -> Result:
         return self.node.exec(["bash", "-c", f"cd && {line}"], timeout=600)
@@ -74,9 +63,8 @@ class FirstScreen(unittest.TestCase):
             self.type(line).check()
 
     def changes_nothing_again(self, line: str) -> None:
-        """But for modprobe: a kernel that has a module built in does not always show it."""
         said = self.type(line).check().out.splitlines()
-        self.assertEqual([each for each in said if "modprobe" not in each], said[-1:])
+        self.assertEqual(said, said[-1:])
         self.assertIn("ready", said[-1])
 
     def is_fit_but_for_cgroups(self, done: Result) -> None:

@@ -12,10 +12,9 @@ from kclab.seed import bring_images
 from kclab.settings import CONTROL, KUBERNETES
 from kclab.shell import say, wait
 from kclab.uml import Machine
-from live import package_server
 from live.clusters import own_lab
 from live.consoles import README, lines_to_type
-from live.first_screen_test import bring_package
+from live.internet import Internet, bring_package
 
 DAY = 86400
 MODULES = {"overlay", "br_netfilter"}
@@ -30,7 +29,7 @@ class OwnKernel(unittest.TestCase):
         cls.node.boot()
         say("the machine has booted")
         bring_package(cls.node)
-        package_server.start(cls, lab, cls.node, KUBERNETES)
+        Internet(cls, lab, [cls.node]).publish_packages(KUBERNETES)
         cls.package, *cls.scripts = lines_to_type("Install", README.read_text())
 
     def type(self, line):

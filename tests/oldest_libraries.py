@@ -1,0 +1,44 @@
+"""The library versions of Ubuntu 22.04, the oldest that kcluster supports, as conda-forge builds them."""
+
+import re
+import shutil
+import tempfile
+import unittest
+from pathlib import Path
+
+from kclab import host
+from kclab.locks import turn
+from kclab.settings import CACHE, KCLUSTER
+from kclab.shell import run
+
+PACKAGES = ("libcurl=7.81.0", "openssl=3.0", "libsystemd0=249", "libstdcxx-ng=12", "libgcc-ng=12")
+REPLACED = {"libcurl.so.4", "libssl.so.3", "libcrypto.so.3", "libsystemd.so.0", "libstdc++.so.6", "libgcc_s.so.1"}
+HOME = CACHE / "libraries"
+ON_NODE = "/opt/oldest"
+
+required = unittest.skipUnless(shutil.which("micromamba"), "micromamba is not installed")
+
+
+def folder():
+    prefix = HOME / "_".join(PACKAGES).replace("=", "-")
+    with turn(HOME):
+        if not (prefix / "complete").exists():
+            run(["micromamba", "create", "-qy", "-p", str(prefix), "-c", "conda-forge", *PACKAGES]).check()
+            (prefix / "complete").touch()
+    return prefix / "lib"
+
+
+def install(node):
+    """The release program, which looks there first: the node's other programs need their own libraries."""
+    with turn(HOME):
+        host.provide(("patchelf",))
+    libraries = folder()
+    names = [path.name for path in libraries.glob("*.so*")]
+    node.exec(["mkdir", "-p", ON_NODE]).check()
+    node.exec(["tar", "-xC", ON_NODE], run(["tar", "-cC", str(libraries), *names]).check().raw).check()
+    with tempfile.TemporaryDirectory() as scratch:
+        program = Path(scratch, "kcluster")
+        run(["patchelf", "--force-rpath", "--set-rpath", ON_NODE, "--output", str(program), str(KCLUSTER)]).check()
+        node.push(program, "/usr/bin/kcluster", "0755")
+    loaded = set(re.findall(rf"(\S+) => {ON_NODE}/", node.exec(["ldd", "/usr/bin/kcluster"]).check().out))
+    assert loaded >= REPLACED, loaded
