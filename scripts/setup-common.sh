@@ -113,7 +113,8 @@ update_package_lists() {
   [ -z "$updated" ] || return 0
   refresh_keys
   apt_get update || [[ $apt_said != *"Could not get lock"* ]] || fail_apt "apt-get update failed" ""
-  update_problems=$(last_lines "$(grep -E '^[EW]: ' <<<"$apt_said" || true)")
+  # the line after an "Err:" has the reason, such as a 404 or an untrusted certificate
+  update_problems=$(last_lines "$(sed -nE '/^Err:[0-9]+ http/{N;p}; /^[EW]: /p' <<<"$apt_said")")
   [ -z "$update_problems" ] || warn "apt-get update reported problems:"$'\n'"$update_problems"
   updated=1
 }

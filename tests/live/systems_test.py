@@ -179,5 +179,5 @@ class CalicoRecipe(unittest.TestCase):
         stopped = node.exec(["bash", "-c", f"{variable}; {init}"], timeout=600)
         self.assertIn(REPLACED, stopped.err)
         # the lab's machine has cgroup v1
-        self.assertEqual(re.findall(r"\[ERROR (\S+)\]", stopped.err), ["SystemVerification", "CRI"], stopped.err)
+        self.assertEqual(re.findall(r"\[ERROR\] (\w+):", stopped.err), ["SystemVerification", "CRI"], stopped.err)
         self.assertIn("crio.sock", stopped.err)

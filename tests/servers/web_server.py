@@ -3,6 +3,7 @@
 A file NAME.redirect holds the URL that NAME has moved to. It prints its port once it listens.
 """
 
+import contextlib
 import http.server
 import ssl
 import subprocess
@@ -35,6 +36,14 @@ def start(test, folder, address, port, inside=()):
 
 
 class Files(http.server.SimpleHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def finish(self):
+        """Clients that use OpenSSL 3, such as Debian 13's apt, reject a connection that ends without TLS's goodbye."""
+        super().finish()
+        with contextlib.suppress(OSError):
+            self.connection.unwrap()
+
     def send_head(self):
         self.directory = f"{sys.argv[3]}/served/{Path(self.headers['Host'].partition(':')[0]).name}"
         moved = Path(self.translate_path(self.path) + ".redirect")
@@ -42,6 +51,7 @@ class Files(http.server.SimpleHTTPRequestHandler):
             return super().send_head()
         self.send_response(302)
         self.send_header("Location", moved.read_text())
+        self.send_header("Content-Length", "0")
         self.end_headers()
         return None
 
