@@ -82,7 +82,7 @@ NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports) 
   NetworkManifest manifest{source.name(), hex(sha256(text)), {}};
   if (!source.sha256.empty() && manifest.sha256 != source.sha256)
     throw Error(
-        fmt::format("{} has the SHA-256 {}, not {}", manifest.name, manifest.sha256, source.sha256),
+        fmt::format("{} has the SHA-256 {}, not the expected one", manifest.name, manifest.sha256),
         "check that it is the version you mean before you change the checksum");
   if (trim(text).starts_with('<'))
     throw Error(manifest.name + " is a web page, not a manifest",

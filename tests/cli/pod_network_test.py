@@ -94,7 +94,7 @@ class PodNetworkManifests(RootTest):
     def test_what_cannot_be_used_is_named_and_nothing_changes(self):
         before = self.snapshot()
         for sources, variables, says in (
-            ([f"{self.url}/flannel.yaml#sha256={'0' * 64}"], {}, f"has the SHA-256 .*, not {'0' * 64}"),
+            ([f"{self.url}/flannel.yaml#sha256={'0' * 64}"], {}, "has the SHA-256 [0-9a-f]{64}, not the expected"),
             (["/flannel.yaml#sha256=abc"], {}, 'invalid SHA-256 "abc"'),
             ([f"{self.url}/gone?token=s3cret"], {}, "/gone: the server responded with HTTP status 404"),
             ([f"{self.url}/page"], {}, "is a web page"),
