@@ -99,6 +99,13 @@ std::string remote_command() {
          shell_quoted(find_template("start-agent.sh").text);
 }
 
+/// sudo-rs ends its prompt without a newline, so the next output follows on the same line.
+std::string after_prompt(const std::string& line) {
+  constexpr std::string_view kPrompt = "Password: ";
+  const auto at = line.find(kPrompt);
+  return at == line.npos ? line : line.substr(at + kPrompt.size());
+}
+
 }  // namespace
 
 std::unique_ptr<Dialog> Login::dial(const SshTarget& target, const char* batch_mode) {
@@ -162,9 +169,8 @@ void Login::start_agent(Dialog& dialog) {
         throw Error("sudo did not accept the password",
                     "run the command again; all machines get the same password");
       dialog.send(password().reveal());
-    } else if (const auto at = line->find(kMachine);
-               at != line->npos) {  // sudo-rs leaves "Password: "
-      build = &build_for(line->substr(at + kMachine.size()));
+    } else if (const auto text = after_prompt(*line); text.starts_with(kMachine)) {
+      build = &build_for(text.substr(kMachine.size()));
       dialog.send(fmt::format("{} {}\n", build->digest, build->bytes.size()));
     } else if (*line == kSend && build) {
       dialog.send(build->bytes);
