@@ -187,11 +187,15 @@ effective_config() { # TEXT
 edit_containerd_config() {
   local cri='plugins."io.containerd.cri.v1.runtime"' images='plugins."io.containerd.cri.v1.images".pinned_images'
   local sandbox_key=sandbox effective handler
+  config=$(enable_cri <<<"$config")
+  # containerd 2 ignores CRI's settings in a file without a version; one that names no plugin means the same in version 2
+  if ! grep -qE '^\s*(version\s*=|\[+\s*plugins|(disabled|required)_plugins\s*=\s*\[\s*([^] ]|$))' <<<"$config"; then
+    config="version = 2"$'\n'$config
+  fi
   case $(sed -nE '/^\s*\[/q; s/^\s*version\s*=\s*([0-9]+).*/\1/p' <<<"$config") in
     '' | 1) cri=plugins.cri images=plugins.cri sandbox_key=sandbox_image ;;
     2) cri='plugins."io.containerd.grpc.v1.cri"' images=$cri sandbox_key=sandbox_image ;;
   esac
-  config=$(enable_cri <<<"$config")
   effective=$(effective_config "$config") ||
     fail "containerd cannot read $containerd_config:"$'\n'"$(last_lines "$effective")" "correct the file, or move it away"
   handler=$(sed -nE "s/^\\s*default_runtime_name = ['\"](.+)['\"]/\\1/p" <<<"$effective")
@@ -199,10 +203,12 @@ edit_containerd_config() {
   config=$(set_key "$cri.containerd.runtimes.${handler:-runc}" runtime_type '"io.containerd.runc.v2"' keep <<<"$config" |
     set_key "$cri.containerd.runtimes.${handler:-runc}.options" SystemdCgroup true)
   # Debian looks for plugins where its own package has them; pkgs.k8s.io, Calico and flannel install theirs elsewhere.
-  if grep -qE "^\\s*bin_dir = ['\"]/usr/lib/cni" <<<"$effective"; then
-    config=$(set_key "$cri.cni" bin_dir '"/opt/cni/bin"' <<<"$config")
-  elif ! grep -qE '^\s*bin_dirs? = .*/opt/cni/bin' <<<"$effective"; then
-    config=$(sed -E 's,^(\s*bin_dirs\s*=\s*\[),\1"/opt/cni/bin"\, ,' <<<"$config")
+  if ! grep -qE '^\s*bin_dirs? = .*/opt/cni/bin' <<<"$effective"; then
+    if grep -qE '^\s*bin_dirs\s*=\s*\[.*/' <<<"$config"; then
+      config=$(sed -E 's,^(\s*bin_dirs\s*=\s*\[),\1"/opt/cni/bin"\, ,' <<<"$config")
+    elif grep -qE '^\s*bin_dirs? = .*/usr/lib/cni' <<<"$effective"; then
+      config=$(set_key "$cri.cni" bin_dir '"/opt/cni/bin"' <<<"$config")
+    fi
   fi
   [ -z "$sandbox" ] || config=$(set_key "$images" $sandbox_key "\"$sandbox\"" <<<"$config")
   if ! effective=$(effective_config "$config") || ! grep -q '^ *SystemdCgroup = true' <<<"$effective"; then

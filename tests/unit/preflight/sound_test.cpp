@@ -71,8 +71,9 @@ const Sound kSound[] = {
      }},
     {"a name at Debian's 127.0.1.1",
      [](Node& n) { n.system.machine.hosts["node-1"] = {"127.0.1.1"}; }},
-    {"routes of pods that were here before",
+    {"routes of the pods of an init that is resumed",
      [](Node& n) {
+       n.beginning = Beginning::resumed;
        n.write("/proc/net/route",
                "Iface Destination Gateway Flags RefCnt Use Metric Mask\n"
                "cni0 0000F40A 00000000 1 0 0 0 00FFFFFF 0 0 0\n");
