@@ -19,7 +19,7 @@ constexpr const char* kPrefix = "/registry";
 constexpr Millis kSettled = std::chrono::minutes(1);
 
 Json pod_of(const std::string& manifest) {
-  const auto pod = attempt([&] { return one_mapping(manifest, "manifest").value_or(Json()); });
+  const auto pod = attempt([&] { return first_mapping(manifest, "manifest").value_or(Json()); });
   return pod ? *pod : Json();
 }
 

@@ -32,7 +32,7 @@ void etcd_pod(const EtcdPlan& plan, Files& files, PodWriter writer) {
 
 std::string etcd_data_here(const std::string& planned, const Files& files) {
   const auto text = files.read(manifest_path(kEtcd)).value_or("");
-  const auto pod = attempt([&] { return one_mapping(text, kEtcd); });
+  const auto pod = attempt([&] { return first_mapping(text, kEtcd); });
   return pod && *pod ? data_of(**pod, planned) : planned;
 }
 

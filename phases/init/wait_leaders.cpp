@@ -18,7 +18,7 @@ constexpr Seconds kFirstTerm{2}, kAfterLoss{10};
 /// The path of its Lease, by its flags and its --config; "": it runs without leader election.
 std::string lease_of(const std::string& name, const Files& files) {
   const auto read = [&](const std::string& path) {
-    return one_mapping(files.read(path).value_or(""), path).value_or(Json::object());
+    return first_mapping(files.read(path).value_or(""), path).value_or(Json::object());
   };
   const auto command =
       pod_command(read(manifest_path(name)), name).value_or(std::vector<std::string>{});

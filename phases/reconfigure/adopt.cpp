@@ -80,7 +80,7 @@ void adopt_extras(const std::string& component, const Json& generated, const Con
 }
 
 std::string image_of(const std::string& component, const Files& files) {
-  const auto image = string_in(pod_container(read_pod(files, component), component), "/image");
+  const auto image = pod_image(read_pod(files, component), component);
   return image.substr(0, image.find('@'));
 }
 

@@ -14,6 +14,7 @@
 #include "phases/reset/leave_etcd.h"
 #include "phases/upgrade/notes.h"
 #include "phases/upgrade/table.h"
+#include "plan/pods/mounts.h"
 #include "plan/upgrade/versions.h"
 
 namespace kcluster {
@@ -23,8 +24,8 @@ constexpr const char* kEtcd = "etcd";
 constexpr Millis kLimit = std::chrono::seconds(60);  // its monitors look every five seconds
 
 std::optional<Version> version_in(const std::string& manifest) {
-  const auto pod = attempt([&] { return one_mapping(manifest, kEtcd).value_or(Json()); });
-  return pod ? tag_version(image_tag(string_in(*pod, "/spec/containers/0/image"))) : std::nullopt;
+  const auto pod = attempt([&] { return first_mapping(manifest, kEtcd).value_or(Json()); });
+  return pod ? tag_version(image_tag(pod_image(*pod, kEtcd))) : std::nullopt;
 }
 
 /// Of the etcd that the upgrade replaced; nullopt: it left it alone.

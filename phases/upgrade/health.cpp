@@ -13,6 +13,7 @@
 #include "phases/upgrade/pods.h"
 #include "phases/upgrade/table.h"
 #include "phases/wait_doctor.h"
+#include "plan/pods/mounts.h"
 #include "status/health_probes.h"
 
 namespace kcluster {
@@ -61,7 +62,7 @@ std::vector<std::string> arguments(const Container& container, const WaitEyes& e
 }
 
 void prove_pod(const UpgradedPod& wanted, const RunningPod& running, const WaitEyes& eyes) {
-  const auto image = string_in(wanted.pod, "/spec/containers/0/image");
+  const auto image = pod_image(wanted.pod, wanted.component);
   const auto& asked = running.container.asked_image;
   if (!asked.empty() && asked != image)
     throw differs(wanted.component, "its image is " + asked + ", not " + image);

@@ -47,7 +47,7 @@ PullPlan images_of_pods(const UpgradePlan& plan) {
   const auto wanted = generated(plan);  // in the same order
   for (std::size_t i = 0; i < pods.size(); ++i)
     std::replace(pull.images.begin(), pull.images.end(), wanted[i]->image,
-                 string_in(pod_container(pods[i].pod, pods[i].component), "/image"));
+                 pod_image(pods[i].pod, pods[i].component));
   return pull;
 }
 

@@ -92,7 +92,7 @@ bool stands_already(const UpgradePlan& plan, const Files& files) {
   return !kubelet_config_is_due(plan.kubelet, files) &&
          std::all_of(pods.begin(), pods.end(), [&](const UpgradedPod& pod) {
            const auto text = files.read(manifest_path(pod.component)).value_or("");
-           const auto there = attempt([&] { return one_mapping(text, pod.component); });
+           const auto there = attempt([&] { return first_mapping(text, pod.component); });
            return text == pod.text || (there && *there == pod.pod);
          });
 }

@@ -297,6 +297,12 @@ std::vector<YamlDocument> read_manifest_yaml(std::string_view text, std::string_
   return read_stream(text, source, kLargestManifest);
 }
 
+std::optional<Json> first_mapping(std::string_view text, std::string_view source) {
+  auto documents = read_yaml(text, source);
+  if (documents.empty() || !documents.front().root.is_object()) return std::nullopt;
+  return std::move(documents.front().root);
+}
+
 std::optional<Json> one_mapping(std::string_view text, std::string_view source) {
   auto documents = read_yaml(text, source);
   if (documents.size() != 1 || !documents.front().root.is_object()) return std::nullopt;

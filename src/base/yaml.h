@@ -29,6 +29,8 @@ inline constexpr std::size_t kLargestRequest = 3u << 20;  ///< bytes that an API
 
 /// The one document of a text, a mapping; nullopt for any other number or kind. Throws as read_yaml.
 std::optional<Json> one_mapping(std::string_view text, std::string_view source);
+/// The first document, if it is a mapping: the kubelet reads no further in a static pod's manifest.
+std::optional<Json> first_mapping(std::string_view text, std::string_view source);
 
 /// Block style as sigs.k8s.io/yaml writes it: sorted keys, two spaces, sequences not indented below
 /// their key; every string that YAML 1.1 would read as another type is quoted.

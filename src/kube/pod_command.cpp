@@ -16,7 +16,7 @@ std::optional<std::vector<std::string>> pod_command(const Json& pod, const std::
   const Json::json_pointer containers("/spec/containers");
   if (!pod.contains(containers) || !pod.at(containers).is_array()) return std::nullopt;
   for (const auto& each : pod.at(containers)) {
-    if (!each.is_object() || each.value("name", Json()) != container) continue;
+    if (!each.is_object() || each.value("name", Json("")) != container) continue;
     std::vector<std::string> command;
     append_texts(each, "command", command);
     append_texts(each, "args", command);
@@ -25,16 +25,29 @@ std::optional<std::vector<std::string>> pod_command(const Json& pod, const std::
   return std::nullopt;
 }
 
+std::vector<Flag> flags_of(const std::vector<std::string>& command) {
+  std::vector<Flag> flags;
+  for (auto word = command.begin(); word != command.end(); ++word) {
+    if (!word->starts_with("--")) continue;
+    const auto next = std::next(word);
+    if (const auto equals = word->find('='); equals != word->npos)
+      flags.push_back({word->substr(2, equals - 2), word->substr(equals + 1)});
+    else if (next != command.end() && !next->starts_with('-'))
+      flags.push_back({word->substr(2), *next});
+  }
+  return flags;
+}
+
 std::optional<std::string> flag_value(const std::vector<std::string>& command,
                                       const std::string& name) {
-  const auto start = "--" + name + "=";
   std::optional<std::string> value;
-  for (const auto& argument : command)
-    if (argument.rfind(start, 0) == 0) value = argument.substr(start.size());
+  for (auto& flag : flags_of(command))
+    if (flag.name == name) value = std::move(flag.value);
   return value;
 }
 
-std::string image_tag(const std::string& image) {
+std::string image_tag(const std::string& reference) {
+  const auto image = reference.substr(0, reference.find('@'));
   const auto colon = image.rfind(':');
   return colon == image.npos || image.find('/', colon) != image.npos ? "" : image.substr(colon + 1);
 }

@@ -11,11 +11,17 @@ namespace kcluster {
 /// such container.
 std::optional<std::vector<std::string>> pod_command(const Json& pod, const std::string& container);
 
-/// The value of "--name=value"; the last one counts, as the components' own parser sees it.
+/// The flags that have a value, written as "--name=value" or as two words.
+struct Flag {
+  std::string name, value;
+};
+std::vector<Flag> flags_of(const std::vector<std::string>& command);
+
+/// The value of one of them; the last one counts, as the components' own parser sees it.
 std::optional<std::string> flag_value(const std::vector<std::string>& command,
                                       const std::string& name);
 
-/// "3.6.16-0" of "registry.k8s.io/etcd:3.6.16-0"; "": it has no tag.
-std::string image_tag(const std::string& image);
+/// "3.6.16-0" of "registry.k8s.io/etcd:3.6.16-0"; with or without a digest; "": it has no tag.
+std::string image_tag(const std::string& reference);
 
 }  // namespace kcluster

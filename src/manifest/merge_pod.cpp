@@ -219,7 +219,7 @@ MergedPod merged_pod(const StaticPodPlan& next, std::span<const PatchFile> patch
   const auto text = here.manifests.find(next.name);
   const auto configured = here.configured.find(next.name), plain = here.plain.find(next.name);
   const auto pod =
-      text == here.manifests.end() ? std::nullopt : one_mapping(text->second, next.name);
+      text == here.manifests.end() ? std::nullopt : first_mapping(text->second, next.name);
   if (!pod || configured == here.configured.end() || plain == here.plain.end()) return {made, {}};
   const auto target =
       Version::parse(next.name == "etcd" ? next.image.substr(next.image.rfind(':') + 1) : version);
@@ -233,7 +233,7 @@ MergedPod merged_pod(const StaticPodPlan& next, std::span<const PatchFile> patch
 Json rewritten_pod(const StaticPodPlan& next, std::span<const PatchFile> patches,
                    const std::string& text, PodWriter writer) {
   Json made = patched_pod(next, patches);
-  const auto read = attempt([&] { return one_mapping(text, next.name); });
+  const auto read = attempt([&] { return first_mapping(text, next.name); });
   if (!read || !*read || pod_fault(**read)) return made;  // nothing runs by it either
   const Json pod = pod_form(**read);
   const Json usual = pod_form(static_pod(next));

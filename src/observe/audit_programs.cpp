@@ -38,7 +38,7 @@ Manifest read_manifest(const std::string& name, const Files& files) {
   const auto path = path_of(name);
   const auto text = files.read(path);
   if (!text) throw Error("there is no " + path);
-  auto pod = one_mapping(*text, path).value_or(Json());
+  auto pod = first_mapping(*text, path).value_or(Json());
   auto container = named(list_in(pod, "/spec/containers"), name);
   if (container.is_null()) throw Error(path + " has no container " + name);
   return {std::move(pod), std::move(container)};

@@ -17,7 +17,7 @@ std::string needed(const std::vector<std::string>& command, const char* flag,
 }
 
 SeenEndpointNode control_plane(const std::string& text, const std::string& path) {
-  const auto pod = one_mapping(text, path);
+  const auto pod = first_mapping(text, path);
   const auto command = pod ? pod_command(*pod, "kube-apiserver") : std::nullopt;
   if (!command)
     throw Error(path + " has no container kube-apiserver",

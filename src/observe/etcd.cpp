@@ -3,40 +3,31 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/net.h"
 #include "base/text.h"
 #include "base/yaml.h"
 #include "etcd/endpoint.h"
+#include "kube/pod_command.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
+#include "plan/pods/mounts.h"
 
 namespace kcluster {
 namespace {
 
 using Flags = std::map<std::string, std::string>;
 
-void add_flags(const Json& words, Flags& flags) {
-  if (!words.is_array()) return;
-  for (const auto& word : words) {
-    if (!word.is_string()) continue;
-    const auto text = word.get<std::string>();
-    const auto equals = text.find('=');
-    if (text.starts_with("--") && equals != text.npos)
-      flags[text.substr(2, equals - 2)] = text.substr(equals + 1);
-  }
-}
-
-// of the first container of a static pod; nullopt: there is no such manifest
+// nullopt: there is no such manifest
 std::optional<Flags> manifest_flags(const Files& files, const std::string& name) {
   const auto path = manifest_place(files, name);
   if (!path) return std::nullopt;
-  const auto documents = read_yaml(files.read(*path).value_or(""), path->string());
-  const Json::json_pointer first("/spec/containers/0");
-  if (documents.empty() || !documents.front().root.contains(first)) return std::nullopt;
-  const auto& container = documents.front().root.at(first);
+  const auto pod = first_mapping(files.read(*path).value_or(""), path->string()).value_or(Json());
+  const auto& container = pod_container(pod, name);
+  if (container.is_null()) return std::nullopt;
   Flags flags;
-  if (!container.is_object()) return flags;
-  for (const char* key : {"command", "args"}) add_flags(container.value(key, Json()), flags);
+  if (const auto command = pod_command(pod, string_in(container, "/name")))
+    for (const auto& flag : flags_of(*command)) flags[flag.name] = flag.value;
   return flags;
 }
 

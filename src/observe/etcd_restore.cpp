@@ -8,6 +8,7 @@
 #include "observe/etcd.h"
 #include "observe/node.h"
 #include "observe/reset.h"
+#include "plan/pods/mounts.h"
 
 namespace kcluster {
 namespace {
@@ -19,7 +20,7 @@ constexpr std::chrono::seconds kShort{2};  // the user waits to be asked
 Json pod_of(const char* component, const Files& files) {
   const auto place = manifest_place(files, component);
   if (!place) return {};
-  return one_mapping(files.read(*place).value_or(""), place->string()).value_or(Json());
+  return first_mapping(files.read(*place).value_or(""), place->string()).value_or(Json());
 }
 
 void take_server(const Json& pod, SeenRestore& seen) {
@@ -49,7 +50,7 @@ SeenRestore observe_restore(const Files& files, const System& system, const Open
   SeenRestore seen;
   seen.etcd = observe_etcd_pod(files);
   const auto pod = pod_of("etcd", files);
-  seen.etcd_version = image_tag(string_in(pod, "/spec/containers/0/image"));
+  seen.etcd_version = image_tag(pod_image(pod, "etcd"));
   for (const char* component : kPods)
     if (manifest_place(files, component)) seen.pods.push_back(component);
   take_server(pod_of("kube-apiserver", files), seen);

@@ -34,7 +34,7 @@ std::string path_of(const std::string& component) {
 
 std::optional<Command> command_of(const std::string& component, const Files& files) {
   const auto text = files.read(path_of(component));
-  const auto pod = text ? one_mapping(*text, path_of(component)) : std::nullopt;
+  const auto pod = text ? first_mapping(*text, path_of(component)) : std::nullopt;
   return pod ? pod_command(*pod, component) : std::nullopt;
 }
 

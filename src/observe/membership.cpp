@@ -14,7 +14,7 @@ namespace {
 std::optional<std::vector<std::string>> server_command(const Files& files) {
   const auto place = manifest_place(files, "kube-apiserver");
   if (!place) return std::nullopt;
-  const auto pod = one_mapping(files.read(*place).value_or(""), place->string());
+  const auto pod = first_mapping(files.read(*place).value_or(""), place->string());
   return pod ? pod_command(*pod, "kube-apiserver") : std::nullopt;
 }
 

@@ -21,7 +21,7 @@ constexpr std::chrono::seconds kShort{2};  // the user waits to be asked
 Json document(const std::string& path, const Files& files) {
   const auto read = attempt([&]() -> Json {
     const auto text = files.read(path);
-    return text ? one_mapping(*text, path).value_or(Json()) : Json();
+    return text ? first_mapping(*text, path).value_or(Json()) : Json();
   });
   return read ? *read : Json();
 }

@@ -14,6 +14,7 @@
 #include "observe/stored_configuration.h"
 #include "observe/upgrade_parts.h"
 #include "pki/digest.h"
+#include "plan/pods/mounts.h"
 #include "status/components.h"
 
 namespace kcluster {
@@ -59,7 +60,7 @@ void take_pods(const Json& pods, SeenVersions& versions) {
     auto* list = list_of(string_in(pod, "/metadata/labels/component"), versions);
     if (list)
       list->push_back({string_in(pod, "/spec/nodeName"),
-                       version_of(string_in(pod, "/spec/containers/0/image"))});
+                       version_of(pod_image(pod, string_in(pod, "/metadata/labels/component")))});
   }
 }
 

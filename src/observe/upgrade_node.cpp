@@ -13,6 +13,7 @@
 #include "observe/node.h"
 #include "observe/stored_configuration.h"
 #include "pki/digest.h"
+#include "plan/pods/mounts.h"
 
 namespace kcluster {
 namespace {
@@ -43,8 +44,8 @@ Stored stored_component(const Client& api, const std::string& map, const std::st
 std::string version_here(const Files& files) {
   const auto place = manifest_place(files, kServer);
   const auto text = place ? files.read(*place) : std::nullopt;
-  const auto pod = text ? one_mapping(*text, place->string()) : std::nullopt;
-  return pod ? image_tag(string_in(*pod, "/spec/containers/0/image")) : "";
+  const auto pod = text ? first_mapping(*text, place->string()) : std::nullopt;
+  return pod ? image_tag(pod_image(*pod, kServer)) : "";
 }
 
 std::vector<std::string> other_control_planes(const Client& api, const std::string& own) {

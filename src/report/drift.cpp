@@ -18,7 +18,7 @@ constexpr std::size_t kContext = 3;
 constexpr const char* kConfigured = "as configured";
 
 Json parsed(const std::string& path, const std::string& text) {
-  if (auto root = one_mapping(text, path)) return *std::move(root);
+  if (auto root = first_mapping(text, path)) return *std::move(root);
   throw Error(path + " is not a YAML object", "correct it or recreate it");
 }
 

@@ -17,7 +17,7 @@ constexpr std::chrono::seconds answer_limit{10};  // a busy machine needs second
 
 Json read_one(const std::string& path, const Files& files) {
   const auto text = files.read(path);
-  if (auto root = text ? one_mapping(*text, path) : std::nullopt) return *root;
+  if (auto root = text ? first_mapping(*text, path) : std::nullopt) return *root;
   throw Error("there is no valid " + path + " to read its health check address from",
               "run the earlier phases first: control-plane, etcd, kubelet-start");
 }

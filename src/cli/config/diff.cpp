@@ -34,6 +34,7 @@
 #include "plan/kubelet.h"
 #include "plan/pods/control_plane.h"
 #include "plan/pods/etcd.h"
+#include "plan/pods/mounts.h"
 #include "report/drift.h"
 #include "report/objects.h"
 #include "workflow/journal.h"
@@ -225,8 +226,8 @@ void compare_proxy(const Wanted& wanted, const Surroundings& around, const Ports
 std::vector<EnvVar> proxies_here(const Files& files) {
   std::vector<EnvVar> out;
   const auto place = manifest_path("kube-apiserver");
-  const auto pod = one_mapping(files.read(place).value_or(""), place).value_or(Json::object());
-  for (const auto& variable : list_in(pod, "/spec/containers/0/env"))
+  const auto pod = first_mapping(files.read(place).value_or(""), place).value_or(Json::object());
+  for (const auto& variable : list_in(pod_container(pod, "kube-apiserver"), "/env"))
     if (const auto name = string_in(variable, "/name"); lower(name).ends_with("_proxy"))
       out.push_back({name, variable});
   return out;

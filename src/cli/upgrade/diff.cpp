@@ -36,7 +36,7 @@ ManifestDiff manifest_diff(const StaticPodPlan& pod, const UpgradeView& view, co
   const auto after =
       upgraded_pod(pod, view.around.patches, here, view.config.cluster.kubernetes_version.text());
   const auto diff = unified_diff({path, *before}, {"new manifest", after.text}, lines);
-  return {path, masked_diff(diff, one_mapping(*before, path).value_or(Json()), after.pod),
+  return {path, masked_diff(diff, first_mapping(*before, path).value_or(Json()), after.pod),
           after.changes};
 }
 

@@ -8,6 +8,7 @@
 #include "kubernetes/versions.h"
 #include "plan/pods/control_plane.h"
 #include "plan/pods/etcd.h"
+#include "plan/pods/mounts.h"
 #include "plan/pods/plain.h"
 
 namespace kcluster {
@@ -19,14 +20,14 @@ Json pod_of(const Manifests& manifests, const std::string& component) {
   const auto found = manifests.find(component);
   if (found == manifests.end()) return Json::object();
   const auto path = component + ".yaml";
-  if (auto pod = one_mapping(found->second, path)) return *std::move(pod);
+  if (auto pod = first_mapping(found->second, path)) return *std::move(pod);
   throw Error("the static pod manifest " + path + " is not a YAML object",
               "correct it in /etc/kubernetes/manifests; what was changed in it is kept");
 }
 
 /// Without a digest, which may follow the tag.
 std::string tag_of(const Json& pod) {
-  const auto image = string_in(pod, "/spec/containers/0/image");
+  const auto image = pod_image(pod, string_in(pod, "/metadata/name"));
   const auto name = image.substr(0, image.find('@'));
   const auto colon = name.rfind(':');
   return colon == name.npos || name.find('/', colon) != name.npos ? "" : name.substr(colon + 1);

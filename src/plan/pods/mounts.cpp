@@ -38,6 +38,10 @@ const Json& pod_container(const Json& pod, const std::string& component) {
   return value_in(pod, "/spec/containers/0");
 }
 
+std::string pod_image(const Json& pod, const std::string& component) {
+  return string_in(pod_container(pod, component), "/image");
+}
+
 std::string mounted_volume(const Json& pod, const std::string& component, const std::string& path) {
   const auto* mount = innermost_mount(pod, component, without_slash(path));
   return mount ? string_in(*mount, "/name") : "";

@@ -9,6 +9,9 @@ namespace kcluster {
 /// The container of that name, else the pod's first; null: it has none.
 const Json& pod_container(const Json& pod, const std::string& component);
 
+/// The image of that container.
+std::string pod_image(const Json& pod, const std::string& component);
+
 /// The name of the innermost volume that is mounted at or above the path; "": none is.
 std::string mounted_volume(const Json& pod, const std::string& component, const std::string& path);
 
