@@ -111,6 +111,17 @@ class Evictions {
   std::size_t total_ = 0, left_ = 0;
 };
 
+void warn_of_local_data(const std::vector<Json>& pods, const Tell& sink) {
+  for (const auto& pod : pods) {
+    std::vector<std::string> volumes;
+    for (const auto& volume : list_in(pod, "/spec/volumes"))
+      if (volume.contains("emptyDir")) volumes.push_back(string_in(volume, "/name"));
+    if (!volumes.empty())
+      tell(sink, {Event::Kind::warning, title(pod),
+                  "evicting it deletes the data in its emptyDir volumes: " + join(volumes, ", ")});
+  }
+}
+
 bool mark_schedulable(const std::string& node, Client& api, bool schedulable) {
   return api.change(node_path(node), [&](Json& live) {
     if (schedulable)
@@ -138,6 +149,7 @@ void refuse_unmanaged(const DrainPlan& plan, const Client& api) {
 
 void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& sink) {
   refuse_unmanaged(plan, api);
+  warn_of_local_data(due_pods(plan.node, api), sink);
   cordon(plan.node, api);
   // The replacement of a pod that tolerates the cordon, such as Calico's operator, may come back.
   std::set<std::string> at_cordon;

@@ -18,7 +18,7 @@ void refuse_unmanaged(const DrainPlan& plan, const Client& api);
 /// allow; those of DaemonSets, static ones and finished ones stay. Returns when the others are
 /// gone, or, with a warning, once the cluster counts the node as silent. Throws Error before
 /// anything is evicted when a pod without a controller would be lost, and at the limit with the
-/// pods that are left and the budgets that keep them.
+/// pods that are left and the budgets that keep them. Pods with emptyDir volumes are named first.
 void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& tell);
 
 }  // namespace kcluster
