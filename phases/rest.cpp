@@ -20,6 +20,7 @@ namespace {
 constexpr const char* kKubelet = "kubelet.service";
 constexpr const char* kUnits = "kcluster-recover";
 constexpr const char* kLast = "etcd";
+constexpr const char* kServer = "kube-apiserver";
 constexpr unsigned kLastGrace = 10;  // seconds
 
 Path manifest(const std::string& pod) { return Path(paths::manifests) / (pod + ".yaml"); }
@@ -138,12 +139,21 @@ void set_aside(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()
   disarm(files, system);
 }
 
-void exchange(const AsidePlan& plan, const std::function<void()>& put,
+bool restart_server_with_etcd(std::vector<std::string>& pods) {
+  const auto etcd = std::ranges::find(pods, kLast);
+  if (etcd == pods.end() || std::ranges::count(pods, kServer) > 0) return false;
+  pods.insert(std::next(etcd), kServer);
+  return true;
+}
+
+void exchange(AsidePlan plan, const std::function<void()>& put,
               const std::function<std::shared_ptr<Cri>()>& runtime, Files& files, System& system,
               const Tell& sink) {
+  const bool with_server = files.look(manifest(kServer)) && restart_server_with_etcd(plan.pods);
   const auto cri = lay_to_rest(plan, runtime, files, system, sink);
   take_off(plan, *cri, files, sink);
   put();
+  if (with_server && !files.look(manifest(kServer))) bring_back(plan.folder, kServer, files);
   write_note(plan, {}, files);
   system.unit(kKubelet, UnitAction::start);
   disarm(files, system);

@@ -19,11 +19,15 @@ namespace kcluster {
 void set_aside(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()>& runtime,
                Files& files, System& system, const Tell& tell);
 
+/// Adds the API server to pods that include etcd, and returns whether it was missing. An API server
+/// that outlives its etcd needs minutes to recover; a new one is ready in seconds.
+bool restart_server_with_etcd(std::vector<std::string>& pods);
+
 /// Replaces static pods in one step: with the kubelet at rest and their containers stopped, `put`
 /// writes the manifests that the kubelet then runs, or puts them back; the old ones are aside
 /// meanwhile. Cut off
 /// before `put` is through, the old ones come back; afterwards the kubelet is started with the new.
-void exchange(const AsidePlan& plan, const std::function<void()>& put,
+void exchange(AsidePlan plan, const std::function<void()>& put,
               const std::function<std::shared_ptr<Cri>()>& runtime, Files& files, System& system,
               const Tell& tell);
 

@@ -10,6 +10,7 @@
 #include "manifest/pod_form.h"
 #include "manifest/static_pod.h"
 #include "phases/certs/authority.h"
+#include "phases/rest.h"
 #include "pki/certificate.h"
 #include "plan/pods/mounts.h"
 #include "status/health_probes.h"
@@ -53,10 +54,10 @@ void take_draft(const MemoryFiles& draft, const Files& node, NodeChange& change)
     if (change.writes(manifest_path(component)) ||
         reads_changed_file(component_command(component, draft), change))
       change.restarts.pods.push_back(component);
-    const auto image = string_in(pod_container(pod, component), "/image");
-    if (image != string_in(pod_container(read_pod(node, component), component), "/image"))
-      change.images.push_back(image);
+    const auto image = pod_image(pod, component);
+    if (image != pod_image(read_pod(node, component), component)) change.images.push_back(image);
   }
+  if (draft.look(manifest_path("kube-apiserver"))) restart_server_with_etcd(change.restarts.pods);
 }
 
 void edit_file(Files& files, const std::string& path,
@@ -72,7 +73,7 @@ Json read_pod(const Files& files, const std::string& component) {
   const auto path = manifest_path(component);
   const auto text = files.read(path);
   if (!text) return nullptr;
-  const auto pod = one_mapping(*text, path);
+  const auto pod = first_mapping(*text, path);
   if (!pod || pod_fault(*pod))
     throw Error(path + " is not a valid static pod manifest",
                 "correct it first; `kcluster doctor` shows the fault");

@@ -20,6 +20,7 @@
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/followers.h"
+#include "phases/reconfigure/full_etcd.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/rest.h"
 #include "phases/wait_control_plane.h"
@@ -73,6 +74,7 @@ void check_etcd(const NodeChange& change, Ports& ports) {
     throw Error("this node's etcd does not respond: " + own.why,
                 "find the cause first: kcluster doctor");
   if (!own || own->leader == 0) return;
+  refuse_while_full(change, *etcd);
   note_etcd_identity(kChangeEtcdNote, *etcd, ports.files);
   if (change.restarts_pod("etcd") && !splits_etcd(change, ports.files))
     spare_member(look_at_health(*etcd), *etcd, ports.tell);
@@ -138,6 +140,7 @@ void await_etcd(const NodeChange& change, const Ports& ports, const WaitEyes& ey
                         leaderless);
     else
       await_component("etcd", change, leaderless, eyes);
+    disarm_after_new_quota(change, *etcd, ports.tell);
     if (!change.address_after.empty()) announce_peer_urls(change, *etcd, ports);
   }
   await_etcd_identity(kChangeEtcdNote, *etcd, ports.files, ports.clock);

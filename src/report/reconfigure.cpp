@@ -48,6 +48,7 @@ std::vector<std::string> restarts_of(const Follower& follower) {
     if (component == "kubelet" || (!component.empty() && follower.role == NodeRole::control_plane))
       components.emplace(component);
   }
+  if (components.contains("etcd")) components.emplace("kube-apiserver");
   return {components.begin(), components.end()};
 }
 
