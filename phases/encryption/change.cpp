@@ -1,5 +1,7 @@
 #include "phases/encryption/change.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/attempt.h"
@@ -11,6 +13,7 @@
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
 #include "phases/certs/rotate_cluster.h"
+#include "phases/encryption/keys.h"
 #include "phases/stored_configuration.h"
 
 namespace kcluster {
@@ -61,12 +64,55 @@ void require_alike(const std::vector<EncryptionServer>& servers, const Files& fi
   const auto here =
       present.empty() ? "" : encryption_digest(files.read(paths::encryption_config).value_or(""));
   for (const auto& server : servers)
-    if (server.digest != here)
+    if (server.digest.empty() && !here.empty())
+      throw Error(
+          "the API server of " + server.node + " does not encrypt Secrets, but this one does",
+          std::string("make sure that it has this node's ") + paths::encryption_config +
+              ", then run there: kcluster encryption enable");
+    else if (server.digest != here)
       throw Error("the API server of " + server.node +
                       " uses a different encryption configuration than this node",
                   std::string("copy the right ") + paths::encryption_config +
                       " there, wait a minute and run the same command again; to check: kcluster "
                       "encryption status");
+}
+
+EncryptionProviders providers_in_file(const Files& files) {
+  const auto text = files.read(paths::encryption_config);
+  return text ? read_encryption(*text, paths::encryption_config) : EncryptionProviders{};
+}
+
+/// What this API server has to be given again if it has lost its flags, as when an older manifest
+/// was put back: Secrets are still encrypted, or other API servers still encrypt.
+EncryptionProviders lost_providers(const std::vector<EncryptionServer>& servers,
+                                   const EncryptionHands& hands) {
+  if (!present_encryption(hands.files).empty()) return {};
+  const auto at_hand = keys_on_node(hands.files);
+  EncryptionProviders needed;
+  for (const auto& [form, count] : stored_forms(hands.store)) {
+    if (form.empty()) continue;
+    const auto* key = provider_for(form, at_hand);
+    if (!key)
+      throw Error(fmt::format("{} Secrets are encrypted with the {}, which this node does not have",
+                              count, key_of_form(form)),
+                  std::string("copy ") + paths::encryption_config +
+                      " from another control plane or out of a backup, then run the command again");
+    needed.push_back(*key);
+  }
+  const auto digest = encryption_digest(hands.files.read(paths::encryption_config).value_or(""));
+  if (needed.empty() && std::ranges::count(servers, digest, &EncryptionServer::digest) == 0)
+    return {};
+  return with_keys(providers_in_file(hands.files), needed);
+}
+
+/// A key that lies in the file is used before a new one is made.
+EncryptionProvider next_key(const EncryptionPlan& plan, const EncryptionProviders& present,
+                            const EncryptionHands& hands) {
+  const auto unused = present.empty() ? providers_in_file(hands.files) : EncryptionProviders{};
+  if (has_key(unused) && (plan.kind.empty() || plan.kind == unused.front().kind))
+    return unused.front();
+  const auto usual = has_key(present) ? present.front().kind : encryption_kinds().front();
+  return make_encryption_key(plan.kind.empty() ? usual : plan.kind, hands.clock.now());
 }
 
 /// nullopt: it is as wished already.
@@ -84,8 +130,7 @@ std::optional<EncryptionChange> wished_change(const EncryptionPlan& plan,
                 "kcluster encryption rotate --provider " + plan.kind, Exit::usage);
   }
   if (plan.wish == EncryptionWish::disable && present.empty()) return std::nullopt;
-  const auto usual = on ? present.front().kind : encryption_kinds().front();
-  const auto fresh = make_encryption_key(plan.kind.empty() ? usual : plan.kind, hands.clock.now());
+  const auto fresh = next_key(plan, present, hands);
   return EncryptionChange{plan.wish, encryption_rounds(plan.wish, present, fresh, api_servers)};
 }
 
@@ -164,6 +209,21 @@ void store_flags(const EncryptionRound& round, Client& api) {
     change_configuration(api, [](Json& root) { root = encrypting_configuration(std::move(root)); });
 }
 
+/// Whether this API server had lost its keys and was given them again.
+bool regain_keys(const EncryptionPlan& plan, const EncryptionHands& hands, Client& api) {
+  if (!present_encryption(hands.files).empty() ||
+      read_encryption_change(api, encryption_sealing_key(plan.sealing_key, hands.files)))
+    return false;
+  const EncryptionRound round{"write", lost_providers(all_servers(plan, hands, api), hands)};
+  if (round.providers.empty()) return false;
+  tell(hands.tell,
+       {Event::Kind::notice, plan.node,
+        "its API server has lost the encryption flags; it gets the existing keys again"});
+  store_flags(round, api);
+  install_encryption(round, plan, hands);
+  return true;
+}
+
 /// A dry run would find them as they were.
 std::int64_t rewrite(const std::string& form, const EncryptionPlan& plan,
                      const EncryptionHands& hands, Client& api) {
@@ -216,6 +276,7 @@ EncryptionProvider make_encryption_key(const std::string& kind, Time now) {
 
 EncryptionOutcome change_encryption(const EncryptionPlan& plan, const EncryptionHands& hands) {
   auto api = admin_client(plan.api, hands.files, hands.dial, hands.clock);
+  if (regain_keys(plan, hands, api) && plan.rehearsal) return {};
   const auto change = settled_change(plan, hands, api);
   if (change) return go_through(*change, plan, hands, api);
   const auto present = present_encryption(hands.files);

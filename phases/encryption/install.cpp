@@ -6,6 +6,7 @@
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
 #include "phases/encryption/change.h"
+#include "phases/encryption/keys.h"
 #include "phases/etcd/identity.h"
 #include "phases/rest.h"
 #include "phases/wait_doctor.h"
@@ -21,17 +22,12 @@ constexpr Millis kLookAgain{2000};  // its metrics are long
 
 Json pod_here(const Files& files) {
   const auto path = manifest_path(kApiServer);
-  if (auto pod = one_mapping(files.read(path).value_or(""), path)) return *pod;
+  if (auto pod = first_mapping(files.read(path).value_or(""), path)) return *pod;
   throw Error("there is no " + path, "create it: kcluster init phase control-plane apiserver");
 }
 
-void put_file(const EncryptionProviders& providers, Files& files) {
-  const auto text = encryption_text(providers);
-  files.make_dir(paths::encryption, 0700);
-  files.write(paths::encryption_config, text.reveal(), {0600, Secrecy::secret});
-}
-
 void take_file_away(Files& files) {
+  retire_encryption_file(files);
   files.remove(paths::encryption_config);
   if (const auto left = files.list(paths::encryption); left && left->empty())
     files.remove(paths::encryption);
@@ -104,14 +100,14 @@ EncryptionProviders present_encryption(const Files& files) {
 
 void make_encryption_file(const std::string& kind, Files& files, Time now) {
   if (const auto there = files.read(paths::encryption_config))
-    return put_file(read_encryption(*there, paths::encryption_config), files);
-  put_file({make_encryption_key(kind, now), identity_provider()}, files);
+    return write_encryption_file(read_encryption(*there, paths::encryption_config), files);
+  write_encryption_file({make_encryption_key(kind, now), identity_provider()}, files);
 }
 
 void install_encryption(const EncryptionRound& round, const EncryptionPlan& plan,
                         const EncryptionHands& hands) {
   const bool none = round.providers.empty();
-  if (!none) put_file(round.providers, hands.files);
+  if (!none) write_encryption_file(round.providers, hands.files);
   const auto before = pod_here(hands.files);
   const auto pod = none ? plain_pod(before) : encrypting_pod(before);
   const auto text = hands.files.read(manifest_path(kApiServer)).value_or("");

@@ -7,6 +7,7 @@
 
 #include "base/attempt.h"
 #include "kubernetes/paths.h"
+#include "phases/encryption/keys.h"
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reset/clearing.h"
@@ -129,6 +130,7 @@ void unmount_volumes(const CleanupPlan& plan, const Files& files, System& system
 }
 
 void remove_files(const CleanupPlan& plan, Files& files, const System& system) {
+  retire_encryption_file(files);
   const auto mounts = system.mounts();
   for (const auto& folder : plan.folders) clean(folder, files, mounts);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "kubernetes/paths.h"
 #include "kubernetes/pod_networks.h"
 #include "phases/reset/left_behind.h"
 
@@ -58,6 +59,14 @@ Left network_file(const Path& path, const std::string& what, const Files& files)
           files.resolved(path.parent_path()) / path.filename()};
 }
 
+/// Why a file is still there: kcluster keeps it on purpose, or it is somebody else's.
+std::string why_left(const Path& path) {
+  if (path == paths::retired_keys) return ", encryption keys that the cluster's snapshots need";
+  if (path.parent_path() == paths::upgrade && path.filename().string().starts_with("before-"))
+    return ", the backup taken before an upgrade, which may contain private keys";
+  return ", which kcluster did not create";
+}
+
 std::string home_of(const std::string& user, const Files& files) {
   for (const auto& line : split(files.read("/etc/passwd").value_or(""), '\n')) {
     const auto fields = split(line, ':');
@@ -86,10 +95,10 @@ std::vector<Left> left_files(const LeftPlan& plan, const Look& look) {
       if (name == "lost+found" || is_package_placeholder(name) || is_ours(folder, name) ||
           on_the_way(path, plan))
         continue;
-      const std::string foreign = ", which kcluster did not create";
+      const auto why = why_left(path);
       found.push_back(is_pod_networks_file(path)
-                          ? network_file(path, foreign, look.files)
-                          : Left{path.string() + foreign, "rm -r " + word(path.string())});
+                          ? network_file(path, why, look.files)
+                          : Left{path.string() + why, "rm -r " + word(path.string())});
     }
   return found;
 }

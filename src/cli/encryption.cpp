@@ -37,8 +37,8 @@ struct EncryptionCommand {
 constexpr EncryptionCommand kCommands[] = {
     {EncryptionWish::enable, "encrypt Secrets at rest, existing ones included"},
     {EncryptionWish::rotate,
-     "create a new key, rewrite all Secrets with it, and remove the old key"},
-    {EncryptionWish::disable, "store Secrets unencrypted again and remove the key"},
+     "create a new key, rewrite all Secrets with it, and retire the old key"},
+    {EncryptionWish::disable, "store Secrets unencrypted again and retire the key"},
 };
 
 SecretStore secret_store(const Ports& ports) {

@@ -47,6 +47,10 @@ inline constexpr const char* aside = "/var/lib/kcluster/etcd-restore/manifests";
 inline constexpr const char* reset_hints = "/var/lib/kcluster/reset.json";
 /// An upgrade's journal, what was there before it, and its backups.
 inline constexpr const char* upgrade = "/var/lib/kcluster/upgrade";
+/// Encryption configurations whose keys are no longer in use, which older backups need; 0600.
+inline constexpr const char* retired_keys = "/var/lib/kcluster/retired-keys";
+/// The CA certificates that this node's cluster had before `certs rotate-ca`.
+inline constexpr const char* previous_ca = "/var/lib/kcluster/previous-ca.crt";
 inline constexpr const char* last_backup = "/var/lib/kcluster/last-backup.json";
 /// A log file for each command that changed something (cli/command_log.h).
 inline constexpr const char* logs = "/var/log/kcluster";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
@@ -127,6 +128,22 @@ EncryptionProviders read_encryption(std::string_view text, const std::string& so
   for (const auto& provider : list_in(rules[0], "/providers"))
     read_provider(provider, source, providers);
   if (providers.empty()) refuse(source, "it has no providers");
+  return providers;
+}
+
+EncryptionProviders providers_in(std::string_view text) {
+  const auto read = attempt([&] { return first_mapping(text, kKind).value_or(Json()); });
+  const Json root = read.value.value_or(Json());
+  EncryptionProviders providers;
+  for (const auto& rule : list_in(root, "/resources"))
+    for (const auto& provider : list_in(rule, "/providers"))
+      for (const auto& [kind, settings] : provider.items()) {
+        if (kind == kIdentity) providers.push_back(identity_provider());
+        if (kind == "kms") providers.push_back({kind, string_in(settings, "/name"), nullptr});
+        for (const auto& key : list_in(settings, "/keys"))
+          providers.push_back({kind, string_in(key, "/name"),
+                               std::make_shared<const Secret>(string_in(key, "/secret"))});
+      }
   return providers;
 }
 

@@ -15,6 +15,10 @@ Secret encryption_text(const EncryptionProviders& providers);
 /// one that kcluster would not keep whole: other resources, several rules, a KMS.
 EncryptionProviders read_encryption(std::string_view text, const std::string& source);
 
+/// The providers of any EncryptionConfiguration, whatever resources they are for; a KMS has a name
+/// and no key. Empty for a text that is none.
+EncryptionProviders providers_in(std::string_view text);
+
 /// "sha256:…" of a text, as API servers tell what they have loaded (metric
 /// apiserver_encryption_config_controller_last_config_info).
 std::string encryption_digest(std::string_view text);
