@@ -96,20 +96,6 @@ void configure_certificates(const Config& before, const Config& after, Files& fi
   }
 }
 
-/// Applies what differs between two documents to a third.
-void carry_over(const Json& before, const Json& after, Json& target) {
-  for (const auto& [key, value] : before.items())
-    if (!after.contains(key)) target.erase(key);
-  for (const auto& [key, value] : after.items()) {
-    const auto old = before.value(key, Json::object());
-    if (value == old) continue;
-    if (value.is_object() && old.is_object() && target[key].is_object())
-      carry_over(old, value, target[key]);
-    else
-      target[key] = value;
-  }
-}
-
 /// As forget_unapplied(): without the stored settings that never reached this node's file.
 Json applied_kubelet_settings(Config config, const Surroundings& around, const Json& here) {
   const auto stored = plan_kubelet(config, around).config;
@@ -129,6 +115,19 @@ PodsHere pods_here(const Config& config, const Surroundings& around, const Files
 }
 
 }  // namespace
+
+void carry_over(const Json& before, const Json& after, Json& target) {
+  for (const auto& [key, value] : before.items())
+    if (!after.contains(key)) target.erase(key);
+  for (const auto& [key, value] : after.items()) {
+    const auto old = before.value(key, Json::object());
+    if (value == old) continue;
+    if (value.is_object() && old.is_object() && target[key].is_object())
+      carry_over(old, value, target[key]);
+    else
+      target[key] = value;
+  }
+}
 
 std::map<std::string, Json> generated_pods(const Config& config, Surroundings around) {
   around.proxies.clear();

@@ -21,6 +21,9 @@ void configure_control_plane(const Config& before, const Config& after, const Su
 bool configure_kubelet(const Config& before, const Config& after, const Surroundings& around,
                        Files& files);
 
+/// Applies what differs between two documents to a third.
+void carry_over(const Json& before, const Json& after, Json& target);
+
 /// What this node's manifests have otherwise than the configuration says.
 std::vector<ManualChange> manual_edits(const Config& config, const Surroundings& around,
                                        const Files& files);

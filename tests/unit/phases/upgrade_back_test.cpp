@@ -1,9 +1,14 @@
 #include <catch2/catch.hpp>
 #include <cstdlib>
 
+#include "base/yaml.h"
+#include "kube/pod_command.h"
+#include "manifest/encryption.h"
 #include "phases/etcd/identity.h"
 #include "phases/rest.h"
+#include "phases/upgrade/notes.h"
 #include "phases/upgrade/table.h"
+#include "plan/pods/mounts.h"
 #include "tests/unit/phases/forgetful_etcd.h"
 #include "tests/unit/phases/upgrade_world.h"
 
@@ -132,4 +137,39 @@ TEST_CASE("what others changed since an upgrade survives its rollback, and is na
   CHECK(w.files.read(copy)->starts_with("# mine"));
   CHECK_THAT(w.warnings.back(),
              Catch::Contains("kubectl -n kube-system get configmaps kubeadm-config -o yaml"));
+}
+
+TEST_CASE("a rollback keeps the flags, certificates and kubelet settings that came later") {
+  UpgradeWorld w(true);
+  const auto pod = [](const Files& files) { return *one_mapping(*files.read(kServerPod), "it"); };
+  const auto before = pod(w.files);
+  w.upgrade(w.files, w.system);
+  SECTION("with a journal of today") {}
+  SECTION("with one of the first release, which does not say what it wrote") {
+    const auto names = *w.files.list(upgrade_folder::files);
+    for (const auto& name : names) {
+      const auto path = Path(upgrade_folder::files) / name;
+      auto note = Json::parse(*w.files.read(path));
+      if (!note["path"].get<std::string>().starts_with(paths::pki)) note.erase("written");
+      w.files.write(path, note.dump(), {0600});
+    }
+  }
+  w.files.write(kServerPod, write_yaml(encrypting_pod(pod(w.files))), {0600});
+  w.files.write(paths::kubelet_config, *w.files.read(paths::kubelet_config) + "maxPods: 7\n",
+                {0600});
+  const auto certificate = Path(paths::pki) / "apiserver.crt",
+             key = Path(paths::pki) / "apiserver.key";
+  const auto renewed = *w.files.read(certificate) + "\n";
+  const auto its_key = w.files.read(key);
+  w.files.write(certificate, renewed, {0644});
+
+  w.roll_back(w.files, w.system);
+  CHECK_THAT(*pod_command(pod(w.files), "kube-apiserver"),
+             Catch::UnorderedEquals(*pod_command(encrypting_pod(before), "kube-apiserver")));
+  CHECK(pod_image(pod(w.files), "kube-apiserver") == pod_image(before, "kube-apiserver"));
+  CHECK(host_path(pod(w.files), "kube-apiserver", paths::encryption_config) ==
+        paths::encryption_config);
+  CHECK_THAT(*w.files.read(paths::kubelet_config), Catch::Contains("maxPods: 7"));
+  CHECK(w.files.read(certificate) == renewed);
+  CHECK(w.files.read(key) == its_key);
 }

@@ -1,0 +1,149 @@
+#include "phases/upgrade/later_changes.h"
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/text.h"
+#include "base/yaml.h"
+#include "host/before_image_file.h"
+#include "kubernetes/paths.h"
+#include "kubernetes/traits.h"
+#include "manifest/kubelet_files.h"
+#include "manifest/pod_form.h"
+#include "manifest/pod_items.h"
+#include "phases/reconfigure/configure.h"
+#include "phases/upgrade/notes.h"
+#include "phases/upgrade/pods.h"
+
+namespace kcluster {
+namespace {
+
+using Kind = ManualChange::Kind;
+
+/// What is written instead of the file from before the upgrade, and what the user is told.
+struct Merged {
+  std::string text, words;
+};
+
+Json mapping_of(const std::string& text) { return first_mapping(text, "it").value(); }
+
+/// Journals of the first release do not record what they wrote, so it is generated again.
+std::string written_by_upgrade(const BeforeImage& image, const UpgradePlan& plan) {
+  if (!image.written.empty()) return image.written.back();
+  if (image.path == paths::kubelet_config) return kubelet_files(plan.kubelet).config;
+  for (const auto& pod : upgraded_pods(plan))
+    if (pod.component == component_of_manifest(image.path)) return pod.text;
+  return image.bytes;
+}
+
+/// Removals first: a command may have been replaced as a whole.
+std::vector<PodItem> changed_items(const std::vector<PodItem>& from,
+                                   const std::vector<PodItem>& to) {
+  std::vector<PodItem> changed;
+  for (const auto& item : from)
+    if (item_value(to, item.kind, item.name).is_null())
+      changed.push_back({item.kind, item.name, nullptr});
+  for (const auto& item : to)
+    if (item.value != item_value(from, item.kind, item.name)) changed.push_back(item);
+  return changed;
+}
+
+/// The image is what a rollback is about, so it always goes back.
+Merged merge_manifest(const BeforeImage& image, const std::string& upgraded,
+                      const std::string& now) {
+  const auto component = component_of_manifest(image.path);
+  auto pod = pod_form(mapping_of(image.bytes));
+  const auto before = pod_items(pod, component);
+  std::vector<std::string> kept;
+  for (const auto& item : changed_items(pod_items(pod_form(mapping_of(upgraded)), component),
+                                        pod_items(pod_form(mapping_of(now)), component))) {
+    if (item.kind == Kind::image || item.value == item_value(before, item.kind, item.name))
+      continue;
+    put_item(pod, component, item);
+    kept.push_back(item.kind == Kind::flag ? "--" + item.name : item.name);
+  }
+  if (kept.empty()) return {image.bytes, "it is rolled back"};
+  return {write_yaml(pod_form(pod)), "these later changes stay: " + join(kept, ", ")};
+}
+
+Merged merge_settings(const BeforeImage& image, const std::string& upgraded,
+                      const std::string& now) {
+  auto settings = mapping_of(image.bytes);
+  carry_over(mapping_of(upgraded), mapping_of(now), settings);
+  return {write_yaml(settings), "the later changes stay"};
+}
+
+/// Newer versions grant this certificate its rights by a binding that the rollback removes.
+bool needs_old_identity(const Path& path, const UpgradePlan& plan) {
+  return path.stem() == "apiserver-kubelet-client" &&
+         does(plan.spec.from, Trait::kubelet_client_is_admin) !=
+             does(plan.spec.to, Trait::kubelet_client_is_admin);
+}
+
+bool is_merged(const Path& path) {
+  return !component_of_manifest(path).empty() || path == paths::kubelet_config;
+}
+
+/// nullopt: the file stays as it is now.
+std::optional<Merged> merge(const BeforeImage& image, const UpgradePlan& plan, const Files& files) {
+  if (needs_old_identity(image.path, plan)) return Merged{image.bytes, "it is rolled back"};
+  const bool manifest = !component_of_manifest(image.path).empty();
+  if (!image.stat || !is_merged(image.path)) return std::nullopt;
+  const auto merged = attempt([&] {
+    return (manifest ? merge_manifest : merge_settings)(image, written_by_upgrade(image, plan),
+                                                        files.read(image.path).value_or(""));
+  });
+  return merged.value.value_or(Merged{image.bytes, "it cannot be read, so it is rolled back"});
+}
+
+/// Without a record of what was written, only the time tells the upgrade's own certificates from
+/// later ones: it noted each file just before it replaced it.
+bool is_upgrades_own(const BeforeImage& image, const Files& files) {
+  if (!image.written.empty() || is_merged(image.path)) return false;
+  const auto note = files.look(Path(upgrade_folder::files) / note_name(image.path.string()));
+  const auto file = files.look(image.path);
+  return note && file && file->modified < note->modified + std::chrono::seconds(10);
+}
+
+bool is_same_pair(const Path& a, const Path& b) {
+  const auto is_half = [](const Path& path) {
+    return path.extension() == ".crt" || path.extension() == ".key";
+  };
+  return is_half(a) && is_half(b) && Path(a).replace_extension() == Path(b).replace_extension();
+}
+
+}  // namespace
+
+std::string component_of_manifest(const Path& path) {
+  return path.parent_path() == Path(paths::manifests) && path.extension() == ".yaml"
+             ? path.stem().string()
+             : "";
+}
+
+std::vector<BeforeImage> with_later_changes(std::vector<BeforeImage> images,
+                                            const UpgradePlan& plan, Files& files,
+                                            const Tell& sink) {
+  const auto folder = Path(paths::upgrade) / "changed" / plan.spec.id;
+  std::vector<Path> staying;
+  for (auto& image : images) {
+    if (is_upgrades_own(image, files)) continue;
+    const auto copies = keep_changed({image}, files, folder);
+    if (copies.empty()) continue;
+    const auto merged = merge(image, plan, files);
+    if (merged)
+      image.bytes = merged->text;
+    else
+      staying.push_back(image.path);
+    tell(sink, {Event::Kind::warning, image.path.string(),
+                "changed since the upgrade; " + (merged ? merged->words : "it stays as it is") +
+                    "; a copy is kept: " + copies.front().string()});
+  }
+  std::erase_if(images, [&](const BeforeImage& image) {
+    return std::ranges::any_of(staying, [&](const Path& path) {
+      return path == image.path || is_same_pair(path, image.path);
+    });
+  });
+  return images;
+}
+
+}  // namespace kcluster
