@@ -31,7 +31,10 @@ void upload_kubelet_config(const UploadConfigPlan& plan, Client& api) {
   if (plan.kubelet_generated)
     map["metadata"]["annotations"] = {
         {names::config_hash, "sha256:" + hex(sha256(plan.kubelet_configuration))}};
-  api.create_or_update(map);
+  if (plan.keep_kubelet_configuration)
+    api.create_or_keep(map);
+  else
+    api.create_or_update(map);
   api.create_or_update(
       role_to_get(names::kube_system, kubelet_role, "configmaps", names::kubelet_config));
   api.create_or_update(role_binding(names::kube_system, kubelet_role,

@@ -23,6 +23,7 @@ struct UploadConfigPlan {
   /// The user wrote no KubeletConfiguration: an upgrade may then make it anew, which the hash
   /// marks.
   bool kubelet_generated = true;
+  bool keep_kubelet_configuration = false;  ///< one that the cluster has is not replaced
 };
 
 /// What a further control plane needs: key in kubeadm-certs, file on this node.

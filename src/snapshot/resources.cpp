@@ -10,12 +10,12 @@
 namespace kcluster {
 namespace {
 
-constexpr std::uint64_t kKeyField = 1;
-constexpr std::size_t kLongestPrefix = 512;
+constexpr std::uint64_t kKeyField = 1, kValueField = 5;
+constexpr std::size_t kLongestPrefix = 512, kHeadBytes = 256;
 
 /// The key within a mvccpb.KeyValue; of a long one the fingerprint tells it from others.
 struct KeyRead {
-  std::string begin;
+  std::string begin, head;
   Fnv1a fingerprint;
 };
 
@@ -23,6 +23,8 @@ KeyRead read_key(const BoltValue& value) {
   KeyRead made;
   MessageReader reader([](std::uint64_t, std::uint64_t) {},
                        [&](std::uint64_t field, std::string_view bytes) {
+                         if (field == kValueField)
+                           made.head += bytes.substr(0, kHeadBytes - made.head.size());
                          if (field != kKeyField) return;
                          made.fingerprint.add(bytes);
                          made.begin += bytes.substr(0, kLongestPrefix - made.begin.size());
@@ -49,13 +51,14 @@ class Living : public BoltVisitor {
 
 class Count : public BoltVisitor {
  public:
-  explicit Count(const LiveKeys& live) : live_(live) {}
+  Count(const LiveKeys& live, const VisitKey& visit) : live_(live), visit_(visit) {}
   void bucket(std::string_view) override {}
   void item(std::string_view, std::string_view, const BoltValue& value) override {
     if (!live_.is_newest(entry_++)) return;
     ++counts.keys;
-    const auto key = read_key(value).begin;
-    const std::string prefix(resource_prefix(key));
+    const auto key = read_key(value);
+    if (visit_) visit_(key.begin, key.head);
+    const std::string prefix(resource_prefix(key.begin));
     const auto found = counts.by_prefix.find(prefix);
     if (found != counts.by_prefix.end())
       ++found->second;
@@ -67,6 +70,7 @@ class Count : public BoltVisitor {
 
  private:
   const LiveKeys& live_;
+  const VisitKey& visit_;
   std::uint64_t entry_ = 0;
 };
 
@@ -89,13 +93,13 @@ std::string_view resource_prefix(std::string_view key) {
   return key.substr(0, end + 1);
 }
 
-ResourceCounts count_resources(const BoltFile& file) {
+ResourceCounts count_resources(const BoltFile& file, const VisitKey& visit) {
   LiveKeys live;
   do {
     Living more(live);
     walk_bucket(file, "key", more);
   } while (live.again());
-  Count count(live);
+  Count count(live, visit);
   walk_bucket(file, "key", count);
   return std::move(count.counts);
 }

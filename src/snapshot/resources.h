@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -20,7 +21,10 @@ struct ResourceCounts {
 };
 inline constexpr std::size_t most_resources = 5000;
 
+/// A living key with the first bytes of its value.
+using VisitKey = std::function<void(std::string_view key, std::string_view head)>;
+
 /// Of a database that was found sound. Memory does not grow with it.
-ResourceCounts count_resources(const BoltFile& file);
+ResourceCounts count_resources(const BoltFile& file, const VisitKey& visit = {});
 
 }  // namespace kcluster

@@ -77,6 +77,9 @@ ROWS = [
     Difference("init", "Clusters created with `--profile hardened` or `--encrypt-secrets` need files in "
                "/etc/kubernetes/hardening and /etc/kubernetes/encryption on every control plane. `kcluster join` creates "
                "them; copy them before kubeadm joins a control plane. `config diff` lists them."),
+    Difference("init", "Without --config, a phase on a control plane that has been running starts from the cluster's "
+               "configuration: the stored one, from the API server or from etcd, or else one rebuilt from the node's "
+               "files. An existing kubelet-config stays. kubeadm, and kcluster under that name, start from the defaults."),
     Difference("join", "The kubelet's certificate is signed before the kubelet first starts (phase kubelet-bootstrap), "
                "with a key that never leaves the node; bootstrap-kubelet.conf, which holds the token, is not written."),
     Difference("join", "Preflight checks the node first and the cluster's requirements after discovery (phases "
@@ -91,7 +94,8 @@ ROWS = [
     Difference("token", "`token create` refuses a token or other flags beside --config; kubeadm ignores the token."),
     Difference("token", "`token list` prints one aligned table."),
     Difference("reset", "Only files that kubeadm, kcluster or the kubelet created are removed, kcluster's own CNI "
-               "configuration included; others are listed. kubeadm empties the directories and keeps CNI "
+               "configuration included; others are listed, and --clean-network removes those of a pod network. "
+               "Encryption keys are retired, not deleted. kubeadm empties the directories and keeps CNI "
                "configurations."),
     Difference("reset", "Only the kubelet's own mounts below /var/lib/kubelet are unmounted; others and busy ones stay, "
                "are listed, and the exit code is 1. kubeadm unmounts everything and deletes what is below."),

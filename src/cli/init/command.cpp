@@ -23,7 +23,7 @@ void print_standing(const std::string& output) {
 /// for another command may have changed it since: half of its files would look like another's.
 Prepared prepare_held(const InitOptions& options, const std::string& phase, Node& node) {
   const auto scope = phase.empty() ? Scope::whole : Scope::part;
-  const auto input = read_init_input(options, node.observed());
+  const auto input = read_init_input(options, node.observed(), phase);
   auto prepared = prepare_init(input, options, scope, node.observed(), phase);
   if (prepared.settled.init.dry_run) return prepared;
   node.hold();

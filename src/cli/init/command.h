@@ -62,8 +62,10 @@ Prepared prepare_init(const InitOptions& options, Scope scope, Ports& observed,
 struct InitInput {
   Config wishes;
   PodNetwork pod_network;
+  bool inherited = false;  ///< the wishes are the running cluster's (cli/init/inherit.h)
 };
-InitInput read_init_input(const InitOptions& options, const Ports& ports);
+InitInput read_init_input(const InitOptions& options, const Ports& ports,
+                          const std::string& phase = {});
 Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope scope,
                       Ports& observed, const std::string& phase = {});
 

@@ -2,6 +2,7 @@
 #include "base/json_in.h"
 #include "base/warnings.h"
 #include "cli/init/command.h"
+#include "cli/init/inherit.h"
 #include "cli/init/pod_network.h"
 #include "cli/init/unused_parts.h"
 #include "cli/node.h"
@@ -58,6 +59,12 @@ void add_certificate_key(Config& config, const std::optional<Journal>& journal) 
       kept ? journal->certificate_key.clone() : make_certificate_key());
 }
 
+Config with_flags(Config config, const InitFlags& flags) {
+  auto wishes = merge_flags(std::move(config), flags);
+  wishes.init.patches_directory = absolute(wishes.init.patches_directory);
+  return wishes;
+}
+
 Config profiled(Config wishes, const InitOptions& options, const Tell& sink) {
   if (options.profile.empty()) return wishes;
   for (const auto& sentence : harden(wishes))
@@ -93,9 +100,7 @@ Config read_wishes(const InitFlags& flags, const Ports& ports) {
   if (flags.config)
     loaded = load_init(read_configuration(*flags.config, ports.files), *flags.config);
   tell_warnings(ports.tell, loaded.warnings);
-  auto wishes = merge_flags(std::move(loaded.config), flags);
-  wishes.init.patches_directory = absolute(wishes.init.patches_directory);
-  return wishes;
+  return with_flags(std::move(loaded.config), flags);
 }
 
 Json node_wishes(const NodeRegistration& node, const std::string& patches) {
@@ -128,9 +133,14 @@ Prepared prepare_init(const InitOptions& options, Scope scope, Ports& observed,
   return prepare_init(read_init_input(options, observed), options, scope, observed, phase);
 }
 
-InitInput read_init_input(const InitOptions& options, const Ports& ports) {
-  return {read_wishes(options.flags, ports),
-          read_pod_network(pod_network_choice(options, ports.files), ports)};
+InitInput read_init_input(const InitOptions& options, const Ports& ports,
+                          const std::string& phase) {
+  const auto inherited =
+      options.flags.config ? std::nullopt : inherited_configuration(phase, ports);
+  auto wishes =
+      inherited ? with_flags(*inherited, options.flags) : read_wishes(options.flags, ports);
+  return {std::move(wishes), read_pod_network(pod_network_choice(options, ports.files), ports),
+          inherited.has_value()};
 }
 
 Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope scope,
@@ -171,6 +181,7 @@ Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope 
       prepared.settled, seen, around,
       {prepared.beginning, network, options.flags.upload_certs, !options.flags.skip_token_print,
        !options.flags.skip_certificate_key_print, options.encrypt_secrets});
+  prepared.plan.upload_config.keep_kubelet_configuration = input.inherited;
   prepared.plan.virtual_ip = options.virtual_ip;
   prepared.plan.pull.bundle = options.bundle;
   redirect(options.phase, prepared.settled, observed, prepared.plan);

@@ -1,0 +1,16 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <string_view>
+
+/// Kubernetes objects as API servers store them in etcd: "k8s\0", then a runtime.Unknown in
+/// protobuf (k8s.io/apimachinery/pkg/runtime/generated.proto).
+namespace kcluster {
+
+/// Its metadata.uid, for which the first bytes of the value are enough; "" if it is encrypted.
+std::string stored_uid(std::string_view value);
+
+/// What a ConfigMap has under that key of its data.
+std::optional<std::string> stored_config_map_data(std::string_view value, std::string_view key);
+
+}  // namespace kcluster
