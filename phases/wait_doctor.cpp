@@ -94,11 +94,12 @@ bool Doctor::hopeless(const Cause& cause, const Record& record) const {
          eyes_.clock.now() - record.first >= fading_time;
 }
 
-// What an earlier run left may have been mended since; a running container may yet recover.
+// What an earlier run left may have been corrected since.
 bool Doctor::fresh(const Cause& cause, const Evidence& evidence) const {
   if (cause.source != Cause::Source::container) return true;
   const auto* seen = evidence.find(cause.subject);
-  return seen == nullptr || Time(std::chrono::nanoseconds(seen->container.finished)) >= begun_;
+  return seen == nullptr || seen->container.state == Container::State::running ||
+         Time(std::chrono::nanoseconds(seen->container.finished)) >= begun_;
 }
 
 Error Doctor::explain(const std::string& why, const std::vector<std::string>& unhealthy) const {

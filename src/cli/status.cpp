@@ -17,6 +17,7 @@
 #include "config/duration.h"
 #include "kubernetes/paths.h"
 #include "report/cluster_status.h"
+#include "status/backup_timer.h"
 #include "status/cluster_status.h"
 #include "status/verdict.h"
 
@@ -102,6 +103,7 @@ void run(const Globals& globals, const StatusOptions& options) {
   const auto look = [&](const ShowSoon& soon) {
     auto status =
         look_at_cluster({ports.files, ports.clock, ports.http, cluster, etcd, timeout}, soon);
+    status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
     status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
     ports.report.results = cluster_status_results(status, ports.clock.now());
     report_virtual_ip(ports, ports.report.results);

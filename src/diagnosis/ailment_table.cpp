@@ -13,7 +13,7 @@ const AilmentRow kAilments[] = {
      "a disk is full",
      prove_disk_full,
      {"no-space", "runtime-down", "image-missing", "etcd-data", "kubelet-down", "etcd-down",
-      "etcd-no-space", "api-down", "pressure"}},
+      "etcd-no-space", "api-down", "pressure", "backup-failing"}},
     {"no-inodes",
      "a file system has no free inodes",
      prove_inodes,
@@ -262,6 +262,15 @@ const AilmentRow kAilments[] = {
      {"quorum-lost", "starting", "etcd-down", "etcd-unreachable", "api-down", "api-unreachable",
       "api-refuses", "api-unready", "managers", "unregistered", "not-ready"}},
     {"etcd-data", "", nullptr, {"quorum-lost", "etcd-down", "api-down", "etcd-unreachable"}},
+    {"etcd-empty",
+     "etcd has lost the cluster's data",
+     prove_emptied,
+     {"starting", "api-down", "api-refuses", "api-unready", "managers", "unregistered", "not-ready",
+      "proxy", "dns", "pods"}},
+    {"encryption-key",
+     "",
+     nullptr,
+     {"starting", "api-down", "api-unready", "managers", "not-ready", "proxy", "dns", "pods"}},
     {"starting",
      "the control plane is starting",
      prove_starting,
@@ -316,6 +325,7 @@ const AilmentRow kAilments[] = {
     {"proxy", "kube-proxy is not running", prove_proxy, {"dns"}},
     {"dns", "CoreDNS is not ready", prove_dns},
     {"pods", "a pod in kube-system is not ready", prove_other_pods},
+    {"backup-failing", "scheduled backups are failing", prove_backup_failing},
 };
 
 }  // namespace

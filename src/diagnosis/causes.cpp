@@ -1,6 +1,7 @@
 #include "diagnosis/causes.h"
 
 #include <algorithm>
+#include <chrono>
 
 #include "base/text.h"
 
@@ -77,6 +78,20 @@ std::optional<Cause> nothing_runs(const Evidence& evidence) {
   return std::nullopt;
 }
 
+/// A component that exits at once has refused its configuration, unless it was waiting for another.
+Hope hope_of(const ContainerEvidence& exited) {
+  constexpr std::chrono::nanoseconds kAtOnce = std::chrono::seconds(5);
+  constexpr std::string_view kWaiting[] = {
+      "forbidden",      "Unauthorized", "timeout", "deadline exceeded",
+      "leaderelection", "peer",         "member"};
+  const auto& container = exited.container;
+  if (exited.log.empty() || container.started == 0 ||
+      container.finished - container.started > kAtOnce.count())
+    return Hope::some;
+  const auto waits = [&](std::string_view mark) { return has(exited.log.back(), mark); };
+  return std::ranges::any_of(kWaiting, waits) ? Hope::some : Hope::fading;
+}
+
 /// Roots first: the API server exits when etcd is not there, the others when it is not.
 std::optional<Cause> exits(const Evidence& evidence) {
   for (const auto name : static_pods) {
@@ -88,7 +103,7 @@ std::optional<Cause> exits(const Evidence& evidence) {
                  seen->log.empty() ? "" : seen->log.back(),
                  "correct what its last log lines name, in the configuration (extraArgs, "
                  "extraVolumes, patches) and in its manifest in /etc/kubernetes/manifests",
-                 Hope::some,
+                 hope_of(*seen),
                  Cause::Source::container};
   }
   return std::nullopt;
@@ -98,12 +113,12 @@ std::optional<Cause> exits(const Evidence& evidence) {
 
 std::optional<Cause> recognise(const CauseRow& row, const Evidence& evidence) {
   using Where = CauseRow::Where;
-  if (row.where != Where::containers)
+  if (row.where == Where::kubelet || row.where == Where::anywhere)
     if (const auto* line = showing(row, evidence.kubelet))
       return cause(row, whom(row, evidence.kubelet), *line, Cause::Source::kubelet);
   if (row.where == Where::kubelet) return std::nullopt;
   for (const auto& each : evidence.containers) {
-    if (each.container.state != Container::State::exited)
+    if (each.container.state != Container::State::exited && row.where != Where::running)
       continue;  // one that runs may still recover
     if (const auto* line = showing(row, each.log))
       return cause(row, each.container.name, *line, Cause::Source::container);

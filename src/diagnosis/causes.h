@@ -27,7 +27,8 @@ struct Cause {
 
 /// A row of the table of known causes: text in the kubelet's journal or in a component's log.
 struct CauseRow {
-  enum class Where { kubelet, containers, anywhere };
+  /// running: as containers, but also those that have not exited.
+  enum class Where { kubelet, containers, running, anywhere };
   std::string_view name;
   Where where = Where::anywhere;
   /// Any of these; of one with stars all that stands between them, in that order.

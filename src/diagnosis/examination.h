@@ -96,6 +96,7 @@ struct Examination {
     std::string own_name;   ///< of the member whose manifest is here
     bool external = false;  ///< the cluster's etcd is elsewhere
     double slow_syncs = 0;  ///< share of fsyncs of its log that took longer than half a second
+    bool emptied = false;   ///< it has none of the objects that this node's cluster was made with
   };
   struct NodeObject {
     bool registered = true;  ///< as far as it was seen
@@ -143,6 +144,7 @@ struct Examination {
   std::vector<Component> late;  ///< did not answer in time, which says nothing about their health
   EtcdSide etcd;
   Api api;
+  std::string backup_fault = {};    ///< why scheduled backups fail (status/backup_timer.h)
   std::vector<std::string> unseen;  ///< what could not be looked at, and why
 
   const Manifest* manifest(std::string_view component) const;

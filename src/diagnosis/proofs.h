@@ -59,6 +59,8 @@ MaybeProof prove_wrong_identity(const Examination& seen);
 // prove_etcd.cpp
 MaybeProof prove_no_space_alarm(const Examination& seen);
 MaybeProof prove_corrupt_alarm(const Examination& seen);
+MaybeProof prove_emptied(const Examination& seen);
+MaybeProof prove_backup_failing(const Examination& seen);
 MaybeProof prove_no_member(const Examination& seen);
 MaybeProof prove_quorum_lost(const Examination& seen);
 MaybeProof prove_member_down(const Examination& seen);

@@ -60,8 +60,9 @@ MaybeProof prove_no_space_alarm(const Examination& seen) {
                "etcd has raised the alarm NOSPACE and accepts no writes",
                {sizes(seen)},
                "`kcluster etcd defrag`, then `kcluster etcd alarm disarm`; if that frees too "
-               "little, run first `kcluster etcd compact REVISION`; otherwise raise "
-               "--quota-backend-bytes (etcd.local.extraArgs) and find what fills it"};
+               "little, run first `kcluster etcd compact REVISION`; otherwise find what fills it, "
+               "and raise the quota with `kcluster reconfigure apply --set "
+               "etcd.local.extraArgs.quota-backend-bytes=BYTES`"};
 }
 
 MaybeProof prove_corrupt_alarm(const Examination& seen) {
@@ -73,6 +74,25 @@ MaybeProof prove_corrupt_alarm(const Examination& seen) {
       {},
       "remove the member and join its node again (`kcluster reset`, `kcluster join "
       "--control-plane`); for a single member restore a backup: `kcluster etcd restore FILE`"};
+}
+
+MaybeProof prove_emptied(const Examination& seen) {
+  if (!seen.etcd.emptied) return std::nullopt;
+  return Proof{"etcd",
+               "it has started without the cluster's data, so the cluster is empty",
+               {"it has none of the role bindings that init created"},
+               "if its data directory was moved or changed in etcd.yaml, put that back; otherwise "
+               "restore a backup from before that: `kcluster etcd restore FILE`"};
+}
+
+MaybeProof prove_backup_failing(const Examination& seen) {
+  if (seen.backup_fault.empty()) return std::nullopt;
+  return Proof{
+      "kcluster-etcd-backup.timer",
+      "it produces no backups",
+      {seen.backup_fault},
+      "see why: `journalctl -u kcluster-etcd-backup -n 20`; once that is corrected, take a "
+      "backup: `systemctl start kcluster-etcd-backup`"};
 }
 
 MaybeProof prove_no_member(const Examination& seen) {

@@ -7,6 +7,7 @@
 #include "kube/renamed_host.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
+#include "status/backup_timer.h"
 #include "status/components.h"
 
 namespace kcluster {
@@ -50,6 +51,7 @@ void look_at_machine(const ExamineEyes& eyes, Examination& seen) {
     seen.strays = examine_strays(eyes.files, seen.role, seen.unseen);
   if (const auto renamed = renamed_host(eyes.files, seen.machine.hostname))
     seen.renamed = {renamed->registered, renamed->what(), renamed->remedy()};
+  seen.backup_fault = backup_timer_fault(eyes.files, eyes.system, seen.now);
   seen.certificates = examine_certificates(eyes.files, seen.role);
 }
 

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "etcd/endpoint.h"
 #include "kube/pod_command.h"
+#include "kubernetes/paths.h"
 #include "observe/etcd.h"
 #include "observe/examine_parts.h"
 #include "status/time_left.h"
@@ -49,6 +50,19 @@ void look_at_speed(const ExamineEyes& eyes, const std::vector<std::string>& comm
                            (answer ? "status " + std::to_string(answer->status) : answer.why));
 }
 
+/// The kubelet gets its own certificate only from a cluster that init has set up, and such a
+/// cluster has kubeadm's role bindings.
+bool is_emptied(const ExamineEyes& eyes, EtcdAccess access) {
+  const auto kubeconfig = eyes.files.read(paths::kubelet_conf).value_or("");
+  if (kubeconfig.find("kubelet-client-current.pem") == kubeconfig.npos) return false;
+  const auto server = command_here("kube-apiserver", eyes.files);
+  const auto prefix = Path("/") / flag_value(server, "etcd-prefix").value_or("registry");
+  access.timeout = eyes.patience / 4;
+  const auto bindings = attempt(
+      [&] { return eyes.etcd(access)->count((prefix / "clusterrolebindings/kubeadm:").string()); });
+  return bindings && *bindings == 0;
+}
+
 void take_fault(const std::string& why, EtcdFindings& found) {
   found.etcd.silence = why;
   found.unseen.push_back("etcd: " + why);
@@ -68,6 +82,7 @@ void ask_members(const ExamineEyes& eyes, EtcdAccess access, EtcdFindings& found
     take_fault(health.why, found);
   }
   if (!health) return;
+  if (health->quorum().margin() >= 0) found.etcd.emptied = is_emptied(eyes, access);
   for (const auto& each : health->members)
     if (each.late) found.late.push_back({"etcd " + member_label(each.member), each.status.why});
 }

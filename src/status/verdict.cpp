@@ -46,6 +46,7 @@ Reasons degraded(const ClusterStatus& status, Time now) {
     if (!each.ready) why.push_back(each.name + " is not ready: " + each.why);
   if (!status.etcd_fault.empty()) why.push_back("etcd: " + status.etcd_fault);
   if (status.etcd) add_members(*status.etcd, why);
+  if (!status.backup_fault.empty()) why.push_back(status.backup_fault);
   for (const auto& each : status.certificates)
     if (Time(each.expires) <= now) why.push_back(each.file + " has expired");
   return why;

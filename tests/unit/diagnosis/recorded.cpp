@@ -285,6 +285,14 @@ const Recorded recorded[] = {
      }},
     {"etcd-data",
      [](auto& s) { let_exit(s, "etcd", "panic: failed to open database: invalid database"); }},
+    {"etcd-empty", [](auto& s) { s.etcd.emptied = true; }},
+    {"encryption-key",
+     [](auto& s) {
+       let_exit(s, "kube-apiserver",
+                "unable to transform key \"/registry/secrets/default/first\": identity transformer "
+                "tried to read encrypted data");
+     }},
+    {"backup-failing", [](auto& s) { s.backup_fault = "the last scheduled backup failed"; }},
     {"quorum-lost",
      [](auto& s) {
        s.etcd.health->members = {member(1, "node-1"), silent(2, "node-2"), silent(3, "node-3")};

@@ -1,0 +1,71 @@
+#include "status/backup_timer.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "base/attempt.h"
+#include "base/text.h"
+#include "host/rfc3339.h"
+#include "kubernetes/paths.h"
+#include "status/last_backup.h"
+
+namespace kcluster {
+namespace {
+
+constexpr std::chrono::hours kGrace{1};         // a run starts late by design, and takes its time
+constexpr std::chrono::minutes kAfterBoot{15};  // the timer makes up for missed runs meanwhile
+constexpr unsigned kJournalLines = 20;
+
+std::string last_error(const std::string& service, const System& system) {
+  const auto lines = attempt([&] { return system.journal(service, kJournalLines); });
+  std::string found;
+  for (const auto& line : lines.value.value_or(std::vector<std::string>{}))
+    if (const auto at = line.find("error: "); at != line.npos) found = line.substr(at + 5);
+  return found;
+}
+
+bool has_just_booted(const Files& files) {
+  const auto text = files.read("/proc/uptime").value_or("");
+  std::int64_t seconds = 0;
+  std::from_chars(text.data(), text.data() + text.size(), seconds);
+  return Seconds(seconds) < kAfterBoot;
+}
+
+std::string schedule_in(const std::string& timer) {
+  constexpr std::string_view kKey = "OnCalendar=";
+  for (const auto& line : split(timer, '\n'))
+    if (line.starts_with(kKey)) return line.substr(kKey.size());
+  return {};
+}
+
+/// systemd prints how far each run is from now: "2 days ago", or "5h left".
+bool has_missed_two_runs(const std::string& schedule, Time since, const System& system) {
+  const auto base = std::chrono::floor<Seconds>(since.time_since_epoch()).count();
+  const auto runs = system.ask({"systemd-analyze", "calendar", "--iterations=2",
+                                fmt::format("--base-time=@{}", base), "--", schedule});
+  return std::ranges::count_if(split(runs.out, '\n'),
+                               [](const std::string& line) { return line.ends_with(" ago"); }) == 2;
+}
+
+}  // namespace
+
+std::string backup_timer_fault(const Files& files, const System& system, Time now) {
+  const std::string name = etcd_backup_timer;
+  const auto unit = Path(paths::systemd_units) / (name + ".timer");
+  const auto installed = files.look(unit);
+  if (!installed || system.unit_file_state(name + ".timer") != "enabled") return {};
+  const auto last = attempt([&] { return last_backup(files); }).value.value_or(std::nullopt);
+  const auto good = last ? "the last good backup is from " + rfc3339(last->taken)
+                         : "there has been no good backup on this node";
+  if (system.ask({"systemctl", "is-failed", "--quiet", name + ".service"}).exit == 0)
+    return "the last scheduled backup failed" + last_error(name + ".service", system) + "; " + good;
+  const auto since = std::max(installed->modified, last ? last->taken : Time()) + kGrace;
+  const auto schedule = schedule_in(files.read(unit).value_or(""));
+  if (since > now || has_just_booted(files) || !has_missed_two_runs(schedule, since, system))
+    return {};
+  return "backups are scheduled " + schedule + ", but " + good;
+}
+
+}  // namespace kcluster
