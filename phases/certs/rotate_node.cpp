@@ -216,4 +216,15 @@ std::optional<std::string> lacks_serving_certificate(const Files& files, Time no
   return "its request is not approved yet; on a control plane: kcluster certs approve-serving";
 }
 
+void remember_ca(Files& files) {
+  const auto path = flag_value(component_command("kube-apiserver", files), "client-ca-file");
+  const auto present = path ? read_certificates(files, *path) : std::nullopt;
+  if (!present) return;
+  auto known = files.read(paths::previous_ca).value_or("");
+  for (const auto& each : *present)
+    if (known.find(each.pem()) == known.npos) known += each.pem();
+  files.make_dir(paths::state, 0700);
+  files.write(paths::previous_ca, known, {0600});
+}
+
 }  // namespace kcluster

@@ -44,4 +44,8 @@ void rotate_worker(const Rotation& rotation, const SignKubelet& sign, Files& fil
 /// setting.
 std::optional<std::string> lacks_serving_certificate(const Files& files, Time now);
 
+/// Adds this control plane's present CA to paths::previous_ca, so that a restore recognizes the
+/// backups that were taken with it.
+void remember_ca(Files& files);
+
 }  // namespace kcluster

@@ -1,6 +1,7 @@
 #include "phases/etcd/archive.h"
 
 #include <algorithm>
+#include <array>
 
 #include "archive/archive.h"
 #include "host/rfc3339.h"
@@ -83,13 +84,11 @@ bool is_stamp(std::string_view text) {
 }
 
 bool is_temp_of_backup(std::string_view name) {
-  for (const auto& [begin, end] : {archive_names, sealed_names, snapshot_names}) {
-    const auto head = "." + std::string(begin), tail = std::string(end) + ".kcluster";
-    if (name.size() > head.size() + tail.size() && name.starts_with(head) && name.ends_with(tail) &&
-        is_stamp(name.substr(head.size(), name.size() - head.size() - tail.size())))
-      return true;
-  }
-  return false;
+  constexpr std::string_view kEnd = ".kcluster";
+  if (!name.starts_with('.') || !name.substr(1).ends_with(kEnd)) return false;
+  name = name.substr(1, name.size() - 1 - kEnd.size());
+  return std::ranges::any_of(std::array{archive_names, sealed_names, snapshot_names},
+                             [&](const BackupNames& names) { return is_backup_name(names, name); });
 }
 
 }  // namespace
@@ -118,15 +117,24 @@ std::vector<Path> clear_left_backups(const Path& folder, Files& files) {
   return gone;
 }
 
-std::vector<Path> prune_backups(const Path& folder, const std::string& begin,
-                                const std::string& end, std::size_t keep, Files& files) {
-  std::vector<Path> made;
-  for (const auto& name : files.list(folder).value_or(std::vector<std::string>{}))
-    if (name.size() > begin.size() + end.size() && name.starts_with(begin) && name.ends_with(end))
-      made.push_back(folder / name);
-  made.resize(made.size() > keep ? made.size() - keep : 0);
-  for (const auto& path : made) files.remove(path);
-  return made;
+bool is_backup_name(const BackupNames& names, std::string_view name) {
+  const std::string_view begin = names.begin, end = names.end;
+  return name.size() > begin.size() + end.size() && name.starts_with(begin) &&
+         name.ends_with(end) &&
+         is_stamp(name.substr(begin.size(), name.size() - begin.size() - end.size()));
+}
+
+std::vector<Path> surplus_backups(const Path& newest, const BackupNames& names, std::size_t keep,
+                                  const Files& files) {
+  const auto folder = newest.parent_path();
+  std::vector<Path> others;
+  for (const auto& name : files.list(folder).value_or(std::vector<std::string>{})) {
+    if (!is_backup_name(names, name) || name == newest.filename()) continue;
+    const auto seen = files.look(folder / name);
+    if (seen && seen->kind == Stat::Kind::file) others.push_back(folder / name);
+  }
+  others.resize(others.size() >= keep ? others.size() + 1 - keep : 0);
+  return others;
 }
 
 }  // namespace kcluster

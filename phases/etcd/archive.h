@@ -45,9 +45,12 @@ std::string backup_name(const BackupNames& names, Time now);
 /// that nobody writes any more. Returns what is gone.
 std::vector<Path> clear_left_backups(const Path& folder, Files& files);
 
-/// Removes all but the newest `keep` of a folder's files whose names begin and end so; what lies
-/// between is a time that sorts. Returns what is gone.
-std::vector<Path> prune_backups(const Path& folder, const std::string& begin,
-                                const std::string& end, std::size_t keep, Files& files);
+/// Whether it is exactly such a name.
+bool is_backup_name(const BackupNames& names, std::string_view name);
+
+/// The backups beside the one that was just taken that exceed `keep`, oldest first. That one is
+/// never among them, whatever the clock said when the others were taken.
+std::vector<Path> surplus_backups(const Path& newest, const BackupNames& names, std::size_t keep,
+                                  const Files& files);
 
 }  // namespace kcluster

@@ -7,6 +7,7 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
+#include "etcd/hash.h"
 #include "etcd/refusal.h"
 #include "pki/digest.h"
 
@@ -50,8 +51,9 @@ enum class Compared { equal, compacted_meanwhile };
 Compared compare(const std::string& endpoint, const SnapshotReport& report, const Etcd& etcd) {
   const auto& ours = report.contents;
   try {
-    // a member without any key says that it is at revision 1
-    const auto theirs = etcd.hash_kv(endpoint, std::max<std::int64_t>(ours.revision, 1));
+    // A member without any key is at revision 1, and compaction may remove the newest deletion.
+    const auto revision = std::max<std::int64_t>({ours.revision, ours.compacted, 1});
+    const auto theirs = hash_at(etcd, endpoint, revision);
     if (theirs.compact_revision != ours.compacted) return Compared::compacted_meanwhile;
     if (theirs.hash == ours.hash_kv) return Compared::equal;
     throw Error(fmt::format("the snapshot from {} differs from the member's data: its HashKV at "

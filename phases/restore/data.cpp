@@ -4,10 +4,10 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "phases/etcd/identity.h"
+#include "phases/etcd/stored_data.h"
 #include "phases/rest.h"
 #include "phases/restore/notes.h"
 #include "phases/restore/table.h"
-#include "snapshot/resources.h"
 #include "snapshot/restore.h"
 
 namespace kcluster {
@@ -34,10 +34,13 @@ std::unique_ptr<FileBytes> database_of(const Path& member, const Files& files) {
   return bytes;
 }
 
-std::map<std::string, std::uint64_t> objects_in(const FileBytes& database) {
-  Damages damages;
-  const auto file = open_bolt(database, database.size(), damages);
-  return file ? count_resources(*file).by_prefix : std::map<std::string, std::uint64_t>{};
+/// A member's own file is whole once etcd has stopped; after a crash it may not be.
+Attempt<StoredData> data_set_aside(const EtcdRestorePlan& plan, const Files& files) {
+  return attempt([&] {
+    const auto database = database_of(plan.old, files);
+    require_sound(examine_database(*database), plan.old);
+    return read_stored_data(*database);
+  });
 }
 
 /// What was built, read back and held against all rules.
@@ -46,7 +49,9 @@ void read_back(const EtcdRestorePlan& plan, const Files& files, BuiltNote& note)
   const auto seen = examine_database(*database, plan.source->pace);
   require_sound(seen, "what was built");
   note.hash_kv = seen.contents.hash_kv;
-  note.objects = objects_in(*database);
+  auto data = read_stored_data(*database);
+  note.objects = std::move(data.objects);
+  note.forms = std::move(data.forms);
 }
 
 void require_that_snapshot(const EtcdRestorePlan& plan, const std::string& sha256, Files& files) {
@@ -101,18 +106,17 @@ void account_for_members(const EtcdRestorePlan& plan, const Files& files) {
 
 ObjectChanges object_changes(const EtcdRestorePlan& plan, const Files& files) {
   const auto built = read_built(plan.spec.id, files);
-  const auto before = attempt([&] {
-    const auto database = database_of(plan.old, files);
-    // a member's own file is whole once etcd has stopped; after a crash it may not be
-    require_sound(examine_database(*database), plan.old);
-    return objects_in(*database);
-  });
+  const auto before = data_set_aside(plan, files);
   ObjectChanges changes;
   if (!built || !before) return changes;
-  for (const auto& [kind, count] : *before) changes[kind].before = count;
+  for (const auto& [kind, count] : before->objects) changes[kind].before = count;
   for (const auto& [kind, count] : built->objects) changes[kind].now = count;
   std::erase_if(changes, [](const auto& each) { return each.second.before == each.second.now; });
   return changes;
+}
+
+std::set<std::string> forms_set_aside(const EtcdRestorePlan& plan, const Files& files) {
+  return data_set_aside(plan, files).value.value_or(StoredData{}).forms;
 }
 
 // bbolt holds flock(2) on its file as long as it has it open

@@ -2,32 +2,44 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
+#include "config/join.h"
+#include "host/memory_files.h"
+#include "host/mounts.h"
 #include "kubernetes/paths.h"
 #include "phases/etcd/archive.h"
 #include "pki/table.h"
+#include "plan/certs/kubeconfigs.h"
 
 namespace kcluster {
 namespace {
 
-bool lies_below(const Path& path, const char* folder) {
-  return path.string().starts_with(std::string(folder) + "/");
-}
-
 /// Of a node, or of a component on it: made anew for the new one.
-bool is_nodes_own(const Path& path) {
+bool is_nodes_own(const Path& path, const ClusterConfiguration& cluster) {
   auto stem = path;
   stem.replace_extension();
-  return std::any_of(certificate_table().begin(), certificate_table().end(), [&](const auto& row) {
-    return !row.authority.empty() && stem == Path(paths::pki) / row.file;
-  });
+  const auto is_leaf = [&](const CertificateRow& row) {
+    return !row.authority.empty() && stem == Path(cluster.certificates_dir) / row.file;
+  };
+  const auto is_kubeconfig = [&](const KubeconfigRow& row) {
+    return path == Path(paths::kubernetes) / row.file;
+  };
+  return lies_in(path, paths::manifests) || lies_in(path, paths::kubelet) ||
+         path == paths::bootstrap_kubelet_conf ||
+         std::ranges::any_of(kubeconfig_table(), is_kubeconfig) ||
+         std::ranges::any_of(certificate_table(), is_leaf);
 }
 
-bool is_clusters(const Path& path, const std::string& configuration) {
-  if (lies_below(path, paths::manifests) || lies_below(path, paths::kubelet)) return false;
-  if (!lies_below(path, paths::kubernetes))
-    return configuration.find(path.string()) != configuration.npos;
-  return path.extension() != ".conf" && !is_nodes_own(path);
+/// The directories whose files the control plane reads.
+std::vector<Path> directories_of(const ClusterConfiguration& cluster) {
+  std::vector<Path> all{paths::kubernetes, cluster.certificates_dir};
+  const ControlPlaneComponent& api_server = cluster.api_server;
+  for (const auto* component : {&api_server, &cluster.controller_manager, &cluster.scheduler})
+    for (const auto& volume : component->extra_volumes) all.emplace_back(volume.host_path);
+  for (auto& folder : all)
+    if (!folder.has_filename()) folder = folder.parent_path();
+  return all;
 }
 
 std::string text_of(const tar::Entry& entry, const FileBytes& bytes) {
@@ -56,9 +68,17 @@ std::optional<Path> archived_path(const tar::Entry& entry) {
 std::vector<const tar::Entry*> cluster_files(const ArchiveSeen& archive,
                                              const std::string& configuration) {
   std::vector<const tar::Entry*> found;
-  for (const auto& entry : archive.files)
-    if (const auto path = archived_path(entry); path && is_clusters(*path, configuration))
+  const auto stored =
+      attempt([&] { return load_stored_cluster(configuration, archive::configuration_name); });
+  const auto cluster = stored.value.value_or(ClusterConfiguration{});
+  const auto directories = directories_of(cluster);
+  for (const auto& entry : archive.files) {
+    const auto path = archived_path(entry);
+    if (!path || is_nodes_own(*path, cluster)) continue;
+    if (configuration.find(path->string()) != configuration.npos ||
+        std::ranges::any_of(directories, [&](const Path& each) { return lies_in(*path, each); }))
       found.push_back(&entry);
+  }
   return found;
 }
 
@@ -73,6 +93,14 @@ void put_cluster_files(const ArchiveSeen& archive, const FileBytes& bytes,
     if (files.write(path, text.reveal(), {entry->mode & 0777, Secrecy::secret}))
       tell(sink, {Event::Kind::did, path.string(), "restored"});
   }
+}
+
+std::shared_ptr<const Files> archived_files(const ArchiveSeen& archive, const FileBytes& bytes) {
+  auto files = std::make_shared<MemoryFiles>();
+  for (const auto& entry : archive.files)
+    if (const auto path = archived_path(entry))
+      files->write(*path, Secret(text_of(entry, bytes)).reveal(), {0600, Secrecy::secret});
+  return files;
 }
 
 std::string archived_text(const ArchiveSeen& archive, const FileBytes& bytes,

@@ -58,6 +58,7 @@ std::optional<BuiltNote> read_built(const std::string& id, const Files& files) {
       revision.get<std::int64_t>(), hash.get<std::uint32_t>(), texts(root, "/members"), {}};
   for (const auto& [kind, count] : value_in(root, "/objects").items())
     if (count.is_number_unsigned()) note.objects[kind] = count.get<std::uint64_t>();
+  for (const auto& form : texts(root, "/forms")) note.forms.insert(form);
   return note;
 }
 
@@ -67,7 +68,8 @@ void write_built(const std::string& id, const BuiltNote& note, Files& files) {
         {"revision", note.revision},
         {"hashKV", note.hash_kv},
         {"members", note.members},
-        {"objects", note.objects}},
+        {"objects", note.objects},
+        {"forms", note.forms}},
        files);
 }
 

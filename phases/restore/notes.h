@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ struct BuiltNote {
   std::uint32_t hash_kv = 0;                     ///< what a member has to answer at that revision
   std::vector<std::string> members;              ///< of the cluster whose snapshot it is
   std::map<std::string, std::uint64_t> objects;  ///< of each kind: "/registry/pods/" -> 12
+  std::set<std::string> forms = {};              ///< how they are encrypted (StoredData)
 };
 std::optional<BuiltNote> read_built(const std::string& id, const Files& files);
 void write_built(const std::string& id, const BuiltNote& note, Files& files);

@@ -4,6 +4,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "etcd/hash.h"
 #include "etcd/health.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/rest.h"
@@ -51,7 +52,7 @@ void prove_members(const EtcdRestorePlan& plan, const EtcdHealth& health) {
 void prove_data(const EtcdHealth& health, const BuiltNote& built, const Etcd& etcd) {
   for (const auto& each : health.members) {
     if (!each.status) continue;
-    const auto hash = etcd.hash_kv(each.endpoint, built.revision).hash;
+    const auto hash = hash_at(etcd, each.endpoint, built.revision).hash;
     if (hash != built.hash_kv)
       throw differs(fmt::format("HashKV of {} at revision {} is {}, not {}",
                                 member_label(each.member), built.revision, hash, built.hash_kv));

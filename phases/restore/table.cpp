@@ -5,6 +5,9 @@
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/table.h"
 #include "phases/rest.h"
+#include "phases/restore/keys.h"
+#include "phases/restore/notes.h"
+#include "phases/restore/publish.h"
 
 namespace kcluster {
 namespace {
@@ -41,20 +44,41 @@ void regain_virtual_ip(Ports& ports) {
               "; if the cluster has one: kcluster reconfigure endpoint --virtual-ip ADDRESS"});
 }
 
+std::set<std::string> forms_built(const EtcdRestorePlan& plan, const Files& files) {
+  return read_built(plan.spec.id, files).value_or(BuiltNote{}).forms;
+}
+
+const Files* archived(const EtcdRestorePlan& plan) {
+  return plan.source ? plan.source->archived.get() : nullptr;
+}
+
+void publish(const EtcdRestorePlan& plan, Ports& ports) {
+  auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+  publish_control_plane(plan.api, plan.spec.id, ports.files, api, ports.tell);
+}
+
 constexpr Part kNote{"note", "record the cluster's current state",
                      [](auto& p, auto& w) { note_before(p, w.files, w.http, w.tell); }};
 constexpr Part kBuild{"build", "verify the snapshot and build the new data",
                       [](auto& p, auto& w) { build_data(p, w.files); }};
 constexpr Part kMembers{"members", "check that no other member keeps running",
                         [](auto& p, auto& w) { account_for_members(p, w.files); }};
+constexpr Part kKeys{"keys", "check that the data can be decrypted", [](auto& p, auto& w) {
+                       require_keys(forms_built(p, w.files), archived(p), w.files);
+                     }};
+constexpr Part kOldKeys{"keys", "check that the old data can be decrypted", [](auto& p, auto& w) {
+                          require_keys(forms_set_aside(p, w.files), nullptr, w.files);
+                        }};
 constexpr Part kStop{"stop", "stop this node's control plane", take_off};
 constexpr Part kSwap{"swap", "move the old data aside and the new data into place",
                      [](auto& p, auto& w) {
                        require_unused(p, w.files, w.system);
+                       add_keys(forms_built(p, w.files), archived(p), w.files, w.tell);
                        swap_data(p, w.files);
                      }};
 constexpr Part kSwapBack{"swap", "move the old data back into place", [](auto& p, auto& w) {
                            require_unused(p, w.files, w.system);
+                           add_keys(forms_set_aside(p, w.files), nullptr, w.files, w.tell);
                            swap_data_back(p, w.files);
                          }};
 constexpr Part kStartEtcd{"etcd", "start etcd", [](auto& p, auto& w) {
@@ -67,6 +91,7 @@ constexpr Part kComponents{"control-plane", "start the rest of the control plane
                              start_components(p, w.files, Watching(p, w).eyes);
                              regain_virtual_ip(w);
                            }};
+constexpr Part kPublish{"publish", "publish the current CA and address in the cluster", publish};
 constexpr Part kTokens{
     "tokens", "delete bootstrap tokens restored from the backup",
     [](auto& p, auto& w) { remove_revived_tokens(p, w.files, w.http, w.clock, w.tell); }};
@@ -79,15 +104,15 @@ constexpr Part kWrites{"writes", "check which writes would be lost",
 constexpr Part kWritesHere{"writes", "check which writes would be lost",
                            [](auto& p, auto& w) { require_discard_at_rest(p, w.files); }};
 
-constexpr Part kRestore[] = {kNote,      kBuild, kMembers,    kStop,   kSwap,
-                             kStartEtcd, kProve, kComponents, kTokens, kNodes};
-constexpr Part kUndo[] = {kWrites, kStop, kSwapBack, kStartEtcd, kComponents};
+constexpr Part kRestore[] = {kNote,      kBuild, kMembers,    kKeys,    kStop,   kSwap,
+                             kStartEtcd, kProve, kComponents, kPublish, kTokens, kNodes};
+constexpr Part kUndo[] = {kWrites, kOldKeys, kStop, kSwapBack, kStartEtcd, kComponents, kPublish};
 // of several members: each table on every node, before the next on any
 constexpr Part kStopHere[] = {kNote, kStop};
-constexpr Part kBuildHere[] = {kBuild, kMembers, kSwap};
-constexpr Part kStartHere[] = {kStartEtcd, kProve, kComponents, kTokens, kNodes};
+constexpr Part kBuildHere[] = {kBuild, kMembers, kKeys, kSwap};
+constexpr Part kStartHere[] = {kStartEtcd, kProve, kComponents, kPublish, kTokens, kNodes};
 constexpr Part kSwapBackHere[] = {kWritesHere, kSwapBack};
-constexpr Part kStartOldHere[] = {kStartEtcd, kComponents};
+constexpr Part kStartOldHere[] = {kStartEtcd, kComponents, kPublish};
 
 }  // namespace
 

@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <set>
 #include <span>
 
 #include "base/event.h"
@@ -20,6 +21,7 @@ struct RestoreSource {
   const FileBytes& snapshot;
   Digest digest = Digest::required;
   Advance pace;
+  std::shared_ptr<const Files> archived = {};  ///< the node's files in an archive; null: none
 };
 
 /// A restore that this node has begun, from before its first step: `restore` run again goes on with
@@ -52,6 +54,9 @@ struct ObjectCount {
 using ObjectChanges = std::map<std::string, ObjectCount>;
 /// Between the data that were set aside and those that were built; empty when either is not known.
 ObjectChanges object_changes(const EtcdRestorePlan& plan, const Files& files);
+
+/// How the data that were set aside are encrypted; empty when they cannot be read.
+std::set<std::string> forms_set_aside(const EtcdRestorePlan& plan, const Files& files);
 
 /// Throws Error when an etcd still has the data open, one that is no static pod.
 void require_unused(const EtcdRestorePlan& plan, const Files& files, System& system);

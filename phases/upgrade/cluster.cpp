@@ -11,6 +11,7 @@
 #include "phases/reset/leave_etcd.h"
 #include "phases/upgrade/notes.h"
 #include "phases/upgrade/table.h"
+#include "plan/pods/mounts.h"
 
 namespace kcluster {
 namespace {
@@ -55,6 +56,7 @@ void back_up_before_upgrade(const UpgradePlan& plan, Files& files, const OpenEtc
     archive.file = backup.file;
     archive.files.assign(backup.files.begin(), backup.files.end());
     archive.about = backup.about;
+    archive.about["etcdVersion"] = member.status->version;
     archive.configuration = backup.configuration;
     save_archive({member.endpoint, *etcd}, archive, files, clock, {}, sink);
   }
@@ -66,7 +68,7 @@ std::vector<std::string> behind(const UpgradePlan& plan, const Client& api) {
   const auto pods = api.get(kServers).value_or(Json());
   for (const auto& pod : list_in(pods, "/items")) {
     const auto node = string_in(pod, "/spec/nodeName");
-    const auto version = image_tag(string_in(pod, "/spec/containers/0/image"));
+    const auto version = image_tag(pod_image(pod, "kube-apiserver"));
     if (node != plan.node && version != plan.spec.to) names.push_back(node);
   }
   std::sort(names.begin(), names.end());

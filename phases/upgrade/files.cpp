@@ -4,6 +4,7 @@
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
 #include "phases/certs/renew_certs.h"
+#include "phases/etcd/archive.h"
 #include "phases/upgrade/notes.h"
 #include "phases/upgrade/table.h"
 
@@ -11,10 +12,6 @@ namespace kcluster {
 namespace {
 
 constexpr std::size_t kKept = 3;
-
-bool is_backup(const std::string& name) {
-  return name.starts_with("before-") && name.ends_with(".tar");
-}
 
 }  // namespace
 
@@ -28,7 +25,7 @@ void localise_kubelet(const UpgradePlan& plan, Files& files) {
 
 void prune_backups(const UpgradePlan& plan, Files& files, const Tell& sink) {
   auto names = files.list(paths::upgrade).value_or(std::vector<std::string>{});
-  std::erase_if(names, [](const auto& name) { return !is_backup(name); });
+  std::erase_if(names, [](const auto& name) { return !is_backup_name({"before-", ".tar"}, name); });
   const auto begun = read_upgrade(files);
   std::sort(names.rbegin(), names.rend());  // they are named by when the upgrade began
   for (std::size_t i = kKept; i < names.size(); ++i) {

@@ -1,89 +1,151 @@
 #include "observe/backup.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "host/mounts.h"
 #include "kube/pod_command.h"
 #include "kubernetes/paths.h"
+#include "plan/pods/mounts.h"
+#include "plan/pods/static_pod.h"
 
 namespace kcluster {
 namespace {
 
 constexpr std::uint64_t kLargest = 16 << 20;  // bytes of one file; configurations are far smaller
+constexpr std::size_t kMostEntries = 2000;    // of one directory tree, likewise
+constexpr std::string_view kComponents[] = {"etcd", "kube-apiserver", "kube-controller-manager",
+                                            "kube-scheduler"};
 
 class Collect {
  public:
   explicit Collect(const Files& files) : files_(files) {}
 
+  /// What lies at the path, links followed; nullopt: nothing that can be read.
+  std::optional<Stat::Kind> kind(const Path& path) const {
+    const auto seen = look(path);
+    return seen ? std::optional(seen->kind) : std::nullopt;
+  }
+
   void file(const Path& path) {
-    const auto seen = files_.look(path);
-    if (seen && seen->kind == Stat::Kind::file && seen->size <= kLargest) found_.insert(path);
-    if (seen && seen->kind == Stat::Kind::link && linked(path)) found_.insert(path);
+    if (kind(path) == Stat::Kind::file) found_.insert(path.lexically_normal());
   }
 
   void tree(const Path& folder) {
-    for (const auto& name : files_.list(folder).value_or(std::vector<std::string>{})) {
-      const auto path = folder / name;
-      const auto seen = files_.look(path);
-      const bool is_folder = seen && seen->kind == Stat::Kind::folder;
-      is_folder ? tree(path) : file(path);
+    std::vector<Path> entries;
+    if (!walk(folder, {}, entries))
+      return lacks(fmt::format("{}: it has more than {} entries", folder.string(), kMostEntries));
+    for (const auto& path : entries) file(path);
+  }
+
+  void leave_out(const Path& path) { left_out_.push_back(path); }
+  void lacks(const std::string& what) { warnings_.insert("the backup lacks " + what); }
+
+  void finish(BackupSeen& seen) {
+    for (const auto& path : found_) {
+      if (is_left_out(path)) continue;
+      if (look(path).value_or(Stat{}).size <= kLargest)
+        seen.files.push_back(path);
+      else
+        lacks(fmt::format("{}: it is larger than {} MiB", path.string(), kLargest >> 20));
     }
+    seen.warnings.assign(warnings_.begin(), warnings_.end());
   }
-
-  void forget(const Path& folder) {
-    const auto start = folder.string() + "/";
-    std::erase_if(found_, [&](const Path& path) { return path.string().starts_with(start); });
-  }
-
-  std::vector<Path> all() const { return {found_.begin(), found_.end()}; }
 
  private:
-  // a link is as good as what it leads to
-  bool linked(const Path& path) const {
-    const auto target = attempt([&] { return files_.open(path); });
-    return target && *target && (*target)->size() <= kLargest;
+  std::optional<Stat> look(const Path& path) const {
+    const auto seen = attempt([&] { return files_.look(files_.resolved(path)); });
+    return seen && *seen && (*seen)->kind != Stat::Kind::link ? *seen : std::nullopt;
+  }
+
+  bool is_left_out(const Path& path) const {
+    return std::ranges::any_of(left_out_, [&](const Path& each) { return lies_in(path, each); });
+  }
+
+  /// False when the tree is too large. `above`: the directories on the way, to end loops of links.
+  bool walk(const Path& folder, std::set<Path> above, std::vector<Path>& entries) const {
+    if (is_left_out(folder) || !above.insert(files_.resolved(folder)).second) return true;
+    for (const auto& name : files_.list(folder).value_or(std::vector<std::string>{})) {
+      entries.push_back(folder / name);
+      if (entries.size() > kMostEntries) return false;
+      if (kind(folder / name) == Stat::Kind::folder && !walk(folder / name, above, entries))
+        return false;
+    }
+    return true;
   }
 
   const Files& files_;
   std::set<Path> found_;
+  std::vector<Path> left_out_;
+  std::set<std::string> warnings_;
 };
 
-void take_words(const Json& words, Collect& collect) {
-  for (const auto& word : words) {
-    if (!word.is_string()) continue;
-    const auto text = word.get<std::string>();
-    const auto equals = text.find("=/");
-    if (text.starts_with("--") && equals != text.npos) collect.file(text.substr(equals + 1));
+bool is_component(const std::string& name) { return std::ranges::count(kComponents, name) > 0; }
+
+bool is_log(const std::string& flag) { return flag.ends_with("log-path") || flag == "log-file"; }
+
+bool is_trust_store(const Path& folder) {
+  return folder == "/etc/ssl/certs" || std::ranges::count(trust_folder_candidates(), folder) > 0;
+}
+
+void take_flags(const Json& pod, const std::string& container, Collect& collect) {
+  for (const auto& [name, value] :
+       flags_of(pod_command(pod, container).value_or(std::vector<std::string>{}))) {
+    if (!value.starts_with('/')) continue;
+    const auto mounted = host_path(pod, container, value);
+    const auto& path = mounted.empty() ? value : mounted;
+    if (is_log(name))
+      collect.leave_out(path);
+    else if (collect.kind(path))
+      collect.file(path);
+    else if (!mounted.empty() && is_component(container) && !name.ends_with("-dir"))
+      collect.lacks(
+          fmt::format("{}: {} names it with --{}, but it does not exist", path, container, name));
+  }
+}
+
+/// They hold what no flag names, such as the key of a CA or the kubeconfig of a webhook.
+void take_directories(const Json& pod, const Json& container, Collect& collect) {
+  const auto name = string_in(container, "/name");
+  for (const auto& mount : list_in(container, "/volumeMounts")) {
+    const Path folder = host_path(pod, name, string_in(mount, "/mountPath"));
+    if (value_in(mount, "/readOnly") == true && !folder.empty() && !is_trust_store(folder) &&
+        collect.kind(folder) == Stat::Kind::folder)
+      collect.tree(folder);
   }
 }
 
 void take_pod(const Json& pod, Collect& collect, BackupSeen& seen) {
   for (const auto& container : list_in(pod, "/spec/containers")) {
-    const auto image = string_in(container, "/image");
+    const auto name = string_in(container, "/name"), image = string_in(container, "/image");
     if (!image.empty()) seen.images.push_back(image);
-    take_words(list_in(container, "/command"), collect);
-    take_words(list_in(container, "/args"), collect);
+    take_flags(pod, name, collect);
+    if (is_component(name)) take_directories(pod, container, collect);
   }
   for (const auto& volume : list_in(pod, "/spec/volumes"))
-    collect.file(string_in(volume, "/hostPath/path"));
+    if (const auto path = string_in(volume, "/hostPath/path"); !path.empty()) collect.file(path);
 }
 
+/// As the kubelet reads them: no directories, no hidden files, and the first document of each.
 void take_manifests(const Files& files, Collect& collect, BackupSeen& seen) {
-  const Path folder(paths::manifests);
-  for (const auto& name : files.list(folder).value_or(std::vector<std::string>{})) {
-    const auto text = name.front() == '.' ? std::nullopt : files.read(folder / name);
-    if (!text) continue;
-    const auto documents = attempt([&] { return read_yaml(*text, (folder / name).string()); });
-    if (!documents) {
-      seen.warnings.push_back("missing files were left out: " + documents.why);
+  for (const auto& name : files.list(paths::manifests).value_or(std::vector<std::string>{})) {
+    const auto path = Path(paths::manifests) / name;
+    if (name.starts_with('.') || collect.kind(path) != Stat::Kind::file) continue;
+    const auto pod = attempt([&] {
+      return first_mapping(files.read(path).value_or(""), path.string()).value_or(Json());
+    });
+    if (!pod) {
+      collect.lacks("the files that a manifest names, because it cannot be read: " + pod.why);
       continue;
     }
-    for (const auto& document : *documents) take_pod(document.root, collect, seen);
-    if (name == "kube-apiserver.yaml" && !seen.images.empty())
-      seen.kubernetes_version = image_tag(seen.images.back());
+    take_pod(*pod, collect, seen);
+    if (name == "kube-apiserver.yaml")
+      seen.kubernetes_version = image_tag(pod_image(*pod, "kube-apiserver"));
   }
 }
 
@@ -100,17 +162,27 @@ void warn_of_kms(const Files& files, BackupSeen& seen) {
 
 }  // namespace
 
+Json BackupSeen::about() const {
+  Json made{{"kubernetesVersion", kubernetes_version}, {"images", images}};
+  if (!warnings.empty()) made["warnings"] = warnings;
+  return made;
+}
+
 BackupSeen observe_backup(const Files& files) {
   BackupSeen seen;
   Collect collect(files);
   const Path kubernetes(paths::kubernetes);
-  collect.tree(kubernetes);
-  collect.forget(kubernetes / "tmp");
+  collect.leave_out(kubernetes / "tmp");
+  for (const auto& name : files.list(kubernetes).value_or(std::vector<std::string>{}))
+    if (collect.kind(kubernetes / name) == Stat::Kind::folder)
+      collect.tree(kubernetes / name);
+    else
+      collect.file(kubernetes / name);
   for (const char* path :
        {paths::kubelet_config, paths::kubelet_instance_config, paths::kubelet_flags})
     collect.file(path);
   take_manifests(files, collect, seen);
-  seen.files = collect.all();
+  collect.finish(seen);
   warn_of_kms(files, seen);
   return seen;
 }

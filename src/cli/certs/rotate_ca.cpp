@@ -152,6 +152,7 @@ class RotateCa {
 
   void change_node(const NodeChange& change) {
     supersede_upgrade(node_.command(), ports_.files);
+    if (member_.control_plane) remember_ca(ports_.files);
     if (!change.empty()) apply_change({change}, node_);
     forget_change(
         ports_.files);  // it holds the previous keys, and only --rollback may undo a stage

@@ -24,11 +24,6 @@
 namespace kcluster {
 namespace {
 
-BackupNames names_of(const BackupOptions& options) {
-  if (options.snapshot_only) return snapshot_names;
-  return options.encrypt ? sealed_names : archive_names;
-}
-
 void check(const BackupOptions& options) {
   const bool has_source = !options.seal.key_file.empty() || options.seal.passphrase_fd >= 0;
   if (has_source && !options.encrypt)
@@ -72,23 +67,19 @@ ArchivePlan plan_of(const Path& file, const EtcdHealth& health, Ports& ports) {
   ArchivePlan plan;
   plan.file = file;
   plan.files = std::move(seen.files);
-  plan.about = {{"kubernetesVersion", seen.kubernetes_version},
-                {"etcdVersion", version},
-                {"images", seen.images},
-                {"members", members_result(members).value}};
+  plan.about = seen.about();
+  plan.about.update({{"etcdVersion", version}, {"members", members_result(members).value}});
   plan.configuration = configuration_if_told(ports);
   return plan;
 }
 
 SnapshotReport save(const BackupOptions& options, const Path& file, const BackupFrom& from,
-                    const EtcdHealth& health, Node& node) {
+                    const EtcdHealth& health, const SealSource* seal, Node& node) {
   auto& ports = node.ports();
   const auto pace = told_advance("backup", ports.tell, node.stop());
   if (options.snapshot_only) return save_snapshot(from, file, ports.files, pace, ports.tell);
-  std::optional<SealSource> seal;
-  if (options.encrypt) seal = read_seal_source(options.seal, Ask::twice, ports.files, node.stop());
   auto plan = plan_of(file, health, ports);
-  plan.seal = seal ? &*seal : nullptr;
+  plan.seal = seal;
   const auto saved = save_archive(from, plan, ports.files, ports.clock, pace, ports.tell);
   if (!seal)
     tell(ports.tell, {Event::Kind::warning, file.string(),
@@ -122,14 +113,18 @@ void run(const Globals& globals, const BackupOptions& options) {
     ports.report.results.push_back(rehearsal(member, target.file));
     return print_results(ports.report, globals.output);
   }
+  std::optional<SealSource> source;
+  if (options.encrypt)
+    source = read_seal_source(options.seal, Ask::twice, ports.files, node.stop());
+  const auto* seal = source ? &*source : nullptr;
   if (target.folder) clear_left_backups(*target.folder, ports.files);
   tell(ports.tell,
        {Event::Kind::began, "backup", "the database of " + member_label(member.member)});
-  const auto saved = save(options, target.file, {member.endpoint, *etcd}, health, node);
+  const auto saved = save(options, target.file, {member.endpoint, *etcd}, health, seal, node);
   tell(ports.tell, {Event::Kind::ended, "backup", "saved and verified"});
   note(saved, target.file, node);
   ports.report.results.push_back(snapshot_result(saved, target.file.string()));
-  prune_target(options, target, ports);
+  prune_target(options, target, seal, ports);
   print_results(ports.report, globals.output);
 }
 
@@ -137,25 +132,13 @@ void run(const Globals& globals, const BackupOptions& options) {
 
 BackupTarget backup_target(const BackupOptions& options, const Files& files, Time now) {
   const Path path = absolute(options.place);
-  const auto seen = files.look(path);
+  const auto seen = files.look(files.resolved(path));
   const bool is_folder = !path.has_filename() || (seen && seen->kind == Stat::Kind::folder);
   if (!is_folder && options.keep)
     throw Error(fmt::format("{} is not a directory", path.string()), "--keep needs a directory",
                 Exit::usage);
   if (!is_folder) return {path, std::nullopt};
-  return {path / backup_name(names_of(options), now), path};
-}
-
-void prune_target(const BackupOptions& options, const BackupTarget& target, Ports& ports) {
-  if (!options.keep || !target.folder) return;
-  const auto [begin, end] = names_of(options);
-  Json gone = Json::array();
-  std::string words;
-  for (const auto& path : prune_backups(*target.folder, begin, end, options.keep, ports.files)) {
-    gone.push_back(path.string());
-    words += fmt::format("removed {}\n", path.string());
-  }
-  if (!gone.empty()) ports.report.results.push_back({"pruned", std::move(gone), words});
+  return {path / backup_name(options.names(), now), path};
 }
 
 void add_etcd_backup(CLI::App& etcd, Session& session) {

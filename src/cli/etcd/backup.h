@@ -1,6 +1,7 @@
 #pragma once
 #include "cli/etcd/seal_source.h"
 #include "cli/etcd/snapshot.h"
+#include "phases/etcd/archive.h"
 #include "workflow/ports.h"
 
 namespace kcluster {
@@ -14,6 +15,11 @@ struct BackupOptions {
   std::string schedule = "daily";
   std::size_t keep = 0;
   SealOptions seal;
+
+  BackupNames names() const {
+    if (snapshot_only) return snapshot_names;
+    return encrypt ? sealed_names : archive_names;
+  }
 };
 
 struct BackupTarget {
@@ -22,8 +28,10 @@ struct BackupTarget {
 };
 
 BackupTarget backup_target(const BackupOptions& options, const Files& files, Time now);
-/// --keep; reports what it removes.
-void prune_target(const BackupOptions& options, const BackupTarget& target, Ports& ports);
+/// --keep; reports what it removes. Removes nothing, with a warning, when the new backup does not
+/// continue an older one: that may then be the last copy of the data.
+void prune_target(const BackupOptions& options, const BackupTarget& target, const SealSource* seal,
+                  Ports& ports);
 
 /// --install-timer and --remove-timer; false: neither was asked for.
 bool settle_backup_timer(const Globals& globals, const BackupOptions& options);

@@ -3,9 +3,12 @@
 #include <CLI/App.hpp>
 
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "cli/etcd/open_backup.h"
 #include "phases/etcd/archive.h"
+#include "phases/restore/files.h"
+#include "report/template.h"
 
 namespace kcluster {
 
@@ -23,6 +26,25 @@ BackupFile::BackupFile(const BackupChoice& choice, Node& node, const Advance& pa
   unseal(choice, node);
   snapshot_ = &bytes();
   if (is_archive(bytes())) open_archive(pace);
+}
+
+BackupFile::BackupFile(const Path& path, const SealSource* seal, const Files& files)
+    : name_(path.string()), file_(files.open(path)) {
+  if (!file_) throw Error("there is no file " + name_);
+  if (seal && sealed_kind(*file_)) unsealed_ = std::make_unique<SealedBytes>(*file_, *seal);
+  snapshot_ = &bytes();
+  if (is_archive(bytes())) open_archive({});
+}
+
+RestoreSource BackupFile::source(const Advance& pace) const {
+  return {snapshot(), digest_, pace, archive_ ? archived_files(*archive_, bytes()) : nullptr};
+}
+
+void BackupFile::warn_of_gaps(const Tell& sink) const {
+  if (!archive_) return;
+  if (archive_->files.size() == 1) tell(sink, {Event::Kind::warning, name_, only_snapshot_reason});
+  for (const auto& warning : list_in(archive_->manifest, "/warnings"))
+    tell(sink, {Event::Kind::warning, name_, "when it was taken: " + json_text(warning)});
 }
 
 void BackupFile::unseal(const BackupChoice& choice, Node& node) {

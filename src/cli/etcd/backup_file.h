@@ -6,6 +6,7 @@
 #include "archive/archive.h"
 #include "cli/etcd/seal_source.h"
 #include "cli/node.h"
+#include "phases/restore/table.h"
 #include "snapshot/verify.h"
 
 namespace kcluster {
@@ -24,12 +25,18 @@ void add_backup_choice(CLI::App& command, BackupChoice& choice);
 class BackupFile {
  public:
   BackupFile(const BackupChoice& choice, Node& node, const Advance& pace);
+  /// One of those that `etcd backup` wrote, with the key that is at hand.
+  BackupFile(const Path& path, const SealSource* seal, const Files& files);
 
   const std::string& name() const { return name_; }  ///< absolute
   const std::optional<ArchiveSeen>& archive() const { return archive_; }
   const FileBytes& snapshot() const { return *snapshot_; }
   Digest digest() const { return digest_; }
   const FileBytes& bytes() const { return unsealed_ ? *unsealed_ : *file_; }
+  /// For a restore; this object must outlive it.
+  RestoreSource source(const Advance& pace) const;
+  /// Tells what an archive says that it lacks.
+  void warn_of_gaps(const Tell& tell) const;
 
  private:
   void unseal(const BackupChoice& choice, Node& node);
@@ -41,6 +48,10 @@ class BackupFile {
   const FileBytes* snapshot_ = nullptr;
   Digest digest_ = Digest::required;
 };
+
+inline constexpr const char* only_snapshot_reason =
+    "it contains only etcd's snapshot, without keys or configuration: it was taken on a machine "
+    "that is no control plane, or by an upgrade with a kcluster from before 2026-12-26";
 
 /// SHA-256 of the snapshot's database in hex: as it says itself at its end, else computed.
 std::string snapshot_identity(const FileBytes& snapshot);

@@ -33,7 +33,8 @@ std::vector<std::string> timer_command(const BackupOptions& options, const std::
 }
 
 void install(const BackupOptions& options, Ports& ports) {
-  const auto seen = ports.files.look(std::filesystem::absolute(options.place).lexically_normal());
+  const auto place = std::filesystem::absolute(options.place).lexically_normal();
+  const auto seen = ports.files.look(ports.files.resolved(place));
   if (!seen || seen->kind != Stat::Kind::folder)
     throw Error(fmt::format("{} is not a directory", options.place),
                 "specify the directory for the backups", Exit::usage);

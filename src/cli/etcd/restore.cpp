@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
 
+#include "base/attempt.h"
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "cli/advance.h"
 #include "cli/confirm.h"
@@ -11,12 +13,16 @@
 #include "cli/output.h"
 #include "cli/tables.h"
 #include "host/random.h"
+#include "kube/pod_command.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd_restore.h"
 #include "phases/etcd/archive.h"
+#include "phases/etcd/stored_data.h"
 #include "phases/rest.h"
-#include "phases/restore/files.h"
+#include "phases/restore/keys.h"
 #include "phases/restore/notes.h"
+#include "pki/certificate.h"
+#include "status/health_probes.h"
 #include "workflow/transact.h"
 
 namespace kcluster {
@@ -55,37 +61,42 @@ void ask(const RestoreOptions& options, const EtcdRestorePlan& plan, const std::
   confirm("Are you sure you want to proceed?", "--force", stop);
 }
 
-/// Its data would be unreadable under another authority's names and keys.
-void refuse_another_cluster(const RestoreOptions& options, const BackupFile& backup,
-                            const Files& files) {
-  if (!backup.archive() || options.choices.another_cluster) return;
-  const auto path = std::string(paths::pki) + "/ca.crt";
-  const auto theirs =
-      archived_text(*backup.archive(), backup.bytes(), archive::files_folder + path);
-  const auto ours = files.read(path);
-  if (theirs.empty() || !ours || trim(*ours) == trim(theirs)) return;
-  throw Error(backup.name() + " is from another cluster: its CA is not " + path,
-              "restore it on a new machine with --pki, or replace this cluster's data with "
-              "--another-cluster");
+/// Whether the archive's CA is this node's, or was before a rotation.
+bool has_known_ca(const Files& archived, const Files& files) {
+  const auto named = attempt(
+      [&] { return flag_value(component_command("kube-apiserver", archived), "client-ca-file"); });
+  const auto path = named && *named ? **named : std::string(paths::pki) + "/ca.crt";
+  const auto theirs = archived.read(path), ours = files.read(path);
+  if (!theirs || !ours || trim(*theirs) == trim(*ours)) return true;
+  const auto known = *ours + files.read(paths::previous_ca).value_or("");
+  const auto shared = attempt([&] {
+    return std::ranges::any_of(Certificate::parse(*theirs, path), [&](const Certificate& each) {
+      return known.find(each.pem()) != known.npos;
+    });
+  });
+  return shared && *shared;
 }
 
-/// Of a dry run: the new data are not built, the rest is looked at as ever.
-void rehearse(const EtcdRestorePlan& plan, const BackupFile& backup, const Globals& globals,
-              Ports& ports) {
-  const auto seen = examine_snapshot(backup.snapshot(), backup.digest());
-  require_sound(seen, backup.name());
-  std::string words = fmt::format(
-      "would restore {} ({} keys, revision {}) as the member {}\nand keep the current data in {}\n",
-      plan.file, seen.contents.keys, seen.contents.revision, plan.name, plan.old);
-  for (const auto& row : restore_table())
-    words += fmt::format("  {:<16}{}\n", row.name, row.summary);
-  ports.report.results.push_back({"wouldRestore",
-                                  {{"file", plan.file},
-                                   {"revision", seen.contents.revision},
-                                   {"member", plan.name},
-                                   {"setAside", plan.old}},
-                                  words});
-  print_results(ports.report, globals.output);
+/// For a CA that was replaced by hand, or before kcluster recorded the previous one.
+bool is_of_running_cluster(const EtcdRestorePlan& plan, const Ports& ports) {
+  const auto same = attempt([&] {
+    const Client api(ports.http(local_endpoint(plan.api, paths::admin_conf, ports.files)));
+    const auto live = api.get("/api/v1/namespaces/kube-system").value_or(Json());
+    require_sound(examine_snapshot(plan.source->snapshot, plan.source->digest), plan.file);
+    const auto cluster = read_stored_data(plan.source->snapshot).cluster;
+    return !cluster.empty() && cluster == string_in(live, "/metadata/uid");
+  });
+  return same && *same;
+}
+
+void refuse_another_cluster(const EtcdRestorePlan& plan, const Ports& ports) {
+  const auto& archived = plan.source->archived;
+  if (!archived || plan.another_cluster || has_known_ca(*archived, ports.files) ||
+      is_of_running_cluster(plan, ports))
+    return;
+  throw Error(plan.file + " is from another cluster: its CA is not this node's, and never was",
+              "restore it on a new machine with --pki, or replace this cluster's data with "
+              "--another-cluster");
 }
 
 void run_rows(Rows rows, const EtcdRestorePlan& plan, Ports& ports, std::stop_token stop) {
@@ -103,12 +114,20 @@ void restore_here(const Globals& globals, const RestoreOptions& options) {
   auto& ports = node.ports();
   const auto pace = told_advance("restore", ports.tell, node.stop());
   const BackupFile backup(options.backup, node, pace);
-  const RestoreSource source{backup.snapshot(), backup.digest(), pace};
+  const auto source = backup.source(pace);
   if (!options.dry_run) node.hold();
   const auto settled = settle_restore(options, backup, source, ports);
-  if (options.dry_run) return rehearse(settled.plan, backup, globals, ports);
-  ask(options, settled.plan, node.stop());
-  restore_settled(settled, node);
+  if (options.dry_run) {
+    const auto seen = examine_for_restore(source, backup.name(), ports.files);
+    auto result = would_restore(settled.plan, seen);
+    result.words += "and keep the current data in " + settled.plan.old + "\n";
+    for (const auto& row : restore_table())
+      result.words += fmt::format("  {:<16}{}\n", row.name, row.summary);
+    ports.report.results.push_back(std::move(result));
+  } else {
+    ask(options, settled.plan, node.stop());
+    restore_settled(settled, node);
+  }
   print_results(ports.report, globals.output);
 }
 
@@ -150,6 +169,25 @@ void run(const Globals& globals, const RestoreOptions& options) {
 
 }  // namespace
 
+SnapshotReport examine_for_restore(const RestoreSource& source, const std::string& name,
+                                   const Files& files) {
+  auto seen = examine_snapshot(source.snapshot, source.digest, source.pace);
+  require_sound(seen, name);
+  require_keys(read_stored_data(source.snapshot).forms, source.archived.get(), files);
+  return seen;
+}
+
+Result would_restore(const EtcdRestorePlan& plan, const SnapshotReport& snapshot) {
+  const auto& contents = snapshot.contents;
+  return {"wouldRestore",
+          {{"file", plan.file},
+           {"revision", contents.revision},
+           {"member", plan.name},
+           {"setAside", plan.old}},
+          fmt::format("would restore {} ({} keys, revision {}) as the member {}\n", plan.file,
+                      contents.keys, contents.revision, plan.name)};
+}
+
 SettledRestore settle_restore(const RestoreOptions& options, const BackupFile& backup,
                               const RestoreSource& source, const Ports& ports) {
   const auto seen = observe_restore(ports.files, ports.system, ports.etcd);
@@ -158,7 +196,7 @@ SettledRestore settle_restore(const RestoreOptions& options, const BackupFile& b
   settled.plan.file = backup.name();
   settled.plan.source = &source;
   refuse_others(seen, settled.plan);
-  refuse_another_cluster(options, backup, ports.files);
+  refuse_another_cluster(settled.plan, ports);
   return settled;
 }
 
@@ -240,11 +278,13 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
                     "keep bootstrap tokens restored from the backup");
   add_pki(*command, *options);
   command->add_flag("-f,--force", options->force, "do not prompt");
-  command->add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
+  auto* dry_run =
+      command->add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
   command->footer(phase_list<EtcdRestorePlan>(restore_table()));
   add_output(*command, session.globals);
   add_restore_plan(*command, session);
   add_restore_barriers(*command, session);
+  for (auto* step : command->get_subcommands({})) step->excludes(dry_run);  // they have no dry run
   runs(*command, session, [&session, options] { run(session.globals, *options); });
 }
 

@@ -30,6 +30,12 @@ std::int64_t bump_of(std::optional<std::int64_t> wanted, Time now);
 /// Of a new etcd cluster: nobody who holds an old one can join it by chance.
 std::string fresh_cluster_token();
 
+/// Verifies the snapshot, and throws Error unless the node with these files could decrypt its data.
+SnapshotReport examine_for_restore(const RestoreSource& source, const std::string& name,
+                                   const Files& files);
+/// The result of a dry run.
+Result would_restore(const EtcdRestorePlan& plan, const SnapshotReport& snapshot);
+
 /// The restore of that backup onto this node's one member: the one that was cut off, or a new one.
 /// Throws Error (usage) where etcd has other members, too, or the backup is of another cluster.
 struct SettledRestore {

@@ -152,7 +152,7 @@ void run_build(const Globals& globals, const BarrierOptions& options) {
   std::optional<RestoreSource> source;
   if (!options.undo) {
     backup.emplace(options.backup, part.node(), pace);
-    source.emplace(RestoreSource{backup->snapshot(), backup->digest(), pace});
+    source.emplace(backup->source(pace));
     part.name_file(backup->name());
     part.plan().source = &*source;
   }

@@ -2,18 +2,22 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/yaml.h"
 #include "cli/advance.h"
+#include "cli/etcd/archived_cluster.h"
 #include "cli/etcd/restore.h"
 #include "cli/init/command.h"
 #include "cli/output.h"
+#include "config/print.h"
 #include "kube/client.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
-#include "phases/etcd/archive.h"
 #include "phases/restore/files.h"
 #include "phases/restore/notes.h"
+#include "phases/restore/publish.h"
+#include "plan/reconfigure/change.h"
 #include "preflight/words.h"
 
 namespace kcluster {
@@ -70,20 +74,33 @@ BegunRestore begin(const RestoreOptions& options, const BackupFile& backup, cons
   return {begin_restore(options, backup, seen, ports.clock), backup.name()};
 }
 
+/// Writes the cluster's files and init's configuration. Where that names the address of the
+/// archived node, as the endpoint for example, it gets this node's.
+Prepared prepare_node(const RestoreOptions& options, const BackupFile& backup, const Config& old,
+                      const Files& archived, Ports& ports) {
+  const auto cluster = write_yaml(cluster_configuration_json(old.cluster));
+  const auto kubelet = archived.read(paths::kubelet_config).value_or("");
+  put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
+  write_configuration(options, cluster, kubelet, ports.files);
+  Ports quiet = ports;
+  quiet.tell = {};  // the second look tells the warnings
+  const auto& from = old.init.local_api.advertise_address;
+  const auto to = prepare_init(init_options(options), Scope::part, quiet)
+                      .settled.init.local_api.advertise_address;
+  if (!from.empty())
+    write_configuration(options, replace_address(cluster, from, to),
+                        replace_address(kubelet, from, to), ports.files);
+  auto prepared = prepare_init(init_options(options), Scope::whole, ports);
+  // what lies there by then are the data that were just restored
+  prepared.plan.preflight.ignored.push_back(named("DirAvailable", prepared.plan.etcd.data_dir));
+  return prepared;
+}
+
 /// The machine is new, so nothing is set aside: what was built is the first that lies there.
-void place_data(const RestoreOptions& options, const BackupFile& backup, const Prepared& prepared,
-                Node& node) {
-  auto& ports = node.ports();
-  const auto seen = as_planned(prepared);
-  const auto begun = begin(options, backup, seen, ports);
-  auto plan = plan_restore(begun.spec, seen, options.choices);
-  const RestoreSource source{backup.snapshot(), backup.digest(),
-                             told_advance("restore", ports.tell, node.stop())};
-  plan.file = backup.name();
-  plan.source = &source;
-  write_begun_restore(begun, ports.files);
-  build_data(plan, ports.files);
-  swap_data(plan, ports.files);
+void place_data(const BegunRestore& begun, const EtcdRestorePlan& plan, Files& files) {
+  write_begun_restore(begun, files);
+  build_data(plan, files);
+  swap_data(plan, files);
 }
 
 /// The burnt down nodes are still listed.
@@ -106,32 +123,34 @@ Result what_is_left(const Prepared& prepared, const Ports& ports) {
 }  // namespace
 
 void restore_with_pki(const Globals& globals, const RestoreOptions& options) {
-  Node node(globals, Node::Effects::real);
+  Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
   auto& ports = node.ports();
   require_new_machine(ports.files);
-  const BackupFile backup(options.backup, node, told_advance("verify", ports.tell, node.stop()));
-  if (!backup.archive())
-    throw Error(backup.name() + " is a plain snapshot, which contains no keys",
-                "--pki needs an archive created by `kcluster etcd backup`", Exit::usage);
-  const auto text = [&](const std::string& name) {
-    return archived_text(*backup.archive(), backup.bytes(), name);
-  };
-  const auto cluster = text(archive::configuration_name);
-  if (cluster.empty())
-    throw Error(
-        "the archive has no ClusterConfiguration: the API server was down when it was created",
-        "restore its files by hand and run kcluster init on them", Exit::usage);
+  const auto pace = told_advance("verify", ports.tell, node.stop());
+  const BackupFile backup(options.backup, node, pace);
+  auto source = backup.source(pace);
+  const auto old = archived_configuration(backup, source.archived.get(), ports);
+  backup.warn_of_gaps(ports.tell);
+  const auto snapshot = examine_for_restore(source, backup.name(), *source.archived);
   node.hold();
-  put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
-  write_configuration(options, cluster,
-                      text(archive::files_folder + std::string(paths::kubelet_config)),
-                      ports.files);
-  const auto init = init_options(options);
-  auto prepared = prepare_init(init, Scope::whole, ports);
-  // what lies there by then are the data that were just restored
-  prepared.plan.preflight.ignored.push_back(named("DirAvailable", prepared.plan.etcd.data_dir));
-  place_data(options, backup, prepared, node);
-  run_whole(prepared, init, ports, node.stop(), [&] {
+  const auto prepared = prepare_node(options, backup, old, *source.archived, ports);
+  const auto seen = as_planned(prepared);
+  const auto begun = begin(options, backup, seen, ports);
+  auto plan = plan_restore(begun.spec, seen, options.choices);
+  source.pace = told_advance("restore", ports.tell, node.stop());
+  plan.file = backup.name();
+  plan.source = &source;
+  if (options.dry_run) {
+    run_steps(init_steps(prepared, ports, "preflight"), ports.tell, node.stop());
+    ports.report.results = {would_restore(plan, snapshot)};
+    ports.report.results.front().words += fmt::format(
+        "with the cluster's keys, as a control plane at {}\n", prepared.plan.api.local_url);
+    return print_results(ports.report, globals.output);
+  }
+  place_data(begun, plan, ports.files);
+  run_whole(prepared, init_options(options), ports, node.stop(), [&] {
+    auto api = admin_client(prepared.plan.api, ports.files, ports.http, ports.clock);
+    publish_control_plane(prepared.plan.api, begun.spec.id, ports.files, api, ports.tell);
     ports.report.results = {what_is_left(prepared, ports)};
     print_results(ports.report, globals.output);
   });

@@ -137,8 +137,7 @@ void run(const Globals& globals, const PlanOptions& options) {
   auto& ports = node.ports();
   const auto pace = told_advance("verify", ports.tell, node.stop());
   const BackupFile backup(options.backup, node, pace);
-  const auto seen = examine_snapshot(backup.snapshot(), backup.digest(), pace);
-  require_sound(seen, backup.name());
+  const auto seen = examine_for_restore(backup.source(pace), backup.name(), ports.files);
   const auto members = members_of(seen, ports);
   check_names(options, members);
   const auto now = ports.clock.now();

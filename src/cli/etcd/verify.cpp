@@ -22,6 +22,7 @@ void run(const Globals& globals, const BackupChoice& choice) {
   auto& ports = node.ports();
   const auto pace = told_advance("verify", ports.tell, node.stop());
   const BackupFile backup(choice, node, pace);
+  backup.warn_of_gaps(ports.tell);
   if (const auto& seen = backup.archive())
     ports.report.results.push_back(archive_result(*seen, age_of(*seen, ports.clock)));
   const auto seen = examine_snapshot(backup.snapshot(), backup.digest(), pace);

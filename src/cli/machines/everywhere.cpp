@@ -215,10 +215,9 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
   Driver driver(globals, options);
   auto& ports = driver.node.ports();
   const auto target = backup_target(backup, ports.files, ports.clock.now());
-  const auto key =
-      backup.encrypt
-          ? read_seal_source(backup.seal, Ask::twice, ports.files, driver.node.stop()).secret
-          : Secret();
+  SealSource seal;
+  if (backup.encrypt)
+    seal = read_seal_source(backup.seal, Ask::twice, ports.files, driver.node.stop());
   Cells words;
   if (backup.snapshot_only) words = {"--snapshot-only"};
   if (backup.encrypt)
@@ -228,7 +227,8 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
     const auto file = ports.files.create(target.file, {0600, Secrecy::secret});
     Json snapshot;
     if (!driver.fleet.attempt_on(machine.name, [&] {
-          snapshot = fetch_backup(driver.fleet.at(machine), words, key, *file).at("snapshot");
+          snapshot =
+              fetch_backup(driver.fleet.at(machine), words, seal.secret, *file).at("snapshot");
         }))
       continue;
     for (const auto& skipped : driver.fleet.failures())
@@ -241,7 +241,7 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
         {"snapshot", snapshot,
          columns({{"MACHINE", "REVISION", "FILE"},
                   {machine.name, snapshot["revision"].dump(), target.file.string()}})});
-    prune_target(backup, target, ports);
+    prune_target(backup, target, &seal, ports);
     return print_results(ports.report, globals.output);
   }
   driver.fleet.require_no_failure();

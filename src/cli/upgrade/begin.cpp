@@ -6,10 +6,13 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/warnings.h"
+#include "base/yaml.h"
 #include "cli/reach.h"
 #include "cli/upgrade/command.h"
+#include "config/print.h"
 #include "kubernetes/versions.h"
 #include "manifest/patches.h"
+#include "observe/backup.h"
 #include "observe/surroundings.h"
 #include "observe/upgrade_node.h"
 #include "phases/etcd/archive.h"
@@ -96,6 +99,16 @@ BegunUpgrade continued(BegunUpgrade left, const BegunUpgrade& fresh) {
 }
 
 }  // namespace
+
+void add_node_to_backup(const BegunUpgrade& begun, const Ports& observed, BackupPlan& backup) {
+  if (observed.files.look(backup.file)) return;
+  const auto seen = observe_backup(observed.files);
+  for (const auto& warning : seen.warnings)
+    tell(observed.tell, {Event::Kind::warning, "", warning});
+  backup.files.assign(seen.files.begin(), seen.files.end());
+  backup.about = seen.about();
+  backup.configuration = write_yaml(cluster_configuration_json(begun.saved.seen.cluster));
+}
 
 UpgradeWishes wishes_of(const UpgradeConfig& config, UpgradeCommand which,
                         const std::string& kubeconfig) {

@@ -38,4 +38,7 @@ void upgrade_control_plane(const UpgradeWishes& wanted, bool asks, Node& node);
 WorkerUpgrade look_at_worker(const UpgradeWishes& wanted, const Ports& observed);
 void upgrade_worker(const WorkerUpgrade& worker, const UpgradeWishes& wanted, Node& node);
 
+/// Fills in the keys, files and configuration of the backup that the upgrade has yet to take.
+void add_node_to_backup(const BegunUpgrade& begun, const Ports& observed, BackupPlan& backup);
+
 }  // namespace kcluster

@@ -194,6 +194,7 @@ void upgrade_control_plane(const UpgradeWishes& wanted, bool asks, Node& node) {
   if (asks && wanted.phase.empty())
     confirm(fmt::format("Upgrade {} from {} to {}?", plan.node, begun.spec.from, begun.spec.to),
             "--yes", node.stop());
+  if (selected(selection, "backup")) add_node_to_backup(begun, node.observed(), plan.backup);
   apply(begun, plan, selection, node);
 }
 

@@ -29,10 +29,9 @@ RollbackData::RollbackData(const BegunUpgrade& begun, Node& node)
       options_(options_of(begun)),
       pace_(told_advance("verify", node.ports().tell, node.stop())),
       backup_(options_.backup, node, pace_),
-      source_{backup_.snapshot(), backup_.digest(), pace_} {
+      source_(backup_.source(pace_)) {
   settle_restore(options_, backup_, source_, node.ports());  // refuses before anything is done
-  const auto seen = examine_snapshot(backup_.snapshot(), backup_.digest(), pace_);
-  require_sound(seen, backup_.name());
+  const auto seen = examine_for_restore(source_, backup_.name(), node.ports().files);
   lost_ = look_at_loss(begun, backup_.snapshot(), seen, node.ports());
 }
 

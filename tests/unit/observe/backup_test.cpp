@@ -26,6 +26,39 @@ spec:
 
 }  // namespace
 
+TEST_CASE("a backup follows mounts to the host, and says what it lacks") {
+  MemoryFiles files;
+  for (const char* path : {"/srv/keys/enc.yaml", "/srv/pki/ca.key", "/srv/log/audit.log"})
+    files.write(path, "x", {0600});
+  files.make_dir("/etc/kubernetes/manifests/old", 0700);
+  files.write("/etc/kubernetes/manifests/kube-apiserver.yaml", R"(
+spec:
+  containers:
+  - name: kube-apiserver
+    image: kube-apiserver:v1.36.3@sha256:00
+    args: [--encryption-provider-config, /enc/enc.yaml, --audit-log-path=/log/audit.log,
+           --audit-policy-file=/enc/gone.yaml]
+    volumeMounts:
+    - {name: enc, mountPath: /enc}
+    - {name: log, mountPath: /log}
+    - {name: pki, mountPath: /pki, readOnly: true}
+  - {name: sidecar, image: "busybox:1"}
+  volumes:
+  - {name: enc, hostPath: {path: /srv/keys}}
+  - {name: log, hostPath: {path: /srv/log}}
+  - {name: pki, hostPath: {path: /srv/pki}}
+---
+ignored: by the kubelet
+)",
+              {0600});
+  const auto seen = observe_backup(files);
+  CHECK(seen.files == std::vector<Path>{"/etc/kubernetes/manifests/kube-apiserver.yaml",
+                                        "/srv/keys/enc.yaml", "/srv/pki/ca.key"});
+  CHECK(seen.kubernetes_version == "v1.36.3");
+  REQUIRE(seen.warnings.size() == 1);
+  CHECK_THAT(seen.warnings.front(), Catch::StartsWith("the backup lacks /srv/keys/gone.yaml"));
+}
+
 TEST_CASE("a backup takes what the control plane needs, and nothing of kubeadm's old copies") {
   MemoryFiles files;
   for (const char* path :
