@@ -1,0 +1,152 @@
+"""Backups are complete, stay, and can be restored, whatever the cluster has been through."""
+
+import json
+
+from kclab import web
+from kclab.cluster import Cluster
+from kclab.parts.images import WEB_TAG
+from kclab.shell import wait
+from live.changes import SUMS, kcluster, process, result, sh
+from live.clusters import booted
+from live.sequences import ETCDCTL, MANIFESTS, Sequences
+
+QUOTA = "reconfigure apply --yes --set etcd.local.extraArgs.quota-backend-bytes="
+TIMER = "kcluster-etcd-backup"
+IGNORED = "--ignore-preflight-errors=SystemVerification"
+
+
+class BackupsSurvive(Sequences):
+    @classmethod
+    def setUpClass(cls):
+        cls.one_control_plane("livekept")
+
+    def listed(self, directory):
+        return sh(self.control, f"ls {directory}").split()
+
+    def back_up(self, words):
+        sh(self.control, "sleep 1")  # backups are named by the second
+        return self.run_(f"etcd backup {words}")
+
+    def test_1_what_lies_beside_the_manifests_does_not_stop_a_backup(self):
+        sh(self.control, f"mkdir {MANIFESTS}/old /srv/own; cp {MANIFESTS}/etcd.yaml {MANIFESTS}/old")
+        sh(self.control, "echo mine >/srv/own/policy; ln -s /srv/own /etc/kubernetes/own")
+        sh(self.control, "truncate -s 17M /etc/kubernetes/big")
+        self.assertIn("lacks /etc/kubernetes/big", self.run_("etcd backup /root/whole.tar").err)
+        self.assertIn("files/etc/kubernetes/own/policy", sh(self.control, "tar tf /root/whole.tar"))
+        self.assertIn("lacks /etc/kubernetes/big", self.run_("etcd verify /root/whole.tar").err)
+        sh(self.control, "rm /etc/kubernetes/big")
+
+    def test_2_only_its_own_older_backups_are_pruned(self):
+        foreign = [*(f"etcd-snapshot-2026-11-0{day}.db" for day in range(1, 5)), "kcluster-before-upgrade.tar"]
+        sh(self.control, f"mkdir /srv/mixed; ln -s /srv/mixed /root/mixed; cd /srv/mixed; touch {' '.join(foreign)}")
+        for kind in ("--snapshot-only", "", "--snapshot-only", ""):
+            self.back_up(f"/root/mixed --keep 1 {kind}")
+        own = sorted(set(self.listed("/srv/mixed")) - set(foreign))
+        self.assertEqual((len(self.listed("/srv/mixed")), [name.split(".")[1] for name in own]), (7, ["db", "tar"]))
+        self.assertIn(own[1], self.run_("status").out)
+
+    def test_3_a_timer_that_fails_is_a_fault_until_it_works_again(self):
+        sh(self.control, "mkdir /srv/full; mount -t tmpfs -o size=1m tmpfs /srv/full")
+        self.run_("etcd backup /srv/full --install-timer")
+        self.assertFalse(self.control.exec(["systemctl", "start", TIMER]).ok)
+        status = kcluster(self.control, "status", "--exit-code")
+        self.assertEqual(status.code, 5)
+        self.assertRegex(status.err, "scheduled backup failed: /srv/full has . MB free")
+        self.assertEqual(self.causes(), ["backup-failing"])
+        sh(self.control, f"umount /srv/full; systemctl start {TIMER}")
+        self.run_("status --exit-code")
+        self.run_("etcd backup --remove-timer")
+
+    def test_4_the_api_server_restarts_with_etcd(self):
+        before = process(self.control, "kube-apiserver")
+        self.assertIn("kube-apiserver", self.run_(f"{QUOTA}{16 << 20}").out)
+        self.assertNotEqual(process(self.control, "kube-apiserver"), before)
+
+    def test_5_a_full_etcd_is_backed_up_and_gets_a_larger_quota(self):
+        self.store("precious")
+        sh(self.control, f"while head -c 1000000 /dev/zero | {ETCDCTL} put /filler; do :; done")
+        self.assertIn("NOSPACE", sh(self.control, f"{ETCDCTL} alarm list"))
+
+        def compacted_and_saved():
+            """Under NOSPACE only leases that expire still raise the revision."""
+            revision = json.loads(sh(self.control, f"{ETCDCTL} get /none -w json"))["header"]["revision"]
+            self.control.exec(["kcluster", "etcd", "compact", str(revision)])
+            saved = result(self.control, "etcd", "backup", "/root/compacted.tar")["snapshot"]
+            return saved["compactRevision"] >= saved["revision"]
+
+        wait("a backup at the compacted revision", 60, compacted_and_saved, 1)
+        other = ["reconfigure", "apply", "--yes", "--set", "scheduler.extraArgs.v=2"]
+        self.assert_refused(self.control, other, "NOSPACE", 1)
+        self.assertIn("disarmed", self.run_(f"{QUOTA}{4 << 30}").err)
+        self.assertIn(str(4 << 30), self.stored())
+
+    def test_6_an_etcd_that_starts_empty_is_named_and_its_backups_replace_none(self):
+        sh(self.control, "mkdir /root/timed")
+        self.back_up("/root/timed --keep 1")
+        [good] = self.listed("/root/timed")
+        self.while_stopped("dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=8000 conv=notrunc")
+        self.await_cause("etcd-data")
+        self.while_stopped("mv /var/lib/etcd/member /root/damaged")
+        self.await_cause("etcd-empty")
+        for _ in range(2):
+            self.assertIn("no backup was removed", self.back_up("/root/timed --keep 1").err)
+        self.run_(f"etcd restore /root/timed/{good} --force")
+        self.assert_readable("precious")
+
+
+class RestoreAfterChanges(Sequences):
+    """A cluster without an endpoint gets a new CA, and then a new machine."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.one_control_plane("liveheir")
+        cls.worker = booted(cls.cluster.lab, "cka-worker1")
+
+    def test_1_after_a_new_ca_the_backup_is_known_and_nodes_can_join(self):
+        self.store("old")
+        self.run_("etcd backup /root/old.tar")
+        for words in ("cluster", "--ignore-workloads", "--ignore-workloads", ""):
+            stage = result(self.control, "certs", "rotate-ca", "--yes", *words.split())["rotation"]["stage"]
+        self.assertEqual(stage, "done")
+        sh(self.control, "mv /var/lib/kcluster/previous-ca.crt /root")  # as after a rotation by hand
+        self.run_("etcd restore /root/old.tar --dry-run")
+        sh(self.control, "mv /root/previous-ca.crt /var/lib/kcluster; pkill -STOP -x kube-apiserver")
+        try:
+            self.run_("etcd restore /root/old.tar --dry-run")
+        finally:
+            sh(self.control, "pkill -CONT -x kube-apiserver")
+        self.assertIn("published the cluster's current CA", self.run_("etcd restore /root/old.tar --force").err)
+        self.assert_readable("old")
+        self.cluster.join(self.worker)
+
+    def test_2_node_remove_names_local_data_before_it_evicts(self):
+        web.bring(self.worker)
+        spec = {"nodeName": self.worker.name, "terminationGracePeriodSeconds": 0}
+        spec |= {"containers": [{"name": "web", "image": WEB_TAG}], "volumes": [{"name": "scratch", "emptyDir": {}}]}
+        web.apply(self.cluster, {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "cache"}, "spec": spec})
+        for mode in ("--dry-run", ""):
+            told = self.run_(f"node remove {self.worker.name} --force {mode}").err
+            self.assertRegex(told, "default/cache.*emptyDir volumes: scratch")
+        kcluster(self.worker, "reset", "--force", "--clean-network").check()
+
+    def test_3_a_new_machine_publishes_its_own_address_and_keeps_manual_changes(self):
+        sh(self.control, f"sed -i '/- kube-scheduler$/a\\    - --v=3' {MANIFESTS}/kube-scheduler.yaml")
+        self.run_("etcd backup /root/last.tar")
+        heir, dead = self.worker, self.control.address
+        heir.push(self.control.read("/root/last.tar"), "/root/last.tar", "0600")
+        self.control.forget()
+        restore = ["etcd", "restore", "/root/last.tar", "--pki", IGNORED]
+
+        state = f"{SUMS} 2>&1; ls -R /var/lib/etcd /var/lib/kcluster 2>&1 | grep -v lock; true"
+        before = heir.exec(["sh", "-c", state]).out
+        self.assertEqual(result(heir, *restore, "--dry-run")["wouldRestore"]["member"], heir.name)
+        self.assertEqual(heir.exec(["sh", "-c", state]).out, before)
+
+        kcluster(heir, *restore).check()
+        type(self).cluster = Cluster(self.cluster.lab, heir)
+        self.assert_readable("old")
+        self.assertIn("--v=3", process(heir, "kube-scheduler"))
+        info = self.cluster.kubectl("-n", "kube-public", "get", "cm", "cluster-info", "-o", "yaml").check().out
+        for published in (info, self.stored("kube-proxy"), kcluster(heir, "join-command").check().out):
+            self.assertIn(f"{heir.address}:6443", published)
+            self.assertNotIn(dead, published)

@@ -1,0 +1,156 @@
+"""Two laws over all commands: a dry run changes nothing, and a printed remedy is safe to paste."""
+
+import json
+import re
+from pathlib import Path
+
+from cli.schemas_test import commands
+from kclab.settings import KUBERNETES
+from live.changes import kcluster, sh
+from live.clusters import booted
+from live.sequences import ETCDCTL, MANIFESTS, Sequences
+
+SOURCES = Path(__file__).resolve().parents[2]
+SET = "--set scheduler.extraArgs.v=2"
+# Every command that has --dry-run, with each of its modes. One that begins with ! has to be refused.
+MODES = {
+    "init": ["--config /root/cluster.yaml --pod-network bridge"],
+    "init phase": ["certs all", "control-plane all --pod-network-cidr 10.9.0.0/16", "upload-config all", "addon all",
+                   "upload-certs --upload-certs", "bootstrap-token"],
+    "join": [],  # on the other machine
+    "join phase": [],
+    "apply": [],  # in apply_test.py, which has machines to log in to
+    "bundle load": [],  # in bundle_test.py, which has a bundle
+    "preflight": ["--config /root/cluster.yaml"],
+    "upgrade apply": [f"{KUBERNETES} --yes"],
+    "upgrade apply phase": [f"control-plane {KUBERNETES}"],
+    "upgrade node": ["", "--drain"],
+    "upgrade node phase": ["kubelet-config"],
+    "reset": ["--force", "--force --clean-network"],
+    "reset phase": ["cleanup-node", "remove-etcd-member"],
+    "etcd remove-member": ["!cka-control"],
+    "etcd move-leader": ["cka-control"],
+    "etcd defrag": [""],
+    "etcd compact": ["5"],
+    "etcd alarm disarm": [""],
+    "etcd backup": ["/root/backups --keep 1", "/root/backups --install-timer", "--remove-timer"],
+    "etcd restore": ["/root/backup.tar", "!/root/backup.tar --pki", "!--undo"],
+    "pod-network sync": [""],
+    "pod-network install": [""],
+    "pod-network remove": [""],
+    "node remove": ["!cka-control --force"],
+    "token": ["create", "delete abcdef"],
+    "join-command": [""],
+    "reconfigure apply": ["--yes --set scheduler.extraArgs.v=3"],
+    "reconfigure node": [""],
+    "reconfigure rollback": ["--yes"],
+    "reconfigure adopt": ["--yes"],
+    "reconfigure address": ["--yes --endpoint cka-control:6443"],
+    "reconfigure endpoint": ["cka-control:6443", "!--virtual-ip 192.168.1.99"],
+    "certs renew": ["all", "--install-timer", "--remove-timer"],
+    "certs recover": [""],
+    "certs rotate-ca": ["all --yes", "all --compromised --yes"],
+    "certs approve-serving": ["", "--install-timer"],
+    "encryption enable": ["--provider secretbox"],
+    "encryption rotate": [""],
+    "encryption disable": [""],
+}  # fmt: skip
+FILES = """find /etc /root /var/lib/kcluster /var/lib/kubelet/*.yaml /var/lib/kubelet/*.env ! -name '*.lock' \
+    ! -path '/root/.kube/*' \\( -type f -printf '%M %p %s %T@\\n' -o -printf '%M %p %l\\n' \\) 2>/dev/null | sort
+ls /var/lib/etcd 2>/dev/null; pgrep -x 'etcd|kube-apiserver|kube-scheduler'
+systemctl list-unit-files --no-legend 'kcluster*' 'keepalived*'; systemctl is-enabled kubelet; ip -br -4 address"""
+# What a cluster writes by itself all the time
+RESTLESS = re.compile(r"/registry/(\w*leases|events|minions|pods|endpointslices|services/endpoints)/")
+
+
+class Harmless(Sequences):
+    @classmethod
+    def setUpClass(cls):
+        cls.one_control_plane("liveharmless")
+        sh(cls.control, f"kcluster encryption enable; kcluster reconfigure apply --yes {SET}")
+        sh(cls.control, "kcluster token create abcdef.0123456789abcdef; kcluster etcd backup /root/backup.tar")
+        sh(cls.control, "mkdir /root/backups; cp /root/backup.tar /root/backups/kcluster-20260101T000000Z.tar")
+        cls.cluster.wait_settled()
+
+    def objects(self):
+        """The revision at which each key was last written, and how far etcd's history reaches."""
+        told = sh(self.control, f"{ETCDCTL} get --prefix / --keys-only -w fields")
+        written = re.findall(r'"Key" : "(.*)"\n.*\n"ModRevision" : (\d+)', told)
+        self.assertGreater(len(written), 200)
+        history = self.control.exec(["sh", "-c", f"{ETCDCTL} get /none --rev 2"]).ok
+        return [f"history: {history}", *(f"{key} {at}" for key, at in written if not RESTLESS.match(key))]
+
+    def state(self, node):
+        return {*node.exec(["sh", "-c", FILES]).out.splitlines(), *self.objects()}
+
+    def assert_changes_nothing(self, node, words, refused=False):
+        before = self.state(node)
+        done = kcluster(node, *words)
+        self.assertEqual(self.state(node), before)
+        self.assertEqual(not done.ok, refused, done.err)
+
+    def test_1_every_command_with_a_dry_run_is_listed(self):
+        having = {" ".join(words) for words, told in commands([]) if re.search("^  --dry-run", told, re.MULTILINE)}
+        self.assertEqual(having, set(MODES))
+
+    def test_2_a_dry_run_changes_nothing(self):
+        for command, modes in MODES.items():
+            for mode in modes:
+                with self.subTest(f"{command} {mode}"):
+                    words = [*command.split(), *mode.lstrip("!").split(), "--dry-run"]
+                    self.assert_changes_nothing(self.control, words, mode.startswith("!"))
+
+    def test_3_a_step_that_has_no_dry_run_refuses_that_of_its_parent(self):
+        self.run_("etcd restore plan /root/backup.tar --plan /root/restore.json")
+        for step in ("plan /root/backup.tar", "stop", "build /root/backup.tar", "start"):
+            with self.subTest(step):
+                words = ["etcd", "restore", "--dry-run", *step.split(), "--plan", "/root/restore.json"]
+                self.assert_changes_nothing(self.control, words, refused=True)
+
+    def test_4_a_dry_run_changes_nothing_on_a_new_machine(self):
+        node = booted(self.cluster.lab, "cka-worker1")
+        self.addCleanup(node.forget)
+        self.cluster.equip(node)
+        node.push(self.control.read("/root/backup.tar"), "/root/backup.tar", "0600")
+        join = self.cluster.join_words()
+        restore = ["etcd", "restore", "/root/backup.tar", "--pki", join[-1]]
+        for words in (join, ["join", "phase", "preflight", *join[1:]], restore):
+            with self.subTest(words[:3]):
+                self.assert_changes_nothing(node, [*words, "--dry-run"])
+
+    def settings(self):
+        maps = [self.stored(name) for name in ("kubeadm-config", "kubelet-config", "kube-proxy")]
+        return maps, sh(self.control, f"cat {MANIFESTS}/*.yaml /etc/kubernetes/pki/*.crt")
+
+    def test_5_no_phase_that_a_remedy_names_changes_a_setting(self):
+        text = " ".join(path.read_text() for folder in ("src", "phases", "preflight")
+                        for path in (SOURCES / folder).rglob("*.cpp"))  # fmt: skip
+        named = set(re.findall(r"kcluster init phase ([a-z-]+)", re.sub(r'"\s+"', "", text)))
+        self.assertLessEqual({"certs", "upload-config", "control-plane", "etcd"}, named)
+        before = self.settings()
+        for phase in sorted(named - {"kubelet-start"}):  # that one is only named with --config
+            with self.subTest(phase):
+                self.run_(f"init phase {phase}")
+                self.assertEqual(self.settings(), before)
+
+    def test_6_a_deleted_configuration_is_rebuilt_from_the_node(self):
+        edit = {"data": {"kubelet": "# mine\n" + json.loads(self.stored("kubelet-config"))["kubelet"]}}
+        self.cluster.kubectl("-n", "kube-system", "patch", "cm", "kubelet-config", "-p", json.dumps(edit)).check()
+        before = self.settings()
+        self.cluster.kubectl("-n", "kube-system", "delete", "cm", "kubeadm-config").check()
+        remedy = re.search("kcluster (init phase .*)", kcluster(self.control, "reconfigure", "node").err)[1]
+        self.run_(remedy)
+        after = self.settings()
+        self.assertEqual((after[0][1:], after[1]), (before[0][1:], before[1]))
+        self.assertCountEqual(after[0][0].split("\\n"), before[0][0].split("\\n"))
+
+    def test_7_a_lost_manifest_comes_back_with_its_settings_while_the_api_is_down(self):
+        self.store("kept")
+        for component, phase in (("kube-apiserver", "control-plane apiserver"), ("etcd", "etcd local")):
+            path = f"{MANIFESTS}/{component}.yaml"
+            before = self.control.read(path).decode().splitlines()
+            sh(self.control, f"rm {path}; while pgrep -x {component}; do pkill -9 -x {component}; sleep 1; done")
+            self.run_(f"init phase {phase}")
+            self.assertCountEqual(self.control.read(path).decode().splitlines(), before)
+            self.await_api()
+        self.assert_readable("kept")

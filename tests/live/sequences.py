@@ -1,0 +1,59 @@
+"""What the tests of command sequences share: data to lose, and the steps that people take by hand."""
+
+import base64
+import json
+
+from kclab.parts import cache, versions
+from kclab.settings import KUBERNETES
+from kclab.shell import wait
+from live.changes import Changes, kcluster, sh
+from live.clusters import made
+
+MANIFESTS = "/etc/kubernetes/manifests"
+PKI = "/etc/kubernetes/pki/etcd"
+ETCDCTL = f"etcdctl --cacert={PKI}/ca.crt --cert={PKI}/healthcheck-client.crt --key={PKI}/healthcheck-client.key"
+
+
+class Sequences(Changes):
+    @classmethod
+    def one_control_plane(cls, lab, version=KUBERNETES):
+        cls.cluster = made(cls, lab, version=version)
+        cls.control = cls.cluster.control
+        for tool in ("etcdctl", "etcdutl"):
+            cls.control.push(cache.root() / "bin" / f"etcd-{versions.ETCD}" / tool, f"/usr/bin/{tool}", "0755")
+        cls.cluster.wait_settled()
+
+    def run_(self, command):
+        """A command line of kcluster that has to succeed."""
+        return kcluster(self.control, *command.split()).check()
+
+    def store(self, name):
+        self.cluster.kubectl("create", "secret", "generic", name, f"--from-literal=value={name}").check()
+
+    def assert_readable(self, *names, gone=()):
+        """Lists all Secrets, which fails if a single one cannot be decrypted."""
+        listed = json.loads(self.cluster.kubectl("get", "secrets", "-A", "-o", "json").check().out)["items"]
+        values = {each["metadata"]["name"]: each.get("data", {}).get("value") for each in listed}
+        self.assertEqual(
+            {name: values.get(name) for name in (*names, *gone)},
+            {**{name: base64.b64encode(name.encode()).decode() for name in names}, **dict.fromkeys(gone)},
+        )
+
+    def causes(self):
+        told = json.loads(kcluster(self.control, "doctor", "-o", "json").out)
+        return [cause["name"] for cause in told["causes"] if cause["root"]]
+
+    def await_cause(self, name):
+        try:
+            wait(f"doctor to name {name}", 120, lambda: name in self.causes(), 1)
+        except Exception:
+            print(kcluster(self.control, "doctor").out)
+            raise
+
+    def await_api(self):
+        wait("the API server", 180, lambda: self.cluster.kubectl("get", "--raw=/readyz").ok, 0.5)
+
+    def while_stopped(self, script):
+        """Runs the script while the kubelet, etcd and the API server are stopped."""
+        stop = "systemctl stop kubelet; pkill -9 -x kube-apiserver || true; pkill -x etcd || true"
+        sh(self.control, f"{stop}; while pgrep -x etcd; do sleep 0.1; done; {script}; systemctl start kubelet")
