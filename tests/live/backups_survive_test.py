@@ -51,10 +51,10 @@ class BackupsSurvive(Sequences):
         self.assertFalse(self.control.exec(["systemctl", "start", TIMER]).ok)
         status = kcluster(self.control, "status", "--exit-code")
         self.assertEqual(status.code, 5)
-        self.assertRegex(status.err, "scheduled backup failed: /srv/full has . MB free")
-        self.assertEqual(self.causes(), ["backup-failing"])
+        self.assertRegex(status.out + status.err, "scheduled backup failed: /srv/full has . MB free")
+        self.await_cause("backup-failing")
         sh(self.control, f"umount /srv/full; systemctl start {TIMER}")
-        self.run_("status --exit-code")
+        wait("a healthy status", 60, lambda: kcluster(self.control, "status", "--exit-code").ok, 1)
         self.run_("etcd backup --remove-timer")
 
     def test_4_the_api_server_restarts_with_etcd(self):

@@ -11,7 +11,7 @@ from live.clusters import booted
 from live.sequences import ETCDCTL, MANIFESTS, Sequences
 
 SOURCES = Path(__file__).resolve().parents[2]
-SET = "--set scheduler.extraArgs.v=2"
+SET = "--set apiServer.extraArgs.etcd-compaction-interval=0"  # so that only a command could compact
 # Every command that has --dry-run, with each of its modes. One that begins with ! has to be refused.
 MODES = {
     "init": ["--config /root/cluster.yaml --pod-network bridge"],
@@ -59,8 +59,11 @@ FILES = """find /etc /root /var/lib/kcluster /var/lib/kubelet/*.yaml /var/lib/ku
     ! -path '/root/.kube/*' \\( -type f -printf '%M %p %s %T@\\n' -o -printf '%M %p %l\\n' \\) 2>/dev/null | sort
 ls /var/lib/etcd 2>/dev/null; pgrep -x 'etcd|kube-apiserver|kube-scheduler'
 systemctl list-unit-files --no-legend 'kcluster*' 'keepalived*'; systemctl is-enabled kubelet; ip -br -4 address"""
-# What a cluster writes by itself all the time
-RESTLESS = re.compile(r"/registry/(\w*leases|events|minions|pods|endpointslices|services/endpoints)/")
+# What a cluster writes by itself at any time. Of nodes and workloads, the specification is compared instead.
+RESTLESS = re.compile(
+    r"/registry/(\w*leases|events|minions|pods|\w*sets|deployments|endpointslices|services/endpoints)/"
+)
+SPECIFICATIONS = "jsonpath={range .items[*]}{.metadata.uid}{.metadata.labels}{.spec}{'\\n'}{end}"
 
 
 class Harmless(Sequences):
@@ -78,7 +81,12 @@ class Harmless(Sequences):
         written = re.findall(r'"Key" : "(.*)"\n.*\n"ModRevision" : (\d+)', told)
         self.assertGreater(len(written), 200)
         history = self.control.exec(["sh", "-c", f"{ETCDCTL} get /none --rev 2"]).ok
-        return [f"history: {history}", *(f"{key} {at}" for key, at in written if not RESTLESS.match(key))]
+        specified = self.cluster.kubectl("get", "nodes,deployments,daemonsets", "-A", "-o", SPECIFICATIONS).check().out
+        return [
+            f"history: {history}",
+            *specified.splitlines(),
+            *(f"{key} {at}" for key, at in written if not RESTLESS.match(key)),
+        ]
 
     def state(self, node):
         return {*node.exec(["sh", "-c", FILES]).out.splitlines(), *self.objects()}
