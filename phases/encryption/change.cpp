@@ -86,7 +86,6 @@ EncryptionProviders providers_in_file(const Files& files) {
 /// was put back: Secrets are still encrypted, or other API servers still encrypt.
 EncryptionProviders lost_providers(const std::vector<EncryptionServer>& servers,
                                    const EncryptionHands& hands) {
-  if (!present_encryption(hands.files).empty()) return {};
   const auto at_hand = keys_on_node(hands.files);
   EncryptionProviders needed;
   for (const auto& [form, count] : stored_forms(hands.store)) {
