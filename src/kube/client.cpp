@@ -14,13 +14,31 @@ constexpr int forbidden = 403, not_found = 404, conflict = 409, invalid = 422;
 constexpr int conflicts_in_a_row =
     20;  // the kubelet and controllers write a node a few times a second
 
+constexpr Millis kStartupLimit{15000};
+
+/// A starting API server denies requests until it has read its RBAC rules, and with them /readyz.
+bool is_starting(const Http& http) {
+  const auto readiness = http.get("/readyz");
+  return readiness.status == forbidden ||
+         readiness.body.find("[-]informer-sync") != std::string::npos;
+}
+
 /// Runs once, or until it is no longer silent.
 template <class Call>
-void persist(const Patience& patience, const std::string& what, const Call& call) {
+void persist(const Http& http, const Patience& patience, const std::string& what,
+             const Call& call) {
   if (patience.clock == nullptr) return call();
+  std::optional<Time> give_up;  // where /readyz is denied for good, the refusal must come through
   patience.clock->await(what, patience.limit, [&]() -> std::optional<std::string> {
-    call();
-    return std::nullopt;
+    try {
+      call();
+      return std::nullopt;
+    } catch (const Refusal& refusal) {
+      if (refusal.status != forbidden || !is_starting(http)) throw;
+      if (!give_up) give_up = patience.clock->now() + kStartupLimit;
+      if (patience.clock->now() >= *give_up) throw;
+      return "the API server is starting";
+    }
   });
 }
 
@@ -51,7 +69,7 @@ Response Client::get_once(const std::string& path) const {
 
 std::optional<Json> Client::get(const std::string& path) const {
   std::optional<Json> found;
-  persist(patience_, "reading " + path + " from the API server", [&] {
+  persist(*http_, patience_, "reading " + path + " from the API server", [&] {
     const auto response = get_once(path);
     found = response.ok() ? std::optional(parse(response, path)) : std::nullopt;
   });
@@ -60,7 +78,7 @@ std::optional<Json> Client::get(const std::string& path) const {
 
 Presence Client::look(const std::string& path) const {
   auto found = Presence::absent;
-  persist(patience_, "reading " + path + " from the API server", [&] {
+  persist(*http_, patience_, "reading " + path + " from the API server", [&] {
     const auto response = http_->get(path);
     if (response.status == forbidden) return void(found = Presence::forbidden);
     if (!response.ok() && response.status != not_found) refuse(response, "read " + path);
@@ -90,7 +108,7 @@ Response Client::create(const Json& object) {
 bool Client::create_or_update(const Json& object) {
   bool changed = false;
   const auto path = path_of(object);
-  persist(patience_, "writing " + object_title(object), [&] {
+  persist(*http_, patience_, "writing " + object_title(object), [&] {
     const auto response = create(object);
     if (response.ok()) return void(changed = true);
     if (response.status == invalid && get_once(path).status == not_found)
@@ -119,7 +137,7 @@ bool Client::update(const std::string& path, const Json& object) {
 bool Client::create_or_keep(const Json& object) {
   bool changed = false;
   const auto path = path_of(object);
-  persist(patience_, "writing " + object_title(object), [&] {
+  persist(*http_, patience_, "writing " + object_title(object), [&] {
     const auto response = create(object);
     if (response.status == invalid && get_once(path).status == not_found)
       refuse_write(response, "create " + object_title(object));
@@ -130,7 +148,7 @@ bool Client::create_or_keep(const Json& object) {
 
 bool Client::change(const std::string& path, const Change& change) {
   bool changed = false;
-  persist(patience_, "changing " + path, [&] { changed = change_once(path, change); });
+  persist(*http_, patience_, "changing " + path, [&] { changed = change_once(path, change); });
   return changed;
 }
 
@@ -152,7 +170,7 @@ bool Client::change_once(const std::string& path, const Change& change) {
 
 bool Client::rewrite(const std::string& path) {
   bool found = false;
-  persist(patience_, "rewriting " + path, [&] { found = rewrite_once(path); });
+  persist(*http_, patience_, "rewriting " + path, [&] { found = rewrite_once(path); });
   return found;
 }
 
@@ -171,7 +189,7 @@ bool Client::rewrite_once(const std::string& path) {
 }
 
 void Client::apply(const Json& object, const std::string& manager) {
-  persist(patience_, "applying " + object_title(object), [&] {
+  persist(*http_, patience_, "applying " + object_title(object), [&] {
     auto patch =
         request("PATCH", path_of(object) + "?fieldManager=" + manager + "&force=true", object);
     patch.content_type = "application/apply-patch+yaml";  // JSON is YAML
@@ -186,7 +204,7 @@ Response Client::post(const std::string& path, const Json& body) {
 
 bool Client::remove(const std::string& path) {
   bool changed = false;
-  persist(patience_, "deleting " + path, [&] {
+  persist(*http_, patience_, "deleting " + path, [&] {
     const auto response = http_->send({"DELETE", path, "", "application/json", Secrecy::open});
     changed = response.ok();
     if (!changed && response.status != not_found) refuse_write(response, "delete " + path);
@@ -224,7 +242,7 @@ Resource Client::resource_of(const Json& object) const {
 
 bool Client::knows(const std::string& api_version, const std::string& kind) const {
   bool known = false;
-  persist(patience_, "looking up the kind " + kind,
+  persist(*http_, patience_, "looking up the kind " + kind,
           [&] { known = find_resource(api_version, kind).has_value(); });
   return known;
 }

@@ -18,6 +18,10 @@ namespace {
     throw Error(
         "the cluster rejects the token: it has just expired, or lacks the usage authentication",
         "create a new one: kcluster token create --usages signing,authentication");
+  if (std::string_view(refusal.what()).find("\"system:node:") != std::string_view::npos)
+    throw Error(fmt::format("this node has no permission to read {}: {}", what, refusal.what()),
+                "restore the cluster's roles on a control plane: kcluster init phase "
+                "upload-config all");
   throw Error(fmt::format("the token has no permission to read {}: {}", what, refusal.what()),
               "create one in the default group: kcluster token create; or restore the cluster's "
               "roles: kcluster init phase bootstrap-token");

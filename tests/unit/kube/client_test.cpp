@@ -121,6 +121,17 @@ TEST_CASE(
   CHECK(f.api->sent().empty());
 }
 
+TEST_CASE("a request that a starting API server denies is tried again") {
+  Fixture f;
+  const auto denied = FakeApi::status(403, "Forbidden", "no relationship found");
+  const Response unsynced{500, "[+]ping ok\n[-]informer-sync failed: reason withheld\n", {}};
+  f.client.create_or_update(map_a("1"));
+  f.api->scripted = {denied, denied, denied, unsynced};  // each request, then /readyz
+  CHECK(f.patient.get(path));
+  f.api->refused = {{path, 403}, {"/readyz", 403}};
+  CHECK_THROWS_AS(f.patient.get(path), Refusal);
+}
+
 TEST_CASE("a forbidden look is an answer") {
   Fixture f;
   CHECK(f.client.look(path) == Presence::absent);

@@ -70,6 +70,13 @@ TEST_CASE("what the token may not read is told with what to do") {
   CHECK(fault(404).find("has no ClusterConfiguration") != std::string::npos);
 }
 
+TEST_CASE("a node that is denied the configuration is not told to get a token") {
+  Joinable cluster;
+  cluster.api->scripted = {FakeApi::status(403, "Forbidden", "User \"system:node:w1\" cannot get")};
+  CHECK_THROWS_WITH(observe_cluster(Client(cluster.api), "w1", cluster.clock),
+                    Catch::StartsWith("this node has no permission to read kubeadm-config"));
+}
+
 TEST_CASE("documents of the cluster that are none are refused") {
   Joinable cluster;
   cluster.put_config("kubelet-config", "kubelet", "- 1");
