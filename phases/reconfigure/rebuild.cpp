@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/attempt.h"
+#include "base/net.h"
 #include "base/text.h"
 #include "config/syntax.h"
 #include "etcd/endpoint.h"
@@ -41,11 +42,6 @@ std::optional<HostPort> server_in(const char* kubeconfig, const Files& files) {
   return url ? parse_host_port(url->substr(url->find("//") + 2)) : std::nullopt;
 }
 
-bool is_loopback(const std::string& host) {
-  const auto ip = parse_ip(host);
-  return host == "localhost" || (ip && ip->loopback());
-}
-
 /// The controller manager's kubeconfig points at its own node.
 void read_api_endpoint(const Files& files, ApiEndpoint& api) {
   const auto local = server_in(paths::controller_manager_conf, files).value_or(HostPort{});
@@ -70,8 +66,11 @@ void read_etcd(const Files& files, ClusterConfiguration& cluster) {
       cluster.local_etcd.data_dir = data;
     return;
   }
+  // Only a stacked member has this; its manifest may be what is being recreated.
+  if (files.look(Path(cluster.certificates_dir) / "etcd/server.crt")) return;
   const auto servers = split(flag(kServer, "etcd-servers", files).value_or(""), ',');
-  if (servers.empty() || servers[0].empty() || is_loopback(parse_etcd_endpoint(servers[0]).host))
+  if (servers.empty() || servers[0].empty() ||
+      is_loopback_host(parse_etcd_endpoint(servers[0]).host))
     return;
   const auto file = [&](const char* name) { return flag(kServer, name, files).value_or(""); };
   cluster.external_etcd = {
@@ -94,12 +93,12 @@ void read_node_settings(const Files& files, Config& config) {
 void read_cluster_settings(const Files& files, Config& config) {
   auto& cluster = config.cluster;
   read_networks(files, cluster.networking);
-  read_etcd(files, cluster);
   if (const auto name = flag(kManager, "cluster-name", files)) cluster.cluster_name = *name;
   if (const auto ca = shared_flag("client-ca-file", files); ca && ca->ends_with("/ca.crt"))
     cluster.certificates_dir = Path(*ca).parent_path().string();
+  read_etcd(files, cluster);
   const auto server = server_in(paths::admin_conf, files);
-  if (server && !is_loopback(server->host) &&
+  if (server && !is_loopback_host(server->host) &&
       server->host != config.init.local_api.advertise_address)
     cluster.control_plane_endpoint = server->text();
 }

@@ -52,8 +52,7 @@ void publish_server(const ApiPlan& plan, const std::string& restore_id, const Fi
                     Client& api, const Tell& sink) {
   const auto now = endpoint_at(read_kubeconfig(plan.admin_conf, files).server);
   const auto then = endpoint_at(read_cluster_info(api).server);
-  const auto ip = parse_ip(now.host);
-  if (now.url == then.url || now.host == "localhost" || (ip && ip->loopback())) return;
+  if (now.url == then.url || is_loopback_host(now.host)) return;
   if (now.url != plan.local_url) {
     name_in_configuration(now, api);
   } else if (now.host != then.host && serves(then.host, files)) {

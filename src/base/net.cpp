@@ -86,6 +86,11 @@ std::optional<Ip> parse_ip(std::string_view text) {
   return mapped;
 }
 
+bool is_loopback_host(std::string_view host) {
+  const auto ip = parse_ip(host);
+  return host == "localhost" || (ip && ip->loopback());
+}
+
 std::optional<Cidr> parse_cidr(std::string_view text) {
   const auto slash = text.find('/');
   if (slash == text.npos) return std::nullopt;

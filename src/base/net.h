@@ -40,6 +40,8 @@ struct Cidr {
 /// Strict, as Go's netutils.ParseIPSloppy without its sloppiness: no leading zeros, no zone. An
 /// IPv4-mapped IPv6 address is the IPv4 address, as in Go.
 std::optional<Ip> parse_ip(std::string_view text);
+/// "localhost" or a loopback address.
+bool is_loopback_host(std::string_view host);
 /// "10.96.0.7/12": host bits are allowed and cleared.
 std::optional<Cidr> parse_cidr(std::string_view text);
 /// One or more CIDRs, comma separated; nullopt when any of them is none. Empty text: no CIDRs.

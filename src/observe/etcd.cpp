@@ -41,15 +41,10 @@ std::vector<std::string> urls(const Flags& flags, const char* name) {
   return text.empty() ? std::vector<std::string>() : split(text, ',');
 }
 
-bool is_loopback(const std::string& url) {
-  const auto ip = parse_ip(parse_etcd_endpoint(url).host);
-  return ip && ip->loopback();
-}
-
 // over the loopback if it listens there: that way stands when the network does not
 std::string own_endpoint(const Flags& flags) {
   for (const auto& url : urls(flags, "listen-client-urls"))
-    if (is_loopback(url)) return url;
+    if (is_loopback_host(parse_etcd_endpoint(url).host)) return url;
   const auto advertised = urls(flags, "advertise-client-urls");
   return advertised.empty() ? std::string() : advertised.front();
 }

@@ -100,10 +100,7 @@ Manifest look_at(const std::string& component, const Files& files) {
   return seen;
 }
 
-bool is_loopback(const std::string& url) {
-  const auto ip = parse_ip(host_of(url));
-  return ip && ip->loopback();
-}
+bool is_loopback(const std::string& url) { return is_loopback_host(host_of(url)); }
 
 }  // namespace
 

@@ -162,3 +162,18 @@ class Harmless(Sequences):
             self.assertCountEqual(self.control.read(path).decode().splitlines(), before)
             self.await_api()
         self.assert_readable("kept")
+
+    def test_8_a_stacked_etcd_is_not_taken_for_external_when_its_manifest_is_lost(self):
+        own = f"s,--etcd-servers=.*,--etcd-servers=https://{self.control.address}:2379,"
+        self.while_stopped(f"sed -i '{own}' {MANIFESTS}/kube-apiserver.yaml; rm {MANIFESTS}/etcd.yaml")
+        self.run_("init phase etcd local")
+        self.await_api()
+        self.assert_readable("kept")
+
+    def test_9_an_address_behind_nat_stays_advertised(self):
+        listen = "--set etcd.local.extraArgs.listen-client-urls=https://0.0.0.0:2379"
+        self.run_(f"reconfigure apply --yes {listen}")
+        server = f"{MANIFESTS}/kube-apiserver.yaml"
+        sh(self.control, f"sed -i s/--advertise-address=.*/--advertise-address=203.0.113.7/ {server}")
+        self.run_("init phase control-plane apiserver")
+        self.assertIn("--advertise-address=203.0.113.7", self.control.read(server).decode())

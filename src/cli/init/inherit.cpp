@@ -142,10 +142,19 @@ void read_stored(const std::string& text, const std::string& phase, const Files&
   if (phase.starts_with("upload-config")) config.cluster.kubernetes_version = version;
 }
 
-void drop_foreign_address(const Ports& ports, ApiEndpoint& api) {
+/// An advertised address that the node does not have is its previous one, or that of a NAT router.
+/// Behind a router etcd cannot listen on it, so the configuration tells etcd otherwise.
+void drop_previous_address(const Ports& ports, Config& config) {
+  auto& address = config.init.local_api.advertise_address;
   const auto own = ports.system.facts().addresses;
-  if (std::ranges::count(own, api.advertise_address, &Facts::Address::ip) == 0)
-    api.advertise_address.clear();
+  if (address.empty() || std::ranges::count(own, address, &Facts::Address::ip) > 0 ||
+      config.cluster.external_etcd ||
+      std::ranges::count(config.cluster.local_etcd.extra_args, "listen-client-urls", &Arg::name) >
+          0)
+    return;
+  tell(ports.tell, {Event::Kind::notice, "advertise address",
+                    "this node no longer has " + address + ", so its default address is used"});
+  address.clear();
 }
 
 }  // namespace
@@ -161,7 +170,7 @@ std::optional<Config> inherited_configuration(const std::string& phase, const Po
     rebuild(phase, ports, config);
   else
     read_stored(cluster, phase, ports.files, config);
-  drop_foreign_address(ports, config.init.local_api);
+  drop_previous_address(ports, config);
   config.init.node.cri_socket =
       attempt([&] { return kubelet_socket(ports.files); }).value.value_or("");
   if (const auto patches = patches_before(ports.files);
