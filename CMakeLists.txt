@@ -8,6 +8,7 @@ include(cmake/fuzz.cmake)       # fuzzer(): a libFuzzer program, with -DKCLUSTER
 include(cmake/packages.cmake)   # the distribution's libraries, as targets
 include(cmake/static.cmake)     # with -DKCLUSTER_STATIC=ON: which of them the program carries in itself
 include(cmake/precompile.cmake) # the headers that nearly every file reads, parsed once
+include(cmake/unity.cmake)      # several files are compiled as one
 include(cmake/rooms.cmake)      # room(): a folder becomes a static library and its unit tests
 
 # The house. One line a room: name, folder, then the rooms it may include (its direct arrows).
@@ -65,6 +66,7 @@ foreach(room http etcd)  # their tests play a TLS peer
 endforeach()
 
 with_parts(with_etcd tests/etcd phases snapshot)
+write_units()
 
 fuzzer(config_loader config)
 fuzzer(network_input kube pki)

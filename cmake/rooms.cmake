@@ -1,7 +1,16 @@
 # room(NAME FOLDER DEPENDS...): the .cpp files below the folder become the static library NAME; tests/unit/NAME
 # becomes the Catch2 program unit_NAME. A room without sources (headers only) is an interface library.
 # Templates (templates/) and protocol files (src/rpc/*.proto) are compiled into their rooms.
-include(CTest)
+enable_testing()
+
+# add_cases(PROGRAM LABEL): each of its cases is a CTest test, once it is built.
+function(add_cases program label)
+  set(file ${CMAKE_BINARY_DIR}/${program})
+  add_custom_command(TARGET ${program} POST_BUILD VERBATIM
+    COMMAND ${CMAKE_COMMAND} -DPROGRAM=${file} -DLABEL=${label} -DSOURCE=${CMAKE_SOURCE_DIR}
+      -DEMULATOR=${CMAKE_CROSSCOMPILING_EMULATOR} -P ${CMAKE_SOURCE_DIR}/cmake/list_tests.cmake)
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${file}.cmake)
+endfunction()
 
 function(compile_protos target folder)
   file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.proto)
@@ -36,7 +45,8 @@ function(room name folder)
   file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.proto)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
   if(sources OR protos)
-    add_library(${name} STATIC ${sources})
+    add_library(${name} STATIC)
+    add_sources(${name} ${sources})
     set(scope PUBLIC)
     if(protos)
       compile_protos(${name} ${folder})
@@ -51,11 +61,12 @@ function(room name folder)
   target_link_libraries(${name} ${scope} ${ARGN} Threads::Threads)
   file(GLOB tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/${name}/*.cpp)
   if(KCLUSTER_TESTS AND tests)
-    add_executable(unit_${name} ${tests})
+    add_executable(unit_${name})
+    add_sources(unit_${name} ${tests})
     target_link_libraries(unit_${name} PRIVATE ${name} settings test_main)
     set_target_properties(unit_${name} PROPERTIES IS_TEST ON)
     reuse_precompiled(unit_${name} often_read_by_tests)
-    add_test(NAME unit_${name} COMMAND unit_${name} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+    add_cases(unit_${name} unit)
   endif()
 endfunction()
 
@@ -77,13 +88,16 @@ if(KCLUSTER_TESTS)
 endif()
 
 # with_parts(NAME FOLDER DEPENDS...): a program of tests that need a real component, which its suite in
-# tests/run.py names by environment variables.
+# tests/suites.py names by environment variables.
 function(with_parts name folder)
   file(GLOB tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.cpp)
   if(KCLUSTER_TESTS)
-    add_executable(${name} ${tests})
+    add_executable(${name})
+    add_sources(${name} ${tests})
     target_link_libraries(${name} PRIVATE ${ARGN} settings test_main)
     set_target_properties(${name} PROPERTIES IS_TEST ON)
     reuse_precompiled(${name} often_read_by_tests)
+    get_filename_component(label ${folder} NAME)
+    add_cases(${name} ${label})
   endif()
 endfunction()

@@ -147,7 +147,7 @@ Verdict kubelets_authority(const AuditEvidence& seen) {
   return verdict;
 }
 
-constexpr AuditRow rows[] = {
+constexpr AuditRow kApiServerRows[] = {
     {"1.2.1", "anonymous access is limited to health and cluster-info", Weight::warning, strangers,
      "every path that RBAC grants to everybody by mistake is open to the network as well"},
     {"1.2.2", "no static token file is used", Weight::fail,
@@ -203,6 +203,6 @@ constexpr AuditRow rows[] = {
 
 }  // namespace
 
-std::span<const AuditRow> apiserver_rows() { return rows; }
+std::span<const AuditRow> apiserver_rows() { return kApiServerRows; }
 
 }  // namespace kcluster

@@ -75,7 +75,7 @@ Verdict strong_ciphers(const AuditEvidence& seen) {
   return verdict;
 }
 
-constexpr AuditRow rows[] = {
+constexpr AuditRow kApiServerDataRows[] = {
     {"1.2.15", "the API server's profiling is disabled", Weight::fail,
      [](auto& s) {
        return truth_is(s.apiserver, {"profiling", false, true});
@@ -147,6 +147,6 @@ constexpr AuditRow rows[] = {
 
 }  // namespace
 
-std::span<const AuditRow> apiserver_data_rows() { return rows; }
+std::span<const AuditRow> apiserver_data_rows() { return kApiServerDataRows; }
 
 }  // namespace kcluster

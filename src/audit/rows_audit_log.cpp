@@ -41,7 +41,7 @@ Verdict covers_what_matters(const AuditEvidence& seen) {
   return gaps.empty() ? there : unmet_policy(std::move(gaps));
 }
 
-constexpr AuditRow rows[] = {
+constexpr AuditRow kAuditLogRows[] = {
     {"3.2.1", "an audit policy is set", Weight::warning, has_policy,
      "without one the API server logs no requests"},
     {"3.2.2", "the audit policy covers key requests and logs no Secrets", Weight::warning,
@@ -50,6 +50,6 @@ constexpr AuditRow rows[] = {
 
 }  // namespace
 
-std::span<const AuditRow> audit_log_rows() { return rows; }
+std::span<const AuditRow> audit_log_rows() { return kAuditLogRows; }
 
 }  // namespace kcluster

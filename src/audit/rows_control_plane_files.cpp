@@ -49,7 +49,7 @@ Verdict etcd_owns_its_data(const AuditEvidence& seen) {
                "    runAsGroup: 2379\n");
 }
 
-constexpr AuditRow rows[] = {
+constexpr AuditRow kControlPlaneFileRows[] = {
     {"1.1.1", "the API server's manifest is readable by root only", Weight::fail,
      [](auto& s) { return modes_within(s, manifest_of("kube-apiserver"), kOwners); },
      kManifestRead},
@@ -110,6 +110,6 @@ constexpr AuditRow rows[] = {
 
 }  // namespace
 
-std::span<const AuditRow> control_plane_file_rows() { return rows; }
+std::span<const AuditRow> control_plane_file_rows() { return kControlPlaneFileRows; }
 
 }  // namespace kcluster

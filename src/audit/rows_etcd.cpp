@@ -28,7 +28,7 @@ Verdict own_authority(const AuditEvidence& seen) {
   return verdict;
 }
 
-constexpr AuditRow rows[] = {
+constexpr AuditRow kEtcdRows[] = {
     {"2.1", "etcd has a serving certificate", Weight::fail,
      [](auto& s) {
        return of_etcd(s, [&](auto& etcd) {
@@ -78,6 +78,6 @@ constexpr AuditRow rows[] = {
 
 }  // namespace
 
-std::span<const AuditRow> etcd_rows() { return rows; }
+std::span<const AuditRow> etcd_rows() { return kEtcdRows; }
 
 }  // namespace kcluster

@@ -151,7 +151,7 @@ Verdict kubelet_ciphers(const AuditEvidence& seen) {
   return verdict;
 }
 
-constexpr AuditRow rows[] = {
+constexpr AuditRow kKubeletRows[] = {
     {"4.2.1", "the kubelet refuses anonymous requests", Weight::fail,
      [](auto& s) {
        return truth(s, {"anonymous-auth", "/authentication/anonymous/enabled", "false"}, false);
@@ -214,6 +214,6 @@ constexpr AuditRow rows[] = {
 
 }  // namespace
 
-std::span<const AuditRow> kubelet_rows() { return rows; }
+std::span<const AuditRow> kubelet_rows() { return kKubeletRows; }
 
 }  // namespace kcluster

@@ -26,13 +26,13 @@ Verdict keeps_policies(const AuditEvidence& seen) {
                "kubectl get networkpolicies -A\n");
 }
 
-constexpr AuditRow rows[] = {
+constexpr AuditRow kNetworkRows[] = {
     {"5.3.1", "the pod network enforces NetworkPolicies", AuditRow::Weight::warning, keeps_policies,
      "otherwise every pod can reach every other pod, whatever the policies say"},
 };
 
 }  // namespace
 
-std::span<const AuditRow> network_rows() { return rows; }
+std::span<const AuditRow> network_rows() { return kNetworkRows; }
 
 }  // namespace kcluster

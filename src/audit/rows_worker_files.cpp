@@ -9,7 +9,7 @@ using Weight = AuditRow::Weight;
 
 constexpr unsigned kOwners = 0600, kReadable = 0644;
 
-constexpr AuditRow rows[] = {
+constexpr AuditRow kWorkerFileRows[] = {
     {"4.1.1", "the kubelet's unit is readable by root only", Weight::fail,
      [](auto& s) { return modes_within(s, s.kubelet.unit_files, kOwners); },
      "its flags reveal what the node allows"},
@@ -43,6 +43,6 @@ constexpr AuditRow rows[] = {
 
 }  // namespace
 
-std::span<const AuditRow> worker_file_rows() { return rows; }
+std::span<const AuditRow> worker_file_rows() { return kWorkerFileRows; }
 
 }  // namespace kcluster

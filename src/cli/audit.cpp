@@ -50,7 +50,7 @@ void judge(const AuditReport& report, const std::string& fail_on) {
               "see the remedy of each above");
 }
 
-void run(const Globals& globals, const AuditOptions& options) {
+void run_audit(const Globals& globals, const AuditOptions& options) {
   Node node(globals, Node::Effects::real);
   const Ports& ports = node.ports();
   const auto cluster = asker(options.kubeconfig, ports);
@@ -74,7 +74,7 @@ void add_audit(CLI::App& command, Session& session) {
   add_kubeconfig(command, options->kubeconfig);
   command.add_option("-o,--output", session.globals.output, "table, json or yaml")
       ->check(CLI::IsMember({"table", "text", "json", "yaml"}));
-  runs(command, session, [&session, options] { run(session.globals, *options); });
+  runs(command, session, [&session, options] { run_audit(session.globals, *options); });
 }
 
 }  // namespace kcluster

@@ -63,7 +63,7 @@ void show(const DoctorReport& report, const std::string& output) {
   std::fflush(stdout);
 }
 
-void run(const Globals& globals, const DoctorOptions& options) {
+void run_doctor(const Globals& globals, const DoctorOptions& options) {
   Node node(globals, Node::Effects::real);
   Ports& ports = node.ports();
   const auto seen =
@@ -94,7 +94,7 @@ void add_doctor(CLI::App& command, Session& session) {
   const auto machines = add_machines_file(command);
   runs(command, session, [&session, options, machines] {
     if (!machines->file.empty()) return doctor_on_machines(session.globals, *machines);
-    run(session.globals, *options);
+    run_doctor(session.globals, *options);
   });
 }
 

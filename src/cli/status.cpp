@@ -93,7 +93,7 @@ Millis timeout_of(const std::string& text) {
   return std::chrono::duration_cast<Millis>(*timeout);
 }
 
-void run(const Globals& globals, const StatusOptions& options) {
+void run_status(const Globals& globals, const StatusOptions& options) {
   const auto timeout = timeout_of(options.timeout);
   Node node(globals, Node::Effects::real);
   Ports& ports = node.ports();
@@ -144,7 +144,7 @@ void add_status(CLI::App& command, Session& session) {
   runs(command, session, [&session, options, machines] {
     if (!machines->file.empty())
       return status_of_machines(session.globals, *machines, options->watch);
-    run(session.globals, *options);
+    run_status(session.globals, *options);
   });
 }
 

@@ -7,7 +7,7 @@ namespace kcluster {
 namespace {
 
 // All that may not stand beside --config.
-constexpr FlagRow<JoinFlags> kRows[] = {
+constexpr FlagRow<JoinFlags> kJoinFlagRows[] = {
     {"api-server-endpoint", "discovery.bootstrapToken.apiServerEndpoint",
      [](auto& f) { return f.endpoint.has_value(); }},
     {"--apiserver-advertise-address", "controlPlane.localAPIEndpoint.advertiseAddress",
@@ -35,7 +35,7 @@ constexpr FlagRow<JoinFlags> kRows[] = {
 /// As kubeadm, which only warns of them.
 void warn_of_idle_flags(const JoinFlags& flags, LoadedJoin& loaded) {
   if (loaded.config.control_plane) return;
-  for (const auto& row : kRows)
+  for (const auto& row : kJoinFlagRows)
     if (std::string_view(row.path).rfind("controlPlane.", 0) == 0 && row.given(flags))
       loaded.warnings.push_back({Finding::Weight::warning, row.path, row.flag,
                                  "is only for control planes: ignored", "add --control-plane"});
@@ -79,7 +79,7 @@ void lay_control_plane(const JoinFlags& flags, JoinConfiguration& config) {
 
 LoadedJoin merge_join_flags(LoadedJoin loaded, const JoinFlags& flags) {
   auto& config = loaded.config;
-  refuse_mixture<JoinFlags>(flags, kRows);
+  refuse_mixture<JoinFlags>(flags, kJoinFlagRows);
   std::vector<Finding> faults;
   lay_node(flags, config);
   lay_control_plane(flags, config);
@@ -87,7 +87,7 @@ LoadedJoin merge_join_flags(LoadedJoin loaded, const JoinFlags& flags) {
   lay_discovery(flags, config.discovery, faults);
   if (!faults.empty()) throw_faults("command line", std::move(faults));
   for (auto& finding : validate_join(config)) {
-    finding.place = flag_of<JoinFlags>(finding.name, kRows);
+    finding.place = flag_of<JoinFlags>(finding.name, kJoinFlagRows);
     faults.push_back(std::move(finding));
   }
   if (!faults.empty()) throw_faults("command line", std::move(faults));

@@ -7,7 +7,7 @@ namespace kcluster {
 namespace {
 
 // All that may not stand beside --config (kubeadm's list).
-constexpr FlagRow<ResetFlags> kRows[] = {
+constexpr FlagRow<ResetFlags> kResetFlagRows[] = {
     {"--cert-dir", "certificatesDir", [](auto& f) { return f.cert_dir.has_value(); }},
     {"--cleanup-tmp-dir", "cleanupTmpDir", [](auto& f) { return f.cleanup_tmp_dir; }},
     {"--cri-socket", "criSocket", [](auto& f) { return f.cri_socket.has_value(); }},
@@ -22,7 +22,7 @@ constexpr FlagRow<ResetFlags> kBeside[] = {
 }  // namespace
 
 ResetConfiguration merge_flags(ResetConfiguration config, const ResetFlags& flags) {
-  refuse_mixture<ResetFlags>(flags, kRows);
+  refuse_mixture<ResetFlags>(flags, kResetFlagRows);
   lay(flags.cert_dir, config.certificates_dir);
   lay(flags.cri_socket, config.cri_socket);
   if (!flags.skip_phases.empty()) config.skip_phases = flags.skip_phases;
@@ -35,7 +35,8 @@ ResetConfiguration merge_flags(ResetConfiguration config, const ResetFlags& flag
   rules::Found found;
   rules::reset(config, found);
   auto faults = found.take();
-  for (auto& finding : faults) finding.place = flag_of<ResetFlags>(finding.name, kRows, kBeside);
+  for (auto& finding : faults)
+    finding.place = flag_of<ResetFlags>(finding.name, kResetFlagRows, kBeside);
   if (!faults.empty()) throw_faults("command line", std::move(faults));
   return config;
 }

@@ -13,7 +13,7 @@ namespace {
 
 using Row = FlagRow<TokenFlags>;
 
-constexpr Row kRows[] = {
+constexpr Row kTokenFlagRows[] = {
     {"TOKEN", "bootstrapTokens[0].token", [](auto& f) { return f.token.has_value(); }},
     {"--ttl", "bootstrapTokens[0].ttl", [](auto& f) { return f.ttl.has_value(); }},
     {"--description", "bootstrapTokens[0].description",
@@ -31,9 +31,9 @@ void lay_token(const TokenFlags& flags, BootstrapToken& token, std::vector<Findi
   if (!flags.token || flags.token->empty()) return;
   const auto parsed = Token::parse(*flags.token);
   if (!parsed)
-    return faults.push_back(
-        fault(kRows[0], "is not a valid bootstrap token: expected [a-z0-9]{6}.[a-z0-9]{16}",
-              "remove it to have one created, or run `kcluster token generate`"));
+    return faults.push_back(fault(
+        kTokenFlagRows[0], "is not a valid bootstrap token: expected [a-z0-9]{6}.[a-z0-9]{16}",
+        "remove it to have one created, or run `kcluster token generate`"));
   token.set(*parsed);
 }
 
@@ -41,7 +41,7 @@ void lay_ttl(const TokenFlags& flags, BootstrapToken& token, std::vector<Finding
   if (!flags.ttl) return;
   token.ttl = parse_duration(*flags.ttl);
   if (!token.ttl)
-    faults.push_back(fault(kRows[1], fmt::format("invalid duration \"{}\"", *flags.ttl),
+    faults.push_back(fault(kTokenFlagRows[1], fmt::format("invalid duration \"{}\"", *flags.ttl),
                            "use one such as 24h; 0 never expires"));
 }
 
@@ -59,13 +59,15 @@ BootstrapToken token_wish(const TokenFlags& flags) {
   config.init.bootstrap_tokens = {token};
   for (auto& finding : validate(config)) {
     if (finding.weight != Finding::Weight::error) continue;
-    finding.place = flag_of<TokenFlags>(finding.name, kRows, {});
+    finding.place = flag_of<TokenFlags>(finding.name, kTokenFlagRows, {});
     faults.push_back(std::move(finding));
   }
   if (!faults.empty()) throw_faults("command line", std::move(faults));
   return token;
 }
 
-void refuse_beside_file(const TokenFlags& flags) { refuse_mixture<TokenFlags>(flags, kRows); }
+void refuse_beside_file(const TokenFlags& flags) {
+  refuse_mixture<TokenFlags>(flags, kTokenFlagRows);
+}
 
 }  // namespace kcluster

@@ -8,7 +8,7 @@ namespace {
 
 // All that may not stand beside --config (kubeadm's list); the paths are those below the command's
 // part of the configuration.
-constexpr FlagRow<UpgradeFlags> kRows[] = {
+constexpr FlagRow<UpgradeFlags> kUpgradeFlagRows[] = {
     {"--allow-experimental-upgrades", "allowExperimentalUpgrades",
      [](auto& f) { return f.allow_experimental_upgrades.has_value(); }},
     {"--allow-release-candidate-upgrades", "allowRCUpgrades",
@@ -72,7 +72,7 @@ void lay_part(const UpgradeFlags& flags, UpgradeConfig& config, UpgradeCommand c
 
 UpgradeConfig merge_upgrade_flags(UpgradeConfig config, const UpgradeFlags& flags,
                                   UpgradeCommand command) {
-  refuse_mixture<UpgradeFlags>(flags, kRows);
+  refuse_mixture<UpgradeFlags>(flags, kUpgradeFlagRows);
   lay_part(flags, config, command);
   rules::Found found;
   rules::upgrade(config, found);
@@ -80,7 +80,7 @@ UpgradeConfig merge_upgrade_flags(UpgradeConfig config, const UpgradeFlags& flag
   for (auto& finding : faults) {
     const std::string_view path = finding.name;
     const auto below = path.substr(path.find('.') + 1);  // "apply.patches.directory"
-    finding.place = flag_of<UpgradeFlags>(below, kRows, kBeside);
+    finding.place = flag_of<UpgradeFlags>(below, kUpgradeFlagRows, kBeside);
   }
   if (!faults.empty()) throw_faults("command line", std::move(faults));
   return config;

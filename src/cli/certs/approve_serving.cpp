@@ -15,7 +15,7 @@ namespace {
 using Misfits = ServingChoice::Misfits;
 using Outcome = ServingVerdict::Outcome;
 
-struct Options {
+struct ApproveServingOptions {
   ServingChoice choice;
   std::string kubeconfig, schedule = usual_approval_schedule;
   bool deny = false, dry_run = false, install_timer = false, remove_timer = false;
@@ -28,7 +28,7 @@ void warn(const std::vector<ServingVerdict>& verdicts, const Tell& sink) {
       tell(sink, {Event::Kind::warning, one.request, "left pending: " + one.why});
 }
 
-void approve(const Options& options, Node& node) {
+void approve(const ApproveServingOptions& options, Node& node) {
   auto cluster = reach(options.kubeconfig, node, api_patience);
   const auto names = plan_api_names(stored_configuration(cluster.api));
   const auto verdicts = approve_serving(options.choice, names, cluster.api);
@@ -38,13 +38,13 @@ void approve(const Options& options, Node& node) {
 }
 
 /// By itself the timer denies nothing: what it does not take stays for somebody to look at.
-void require_plain(const Options& options) {
+void require_plain(const ApproveServingOptions& options) {
   if (options.choice.names.empty() && !options.deny) return;
   throw Error("the timer approves every valid request and denies none",
               "do not combine --install-timer with names or --deny", Exit::usage);
 }
 
-void run(const Globals& globals, Options options) {
+void run_approve_serving(const Globals& globals, ApproveServingOptions options) {
   if (options.install_timer) require_plain(options);
   options.choice.misfits = options.deny ? Misfits::deny : Misfits::keep;
   Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
@@ -67,7 +67,7 @@ void run(const Globals& globals, Options options) {
 void add_approve_serving(CLI::App& certs, Session& session) {
   auto* c = certs.add_subcommand("approve-serving",
                                  "approve valid serving certificate requests of kubelets");
-  auto options = std::make_shared<Options>();
+  auto options = std::make_shared<ApproveServingOptions>();
   c->add_option("name", options->choice.names, "names of CSRs; default: all pending ones");
   add_kubeconfig(*c, options->kubeconfig);
   c->add_flag("--deny", options->deny, "deny invalid requests; default: leave them pending");
@@ -78,7 +78,7 @@ void add_approve_serving(CLI::App& certs, Session& session) {
   c->add_flag("--remove-timer", options->remove_timer, "remove the timer")->excludes(install);
   c->add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
   add_output(*c, session.globals);
-  runs(*c, session, [&session, options] { run(session.globals, *options); });
+  runs(*c, session, [&session, options] { run_approve_serving(session.globals, *options); });
 }
 
 }  // namespace kcluster

@@ -44,7 +44,7 @@
 namespace kcluster {
 namespace {
 
-struct Options : ChangeOptions {
+struct RotateCaOptions : ChangeOptions {
   std::vector<std::string> parts;
   bool status = false, rollback = false, compromised = false;
   bool restart_workloads = false, ignore_workloads = false;
@@ -55,7 +55,7 @@ struct Options : ChangeOptions {
 /// once all others have, it begins the next one.
 class RotateCa {
  public:
-  RotateCa(const Globals& globals, const Options& options)
+  RotateCa(const Globals& globals, const RotateCaOptions& options)
       : globals_(globals),
         options_(options),
         node_(globals, Node::Effects::real),
@@ -324,7 +324,7 @@ class RotateCa {
   }
 
   const Globals& globals_;
-  const Options& options_;
+  const RotateCaOptions& options_;
   Node node_;
   Ports& ports_;
   JoinConfiguration member_;
@@ -336,7 +336,7 @@ void add_rotate_ca(CLI::App& certs, Session& session) {
   auto& command = *certs.add_subcommand(
       "rotate-ca",
       "replace CAs or the service account key in stages; each run does this node's next step");
-  const auto options = std::make_shared<Options>();
+  const auto options = std::make_shared<RotateCaOptions>();
   command.add_option("ca", options->parts,
                      "cluster, etcd, front-proxy, sa or all; only needed to begin");
   auto* status = command.add_flag("--status", options->status,

@@ -272,7 +272,7 @@ std::optional<Config> compare_rest(const DiffOptions& options, Ports& ports, Dri
   return std::nullopt;
 }
 
-void run(const Globals& globals, const DiffOptions& options) {
+void run_config_diff(const Globals& globals, const DiffOptions& options) {
   Node node(globals, Node::Effects::real);
   Ports& ports = node.ports();
   auto drifts = found_changes(ports.files, ports.system.facts().hostname);
@@ -300,7 +300,7 @@ void add_config_diff(CLI::App& config, Session& session) {
       "directory with patches that should be applied; default: the one the node was created with");
   add_kubeconfig(*c, options->kubeconfig);
   add_output(*c, session.globals);
-  runs(*c, session, [&session, options] { run(session.globals, *options); });
+  runs(*c, session, [&session, options] { run_config_diff(session.globals, *options); });
 }
 
 }  // namespace kcluster

@@ -100,7 +100,7 @@ void note(const SnapshotReport& saved, const Path& file, Node& node) {
          {Event::Kind::warning, "", "`kcluster status` will not show this backup: " + noted.why});
 }
 
-void run(const Globals& globals, const BackupOptions& options) {
+void run_backup(const Globals& globals, const BackupOptions& options) {
   if (settle_backup_timer(globals, options)) return;
   Node node(globals, Node::Effects::real);
   auto& ports = node.ports();
@@ -171,7 +171,7 @@ void add_etcd_backup(CLI::App& etcd, Session& session) {
   runs(*command, session, [&session, options, machines] {
     check(*options);
     if (!machines->file.empty()) return back_up_from_machines(session.globals, *machines, *options);
-    run(session.globals, *options);
+    run_backup(session.globals, *options);
   });
 }
 

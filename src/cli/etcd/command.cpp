@@ -102,7 +102,7 @@ constexpr EtcdCommand kEtcdCommands[] = {
      }},
 };
 
-void run(const Globals& globals, const EtcdCommand& row, const EtcdOptions& options) {
+void run_etcd_command(const Globals& globals, const EtcdCommand& row, const EtcdOptions& options) {
   Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
   Ports& ports = node.ports();
   const auto etcd = ports.etcd(etcd_access(reach_etcd(options.access, ports.files), ports.files));
@@ -173,7 +173,8 @@ void add_etcd(CLI::App& command, Session& session) {
     row.add(*made, *options);
     add_shared(*made, *options, row.does);
     add_output(*made, session.globals);
-    runs(*made, session, [&session, &row, options] { run(session.globals, row, *options); });
+    runs(*made, session,
+         [&session, &row, options] { run_etcd_command(session.globals, row, *options); });
   }
   add_etcd_backup(command, session);
   add_etcd_verify(command, session);

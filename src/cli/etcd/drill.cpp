@@ -102,7 +102,7 @@ DrillPlan plan_of(const DrillOptions& options, const BackupFile& backup, Ports& 
   return plan;
 }
 
-void run(const Globals& globals, const DrillOptions& options) {
+void run_etcd_drill(const Globals& globals, const DrillOptions& options) {
   if (globals.rootfs != "/")
     throw Error("a drill cannot run with --rootfs", "remove --rootfs", Exit::usage);
   Node node(globals, Node::Effects::real);
@@ -136,7 +136,7 @@ void add_etcd_drill(CLI::App& etcd, Session& session) {
   command->add_option("--cri-socket", options->cri_socket, "socket of the container runtime");
   add_backup_choice(*command, options->backup);
   add_output(*command, session.globals);
-  runs(*command, session, [&session, options] { run(session.globals, *options); });
+  runs(*command, session, [&session, options] { run_etcd_drill(session.globals, *options); });
 }
 
 }  // namespace kcluster

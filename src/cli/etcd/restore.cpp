@@ -158,7 +158,7 @@ void run_undo(const Globals& globals, const RestoreOptions& options) {
   print_outcome(ports.report, node.would_change(), globals.output);
 }
 
-void run(const Globals& globals, const RestoreOptions& options) {
+void run_restore(const Globals& globals, const RestoreOptions& options) {
   if (options.undo && !options.backup.file.empty())
     throw Error("--undo takes no file", "remove one of them", Exit::usage);
   if (options.undo) return run_undo(globals, options);
@@ -285,7 +285,7 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   add_restore_plan(*command, session);
   add_restore_barriers(*command, session);
   for (auto* step : command->get_subcommands({})) step->excludes(dry_run);  // they have no dry run
-  runs(*command, session, [&session, options] { run(session.globals, *options); });
+  runs(*command, session, [&session, options] { run_restore(session.globals, *options); });
 }
 
 }  // namespace kcluster

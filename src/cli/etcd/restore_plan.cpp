@@ -132,7 +132,7 @@ std::string words(const PlanOptions& options, const RestoreSpec& spec, const Mem
   return text;
 }
 
-void run(const Globals& globals, const PlanOptions& options) {
+void run_restore_plan(const Globals& globals, const PlanOptions& options) {
   Node node(globals, Node::Effects::real);
   auto& ports = node.ports();
   const auto pace = told_advance("verify", ports.tell, node.stop());
@@ -172,7 +172,7 @@ void add_restore_plan(CLI::App& restore, Session& session) {
       ->check(CLI::NonNegativeNumber);
   command->add_option("--plan", options->output, "file to write; default: restore.json");
   add_output(*command, session.globals);
-  runs(*command, session, [&session, options] { run(session.globals, *options); });
+  runs(*command, session, [&session, options] { run_restore_plan(session.globals, *options); });
 }
 
 }  // namespace kcluster

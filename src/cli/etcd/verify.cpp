@@ -17,7 +17,7 @@ std::optional<Seconds> age_of(const ArchiveSeen& seen, const Clock& clock) {
   return std::chrono::floor<Seconds>(clock.now() - *made);
 }
 
-void run(const Globals& globals, const BackupChoice& choice) {
+void run_verify(const Globals& globals, const BackupChoice& choice) {
   Node node(globals, Node::Effects::real);
   auto& ports = node.ports();
   const auto pace = told_advance("verify", ports.tell, node.stop());
@@ -40,7 +40,7 @@ void add_etcd_verify(CLI::App& etcd, Session& session) {
   command->add_option("file", choice->file, "backup archive or snapshot")->required();
   add_backup_choice(*command, *choice);
   add_output(*command, session.globals);
-  runs(*command, session, [&session, choice] { run(session.globals, *choice); });
+  runs(*command, session, [&session, choice] { run_verify(session.globals, *choice); });
 }
 
 }  // namespace kcluster

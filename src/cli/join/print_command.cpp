@@ -89,7 +89,7 @@ std::string validity(const Invitation& invitation) {
   return text;
 }
 
-void run(const Globals& globals, const Options& options) {
+void run_join_command(const Globals& globals, const Options& options) {
   Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
   auto& ports = node.ports();
   auto cluster = reach(options.kubeconfig, node, api_patience);
@@ -116,7 +116,7 @@ void add_join_command(CLI::App& command, Session& session) {
   add_kubeconfig(command, options->kubeconfig);
   command.add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
   add_output(command, session.globals);
-  runs(command, session, [&session, options] { run(session.globals, *options); });
+  runs(command, session, [&session, options] { run_join_command(session.globals, *options); });
 }
 
 }  // namespace kcluster

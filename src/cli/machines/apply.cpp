@@ -45,20 +45,20 @@
 namespace kcluster {
 namespace {
 
-struct Options : ChangeOptions {
+struct ApplyOptions : ChangeOptions {
   ApplyChoices choices;
   std::string kubeconfig;
 };
 
 /// Where kubectl looks first.
-Path user_kubeconfig(const Options& options, const Ports& ports) {
+Path user_kubeconfig(const ApplyOptions& options, const Ports& ports) {
   auto path = options.kubeconfig;
   if (path.empty()) path = split(ports.environment("KUBECONFIG").value_or(""), ':').front();
   if (path.empty()) path = ports.environment("HOME").value_or(".") + "/.kube/config";
   return ports.files.resolved(absolute(path));
 }
 
-void check_local_files(const Options& options, Driver& driver) {
+void check_local_files(const ApplyOptions& options, Driver& driver) {
   const auto& ports = driver.node.ports();
   const auto& file = driver.file;
   batch_size(options.choices.batch, 1);
@@ -125,7 +125,8 @@ Result save_kubeconfig(const Path& path, Remote& leader, Files& files) {
 
 /// Checks the machines, shows the plan and carries it out.
 struct Round {
-  Round(const Globals& globals, const Options& options, const PodNetwork& network, Driver& driver)
+  Round(const Globals& globals, const ApplyOptions& options, const PodNetwork& network,
+        Driver& driver)
       : survey(survey_machines(driver.file, driver.fleet)) {
     auto& ports = driver.node.ports();
     auto& fleet = driver.fleet;
@@ -155,7 +156,7 @@ void add_round(Round& first, const Round& second, std::vector<Result>& results) 
     for (auto& result : results) result.words.clear();
 }
 
-void plan_and_apply(const Globals& globals, const Options& options, const PodNetwork& network,
+void plan_and_apply(const Globals& globals, const ApplyOptions& options, const PodNetwork& network,
                     Driver& driver) {
   auto& ports = driver.node.ports();
   auto& results = ports.report.results;
@@ -170,7 +171,8 @@ void plan_and_apply(const Globals& globals, const Options& options, const PodNet
   if (kubeconfig) results.push_back(*kubeconfig);
 }
 
-void run(const Globals& globals, const MachinesOptions& machines, const Options& options) {
+void run_apply(const Globals& globals, const MachinesOptions& machines,
+               const ApplyOptions& options) {
   Driver driver(globals, machines);
   check_local_files(options, driver);
   const auto network = read_pod_network(driver.file.pod_network, driver.node.ports());
@@ -207,7 +209,7 @@ void print_machines(const Globals& globals) {
 void add_apply(CLI::App& command, Session& session) {
   const auto machines = add_machines_file(command);
   command.get_option("--file")->required();
-  const auto options = std::make_shared<Options>();
+  const auto options = std::make_shared<ApplyOptions>();
   command.add_flag("-y,--yes", options->yes, "do not prompt");
   command.add_flag("--dry-run", options->dry_run,
                    "check the machines and show the plan; change nothing");
@@ -221,7 +223,7 @@ void add_apply(CLI::App& command, Session& session) {
                      "kubeconfig to add the cluster to; default: $KUBECONFIG, ~/.kube/config");
   add_output(command, session.globals);
   runs(command, session,
-       [&session, machines, options] { run(session.globals, *machines, *options); });
+       [&session, machines, options] { run_apply(session.globals, *machines, *options); });
 }
 
 void add_print_machines(CLI::App& print, Session& session) {

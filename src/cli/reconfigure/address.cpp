@@ -39,7 +39,7 @@
 namespace kcluster {
 namespace {
 
-struct Options : ChangeOptions {
+struct AddressOptions : ChangeOptions {
   std::string address, endpoint;
 };
 
@@ -76,7 +76,7 @@ void refuse_cluster_ranges(const std::string& address, const Files& files) {
                     "give the machine an address outside the pod and service ranges", Exit::usage);
 }
 
-void draft_control_plane(const Options& options, const Ports& ports, Files& draft,
+void draft_control_plane(const AddressOptions& options, const Ports& ports, Files& draft,
                          NodeChange& change) {
   const auto from = observe_membership(ports.files).control_plane->local_api.advertise_address;
   const auto to = require_own(options.address.empty() ? from : options.address, ports.system);
@@ -92,7 +92,7 @@ void draft_control_plane(const Options& options, const Ports& ports, Files& draf
   change.forward_only = !is_own(from, ports.system);
 }
 
-void draft_worker(const Options& options, const Ports& ports, Files& draft) {
+void draft_worker(const AddressOptions& options, const Ports& ports, Files& draft) {
   if (!options.address.empty()) move_kubelet("", require_own(options.address, ports.system), draft);
   for (const auto& address : split(kubelet_flag(draft, "--node-ip").value, ','))
     if (const auto ip = parse_ip(address); ip && !ip->unspecified())
@@ -124,7 +124,7 @@ bool is_registered_elsewhere(const std::string& name, const std::string& wanted,
   return !is_own(known, ports.system) || (!wanted.empty() && known != wanted);
 }
 
-NodeChange plan_move(const Options& options, Node& node) {
+NodeChange plan_move(const AddressOptions& options, Node& node) {
   const auto& ports = node.ports();
   auto change = new_change(options, 1, node);
   MemoryFiles draft(&ports.files);
@@ -171,7 +171,7 @@ Result next_steps(const NodeChange& change, const Ports& ports) {
   return next;
 }
 
-void run(const Globals& globals, const Options& options) {
+void run_change_address(const Globals& globals, const AddressOptions& options) {
   Node node(globals, Node::Effects::real);
   auto& ports = node.ports();
   auto done = resume_change(options, node);
@@ -190,14 +190,14 @@ void run(const Globals& globals, const Options& options) {
 }  // namespace
 
 void add_reconfigure_address(CLI::App& command, Session& session) {
-  const auto options = std::make_shared<Options>();
+  const auto options = std::make_shared<AddressOptions>();
   command.add_option(
       "address", options->address,
       "this node's new IP address; omit it if only the host name or the control plane changed");
   command.add_option("--endpoint", options->endpoint,
                      "HOST:PORT of the control plane, if that moved");
   add_change_options(command, *options, session.globals);
-  runs(command, session, [&session, options] { run(session.globals, *options); });
+  runs(command, session, [&session, options] { run_change_address(session.globals, *options); });
 }
 
 }  // namespace kcluster

@@ -23,7 +23,7 @@
 namespace kcluster {
 namespace {
 
-struct Options {
+struct EndpointOptions {
   std::string endpoint, virtual_ip;
   std::vector<std::string> skip_phases;
   bool dry_run = false;
@@ -44,7 +44,7 @@ void reach_cluster(const EndpointPlan& plan, Node& node) {
   node.reach(endpoint(read_kubeconfig(path, node.observed().files)));
 }
 
-EndpointPlan plan_of(const Options& options, const Ports& observed) {
+EndpointPlan plan_of(const EndpointOptions& options, const Ports& observed) {
   if (options.endpoint.empty() && options.virtual_ip.empty())
     throw Error("no endpoint was given", "name HOST:PORT, or use --virtual-ip ADDRESS",
                 Exit::usage);
@@ -65,7 +65,7 @@ EndpointPlan plan_of(const Options& options, const Ports& observed) {
   return plan;
 }
 
-void run(const Globals& globals, const Options& options) {
+void run_change_endpoint(const Globals& globals, const EndpointOptions& options) {
   Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
   const auto plan = plan_of(options, node.observed());
   node.hold();
@@ -81,7 +81,7 @@ void run(const Globals& globals, const Options& options) {
 }  // namespace
 
 void add_reconfigure_endpoint(CLI::App& command, Session& session) {
-  auto options = std::make_shared<Options>();
+  auto options = std::make_shared<EndpointOptions>();
   command.add_option("endpoint", options->endpoint,
                      "HOST or HOST:PORT of a load balancer or DNS name");
   command
@@ -93,7 +93,7 @@ void add_reconfigure_endpoint(CLI::App& command, Session& session) {
   command.add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
   command.footer(phase_list<EndpointPlan>(endpoint_table()));
   add_output(command, session.globals);
-  runs(command, session, [&session, options] { run(session.globals, *options); });
+  runs(command, session, [&session, options] { run_change_endpoint(session.globals, *options); });
 }
 
 }  // namespace kcluster

@@ -104,7 +104,7 @@ void check_node(const Options& options, const UpgradeWishes& wanted, const Ports
             ports.tell);
 }
 
-void run(const Globals& globals, const Options& options) {
+void run_upgrade_apply(const Globals& globals, const Options& options) {
   check_drain(options);
   Node node(globals, Node::Effects::real);
   auto& here = node.observed();
@@ -146,7 +146,7 @@ void add(CLI::App& command, Session& session, UpgradeCommand which) {
       {phase_list<UpgradePlan>(upgrade_table()), [options](CLI::App& c) { add_flags(c, *options); },
        [&session, options](const auto& words) {
          take_phase(words, *options);
-         run(session.globals, *options);
+         run_upgrade_apply(session.globals, *options);
        },
        apply ? "the phase, then its part, then the version" : "the phase, then its part",
        apply ? 3 : 2});

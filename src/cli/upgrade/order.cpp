@@ -29,7 +29,7 @@ Kubeconfig asker(const std::string& given, const Ports& here) {
               Exit::usage);
 }
 
-void run(const Globals& globals, const std::string& kubeconfig) {
+void run_upgrade_order(const Globals& globals, const std::string& kubeconfig) {
   Node node(globals, Node::Effects::real);
   auto& ports = node.ports();
   const auto seen = look_before_upgrade(asker(kubeconfig, ports), ports);
@@ -60,7 +60,7 @@ void add_upgrade_order(CLI::App& command, Session& session) {
   command.callback([&command, &session, flag, kubeconfig] {
     if (const auto chosen = command.get_subcommands(); !chosen.empty())
       return refuse_beside(*chosen.front(), *flag);
-    session.run = [&session, kubeconfig] { run(session.globals, *kubeconfig); };
+    session.run = [&session, kubeconfig] { run_upgrade_order(session.globals, *kubeconfig); };
   });
 }
 

@@ -19,7 +19,7 @@ namespace {
 
 using State = BegunUpgrade::State;
 
-struct Options {
+struct RollbackOptions {
   bool yes = false, restore_data = false;
 };
 
@@ -85,7 +85,7 @@ void restore_data(RollbackData& data, const Tell& sink) {
            });
 }
 
-void run(const Globals& globals, const Options& options) {
+void run_rollback(const Globals& globals, const RollbackOptions& options) {
   Node node(globals, Node::Effects::real);
   auto& ports = node.ports();
   undoable(ports.files);  // where there is nothing to undo, nobody is waited for
@@ -113,14 +113,14 @@ void run(const Globals& globals, const Options& options) {
 }  // namespace
 
 void add_upgrade_rollback(CLI::App& command, Session& session) {
-  auto options = std::make_shared<Options>();
+  auto options = std::make_shared<RollbackOptions>();
   command.add_flag("-y,--yes", options->yes, "do not prompt");
   command.add_flag("--restore-data", options->restore_data,
                    "also restore etcd's data as saved by the upgrade: every write since then is "
                    "lost; only with a single etcd member");
   command.footer(phase_list<UpgradePlan>(rollback_table()));
   add_output(command, session.globals);
-  runs(command, session, [&session, options] { run(session.globals, *options); });
+  runs(command, session, [&session, options] { run_rollback(session.globals, *options); });
 }
 
 }  // namespace kcluster

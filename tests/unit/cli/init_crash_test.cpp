@@ -184,10 +184,13 @@ unsigned crash_at_every(unsigned stride) {
 
 }  // namespace
 
-TEST_CASE("init that crashes in the middle of any of its changes is resumed to the same end") {
+TEST_CASE("init that crashes in the middle of any of its changes is resumed to the same end",
+          "[faults]") {
   CHECK(crash_at_every<Memory>(1) > 80);
 }
 
-TEST_CASE("so it is on a real disk, and torn files go") { CHECK(crash_at_every<Disk>(13) > 5); }
+TEST_CASE("so it is on a real disk, and torn files go", "[faults]") {
+  CHECK(crash_at_every<Disk>(13) > 5);
+}
 
 }  // namespace kcluster

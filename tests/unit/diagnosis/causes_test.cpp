@@ -148,6 +148,19 @@ TEST_CASE("all components that the kubelet says it of are named") {
   CHECK(diagnose(evidence)->source == Cause::Source::kubelet);
 }
 
+TEST_CASE("a component that exits at once is given up early, unless it was waiting for another") {
+  const auto hope = [](const char* last_words, std::int64_t seconds) {
+    Evidence evidence;
+    evidence.containers = {exited("kube-scheduler", last_words)};
+    evidence.containers[0].container.started = 1;
+    evidence.containers[0].container.finished = seconds * 1'000'000'000;
+    return diagnose(evidence)->hope;
+  };
+  CHECK(hope("no such profile", 1) == Hope::fading);
+  CHECK(hope("no such profile", 20) == Hope::some);
+  CHECK(hope("leaderelection lost", 1) == Hope::some);
+}
+
 TEST_CASE("an unknown end is told by its state and last line, roots first") {
   Evidence evidence;
   evidence.containers = {exited("kube-apiserver", "bye"), exited("etcd", "gone")};

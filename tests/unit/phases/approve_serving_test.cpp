@@ -38,13 +38,13 @@ struct Asking {
 };
 
 /// Two workers and a control plane, asked for certificates.
-struct Cluster {
+struct ApproveServingCluster {
   std::shared_ptr<FakeApi> http = std::make_shared<FakeApi>();
   Client api{http};
   ApiNames api_server{{"localhost", "kubernetes", "k8s.example.com"},
                       {*parse_cidr("10.96.0.0/12"), *parse_cidr("192.168.1.1/32")}};
 
-  Cluster() {
+  ApproveServingCluster() {
     node("cp", {{"Hostname", "cp"}, {"InternalIP", "192.168.1.20"}, {"ExternalIP", "192.168.1.1"}},
          {{"node-role.kubernetes.io/control-plane", ""}});
     node("w1", {{"Hostname", "W1"},
@@ -78,7 +78,7 @@ struct Cluster {
 };
 
 /// What becomes of that one request; "" when it is approved.
-std::string fault_of(const Json& spec, Cluster cluster = {}) {
+std::string fault_of(const Json& spec, ApproveServingCluster cluster = {}) {
   cluster.ask("csr-1", spec);
   const auto verdicts = cluster.approve();
   REQUIRE(verdicts.size() == 1);
@@ -92,7 +92,7 @@ std::string fault_of(const Asking& asking) { return fault_of(asking.spec()); }
 }  // namespace
 
 TEST_CASE("a node's own request for its own names and addresses is approved, once") {
-  Cluster cluster;
+  ApproveServingCluster cluster;
   cluster.ask("csr-1", Asking().spec());
   auto verdicts = cluster.approve();
   REQUIRE(verdicts.size() == 1);
@@ -194,7 +194,7 @@ TEST_CASE("what a node says of itself does not give it another's or the API serv
       {"InternalIP", "169.254.1.1", "which every node has"},
   };
   for (const auto& row : rows) {
-    Cluster cluster;
+    ApproveServingCluster cluster;
     cluster.node("w1", {{"Hostname", "w1"}, {row.type, row.address}});
     Asking asking;
     const bool ip = parse_ip(row.address).has_value();
@@ -214,7 +214,7 @@ TEST_CASE("what is no request, or one of another kind, is left pending with its 
 }
 
 TEST_CASE("requests of other signers are not looked at, unknown ones are a fault of the command") {
-  Cluster cluster;
+  ApproveServingCluster cluster;
   Asking other;
   other.signer = "kubernetes.io/kube-apiserver-client-kubelet";
   cluster.ask("csr-2", other.spec());
@@ -224,7 +224,7 @@ TEST_CASE("requests of other signers are not looked at, unknown ones are a fault
 }
 
 TEST_CASE("a misfit is denied only on request, others are approved beside it") {
-  Cluster cluster;
+  ApproveServingCluster cluster;
   Asking forged;
   forged.sans.ips.push_back("192.168.1.22");
   cluster.ask("a", forged.spec());

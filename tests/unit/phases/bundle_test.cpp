@@ -19,8 +19,8 @@ namespace {
 using Names = std::vector<std::string>;
 
 /// A node whose store has images, and one that has none; the bundle goes between them.
-struct World {
-  World() {
+struct BundleWorld {
+  BundleWorld() {
     files.write("/usr/bin/kcluster", "the program", {0755});
     put_image(store, {"k8s/apiserver:1", {"shared", "apiserver"}, false, architecture});
     put_image(store, {"k8s/pause:1", {"pause"}, true, architecture});
@@ -61,7 +61,7 @@ const Names kBoth{"docker.io/k8s/apiserver:1", "docker.io/k8s/pause:1"};
 }  // namespace
 
 TEST_CASE("what was packed on one node is loaded on another, and a second time nothing") {
-  World world;
+  BundleWorld world;
   const auto saved = world.save();
   CHECK(saved.size == world.files.open("/bundle.tar")->size());
   const auto from = open_bundle_file(world.choice, world.files);
@@ -75,7 +75,7 @@ TEST_CASE("what was packed on one node is loaded on another, and a second time n
 }
 
 TEST_CASE("a name that stands for something else is brought anew") {
-  World world;
+  BundleWorld world;
   world.save();
   const auto from = open_bundle_file(world.choice, world.files);
   load_bundle(from, *world.empty, *world.cri, world.clock, {});
@@ -85,7 +85,7 @@ TEST_CASE("a name that stands for something else is brought anew") {
 }
 
 TEST_CASE("images that are not in the store, or not whole there, are all named") {
-  World world;
+  BundleWorld world;
   world.plan.images.push_back("k8s/none:1");
   world.store.blobs.erase(oci::digest_of("pause"));
   try {
@@ -100,14 +100,14 @@ TEST_CASE("images that are not in the store, or not whole there, are all named")
 }
 
 TEST_CASE("a blob that changed in the store leaves no bundle") {
-  World world;
+  BundleWorld world;
   world.store.blobs[oci::digest_of("pause")] = "other";
   CHECK_THROWS_WITH(world.save(), Catch::Contains("does not match its digest"));
   CHECK_FALSE(world.files.look("/bundle.tar"));
 }
 
 TEST_CASE("a phase's images come out of the bundle, those alone that the runtime lacks") {
-  World world;
+  BundleWorld world;
   world.save();
   world.cri->there = {"k8s/pause:1"};
   world.provide({"k8s/apiserver:1", "k8s/pause:1"});
@@ -116,7 +116,7 @@ TEST_CASE("a phase's images come out of the bundle, those alone that the runtime
 }
 
 TEST_CASE("a bundle that lacks what is needed brings nothing") {
-  World world;
+  BundleWorld world;
   world.save();
   try {
     world.provide({"k8s/apiserver:1", "k8s/apiserver:2"});
@@ -133,7 +133,7 @@ TEST_CASE("a bundle that lacks what is needed brings nothing") {
 
 TEST_CASE("a damaged or wrongly signed bundle is refused before the store is touched") {
   const SigningKey own, other;
-  World world;
+  BundleWorld world;
   world.plan.signer = &own.signer;
   world.save();
   world.files.write("/own.pub", own.public_pem, {0644});
@@ -175,7 +175,7 @@ TEST_CASE("an image that fails leaves none of the bundle's") {
       return std::make_unique<Unnamed>(MemoryImageStore::begin(until));
     }
   };
-  World world;
+  BundleWorld world;
   world.save();
   const auto failing = std::make_shared<Failing>();
   world.empty = failing;
@@ -185,7 +185,7 @@ TEST_CASE("an image that fails leaves none of the bundle's") {
 }
 
 TEST_CASE("a bundle of another architecture is not loaded") {
-  World world;
+  BundleWorld world;
   world.save();
   auto from = open_bundle_file(world.choice, world.files);
   from.bundle.about.architecture = "s390x";
@@ -194,14 +194,14 @@ TEST_CASE("a bundle of another architecture is not loaded") {
 }
 
 TEST_CASE("without a bundle images are pulled") {
-  World world;
+  BundleWorld world;
   world.choice = {};
   world.provide({"k8s/apiserver:1"});
   CHECK(world.cri->pulled == Names{"k8s/apiserver:1"});
 }
 
 TEST_CASE("the runtime's own sandbox image is pulled as well, once") {
-  World world;
+  BundleWorld world;
   world.choice = {};
   world.cri->spoken_settings.sandbox_image = "registry/pause:3.6";
   for (int run = 0; run < 2; ++run) world.provide({"k8s/apiserver:1"});
@@ -210,7 +210,7 @@ TEST_CASE("the runtime's own sandbox image is pulled as well, once") {
 
 TEST_CASE(
     "a sandbox image that is neither here nor in the bundle is an error before the pods are") {
-  World world;
+  BundleWorld world;
   world.save();
   world.cri->spoken_settings.sandbox_image = "registry.k8s.io/pause:3.6";
   try {
@@ -229,7 +229,7 @@ TEST_CASE(
 
 TEST_CASE(
     "on CRI-O a bundle's images are brought with the line that is told, then nothing is missing") {
-  World world;
+  BundleWorld world;
   world.save();
   world.cri->spoken_version.name = "cri-o";
   try {

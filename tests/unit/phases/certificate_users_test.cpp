@@ -82,7 +82,7 @@ struct Peer : Http {
   Response send(const Request&) override { return {405, "", {}}; }
 };
 
-struct Node {
+struct CertificateUsersNode {
   RenewalPlan plan = plan_renewal(settled().cluster);
   MemoryFiles files;
   MemorySystem system{Machine{}};
@@ -97,7 +97,7 @@ struct Node {
     return std::make_shared<Peer>(peers, to.url);
   };
 
-  Node() {
+  CertificateUsersNode() {
     const auto certificates = plan_certificates(settled());
     for (const auto& row : certificates.rows)
       certificate(certificates, row.name, files, clock.now());
@@ -167,7 +167,7 @@ struct Node {
 }  // namespace
 
 TEST_CASE("those use a certificate whose manifests name it, in the order of who needs whom") {
-  Node node;
+  CertificateUsersNode node;
   CHECK(node.users({"scheduler.conf", "apiserver", "etcd-peer", "controller-manager.conf"}) ==
         Names{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"});
   CHECK(node.users({"apiserver-etcd-client"}) == Names{"kube-apiserver"});
@@ -178,7 +178,7 @@ TEST_CASE("those use a certificate whose manifests name it, in the order of who 
 }
 
 TEST_CASE("a component restarts alone, and is seen to serve the certificate on disk") {
-  Node node;
+  CertificateUsersNode node;
   SECTION("the API server") {
     CHECK(node.restart("apiserver"));
     CHECK(node.cri.stopped == Names{"kube-apiserver 5"});
@@ -199,21 +199,21 @@ TEST_CASE("a component restarts alone, and is seen to serve the certificate on d
 }
 
 TEST_CASE("an API server that is not alone is given time to end its requests") {
-  Node node;
+  CertificateUsersNode node;
   node.another_member();
   CHECK(node.restart("apiserver"));
   CHECK(node.cri.stopped == Names{"kube-apiserver 30"});
 }
 
 TEST_CASE("what is younger than its certificate is not stopped again") {
-  Node node;
+  CertificateUsersNode node;
   CHECK(node.restart("apiserver"));
   CHECK_FALSE(node.restart("apiserver"));
   CHECK(node.cri.stopped.size() == 1);
 }
 
 TEST_CASE("one that was being started as its certificate changed is started anew") {
-  Node node;
+  CertificateUsersNode node;
   node.cri.dead = true;
   CHECK_THROWS(node.restart("apiserver"));
   node.cri.dead = false;
@@ -223,43 +223,43 @@ TEST_CASE("one that was being started as its certificate changed is started anew
 }
 
 TEST_CASE("another certificate that is served is waited out, then an error") {
-  Node node;
+  CertificateUsersNode node;
   node.peers.refuses = "https://192.168.1.20:6443";
   CHECK_THROWS_WITH(node.restart("apiserver"), Catch::Contains("kube-apiserver"));
 }
 
 TEST_CASE("a kubelet that starts nothing is told of") {
-  Node node;
+  CertificateUsersNode node;
   node.cri.dead = true;
   CHECK_THROWS_WITH(node.restart("scheduler.conf"),
                     Catch::Contains("the kubelet has not started it again"));
 }
 
 TEST_CASE("a member of etcd whose stop would cost the quorum is left alone") {
-  Node node;
+  CertificateUsersNode node;
   node.others_with_one_down();
   CHECK_THROWS_WITH(node.restart("etcd-peer"), Catch::Contains("cannot restart now"));
   CHECK(node.cri.stopped.empty());
 }
 
 TEST_CASE("one of a pair restarts all the same, and it is told that etcd pauses") {
-  Node node;
+  CertificateUsersNode node;
   node.another_member();
   CHECK(node.restart("etcd-peer"));
   CHECK(node.warned_of("does not respond during this time"));
 }
 
 TEST_CASE("where certificates have ended, a member restarts whoever does not answer") {
-  Node node;
+  CertificateUsersNode node;
   node.others_with_one_down();
   CHECK(node.restart_etcd() == Leader::known);
   CHECK(node.warned_of("does not respond during this time"));
 }
 
 TEST_CASE("a member that is alone among several is not waited for in vain") {
-  Node node;
+  CertificateUsersNode node;
   CHECK(node.restart_etcd() == Leader::known);
-  Node first;
+  CertificateUsersNode first;
   first.another_member();
   const bool serves = GENERATE(true, false);  // etcd as it starts without the others does not
   const auto& members = first.etcd->cluster.members;
@@ -274,13 +274,13 @@ TEST_CASE("a member that is alone among several is not waited for in vain") {
 }
 
 TEST_CASE("one member without a leader is an error all the same") {
-  Node node;
+  CertificateUsersNode node;
   node.etcd->cluster.leader = 0;
   CHECK_THROWS_WITH(node.restart_etcd(), Catch::Contains("no leader"));
 }
 
 TEST_CASE("what is only stopped is not waited for") {
-  Node node;
+  CertificateUsersNode node;
   node.cri.dead = true;
   const Names names{"scheduler.conf"};
   const auto user = certificate_users(node.plan, names, node.files).at(0);

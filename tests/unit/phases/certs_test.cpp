@@ -22,7 +22,7 @@ Config settled() {
   return config;
 }
 
-struct Node {
+struct CertsNode {
   CertificatesPlan plan = plan_certificates(settled());
   MemoryFiles files;
 
@@ -46,7 +46,7 @@ struct Node {
 }  // namespace
 
 TEST_CASE("all certificates are made as planned, and a second run changes nothing") {
-  Node node;
+  CertsNode node;
   node.all();
   const auto changes = node.files.changes().size();
   CHECK(changes == 22);
@@ -66,7 +66,7 @@ TEST_CASE("all certificates are made as planned, and a second run changes nothin
 }
 
 TEST_CASE("a key made before a crash gets its certificate in the next run") {
-  Node node;
+  CertsNode node;
   const std::string_view due[] = {"ca", "apiserver"};
   make_keys_ahead(node.plan, due, node.files);
   const auto ca = node.text("ca.key"), server = node.text("apiserver.key");
@@ -77,7 +77,7 @@ TEST_CASE("a key made before a crash gets its certificate in the next run") {
 }
 
 TEST_CASE("keys that nobody could sign for are not made ahead") {
-  Node node;
+  CertsNode node;
   const std::string_view due[] = {"apiserver"};
   make_keys_ahead(node.plan, due, node.files);
   CHECK(node.files.changes().empty());
@@ -85,7 +85,7 @@ TEST_CASE("keys that nobody could sign for are not made ahead") {
 }
 
 TEST_CASE("what exists but does not fit is an error that names the file") {
-  Node node, other;
+  CertsNode node, other;
   node.all();
   other.all();
   const auto fault = [&](std::string_view row, const std::string& words) {
@@ -133,7 +133,7 @@ TEST_CASE("what exists but does not fit is an error that names the file") {
 }
 
 TEST_CASE("expired certificates are not gone on with") {
-  Node node;
+  CertsNode node;
   node.all();
   CHECK_THROWS_WITH(node.make("apiserver", now + 8761h),
                     Catch::Contains("apiserver.crt is expired on 2027-11-21T12:00:00Z"));
@@ -142,7 +142,7 @@ TEST_CASE("expired certificates are not gone on with") {
 }
 
 TEST_CASE("an external authority must bring all it signed") {
-  Node node;
+  CertsNode node;
   node.all();
   node.files.remove(pki + "ca.key");
   CHECK(external_authority(node.plan, "ca", node.files));
@@ -160,7 +160,7 @@ TEST_CASE("an external authority must bring all it signed") {
 }
 
 TEST_CASE("the service account's public key follows its private key") {
-  Node node;
+  CertsNode node;
   service_account(node.plan, node.files);
   const auto both = node.text("sa.pub");
   node.files.remove(pki + "sa.pub");

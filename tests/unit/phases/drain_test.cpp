@@ -46,13 +46,13 @@ struct Guarded : FakeApi {
   }
 };
 
-struct Cluster {
+struct DrainCluster {
   std::shared_ptr<Guarded> http = std::make_shared<Guarded>();
   MemoryClock clock;
   Client api{http};
   DrainPlan plan{"w1", std::chrono::seconds(30)};
 
-  Cluster() {
+  DrainCluster() {
     http->put(kNode, {{"kind", "Node"}, {"metadata", {{"name", "w1"}}}, {"spec", Json::object()}});
     put(pod("web-1", "ReplicaSet"));
     put(pod("web-2", "ReplicaSet", "w2"));
@@ -75,7 +75,7 @@ struct Cluster {
 }  // namespace
 
 TEST_CASE("a drained node is closed and empty but for static, DaemonSet and finished pods") {
-  Cluster c;
+  DrainCluster c;
   c.drain();
   CHECK(c.http->object(kNode)->at("spec")["unschedulable"] == true);
   CHECK_FALSE(c.there("web-1"));
@@ -83,7 +83,7 @@ TEST_CASE("a drained node is closed and empty but for static, DaemonSet and fini
 }
 
 TEST_CASE("draining again evicts nobody") {
-  Cluster c;
+  DrainCluster c;
   c.drain();
   const auto asked = c.http->asked.size();
   c.drain();
@@ -91,7 +91,7 @@ TEST_CASE("draining again evicts nobody") {
 }
 
 TEST_CASE("the replacement of a pod that tolerates the cordon is left alone") {
-  Cluster c;
+  DrainCluster c;
   c.http->on_eviction = [&] {
     c.put(pod("again-" + std::to_string(c.http->asked.size()), "ReplicaSet"));
   };
@@ -100,7 +100,7 @@ TEST_CASE("the replacement of a pod that tolerates the cordon is left alone") {
 }
 
 TEST_CASE("a budget is waited for") {
-  Cluster c;
+  DrainCluster c;
   c.http->guarded["web-1"] = 3;
   c.drain();
   CHECK_FALSE(c.there("web-1"));
@@ -108,7 +108,7 @@ TEST_CASE("a budget is waited for") {
 }
 
 TEST_CASE("a budget that gives nothing free is named with its pod at the limit") {
-  Cluster c;
+  DrainCluster c;
   c.http->guarded["web-1"] = 1000;
   CHECK_THROWS_WITH(c.drain(), Catch::Contains("default/web-1: The disruption budget web needs 2"));
   CHECK(c.there("web-1"));
@@ -116,7 +116,7 @@ TEST_CASE("a budget that gives nothing free is named with its pod at the limit")
 }
 
 TEST_CASE("a pod without a controller is lost on demand only") {
-  Cluster c;
+  DrainCluster c;
   c.put(pod("bare", ""));
   CHECK_THROWS_WITH(c.drain(), Catch::Contains("default/bare"));
   CHECK(c.http->asked.empty());
@@ -127,7 +127,7 @@ TEST_CASE("a pod without a controller is lost on demand only") {
 }
 
 TEST_CASE("a pod that is on its way out is not evicted again, only waited for") {
-  Cluster c;
+  DrainCluster c;
   auto leaving = pod("web-1", "ReplicaSet");
   leaving["metadata"]["deletionTimestamp"] = "2026-11-21T14:30:24Z";
   c.put(leaving);
@@ -136,7 +136,7 @@ TEST_CASE("a pod that is on its way out is not evicted again, only waited for") 
 }
 
 TEST_CASE("a node that falls silent keeps nobody waiting for its pods") {
-  Cluster c;
+  DrainCluster c;
   auto leaving = pod("web-1", "ReplicaSet");
   leaving["metadata"]["deletionTimestamp"] = "2026-11-21T14:30:24Z";
   c.put(leaving);
@@ -148,15 +148,16 @@ TEST_CASE("a node that falls silent keeps nobody waiting for its pods") {
 }
 
 TEST_CASE("an eviction that is refused for another reason is an error, an overload is waited for") {
-  Cluster c;
+  DrainCluster c;
   c.http->scripted = {};
   c.put(pod("web-1", "ReplicaSet"));
-  c.http->answer(Cluster::path("web-1") + "/eviction", FakeApi::status(403, "Forbidden", "no"));
+  c.http->answer(DrainCluster::path("web-1") + "/eviction",
+                 FakeApi::status(403, "Forbidden", "no"));
   CHECK_THROWS_WITH(c.drain(), Catch::Contains("403"));
 }
 
 TEST_CASE("a node can be opened again") {
-  Cluster c;
+  DrainCluster c;
   CHECK(cordon("w1", c.api));
   CHECK_FALSE(cordon("w1", c.api));
   uncordon("w1", c.api);
@@ -164,7 +165,7 @@ TEST_CASE("a node can be opened again") {
 }
 
 TEST_CASE("while a budget stands against it, that is what is told, once") {
-  Cluster c;
+  DrainCluster c;
   c.http->guarded["web-1"] = 5;
   std::vector<Event> told;
   const Tell tell = [&](const Event& event) { told.push_back(event); };
@@ -176,10 +177,10 @@ TEST_CASE("while a budget stands against it, that is what is told, once") {
 }
 
 TEST_CASE("a pod with two disruption budgets ends the drain, but holds up no other pod") {
-  Cluster cluster;
+  DrainCluster cluster;
   cluster.put(pod("a-twice", "ReplicaSet"));
   cluster.http->guarded["web-1"] = 2;
-  cluster.http->answer(Cluster::path("a-twice") + "/eviction",
+  cluster.http->answer(DrainCluster::path("a-twice") + "/eviction",
                        FakeApi::status(500, "", "This pod has more than one PodDisruptionBudget"));
   CHECK_THROWS_WITH(cluster.drain(),
                     Catch::StartsWith("cannot evict default/a-twice: more than one"));
@@ -192,9 +193,9 @@ TEST_CASE("a namespace that is being deleted or a server error is waited for, po
       R"({"details": {"causes": [{"reason": "NamespaceTerminating", "message": "not now"}]}})",
       {}};
   for (const auto& answer : {ending, FakeApi::status(500, "InternalError", "not now")}) {
-    Cluster cluster;
+    DrainCluster cluster;
     cluster.put(pod("a-first", "ReplicaSet"));
-    cluster.http->answer(Cluster::path("a-first") + "/eviction", answer);
+    cluster.http->answer(DrainCluster::path("a-first") + "/eviction", answer);
     CHECK_THROWS_WITH(cluster.drain(),
                       Catch::Contains("timed out") && Catch::Contains("a-first: not now"));
     CHECK_FALSE(cluster.there("web-1"));

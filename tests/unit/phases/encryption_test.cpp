@@ -239,7 +239,7 @@ TEST_CASE("a Secret that is written meanwhile is tried again") {
   CHECK(world.forms().size() == 1);
 }
 
-TEST_CASE("a run that is cut off anywhere is gone on with by the next") {
+TEST_CASE("a run that is cut off anywhere is gone on with by the next", "[faults]") {
   for (const auto wish : {kEnable, kRotate, kDisable})
     for (const auto tear : {Tear::before, Tear::after})
       for (unsigned last = 1;; ++last) {

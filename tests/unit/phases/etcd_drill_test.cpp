@@ -38,7 +38,7 @@ class Restarted : public MemoryEtcd {
   std::uint32_t hash = 0;
 };
 
-struct World {
+struct EtcdDrillWorld {
   MemoryFiles files;
   MemorySystem system;
   MemoryClock clock;
@@ -57,7 +57,7 @@ struct World {
   DrillPlan plan;
   MemoryBytes snapshot{make_snapshot(etcd_buckets(kKeys))};
 
-  World() {
+  EtcdDrillWorld() {
     files.make_dir("/var/lib/kcluster", 0700);
     plan.name = "/backup.db";
     plan.work_folder = "/var/lib/kcluster";
@@ -79,7 +79,7 @@ bool has(const std::vector<std::string>& argv, const std::string& word) {
 }  // namespace
 
 TEST_CASE("a good backup passes its drill, and nothing of it is left") {
-  World world;
+  EtcdDrillWorld world;
   const auto seen = world.run();
   CHECK(seen.faults.empty());
   CHECK(seen.warnings.empty());
@@ -95,7 +95,7 @@ TEST_CASE("a good backup passes its drill, and nothing of it is left") {
 }
 
 TEST_CASE("whatever differs is told: hash, keys, a kind, alarms") {
-  World world;
+  EtcdDrillWorld world;
   SECTION("the hash") { ++world.etcd->hash; }
   SECTION("a key that is gone") { world.etcd->cluster.keys.erase("/registry/pods/a/2"); }
   SECTION("one of another kind") {
@@ -113,7 +113,7 @@ TEST_CASE("an alarm of the backup: no space is a warning, corruption a fault") {
   auto buckets = etcd_buckets(kKeys);
   const bool corrupt = GENERATE(false, true);
   buckets["alarm"] = {{MessageWriter().number(1, 0xa1).number(2, corrupt ? 2 : 1).text(), "", 0}};
-  World world;
+  EtcdDrillWorld world;
   world.snapshot = MemoryBytes(make_snapshot(buckets));
   world.etcd->cluster.alarms = {
       {0xa1, corrupt ? EtcdAlarm::Kind::corrupt : EtcdAlarm::Kind::no_space}};
@@ -125,7 +125,7 @@ TEST_CASE("an alarm of the backup: no space is a warning, corruption a fault") {
 TEST_CASE("etcd's users are let in for the drill alone") {
   auto buckets = etcd_buckets(kKeys);
   buckets["auth"].insert(buckets["auth"].begin(), {"authEnabled", "\x01", 0});
-  World world;
+  EtcdDrillWorld world;
   world.snapshot = MemoryBytes(make_snapshot(buckets));
   const auto seen = world.run();
   CHECK(seen.snapshot.contents.auth);
@@ -134,7 +134,7 @@ TEST_CASE("etcd's users are let in for the drill alone") {
 }
 
 TEST_CASE("without a given etcd the program of the node's own is copied") {
-  World world;
+  EtcdDrillWorld world;
   world.plan.binary.clear();
   world.plan.cri_sockets = {"unix:///run/containerd/containerd.sock"};
   const std::string copy = "/var/lib/kcluster/kcluster-drill/etcd";
@@ -157,7 +157,7 @@ TEST_CASE("without a given etcd the program of the node's own is copied") {
 }
 
 TEST_CASE("an etcd that does not start says why, and what is no etcd is refused") {
-  World world;
+  EtcdDrillWorld world;
   SECTION("it ends at once") {
     world.system.machine.programs["setpriv"] = {1, "", "version 3.7.0 is not supported\n"};
     CHECK_THROWS_WITH(world.run(), Catch::Contains("version 3.7.0 is not supported"));
@@ -175,7 +175,7 @@ TEST_CASE("an etcd that does not start says why, and what is no etcd is refused"
 }
 
 TEST_CASE("one drill at a time, in a folder of one's own") {
-  World world;
+  EtcdDrillWorld world;
   SECTION("another one is under way") {
     world.files.write("/var/lib/kcluster/kcluster-drill/data/x", "theirs", {0600});
     world.system.machine.locked.insert("/var/lib/kcluster/kcluster-drill/lock");
@@ -200,7 +200,7 @@ TEST_CASE("one drill at a time, in a folder of one's own") {
 
 TEST_CASE("whenever the disk fills meanwhile, the drill leaves nothing there, and again it works") {
   on_filling_disks([](FillingDisk& disk) {
-    World world;
+    EtcdDrillWorld world;
     FillingFiles filling(world.files, disk);
     try {
       const auto seen = world.run(filling, world.system);
@@ -216,11 +216,11 @@ TEST_CASE("whenever the disk fills meanwhile, the drill leaves nothing there, an
   });
 }
 
-TEST_CASE("wherever a drill is killed, the next one clears what it left") {
+TEST_CASE("wherever a drill is killed, the next one clears what it left", "[faults]") {
   const auto tear = GENERATE(Tear::before, Tear::half, Tear::after);
   for (unsigned last = 1;; ++last) {
     REQUIRE(last < 100);
-    World world;
+    EtcdDrillWorld world;
     const auto life = std::make_shared<Life>(last, tear);
     MortalFiles files(world.files, life);
     MortalSystem system(world.system, life);

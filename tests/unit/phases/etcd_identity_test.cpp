@@ -23,10 +23,12 @@ std::string etcd_pod(const std::string& folder, const std::string& host) {
          "  - {name: data, hostPath: {path: " + host + "}}\n";
 }
 
-struct Node {
+struct EtcdIdentityNode {
   MemoryFiles files;
   MemoryEtcd etcd{used_cluster()};
-  Node() { files.write(manifest_path("etcd"), etcd_pod("/var/lib/etcd", "/data/etcd"), {0600}); }
+  EtcdIdentityNode() {
+    files.write(manifest_path("etcd"), etcd_pod("/var/lib/etcd", "/data/etcd"), {0600});
+  }
   void note() { note_etcd_identity(kNote, etcd, files); }
   void prove() { prove_etcd_identity(kNote, etcd, files); }
 };
@@ -41,7 +43,7 @@ TEST_CASE("etcd's data directory is the one on the host") {
 }
 
 TEST_CASE("a living cluster is the same after a restart") {
-  Node n;
+  EtcdIdentityNode n;
   n.prove();  // without a note there is nothing to compare
   n.note();
   n.etcd.cluster.revision += 100;
@@ -68,7 +70,7 @@ TEST_CASE("another cluster, another member, older data and an empty etcd are tol
       {[](auto& c) { c.keys.clear(); }, "it has 0 keys of the API server, it had 400", false},
   };
   for (const auto& each : cases) {
-    Node n;
+    EtcdIdentityNode n;
     n.note();
     each.change(n.etcd.cluster);
     n.files.write(manifest_path("etcd"), etcd_pod("/var/lib/etcd", "/var/lib/etcd"), {0600});
@@ -82,7 +84,7 @@ TEST_CASE("another cluster, another member, older data and an empty etcd are tol
 TEST_CASE("what an interrupted run noted first is what a later one compares with") {
   for (const auto tear : {Tear::before, Tear::half, Tear::after})
     for (unsigned last = 1;; ++last) {
-      Node n;
+      EtcdIdentityNode n;
       MortalFiles files(n.files, std::make_shared<Life>(last, tear));
       const bool crashed = crashes([&] { note_etcd_identity(kNote, n.etcd, files); });
       const bool noted = n.files.look(kNote).has_value();
@@ -98,7 +100,7 @@ TEST_CASE("what an interrupted run noted first is what a later one compares with
 }
 
 TEST_CASE("of an external etcd any member may answer, and its prefix is the API server's") {
-  Node n;
+  EtcdIdentityNode n;
   n.files.remove(manifest_path("etcd"));
   n.files.write(manifest_path("kube-apiserver"),
                 "kind: Pod\nspec:\n  containers:\n  - name: kube-apiserver\n"
@@ -117,13 +119,13 @@ TEST_CASE("of an external etcd any member may answer, and its prefix is the API 
 }
 
 TEST_CASE("a damaged note is no proof, and names what to do") {
-  Node n;
+  EtcdIdentityNode n;
   n.files.write(kNote, "{}", {0600});
   CHECK_THROWS_WITH(n.prove(), Catch::Contains(kNote));
 }
 
 TEST_CASE("restarts for new certificates compare where etcd answered before") {
-  Node n;
+  EtcdIdentityNode n;
   const MemoryClock clock;
   auto etcd = std::make_shared<MemoryEtcd>(used_cluster());
   const ReopenEtcd open = [&] { return etcd; };

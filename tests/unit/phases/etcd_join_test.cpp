@@ -30,14 +30,14 @@ Config joined() {
   return config;
 }
 
-struct World {
+struct EtcdJoinWorld {
   MemoryEtcd etcd;
   MemoryFiles files;
   MemoryClock clock;
   EtcdJoinPlan plan = plan_etcd_join(joined(), {});
   std::vector<std::string> told;
 
-  World() { etcd.cluster.joiner = "cka-cp2"; }
+  EtcdJoinWorld() { etcd.cluster.joiner = "cka-cp2"; }
   void join_on(Files& on) {
     etcd_join(plan, etcd, on, clock, [this](const Event& event) { told.push_back(event.text); });
   }
@@ -69,7 +69,7 @@ bool says(const std::string& text, const std::string& part) {
 }  // namespace
 
 TEST_CASE("a node's etcd becomes a learner, gets its pod, and votes once it is in sync") {
-  World world;
+  EtcdJoinWorld world;
   world.join();
   const auto* own = find_by_peer_url(world.members(), kPeer);
   REQUIRE(own);
@@ -85,7 +85,7 @@ TEST_CASE("a node's etcd becomes a learner, gets its pod, and votes once it is i
 }
 
 TEST_CASE("joining etcd twice changes nothing the second time") {
-  World world;
+  EtcdJoinWorld world;
   world.join();
   world.has_data();
   world.promote();
@@ -98,7 +98,7 @@ TEST_CASE("joining etcd twice changes nothing the second time") {
 
 TEST_CASE(
     "a learner that a cut off join left unstarted is replaced, one with data is gone on with") {
-  World world;
+  EtcdJoinWorld world;
   world.add({0xb2, "", {kPeer}, {}, true});
   SECTION("it has never run") {
     world.join();
@@ -121,7 +121,7 @@ TEST_CASE(
 }
 
 TEST_CASE("a member of this node whose data are gone is removed and joins anew") {
-  World world;
+  EtcdJoinWorld world;
   world.add({0xb2, "cka-cp2", {kPeer}, {kClient}, true});
   world.join();
   CHECK(world.members().size() == 2);
@@ -129,7 +129,7 @@ TEST_CASE("a member of this node whose data are gone is removed and joins anew")
 }
 
 TEST_CASE("another node's join is waited for, then named with the command that ends it") {
-  World world;
+  EtcdJoinWorld world;
   world.add({0xc3, "", {"https://192.168.1.24:2380"}, {}, true});
   const auto began = world.clock.now();
   const auto fault = world.fault();
@@ -141,7 +141,7 @@ TEST_CASE("another node's join is waited for, then named with the command that e
 }
 
 TEST_CASE("a name that another member has is told at once") {
-  World world;
+  EtcdJoinWorld world;
   world.add({0xd4, "cka-cp2", {"https://192.168.1.99:2380"}, {"https://192.168.1.99:2379"}, false});
   const auto began = world.clock.now();
   CHECK(says(world.fault(), "etcd has a member cka-cp2 already, at https://192.168.1.99:2380"));
@@ -149,7 +149,7 @@ TEST_CASE("a name that another member has is told at once") {
 }
 
 TEST_CASE("no member is added while quorum is lost") {
-  World world;
+  EtcdJoinWorld world;
   world.add({0xd4, "cka-cp9", {"https://192.168.1.99:2380"}, {"https://192.168.1.99:2379"}, false});
   world.etcd.cluster.silent = {0xd4};
   CHECK(says(world.fault(), "quorum is lost"));
@@ -159,7 +159,7 @@ TEST_CASE("no member is added while quorum is lost") {
 TEST_CASE("a join of etcd cut off at any change leaves one member when it is run again") {
   unsigned cuts = 0;
   for (unsigned last = 1;; ++last) {
-    World world;
+    EtcdJoinWorld world;
     MortalFiles mortal(world.files, last);
     try {
       world.join_on(mortal);
@@ -175,12 +175,12 @@ TEST_CASE("a join of etcd cut off at any change leaves one member when it is run
 }
 
 TEST_CASE("promoting without a member of this node names the phase that is missing") {
-  World world;
+  EtcdJoinWorld world;
   CHECK_THROWS_WITH(world.promote(), Catch::Contains("no member with the peer URL"));
 }
 
 TEST_CASE("an etcd that does not start is told with what the runtime and the kubelet say") {
-  World world;
+  EtcdJoinWorld world;
   world.add({0xb2, "", {kPeer}, {}, true});
   const auto began = world.clock.now();
   try {
@@ -203,7 +203,7 @@ TEST_CASE("external etcd leaves nothing to join") {
 }
 
 TEST_CASE("etcd is found by what the other control planes' pods announce") {
-  World world;
+  EtcdJoinWorld world;
   const auto api = std::make_shared<FakeApi>();
   const auto pod = [&](const std::string& name, const std::string& url) {
     api->put("/api/v1/namespaces/kube-system/pods/" + name,
@@ -230,7 +230,7 @@ TEST_CASE("etcd is found by what the other control planes' pods announce") {
 }
 
 TEST_CASE("members that cannot be reached are named port by port, before anything is changed") {
-  World world;
+  EtcdJoinWorld world;
   const Dial closed = [](const Endpoint& peer) -> std::shared_ptr<Http> {
     if (peer.url.ends_with(":2380"))
       return std::make_shared<ScriptedHttp>(std::vector{ScriptedHttp::silent()});
@@ -270,7 +270,7 @@ struct Flickering : MemoryEtcd {
 }  // namespace
 
 TEST_CASE("a join outlasts a quorum that is away for a moment, up to its limit") {
-  World world;
+  EtcdJoinWorld world;
   Flickering etcd(world.clock);
   etcd.cluster.joiner = "cka-cp2";
   const auto join = [&] { etcd_join(world.plan, etcd, world.files, world.clock, {}); };
@@ -288,7 +288,7 @@ TEST_CASE("a join outlasts a quorum that is away for a moment, up to its limit")
 }
 
 TEST_CASE("before etcd is judged, its quorum gets time to come back") {
-  World world;
+  EtcdJoinWorld world;
   struct Leaderless : MemoryEtcd {
     explicit Leaderless(const Clock& its) : clock(its) { cluster.leader = 0; }
     const Clock& clock;

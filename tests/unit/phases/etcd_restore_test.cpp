@@ -37,7 +37,7 @@ Buckets with_members(Buckets buckets, std::initializer_list<const char*> names) 
 }
 
 /// A control plane of one member, and the snapshot of that member.
-struct Node {
+struct EtcdRestoreNode {
   MemoryFiles files;
   MemorySystem system;
   std::shared_ptr<MemoryCri> cri = std::make_shared<MemoryCri>();
@@ -45,7 +45,7 @@ struct Node {
   std::unique_ptr<FileBytes> bytes;
   std::unique_ptr<RestoreSource> source;
 
-  explicit Node(std::initializer_list<const char*> members = {"cka-control"}) {
+  explicit EtcdRestoreNode(std::initializer_list<const char*> members = {"cka-control"}) {
     files.write(kManifest, "etcd", {});
     files.write(kDatabase, "old", {});
     system.machine.unit_files = {{"kubelet", "enabled"}};
@@ -86,7 +86,7 @@ struct Node {
 }  // namespace
 
 TEST_CASE("the new data take the place of the old, which are kept") {
-  Node n;
+  EtcdRestoreNode n;
   n.restore(n.files, n.system);
   CHECK(n.has_new());
   CHECK(n.files.read("/var/lib/etcd/member.before-20261121T000000Z/snap/db") == "old");
@@ -99,7 +99,7 @@ TEST_CASE("the new data take the place of the old, which are kept") {
 }
 
 TEST_CASE("what went and what came is counted by kind") {
-  Node n;
+  EtcdRestoreNode n;
   const auto old = make_database(etcd_buckets({put_entry("/registry/pods/default/a", "1", 5),
                                                put_entry("/registry/pods/default/b", "1", 6)}),
                                  {1024, 7});
@@ -112,13 +112,13 @@ TEST_CASE("what went and what came is counted by kind") {
 }
 
 TEST_CASE("of data that were no database nothing is counted") {
-  Node n;
+  EtcdRestoreNode n;
   n.restore(n.files, n.system);
   CHECK(object_changes(n.plan, n.files).empty());
 }
 
 TEST_CASE("a second run changes nothing, and --undo goes back") {
-  Node n;
+  EtcdRestoreNode n;
   n.restore(n.files, n.system);
   const auto changes = n.files.changes().size();
   n.restore(n.files, n.system);
@@ -132,7 +132,7 @@ TEST_CASE("a second run changes nothing, and --undo goes back") {
 }
 
 TEST_CASE("a restore that failed leaves the way back of the one before it") {
-  Node n;
+  EtcdRestoreNode n;
   const BegunRestore first{n.plan.spec, "/backup.db", BegunRestore::State::finished};
   write_begun_restore(first, n.files);
   n.restore(n.files, n.system);
@@ -152,10 +152,11 @@ TEST_CASE("a restore that failed leaves the way back of the one before it") {
   CHECK_FALSE(read_begun_restore(n.files));
 }
 
-TEST_CASE("cut off anywhere, either data are whole, and the next run ends in the new ones") {
+TEST_CASE("cut off anywhere, either data are whole, and the next run ends in the new ones",
+          "[faults]") {
   for (const auto tear : {Tear::before, Tear::half, Tear::after})
     for (unsigned last = 1;; ++last) {
-      Node n;
+      EtcdRestoreNode n;
       const auto life = std::make_shared<Life>(last, tear);
       MortalFiles files(n.files, life);
       MortalSystem system(n.system, life);
@@ -173,7 +174,7 @@ TEST_CASE("cut off anywhere, either data are whole, and the next run ends in the
 }
 
 TEST_CASE("going back with etcd stopped, what was written since is counted and wants leave") {
-  Node n;
+  EtcdRestoreNode n;
   require_discard_at_rest(n.plan, n.files);  // the old data are in use
   n.restore(n.files, n.system);
   require_discard_at_rest(n.plan, n.files);  // the new ones have not run
@@ -194,7 +195,7 @@ TEST_CASE("going back with etcd stopped, what was written since is counted and w
 TEST_CASE(
     "cut off anywhere, a failure of the next run leaves the old data, or the new ones whole") {
   for (unsigned last = 1;; ++last) {
-    Node n;
+    EtcdRestoreNode n;
     const auto life = std::make_shared<Life>(last);
     MortalFiles files(n.files, life);
     MortalSystem system(n.system, life);
@@ -212,9 +213,10 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("whenever the disk fills, all is back with the old data, and again it works") {
+TEST_CASE("whenever the disk fills, all is back with the old data, and again it works",
+          "[faults]") {
   on_filling_disks([](FillingDisk& disk) {
-    Node n;
+    EtcdRestoreNode n;
     FillingFiles filling(n.files, disk);
     const auto back = [&] { abandon_restore(n.plan, filling, n.system); };
     try {
@@ -236,7 +238,7 @@ TEST_CASE("whenever the disk fills, all is back with the old data, and again it 
 }
 
 TEST_CASE("a member that nobody answers for would go on by itself") {
-  Node n{"cka-control", "cka-control2"};
+  EtcdRestoreNode n{"cka-control", "cka-control2"};
   build_data(n.plan, n.files);
   CHECK_THROWS_WITH(account_for_members(n.plan, n.files),
                     Catch::Contains("further members: cka-control2"));
@@ -245,7 +247,7 @@ TEST_CASE("a member that nobody answers for would go on by itself") {
 }
 
 TEST_CASE("a snapshot of another cluster is told from this one's") {
-  Node n{"far-away"};
+  EtcdRestoreNode n{"far-away"};
   build_data(n.plan, n.files);
   CHECK_THROWS_WITH(account_for_members(n.plan, n.files), Catch::Contains("another cluster"));
   n.plan.another_cluster = true;
@@ -255,7 +257,7 @@ TEST_CASE("a snapshot of another cluster is told from this one's") {
 }
 
 TEST_CASE("data that an etcd of another kind has open stay") {
-  Node n;
+  EtcdRestoreNode n;
   n.system.machine.locked = {kDatabase};
   CHECK_THROWS_WITH(require_unused(n.plan, n.files, n.system), Catch::Contains("still uses"));
   n.system.machine.locked.clear();
@@ -263,7 +265,7 @@ TEST_CASE("data that an etcd of another kind has open stay") {
 }
 
 TEST_CASE("another snapshot than the chosen one is refused, and nothing of it is left") {
-  Node n;
+  EtcdRestoreNode n;
   n.plan.spec.snapshot = std::string(64, '0');
   CHECK_THROWS_WITH(build_data(n.plan, n.files),
                     Catch::Contains("not the snapshot that the plan was made for"));
@@ -272,7 +274,7 @@ TEST_CASE("another snapshot than the chosen one is refused, and nothing of it is
 }
 
 TEST_CASE("a snapshot of a later etcd is refused") {
-  Node n;
+  EtcdRestoreNode n;
   n.plan.etcd_version = "3.5.24-0";
   CHECK_THROWS_WITH(build_data(n.plan, n.files), Catch::Contains("cannot read"));
   abandon_restore(n.plan, n.files, n.system);

@@ -27,14 +27,14 @@ HardeningPlan plan() {
 }
 
 /// A control plane whose kubelet asks for these names.
-struct World {
+struct HardeningWorld {
   MemoryFiles files;
   MemoryClock clock;
   std::shared_ptr<FakeApi> http = std::make_shared<FakeApi>();
   Client api{http};
   ServingPlan serving = plan().serving;
 
-  explicit World(const Sans& asked) {
+  explicit HardeningWorld(const Sans& asked) {
     const Key key = Key::make(Algorithm::ecdsa_p256);
     const CertificateSubject subject{"system:node:cp", {"system:nodes"}};
     http->put("/api/v1/nodes/cp",
@@ -102,7 +102,7 @@ TEST_CASE("no body of a secret gets into the audit log") {
 }
 
 TEST_CASE("this node's own request is approved before the cluster is called finished") {
-  World world({{"cp"}, {"192.168.1.20"}});
+  HardeningWorld world({{"cp"}, {"192.168.1.20"}});
   world.approve();
   CHECK(world.http->changes().size() == 1);
   world.approve();
@@ -110,14 +110,14 @@ TEST_CASE("this node's own request is approved before the cluster is called fini
 }
 
 TEST_CASE("a kubelet that has its certificate asks for none") {
-  World world({{"other"}, {}});
+  HardeningWorld world({{"other"}, {}});
   world.files.write(world.serving.pair, "pem", {0600});
   world.approve();
   CHECK(world.http->changes().empty());
 }
 
 TEST_CASE("a request that does not fit ends the wait with its reason") {
-  World world({{"cp"}, {"192.168.1.99"}});
+  HardeningWorld world({{"cp"}, {"192.168.1.99"}});
   CHECK_THROWS_WITH(world.approve(), Catch::Contains("192.168.1.99"));
   CHECK(world.http->changes().empty());
 }

@@ -18,14 +18,14 @@ const Time kNow{Seconds(1795271424)};  // 2026-11-21T14:30:24Z
 const std::string kInfo = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
 const std::string kKey(64, 'a');
 
-struct Cluster {
+struct InviteCluster {
   std::shared_ptr<FakeApi> http = std::make_shared<FakeApi>();
   MemoryClock clock{kNow};
   MemoryFiles files;
   Client api{http};
   std::string authority = make_identity("kubernetes", "").certificate_pem();
 
-  Cluster() {
+  InviteCluster() {
     Kubeconfig admin;
     admin.server = "https://lb.example:6443";
     admin.authorities = authority;
@@ -53,7 +53,7 @@ InvitePlan control_plane(const std::string& id, const std::string& key) {
 }  // namespace
 
 TEST_CASE("a worker's line names what cluster-info tells, and its token signs there at once") {
-  Cluster c;
+  InviteCluster c;
   const auto invitation = c.invite(worker());
   const auto pin = Certificate::parse(c.authority, "").front().pin();
   CHECK(join_command_line(invitation.words) ==
@@ -68,7 +68,7 @@ TEST_CASE("a worker's line names what cluster-info tells, and its token signs th
 }
 
 TEST_CASE("a control plane's line holds as long as its certificates, and a new key ends the old") {
-  Cluster c;
+  InviteCluster c;
   const auto first = c.invite(control_plane("abcdef", kKey));
   CHECK_THAT(join_command_line(first.words),
              Catch::EndsWith("--control-plane --certificate-key " + kKey));
@@ -78,7 +78,7 @@ TEST_CASE("a control plane's line holds as long as its certificates, and a new k
 }
 
 TEST_CASE("a token for ever holds as long as the certificates") {
-  Cluster c;
+  InviteCluster c;
   auto plan = control_plane("abcdef", kKey);
   plan.token.ttl = Duration(0);
   CHECK(c.invite(plan).until() == "2026-11-21T16:30:24Z");
@@ -88,14 +88,14 @@ TEST_CASE("a token for ever holds as long as the certificates") {
 }
 
 TEST_CASE("a cluster without cluster-info is not invited to") {
-  Cluster c;
+  InviteCluster c;
   c.api.remove(kInfo);
   CHECK_THROWS_WITH(c.invite(worker()), Catch::Contains("cluster-info"));
   CHECK(c.http->changes().size() == 1);  // the removal above
 }
 
 TEST_CASE("a certificate key that is none leaves nothing behind") {
-  Cluster c;
+  InviteCluster c;
   CHECK_THROWS_AS(c.invite(control_plane("abcdef", "short")), Error);
   CHECK(c.http->changes().empty());
 }

@@ -26,11 +26,11 @@ Config settled() {
   return config;
 }
 
-struct Node {
+struct KubeconfigNode {
   KubeconfigsPlan plan = plan_kubeconfigs(settled());
   MemoryFiles files;
 
-  Node() { certificate(plan_certificates(settled()), "ca", files, now - 1h); }
+  KubeconfigNode() { certificate(plan_certificates(settled()), "ca", files, now - 1h); }
   void all(Time when = now) {
     make_kubeconfigs_ahead(plan, names, files, when);
     for (const auto name : names) kubeconfig(plan, name, files, when);
@@ -50,7 +50,7 @@ struct Node {
 }  // namespace
 
 TEST_CASE("all kubeconfigs are made as planned, and a second run changes nothing") {
-  Node node;
+  KubeconfigNode node;
   node.all();
   const auto changes = node.files.changes().size();
   CHECK(changes == 2 + 5);
@@ -70,14 +70,14 @@ TEST_CASE("all kubeconfigs are made as planned, and a second run changes nothing
 }
 
 TEST_CASE("each kubeconfig can be made alone") {
-  Node node;
+  KubeconfigNode node;
   kubeconfig(node.plan, "scheduler", node.files, now);
   CHECK(node.read("scheduler").user == "system:kube-scheduler");
   CHECK_FALSE(node.files.look("/etc/kubernetes/admin.conf"));
 }
 
 TEST_CASE("an existing kubeconfig that does not fit is an error that names it") {
-  Node node, other;
+  KubeconfigNode node, other;
   node.all();
   other.all();
   SECTION("another authority") {
@@ -106,7 +106,7 @@ TEST_CASE("an existing kubeconfig that does not fit is an error that names it") 
 }
 
 TEST_CASE("a kubeconfig that was copied from another is made anew, and the copy is kept") {
-  Node node;
+  KubeconfigNode node;
   node.all();
   const auto path = node.plan.row("scheduler").path;
   const auto copy = node.files.read(node.plan.row("admin").path).value();
@@ -132,7 +132,7 @@ TEST_CASE("a kubeconfig that was copied from another is made anew, and the copy 
 }
 
 TEST_CASE("without the CA's key a copied kubeconfig stays, and who can sign the right one is told") {
-  Node node;
+  KubeconfigNode node;
   node.all();
   node.files.remove(node.plan.ca_key);
   node.write("scheduler", node.read("admin"));
@@ -147,7 +147,7 @@ TEST_CASE("without the CA's key a copied kubeconfig stays, and who can sign the 
 }
 
 TEST_CASE("a kubelet's kubeconfig is not made for another name than its node has") {
-  Node node;
+  KubeconfigNode node;
   node.all();
   auto renamed = settled();
   renamed.init.node.name = "node9";
@@ -158,14 +158,14 @@ TEST_CASE("a kubelet's kubeconfig is not made for another name than its node has
 }
 
 TEST_CASE("an expired client certificate is not gone on with") {
-  Node node;
+  KubeconfigNode node;
   node.all();
   CHECK_THROWS_WITH(kubeconfig(node.plan, "scheduler", node.files, now + 8761h),
                     Catch::Contains("scheduler.conf is expired"));
 }
 
 TEST_CASE("a kubelet may keep to the control plane's endpoint, and users to a token") {
-  Node node;
+  KubeconfigNode node;
   node.all();
   auto kubelet = node.read("kubelet");
   kubelet.server = "https://api.org:6443";
@@ -177,7 +177,7 @@ TEST_CASE("a kubelet may keep to the control plane's endpoint, and users to a to
 }
 
 TEST_CASE("without an authority's key the kubeconfigs must be there") {
-  Node node;
+  KubeconfigNode node;
   kubeconfig(node.plan, "admin", node.files, now);
   node.files.remove(node.plan.ca_key);
   make_kubeconfigs_ahead(node.plan, names, node.files, now);

@@ -25,7 +25,7 @@ Sandbox pod(const std::string& id, const std::string& name) {
 }
 
 /// A control plane at .20, in a cluster of as many as its etcd lists.
-struct Node {
+struct LeaveEtcdNode {
   MemoryFiles files;
   MemorySystem system;
   MemoryClock clock;
@@ -34,7 +34,7 @@ struct Node {
   LeaveEtcdPlan plan;
   std::vector<std::string> warnings;
 
-  Node() {
+  LeaveEtcdNode() {
     for (const char* path : {"/pki/ca.crt", "/pki/client.crt", "/pki/client.key", "/m/etcd.yaml",
                              "/data/member/snap/db", "/data/mine"})
       files.write(path, "x", {});
@@ -77,7 +77,7 @@ struct SilentEtcd : MemoryEtcd {
 }  // namespace
 
 TEST_CASE("the last member is not removed, its pod and its data are") {
-  Node n;
+  LeaveEtcdNode n;
   n.leave();
   CHECK(n.left());
   CHECK(n.etcd->changes().empty());
@@ -86,7 +86,7 @@ TEST_CASE("the last member is not removed, its pod and its data are") {
 }
 
 TEST_CASE("one of three leaves the cluster first") {
-  Node n;
+  LeaveEtcdNode n;
   n.grow();
   n.leave();
   CHECK(n.left());
@@ -100,7 +100,7 @@ TEST_CASE("one of three leaves the cluster first") {
 }
 
 TEST_CASE("a member whose peer URL changed is known by its name") {
-  Node n;
+  LeaveEtcdNode n;
   n.grow();
   n.plan.peer_url = "https://10.0.0.1:2380";
   n.leave();
@@ -108,7 +108,7 @@ TEST_CASE("a member whose peer URL changed is known by its name") {
 }
 
 TEST_CASE("a member that the others need stays, and nothing is touched") {
-  Node n;
+  LeaveEtcdNode n;
   n.grow();
   n.etcd->cluster.silent = {0xa3};
   n.plan.allow_quorum_loss = false;
@@ -120,7 +120,7 @@ TEST_CASE("a member that the others need stays, and nothing is touched") {
 }
 
 TEST_CASE("a cluster that lost its quorum is not robbed of another copy unasked") {
-  Node n;
+  LeaveEtcdNode n;
   n.grow();
   n.etcd->cluster.leader = 0;
   CHECK_THROWS_WITH(n.leave(), Catch::Contains("quorum is lost"));
@@ -135,7 +135,7 @@ TEST_CASE("a cluster that lost its quorum is not robbed of another copy unasked"
 }
 
 TEST_CASE("an etcd that does not answer is warned of, and its data go") {
-  Node n;
+  LeaveEtcdNode n;
   n.etcd = std::make_shared<SilentEtcd>();
   n.leave();
   CHECK(n.left());
@@ -144,7 +144,7 @@ TEST_CASE("an etcd that does not answer is warned of, and its data go") {
 }
 
 TEST_CASE("without certificates etcd is not asked") {
-  Node n;
+  LeaveEtcdNode n;
   n.grow();
   n.files.remove("/pki/client.key");
   n.leave();
@@ -153,7 +153,7 @@ TEST_CASE("without certificates etcd is not asked") {
 }
 
 TEST_CASE("a runtime that does not answer keeps the data from nothing but its pod") {
-  Node n;
+  LeaveEtcdNode n;
   leave_etcd(
       n.plan, n.files, n.system, [&](const EtcdAccess&) { return n.etcd; },
       []() -> std::shared_ptr<Cri> { throw Silence("no socket"); }, n.clock, {});
@@ -161,7 +161,7 @@ TEST_CASE("a runtime that does not answer keeps the data from nothing but its po
 }
 
 TEST_CASE("a disk of its own for the write-ahead log is emptied and stays mounted") {
-  Node n;
+  LeaveEtcdNode n;
   n.files.write("/data/member/wal/0.wal", "x", {});
   n.files.write("/data/member/wal/disk/foreign", "x", {});
   n.system.machine.mounts = {{"/data/member/wal", "ext4", ""},
@@ -173,7 +173,7 @@ TEST_CASE("a disk of its own for the write-ahead log is emptied and stays mounte
 }
 
 TEST_CASE("a node without etcd of its own does nothing") {
-  Node n;
+  LeaveEtcdNode n;
   n.plan.local = false;
   n.leave();
   CHECK(n.untouched());

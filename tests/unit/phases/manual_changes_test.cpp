@@ -160,7 +160,7 @@ TEST_CASE("an etcd that was restored into another directory keeps it there and b
   CHECK(w.all() == before);
 }
 
-TEST_CASE("killed at any change, an upgrade that goes on keeps the same changes") {
+TEST_CASE("killed at any change, an upgrade that goes on keeps the same changes", "[faults]") {
   const bool old_journal = GENERATE(false, true);
   for (unsigned last = 2;; last += 4) {
     UpgradeWorld w;

@@ -30,8 +30,8 @@ using namespace kcluster;
 namespace {
 
 /// The control plane of the upgrade's tests, with a worker beside it.
-struct World : UpgradeWorld {
-  World() {
+struct ReconfigureWorld : UpgradeWorld {
+  ReconfigureWorld() {
     for (const std::string name : {"cka-control", "worker"})
       api->put("/api/v1/nodes/" + name, {{"kind", "Node"}, {"metadata", {{"name", name}}}});
   }
@@ -91,8 +91,9 @@ struct World : UpgradeWorld {
 
 }  // namespace
 
-TEST_CASE("a change that is killed anywhere is continued, or rolled back, from its journal") {
-  World whole;
+TEST_CASE("a change that is killed anywhere is continued, or rolled back, from its journal",
+          "[faults]") {
+  ReconfigureWorld whole;
   const auto before = whole.all();
   const auto change = whole.plan_change(
       {"scheduler.extraArgs.v=2", "apiServer.certSANs=a.test", "kubelet.maxPods=9"});
@@ -100,7 +101,7 @@ TEST_CASE("a change that is killed anywhere is continued, or rolled back, from i
   const bool back = GENERATE(false, true);
   for (unsigned last = 1;; ++last) {
     CAPTURE(back, last);
-    World world;
+    ReconfigureWorld world;
     if (world.survives(change, last)) break;
     const auto journal = read_change(world.files);
     if (!back)
@@ -114,7 +115,7 @@ TEST_CASE("a change that is killed anywhere is continued, or rolled back, from i
 }
 
 TEST_CASE("a setting wins over a manual edit of the same flag, and leaves others alone") {
-  World world;
+  ReconfigureWorld world;
   world.edit_by_hand("kube-apiserver", "v", "9");
   world.edit_by_hand("kube-apiserver", "profiling", "false");
   CHECK(world.plan_change({}).empty());
@@ -128,7 +129,7 @@ TEST_CASE("a setting wins over a manual edit of the same flag, and leaves others
 }
 
 TEST_CASE("a configuration that somebody else stored meanwhile is kept, and the node goes back") {
-  World world;
+  ReconfigureWorld world;
   const auto change = world.plan_change({"apiServer.extraArgs.v=2", "kubelet.maxPods=9"});
   Client api(world.api);
   change_configuration(api, [](Json& cluster) { cluster["clusterName"] = "theirs"; });
@@ -139,7 +140,7 @@ TEST_CASE("a configuration that somebody else stored meanwhile is kept, and the 
 }
 
 TEST_CASE("a change that a later one has overtaken is not rolled back") {
-  World world;
+  ReconfigureWorld world;
   const auto change = world.plan_change({"apiServer.extraArgs.v=2"});
   world.run({change});
   Client api(world.api);
@@ -149,7 +150,7 @@ TEST_CASE("a change that a later one has overtaken is not rolled back") {
 }
 
 TEST_CASE("settings that were only added to the ConfigMaps reach the node") {
-  World world;
+  ReconfigureWorld world;
   const auto edited =
       node_config(world.with({"apiServer.extraArgs.v=2", "kubelet.maxPods=9"}), world.member);
   configure_control_plane(edited, edited, {}, world.files, world.clock.now());
@@ -159,7 +160,7 @@ TEST_CASE("settings that were only added to the ConfigMaps reach the node") {
 }
 
 TEST_CASE("adopt takes etcd's directory and image, but nothing that names this node") {
-  World world;
+  ReconfigureWorld world;
   const auto etcd = manifest_path("etcd");
   auto moved = world.config;
   moved.cluster.local_etcd = {.image_repository = "mirror.test", .data_dir = "/data/etcd"};
@@ -168,14 +169,14 @@ TEST_CASE("adopt takes etcd's directory and image, but nothing that names this n
   const auto taken = adopted(world.config, {}, world.files);
   CHECK(settings_of(taken) == settings_of(moved));
 
-  World follower;  // keeps its own data where it is
+  ReconfigureWorld follower;  // keeps its own data where it is
   configure_control_plane(follower.config, taken, {}, follower.files, follower.clock.now());
   CHECK_THAT(*follower.files.read(etcd),
              Catch::Contains("mirror.test/etcd:") && !Catch::Contains("/data/etcd"));
 }
 
 TEST_CASE("etcd's tag moves up within its minor version only") {
-  World world;
+  ReconfigureWorld world;
   CHECK(world.plan_change({"etcd.local.imageTag=3.6.99-0"}).images ==
         std::vector<std::string>{"registry.k8s.io/etcd:3.6.99-0"});
   CHECK(world.plan_change({"etcd.local.imageTag=3.6.1-0"}).files.empty());
@@ -184,7 +185,7 @@ TEST_CASE("etcd's tag moves up within its minor version only") {
 }
 
 TEST_CASE("a rotation's keys open only for a control plane, and only unaltered") {
-  World world;
+  ReconfigureWorld world;
   Client api(world.api);
   const auto old = [&] { return signing_keys({"etcd"}, paths::pki, world.files); };
   const auto fresh = [&] {

@@ -58,7 +58,7 @@ const Files& made() {
   return files;
 }
 
-struct Node {
+struct RecoverKubeletNode {
   RenewalPlan plan = plan_renewal(settled().cluster);
   MemoryFiles files{&made()};
 
@@ -80,7 +80,7 @@ struct Node {
 }  // namespace
 
 TEST_CASE("a kubelet is known by what lies there, expired or broken") {
-  Node node;
+  RecoverKubeletNode node;
   CHECK(node.kubelet().node == "node1");
   CHECK(node.kubelet().pki_folder == "/var/lib/kubelet/pki");
   CHECK(node.kubelet().server == "https://192.168.1.20:6443");
@@ -111,7 +111,7 @@ TEST_CASE("a kubelet is known by what lies there, expired or broken") {
 }
 
 TEST_CASE("a kubelet's certificate is made anew, and kept where the kubelet rotates it") {
-  Node node;
+  RecoverKubeletNode node;
   const auto before = node.conf();
   const auto done = node.recover(node.files);
   CHECK(done.outcome == Outcome::renewed);
@@ -131,7 +131,7 @@ TEST_CASE("a kubelet's certificate is made anew, and kept where the kubelet rota
 }
 
 TEST_CASE("what was there before lies in a folder of root's, its first state") {
-  Node node;
+  RecoverKubeletNode node;
   node.recover(node.files);
   const auto folder =
       std::string(paths::certs_before) + "/" + node.files.list(paths::certs_before).value().at(0);
@@ -145,11 +145,11 @@ TEST_CASE("what was there before lies in a folder of root's, its first state") {
 }
 
 TEST_CASE("what a kubelet signed for itself goes when it has ended, so that it makes another") {
-  Node node;
+  RecoverKubeletNode node;
   node.recover(node.files);
   CHECK_FALSE(node.files.look(kubelet_pki + "kubelet.crt"));
   CHECK_FALSE(node.files.look(kubelet_pki + "kubelet.key"));
-  Node young;
+  RecoverKubeletNode young;
   const auto kubelet = kubelet_identity(young.files, then + 1h);
   CHECK_FALSE(put_away_serving_pair(kubelet, {{}, "/var/lib/aside"}, young.files, then + 1h));
   CHECK(young.files.look(kubelet_pki + "kubelet.crt"));
@@ -160,7 +160,7 @@ TEST_CASE("a recovery that is cut off anywhere is ended by the next one") {
   for (unsigned change = 1; crashed; ++change) {
     INFO("cut off at change " << change);
     REQUIRE(change < 60);
-    Node node;
+    RecoverKubeletNode node;
     MortalFiles mortal(node.files, change);
     crashed = crashes([&] { node.recover(mortal); });
     node.recover(node.files);
@@ -172,7 +172,7 @@ TEST_CASE("a recovery that is cut off anywhere is ended by the next one") {
 }
 
 TEST_CASE("one that was made since the recovery began is fresh, until it ends again") {
-  Node node;
+  RecoverKubeletNode node;
   const auto recovery = begin_recovery(node.files, now);
   CHECK(begin_recovery(node.files, now + 1h).begun == recovery.begun);
   node.plan.begun = recovery.begun;
@@ -184,13 +184,13 @@ TEST_CASE("one that was made since the recovery began is fresh, until it ends ag
 }
 
 TEST_CASE("notes that say nothing are told of") {
-  Node node;
+  RecoverKubeletNode node;
   node.files.write(paths::certs_recovery, "{}", {0600});
   CHECK_THROWS_WITH(read_recovery(node.files), Catch::Contains("does not say when"));
 }
 
 TEST_CASE("authorities that cannot sign are named with a way out, before anything changes") {
-  Node node;
+  RecoverKubeletNode node;
   const std::vector<std::string> names{"apiserver"};
   CHECK_NOTHROW(require_signers(node.plan, names, node.files, now));
   const auto remedy = [&](Time at) -> std::string {

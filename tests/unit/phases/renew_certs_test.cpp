@@ -49,7 +49,7 @@ const Files& made() {
   return files;
 }
 
-struct Node {
+struct RenewCertsNode {
   RenewalPlan plan = plan_renewal(settled().cluster);
   MemoryFiles files{&made()};
 
@@ -83,7 +83,7 @@ Renewal renew_certificate(const RenewalPlan& plan, std::string_view name, Files&
 }  // namespace
 
 TEST_CASE("a renewal tells of a kubeconfig that is somebody else's, and of no other") {
-  Node node;
+  RenewCertsNode node;
   for (const auto& one : node.all(node.files)) CHECK(one.fault.empty());
   node.files.write(etc + "scheduler.conf", node.files.read(etc + "admin.conf").value(), {0600});
   for (const auto& one : node.all(node.files)) {
@@ -94,7 +94,7 @@ TEST_CASE("a renewal tells of a kubeconfig that is somebody else's, and of no ot
 }
 
 TEST_CASE("a renewed certificate keeps subject, names and usages; key and period are new") {
-  Node node;
+  RenewCertsNode node;
   for (const auto& name : node.names()) {
     INFO(name);
     const auto old = node.certificate_of(name);
@@ -121,7 +121,7 @@ TEST_CASE("a renewed certificate keeps subject, names and usages; key and period
 }
 
 TEST_CASE("nothing but what was named changes") {
-  Node node;
+  RenewCertsNode node;
   renew_certificate(node.plan, "etcd-server", node.files, now);
   for (const auto& change : node.files.changes()) {
     INFO(change.path);
@@ -132,7 +132,7 @@ TEST_CASE("nothing but what was named changes") {
 }
 
 TEST_CASE("a kubeconfig keeps all but its client's certificate and key") {
-  Node node;
+  RenewCertsNode node;
   const std::string path = etc + "admin.conf";
   auto root = *one_mapping(*node.files.read(path), path);
   root["preferences"]["colors"] = true;
@@ -148,7 +148,7 @@ TEST_CASE("a kubeconfig keeps all but its client's certificate and key") {
 }
 
 TEST_CASE("a kubeconfig that does not trust the authority yet trusts it afterwards") {
-  Node node, other;
+  RenewCertsNode node, other;
   other.files.remove(pki + "ca.crt");
   other.files.remove(pki + "ca.key");
   certificate(plan_certificates(settled()), "ca", other.files, now - 1h);
@@ -170,7 +170,7 @@ TEST_CASE("a kubeconfig that does not trust the authority yet trusts it afterwar
 }
 
 TEST_CASE("without the authority's key nothing is renewed, and that is told") {
-  Node node;
+  RenewCertsNode node;
   node.files.remove(pki + "front-proxy-ca.key");
   const auto old = node.certificate_of("front-proxy-client");
   CHECK(renew_certificate(node.plan, "front-proxy-client", node.files, now).outcome ==
@@ -180,7 +180,7 @@ TEST_CASE("without the authority's key nothing is renewed, and that is told") {
 }
 
 TEST_CASE("what is missing or kept elsewhere is told and left alone") {
-  Node node;
+  RenewCertsNode node;
   node.files.remove(etc + "super-admin.conf");
   auto config = read_kubeconfig(etc + "kubelet.conf", node.files);
   config.certificate.clear();
@@ -196,7 +196,7 @@ TEST_CASE("what is missing or kept elsewhere is told and left alone") {
 }
 
 TEST_CASE("what cannot be read or signed with is an error that names the file") {
-  Node node;
+  RenewCertsNode node;
   SECTION("no authority") {
     node.files.remove(pki + "etcd/ca.crt");
     node.files.remove(pki + "etcd/ca.key");
@@ -220,7 +220,7 @@ TEST_CASE("what cannot be read or signed with is an error that names the file") 
 }
 
 TEST_CASE("what one command renewed already, it does not renew again when it goes on") {
-  Node node;
+  RenewCertsNode node;
   node.plan.begun = std::chrono::floor<Seconds>(now);
   for (const auto& one : node.all(node.files)) CHECK(one.outcome == Outcome::renewed);
   const auto changes = node.files.changes().size();
@@ -232,7 +232,7 @@ TEST_CASE("what one command renewed already, it does not renew again when it goe
 }
 
 TEST_CASE("the API server's client certificate loses its group when it is told to") {
-  Node node;
+  RenewCertsNode node;
   drop_kubelet_client_group(node.plan);
   const std::string name = "apiserver-kubelet-client";
   CHECK(node.certificate_of(name).subject().organizations ==
@@ -245,7 +245,7 @@ TEST_CASE("the API server's client certificate loses its group when it is told t
 }
 
 TEST_CASE("those that end soon are found, and those that have ended") {
-  Node node;
+  RenewCertsNode node;
   const auto names = node.names();
   CHECK(expiring(node.plan, names, 30 * 24h, node.files, now).empty());
   CHECK(expiring(node.plan, names, 30 * 24h, node.files, then + 8700h) == names);
@@ -254,12 +254,13 @@ TEST_CASE("those that end soon are found, and those that have ended") {
   CHECK(expiring(node.plan, names, 30 * 24h, node.files, then + 8700h).size() == names.size() - 1);
 }
 
-TEST_CASE("a process that is cut off anywhere leaves pairs that match, or come to match") {
+TEST_CASE("a process that is cut off anywhere leaves pairs that match, or come to match",
+          "[faults]") {
   for (const auto tear : {Tear::before, Tear::half, Tear::after}) {
     unsigned change = 1;
     for (bool crashed = true; crashed; ++change) {
       INFO("change " << change << ", tear " << static_cast<int>(tear));
-      Node node;
+      RenewCertsNode node;
       MortalFiles mortal(node.files, std::make_shared<Life>(change, tear));
       crashed = crashes([&] { node.all(mortal); });
       unsigned torn = 0;
@@ -274,7 +275,7 @@ TEST_CASE("a process that is cut off anywhere leaves pairs that match, or come t
 }
 
 TEST_CASE("a journal is dropped when another pair has come since") {
-  Node node;
+  RenewCertsNode node;
   MortalFiles mortal(node.files, std::make_shared<Life>(3));  // folder, journal, key
   CHECK(crashes([&] { renew_certificate(node.plan, "apiserver", mortal, now); }));
   CHECK(node.files.look(paths::renewal));
@@ -285,7 +286,7 @@ TEST_CASE("a journal is dropped when another pair has come since") {
 }
 
 TEST_CASE("a journal that says nothing of use is dropped") {
-  Node node;
+  RenewCertsNode node;
   for (const auto* text : {"", "{", "[]", "{\"keyPath\": 5}", "{\"keyPath\": \"/nowhere\"}"}) {
     node.files.write(paths::renewal, text, {0600});
     CHECK_FALSE(finish_pair(node.files));

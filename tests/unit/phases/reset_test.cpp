@@ -50,14 +50,14 @@ SeenReset seen(const Files& files) {
 }
 
 /// A control plane with files of others.
-struct Node {
+struct ResetNode {
   MemoryFiles files;
   MemorySystem system;
   MemoryClock clock;
   std::shared_ptr<MemoryCri> cri = std::make_shared<MemoryCri>();
   Report report;
 
-  Node() {
+  ResetNode() {
     for (const auto* path : kOurs) files.write(path, "x", {});
     for (const auto* path : kForeign) files.write(path, "x", {});
     files.make_dir(kVolume, 0755);
@@ -112,7 +112,7 @@ std::vector<std::string> errors_of(const Error& error) {
 }  // namespace
 
 TEST_CASE("a reset forgets etcd's identity, which the node's next cluster would not match") {
-  Node n;
+  ResetNode n;
   for (const auto& note : {etcd_notes::upgrade, etcd_notes::encryption, etcd_notes::restarts})
     n.files.write(note, "{}", {});
   n.reset();
@@ -120,7 +120,7 @@ TEST_CASE("a reset forgets etcd's identity, which the node's next cluster would 
 }
 
 TEST_CASE("a reset takes away what is ours and tells what it left") {
-  Node n;
+  ResetNode n;
   n.system.machine.programs["iptables-save"] = {0, "*nat\n:KUBE-SVC - [0:0]\n-A KUBE-SVC\n", ""};
   n.files.write("/proc/net/dev", " face |bytes\n  lo: 0\ncni0: 1\n cali12: 2\n", {});
   n.files.write("/root/.kube/config", "x", {});
@@ -135,7 +135,7 @@ TEST_CASE("a reset takes away what is ours and tells what it left") {
 }
 
 TEST_CASE("the holder of a virtual IP hands it over before a reset stops anything") {
-  Node n;
+  ResetNode n;
   n.files.write("/var/lib/kcluster/virtual-ip.json",
                 R"({"address": "192.168.1.20", "peers": {"192.168.1.23": ""}})", {});
   n.reset();
@@ -145,7 +145,7 @@ TEST_CASE("the holder of a virtual IP hands it over before a reset stops anythin
 }
 
 TEST_CASE("a second reset changes nothing") {
-  Node n;
+  ResetNode n;
   n.reset();
   const auto files = n.files.list("/etc/kubernetes");
   n.reset();
@@ -154,7 +154,7 @@ TEST_CASE("a second reset changes nothing") {
 }
 
 TEST_CASE("a foreign mount is kept with its content, listed, and ends in an error") {
-  Node n;
+  ResetNode n;
   n.files.write("/var/lib/kubelet/pods/x/foreign/file", "keep", {});
   n.system.machine.mounts.push_back({"/var/lib/kubelet/pods/x/foreign", "tmpfs", "tmpfs"});
   try {
@@ -170,7 +170,7 @@ TEST_CASE("a foreign mount is kept with its content, listed, and ends in an erro
 }
 
 TEST_CASE("a busy volume is kept with its content, and the reset after it finishes") {
-  Node n;
+  ResetNode n;
   n.files.write(kVolume + "/token", "x", {});
   n.system.machine.busy_mounts = {kVolume};
   CHECK_THROWS_AS(n.reset(), Error);
@@ -181,7 +181,7 @@ TEST_CASE("a busy volume is kept with its content, and the reset after it finish
 }
 
 TEST_CASE("a pod that no kubelet made is left and named, one that stays is an error") {
-  Node n;
+  ResetNode n;
   Sandbox foreign;
   foreign.id = "f1";
   foreign.name = "mine";
@@ -192,7 +192,7 @@ TEST_CASE("a pod that no kubelet made is left and named, one that stays is an er
 }
 
 TEST_CASE("containers are stopped with a short grace before their pods are removed") {
-  Node n;
+  ResetNode n;
   Container running{"c1", "kube-apiserver", "p1", "", ""},
       ended{"c0", "kube-apiserver", "p1", "", ""};
   running.state = Container::State::running;
@@ -209,7 +209,7 @@ TEST_CASE("containers are stopped with a short grace before their pods are remov
 
 TEST_CASE("a reset cut at any change and run again ends as one that was not") {
   for (unsigned last = 1;; ++last) {
-    Node n;
+    ResetNode n;
     MortalFiles mortal(n.files, last);
     bool cut = false;
     try {

@@ -47,7 +47,7 @@ TEST_CASE("certificates alone are put back with a restart of the pods that use t
   CHECK(w.system.active("kubelet"));
 }
 
-TEST_CASE("killed at any change, an upgrade run again ends in the new version") {
+TEST_CASE("killed at any change, an upgrade run again ends in the new version", "[faults]") {
   // each change with one of the tears, in turn; every sixth of them where time counts
   const unsigned stride = std::getenv("KCLUSTER_TEST_ALL") ? 3 : 18;
   for (const auto tear : {Tear::before, Tear::half, Tear::after})
@@ -65,7 +65,8 @@ TEST_CASE("killed at any change, an upgrade run again ends in the new version") 
     }
 }
 
-TEST_CASE("killed at any change, an upgrade can be put back, and its way back be killed, too") {
+TEST_CASE("killed at any change, an upgrade can be put back, and its way back be killed, too",
+          "[faults]") {
   for (unsigned last = 2;; last += 5) {
     UpgradeWorld w;
     const auto before = w.all();

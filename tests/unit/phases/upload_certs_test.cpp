@@ -16,7 +16,7 @@ const std::string kSecrets = "/api/v1/namespaces/kube-system/secrets/";
 const UploadCertsPlan kShared{{{"ca.crt", "/pki/ca.crt"}, {"ca.key", "/pki/ca.key"}}};
 const std::string kKey(64, 'a');
 
-struct Cluster {
+struct UploadCertsCluster {
   std::shared_ptr<FakeApi> http = std::make_shared<FakeApi>();
   MemoryClock clock{Time(Seconds(1795271424))};  // 2026-11-21T14:30:24Z
   MemoryFiles files;
@@ -26,7 +26,7 @@ struct Cluster {
 }  // namespace
 
 TEST_CASE("uploaded certificates open with the key and go with their token after two hours") {
-  Cluster c;
+  UploadCertsCluster c;
   c.files.write("/pki/ca.crt", "CERT", {});
   const auto key = make_certificate_key();
   CHECK(key.size() == 64);
@@ -44,7 +44,7 @@ TEST_CASE("uploaded certificates open with the key and go with their token after
 
 TEST_CASE(
     "certificates are uploaded anew for another key, another content, or soon before their end") {
-  Cluster c;
+  UploadCertsCluster c;
   c.files.write("/pki/ca.crt", "CERT", {});
   upload_certs(kShared, Secret(kKey), c.files, c.api, c.clock);
   const auto before = *c.http->object(kSecrets + "kubeadm-certs");
@@ -60,7 +60,7 @@ TEST_CASE(
 }
 
 TEST_CASE("no certificates are shared while how Secrets are stored is being changed") {
-  Cluster c;
+  UploadCertsCluster c;
   c.files.write("/pki/ca.crt", "CERT", {});
   c.http->put("/api/v1/namespaces/kube-system/configmaps/kcluster-encryption",
               {{"kind", "ConfigMap"}, {"data", {{"change", "rotate"}}}});
@@ -74,7 +74,7 @@ TEST_CASE("no certificates are shared while how Secrets are stored is being chan
 }
 
 TEST_CASE("a token left by an upload that was killed, or replaced, owns the next one") {
-  Cluster c;
+  UploadCertsCluster c;
   c.files.write("/pki/ca.crt", "CERT", {});
   upload_certs(kShared, Secret(kKey), c.files, c.api, c.clock);
   const auto owner = (*c.http->object(kSecrets + "kubeadm-certs"))["metadata"]["ownerReferences"];

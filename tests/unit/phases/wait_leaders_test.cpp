@@ -15,7 +15,7 @@ namespace {
 constexpr const char* kScheduler =
     "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler";
 
-struct Cluster {
+struct WaitLeadersCluster {
   std::shared_ptr<MemoryHttp> api = std::make_shared<MemoryHttp>();
   MemoryFiles files;
   MemorySystem system{Machine{}};
@@ -40,14 +40,14 @@ struct Cluster {
 }  // namespace
 
 TEST_CASE("a healthy cluster's leaders are waited for no longer") {
-  Cluster cluster;
+  WaitLeadersCluster cluster;
   const auto begun = cluster.clock.now();
   cluster.wait();
   CHECK(cluster.clock.now() == begun);
 }
 
 TEST_CASE("a scheduler that never leads for long is named") {
-  Cluster cluster;
+  WaitLeadersCluster cluster;
   cluster.scheduler_leads("2026-12-20T06:00:00.5Z", "2026-12-20T06:00:01.0Z", 0);
   CHECK_THROWS_WITH(cluster.wait(), Catch::Contains("kube-scheduler has only just become"));
   cluster.scheduler_leads("2026-12-20T06:00:00.5Z", "2026-12-20T06:00:04.5Z", 0);

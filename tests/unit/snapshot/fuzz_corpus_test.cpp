@@ -7,7 +7,7 @@ TEST_CASE("whatever stands in a snapshot file does no harm") {
   CHECK(kcluster::replay("snapshot") >= 40);
 }
 
-TEST_CASE("changes drawn by lot in a snapshot file do no harm") {
+TEST_CASE("changes drawn by lot in a snapshot file do no harm", "[faults]") {
   std::mt19937 random(20260723);
   for (int trial = 0; trial < 3000; ++trial) {
     std::string text = "\x01";

@@ -143,7 +143,7 @@ TEST_CASE("every shorter file is found, and none does harm") {
 
 // the digest made anew after each flip, so that only the structure speaks; what no rule covers
 // (values, room behind the last item) may pass, but nothing may do harm
-TEST_CASE("flips under a true digest are found in every part of the structure") {
+TEST_CASE("flips under a true digest are found in every part of the structure", "[faults]") {
   const auto database = make_database(etcd_buckets(some_keys()), {1024, 7});
   const auto sound = examine(with_digest(database));
   std::size_t found = 0;
