@@ -5,11 +5,12 @@ import sys
 from collections.abc import Sequence
 from typing import TypeAlias
 
-from kclab import commands, nodes
+from kclab import commands, nodes, progress
 from kclab.cluster import TOOLS
+from kclab.parts.versions import PREBUILT
 from kclab.settings import CONTROL, CONTROL_PLANES, KUBERNETES, WORKERS
 from kclab.shell import LabError
-from kclab.systems import BUILT, RUNTIMES
+from kclab.systems import RUNTIMES
 
 # The class has no public name, only public use.
 Parsers: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
@@ -40,7 +41,8 @@ def _add(
 def _cluster(where: Parsers, common: argparse.ArgumentParser) -> None:
     up = _add(where, common, "up", "build what is missing, make a cluster", commands.up)
     up.add_argument("--with", dest="tool", choices=TOOLS, default=TOOLS[0])
-    up.add_argument("--version", default=KUBERNETES, help=f"Kubernetes version ({KUBERNETES})")
+    up.add_argument("--version", help=f"Kubernetes version; default: {KUBERNETES}, or conda-forge's "
+                    f"{PREBUILT[-1]} if micromamba is installed and {KUBERNETES} is not built yet")
     up.add_argument("--config", help="a configuration instead of scripts/kclab/cluster.yaml")
     up.add_argument("--control-planes", type=int, choices=range(1, len(CONTROL_PLANES) + 1), default=1,
                     help="several run behind haproxy")
@@ -50,7 +52,7 @@ def _cluster(where: Parsers, common: argparse.ArgumentParser) -> None:
     join = _add(where, common, "join", "boot a node and make it a worker", commands.join)
     join.add_argument("name", metavar="NODE")
     join.add_argument("--with", dest="tool", choices=TOOLS, default=TOOLS[0])
-    join.add_argument("--version", default=KUBERNETES)
+    join.add_argument("--version", help=f"Kubernetes version; default: the one that {CONTROL} was made with")
     _system(join)
     seed = _add(where, common, "seed", "put a Kubernetes version into a node", commands.seed_node)
     seed.add_argument("name", metavar="NODE")
@@ -66,7 +68,7 @@ def _cluster(where: Parsers, common: argparse.ArgumentParser) -> None:
 
 
 def _system(made: argparse.ArgumentParser) -> None:
-    made.add_argument("--runtime", choices=RUNTIMES, default=BUILT,
+    made.add_argument("--runtime", choices=RUNTIMES,
                       help="containerd of new nodes: the lab's own, or that of a Debian release")
     made.add_argument("--resolved", action="store_true", help="new nodes run systemd-resolved")
 
@@ -87,6 +89,8 @@ def _node(made: argparse.ArgumentParser, common: argparse.ArgumentParser) -> Non
 
 def main(argv: Sequence[str] | None = None) -> int:
     chosen = parser().parse_args(argv)
+    if chosen.run in (commands.up, commands.join, nodes.up):
+        progress.report_when_quiet()
     try:
         return chosen.run(chosen) or 0
     except LabError as error:

@@ -4,43 +4,64 @@ import subprocess
 import sys
 from argparse import Namespace
 from collections.abc import Sequence
+from contextlib import nullcontext
 from pathlib import Path
 
-from kclab import balancer, host, web
+from kclab import balancer, host, quick, web
 from kclab.cluster import Cluster
 from kclab.lab import Lab
+from kclab.parts import groups
+from kclab.parts.versions import PREBUILT
+from kclab.progress import activity
 from kclab.seed import seed
 from kclab.settings import CONTROL, CONTROL_PLANES, KUBERNETES, LABS, REPOSITORY, WORKERS
 from kclab.shell import LabError, say, wait
-from kclab.systems import System
+from kclab.systems import BUILT, System
 
-_HINTS = """
-a shell on the node:  scripts/lab{lab} node exec {node}
+_THINGS_TO_TRY = """
+Try these:
+  scripts/lab{lab} node exec {node} kcluster status
+  scripts/lab{lab} node exec {node} sh -c 'systemctl stop kubelet; kcluster doctor; systemctl start kubelet'
+  scripts/lab{lab} node exec {node} kcluster etcd backup /root/backup.tar
+"""
+_WAYS_IN = """
 kubectl:              scripts/lab{lab} kubectl get pods -A
-kubeconfig:           scripts/lab{lab} node exec {node} cat /etc/kubernetes/admin.conf
-                      (its server is reached with: ip netns exec {switch} COMMAND)"""
+a shell on the node:  scripts/lab{lab} node exec {node}
+remove the lab:       scripts/lab{lab} down"""
 
 
 def up(chosen: Namespace) -> int:
     host.prepare()
-    if not chosen.no_build:
-        host.build(chosen.tool == "kcluster", _groups(chosen.version))
     lab = Lab(chosen.lab)
-    control_planes = CONTROL_PLANES[: chosen.control_planes]
+    version, system = _node_kind(lab, chosen)
+    if version in PREBUILT and not chosen.version:
+        say(f"this lab runs Kubernetes {version} from conda-forge, which needs no compiling; for {KUBERNETES} "
+            f"(half an hour more): scripts/lab{_option(lab)} down; scripts/lab{_option(lab)} up --version {KUBERNETES}")
+    control_planes, workers = CONTROL_PLANES[: chosen.control_planes], WORKERS[: chosen.workers]
+    with nullcontext() if chosen.no_build else host.building(chosen.tool == "kcluster", _groups(version, system), system):
+        for name in (*control_planes, *workers):
+            _boot(lab, name, version, system)
     cluster = _balanced(lab, chosen.tool, control_planes)
-    system = System(chosen.runtime, chosen.resolved)
-    _boot(cluster, CONTROL, chosen.version, system)
     say(f"{' '.join(cluster.init_command())}")
-    config = Path(chosen.config) if chosen.config else None
-    if code := cluster.init(chosen.version, config):
+    with activity(f"{chosen.tool} init"):
+        code = cluster.init(version, Path(chosen.config) if chosen.config else None)
+    if code:
         raise LabError(f"{chosen.tool} init: exit {code}", f"scripts/lab node exec {CONTROL}")
-    _add_control_planes(cluster, control_planes[1:], chosen.version, system)
-    for name in WORKERS[: chosen.workers]:
-        _add_worker(cluster, name, chosen.version, system)
+    _add_control_planes(cluster, control_planes[1:])
+    for name in workers:
+        _add_worker(cluster, name)
     _complete(cluster)
-    _serve(cluster, WORKERS[: chosen.workers] or (CONTROL,))
-    print(_HINTS.format(lab=_option(lab), node=CONTROL, switch=lab.switch))
+    _serve(cluster, workers or (CONTROL,))
+    _show(cluster)
+    hints = (_THINGS_TO_TRY if chosen.tool == "kcluster" else "") + _WAYS_IN
+    print(hints.format(lab=_option(lab), node=CONTROL))
     return 0
+
+
+def _node_kind(lab: Lab, chosen: Namespace) -> tuple[str, System]:
+    """Without --version a lab keeps the version of its first node, whatever has been built since."""
+    version = chosen.version or lab.node(CONTROL).first_version() or quick.version()
+    return version, System(chosen.runtime or quick.runtime(version), chosen.resolved)
 
 
 def _balanced(lab: Lab, tool: str, control_planes: Sequence[str]) -> Cluster:
@@ -52,10 +73,9 @@ def _balanced(lab: Lab, tool: str, control_planes: Sequence[str]) -> Cluster:
     return Cluster(lab, lab.node(CONTROL), tool, balancer.ADDRESS)
 
 
-def _add_control_planes(cluster: Cluster, names: Sequence[str], version: str, system: System) -> None:
+def _add_control_planes(cluster: Cluster, names: Sequence[str]) -> None:
     options = cluster.share() if names else []
     for name in names:
-        _boot(cluster, name, version, system)
         say(f"{cluster.tool} join --control-plane on {name}")
         cluster.join(cluster.lab.node(name), None, *options)
 
@@ -77,32 +97,39 @@ def _serve(cluster: Cluster, names: Sequence[str]) -> None:
 def join(chosen: Namespace) -> None:
     lab = Lab(chosen.lab)
     cluster = Cluster(lab, lab.node(CONTROL), chosen.tool)
-    _add_worker(cluster, chosen.name, chosen.version, System(chosen.runtime, chosen.resolved))
+    _boot(lab, chosen.name, *_node_kind(lab, chosen))
+    _add_worker(cluster, chosen.name)
     _complete(cluster)
+    _show(cluster)
 
 
-def _add_worker(cluster: Cluster, name: str, version: str, system: System) -> None:
-    _boot(cluster, name, version, system)
+def _add_worker(cluster: Cluster, name: str) -> None:
     say(f"{cluster.tool} join on {name}")
     cluster.join(cluster.lab.node(name))
 
 
-def _boot(cluster: Cluster, name: str, version: str, system: System) -> None:
-    node = cluster.lab.node(name).up(version, system)
-    say(f"{name} runs at {node.address}")
-    seed(node, version)
-    say(f"{name} has Kubernetes {version}")
+def _boot(lab: Lab, name: str, version: str, system: System) -> None:
+    with activity(f"booting {name}"):
+        node = lab.node(name).up(version, system)
+        seed(node, version)
+    say(f"{name} runs at {node.address} and has Kubernetes {version}")
 
 
 def _complete(cluster: Cluster) -> None:
     cluster.connect()
     cluster.wait_ready()
     say("CoreDNS answers")
-    print(cluster.kubectl("get", "nodes", "-o", "wide").check().out, end="")
 
 
-def _groups(version: str) -> list[str]:
-    return ["core"] if version == KUBERNETES else ["core", "upgrade"]
+def _show(cluster: Cluster) -> None:
+    for words in (("nodes", "-o", "wide"), ("pods", "--all-namespaces")):
+        print("\n" + cluster.kubectl("get", *words).check().out, end="")
+
+
+def _groups(version: str, system: System) -> list[str]:
+    if version not in groups.VERSIONS:
+        raise LabError(f'the lab has no Kubernetes version "{version}"', f"one of {', '.join(groups.VERSIONS)}")
+    return [version, "network", *(["containerd"] if system.runtime == BUILT else [])]
 
 
 def _option(lab: Lab) -> str:

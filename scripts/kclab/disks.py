@@ -52,6 +52,7 @@ def prepare(folder: Path, name: str, address: str, version: str | None, system: 
         (folder / "runtime").write_text(system.runtime + "\n")
         _furnish(folder / "upper", name, address, system)
         if version:
+            (folder / "version").write_text(version + "\n")
             warm.give(version, system.runtime, folder / "disks/containerd")
         # Last, as it says that the disks are complete.
         (folder / "address").write_text(address + "\n")

@@ -1,17 +1,19 @@
 """What this machine needs before it can carry a lab: packages, kcluster, the parts."""
 
 import os
-import subprocess
-import sys
-from collections.abc import Sequence
-from pathlib import Path
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 
+from kclab.jobs import Job, build_parts, build_preset
 from kclab.parts.packages import APT
-from kclab.settings import CACHE, PACKAGE, REPOSITORY
+from kclab.progress import activity
+from kclab.settings import CACHE, REPOSITORY
 from kclab.shell import LabError, run, say
+from kclab.systems import System
 
 _PACKAGES = ("mmdebstrap", "debian-archive-keyring", "systemd-container", "iproute2", "procps")
 _SETUP_BUILD = REPOSITORY / "scripts/setup-build"
+_LOGS = CACHE / "log"
 
 
 def prepare() -> None:
@@ -25,9 +27,10 @@ def provide(packages: Sequence[str]) -> None:
     """Installs those of the distribution's packages that are missing."""
     if missing := [name for name in packages if not _installed(name)]:
         say(f"installing {' '.join(missing)}")
-        run([*APT, "update"]).check()
         install = [*APT, "install", "--yes", "--no-install-recommends", *missing]
-        run(["env", "DEBIAN_FRONTEND=noninteractive", *install]).check()
+        with activity(f"installing {len(missing)} packages"):
+            run([*APT, "update"]).check()
+            run(["env", "DEBIAN_FRONTEND=noninteractive", *install]).check()
 
 
 def _installed(package: str) -> bool:
@@ -35,42 +38,19 @@ def _installed(package: str) -> bool:
     return status.ok and status.out == "installed"
 
 
-def build(kcluster: bool, groups: list[str]) -> None:
-    """Builds the parts and, beside them, kcluster; both take long only the first time."""
-    if kcluster and _SETUP_BUILD.exists():
-        # Before the parts: both install packages, and only one can at a time.
-        run([str(_SETUP_BUILD)]).check()
-    work = {"parts": [sys.executable, "-m", "kclab.parts", *groups]}
-    if kcluster:
-        work["kcluster"] = ["sh", "-euc", _BUILD]
-    running = {name: _start(name, argv) for name, argv in work.items()}
-    try:
-        for name, process in running.items():
-            _finish(name, process)
-    finally:  # of one that failed, or of Ctrl-C, the other is not to run on
-        for process in running.values():
-            process.terminate()
-            process.wait()
-
-
-_BUILD = "cmake --preset release; cmake --build --preset release"
-
-
-def _log(name: str) -> Path:
-    return CACHE / "log" / f"lab-{name}.log"
-
-
-def _start(name: str, argv: list[str]) -> subprocess.Popen[bytes]:
-    say(f"building {name}, see {_log(name)}")
-    _log(name).parent.mkdir(parents=True, exist_ok=True)
-    environment = {**os.environ, "PYTHONPATH": str(PACKAGE.parent)}
-    with _log(name).open("wb") as log:
-        return subprocess.Popen(argv, cwd=REPOSITORY, env=environment, stdin=subprocess.DEVNULL,
-                                stdout=log, stderr=subprocess.STDOUT)
-
-
-def _finish(name: str, process: subprocess.Popen[bytes]) -> None:
-    if process.wait() != 0:
-        last = _log(name).read_text(errors="replace")[-1500:]
-        raise LabError(f"building {name} failed:\n{last}", f"see {_log(name)}")
-    say(f"{name} is built")
+@contextmanager
+def building(kcluster: bool, groups: list[str], system: System) -> Iterator[None]:
+    """Builds what nodes are made of. kcluster goes on building while the caller boots them, and is done at the end."""
+    with ExitStack() as jobs:  # after a failure or Ctrl-C, the others stop
+        if kcluster:
+            # Before the parts: both install packages, and only one can at a time.
+            jobs.enter_context(Job("installing the build tools", [str(_SETUP_BUILD)], _LOGS / "setup-build.log")).check()
+        say(f"building what is missing; the logs are in {_LOGS}")
+        parts = jobs.enter_context(build_parts(groups, _LOGS))
+        # The compilers fill every gap that downloads and boots leave.
+        program = jobs.enter_context(build_preset("release", _LOGS, niceness=19)) if kcluster else None
+        system.folders()
+        parts.check()
+        yield
+        if program:
+            program.check()

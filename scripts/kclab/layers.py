@@ -12,6 +12,7 @@ from pathlib import Path
 
 from kclab import mounts
 from kclab.locks import turn
+from kclab.progress import activity
 from kclab.rootfs import LIMIT, ROOTS, TRIES
 from kclab.settings import CACHE, PACKAGE
 from kclab.shell import LabError, Result, run, say
@@ -28,7 +29,8 @@ def ensure(name: str, below: Sequence[Path], words: Sequence[str], files: Sequen
     with turn(ROOTS):
         if not folder.exists():
             say(f"building the layer {name} of nodes' roots ({' '.join(words) or 'a few seconds'})")
-            _build(folder, name, below, words, files)
+            with activity(f"layer {name} (about 20 s)"):
+                _build(folder, name, below, words, files)
     return folder
 
 

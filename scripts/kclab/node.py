@@ -45,6 +45,11 @@ class Node:
         saved = self.folder / "runtime"
         return saved.read_text().strip() if saved.exists() else BUILT
 
+    def first_version(self) -> str | None:
+        """The Kubernetes version that the node was made with, if it exists and had one."""
+        saved = self.folder / "version"
+        return saved.read_text().strip() if saved.exists() else None
+
     # -- life ------------------------------------------------------------------------------
 
     def up(self, version: str | None = None, system: System = System()) -> "Node":

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from kclab import mounts
 from kclab.locks import turn
+from kclab.progress import activity
 from kclab.settings import CACHE
 from kclab.shell import LabError, run, say
 
@@ -65,7 +66,8 @@ def _build(folder: Path, suite: str) -> None:
             *OPTIONS, *hooks, suite, str(part)]
     for left in reversed(range(TRIES)):
         mounts.delete(part, within=CACHE)  # a killed run may even have left mounts in it
-        done = run(argv, timeout=LIMIT)
+        with activity("root file system (about 60 s)"):
+            done = run(argv, timeout=LIMIT)
         if done.ok:
             part.rename(folder)
             return

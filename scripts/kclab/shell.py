@@ -1,12 +1,14 @@
 """Running other programs, and saying what is going on."""
 
 import subprocess
-import sys
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import BinaryIO
+
+from kclab.progress import activity
+from kclab.progress import say as say
 
 Source = bytes | Path | None
 RELIEF = 2  # how many times longer a wait rests than it asks
@@ -74,9 +76,10 @@ def _run(
     data: bytes | None = None,
 ) -> Result:
     try:
-        done = subprocess.run(
-            list(argv), stdin=file, input=data, capture_output=True, timeout=timeout, check=False
-        )
+        with activity(" ".join(label[:3])):  # later words may hold a token
+            done = subprocess.run(
+                list(argv), stdin=file, input=data, capture_output=True, timeout=timeout, check=False
+            )
     except subprocess.TimeoutExpired as late:
         raise LabError(f"{' '.join(label)}: no end after {timeout} s") from late
     except FileNotFoundError as missing:
@@ -93,17 +96,10 @@ def wait(what: str, limit: float, ready: Callable[[], bool], pause: float = 0.05
     limit *= PATIENCE
     end = time.monotonic() + limit
     asked = time.monotonic()
-    while not ready():
-        now = time.monotonic()
-        if now > end:
-            raise LabError(f"{what}: not after {limit:g} s")
-        time.sleep(max(pause, RELIEF * (now - asked)))
-        asked = time.monotonic()
-
-
-_BEGAN = time.monotonic()
-
-
-def say(words: str) -> None:
-    """One line of progress, stamped with the seconds since the command began."""
-    print(f"[{time.monotonic() - _BEGAN:6.1f}] {words}", file=sys.stderr, flush=True)
+    with activity(f"waiting for {what}"):
+        while not ready():
+            now = time.monotonic()
+            if now > end:
+                raise LabError(f"{what}: not after {limit:g} s")
+            time.sleep(max(pause, RELIEF * (now - asked)))
+            asked = time.monotonic()

@@ -37,6 +37,9 @@ class LabCommand(unittest.TestCase):
         for attempt in ("first", "again"):  # it can be run again at any time
             with self.subTest(attempt):
                 self.up()
+        self.assertEqual(len(self.things_to_try), 3)
+        for line, says in zip(self.things_to_try, ("cka-worker1", "ROOT CAUSE", "/root/backup.tar")):
+            self.assertIn(says, subprocess.run(line, shell=True, cwd=REPOSITORY, capture_output=True, text=True).stdout)
         pids = self.lab.balancer().pids()
         self.assertEqual(len(pids), 1)
         self.freeze_a_container()
@@ -56,6 +59,7 @@ class LabCommand(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertEqual(re.findall(r"^(\S+) +Ready ", done.stdout, re.MULTILINE), NODES)
         self.assertEqual(re.findall(r"(\S+) reaches the web server", done.stderr), NODES)
+        self.things_to_try = done.stdout.partition("Try these:\n")[2].partition("\n\n")[0].splitlines()
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
-"""The lab's real components and images, built from source into a cache outside the checkout.
+"""The lab's real components and images, kept in a cache outside the checkout.
 
-Nothing here is downloaded ready-made: binaries come from Go modules, the images are packed around
+Binaries are built from Go modules, except for prebuilt.py's Kubernetes; the images are packed around
 them. What the other lab code may rely on is the layout below `cache.root()`:
 
     bin/kubernetes-vX/   every command of Kubernetes vX, and of the current one kubeadm's own e2e suite

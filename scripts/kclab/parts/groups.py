@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Iterable
 
 from . import images, kernel, kubernetes, others, released
 from .part import Part, in_order
-from .versions import CURRENT, FIRST_CLUSTER, NEXT, OTHERS, PREVIOUS
+from .versions import CURRENT, FIRST_CLUSTER, NEXT, OTHERS, PREBUILT, PREVIOUS
 
 
 def parts(name: str) -> list[Part]:
@@ -73,9 +74,11 @@ def everything() -> list[Part]:
 
 
 # A version stands for what nodes of that version are made of.
+VERSIONS = (*PREBUILT, FIRST_CLUSTER, PREVIOUS, CURRENT, NEXT)
 _GROUPS = {
     "core": core, "compare": compare, "etcds": etcds, "upgrade": upgrade, "all": everything,
     "minors": minors, "machine": machine, CURRENT: core, PREVIOUS: upgrade, FIRST_CLUSTER: first_release,
-    NEXT: lambda: images.of(NEXT),
+    **{version: partial(images.of, version) for version in (NEXT, *PREBUILT)},
+    "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
 }
 NAMES = tuple(_GROUPS)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import archive, kubernetes, others, packages
+from . import archive, kubernetes, others, packages, prebuilt
 from .part import Part
 from .step import Step, StepFailed
-from .versions import ETCD_OF
+from .versions import ETCD_OF, PREBUILT
 
 RECIPE = "1"  # to be raised when what follows packs something else
 PAUSE_SOURCE = Path(__file__).with_name("pause.c")
@@ -38,6 +38,7 @@ class Image:
     inside: str = "usr/local/bin"
     base: tuple[str, ...] = ()
     links: dict[str, str] = field(default_factory=dict)
+    loader: bool = False  # the binary needs the C loader, and no base has it
 
 
 def pause() -> Part:
@@ -91,7 +92,7 @@ def _images(version: str) -> list[Image]:
     plain = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
     etcd, coredns = others.etcd_server(ETCD_OF[version]), others.coredns()
     return [
-        *(Image(name, f"{binaries}/{name}", (commands,)) for name in plain),
+        *(Image(name, f"{binaries}/{name}", (commands,), loader=version in PREBUILT) for name in plain),
         Image("kube-proxy", f"{binaries}/kube-proxy", (commands, proxy_root()),
               base=(PROXY_ROOT,), links=PROXY_LINKS),
         Image("coredns", coredns.outputs[0], (coredns,)),
@@ -106,8 +107,10 @@ def _part(version: str, image: Image) -> Part:
 
     def build(step: Step) -> None:
         layer = step.workspace / "layer.tar"
-        archive.write_layer(layer, archive.Content({inside: step.cache / image.binary},
-                                                   image.links))
+        files = {inside: step.cache / image.binary}
+        if image.loader:
+            files[str(prebuilt.LOADER.relative_to("/"))] = prebuilt.LOADER
+        archive.write_layer(layer, archive.Content(files, image.links))
         layers = [*(step.cache / base for base in image.base), layer]
         archive.write_image(step.output(output), tag(step, version, image.name), layers,
                             [f"/{inside}"])

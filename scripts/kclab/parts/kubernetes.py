@@ -6,10 +6,10 @@ import re
 from pathlib import Path
 from typing import Sequence
 
-from . import modules, toolchain
+from . import modules, prebuilt, toolchain
 from .part import Part
 from .step import Step
-from .versions import COMMANDS
+from .versions import COMMANDS, PREBUILT
 
 MODULE = "k8s.io/kubernetes"
 RECIPE = "1"  # to be raised when what follows builds something else
@@ -21,10 +21,14 @@ def folder(version: str) -> str:
 
 def kubeadm(version: str) -> Part:
     """Apart from the other commands: comparing needs it alone, and it tells the image tags."""
+    if version in PREBUILT:
+        return commands(version)
     return _commands(f"kubeadm-{version}", version, ("kubeadm",))
 
 
 def commands(version: str) -> Part:
+    if version in PREBUILT:
+        return prebuilt.commands(version, folder(version))
     return _commands(f"kubernetes-{version}", version, COMMANDS)
 
 

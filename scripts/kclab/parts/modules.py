@@ -39,7 +39,7 @@ def run_go(step: Step, go: str, source: Path, verb: Sequence[str], rest: Sequenc
     what it meets; the versions follow from the requirements alone."""
     step.env["CGO_ENABLED"] = "0"  # static: the same file runs in every root and image
     step.env |= {"GOGC": GARBAGE, "GOMEMLIMIT": f"{memory() // SHARE}B"}
-    step.run((go, *verb, "-mod=mod", "-trimpath", "-buildvcs=false", NO_DEBUG, *rest), cwd=source)
+    step.run((go, *verb, "-v", "-mod=mod", "-trimpath", "-buildvcs=false", NO_DEBUG, *rest), cwd=source)
 
 
 def memory() -> int:

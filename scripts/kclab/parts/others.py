@@ -21,10 +21,11 @@ class Source:
     required: dict[str, str]
     commands: dict[str, str]
     flags: tuple[str, ...] = ("-ldflags=-s -w",)
+    main: str = ""  # the text of a main package of our own, which `commands` names as "."
 
     def recipe(self) -> tuple[str, ...]:
         said = [*self.required.items(), *self.commands.items()]
-        return (RECIPE, *self.flags, *(f"{name}={value}" for name, value in said))
+        return (RECIPE, *self.flags, *(f"{name}={value}" for name, value in said), *self.main.splitlines())
 
 
 def part(source: Source) -> Part:
@@ -34,6 +35,8 @@ def part(source: Source) -> Part:
         go = toolchain.provide(step)
         place = step.cache / "src" / source.folder
         _write_go_mod(step, go, place, source.required)
+        if source.main:
+            (place / "main.go").write_text(source.main, encoding="utf-8")
         for name, package in source.commands.items():
             rest = (*source.flags, "-o", str(step.output(outputs[name])), package)
             modules.run_go(step, go, place, ("build",), rest)
@@ -97,4 +100,4 @@ def cni() -> Part:
 def coredns() -> Part:
     module = "github.com/coredns/coredns"
     return part(Source(f"coredns-{versions.COREDNS}", {module: f"v{versions.COREDNS}"},
-                       {"coredns": module}))
+                       {"coredns": "."}, main=Path(__file__).with_name("coredns.go").read_text(encoding="utf-8")))
