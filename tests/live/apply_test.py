@@ -19,6 +19,7 @@ from kclab.shell import run, wait
 from kclab.systems import BARE, System
 from live.changes import kcluster, process, result, sh
 from live.clusters import own_lab
+from live.harmless_test import FILES
 from live.internet import Internet
 from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site
 from live.strike import at_phase, strike
@@ -76,6 +77,13 @@ def on_terminal(node, words, answers):
 
 
 class Applying(unittest.TestCase):
+    def state(self):
+        """What a dry run must leave as it is."""
+        stored = sh(
+            self.control, "kubectl --kubeconfig=/etc/kubernetes/admin.conf get cm,secrets -n kube-system -o yaml"
+        )
+        return [stored, *(node.exec(["sh", "-c", FILES]).out for node in self.site.nodes)]
+
     def assert_refused(self, says, words=APPLY):
         refused = self.site.run(*words)
         self.assertIn(says, refused.err)
@@ -204,8 +212,12 @@ class Apply(Applying):
         self.assertRegex(done.out, "cka-control +0 +root 'a b'\ncka-worker1 +1 ")
         self.assertIn("failed on cka-worker1, cka-worker2", done.err)
         sh(self.laptop, "umask 077; head -c 32 /dev/urandom >key")
-        result(self.laptop, "etcd", "backup", "saved", "--file", FILE, "--encrypt", "--key-file=key")
-        sh(self.laptop, "kcluster etcd verify saved --key-file=key")
+        sh(self.laptop, "mkdir saved; touch saved/kcluster-mine.tar.sealed")
+        for _ in range(2):
+            result(self.laptop, "etcd", "backup", "saved", "--file", FILE, "--encrypt", "--key-file=key", "--keep=1")
+        newest, mine = sh(self.laptop, "ls saved").split()
+        self.assertEqual(mine, "kcluster-mine.tar.sealed")
+        sh(self.laptop, f"kcluster etcd verify saved/{newest} --key-file=key")
         wait("the end of its copy", 10, lambda: "backup" not in self.control.exec(["find", "/var/cache/kcluster"]).out)
         with subprocess.Popen(self.laptop.command(["kcluster", "exec", "-f", FILE, "--", "sleep", "999"])):
             wait("the command", 30, lambda: self.worker.exec(["pgrep", "-x", "sleep"]).ok)
@@ -223,7 +235,9 @@ class Apply(Applying):
             return at_phase("swap")(event)
 
         self.site.settings = "apiServer: {extraArgs: [{name: audit-log-maxage, value: '30'}]}"
+        before = self.state()
         self.assertRegex(self.site.run(*APPLY, "--dry-run").check().out, "audit-log-maxage +not set +30")
+        self.assertEqual(self.state(), before)
         struck = strike(self.laptop, EVENTS, second_person, signal.SIGINT)
         self.assertEqual(struck.code, 130, struck.words)
         self.assertIn("goes on without this command: cka-control", "".join(struck.words))

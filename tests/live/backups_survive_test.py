@@ -3,11 +3,12 @@
 import json
 
 from kclab import web
-from kclab.cluster import Cluster
+from kclab.cluster import Cluster, configured
 from kclab.parts.images import WEB_TAG
+from kclab.settings import KUBERNETES
 from kclab.shell import wait
 from live.changes import SUMS, kcluster, process, result, sh
-from live.clusters import booted
+from live.clusters import booted, unmade
 from live.sequences import ETCDCTL, MANIFESTS, Sequences
 
 QUOTA = "reconfigure apply --yes --set etcd.local.extraArgs.quota-backend-bytes="
@@ -44,6 +45,20 @@ class BackupsSurvive(Sequences):
         own = sorted(set(self.listed("/srv/mixed")) - set(foreign))
         self.assertEqual((len(self.listed("/srv/mixed")), [name.split(".")[1] for name in own]), (7, ["db", "tar"]))
         self.assertIn(own[1], self.run_("status").out)
+
+    def test_2b_encrypted_backups_are_pruned_unless_they_have_newer_data_than_etcd(self):
+        sh(self.control, "mkdir /root/sealed; umask 077; head -c 32 /dev/urandom >/root/key")
+        words = "/root/sealed --keep 1 --encrypt --key-file /root/key"
+        self.while_stopped("cp -a /var/lib/etcd/member /root/earlier")
+        self.await_api()
+        self.back_up(words)
+        sh(self.control, f"for n in $(seq 200); do {ETCDCTL} put /many/$n x; done")
+        self.assertIn("removed /root/sealed/", self.back_up(words).out)
+        self.while_stopped("rm -r /var/lib/etcd/member; mv /root/earlier /var/lib/etcd/member")
+        self.await_api()
+        self.assertRegex(self.back_up(words).err, "no backup was removed: .* has newer data")
+        self.assertEqual(len(self.listed("/root/sealed")), 2)
+        self.cluster.wait_settled()
 
     def test_3_a_timer_that_fails_is_a_fault_until_it_works_again(self):
         sh(self.control, "mkdir /srv/full; mount -t tmpfs -o size=1m tmpfs /srv/full")
@@ -150,3 +165,44 @@ class RestoreAfterChanges(Sequences):
         for published in (info, self.stored("kube-proxy"), kcluster(heir, "join-command").check().out):
             self.assertIn(f"{heir.address}:6443", published)
             self.assertNotIn(dead, published)
+
+
+class RestoreOtherLayout(Sequences):
+    """The certificates are in a directory of the user's choice, and the stored configuration is lost."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = unmade(cls, "livelayout")
+        cls.control, cls.heir = cls.cluster.control, booted(cls.cluster.lab, "cka-worker1")
+        config = configured(cls.control, KUBERNETES).replace(b"networking:", b"certificatesDir: /srv/pki\nnetworking:")
+        cls.control.push(
+            config.replace(b"  podSubnet:", b"  serviceSubnet: 10.100.0.0/16\n  podSubnet:"), "/root/cluster.yaml"
+        )
+        cls.control.exec(cls.cluster.init_command()).check()
+        cls.cluster.equip(cls.heir)
+
+    def test_1_an_archive_with_only_the_snapshot_says_so(self):
+        flags = ["--endpoints", f"https://{self.control.address}:2379"]
+        for flag, name in (("cacert", "ca.crt"), ("cert", "peer.crt"), ("key", "peer.key")):
+            self.heir.push(self.control.read(f"/srv/pki/etcd/{name}"), f"/root/{name}", "0600")
+            flags += [f"--{flag}", f"/root/{name}"]
+        kcluster(self.heir, "etcd", "backup", "/root/bare.tar", *flags).check()
+        says = "contains only etcd's snapshot"
+        self.assertIn(says, kcluster(self.heir, "etcd", "verify", "/root/bare.tar").check().err)
+        refused = kcluster(self.heir, "etcd", "restore", "/root/bare.tar", "--pki", IGNORED)
+        self.assertRegex(refused.err, f"cannot be restored with --pki: it {says}")
+        self.assertEqual((refused.code, self.heir.exec(["ls", "/etc/kubernetes/manifests"]).out), (3, ""))
+
+    def test_2_a_new_machine_gets_the_settings_from_the_archived_manifests(self):
+        self.store("old")
+        self.cluster.kubectl("-n", "kube-system", "delete", "cm", "kubeadm-config").check()
+        self.run_("etcd backup /root/last.tar")
+        self.heir.push(self.control.read("/root/last.tar"), "/root/last.tar", "0600")
+        ca = self.control.read("/srv/pki/ca.crt")
+        self.control.forget()
+        kcluster(self.heir, "etcd", "restore", "/root/last.tar", "--pki", IGNORED).check()
+        type(self).cluster = Cluster(self.cluster.lab, self.heir)
+        self.assert_readable("old")
+        self.assertEqual(self.heir.read("/srv/pki/ca.crt"), ca)
+        for flag in ("--client-ca-file=/srv/pki/ca.crt", "--service-cluster-ip-range=10.100.0.0/16"):
+            self.assertIn(flag, process(self.heir, "kube-apiserver"))

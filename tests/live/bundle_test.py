@@ -74,6 +74,10 @@ class Bundles(unittest.TestCase):
         told = json.loads(seen.out)["bundle"]
         self.assertEqual((told["signature"], told["kubernetesVersion"]), ("good", KUBERNETES))
 
+    def test_2b_a_dry_run_loads_nothing(self) -> None:
+        self.control.exec([*LOAD, "--dry-run"], timeout=LIMIT).check()
+        self.assertEqual(everything(self.control), self.empty)
+
     def test_3_a_damaged_or_wrongly_signed_one_leaves_the_store_untouched(self) -> None:
         self.refused([*LOAD, "--verify-key", "/root/other.pub"], "not signed with this key")
         bad = damaged(self.control, BUNDLE, "/root/bad.tar")

@@ -1,0 +1,33 @@
+"""No command can be added without joining the laws of tests/live/laws_test.py."""
+
+import importlib
+import unittest
+
+from cli.schemas_test import commands
+from command_effects import ON_SEVERAL_MACHINES, ONLY_READ, ROLLBACKS, SEQUENCE
+
+
+def is_run(command):
+    return any(f"{line.lstrip('!')} ".startswith(f"{command} ") for line in SEQUENCE)
+
+
+class EveryCommand(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.help = {" ".join(words): told for words, told in commands([]) if "phase" not in words}
+        cls.groups = {name for name in cls.help if any(other.startswith(f"{name} ") for other in cls.help)}
+
+    def test_it_only_reads_or_runs_under_the_laws(self):
+        leaves = self.help.keys() - self.groups - {""}
+        self.assertEqual({name for name in leaves if not is_run(name)}, {*ONLY_READ, *ON_SEVERAL_MACHINES})
+        for name in ON_SEVERAL_MACHINES.values():
+            module, test = name.split(".")
+            self.assertTrue(hasattr(importlib.import_module(f"live.{module}"), test), name)
+
+    def test_every_way_back_runs_as_a_rollback(self):
+        found = {name for name in self.help if name.endswith(("rollback", "undo"))}
+        for flag in ("--undo", "--rollback"):
+            found |= {f"{name} {flag}" for name, told in self.help.items() if f"\n  {flag} " in told}
+        # A rotation is rolled back by going through its stages again; rotate_ca_test.py does that on several nodes.
+        self.assertEqual(found, {*ROLLBACKS, "certs rotate-ca --rollback"})
+        self.assertTrue(all(map(is_run, ROLLBACKS)))

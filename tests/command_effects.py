@@ -1,0 +1,73 @@
+"""Every command, by its effect. A new one fails tests/cli/laws_test.py until it is listed here, and one that changes
+a node or the cluster then runs under the laws of tests/live/laws_test.py."""
+
+from kclab.parts.versions import CURRENT
+
+# They change neither a node nor the cluster; some write the file that they are asked for.
+ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, status, doctor, audit, etcd members, etcd status,
+etcd alarm list, etcd verify, etcd drill, etcd restore plan, virtual-ip check, token list, token generate,
+reconfigure plan, reconfigure status, certs check-expiration, certs generate-csr, certs certificate-key,
+encryption status, kubeconfig user, config validate, config migrate, config print machines-defaults,
+config print machines, config print reset-defaults, config print upgrade-defaults, config print init-defaults,
+config print join-defaults, config images list, config diff, bundle verify, completion bash, completion zsh,
+completion fish, man, version""".replace("\n", " ").split(", ")
+
+# They need other machines, and the named class of tests/live checks the data there.
+ON_SEVERAL_MACHINES = {
+    "apply": "apply_test.Apply",
+    "exec": "apply_test.Apply",
+    "agent": "apply_test.Apply",
+    "etcd restore stop": "etcd_restore_several_test.RestoreOfThree",
+    "etcd restore build": "etcd_restore_several_test.RestoreOfThree",
+    "etcd restore start": "etcd_restore_several_test.RestoreOfThree",
+}
+
+# One control plane goes through all of these, in this order. A line that begins with ! has to be refused.
+# Between a change and its rollback stand the changes that the rollback must keep.
+ROLLBACKS = {
+    "upgrade rollback": "upgrade apply",
+    "reconfigure rollback": "reconfigure apply",
+    "etcd restore --undo": "etcd restore",
+}
+SEQUENCE = (
+    f"upgrade apply {CURRENT} --yes",
+    "upgrade node",
+    "reconfigure address --yes --endpoint cka-control:6443",
+    "reconfigure endpoint cka-control:6443",
+    "reconfigure adopt --yes",
+    "reconfigure apply --yes --set apiServer.extraArgs.event-ttl=2h",
+    "reconfigure node",
+    "encryption rotate",
+    "certs renew all",
+    "certs recover",
+    "certs approve-serving",
+    "token create abcdef.0123456789abcdef",
+    "token delete abcdef",
+    "join-command",
+    "init phase upload-config all",
+    "!init --config /root/cluster.yaml",
+    "!join 192.168.1.20:6443 --token abcdef.0123456789abcdef --discovery-token-unsafe-skip-ca-verification",
+    "etcd compact 5",
+    "etcd defrag",
+    "etcd alarm disarm",
+    "etcd move-leader cka-control",
+    "!etcd remove-member cka-control",
+    "!node remove cka-control --force",
+    "etcd backup /root/backups --keep 1",
+    "pod-network remove",
+    "pod-network install",
+    "pod-network sync",
+    "virtual-ip sync",
+    "config images pull",
+    f"bundle create --kubernetes-version {CURRENT} --output /root/bundle.tar",
+    "bundle load /root/bundle.tar",
+    "recover",
+    "reconfigure rollback --yes",
+    "upgrade rollback --yes",
+    "encryption disable",
+    "certs rotate-ca front-proxy --yes --ignore-workloads",
+    "etcd restore /root/first.tar --force",
+    "encryption enable",
+    "etcd restore --undo --force",
+    "reset --force",
+)
