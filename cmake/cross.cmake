@@ -22,3 +22,11 @@ endforeach()
 set(ENV{PKG_CONFIG_SYSROOT_DIR} ${CMAKE_SYSROOT})
 set(ENV{PKG_CONFIG_LIBDIR}
   ${CMAKE_SYSROOT}/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/pkgconfig:${CMAKE_SYSROOT}/usr/share/pkgconfig)
+
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")  # for the tests
+  set(CMAKE_CROSSCOMPILING_EMULATOR ${CMAKE_CURRENT_LIST_DIR}/emulate)
+  set(emulated ${CMAKE_CURRENT_LIST_DIR}/../build/cross/emulated)
+  file(MAKE_DIRECTORY ${emulated}/lib)
+  file(CREATE_LINK ${CMAKE_SYSROOT}/lib/ld-linux-aarch64.so.1 ${emulated}/lib/ld-linux-aarch64.so.1 SYMBOLIC)
+  file(CREATE_LINK ${CMAKE_CROSSCOMPILING_EMULATOR} ${emulated}/kcluster SYMBOLIC)
+endif()

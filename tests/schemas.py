@@ -1,44 +1,31 @@
-"""Holds what commands really say with `-o json` against docs/schemas.
-
-The distribution's jsonschema does it, by the distribution's python.
-"""
+"""Holds what commands really say with `-o json` against docs/schemas."""
 
 from __future__ import annotations
 
-import atexit
 import functools
 import json
-import subprocess
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from threading import RLock
+from threading import Lock
+
+import jsonschema
 
 SCHEMAS = Path(__file__).resolve().parent.parent / "docs" / "schemas" / "v1"
-VALIDATOR = ["/usr/bin/python3", "-Wignore", str(Path(__file__).with_name("validator.py"))]
 ASKED = ("-ojson", "-o=json", "--output=json")
-_TURN = RLock()
+_TURN = Lock()  # a resolver serves one document at a time
 
 
 @functools.cache
-def _validator() -> subprocess.Popen | None:
-    process = subprocess.Popen(VALIDATOR, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-    atexit.register(process.communicate)
-    if process.stdout.readline():
-        return process
-    print("warning: python3-jsonschema is missing: no output is held against docs/schemas", flush=True)
-    return None
-
-
-def can_check() -> bool:
-    """Whether jsonschema is installed; scripts/setup-build --tests does it."""
-    with _TURN:
-        return _validator() is not None
+def _validator(file: Path) -> jsonschema.Draft7Validator:
+    schema = json.loads(file.read_text())
+    kind = jsonschema.validators.validator_for(schema)
+    kind.check_schema(schema)
+    return kind(schema, resolver=jsonschema.RefResolver(file.as_uri(), schema))
 
 
 def _faults(schema: Path, document: object) -> list[str]:
     with _TURN:
-        print(json.dumps([str(schema), document]), file=_validator().stdin, flush=True)
-        return json.loads(_validator().stdout.readline())
+        return [f"{list(fault.absolute_path)}: {fault.message}" for fault in _validator(schema).iter_errors(document)]
 
 
 def asks_for_json(words: Sequence[str]) -> bool:
@@ -67,7 +54,7 @@ def documents(text: str) -> Iterator[object]:
 def hold(words: Sequence[str], printed: str) -> None:
     """Raises AssertionError where a command (without `kcluster`) printed what its schema does not allow."""
     plain = [word for word in words if not word.startswith("/")]
-    if not asks_for_json(plain) or not printed.strip() or not can_check():
+    if not asks_for_json(plain) or not printed.strip():
         return
     # one table over all machines has the same form for every command
     table = "--file" in plain and plain[0] not in ("apply", "etcd")

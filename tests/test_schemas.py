@@ -9,10 +9,6 @@ MEMBER = {"id": "8e9e05c52164694d", "name": "", "started": False, "peerURLs": []
 
 
 class Schemas(unittest.TestCase):
-    def setUp(self) -> None:
-        if not schemas.can_check():
-            self.skipTest("python3-jsonschema is not installed")
-
     def test_the_longest_command_has_its_schema(self) -> None:
         for words, name in ((["etcd", "members", "-o", "json"], "etcd-members"), (["init", "phase", "certs"], "init"),
                             (["upgrade", "-o", "json"], "upgrade"), (["upgrade", "plan", "v1.36.3"], "upgrade-plan")):

@@ -6,17 +6,16 @@ import unittest
 
 import oldest_libraries
 from extent import long
-from kclab import web
 from kclab.cluster import Cluster
 from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.settings import CONTROL, KUBERNETES
-from kclab.shell import wait
 from kclab.systems import BARE, System
 from live.changes import kcluster, result, sh
 from live.clusters import booted, own_lab, provide
 from live.consoles import DOCS, lines_to_type
 from live.internet import Internet, bring_package
+from live.life import Life
 from live.network_manifests_test import REPLACED, RESOURCES
 from live.ssh_site import APPLY, FILE, Site
 from servers import repository
@@ -28,17 +27,6 @@ version = 2
 [plugins."io.containerd.grpc.v1.cri"]
   restrict_oom_score_adj = true
 """
-
-
-class Life(unittest.TestCase):
-    def back_up_and_restore(self):
-        self.cluster.kubectl("create", "configmap", "before").check()
-        kcluster(self.control, "etcd", "backup", "saved.tar").check()
-        self.cluster.kubectl("create", "configmap", "after").check()
-        kcluster(self.control, "etcd", "restore", "saved.tar", "--force").check()
-        self.cluster.wait_settled()
-        names = {each["metadata"]["name"] for each in self.cluster.objects("configmaps")}
-        self.assertEqual(names & {"before", "after"}, {"before"})
 
 
 @oldest_libraries.required
@@ -123,11 +111,7 @@ class Debian13(Life):
         for node in self.site.nodes:
             self.assertTrue(node.read("/etc/containerd/config.toml").startswith(b"# prepared by hand"))
             sh(node, "command -v crictl")
-            web.bring(node)
-        web.serve(self.cluster, "here", self.control)
-        (there,) = web.serve(self.cluster, "there", self.worker)
-        wait("an answer across nodes", 30, lambda: "there saw" in web.ask(self.cluster, "here", there), 0.5)
-        self.cluster.kubectl("delete", "pod", "here", "there").check()
+        self.assert_pods_reach_each_other()
 
     def test_4_backup_and_restore(self):
         self.back_up_and_restore()

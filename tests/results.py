@@ -1,0 +1,77 @@
+"""The JUnit files that pytest, CTest and Catch2 write, read as one."""
+
+import xml.etree.ElementTree as xml
+from collections import Counter
+from dataclasses import dataclass
+from pathlib import Path
+
+
+@dataclass(frozen=True)
+class Counts:
+    passed: int
+    failed: int
+    skipped: int
+
+    def __str__(self) -> str:
+        return f"{self.passed} passed, {self.failed} failed, {self.skipped} skipped"
+
+
+def _fault(case: xml.Element) -> xml.Element | None:
+    return next((child for child in case if child.tag in ("failure", "error")), None)
+
+
+class Results:
+    """The test cases of one suite, or of several."""
+
+    def __init__(self, *suites: xml.Element) -> None:
+        self._suites = suites
+        self._cases = [case for suite in suites for case in suite.iter("testcase")]
+
+    @staticmethod
+    def of_run(name: str, junit: Path, code: int, output: str) -> "Results":
+        """A runner that died, ran nothing, or failed without blaming a test counts as a failed test."""
+        suite = xml.Element("testsuite", name=name)
+        try:
+            suite.extend(xml.parse(junit).iter("testcase"))
+        except (OSError, xml.ParseError) as error:
+            output += f"\n{error}"
+        if not len(suite) or (code and not Results(suite).counts().failed):
+            case = xml.SubElement(suite, "testcase", classname=name, name="the suite as a whole")
+            printable = "".join(each for each in output if each.isprintable() or each == "\n")
+            xml.SubElement(case, "failure", message=f"exit code {code}").text = printable
+        return Results(suite)
+
+    def __add__(self, other: "Results") -> "Results":
+        return Results(*self._suites, *other._suites)
+
+    def counts(self) -> Counts:
+        failed, skipped = len(self.failures()), self.skip_reasons().total()
+        return Counts(len(self._cases) - failed - skipped, failed, skipped)
+
+    def failures(self) -> list[str]:
+        """For each failed test its name, the end of what it printed, and the failure."""
+        told = []
+        for case in self._cases:
+            if (fault := _fault(case)) is not None:
+                printed = case.findtext("system-out", "")[-3000:] + (fault.text or fault.get("message", ""))[-4000:]
+                told.append(f"-- FAILED {case.get('classname')}: {case.get('name')}\n{printed}")
+        return told
+
+    def skip_reasons(self) -> Counter[str]:
+        skips = (case.find("skipped") for case in self._cases if _fault(case) is None)
+        return Counter(skip.get("message", "") for skip in skips if skip is not None)
+
+    def seconds_by_class(self) -> dict[str, float]:
+        seconds: dict[str, float] = {}
+        for case in self._cases:
+            name = case.get("classname", "").removeprefix("tests.")
+            seconds[name] = seconds.get(name, 0) + float(case.get("time", 0))
+        return seconds
+
+    def write(self, junit: Path) -> None:
+        root = xml.Element("testsuites")
+        for suite in self._suites:
+            counts = Results(suite).counts()
+            suite.attrib |= {"tests": str(len(suite)), "failures": str(counts.failed), "skipped": str(counts.skipped)}
+            root.append(suite)
+        xml.ElementTree(root).write(junit, encoding="utf-8", xml_declaration=True)

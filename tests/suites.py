@@ -1,0 +1,108 @@
+"""The test suites: how each is run, and what it needs first. docs/testing.md says what they check."""
+
+import os
+import sys
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from kclab import quick
+from kclab.parts import cache, versions
+from kclab.settings import REPOSITORY
+from kclab.shell import LabError
+
+JUNIT = "@junit@"  # stands for the suite's result file
+CORES = len(os.sched_getaffinity(0))
+# Suites of one lane run one after another, and lanes side by side. The others start only if this one passes.
+FIRST = "first"
+# Lanes whose servers elect leaders: a starved member loses its own, so everything else yields to them.
+TIMED = ("live", "etcd")
+
+
+@dataclass(frozen=True)
+class Suite:
+    lane: str
+    command: tuple[str, ...]
+    builds: tuple[str, ...] = ()  # CMake presets; "dev:unit_base" is one target of one
+    parts: tuple[str, ...] = ()  # groups of the lab's components
+    variables: dict[str, str] = field(default_factory=dict)
+
+
+def pytest(*words: str) -> tuple[str, ...]:
+    return (sys.executable, "-m", "pytest", "--verbose", "--tb=short", f"--junitxml={JUNIT}", *words)
+
+
+def ctest(preset: str, label: str, jobs: int = CORES) -> tuple[str, ...]:
+    report = ("--output-on-failure", "--output-junit", JUNIT)
+    return ("ctest", "--test-dir", f"build/{preset}", "--label-regex", label, "--parallel", str(jobs), *report)
+
+
+def _side_by_side(workers: int) -> tuple[str, ...]:
+    """Whole classes go to a worker, since the tests of a live class share a cluster."""
+    return (f"--numprocesses={workers}", "--dist=loadscope")
+
+
+def _etcd_programs() -> dict[str, str]:
+    """etcdctl and etcdutl lie beside KCLUSTER_ETCD."""
+    found = {"KCLUSTER_ETCD": versions.ETCD}
+    found |= {"KCLUSTER_ETCD_" + "_".join(version.split(".")[:2]): version for version in versions.OTHER_ETCDS}
+    return {name: str(cache.root() / f"bin/etcd-{version}/etcd") for name, version in found.items()}
+
+
+def _journey() -> Suite:
+    old, new = quick.upgrade_path()
+    name, runtime = ("OnPrebuilt", ()) if new in versions.PREBUILT else ("OnNewest", ("containerd",))
+    return Suite("live", pytest(f"tests/live/journey_test.py::{name}"), RELEASE, (old, new, "network", *runtime))
+
+
+RELEASE, DEV, CROSS = ("release",), ("dev",), ("cross",)
+_STATIC = "tests/static/source_test.py"
+_LAB_TESTS = ("scripts/kclab", *sorted(f"tests/{path.name}" for path in (REPOSITORY / "tests").glob("test_*.py")))
+_EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kcluster")}
+_LIVE_WORKERS = 4  # a lab keeps about half a core busy
+
+SUITES = {
+    "architecture": Suite(FIRST, pytest(f"{_STATIC}::Architecture")),
+    "lab": Suite(FIRST, pytest(*_LAB_TESTS)),
+    "lint": Suite(FIRST, pytest(f"{_STATIC}::Lint")),
+    "journey": _journey(),
+    "live": Suite("live", pytest("tests/live", *_side_by_side(_LIVE_WORKERS)), RELEASE, ("core", "etcds", "upgrade")),
+    "cli": Suite("release", pytest("tests/cli"), RELEASE),
+    "packages": Suite("release", pytest("tests/packages"), RELEASE),
+    "compare": Suite("release", pytest("tests/compare"), RELEASE, ("compare",)),
+    "unit": Suite("unit", ctest("dev", "unit"), DEV),
+    "faults": Suite("unit", ctest("dev", "faults"), DEV),
+    "tidy": Suite("unit", pytest("--capture=no", f"{_STATIC}::Tidy"), DEV),
+    "etcd": Suite("etcd", ctest("dev", "etcd", jobs=3), DEV, ("core", "etcds"), _etcd_programs()),
+    "standalone": Suite("unit", pytest("--capture=no", f"{_STATIC}::Standalone")),
+    "arm64-unit": Suite("unit", ctest("cross", "unit|faults"), CROSS),
+    "arm64-cli": Suite("release", pytest("tests/cli", *_side_by_side(CORES)), CROSS, (), _EMULATED),
+    "machine": Suite("live", pytest("tests/machine"), RELEASE, ("core", "machine")),
+}
+QUICK = ("architecture", "lab", "lint", "journey", "cli", "unit")
+# The live suite has the journeys, too.
+FULL = ("architecture", "lab", "lint", "live", "cli", "packages", "compare", "unit", "faults", "tidy", "etcd")
+ALL = (*FULL, "standalone", "arm64-unit", "arm64-cli")
+NEED_ROOT_FILE_SYSTEMS = ("journey", "live", "packages", "machine")
+
+
+def _unit_file(path: Path, case: str) -> Suite:
+    """Builds only its own program, so that an edit is tested within seconds."""
+    program = f"unit_{path.parent.name}"
+    chosen = case.replace(",", "\\,") or f"[#{path.stem}]"
+    report = ("--warn", "NoTests", "--reporter", "junit", "--out", JUNIT)
+    return Suite("unit", (f"build/dev/{program}", "--filenames-as-tags", chosen, *report), (f"dev:{program}",))
+
+
+def select(word: str) -> tuple[str, Suite]:
+    """A suite by its name, or the part of one that FILE, FILE::CLASS or FILE::CLASS::TEST names."""
+    if word in SUITES:
+        return word, SUITES[word]
+    file, _, inner = word.partition("::")
+    path = Path(file)
+    if path.is_file() and path.parts[:2] == ("tests", "unit"):
+        return "unit", _unit_file(path, inner)
+    if path.is_file() and path.suffix == ".py":
+        name = "journey" if path.stem == "journey_test" else path.parent.name
+        name = name if name in SUITES else "lab"
+        return name, replace(SUITES[name], command=pytest(word))
+    raise LabError(f'there is no suite or test file "{word}"', f"a file below tests/, or one of {', '.join(SUITES)}")
