@@ -1,7 +1,6 @@
 # A target's files are compiled in units of several, which takes about a third of the time. scripts/unity.py chooses
 # the units so that no two files of one use the same name; it runs again after every edit.
 option(KCLUSTER_UNITY "Compile several files at a time" ON)
-set(KCLUSTER_UNITY_SIZE 16 CACHE STRING "Files in a unit: more make a whole build faster, and an edit slower")
 find_program(KCLUSTER_PYTHON python3 HINTS /usr/bin)
 
 # add_sources(TARGET FILES...): like target_sources(); write_units() must follow the last call.
@@ -24,8 +23,8 @@ function(write_units)
   set(script ${CMAKE_SOURCE_DIR}/scripts/unity.py)
   set(output ${CMAKE_BINARY_DIR}/unity)
   file(WRITE ${output}/targets.txt "${sources}")
-  execute_process(COMMAND ${KCLUSTER_PYTHON} ${script} ${output} ${KCLUSTER_UNITY_SIZE}
-    INPUT_FILE ${output}/targets.txt COMMAND_ERROR_IS_FATAL ANY)
+  execute_process(COMMAND ${KCLUSTER_PYTHON} ${script} ${output} INPUT_FILE ${output}/targets.txt
+    COMMAND_ERROR_IS_FATAL ANY)
   foreach(target ${targets})
     file(GLOB units ${output}/${target}_[0-9]*.cpp)
     target_sources(${target} PRIVATE ${units})

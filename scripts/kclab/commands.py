@@ -4,7 +4,6 @@ import subprocess
 import sys
 from argparse import Namespace
 from collections.abc import Sequence
-from contextlib import nullcontext
 from pathlib import Path
 
 from kclab import balancer, host, quick, web
@@ -38,9 +37,10 @@ def up(chosen: Namespace) -> int:
         say(f"this lab runs Kubernetes {version} from conda-forge, which needs no compiling; for {KUBERNETES} "
             f"(half an hour more): scripts/lab{_option(lab)} down; scripts/lab{_option(lab)} up --version {KUBERNETES}")
     control_planes, workers = CONTROL_PLANES[: chosen.control_planes], WORKERS[: chosen.workers]
-    with nullcontext() if chosen.no_build else host.building(chosen.tool == "kcluster", _groups(version, system), system):
-        for name in (*control_planes, *workers):
-            _boot(lab, name, version, system)
+    if not chosen.no_build:
+        host.build(chosen.tool == "kcluster", _groups(version, system), system)
+    for name in (*control_planes, *workers):
+        _boot(lab, name, version, system)
     cluster = _balanced(lab, chosen.tool, control_planes)
     say(f"{' '.join(cluster.init_command())}")
     with activity(f"{chosen.tool} init"):

@@ -1,8 +1,8 @@
 """What this machine needs before it can carry a lab: packages, kcluster, the parts."""
 
 import os
-from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from collections.abc import Sequence
+from contextlib import ExitStack
 
 from kclab.jobs import Job, build_parts, build_preset
 from kclab.parts.packages import APT
@@ -38,19 +38,17 @@ def _installed(package: str) -> bool:
     return status.ok and status.out == "installed"
 
 
-@contextmanager
-def building(kcluster: bool, groups: list[str], system: System) -> Iterator[None]:
-    """Builds what nodes are made of. kcluster goes on building while the caller boots them, and is done at the end."""
+def build(kcluster: bool, groups: list[str], system: System) -> None:
+    """Builds the parts, kcluster and the nodes' root side by side; all take long only the first time."""
     with ExitStack() as jobs:  # after a failure or Ctrl-C, the others stop
         if kcluster:
             # Before the parts: both install packages, and only one can at a time.
             jobs.enter_context(Job("installing the build tools", [str(_SETUP_BUILD)], _LOGS / "setup-build.log")).check()
         say(f"building what is missing; the logs are in {_LOGS}")
         parts = jobs.enter_context(build_parts(groups, _LOGS))
-        # The compilers fill every gap that downloads and boots leave.
+        # The compilers fill every gap that downloads leave.
         program = jobs.enter_context(build_preset("release", _LOGS, niceness=19)) if kcluster else None
         system.folders()
         parts.check()
-        yield
         if program:
             program.check()

@@ -47,7 +47,8 @@ std::string ManifestSource::name() const {
 }
 
 std::vector<std::string> PodNetworkChoice::names() const {
-  if (kind != Kind::manifest) return {kind == Kind::bridge ? "bridge" : "none"};
+  if (kind != PodNetworkChoice::Kind::manifest)
+    return {kind == PodNetworkChoice::Kind::bridge ? "bridge" : "none"};
   std::vector<std::string> all;
   for (const auto& source : sources) all.push_back(source.name());
   return all;
@@ -55,19 +56,18 @@ std::vector<std::string> PodNetworkChoice::names() const {
 
 PodNetworkChoice parse_pod_network(std::span<const std::string> words,
                                    const std::filesystem::path& directory) {
-  using Kind = PodNetworkChoice::Kind;
   PodNetworkChoice choice;
   for (const auto& word : words) {
     if (word.empty()) continue;
     if (word != "none" && word != "bridge") {
-      choice.kind = Kind::manifest;
+      choice.kind = PodNetworkChoice::Kind::manifest;
       choice.sources.push_back(parse_source(word, directory));
       continue;
     }
     if (std::ranges::count(words, word) != std::ssize(words))
       throw Error("the pod network \"" + word + "\" cannot be combined with another one",
                   "name either none, or bridge, or the manifests of one network", Exit::usage);
-    choice.kind = word == "bridge" ? Kind::bridge : Kind::none;
+    choice.kind = word == "bridge" ? PodNetworkChoice::Kind::bridge : PodNetworkChoice::Kind::none;
   }
   return choice;
 }
