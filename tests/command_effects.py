@@ -3,14 +3,14 @@ a node or the cluster then runs under the laws of tests/live/laws_test.py."""
 
 from kclab.parts.versions import CURRENT
 
-# They change neither a node nor the cluster; some write the file that they are asked for.
+# They change neither a node's set-up nor the cluster; some fetch or write what they are asked for.
 ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, status, doctor, audit, etcd members, etcd status,
 etcd alarm list, etcd verify, etcd drill, etcd restore plan, virtual-ip check, token list, token generate,
 reconfigure plan, reconfigure status, certs check-expiration, certs generate-csr, certs certificate-key,
 encryption status, kubeconfig user, config validate, config migrate, config print machines-defaults,
 config print machines, config print reset-defaults, config print upgrade-defaults, config print init-defaults,
-config print join-defaults, config images list, config diff, bundle verify, completion bash, completion zsh,
-completion fish, man, version""".replace("\n", " ").split(", ")
+config print join-defaults, config images list, config images pull, config diff, bundle verify, completion bash,
+completion zsh, completion fish, man, version""".replace("\n", " ").split(", ")
 
 # They need other machines, and the named class of tests/live checks the data there.
 ON_SEVERAL_MACHINES = {
@@ -35,6 +35,7 @@ SEQUENCE = (
     "reconfigure address --yes --endpoint cka-control:6443",
     "reconfigure endpoint cka-control:6443",
     "reconfigure adopt --yes",
+    "init phase upload-config all",
     "reconfigure apply --yes --set apiServer.extraArgs.event-ttl=2h",
     "reconfigure node",
     "encryption rotate",
@@ -44,7 +45,6 @@ SEQUENCE = (
     "token create abcdef.0123456789abcdef",
     "token delete abcdef",
     "join-command",
-    "init phase upload-config all",
     "!init --config /root/cluster.yaml",
     "!join 192.168.1.20:6443 --token abcdef.0123456789abcdef --discovery-token-unsafe-skip-ca-verification",
     "etcd compact 5",
@@ -58,7 +58,6 @@ SEQUENCE = (
     "pod-network install",
     "pod-network sync",
     "virtual-ip sync",
-    "config images pull",
     f"bundle create --kubernetes-version {CURRENT} --output /root/bundle.tar",
     "bundle load /root/bundle.tar",
     "recover",
@@ -68,6 +67,6 @@ SEQUENCE = (
     "certs rotate-ca front-proxy --yes --ignore-workloads",
     "etcd restore /root/first.tar --force",
     "encryption enable",
-    "etcd restore --undo --force",
+    "etcd restore --undo --force --discard-writes",
     "reset --force",
 )

@@ -1,6 +1,6 @@
 """What a cluster of several control planes is told, without a node.
 
-Run with `PYTHONPATH=scripts python3 -m unittest kclab.test_control_planes`.
+Run with `scripts/test lab`.
 """
 
 import unittest

@@ -28,6 +28,6 @@ class EveryCommand(unittest.TestCase):
         found = {name for name in self.help if name.endswith(("rollback", "undo"))}
         for flag in ("--undo", "--rollback"):
             found |= {f"{name} {flag}" for name, told in self.help.items() if f"\n  {flag} " in told}
-        # A rotation is rolled back by going through its stages again; rotate_ca_test.py does that on several nodes.
-        self.assertEqual(found, {*ROLLBACKS, "certs rotate-ca --rollback"})
+        # These two take turns on several nodes, in rotate_ca_test.py and etcd_restore_several_test.py.
+        self.assertEqual(found, {*ROLLBACKS, "certs rotate-ca --rollback", "etcd restore build --undo"})
         self.assertTrue(all(map(is_run, ROLLBACKS)))

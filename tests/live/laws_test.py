@@ -5,6 +5,7 @@ import re
 from command_effects import ROLLBACKS, SEQUENCE
 from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images
+from kclab.shell import say
 from live.changes import kcluster, sh
 from live.sequences import MANIFESTS, Sequences
 
@@ -58,7 +59,7 @@ class Laws(Sequences):
         if not done.ok:
             self.assertIn("try: ", done.err)
         self.assertLessEqual(before ^ self.settings(), own_change if done.ok else set(), done.err)
-        print(f"{line}: {'done' if done.ok else done.err}")
+        say(f"{line}: {'done' if done.ok else done.err}")
 
     def test_after_every_command(self):
         self.store("first")
@@ -67,7 +68,7 @@ class Laws(Sequences):
         self.assertEqual(len(self.every_key), 1)
         *lines, reset = SEQUENCE
         for line in lines:
-            print(line)
+            say(line)
             if forward := next((ROLLBACKS[back] for back in ROLLBACKS if line.startswith(back)), None):
                 self.run_a_rollback(line, changes.pop(forward))
             else:

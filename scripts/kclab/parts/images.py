@@ -104,6 +104,8 @@ def _images(version: str) -> list[Image]:
 def _part(version: str, image: Image) -> Part:
     output = f"images/{version}/{image.name}.tar"
     inside = str(Path(image.inside) / image.name)
+    # kcluster asks for the etcd that a minor's later patches have, as their kubeadm does.
+    later = PREBUILT[1:] if version == PREBUILT[0] else ()
 
     def build(step: Step) -> None:
         layer = step.workspace / "layer.tar"
@@ -113,16 +115,16 @@ def _part(version: str, image: Image) -> Part:
         archive.write_layer(layer, archive.Content(files, image.links))
         layers = [*(step.cache / base for base in image.base), layer]
         archive.write_image(step.output(output), tag(step, version, image.name), layers,
-                            [f"/{inside}"])
+                            [f"/{inside}"], *(tag(step, version, image.name, each) for each in later))
 
     return Part(f"image-{version}-{image.name}", (output,), (RECIPE, str(image.links), *archive.GO), build,
-                (kubernetes.kubeadm(version), *image.needs))
+                (*map(kubernetes.kubeadm, (version, *later)), *image.needs))
 
 
-def tag(step: Step, version: str, name: str) -> str:
+def tag(step: Step, version: str, name: str, kubeadm_version: str = "") -> str:
     """The reference under which kubeadm asks for the image. With the version given it answers
     without looking anything up outside."""
-    kubeadm = step.cache / kubernetes.folder(version) / "kubeadm"
+    kubeadm = step.cache / kubernetes.folder(kubeadm_version or version) / "kubeadm"
     listed = step.read((str(kubeadm), "config", "images", "list", "--kubernetes-version", version))
     for reference in listed.split():
         if reference.rsplit("/", 1)[-1].split(":", 1)[0] == name:

@@ -1,6 +1,6 @@
 """What callers of the cache rely on, shown with parts that take no time to build.
 
-Run with `PYTHONPATH=scripts python3 -m unittest kclab.parts.test_part`.
+Run with `scripts/test lab`.
 """
 
 from __future__ import annotations
