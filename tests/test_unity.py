@@ -23,7 +23,7 @@ CLASHES = {
     "a template": (private("template <class T>\nvoid ask(T) {}"), private("template <class T>\nvoid ask(T) {}")),
     "another file's header": (private("struct Shared {};"), '#include "shared.h"\nShared made;\n'),
     "a namespace": ('#include "shared.h"\n', private("int paths() { return 1; }") + "int made = paths();\n"),
-    "a shadowed variable": (private("const int path = 1;"), "int open(int path) { return path; }\n"),
+    "a shadowed variable": ("static const int path = 1;\n", "int open(int path) { return path; }\n"),
     "a macro": ("#define value 1\n", "int value = 2;\n"),
 }
 
