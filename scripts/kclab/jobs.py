@@ -5,9 +5,10 @@ import re
 import signal
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Mapping, Sequence
-from contextlib import ExitStack, suppress
+from contextlib import suppress
 from pathlib import Path
 
 from kclab.progress import activity, say
@@ -46,8 +47,7 @@ class Job:
                 stderr=subprocess.STDOUT,
                 preexec_fn=os.setpgrp,
             )
-        self._shown = ExitStack()
-        self._shown.enter_context(activity(name, self._how_far, owner=self))
+        threading.Thread(target=self._show_while_running, daemon=True).start()
 
     def __enter__(self) -> "Job":
         return self
@@ -69,9 +69,7 @@ class Job:
 
     def wait(self) -> int:
         """Its exit code."""
-        code = self._process.wait()
-        self._shown.close()
-        return code
+        return self._process.wait()
 
     def check(self) -> None:
         """Waits for its end; a failure is an error with the end of the log."""
@@ -86,9 +84,11 @@ class Job:
                 os.killpg(self._process.pid, signal.SIGINT)
         self.wait()
 
+    def _show_while_running(self) -> None:
+        with activity(self.name, self._how_far):
+            self.wait()
+
     def _how_far(self) -> str:
-        if not self.running():
-            return "done" if self._process.returncode == 0 else "failed"
         found = self._progress.findall(self.tail())
         return str(found[-1]) if found else ""
 

@@ -3,14 +3,14 @@
 import sys
 import threading
 import time
-from collections.abc import Callable, Hashable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 QUIET_LIMIT = 8.0  # seconds
 
 _BEGAN = time.monotonic()
 _last_line = _BEGAN
-_running: dict[Hashable, Callable[[], str]] = {}
+_running: dict[threading.Thread, Callable[[], str]] = {}
 
 
 def say(words: str) -> None:
@@ -21,9 +21,9 @@ def say(words: str) -> None:
 
 
 @contextmanager
-def activity(what: str, detail: Callable[[], str] | None = None, owner: Hashable = None) -> Iterator[None]:
-    """Names what the owner is busy with; by default that is this thread. Its outermost activity is the one shown."""
-    owner = owner or threading.current_thread()
+def activity(what: str, detail: Callable[[], str] | None = None) -> Iterator[None]:
+    """Names what this thread is busy with. Its outermost activity is the one shown."""
+    owner = threading.current_thread()
     if owner in _running:
         yield
         return

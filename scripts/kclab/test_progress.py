@@ -25,7 +25,7 @@ class Progress(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             argv = [sys.executable, "-c", PROGRAM, folder]
             with subprocess.Popen(argv, cwd=PACKAGE.parent, stderr=subprocess.PIPE, text=True) as program:
-                for expected, file in (("[312/680]; waiting for a node: ", "booted"), ("[312/680]\n", "built")):
-                    self.assertTrue(any(f"release build: {expected}" in line for line in program.stderr))
+                for expected, file in (("waiting for a node: ", "booted"), ("release build: [312/680]\n", "built")):
+                    self.assertTrue(any(expected in line for line in program.stderr))
                     open(f"{folder}/{file}", "w").close()
                 self.assertIn("release build failed:\n[312/680] a.o\nbroken", program.stderr.read())

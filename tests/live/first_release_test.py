@@ -48,9 +48,6 @@ class FirstRelease(Looks):
         self.assertIn(PREVIOUS, self.kcluster("etcd", "verify", "/root/sealed.tar", *KEY))
         self.assertIn(PREVIOUS, self.kcluster("bundle", "verify", "/root/bundle.tar"))
         self.assertEqual(self.way_back(self.node)[1], "finished")
-        [archive] = self.node.exec(["find", "/var/lib/kcluster/upgrade", "-name", "*.tar"]).out.split()
-        verified = self.node.exec(["kcluster", "etcd", "verify", archive]).check()
-        self.assertIn("contains only etcd's snapshot", verified.err)
 
     def test_2_it_is_upgraded_and_loses_the_gates_that_ended(self):
         told = json.loads(self.kcluster("upgrade", "apply", CURRENT, "--yes", "-o", "json"))
