@@ -71,8 +71,8 @@ class Run:
         if any(name in suites.NEED_ROOT_FILE_SYSTEMS for name, _ in self._chosen):
             host.prepare()
         if "cross" in builds:
-            host.provide(("qemu-user-static",))
-            self._start(lambda: Job("cross libraries", ["scripts/setup-cross"], LOGS / "setup-cross.log")).check()
+            setup = ["sh", "-c", "scripts/setup-cross && scripts/setup-qemu"]
+            self._start(lambda: Job("cross libraries and qemu", setup, LOGS / "setup-cross.log")).check()
         if parts := list(dict.fromkeys(part for _, suite in self._chosen for part in suite.parts)):
             self._parts = self._start(lambda: build_parts(parts, LOGS))
         self._builds = {build: builder.submit(self._build, build) for build in builds}

@@ -58,6 +58,8 @@ RELEASE, DEV, CROSS = ("release",), ("dev",), ("cross",)
 _STATIC = "tests/static/source_test.py"
 _LAB_TESTS = ("scripts/kclab", *sorted(f"tests/{path.name}" for path in (REPOSITORY / "tests").glob("test_*.py")))
 _EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kcluster")}
+# qemu-user passes no nftables messages on, and its posix_spawn() reports no failure.
+_BEYOND_QEMU = "the kernel takes the rules of both|nft shows the rule|a missing program is exit status 127"
 _LIVE_WORKERS = 4  # a lab keeps about half a core busy
 
 SUITES = {
@@ -74,7 +76,7 @@ SUITES = {
     "tidy": Suite("unit", pytest("--capture=no", f"{_STATIC}::Tidy"), DEV),
     "etcd": Suite("etcd", ctest("dev", "etcd", jobs=3), DEV, ("core", "etcds"), _etcd_programs()),
     "standalone": Suite("unit", pytest("--capture=no", f"{_STATIC}::Standalone")),
-    "arm64-unit": Suite("unit", ctest("cross", "unit|faults"), CROSS),
+    "arm64-unit": Suite("unit", (*ctest("cross", "unit"), "--exclude-regex", _BEYOND_QEMU), CROSS),
     "arm64-cli": Suite("release", pytest("tests/cli", *_side_by_side(CORES)), CROSS, (), _EMULATED),
     "machine": Suite("live", pytest("tests/machine"), RELEASE, ("core", "machine")),
 }

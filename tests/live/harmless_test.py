@@ -171,8 +171,10 @@ class Harmless(Sequences):
         self.assert_readable("kept")
 
     def test_9_an_address_behind_nat_stays_advertised(self):
-        listen = "--set etcd.local.extraArgs.listen-client-urls=https://0.0.0.0:2379"
-        self.run_(f"reconfigure apply --yes {listen}")
+        listen = "  local:\n    extraArgs: [{name: listen-client-urls, value: 'https://0.0.0.0:2379'}]\n"
+        stored = json.loads(self.stored())["ClusterConfiguration"].replace("  local:\n", listen)
+        edit = json.dumps({"data": {"ClusterConfiguration": stored}})
+        self.cluster.kubectl("-n", "kube-system", "patch", "cm", "kubeadm-config", "-p", edit).check()
         server = f"{MANIFESTS}/kube-apiserver.yaml"
         sh(self.control, f"sed -i s/--advertise-address=.*/--advertise-address=203.0.113.7/ {server}")
         self.run_("init phase control-plane apiserver")
