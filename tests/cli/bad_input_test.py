@@ -396,6 +396,8 @@ class CommandLines(BadInput):
 
     @unittest.skipIf(os.geteuid(), "only root can become somebody else")
     def test_unreadable(self):
+        if self.program.is_symlink():
+            self.skipTest("an emulated program cannot be copied")
         path = self.root / "secret.yaml"
         path.write_text(NODE)
         path.chmod(0o600)
