@@ -50,8 +50,9 @@ def _etcd_programs() -> dict[str, str]:
 
 def _journey() -> Suite:
     old, new = quick.upgrade_path()
-    name, runtime = ("OnPrebuilt", ()) if new in versions.PREBUILT else ("OnNewest", ("containerd",))
-    return Suite("live", pytest(f"tests/live/journey_test.py::{name}"), RELEASE, (old, new, "network", *runtime))
+    name = "OnPrebuilt" if new in versions.PREBUILT else "OnNewest"
+    parts = tuple(quick.node_parts(quick.runtime(old), old, new))
+    return Suite("live", pytest(f"tests/live/journey_test.py::{name}"), RELEASE, parts)
 
 
 RELEASE, DEV, CROSS = ("release",), ("dev",), ("cross",)

@@ -15,7 +15,7 @@ from kclab.progress import activity
 from kclab.seed import seed
 from kclab.settings import CONTROL, CONTROL_PLANES, KUBERNETES, LABS, REPOSITORY, WORKERS
 from kclab.shell import LabError, say, wait
-from kclab.systems import BUILT, System
+from kclab.systems import System
 
 _THINGS_TO_TRY = """
 Try these:
@@ -129,7 +129,7 @@ def _show(cluster: Cluster) -> None:
 def _groups(version: str, system: System) -> list[str]:
     if version not in groups.VERSIONS:
         raise LabError(f'the lab has no Kubernetes version "{version}"', f"one of {', '.join(groups.VERSIONS)}")
-    return [version, "network", *(["containerd"] if system.runtime == BUILT else [])]
+    return quick.node_parts(system.runtime, version)
 
 
 def _option(lab: Lab) -> str:

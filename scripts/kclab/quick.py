@@ -21,3 +21,8 @@ def upgrade_path() -> tuple[str, str]:
 def runtime(kubernetes_version: str) -> str:
     """Debian's containerd goes with the prebuilt versions, as it needs no compiling either."""
     return "debian12" if kubernetes_version in PREBUILT else BUILT
+
+
+def node_parts(runtime_name: str, *versions: str) -> list[str]:
+    """The groups of parts that nodes with this runtime need for these versions."""
+    return [*versions, "network", *(["containerd"] if runtime_name == BUILT else [])]

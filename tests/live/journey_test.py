@@ -9,7 +9,7 @@ from kclab.parts import prebuilt
 from kclab.parts.versions import CURRENT, PREBUILT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.settings import CONTROL
-from kclab.systems import BUILT, System
+from kclab.systems import System
 from live.changes import kcluster, sh
 from live.clusters import booted, own_lab, provide
 from live.life import Life
@@ -19,7 +19,7 @@ class Journey:
     @classmethod
     def setUpClass(cls):
         system = System(quick.runtime(cls.old))
-        for group in (cls.old, cls.new, "network", *(["containerd"] if system.runtime == BUILT else [])):
+        for group in quick.node_parts(system.runtime, cls.old, cls.new):
             provide(group)
         lab = own_lab(cls, f"live{cls.__name__.lower()}")
         cls.control, cls.worker = (booted(lab, name, cls.old, system) for name in (CONTROL, "cka-worker1"))
