@@ -5,7 +5,7 @@ import json
 from extent import long
 from kclab.cluster import configured
 from kclab.parts import released
-from kclab.parts.versions import CURRENT, FIRST_CLUSTER, PREVIOUS
+from kclab.parts.versions import CURRENT, FIRST_CLUSTER, FIRST_RELEASE, PREVIOUS
 from kclab.seed import bring_images
 from kclab.settings import CACHE, KCLUSTER
 from kclab.shell import wait
@@ -21,7 +21,7 @@ class FirstRelease(Looks):
     def setUpClass(cls):
         cls.cluster = unmade(cls, "livefirstrel", version=FIRST_CLUSTER)
         cls.node = node = cls.cluster.control
-        node.push(CACHE / released.PROGRAM, "/usr/bin/kcluster", "0755")
+        node.push(CACHE / released.program(FIRST_RELEASE), "/usr/bin/kcluster", "0755")
         gates = b"featureGates: {PublicKeysECDSA: true, NodeLocalCRISocket: true}"
         node.push(
             configured(node, FIRST_CLUSTER).replace(b"encryptionAlgorithm: ECDSA-P256", gates), "/root/cluster.yaml"

@@ -7,7 +7,7 @@ from typing import Iterable
 
 from . import images, kernel, kubernetes, others, released
 from .part import Part, in_order
-from .versions import CURRENT, FIRST_CLUSTER, NEXT, OTHERS, PREBUILT, PREVIOUS
+from .versions import CURRENT, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PREBUILT, PREVIOUS, SECOND_RELEASE
 
 
 def parts(name: str) -> list[Part]:
@@ -61,7 +61,11 @@ def upgrade() -> list[Part]:
 
 def first_release() -> list[Part]:
     """kcluster as first released, and nodes for it."""
-    return [released.kcluster(), *images.of(FIRST_CLUSTER)]
+    return [released.kcluster(FIRST_RELEASE), *images.of(FIRST_CLUSTER)]
+
+
+def release(commit: str) -> list[Part]:
+    return [released.kcluster(commit)]
 
 
 def machine() -> list[Part]:
@@ -79,6 +83,7 @@ _GROUPS = {
     "core": core, "compare": compare, "etcds": etcds, "upgrade": upgrade, "all": everything,
     "minors": minors, "machine": machine, CURRENT: core, PREVIOUS: upgrade, FIRST_CLUSTER: first_release,
     **{version: partial(images.of, version) for version in (NEXT, *PREBUILT)},
+    **{commit: partial(release, commit) for commit in (FIRST_RELEASE, SECOND_RELEASE)},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
 }
 NAMES = tuple(_GROUPS)

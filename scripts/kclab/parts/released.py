@@ -1,25 +1,26 @@
-"""kcluster's first release, built from this repository's history: what it stored must still open."""
+"""kcluster's releases, built from this repository's history: what they stored must still open."""
 
 import shutil
 from pathlib import Path
 
 from .part import Part
 from .step import Step
-from .versions import FIRST_RELEASE
-
-PROGRAM = f"bin/kcluster-{FIRST_RELEASE}/kcluster"
 
 
-def kcluster() -> Part:
+def program(commit: str) -> str:
+    return f"bin/kcluster-{commit}/kcluster"
+
+
+def kcluster(commit: str) -> Part:
     """Unoptimized, and by clang where there is one: that is the quickest build."""
 
     def build(step: Step) -> None:
         source, built = str(step.workspace / "source"), str(step.workspace / "build")
         step.run(("git", "clone", "--quiet", "--no-checkout", str(Path(__file__).resolve().parents[3]), source))
-        step.run(("git", "-C", source, "checkout", "--quiet", FIRST_RELEASE))
+        step.run(("git", "-C", source, "checkout", "--quiet", commit))
         step.env["CXX"] = shutil.which("clang++-16") or "c++"
         step.run(("cmake", "-G", "Ninja", "-S", source, "-B", built, "-DKCLUSTER_TESTS=OFF"))
         step.run(("cmake", "--build", built, "--target", "kcluster"))
-        shutil.copy(f"{built}/kcluster", step.output(PROGRAM))
+        shutil.copy(f"{built}/kcluster", step.output(program(commit)))
 
-    return Part(f"kcluster-{FIRST_RELEASE}", (PROGRAM,), (FIRST_RELEASE,), build)
+    return Part(f"kcluster-{commit}", (program(commit),), (commit,), build)

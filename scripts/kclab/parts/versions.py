@@ -11,6 +11,7 @@ OTHERS = ("v1.34.12", "v1.35.12", NEXT)
 PREBUILT = ("v1.34.0", "v1.34.3")
 # kcluster's first release, and what its clusters start from in `scripts/test --all`.
 FIRST_RELEASE = "02ef066"
+SECOND_RELEASE = "e4eb6c9"
 FIRST_CLUSTER = "v1.35.4"
 
 ETCD = "3.6.16"  # with etcdctl and etcdutl
