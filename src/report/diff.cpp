@@ -1,8 +1,10 @@
 #include "report/diff.h"
 
+#include <dtl/dtl.hpp>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "base/text.h"
@@ -12,8 +14,6 @@ namespace {
 
 using Lines = std::vector<std::string>;
 constexpr std::size_t kUnchanged = 3;
-// Beyond this the table of common lines would be too large; such files are shown whole.
-constexpr std::size_t kTooLong = 4000;
 
 struct Edit {
   char mark;
@@ -26,34 +26,26 @@ Lines lines_of(std::string_view text) {
   return lines;
 }
 
-// Lengths of the longest common run of lines from (i, j) to both ends.
-std::vector<std::vector<unsigned>> common(const Lines& a, const Lines& b) {
-  std::vector<std::vector<unsigned>> table(a.size() + 1, std::vector<unsigned>(b.size() + 1));
-  for (std::size_t i = a.size(); i-- > 0;)
-    for (std::size_t j = b.size(); j-- > 0;)
-      table[i][j] =
-          a[i] == b[j] ? table[i + 1][j + 1] + 1 : std::max(table[i + 1][j], table[i][j + 1]);
-  return table;
-}
-
+/// As in diff(1), the removed lines of a change come before the added ones.
 std::vector<Edit> edits(const Lines& a, const Lines& b) {
+  dtl::Diff<std::string> diff(a, b);
+  diff.compose();
   std::vector<Edit> out;
   std::size_t i = 0, j = 0;
-  if (a.size() <= kTooLong && b.size() <= kTooLong) {
-    const auto table = common(a, b);
-    while (i < a.size() && j < b.size()) {
-      if (a[i] == b[j]) {
-        out.push_back({' ', &a[i++]});
-        ++j;
-      } else if (table[i + 1][j] >= table[i][j + 1]) {
-        out.push_back({'-', &a[i++]});
-      } else {
-        out.push_back({'+', &b[j++]});
-      }
-    }
+  const auto add_until = [&](std::size_t a_end, std::size_t b_end) {
+    while (i < a_end) out.push_back({'-', &a[i++]});
+    while (j < b_end) out.push_back({'+', &b[j++]});
+  };
+  std::size_t removed = 0, added = 0;
+  for (const auto& [line, edit] : diff.getSes().getSequence()) {
+    removed += edit.type == dtl::SES_DELETE ? 1 : 0;
+    added += edit.type == dtl::SES_ADD ? 1 : 0;
+    if (edit.type != dtl::SES_COMMON) continue;
+    add_until(i + std::exchange(removed, 0), j + std::exchange(added, 0));
+    out.push_back({' ', &a[i++]});
+    ++j;
   }
-  while (i < a.size()) out.push_back({'-', &a[i++]});
-  while (j < b.size()) out.push_back({'+', &b[j++]});
+  add_until(a.size(), b.size());
   return out;
 }
 

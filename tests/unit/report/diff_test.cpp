@@ -51,3 +51,10 @@ TEST_CASE("a unified diff is as diff -U writes it") {
         "--- old\n+++ new\n@@ -0,0 +1,2 @@\n+a\n+b\n");
   CHECK(unified_diff(before, before, 3).empty());
 }
+
+TEST_CASE("a change in a long file is shown as just that") {
+  std::string text;
+  for (int line = 0; line < 10000; ++line) text += std::to_string(line) + "\n";
+  CHECK(unified_diff({"old", "a\n" + text}, {"new", "b\n" + text}, 0) ==
+        "--- old\n+++ new\n@@ -1 +1 @@\n-a\n+b\n");
+}
