@@ -7,10 +7,9 @@
 #include "http/http.h"
 #include "kube/client.h"
 #include "plan/cluster.h"
+#include "ports/ports.h"
 
 namespace kcluster {
-
-using Dial = std::function<std::shared_ptr<Http>(const Endpoint&)>;
 
 /// The API as the administrator of admin.conf, at this node's own server, with rights: the binding
 /// of kubeadm:cluster-admins to cluster-admin is made with super-admin.conf when it is missing, and

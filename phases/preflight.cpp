@@ -12,11 +12,7 @@ void settle_findings(std::vector<Finding> findings, std::span<const std::string>
   tell_warnings(sink, findings);
 }
 
-Look look(const Ports& ports) {
-  return {ports.files, ports.system, ports.clock, ports.cri, ports.http, ports.environment};
-}
-
-void preflight(const PreflightPlan& plan, std::span<const Check> rows, const Look& look,
+void preflight(const PreflightPlan& plan, std::span<const Check> rows, const ReadPorts& look,
                const Tell& sink) {
   settle_findings(findings_of(run_checks(rows, plan.checks, look)), plan.ignored, sink);
 }

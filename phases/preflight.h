@@ -4,16 +4,13 @@
 #include "host/clock.h"
 #include "plan/preflight.h"
 #include "preflight/check.h"
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 
-/// What checks may look with.
-Look look(const Ports& ports);
-
 /// Runs a table's checks and tells the warnings. Throws Error (exit preflight) with every finding
 /// when an error is left that is not ignored. Leaves nothing behind.
-void preflight(const PreflightPlan& plan, std::span<const Check> rows, const Look& look,
+void preflight(const PreflightPlan& plan, std::span<const Check> rows, const ReadPorts& look,
                const Tell& tell);
 
 /// Tells the findings as warnings; throws Error (exit preflight) with all of them when there is an

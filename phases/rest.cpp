@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/json_in.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/units.h"
 #include "phases/network/virtual_ip.h"

@@ -11,11 +11,6 @@ namespace kcluster {
 /// Whether it is the control plane's static pod of one of those components.
 bool is_static_pod(const Sandbox& pod, const std::vector<std::string>& components);
 
-/// Whether this node's API server stops responding without that component.
-inline bool is_needed_for_api(std::string_view component) {
-  return component == "kube-apiserver" || component == "etcd";
-}
-
 /// A component of this node as the runtime has it now.
 struct RunningPod {
   std::string hash;  ///< of the pod's manifest, as the kubelet marks it

@@ -43,27 +43,28 @@ Reason ask_all(std::vector<Watched>& pending) {
 }
 
 void wait_all(const std::string& what, Duration limit, const std::vector<HealthProbe>& probes,
-              const WaitEyes& eyes) {
+              const ReadPorts& ports) {
   std::vector<Watched> pending;
-  for (const auto& probe : probes) pending.push_back({probe, eyes.dial(probe.endpoint)});
+  for (const auto& probe : probes) pending.push_back({probe, ports.http(probe.endpoint)});
   const auto unhealthy = [&] {
     std::vector<std::string> names;
     for (const auto& watched : pending) names.push_back(watched.probe.component);
     return names;
   };
-  await_explained(what, limit, [&] { return ask_all(pending); }, unhealthy, eyes);
+  await_explained(
+      what, limit, [&] { return ask_all(pending); }, unhealthy, ports);
 }
 
 }  // namespace
 
-void wait_kubelet(const WaitPlan& plan, const WaitEyes& eyes) {
-  if (const auto probe = kubelet_probe(eyes.files))
-    wait_all("the kubelet to become healthy", plan.kubelet_limit, {*probe}, eyes);
+void wait_kubelet(const WaitPlan& plan, const ReadPorts& ports) {
+  if (const auto probe = kubelet_probe(ports.files))
+    wait_all("the kubelet to become healthy", plan.kubelet_limit, {*probe}, ports);
 }
 
-void wait_components(const WaitPlan& plan, const Endpoint& api, const WaitEyes& eyes) {
+void wait_components(const WaitPlan& plan, const Endpoint& api, const ReadPorts& ports) {
   wait_all("the control plane to become healthy", plan.components_limit,
-           component_probes(plan, api, eyes.files), eyes);
+           component_probes(plan, api, ports.files), ports);
 }
 
 }  // namespace kcluster

@@ -67,18 +67,18 @@ void add_unknown(std::vector<Finding>& findings, const Lines& unhealthy, const E
 
 }  // namespace
 
-Doctor::Doctor(const WaitEyes& eyes)
-    : eyes_(eyes), begun_(eyes.clock.now()), next_(begun_ + before_first) {}
+Doctor::Doctor(const ReadPorts& ports)
+    : ports_(ports), begun_(ports.clock.now()), next_(begun_ + before_first) {}
 
 void Doctor::look() {
-  if (eyes_.clock.now() < next_) return;
-  next_ = eyes_.clock.now() + between_looks;
-  const auto evidence = gather(eyes_.cri, eyes_.system, eyes_.files);
+  if (ports_.clock.now() < next_) return;
+  next_ = ports_.clock.now() + between_looks;
+  const auto evidence = gather(*ports_.runtime(), ports_.system, ports_.files);
   const auto found = diagnose(evidence);
   if (!found) return;
   last_ = found;
   if (!fresh(*found, evidence)) return;
-  auto& record = seen_.try_emplace(found->name, Record{eyes_.clock.now(), {}, 0, 0}).first->second;
+  auto& record = seen_.try_emplace(found->name, Record{ports_.clock.now(), {}, 0, 0}).first->second;
   const auto* container = evidence.find(found->subject);
   const auto moment =
       found->shown_by + (container ? std::to_string(container->container.finished) : "");
@@ -91,7 +91,7 @@ void Doctor::look() {
 bool Doctor::hopeless(const Cause& cause, const Record& record) const {
   if (cause.hope == Hope::none) return record.looks > 1;
   return cause.hope == Hope::fading && record.times >= fading_times &&
-         eyes_.clock.now() - record.first >= fading_time;
+         ports_.clock.now() - record.first >= fading_time;
 }
 
 // What an earlier run left may have been corrected since.
@@ -103,7 +103,7 @@ bool Doctor::fresh(const Cause& cause, const Evidence& evidence) const {
 }
 
 Error Doctor::explain(const std::string& why, const std::vector<std::string>& unhealthy) const {
-  const auto evidence = gather(eyes_.cri, eyes_.system, eyes_.files);
+  const auto evidence = gather(*ports_.runtime(), ports_.system, ports_.files);
   auto cause = diagnose(evidence);
   // A unit or container that starts again and again shows it only now and then.
   if ((!cause || cause->name == "exits") && last_) cause = last_;
@@ -123,10 +123,10 @@ Error Doctor::explain(const std::string& why, const std::vector<std::string>& un
 }
 
 void await_explained(const std::string& what, Duration limit, const Missing& missing,
-                     const Unhealthy& unhealthy, const WaitEyes& eyes) {
-  Doctor doctor(eyes);
+                     const Unhealthy& unhealthy, const ReadPorts& ports) {
+  Doctor doctor(ports);
   const auto outcome = attempt([&] {
-    eyes.clock.await(what, std::chrono::duration_cast<Millis>(limit), [&] {
+    ports.clock.await(what, std::chrono::duration_cast<Millis>(limit), [&] {
       doctor.look();
       return missing();
     });
@@ -136,9 +136,9 @@ void await_explained(const std::string& what, Duration limit, const Missing& mis
 }
 
 void await_explained(const std::string& what, Duration limit, const Missing& missing,
-                     const std::string& component, const WaitEyes& eyes) {
+                     const std::string& component, const ReadPorts& ports) {
   const auto unhealthy = [&] { return std::vector<std::string>{component}; };
-  await_explained(what, limit, missing, unhealthy, eyes);
+  await_explained(what, limit, missing, unhealthy, ports);
 }
 
 }  // namespace kcluster

@@ -15,7 +15,7 @@ namespace kcluster {
 /// waiting pointless, and in the end why it was in vain.
 class Doctor {
  public:
-  explicit Doctor(const WaitEyes& eyes);
+  explicit Doctor(const ReadPorts& ports);
 
   /// At most every two seconds, not in the first one. Throws Error when a cause without hope was
   /// seen twice, or one with fading hope three times within twenty seconds or more; each new since
@@ -36,7 +36,7 @@ class Doctor {
   bool fresh(const Cause& cause, const Evidence& evidence) const;
   bool hopeless(const Cause& cause, const Record& record) const;
 
-  const WaitEyes& eyes_;
+  const ReadPorts& ports_;
   Time begun_, next_;
   std::optional<Cause> last_;
   std::map<std::string, Record> seen_;
@@ -47,10 +47,10 @@ using Unhealthy = std::function<std::vector<std::string>()>;
 
 /// Waits as Clock::await does, a Doctor looking on; what it throws is explained by the Doctor.
 void await_explained(const std::string& what, Duration limit, const Missing& missing,
-                     const Unhealthy& unhealthy, const WaitEyes& eyes);
+                     const Unhealthy& unhealthy, const ReadPorts& ports);
 
 /// The same for one component.
 void await_explained(const std::string& what, Duration limit, const Missing& missing,
-                     const std::string& component, const WaitEyes& eyes);
+                     const std::string& component, const ReadPorts& ports);
 
 }  // namespace kcluster

@@ -4,7 +4,7 @@
 namespace kcluster {
 
 // kubeadm looks before anything is made, too: half an external authority's files help nobody.
-Findings check_authorities(const CheckPlan& plan, const Look& look) {
+Findings check_authorities(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto& need : plan.authorities) {
     if (!look.files.look(need.certificate) || look.files.look(need.key)) continue;

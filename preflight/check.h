@@ -14,26 +14,15 @@
 #include "host/system.h"
 #include "http/http.h"
 #include "plan/preflight.h"
+#include "ports/read_ports.h"
 
 namespace kcluster {
-
-/// All that a check may look at. Everything in it is const: a check cannot change the node.
-struct Look {
-  const Files& files;
-  const System& system;
-  const Clock& clock;
-  /// The runtime at the plan's socket; throws Silence when nobody answers there.
-  std::function<std::shared_ptr<const Cri>(const std::string& socket)> cri;
-  std::function<std::shared_ptr<const Http>(const Endpoint&)> http;
-  /// The command's own environment, for what it says of proxies.
-  std::function<std::optional<std::string>(const std::string& name)> environment;
-};
 
 /// A row of a command's visible table. The test returns nothing when all is well. A finding's name
 /// is what --ignore-preflight-errors takes; it may be finer than the row's ("Port-6443" of "Port").
 struct Check {
   std::string_view name, summary;
-  std::vector<Finding> (*test)(const CheckPlan&, const Look&);
+  std::vector<Finding> (*test)(const CheckPlan&, const ReadPorts&);
 };
 
 /// What `init` looks at, in the order of the report.

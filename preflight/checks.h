@@ -7,80 +7,80 @@
 namespace kcluster {
 
 // machine.cpp
-Findings check_user(const CheckPlan& plan, const Look& look);
-Findings check_cpus(const CheckPlan& plan, const Look& look);
-Findings check_memory(const CheckPlan& plan, const Look& look);
-Findings check_clock(const CheckPlan& plan, const Look& look);
+Findings check_user(const CheckPlan& plan, const ReadPorts& look);
+Findings check_cpus(const CheckPlan& plan, const ReadPorts& look);
+Findings check_memory(const CheckPlan& plan, const ReadPorts& look);
+Findings check_clock(const CheckPlan& plan, const ReadPorts& look);
 // disk.cpp
-Findings check_disk(const CheckPlan& plan, const Look& look);
+Findings check_disk(const CheckPlan& plan, const ReadPorts& look);
 // system.cpp
-Findings check_system(const CheckPlan& plan, const Look& look);
+Findings check_system(const CheckPlan& plan, const ReadPorts& look);
 // kernel.cpp
-Findings check_modules(const CheckPlan& plan, const Look& look);
-Findings check_sysctls(const CheckPlan& plan, const Look& look);
+Findings check_modules(const CheckPlan& plan, const ReadPorts& look);
+Findings check_sysctls(const CheckPlan& plan, const ReadPorts& look);
 // swap.cpp
-Findings check_swap(const CheckPlan& plan, const Look& look);
+Findings check_swap(const CheckPlan& plan, const ReadPorts& look);
 // files.cpp
-Findings check_programs(const CheckPlan& plan, const Look& look);
-Findings check_absent_files(const CheckPlan& plan, const Look& look);
-Findings check_etcd_data(const CheckPlan& plan, const Look& look);
+Findings check_programs(const CheckPlan& plan, const ReadPorts& look);
+Findings check_absent_files(const CheckPlan& plan, const ReadPorts& look);
+Findings check_etcd_data(const CheckPlan& plan, const ReadPorts& look);
 // authorities.cpp
-Findings check_authorities(const CheckPlan& plan, const Look& look);
+Findings check_authorities(const CheckPlan& plan, const ReadPorts& look);
 // network.cpp
-Findings check_hostname(const CheckPlan& plan, const Look& look);
-Findings check_advertise_address(const CheckPlan& plan, const Look& look);
+Findings check_hostname(const CheckPlan& plan, const ReadPorts& look);
+Findings check_advertise_address(const CheckPlan& plan, const ReadPorts& look);
 // ranges.cpp
-Findings check_ranges(const CheckPlan& plan, const Look& look);
+Findings check_ranges(const CheckPlan& plan, const ReadPorts& look);
 // previous_network.cpp
-Findings check_previous_network(const CheckPlan& plan, const Look& look);
+Findings check_previous_network(const CheckPlan& plan, const ReadPorts& look);
 // ports.cpp
-Findings check_ports(const CheckPlan& plan, const Look& look);
+Findings check_ports(const CheckPlan& plan, const ReadPorts& look);
 // proxy.cpp
-Findings check_proxy(const CheckPlan& plan, const Look& look);
-Findings check_range_proxy(const CheckPlan& plan, const Look& look);
+Findings check_proxy(const CheckPlan& plan, const ReadPorts& look);
+Findings check_range_proxy(const CheckPlan& plan, const ReadPorts& look);
 // runtime.cpp
-Findings check_runtime(const CheckPlan& plan, const Look& look);
-Findings check_runtime_version(const CheckPlan& plan, const Look& look);
-Findings check_cgroup_driver(const CheckPlan& plan, const Look& look);
+Findings check_runtime(const CheckPlan& plan, const ReadPorts& look);
+Findings check_runtime_version(const CheckPlan& plan, const ReadPorts& look);
+Findings check_cgroup_driver(const CheckPlan& plan, const ReadPorts& look);
 // sandbox.cpp
-Findings check_sandbox_image(const CheckPlan& plan, const Look& look);
+Findings check_sandbox_image(const CheckPlan& plan, const ReadPorts& look);
 /// How to make a runtime ("containerd", "cri-o") use that image: a command to paste.
 std::string set_sandbox_image(const std::string& runtime, const std::string& image,
                               const Files& files);
 // versions.cpp
-Findings check_kubernetes_version(const CheckPlan& plan, const Look& look);
-Findings check_kubelet_version(const CheckPlan& plan, const Look& look);
+Findings check_kubernetes_version(const CheckPlan& plan, const ReadPorts& look);
+Findings check_kubelet_version(const CheckPlan& plan, const ReadPorts& look);
 // units.cpp
-Findings check_kubelet_unit(const CheckPlan& plan, const Look& look);
-Findings check_firewall(const CheckPlan& plan, const Look& look);
+Findings check_kubelet_unit(const CheckPlan& plan, const ReadPorts& look);
+Findings check_firewall(const CheckPlan& plan, const ReadPorts& look);
 // cluster.cpp
-Findings check_clock_skew(const CheckPlan& plan, const Look& look);
-Findings check_node_name(const CheckPlan& plan, const Look& look);
-Findings check_stable_endpoint(const CheckPlan& plan, const Look& look);
-Findings check_shared_files(const CheckPlan& plan, const Look& look);
+Findings check_clock_skew(const CheckPlan& plan, const ReadPorts& look);
+Findings check_node_name(const CheckPlan& plan, const ReadPorts& look);
+Findings check_stable_endpoint(const CheckPlan& plan, const ReadPorts& look);
+Findings check_shared_files(const CheckPlan& plan, const ReadPorts& look);
 // left_on_node.cpp
-Findings check_manifest_folder(const CheckPlan& plan, const Look& look);
-Findings check_manifest_copies(const CheckPlan& plan, const Look& look);
-Findings check_host_name_kept(const CheckPlan& plan, const Look& look);
+Findings check_manifest_folder(const CheckPlan& plan, const ReadPorts& look);
+Findings check_manifest_copies(const CheckPlan& plan, const ReadPorts& look);
+Findings check_host_name_kept(const CheckPlan& plan, const ReadPorts& look);
 // external_etcd.cpp
-Findings check_etcd_client_files(const CheckPlan& plan, const Look& look);
-Findings check_external_etcd(const CheckPlan& plan, const Look& look);
+Findings check_etcd_client_files(const CheckPlan& plan, const ReadPorts& look);
+Findings check_external_etcd(const CheckPlan& plan, const ReadPorts& look);
 // upgrade_cluster.cpp
-Findings check_nodes_ready(const CheckPlan& plan, const Look& look);
-Findings check_components(const CheckPlan& plan, const Look& look);
-Findings check_etcd_members(const CheckPlan& plan, const Look& look);
-Findings check_skew(const CheckPlan& plan, const Look& look);
-Findings check_removed_flags(const CheckPlan& plan, const Look& look);
-Findings check_deprecated_apis(const CheckPlan& plan, const Look& look);
-Findings check_stored_versions(const CheckPlan& plan, const Look& look);
-Findings check_webhooks(const CheckPlan& plan, const Look& look);
-Findings check_budgets(const CheckPlan& plan, const Look& look);
-Findings check_unseen(const CheckPlan& plan, const Look& look);
+Findings check_nodes_ready(const CheckPlan& plan, const ReadPorts& look);
+Findings check_components(const CheckPlan& plan, const ReadPorts& look);
+Findings check_etcd_members(const CheckPlan& plan, const ReadPorts& look);
+Findings check_skew(const CheckPlan& plan, const ReadPorts& look);
+Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look);
+Findings check_deprecated_apis(const CheckPlan& plan, const ReadPorts& look);
+Findings check_stored_versions(const CheckPlan& plan, const ReadPorts& look);
+Findings check_webhooks(const CheckPlan& plan, const ReadPorts& look);
+Findings check_budgets(const CheckPlan& plan, const ReadPorts& look);
+Findings check_unseen(const CheckPlan& plan, const ReadPorts& look);
 // upgrade_node.cpp
-Findings check_manifests(const CheckPlan& plan, const Look& look);
-Findings check_certificates(const CheckPlan& plan, const Look& look);
-Findings check_upgrade_room(const CheckPlan& plan, const Look& look);
-Findings check_corefile(const CheckPlan& plan, const Look& look);
-Findings check_images_at_hand(const CheckPlan& plan, const Look& look);
+Findings check_manifests(const CheckPlan& plan, const ReadPorts& look);
+Findings check_certificates(const CheckPlan& plan, const ReadPorts& look);
+Findings check_upgrade_room(const CheckPlan& plan, const ReadPorts& look);
+Findings check_corefile(const CheckPlan& plan, const ReadPorts& look);
+Findings check_images_at_hand(const CheckPlan& plan, const ReadPorts& look);
 
 }  // namespace kcluster

@@ -26,7 +26,7 @@ bool is_this_machine(const CheckPlan& plan) {
 
 }  // namespace
 
-Findings check_clock_skew(const CheckPlan& plan, const Look&) {
+Findings check_clock_skew(const CheckPlan& plan, const ReadPorts&) {
   const auto ahead = plan.clock_ahead.value_or(std::chrono::seconds(0));
   if (std::chrono::abs(ahead) <= kNoteworthy) return {};
   const auto weight =
@@ -37,7 +37,7 @@ Findings check_clock_skew(const CheckPlan& plan, const Look&) {
                   "synchronize both clocks: `timedatectl set-ntp true`")};
 }
 
-Findings check_node_name(const CheckPlan& plan, const Look&) {
+Findings check_node_name(const CheckPlan& plan, const ReadPorts&) {
   const auto& other = plan.same_name;
   if (!other || !other->ready || is_this_machine(plan)) return {};
   if (other->lease_age && *other->lease_age > kAlive) return {};
@@ -50,13 +50,13 @@ Findings check_node_name(const CheckPlan& plan, const Look&) {
                   plan.node_name))};
 }
 
-Findings check_stable_endpoint(const CheckPlan& plan, const Look&) {
+Findings check_stable_endpoint(const CheckPlan& plan, const ReadPorts&) {
   if (!plan.endpoint_host.empty()) return {};
   return {error("ControlPlaneEndpoint", "the cluster has no control-plane endpoint",
                 "set one on the first control plane: kcluster reconfigure endpoint HOST:PORT")};
 }
 
-Findings check_shared_files(const CheckPlan& plan, const Look& look) {
+Findings check_shared_files(const CheckPlan& plan, const ReadPorts& look) {
   std::string missing;
   for (const auto& file : plan.shared_files)
     if (!look.files.look(file)) missing += (missing.empty() ? "" : ", ") + file;

@@ -43,12 +43,12 @@ std::string whole_store(const Path& told) {
   return (part ? told.parent_path() : told).string();
 }
 
-std::string image_store(const CheckPlan& plan, const Look& look) {
+std::string image_store(const CheckPlan& plan, const ReadPorts& look) {
   const auto root = attempt([&] { return look.cri(plan.cri_socket)->image_root(); });
   return root && !root->empty() ? whole_store(*root) : usual_store(plan.cri_socket);
 }
 
-std::vector<Disk> disks(const CheckPlan& plan, const Look& look) {
+std::vector<Disk> disks(const CheckPlan& plan, const ReadPorts& look) {
   auto needs = plan.disks;
   needs.push_back({image_store(plan, look), "images and containers", 0, kImages, 15});
   std::map<std::uint64_t, Disk> by_device;
@@ -118,7 +118,7 @@ void judge_own(const Disk& disk, Findings& out) {
 
 }  // namespace
 
-Findings check_disk(const CheckPlan& plan, const Look& look) {
+Findings check_disk(const CheckPlan& plan, const ReadPorts& look) {
   const auto all = disks(plan, look);
   Findings out;
   judge_total(all, out);

@@ -60,7 +60,7 @@ Findings judge_version(const std::string& url, const std::string& text) {
                 "upgrade the external etcd first")};
 }
 
-Findings ask(const CheckPlan& plan, const Look& look, const std::string& url) {
+Findings ask(const CheckPlan& plan, const ReadPorts& look, const std::string& url) {
   const auto place = place_of(url);
   const auto version = attempt([&] {
     const auto http = look.http(endpoint_of(plan.external_etcd, look.files, place.peer));
@@ -73,7 +73,7 @@ Findings ask(const CheckPlan& plan, const Look& look, const std::string& url) {
 
 }  // namespace
 
-Findings check_etcd_client_files(const CheckPlan& plan, const Look& look) {
+Findings check_etcd_client_files(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto& file : plan.etcd_client_files)
     if (!look.files.look(file))
@@ -83,7 +83,7 @@ Findings check_etcd_client_files(const CheckPlan& plan, const Look& look) {
   return out;
 }
 
-Findings check_external_etcd(const CheckPlan& plan, const Look& look) {
+Findings check_external_etcd(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto& url : plan.external_etcd.http_endpoints)
     for (auto& finding : ask(plan, look, url)) out.push_back(std::move(finding));

@@ -20,7 +20,7 @@ constexpr Program kPrograms[] = {
     {"mount", "mount", "the kubelet needs it to mount volumes"},
 };
 
-bool in_path(const Look& look, std::string_view program) {
+bool in_path(const ReadPorts& look, std::string_view program) {
   const auto folders = split(look.environment("PATH").value_or(kUsualPath), ':');
   return std::any_of(folders.begin(), folders.end(), [&](const std::string& folder) {
     return !folder.empty() && folder.front() == '/' && look.files.look(Path(folder) / program);
@@ -62,7 +62,7 @@ const char* begun(NodeRole role) {
 
 }  // namespace
 
-Findings check_programs(const CheckPlan& plan, const Look& look) {
+Findings check_programs(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto& program : kPrograms)
     if (!in_path(look, program.name))
@@ -78,7 +78,7 @@ Findings check_programs(const CheckPlan& plan, const Look& look) {
   return out;
 }
 
-Findings check_absent_files(const CheckPlan& plan, const Look& look) {
+Findings check_absent_files(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   if (plan.beginning == Beginning::resumed) return out;
   for (const auto& file : plan.absent_files)
@@ -88,7 +88,7 @@ Findings check_absent_files(const CheckPlan& plan, const Look& look) {
   return out;
 }
 
-Findings check_etcd_data(const CheckPlan& plan, const Look& look) {
+Findings check_etcd_data(const CheckPlan& plan, const ReadPorts& look) {
   const bool resumed = plan.beginning == Beginning::resumed;
   if (resumed || plan.etcd_data.empty() || !holds_something(look.files, plan.etcd_data)) return {};
   return {error(named("DirAvailable", plan.etcd_data), describe(look.files, plan.etcd_data),

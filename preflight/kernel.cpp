@@ -79,7 +79,7 @@ std::set<Ip::Family> families(const CheckPlan& plan) {
 
 }  // namespace
 
-Findings check_modules(const CheckPlan& plan, const Look& look) {
+Findings check_modules(const CheckPlan& plan, const ReadPorts& look) {
   const auto folder = "/lib/modules/" + look.system.facts().kernel;
   Findings out;
   for (const auto& module : kModules) {
@@ -96,7 +96,7 @@ Findings check_modules(const CheckPlan& plan, const Look& look) {
   return out;
 }
 
-Findings check_sysctls(const CheckPlan& plan, const Look& look) {
+Findings check_sysctls(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto family : families(plan)) {
     const bool v4 = family == Ip::Family::v4;

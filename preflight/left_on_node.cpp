@@ -10,7 +10,7 @@ constexpr const char* kFolder = "StrayManifests";
 
 using Command = std::string (StrayManifest::*)() const;
 
-Findings strays(const Look& look, Command command) {
+Findings strays(const ReadPorts& look, Command command) {
   Findings out;
   for (const auto& each : stray_manifests(look.files)) {
     const auto weight =
@@ -23,15 +23,15 @@ Findings strays(const Look& look, Command command) {
 }  // namespace
 
 // What is to be made here would run beside it.
-Findings check_manifest_folder(const CheckPlan&, const Look& look) {
+Findings check_manifest_folder(const CheckPlan&, const ReadPorts& look) {
   return strays(look, &StrayManifest::move_away);
 }
 
-Findings check_manifest_copies(const CheckPlan&, const Look& look) {
+Findings check_manifest_copies(const CheckPlan&, const ReadPorts& look) {
   return strays(look, &StrayManifest::remedy);
 }
 
-Findings check_host_name_kept(const CheckPlan&, const Look& look) {
+Findings check_host_name_kept(const CheckPlan&, const ReadPorts& look) {
   const auto renamed = renamed_host(look.files, look.system.facts().hostname);
   if (!renamed) return {};
   return {error("HostRenamed", renamed->what(), renamed->remedy())};

@@ -13,12 +13,12 @@ constexpr auto kLongAgo = std::chrono::seconds(1735689600);  // 2025-01-01, befo
 
 }  // namespace
 
-Findings check_user(const CheckPlan&, const Look& look) {
+Findings check_user(const CheckPlan&, const ReadPorts& look) {
   if (look.system.facts().uid == 0) return {};
   return {error("IsPrivilegedUser", "not running as root", "run it with `sudo`")};
 }
 
-Findings check_cpus(const CheckPlan&, const Look& look) {
+Findings check_cpus(const CheckPlan&, const ReadPorts& look) {
   const auto cpus = look.system.facts().cpus;
   if (cpus >= kCpus) return {};
   return {error("NumCPU",
@@ -26,7 +26,7 @@ Findings check_cpus(const CheckPlan&, const Look& look) {
                 fmt::format("use a machine with at least {} CPUs", kCpus))};
 }
 
-Findings check_memory(const CheckPlan&, const Look& look) {
+Findings check_memory(const CheckPlan&, const ReadPorts& look) {
   const auto memory = look.system.facts().memory;
   if (memory >= kMemory) return {};
   const auto weight = memory < kMemoryBound ? Finding::Weight::error : Finding::Weight::warning;
@@ -36,7 +36,7 @@ Findings check_memory(const CheckPlan&, const Look& look) {
                   "use a machine with at least 2 GB of memory")};
 }
 
-Findings check_clock(const CheckPlan&, const Look& look) {
+Findings check_clock(const CheckPlan&, const ReadPorts& look) {
   const auto now = look.clock.now().time_since_epoch();
   if (now < kLongAgo)
     return {error("Clock",

@@ -39,7 +39,7 @@ std::string all_addresses(const Facts& facts) {
   return out;
 }
 
-Findings judge_resolution(const CheckPlan& plan, const Look& look) {
+Findings judge_resolution(const CheckPlan& plan, const ReadPorts& look) {
   const auto found = look.system.resolve(plan.node_name);
   const auto entry =
       fmt::format("`echo '{} {}' >> /etc/hosts`", plan.advertise_address, plan.node_name);
@@ -60,7 +60,7 @@ Findings judge_resolution(const CheckPlan& plan, const Look& look) {
 
 }  // namespace
 
-Findings check_hostname(const CheckPlan& plan, const Look& look) {
+Findings check_hostname(const CheckPlan& plan, const ReadPorts& look) {
   const auto flag = kubelet_flag(look.files, "--hostname-override");
   const bool plain = valid_name(lower(flag.value));  // not a variable of systemd's
   if (plain && flag.path != paths::kubelet_flags && lower(flag.value) != plan.node_name)
@@ -77,7 +77,7 @@ Findings check_hostname(const CheckPlan& plan, const Look& look) {
 }
 
 // etcd listens at this address; without a local etcd an address translated on the way works too.
-Findings check_advertise_address(const CheckPlan& plan, const Look& look) {
+Findings check_advertise_address(const CheckPlan& plan, const ReadPorts& look) {
   const auto ip = parse_ip(plan.advertise_address);
   const auto facts = look.system.facts();
   if (ip && is_here(facts, *ip)) return {};

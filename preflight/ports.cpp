@@ -52,7 +52,7 @@ Finding taken(const PortNeed& need, const Holder& holder) {
 
 }  // namespace
 
-Findings check_ports(const CheckPlan& plan, const Look& look) {
+Findings check_ports(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto& need : plan.ports) {
     const auto free = [&](const std::string& address) {

@@ -61,7 +61,7 @@ void check_pod_routes(const CheckPlan& plan, const Files& files, Findings& out) 
 
 }  // namespace
 
-Findings check_previous_network(const CheckPlan& plan, const Look& look) {
+Findings check_previous_network(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   check_cni_files(plan, look.files, out);
   if (plan.beginning == Beginning::fresh) check_pod_routes(plan, look.files, out);

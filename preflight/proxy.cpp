@@ -12,7 +12,7 @@ std::string spare(const std::string& what) {
 
 }  // namespace
 
-Findings check_proxy(const CheckPlan& plan, const Look& look) {
+Findings check_proxy(const CheckPlan& plan, const ReadPorts& look) {
   std::vector<std::string> hosts{plan.advertise_address};
   if (plan.endpoint_host != plan.advertise_address) hosts.push_back(plan.endpoint_host);
   Findings out;
@@ -28,7 +28,7 @@ Findings check_proxy(const CheckPlan& plan, const Look& look) {
   return out;
 }
 
-Findings check_range_proxy(const CheckPlan& plan, const Look& look) {
+Findings check_range_proxy(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto* ranges : {&plan.service_ranges, &plan.pod_ranges})
     for (const auto& range : *ranges) {

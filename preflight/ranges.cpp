@@ -55,7 +55,7 @@ std::vector<Range> ranges(const CheckPlan& plan) {
 
 }  // namespace
 
-Findings check_ranges(const CheckPlan& plan, const Look& look) {
+Findings check_ranges(const CheckPlan& plan, const ReadPorts& look) {
   const auto facts = look.system.facts();
   const auto routes = read_routes(look.files);
   Findings out;

@@ -11,7 +11,7 @@
 namespace kcluster {
 namespace {
 
-Checked run_check(const Check& row, const CheckPlan& plan, const Look& look) {
+Checked run_check(const Check& row, const CheckPlan& plan, const ReadPorts& look) {
   Checked out{std::string(row.name), std::string(row.summary), {}};
   try {
     out.findings = row.test(plan, look);
@@ -36,7 +36,7 @@ bool ignored(const Finding& finding, std::span<const std::string> names) {
 }  // namespace
 
 std::vector<Checked> run_checks(std::span<const Check> rows, const CheckPlan& plan,
-                                const Look& look) {
+                                const ReadPorts& look) {
   std::vector<std::future<Checked>> running;
   for (const auto& row : rows)
     running.push_back(std::async(std::launch::async, [&] { return run_check(row, plan, look); }));

@@ -11,7 +11,7 @@ namespace kcluster {
 /// Runs all rows at once, each in its own thread; the outcomes are in the table's order. What a
 /// check throws becomes an error of its name; only Interrupted passes.
 std::vector<Checked> run_checks(std::span<const Check> rows, const CheckPlan& plan,
-                                const Look& look);
+                                const ReadPorts& look);
 
 /// Errors of these names become warnings; names are taken in any case, "all" means every one.
 void apply_ignores(std::span<Checked> checks, std::span<const std::string> names);

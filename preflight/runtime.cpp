@@ -32,14 +32,14 @@ bool lacks_cri(const std::string& why) {
 }
 
 /// A unit that systemd refuses to start.
-bool is_masked(const Runtime* runtime, const Look& look) {
+bool is_masked(const Runtime* runtime, const ReadPorts& look) {
   if (!runtime) return false;
   const auto state =
       attempt([&] { return look.system.unit_file_state(std::string(runtime->unit) + ".service"); });
   return state && state->value_or("").starts_with("masked");
 }
 
-std::string start_it(const std::string& socket, const std::string& why, const Look& look) {
+std::string start_it(const std::string& socket, const std::string& why, const ReadPorts& look) {
   const auto* runtime = runtime_of(socket);
   if (is_masked(runtime, look))
     return fmt::format("`systemctl unmask {0} && systemctl enable --now {0}`", runtime->unit);
@@ -59,20 +59,20 @@ Finding hangs(const std::string& socket, const std::string& why) {
       fmt::format("`systemctl restart {0}`; if it hangs again: `journalctl -u {0}`", unit));
 }
 
-Findings masked_at_boot(const Runtime* runtime, const Look& look) {
+Findings masked_at_boot(const Runtime* runtime, const ReadPorts& look) {
   if (!is_masked(runtime, look)) return {};
   return {warning(
       "CRI", fmt::format("{}.service runs but is masked: it will not start again", runtime->unit),
       fmt::format("`systemctl unmask {0} && systemctl enable {0}`", runtime->unit))};
 }
 
-std::optional<RuntimeState> ask_state(const CheckPlan& plan, const Look& look) {
+std::optional<RuntimeState> ask_state(const CheckPlan& plan, const ReadPorts& look) {
   return attempt([&] { return look.cri(plan.cri_socket)->state(); }).value;
 }
 
 /// Of a runtime that does not tell the kubelet, which keeps to its configuration then. runc with
 /// systemd refuses the paths of cgroupfs; the other way round pods start.
-Findings judge_untold_driver(const CheckPlan& plan, const Look& look, const Runtime* runtime) {
+Findings judge_untold_driver(const CheckPlan& plan, const ReadPorts& look, const Runtime* runtime) {
   const auto told = attempt([&] { return settings_of(*look.cri(plan.cri_socket)).cgroup_driver; });
   const auto driver = told.value.value_or("");
   if (driver == plan.cgroup_driver) return {};
@@ -96,7 +96,7 @@ Findings judge_untold_driver(const CheckPlan& plan, const Look& look, const Runt
 
 }  // namespace
 
-Findings check_runtime(const CheckPlan& plan, const Look& look) {
+Findings check_runtime(const CheckPlan& plan, const ReadPorts& look) {
   const auto& socket = plan.cri_socket;
   const auto version = attempt([&] { return look.cri(socket)->version(); });
   if (version.why.find(does_not_respond) != std::string::npos) return {hangs(socket, version.why)};
@@ -118,7 +118,7 @@ Findings check_runtime(const CheckPlan& plan, const Look& look) {
 
 // Silence is the business of CRI. A runtime that does not know RuntimeConfig cannot tell its
 // driver.
-Findings check_runtime_version(const CheckPlan& plan, const Look& look) {
+Findings check_runtime_version(const CheckPlan& plan, const ReadPorts& look) {
   const auto state = ask_state(plan, look);
   if (!state || !state->cgroup_driver.empty()) return {};
   return {warning("ContainerRuntimeVersion",
@@ -128,7 +128,7 @@ Findings check_runtime_version(const CheckPlan& plan, const Look& look) {
 }
 
 // Since 1.31 the kubelet takes what the runtime says, so pods start all the same.
-Findings check_cgroup_driver(const CheckPlan& plan, const Look& look) {
+Findings check_cgroup_driver(const CheckPlan& plan, const ReadPorts& look) {
   const auto state = ask_state(plan, look);
   if (!state || state->cgroup_driver == plan.cgroup_driver) return {};
   const auto* runtime = runtime_of(plan.cri_socket);

@@ -80,7 +80,7 @@ std::string set_sandbox_image(const std::string& runtime, const std::string& ima
          " && systemctl restart containerd`";
 }
 
-Findings check_sandbox_image(const CheckPlan& plan, const Look& look) {
+Findings check_sandbox_image(const CheckPlan& plan, const ReadPorts& look) {
   if (plan.sandbox_image.empty()) return {};
   const auto cri = attempt([&] { return look.cri(plan.cri_socket); });
   const auto used = cri ? sandbox_image(**cri, look.system) : "";

@@ -5,7 +5,7 @@
 
 namespace kcluster {
 
-Findings check_swap(const CheckPlan& plan, const Look& look) {
+Findings check_swap(const CheckPlan& plan, const ReadPorts& look) {
   const auto on = swaps_on(look.files);
   if (on.empty()) return {};
   const std::string what = "swap is on (" + join(on, ", ") + ")";

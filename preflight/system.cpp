@@ -61,7 +61,7 @@ void missing_options(const KernelConfig& config, std::span<const Option> options
       out.push_back("CONFIG_" + std::string(option.name));
 }
 
-void check_config(const Look& look, const std::string& release, CgroupMount::Version version,
+void check_config(const ReadPorts& look, const std::string& release, CgroupMount::Version version,
                   Findings& out) {
   const auto config = read_kernel_config(look.files, look.system, release);
   if (!config) {
@@ -122,7 +122,7 @@ void check_version(const CheckPlan& plan, Findings& out) {
 
 }  // namespace
 
-Findings check_system(const CheckPlan& plan, const Look& look) {
+Findings check_system(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   const auto release = look.system.facts().kernel;
   check_release(release, out);

@@ -13,7 +13,7 @@ bool starts_at_boot(const std::string& state) {
 
 }  // namespace
 
-Findings check_kubelet_unit(const CheckPlan&, const Look& look) {
+Findings check_kubelet_unit(const CheckPlan&, const ReadPorts& look) {
   const auto state = look.system.unit_file_state("kubelet.service");
   if (!state)
     return {
@@ -29,7 +29,7 @@ Findings check_kubelet_unit(const CheckPlan&, const Look& look) {
       "`systemctl enable kubelet`")};
 }
 
-Findings check_firewall(const CheckPlan& plan, const Look& look) {
+Findings check_firewall(const CheckPlan& plan, const ReadPorts& look) {
   // Without systemd there is no firewalld either; Service-kubelet tells of that.
   const auto active = attempt([&] { return look.system.active("firewalld.service"); });
   if (!active || !*active) return {};

@@ -53,7 +53,7 @@ Findings judge_storage(const UpgradeNeeds& needs) {
 
 }  // namespace
 
-Findings check_nodes_ready(const CheckPlan& plan, const Look&) {
+Findings check_nodes_ready(const CheckPlan& plan, const ReadPorts&) {
   Findings out;
   for (const auto& node : plan.upgrade.seen.nodes) {
     if (node.ready) continue;
@@ -65,7 +65,7 @@ Findings check_nodes_ready(const CheckPlan& plan, const Look&) {
   return out;
 }
 
-Findings check_components(const CheckPlan& plan, const Look&) {
+Findings check_components(const CheckPlan& plan, const ReadPorts&) {
   Findings out;
   for (const auto& each : plan.upgrade.seen.faults)
     out.push_back(
@@ -75,7 +75,7 @@ Findings check_components(const CheckPlan& plan, const Look&) {
   return out;
 }
 
-Findings check_etcd_members(const CheckPlan& plan, const Look&) {
+Findings check_etcd_members(const CheckPlan& plan, const ReadPorts&) {
   const auto& seen = plan.upgrade.seen;
   if (!seen.etcd_seen)
     return {error("EtcdHealth", "etcd could not be queried",
@@ -85,7 +85,7 @@ Findings check_etcd_members(const CheckPlan& plan, const Look&) {
   return out;
 }
 
-Findings check_skew(const CheckPlan& plan, const Look&) {
+Findings check_skew(const CheckPlan& plan, const ReadPorts&) {
   Findings out;
   for (const auto& fault : plan.upgrade.faults) {
     out.push_back(fault.finding);
@@ -96,7 +96,7 @@ Findings check_skew(const CheckPlan& plan, const Look&) {
   return out;
 }
 
-Findings check_removed_flags(const CheckPlan& plan, const Look& look) {
+Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look) {
   const auto& seen = plan.upgrade.seen;
   const Json none = Json::object();
   const auto& kubelet = seen.kubelet ? *seen.kubelet : none;
@@ -112,15 +112,15 @@ Findings check_removed_flags(const CheckPlan& plan, const Look& look) {
   return out;
 }
 
-Findings check_deprecated_apis(const CheckPlan& plan, const Look&) {
+Findings check_deprecated_apis(const CheckPlan& plan, const ReadPorts&) {
   return deprecated_uses(plan.upgrade.seen.deprecated, plan.upgrade.target);
 }
 
-Findings check_stored_versions(const CheckPlan& plan, const Look&) {
+Findings check_stored_versions(const CheckPlan& plan, const ReadPorts&) {
   return stale_definitions(plan.upgrade.seen.definitions);
 }
 
-Findings check_webhooks(const CheckPlan& plan, const Look&) {
+Findings check_webhooks(const CheckPlan& plan, const ReadPorts&) {
   Findings out;
   for (const auto& each : plan.upgrade.seen.webhooks)
     out.push_back(finding(each.concerns_cluster ? Finding::Weight::error : Finding::Weight::warning,
@@ -128,7 +128,7 @@ Findings check_webhooks(const CheckPlan& plan, const Look&) {
   return out;
 }
 
-Findings check_budgets(const CheckPlan& plan, const Look&) {
+Findings check_budgets(const CheckPlan& plan, const ReadPorts&) {
   Findings out;
   for (const auto& budget : plan.upgrade.seen.budgets)
     out.push_back(warning(
@@ -139,7 +139,7 @@ Findings check_budgets(const CheckPlan& plan, const Look&) {
   return out;
 }
 
-Findings check_unseen(const CheckPlan& plan, const Look&) {
+Findings check_unseen(const CheckPlan& plan, const ReadPorts&) {
   Findings out;
   for (const auto& what : plan.upgrade.seen.unseen)
     out.push_back(

@@ -64,7 +64,7 @@ CorefileMigration corefile_migration(const UpgradeNeeds& needs) {
 
 }  // namespace
 
-Findings check_manifests(const CheckPlan& plan, const Look&) {
+Findings check_manifests(const CheckPlan& plan, const ReadPorts&) {
   const auto& missing = plan.upgrade.seen.missing_manifests;
   if (missing.empty()) return {};
   return {error(
@@ -72,7 +72,7 @@ Findings check_manifests(const CheckPlan& plan, const Look&) {
       "run the command on a control plane; `kcluster init phase control-plane` creates them")};
 }
 
-Findings check_certificates(const CheckPlan& plan, const Look& look) {
+Findings check_certificates(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto& each : plan.upgrade.seen.certificates)
     for (auto& finding : judge_expiry(each, plan.upgrade, look.clock.now()))
@@ -80,7 +80,7 @@ Findings check_certificates(const CheckPlan& plan, const Look& look) {
   return out;
 }
 
-Findings check_upgrade_room(const CheckPlan& plan, const Look& look) {
+Findings check_upgrade_room(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   const auto judge = [&](const char* path, const char* what, std::uint64_t need) {
     const auto free = look.files.space(path).free;
@@ -97,7 +97,7 @@ Findings check_upgrade_room(const CheckPlan& plan, const Look& look) {
   return out;
 }
 
-Findings check_corefile(const CheckPlan& plan, const Look&) {
+Findings check_corefile(const CheckPlan& plan, const ReadPorts&) {
   using Way = CorefileMigration::Way;
   constexpr const char* kName = "CoreDNSMigration";
   const auto [way, text, changes, why] = corefile_migration(plan.upgrade);
@@ -113,7 +113,7 @@ Findings check_corefile(const CheckPlan& plan, const Look&) {
                   "kube-system get configmap coredns -o yaml`")};
 }
 
-Findings check_images_at_hand(const CheckPlan& plan, const Look&) {
+Findings check_images_at_hand(const CheckPlan& plan, const ReadPorts&) {
   const auto missing = missing_images(plan.upgrade);
   if (missing.empty()) return {};
   const auto what = "not on this node: " + join(missing, ", ");

@@ -22,7 +22,7 @@ std::string known() {
 
 }  // namespace
 
-Findings check_kubernetes_version(const CheckPlan& plan, const Look&) {
+Findings check_kubernetes_version(const CheckPlan& plan, const ReadPorts&) {
   const auto& version = plan.kubernetes_version.value();
   if (version && find_minor(*version)) return {};
   return {error(
@@ -31,7 +31,7 @@ Findings check_kubernetes_version(const CheckPlan& plan, const Look&) {
       fmt::format("choose a version from {}, or another version of kcluster", known()))};
 }
 
-Findings check_kubelet_version(const CheckPlan& plan, const Look&) {
+Findings check_kubelet_version(const CheckPlan& plan, const ReadPorts&) {
   const auto& wanted = plan.kubernetes_version.value();
   const auto kubelet = plan.kubelet_version ? Version::parse(*plan.kubelet_version) : std::nullopt;
   const auto remedy = wanted ? install(*wanted) : "`apt-get install -y kubelet`";

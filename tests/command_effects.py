@@ -10,7 +10,7 @@ reconfigure plan, reconfigure status, certs check-expiration, certs generate-csr
 encryption status, kubeconfig user, config validate, config migrate, config print machines-defaults,
 config print machines, config print reset-defaults, config print upgrade-defaults, config print init-defaults,
 config print join-defaults, config images list, config images pull, config diff, bundle verify, completion bash,
-completion zsh, completion fish, man, version""".replace("\n", " ").split(", ")
+completion zsh, completion fish, history, man, version""".replace("\n", " ").split(", ")
 
 # They need other machines, and the named class of tests/live checks the data there.
 ON_SEVERAL_MACHINES = {

@@ -7,8 +7,10 @@
 
 #include "base/event.h"
 #include "etcd/etcd.h"
+#include "phases/etcd/identity.h"
 #include "phases/wait_control_plane.h"
 #include "plan/certs/renewal.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 
@@ -25,34 +27,38 @@ std::vector<CertificateUser> certificate_users(const RenewalPlan& plan,
                                                std::span<const std::string> names,
                                                const Files& files);
 
-/// What a restart needs beside what waiting looks with.
-struct RestartHands {
-  const WaitEyes& eyes;
-  Cri& cri;
-  /// This node's etcd first among its endpoints; opened anew each time, for its client's
-  /// certificate changes, too.
-  std::function<std::shared_ptr<Etcd>()> etcd;
-  const Tell& tell;
+/// The components that have to restart to read their new certificates.
+struct RestartPlan {
+  std::vector<CertificateUser> users;
+  bool kubelet = false;
+  bool enabled = false;  ///< false: only files change (--no-restart, --dry-run, --rootfs)
+  std::string cri_socket;
+  ReopenEtcd etcd;  ///< with this node's member as its first endpoint
+
+  std::vector<std::string> static_pods() const;
+  /// nullptr: that static pod is not restarted.
+  const CertificateUser* find(std::string_view component) const;
+  bool any_pod() const { return enabled && !users.empty(); }
 };
 
 /// Has one component read its certificates: stops its containers that are older than them, which
 /// the kubelet starts anew, and waits until the new one is well and is seen to serve the
 /// certificate on disk. Whether anything had to be stopped. Throws Error when etcd would lose its
 /// quorum meanwhile, unless it has two members, which always does; and as wait_components does.
-bool restart_user(const CertificateUser& user, const RestartHands& hands);
+bool restart_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports);
 
 /// The first half of it: what is stopped the kubelet starts anew, nobody waits. Whether anything
 /// had to be stopped.
-bool stop_user(const CertificateUser& user, const RestartHands& hands);
+bool stop_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports);
 
 /// wanting: a member of several that runs and serves its certificate, but finds too few others.
 enum class Leader { known, wanting };
 
 /// restart_user for etcd where certificates have ended: whatever becomes of the quorum, and not
 /// waited for in vain where other members have to come first.
-Leader restart_member(const CertificateUser& user, const RestartHands& hands);
+Leader restart_member(const CertificateUser& user, const RestartPlan& plan, Ports& ports);
 
 /// The kubelet, for the certificate in its kubelet.conf.
-void restart_kubelet(const WaitEyes& eyes, System& system);
+void restart_kubelet(const RestartPlan& plan, Ports& ports);
 
 }  // namespace kcluster

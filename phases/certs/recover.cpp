@@ -31,8 +31,7 @@ void bootstrap_kubelet(const RecoverPlan& plan, Ports& ports) {
 }
 
 void restart_etcd(const RecoverPlan& plan, Ports& ports, std::string_view name) {
-  const Restarter with(plan.restarts, ports);
-  if (restart_member(*plan.restarts.find(name), with.restart) == Leader::known)
+  if (restart_member(*plan.restarts.find(name), plan.restarts, ports) == Leader::known)
     ports.files.remove(quorum_note(plan));
   else
     ports.files.write(quorum_note(plan), "", {0600});
@@ -41,7 +40,7 @@ void restart_etcd(const RecoverPlan& plan, Ports& ports, std::string_view name) 
 // Without a quorum no API server becomes healthy, so there is nothing to wait for.
 void restart(const RecoverPlan& plan, Ports& ports, std::string_view component) {
   const auto action = lacks_quorum(plan, ports.files) ? stop_user : restart_user;
-  action(*plan.restarts.find(component), Restarter(plan.restarts, ports).restart);
+  action(*plan.restarts.find(component), plan.restarts, ports);
 }
 
 void wait_for_node(const RecoverPlan& plan, Ports& ports) {
@@ -76,24 +75,28 @@ constexpr Phase<RecoverPlan> kRecover[] = {
      .wanted = [](auto& p) { return p.restarts.any_pod(); }},
     {.name = "kubelet",
      .summary = "start the kubelet with its new certificate",
-     .run = [](auto& p, auto& w) { restart_kubelet(Restarter(p.restarts, w).wait, w.system); },
+     .run = [](auto& p, auto& w) { restart_kubelet(p.restarts, w); },
      .wanted = [](auto& p) { return p.restarts.enabled; }},
     {.name = "etcd",
      .summary = "restart etcd",
      .run = restart_etcd,
-     .wanted = [](auto& p) { return p.restarts.find("etcd") != nullptr; }},
+     .wanted = [](auto& p) { return p.restarts.find("etcd") != nullptr; },
+     .needs_cluster_lock = kAlways},
     {.name = "kube-apiserver",
      .summary = "restart the API server",
      .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-apiserver") != nullptr; }},
+     .wanted = [](auto& p) { return p.restarts.find("kube-apiserver") != nullptr; },
+     .needs_cluster_lock = kAlways},
     {.name = "kube-controller-manager",
      .summary = "restart the controller manager",
      .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-controller-manager") != nullptr; }},
+     .wanted = [](auto& p) { return p.restarts.find("kube-controller-manager") != nullptr; },
+     .needs_cluster_lock = kAlways},
     {.name = "kube-scheduler",
      .summary = "restart the scheduler",
      .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-scheduler") != nullptr; }},
+     .wanted = [](auto& p) { return p.restarts.find("kube-scheduler") != nullptr; },
+     .needs_cluster_lock = kAlways},
     {.name = "verify-etcd",
      .summary = "check that etcd still has its data",
      .run = [](auto& p, auto& w) { end_restarts(p.restarts.etcd, w.files, w.clock); },

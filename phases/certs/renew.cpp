@@ -6,8 +6,6 @@
 
 #include "base/unix_time.h"
 #include "host/rfc3339.h"
-#include "phases/network/virtual_ip.h"
-#include "phases/static_pods.h"
 
 namespace kcluster {
 namespace {
@@ -44,8 +42,7 @@ bool of_interest(const Renewal& one, const RenewalPlan& plan) {
 }
 
 void restart(const RenewPlan& plan, Ports& ports, std::string_view component) {
-  if (is_needed_for_api(component)) hand_over_virtual_ip(ports.files, ports.system, ports.tell);
-  restart_user(*plan.restarts.find(component), Restarter(plan.restarts, ports).restart);
+  restart_user(*plan.restarts.find(component), plan.restarts, ports);
 }
 
 constexpr Phase<RenewPlan> kRenew[] = {
@@ -57,11 +54,13 @@ constexpr Phase<RenewPlan> kRenew[] = {
     {.name = "etcd",
      .summary = "restart etcd",
      .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("etcd") != nullptr; }},
+     .wanted = [](auto& p) { return p.restarts.find("etcd") != nullptr; },
+     .needs_cluster_lock = kAlways},
     {.name = "kube-apiserver",
      .summary = "restart the API server",
      .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-apiserver") != nullptr; }},
+     .wanted = [](auto& p) { return p.restarts.find("kube-apiserver") != nullptr; },
+     .needs_cluster_lock = kAlways},
     {.name = "kube-controller-manager",
      .summary = "restart the controller manager",
      .run = restart,
@@ -76,7 +75,7 @@ constexpr Phase<RenewPlan> kRenew[] = {
      .wanted = [](auto& p) { return p.restarts.any_pod(); }},
     {.name = "kubelet",
      .summary = "restart the kubelet",
-     .run = [](auto& p, auto& w) { restart_kubelet(Restarter(p.restarts, w).wait, w.system); },
+     .run = [](auto& p, auto& w) { restart_kubelet(p.restarts, w); },
      .wanted = [](auto& p) { return p.restarts.enabled && p.restarts.kubelet; }},
 };
 
@@ -94,11 +93,6 @@ const CertificateUser* RestartPlan::find(std::string_view component) const {
   const auto found = std::ranges::find(users, component, &CertificateUser::component);
   return enabled && found != users.end() ? &*found : nullptr;
 }
-
-Restarter::Restarter(const RestartPlan& plan, Ports& ports)
-    : cri(ports.cri(plan.cri_socket)),
-      wait{ports.files, ports.system, ports.clock, *cri, ports.http},
-      restart{wait, *cri, plan.etcd, ports.tell} {}
 
 void renew_planned(const RenewPlan& plan, Ports& ports) {
   report_renewals(renew_certificates(plan.certificates, plan.names, ports.files, ports.clock.now()),

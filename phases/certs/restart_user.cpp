@@ -6,11 +6,13 @@
 #include "etcd/health.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "phases/certs/authority.h"
 #include "phases/certs/certificate_users.h"
-#include "phases/wait_doctor.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/restart.h"
 #include "status/health_probes.h"
 
 namespace kcluster {
@@ -18,7 +20,6 @@ namespace {
 
 using Reason = std::optional<std::string>;
 
-constexpr Millis kLimit{240000};  // as kubeadm waits for a component
 constexpr Millis kAnswer{10000};
 constexpr unsigned kGraceAlone = 5;  // seconds
 constexpr Seconds kElection{15};     // members that can be reached elect in one or two
@@ -48,29 +49,18 @@ std::vector<Container> running(const CertificateUser& user, const Cri& cri) {
   return all;
 }
 
-/// What becomes of stopping a member that etcd cannot do without.
-enum class Gap { told, refused_beyond_pairs };
-
-// one that is silent counts for no quorum, whether it is stopped or not
-void heed_quorum(Gap gap, const RestartHands& hands) {
-  const auto etcd = hands.etcd();
-  const auto own = attempt([&] { return etcd->status(etcd->endpoints().front()).member_id; });
-  if (!own) return;
-  const auto quorum = look_at_health(*etcd).quorum();
-  const auto against = quorum.against_stopping(*own);
-  if (quorum.voters() == 1 || !against) return;
-  if (gap == Gap::refused_beyond_pairs && !quorum.is_pair())
-    throw Error("this node's etcd cannot restart now: " + *against,
-                "start the other members, then run the same command again");
-  tell(hands.tell,
-       {Event::Kind::warning, kEtcd, *against + ": the API does not respond during this time"});
+/// A member that does not respond counts for no quorum, whether it is stopped or not.
+void prepare_member_stop(QuorumLoss loss, const RestartPlan& plan, Ports& ports) {
+  const auto etcd = plan.etcd();
+  if (attempt([&] { return etcd->status(etcd->endpoints().front()); }))
+    spare_member(look_at_health(*etcd), *etcd, ports.tell, loss);
 }
 
 /// An API server that is alone drains in vain: nobody else would answer what it refuses meanwhile.
-unsigned grace_of(const CertificateUser& user, const RestartHands& hands) {
+unsigned grace_of(const CertificateUser& user, const RestartPlan& plan) {
   if (user.component != kApiServer) return user.grace_seconds;
   const auto members =
-      attempt([&] { return hands.etcd()->members(Etcd::Reading::serializable).size(); });
+      attempt([&] { return plan.etcd()->members(Etcd::Reading::serializable).size(); });
   return members && *members > 1 ? user.grace_seconds : kGraceAlone;
 }
 
@@ -84,25 +74,14 @@ Endpoint pinned(const std::string& url, const std::string& certificate, const Fi
   return endpoint;
 }
 
-Reason api_server(const WaitEyes& eyes) {
-  const auto command = component_command(kApiServer, eyes.files);
+Reason api_server(const ReadPorts& ports) {
+  const auto command = component_command(kApiServer, ports.files);
   Endpoint asking;
-  if (eyes.files.look(paths::admin_conf))
-    asking = endpoint(read_kubeconfig(paths::admin_conf, eyes.files));
+  if (ports.files.look(paths::admin_conf))
+    asking = endpoint(read_kubeconfig(paths::admin_conf, ports.files));
   const auto file = flag_value(command, "tls-cert-file").value_or("");
-  asking.authorities = pinned("", file, eyes.files).authorities;
-  const auto probe = component_probe(kApiServer, {}, asking, eyes.files);
-  const auto answer = eyes.dial(probe.endpoint)->get(probe.path);
-  return answer.ok() ? std::nullopt
-                     : Reason(probe.endpoint.url + probe.path + " answers " +
-                              std::to_string(answer.status));
-}
-
-Reason controller(const std::string& component, const WaitEyes& eyes) {
-  const auto probe = component_probe(component, {}, {}, eyes.files);
-  const auto answer = eyes.dial(probe.endpoint)->get(probe.path);
-  return answer.ok() ? std::nullopt
-                     : Reason(component + " answers " + std::to_string(answer.status));
+  asking.authorities = pinned("", file, ports.files).authorities;
+  return failed_probe(kApiServer, asking, ports);
 }
 
 /// An address where etcd serves with a pair of its own.
@@ -115,56 +94,58 @@ constexpr EtcdDoor kPeers{"peer-cert-file", "peer-key-file", "listen-peer-urls"}
 /// What a door says to etcd's own pair: etcd wants to know who asks. nullopt: that pair may not
 /// ask, or none is needed.
 std::optional<Response> ask_door(const EtcdDoor& door, const std::string& path,
-                                 const WaitEyes& eyes) {
-  const auto command = component_command(kEtcd, eyes.files);
+                                 const ReadPorts& ports) {
+  const auto command = component_command(kEtcd, ports.files);
   const auto certificate = flag_value(command, door.certificate);
   const auto key = flag_value(command, door.key);
   const auto url = split(flag_value(command, door.urls).value_or(""), ',').front();
   if (!certificate || !key || !url.starts_with("https://")) return std::nullopt;
-  auto endpoint = pinned(url, *certificate, eyes.files);
+  auto endpoint = pinned(url, *certificate, ports.files);
   if (!Certificate::parse(endpoint.authorities, *certificate).front().allows(Usage::client_auth))
     return std::nullopt;
   endpoint.client_certificate = endpoint.authorities;
-  endpoint.client_key = std::make_shared<const Secret>(eyes.files.read(*key).value_or(""));
-  return eyes.dial(endpoint)->get(path);
+  endpoint.client_key = std::make_shared<const Secret>(ports.files.read(*key).value_or(""));
+  return ports.http(endpoint)->get(path);
 }
 
-Reason etcd(const RestartHands& hands) {
-  for (const auto& door : {kClients, kPeers}) ask_door(door, "/version", hands.eyes);
-  const auto here = hands.etcd();
+Reason etcd(const RestartPlan& plan, Ports& ports) {
+  for (const auto& door : {kClients, kPeers}) ask_door(door, "/version", read_only(ports));
+  const auto here = plan.etcd();
   const auto status = here->status(here->endpoints().front());
   return status.leader != 0 ? std::nullopt : Reason("etcd has no leader yet");
 }
 
 /// nullopt: it is well, and what it serves with is what lies on disk.
-Reason ask(const CertificateUser& user, const RestartHands& hands) {
-  if (user.component == kEtcd) return etcd(hands);
-  return user.component == kApiServer ? api_server(hands.eyes)
-                                      : controller(user.component, hands.eyes);
+Reason ask(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
+  if (user.component == kEtcd) return etcd(plan, ports);
+  return user.component == kApiServer ? api_server(read_only(ports))
+                                      : failed_probe(user.component, {}, read_only(ports));
 }
 
-Reason look(const CertificateUser& user, std::int64_t since, const RestartHands& hands) {
-  const auto now = running(user, hands.cri);
+Reason look(const CertificateUser& user, std::int64_t since, const RestartPlan& plan,
+            Ports& ports) {
+  const auto now = running(user, *ports.cri(plan.cri_socket));
   if (std::none_of(now.begin(), now.end(), [&](auto& one) { return one.created >= since; }))
     return "the kubelet has not started it again";
-  const auto answer = attempt([&] { return ask(user, hands); });
+  const auto answer = attempt([&] { return ask(user, plan, ports); });
   return answer ? *answer : Reason(answer.why);
 }
 
 /// Until `missing` finds nothing missing; why not, explained by what the runtime says.
-void await_user(const CertificateUser& user, const RestartHands& hands, const Missing& missing) {
-  await_explained(user.component + " with its new certificate", kLimit, missing, user.component,
-                  hands.eyes);
+void await_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports,
+                const Missing& missing) {
+  await_restart({.component = user.component, .goal = "with its new certificate"}, missing,
+                read_only(ports, plan.cri_socket));
 }
 
 /// It runs, and no other member of its cluster does. etcd answers no client before it has found a
 /// leader once, its peers from the start (etcdserver/api/etcdhttp, /members).
-bool lonely(const RestartHands& hands) {
+bool lonely(const RestartPlan& plan, Ports& ports) {
   const auto alone = attempt([&] {
-    const auto answer = ask_door(kPeers, "/members", hands.eyes);
+    const auto answer = ask_door(kPeers, "/members", read_only(ports));
     const auto members = answer ? Json::parse(answer->body, nullptr, false) : Json();
     if (!members.is_array() || members.size() < 2) return false;
-    const auto etcd = hands.etcd();
+    const auto etcd = plan.etcd();
     const auto leader = attempt([&] { return etcd->status(etcd->endpoints().front()).leader; });
     return !leader || *leader == 0;
   });
@@ -172,46 +153,49 @@ bool lonely(const RestartHands& hands) {
 }
 
 /// Ends those that are older than their certificates; whether there were any.
-bool stop_older(const CertificateUser& user, std::int64_t since, const RestartHands& hands,
-                Gap gap = Gap::refused_beyond_pairs) {
-  auto old = running(user, hands.cri);
+bool stop_older(const CertificateUser& user, std::int64_t since, const RestartPlan& plan,
+                Ports& ports, QuorumLoss loss = QuorumLoss::refused) {
+  auto old = running(user, *ports.cri(plan.cri_socket));
   std::erase_if(old, [&](const Container& one) { return one.created >= since; });
-  if (!old.empty() && user.component == kEtcd) heed_quorum(gap, hands);
-  const auto grace = old.empty() ? 0 : grace_of(user, hands);
+  if (!old.empty() && user.component == kEtcd) prepare_member_stop(loss, plan, ports);
+  if (!old.empty() && is_needed_for_api(user.component))
+    hand_over_virtual_ip(ports.files, ports.system, ports.tell);
+  const auto grace = old.empty() ? 0 : grace_of(user, plan);
   for (const auto& one : old) {
-    hands.cri.stop(one.id, grace);
-    tell(hands.tell, {Event::Kind::did, user.component, "stopped; it will be started again"});
+    ports.cri(plan.cri_socket)->stop(one.id, grace);
+    tell(ports.tell, {Event::Kind::did, user.component, "stopped; it will be started again"});
   }
   return !old.empty();
 }
 
 }  // namespace
 
-bool stop_user(const CertificateUser& user, const RestartHands& hands) {
-  return stop_older(user, changed(user, hands.eyes.files), hands);
+bool stop_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
+  return stop_older(user, changed(user, ports.files), plan, ports);
 }
 
-bool restart_user(const CertificateUser& user, const RestartHands& hands) {
-  const auto since = changed(user, hands.eyes.files);
-  bool stopped = stop_older(user, since, hands);
-  await_user(user, hands, [&] {
-    stopped |= stop_older(user, since, hands);  // one that was just being started before
-    return look(user, since, hands);
+bool restart_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
+  const auto since = changed(user, ports.files);
+  bool stopped = stop_older(user, since, plan, ports);
+  await_user(user, plan, ports, [&] {
+    stopped |= stop_older(user, since, plan, ports);  // one that was just being started before
+    return look(user, since, plan, ports);
   });
   return stopped;
 }
 
-Leader restart_member(const CertificateUser& user, const RestartHands& hands) {
-  const auto since = changed(user, hands.eyes.files);
+Leader restart_member(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
+  const auto since = changed(user, ports.files);
   // others whose certificates have ended do not answer, though old connections still hold them
-  stop_older(user, since, hands, Gap::told);
+  stop_older(user, since, plan, ports, QuorumLoss::allowed);
   std::optional<Time> alone;
   auto leader = Leader::known;
-  await_user(user, hands, [&]() -> Reason {
-    stop_older(user, since, hands, Gap::told);  // one that was just being started before
-    auto reason = look(user, since, hands);
-    if (!reason || !lonely(hands)) return alone.reset(), reason;
-    const auto now = hands.eyes.clock.now();
+  await_user(user, plan, ports, [&]() -> Reason {
+    stop_older(user, since, plan, ports,
+               QuorumLoss::allowed);  // one that was just being started before
+    auto reason = look(user, since, plan, ports);
+    if (!reason || !lonely(plan, ports)) return alone.reset(), reason;
+    const auto now = ports.clock.now();
     if (!alone) alone = now;
     if (now - *alone < kElection) return reason;
     leader = Leader::wanting;
@@ -220,9 +204,9 @@ Leader restart_member(const CertificateUser& user, const RestartHands& hands) {
   return leader;
 }
 
-void restart_kubelet(const WaitEyes& eyes, System& system) {
-  system.unit(kKubelet, UnitAction::restart);
-  wait_kubelet({}, eyes);
+void restart_kubelet(const RestartPlan& plan, Ports& ports) {
+  ports.system.unit(kKubelet, UnitAction::restart);
+  wait_kubelet({}, read_only(ports, plan.cri_socket));
 }
 
 }  // namespace kcluster

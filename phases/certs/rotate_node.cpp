@@ -6,6 +6,7 @@
 #include "base/yaml.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/kubelet_files.h"
 #include "manifest/pod_items.h"
@@ -45,7 +46,7 @@ void trust_in_file(const Rotation& rotation, const std::string& part, const std:
 
 void trust_cluster_ca(const Rotation& rotation, const KubeletIdentity& kubelet, Files& files) {
   trust_in_file(rotation, kCluster, kubelet.ca_file, files);
-  for (const auto* path : kKubeconfigs)
+  for (const auto* path : kControlPlaneKubeconfigs)
     edit_file(files, path, [&](const std::string& text) {
       const auto present = read_kubeconfig(path, files).authorities;
       const auto bundle = trust_bundle(rotation, kCluster, present);

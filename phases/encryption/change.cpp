@@ -30,10 +30,10 @@ bool has_key(const EncryptionProviders& providers) { return !written_form(provid
 
 /// A control plane that joins announces its etcd before it looks whether a change is under way, and
 /// the change is noted before its members are counted here: one sees the other.
-std::optional<std::string> joining_server(const EncryptionHands& hands, std::size_t servers) {
-  if (!hands.files.look(manifest_path("etcd"))) return std::nullopt;  // it is external
+std::optional<std::string> joining_server(const EncryptionRun& run, std::size_t servers) {
+  if (!run.ports.files.look(manifest_path("etcd"))) return std::nullopt;  // it is external
   const auto members =
-      attempt([&] { return hands.store.etcd->members(Etcd::Reading::linearizable); });
+      attempt([&] { return run.store.etcd->members(Etcd::Reading::linearizable); });
   if (!members) return members.why;
   if (members->size() <= servers) return std::nullopt;
   return "etcd has more members than there are API servers: a control plane is joining, or was "
@@ -41,20 +41,21 @@ std::optional<std::string> joining_server(const EncryptionHands& hands, std::siz
 }
 
 /// All of them have answered; kubelets take a moment to show an API server that has restarted.
-std::vector<EncryptionServer> all_servers(const EncryptionPlan& plan, const EncryptionHands& hands,
+std::vector<EncryptionServer> all_servers(const EncryptionPlan& plan, const EncryptionRun& run,
                                           const Client& api) {
-  const auto administrator = local_endpoint(plan.api, plan.api.admin_conf, hands.files);
+  const auto administrator = local_endpoint(plan.api, plan.api.admin_conf, run.ports.files);
   std::vector<EncryptionServer> servers;
-  hands.clock.await("every API server to respond", kAnswers, [&]() -> std::optional<std::string> {
-    servers = encryption_servers(api, administrator, hands.look);
-    bool here = false;
-    for (const auto& server : servers) {
-      if (!server.why.empty()) return server.node + ": " + server.why;
-      here = here || server.node == plan.node;
-    }
-    if (!here) return "there is no API server pod for " + plan.node;
-    return joining_server(hands, servers.size());
-  });
+  run.ports.clock.await("every API server to respond", kAnswers,
+                        [&]() -> std::optional<std::string> {
+                          servers = encryption_servers(api, administrator, run.real_http);
+                          bool here = false;
+                          for (const auto& server : servers) {
+                            if (!server.why.empty()) return server.node + ": " + server.why;
+                            here = here || server.node == plan.node;
+                          }
+                          if (!here) return "there is no API server pod for " + plan.node;
+                          return joining_server(run, servers.size());
+                        });
   return servers;
 }
 
@@ -85,10 +86,10 @@ EncryptionProviders providers_in_file(const Files& files) {
 /// What this API server has to be given again if it has lost its flags, as when an older manifest
 /// was put back: Secrets are still encrypted, or other API servers still encrypt.
 EncryptionProviders lost_providers(const std::vector<EncryptionServer>& servers,
-                                   const EncryptionHands& hands) {
-  const auto at_hand = keys_on_node(hands.files);
+                                   const EncryptionRun& run) {
+  const auto at_hand = keys_on_node(run.ports.files);
   EncryptionProviders needed;
-  for (const auto& [form, count] : stored_forms(hands.store)) {
+  for (const auto& [form, count] : stored_forms(run.store)) {
     if (form.empty()) continue;
     const auto* key = provider_for(form, at_hand);
     if (!key)
@@ -98,27 +99,27 @@ EncryptionProviders lost_providers(const std::vector<EncryptionServer>& servers,
                       " from another control plane or out of a backup, then run the command again");
     needed.push_back(*key);
   }
-  const auto digest = encryption_digest(hands.files.read(paths::encryption_config).value_or(""));
+  const auto digest =
+      encryption_digest(run.ports.files.read(paths::encryption_config).value_or(""));
   if (needed.empty() && std::ranges::count(servers, digest, &EncryptionServer::digest) == 0)
     return {};
-  return with_keys(providers_in_file(hands.files), needed);
+  return with_keys(providers_in_file(run.ports.files), needed);
 }
 
 /// A key that lies in the file is used before a new one is made.
 EncryptionProvider next_key(const EncryptionPlan& plan, const EncryptionProviders& present,
-                            const EncryptionHands& hands) {
-  const auto unused = present.empty() ? providers_in_file(hands.files) : EncryptionProviders{};
+                            const EncryptionRun& run) {
+  const auto unused = present.empty() ? providers_in_file(run.ports.files) : EncryptionProviders{};
   if (has_key(unused) && (plan.kind.empty() || plan.kind == unused.front().kind))
     return unused.front();
   const auto usual = has_key(present) ? present.front().kind : encryption_kinds().front();
-  return make_encryption_key(plan.kind.empty() ? usual : plan.kind, hands.clock.now());
+  return make_encryption_key(plan.kind.empty() ? usual : plan.kind, run.ports.clock.now());
 }
 
 /// nullopt: it is as wished already.
-std::optional<EncryptionChange> wished_change(const EncryptionPlan& plan,
-                                              const EncryptionHands& hands,
+std::optional<EncryptionChange> wished_change(const EncryptionPlan& plan, const EncryptionRun& run,
                                               std::size_t api_servers) {
-  const auto present = present_encryption(hands.files);
+  const auto present = present_encryption(run.ports.files);
   const bool on = has_key(present);
   if (plan.wish == EncryptionWish::rotate && !on)
     throw Error("Secrets are stored unencrypted: there is no key to rotate",
@@ -129,7 +130,7 @@ std::optional<EncryptionChange> wished_change(const EncryptionPlan& plan,
                 "kcluster encryption rotate --provider " + plan.kind, Exit::usage);
   }
   if (plan.wish == EncryptionWish::disable && present.empty()) return std::nullopt;
-  const auto fresh = next_key(plan, present, hands);
+  const auto fresh = next_key(plan, present, run);
   return EncryptionChange{plan.wish, encryption_rounds(plan.wish, present, fresh, api_servers)};
 }
 
@@ -152,14 +153,14 @@ void require_same_wish(const EncryptionPlan& plan, const EncryptionChange& chang
 }
 
 /// What is under way, or begins now.
-std::optional<EncryptionChange> settled_change(const EncryptionPlan& plan,
-                                               const EncryptionHands& hands, Client& api) {
-  const auto key = encryption_sealing_key(plan.sealing_key, hands.files);
+std::optional<EncryptionChange> settled_change(const EncryptionPlan& plan, const EncryptionRun& run,
+                                               Client& api) {
+  const auto key = encryption_sealing_key(plan.sealing_key, run.ports.files);
   auto change = read_encryption_change(api, key);
   if (!change) {
-    const auto servers = all_servers(plan, hands, api);
-    require_alike(servers, hands.files);
-    change = wished_change(plan, hands, servers.size());
+    const auto servers = all_servers(plan, run, api);
+    require_alike(servers, run.ports.files);
+    change = wished_change(plan, run, servers.size());
     if (!change) return std::nullopt;
     refuse_during_rotation(api);  // which may replace the key that seals the change
     begin_encryption_change(*change, key, api);
@@ -209,24 +210,24 @@ void store_flags(const EncryptionRound& round, Client& api) {
 }
 
 /// Whether this API server had lost its keys and was given them again.
-bool regain_keys(const EncryptionPlan& plan, const EncryptionHands& hands, Client& api) {
-  if (!present_encryption(hands.files).empty() ||
-      read_encryption_change(api, encryption_sealing_key(plan.sealing_key, hands.files)))
+bool regain_keys(const EncryptionPlan& plan, const EncryptionRun& run, Client& api) {
+  if (!present_encryption(run.ports.files).empty() ||
+      read_encryption_change(api, encryption_sealing_key(plan.sealing_key, run.ports.files)))
     return false;
-  const EncryptionRound round{"write", lost_providers(all_servers(plan, hands, api), hands)};
+  const EncryptionRound round{"write", lost_providers(all_servers(plan, run, api), run)};
   if (round.providers.empty()) return false;
-  tell(hands.tell,
+  tell(run.ports.tell,
        {Event::Kind::notice, plan.node,
         "its API server has lost the encryption flags; it gets the existing keys again"});
   store_flags(round, api);
-  install_encryption(round, plan, hands);
+  install_encryption(round, plan, run);
   return true;
 }
 
 /// A dry run would find them as they were.
-std::int64_t rewrite(const std::string& form, const EncryptionPlan& plan,
-                     const EncryptionHands& hands, Client& api) {
-  return plan.rehearsal ? 0 : rewrite_secrets(hands.store, form, api, hands.tell);
+std::int64_t rewrite(const std::string& form, const EncryptionPlan& plan, const EncryptionRun& run,
+                     Client& api) {
+  return plan.rehearsal ? 0 : rewrite_secrets(run.store, form, api, run.ports.tell);
 }
 
 EncryptionOutcome finished(const std::string& form, const SecretStore& store,
@@ -235,7 +236,7 @@ EncryptionOutcome finished(const std::string& form, const SecretStore& store,
 }
 
 EncryptionOutcome go_through(const EncryptionChange& change, const EncryptionPlan& plan,
-                             const EncryptionHands& hands, Client& api) {
+                             const EncryptionRun& run, Client& api) {
   const auto last = static_cast<int>(change.rounds.size()) - 1;
   const auto& writing = writing_round(change);
   const auto written = static_cast<int>(&writing - change.rounds.data());
@@ -243,25 +244,25 @@ EncryptionOutcome go_through(const EncryptionChange& change, const EncryptionPla
   std::int64_t rewritten = 0;
   unshare_certificates(api);
   for (;;) {
-    const auto stands = stands_of(all_servers(plan, hands, api), change);
+    const auto stands = stands_of(all_servers(plan, run, api), change);
     require_alone(change, stands, api);
     const auto step = next_encryption_step(plan.node, stands, last);
     const auto reached = step.what == EncryptionStep::Do::finish ? last : step.round - 1;
     if (own_stand(stands, plan.node) == last)  // what a run left that was cut off
-      install_encryption(change.rounds.back(), plan, hands);
+      install_encryption(change.rounds.back(), plan, run);
     if (step.what == EncryptionStep::Do::wait)
       return {false,      change.rounds[static_cast<std::size_t>(step.round)].name,
               step.nodes, rewritten,
               "",         {}};
-    if (reached >= written) rewritten += rewrite(form, plan, hands, api);
+    if (reached >= written) rewritten += rewrite(form, plan, run, api);
     if (step.what == EncryptionStep::Do::finish) break;
     const auto& round = change.rounds[static_cast<std::size_t>(step.round)];
     store_flags(round, api);
-    install_encryption(round, plan, hands);
+    install_encryption(round, plan, run);
     if (plan.rehearsal) return {};
   }
   end_encryption_change(api);
-  return finished(form, hands.store, rewritten);
+  return finished(form, run.store, rewritten);
 }
 
 }  // namespace
@@ -273,15 +274,15 @@ EncryptionProvider make_encryption_key(const std::string& kind, Time now) {
   return {kind, name, std::make_shared<const Secret>(base64(random_bytes(kKeyBytes)))};
 }
 
-EncryptionOutcome change_encryption(const EncryptionPlan& plan, const EncryptionHands& hands) {
-  auto api = admin_client(plan.api, hands.files, hands.dial, hands.clock);
-  if (regain_keys(plan, hands, api) && plan.rehearsal) return {};
-  const auto change = settled_change(plan, hands, api);
-  if (change) return go_through(*change, plan, hands, api);
-  const auto present = present_encryption(hands.files);
-  if (present.empty()) install_encryption({"settle", {}}, plan, hands);  // what a cut off run left
+EncryptionOutcome change_encryption(const EncryptionPlan& plan, const EncryptionRun& run) {
+  auto api = admin_client(plan.api, run.ports.files, run.ports.http, run.ports.clock);
+  if (regain_keys(plan, run, api) && plan.rehearsal) return {};
+  const auto change = settled_change(plan, run, api);
+  if (change) return go_through(*change, plan, run, api);
+  const auto present = present_encryption(run.ports.files);
+  if (present.empty()) install_encryption({"settle", {}}, plan, run);  // what a cut off run left
   const auto form = written_form(present);
-  return finished(form, hands.store, rewrite(form, plan, hands, api));
+  return finished(form, run.store, rewrite(form, plan, run, api));
 }
 
 }  // namespace kcluster

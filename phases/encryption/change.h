@@ -27,18 +27,15 @@ struct EncryptionPlan {
   Duration limit = std::chrono::minutes(4);  ///< for the API server to use its new file
 };
 
-/// With what it is done.
-struct EncryptionHands {
-  Files& files;
-  System& system;
-  const Clock& clock;
-  const Dial& dial;
-  const Dial& look;  ///< the API servers as they are, also in a dry run
-  std::function<std::shared_ptr<Cri>()> runtime;
+/// The ports of one run, and what only the command can give it.
+struct EncryptionRun {
+  Ports& ports;
+  Dial real_http;  ///< the API servers as they are, also in a dry run
   SecretStore store;
-  const Tell& tell;
   /// Runs what stops this node's API server while no other control plane's is stopped.
-  std::function<void(const std::function<void()>&)> in_turn = [](const auto& work) { work(); };
+  std::function<void(const std::function<void()>&)> with_cluster_lock = [](const auto& work) {
+    work();
+  };
 };
 
 /// What a run came to.
@@ -54,7 +51,7 @@ struct EncryptionOutcome {
 /// Does all that can be done safely from this node now, and says who is next. A change that is
 /// under way is gone on with, wherever and however it was cut off. Throws Error (exit usage) while
 /// another kind of change is under way, Error when an API server cannot be asked.
-EncryptionOutcome change_encryption(const EncryptionPlan& plan, const EncryptionHands& hands);
+EncryptionOutcome change_encryption(const EncryptionPlan& plan, const EncryptionRun& run);
 
 /// The providers of this node's API server; empty: it has no such configuration. Throws Error when
 /// its flags name a file that is not kcluster's.
@@ -63,7 +60,7 @@ EncryptionProviders present_encryption(const Files& files);
 /// Gives this node's API server the round's file, with the flags that name it, and waits until it
 /// uses it; a round without providers takes flags, file and folder away.
 void install_encryption(const EncryptionRound& round, const EncryptionPlan& plan,
-                        const EncryptionHands& hands);
+                        const EncryptionRun& run);
 
 /// Has the API server write every Secret that etcd has in another form, until etcd has none, and
 /// says how many. Throws Error when some remain.

@@ -9,7 +9,7 @@
 #include "phases/encryption/keys.h"
 #include "phases/etcd/identity.h"
 #include "phases/rest.h"
-#include "phases/wait_doctor.h"
+#include "phases/restart.h"
 #include "status/health_probes.h"
 #include "workflow/transact.h"
 
@@ -33,10 +33,10 @@ void take_file_away(Files& files) {
     files.remove(paths::encryption);
 }
 
-void put_manifest(const std::string& pod, const EncryptionPlan& plan,
-                  const EncryptionHands& hands) {
-  const auto put = [&] { hands.files.write(manifest_path(kApiServer), pod, {0600}); };
-  exchange(plan.aside, put, hands.runtime, hands.files, hands.system, hands.tell);
+void put_manifest(const std::string& pod, const EncryptionPlan& plan, const EncryptionRun& run) {
+  const auto put = [&] { run.ports.files.write(manifest_path(kApiServer), pod, {0600}); };
+  const auto runtime = [&] { return run.ports.cri(plan.aside.cri_socket); };
+  exchange(plan.aside, put, runtime, run.ports.files, run.ports.system, run.ports.tell);
 }
 
 using Reason = std::optional<std::string>;
@@ -50,37 +50,31 @@ Reason ask(const std::string& digest, const Http& server) {
 }
 
 /// Until the API server itself says that it uses this very file.
-void await_use(const std::string& digest, const EncryptionPlan& plan,
-               const EncryptionHands& hands) {
-  const auto server = hands.look(local_endpoint(plan.api, plan.api.admin_conf, hands.files));
-  const auto cri = hands.runtime();
-  const WaitEyes eyes{hands.files, hands.system, hands.clock, *cri, hands.dial};
+void await_use(const std::string& digest, const EncryptionPlan& plan, const EncryptionRun& run) {
+  const auto server = run.real_http(local_endpoint(plan.api, plan.api.admin_conf, run.ports.files));
   Time next{};
   Reason last;
   const auto missing = [&] {
-    if (hands.clock.now() < next) return last;
+    if (run.ports.clock.now() < next) return last;
     last = ask(digest, *server);
-    next = hands.clock.now() + kLookAgain;
+    next = run.ports.clock.now() + kLookAgain;
     return last;
   };
-  await_explained("the API server to use its new encryption configuration", plan.limit, missing,
-                  kApiServer, eyes);
+  await_restart({kApiServer, plan.limit, false, "to use its new encryption configuration"}, missing,
+                read_only(run.ports, plan.aside.cri_socket));
 }
 
 /// The API server has to show the same cluster; else it is as before at once.
 void prove_same_etcd(const std::string& before, const EncryptionPlan& plan,
-                     const EncryptionHands& hands) {
-  if (!hands.files.look(etcd_notes::encryption)) return;
+                     const EncryptionRun& run) {
+  if (!run.ports.files.look(etcd_notes::encryption)) return;
   const auto prove = [&] {
-    await_etcd_identity(etcd_notes::encryption, *hands.store.etcd, hands.files, hands.clock);
+    await_etcd_identity(etcd_notes::encryption, *run.store.etcd, run.ports.files, run.ports.clock);
   };
-  transact(
-      prove, [] {},
-      [&] {
-        if (hands.files.read(manifest_path(kApiServer)) != before)
-          put_manifest(before, plan, hands);
-      });
-  hands.files.remove(etcd_notes::encryption);
+  transact(prove, [&] {
+    if (run.ports.files.read(manifest_path(kApiServer)) != before) put_manifest(before, plan, run);
+  });
+  run.ports.files.remove(etcd_notes::encryption);
 }
 
 }  // namespace
@@ -105,24 +99,24 @@ void make_encryption_file(const std::string& kind, Files& files, Time now) {
 }
 
 void install_encryption(const EncryptionRound& round, const EncryptionPlan& plan,
-                        const EncryptionHands& hands) {
+                        const EncryptionRun& run) {
   const bool none = round.providers.empty();
-  if (!none) write_encryption_file(round.providers, hands.files);
-  const auto before = pod_here(hands.files);
+  if (!none) write_encryption_file(round.providers, run.ports.files);
+  const auto before = pod_here(run.ports.files);
   const auto pod = none ? plain_pod(before) : encrypting_pod(before);
-  const auto text = hands.files.read(manifest_path(kApiServer)).value_or("");
+  const auto text = run.ports.files.read(manifest_path(kApiServer)).value_or("");
   const auto use = [&] {
     if (pod != before && !plan.rehearsal)
-      note_etcd_identity(etcd_notes::encryption, *hands.store.etcd, hands.files);
-    if (pod != before) put_manifest(write_yaml(pod), plan, hands);
+      note_etcd_identity(etcd_notes::encryption, *run.store.etcd, run.ports.files);
+    if (pod != before) put_manifest(write_yaml(pod), plan, run);
     if (plan.rehearsal) return;
-    const auto file = hands.files.read(paths::encryption_config).value_or("");
-    await_use(none ? "" : encryption_digest(file), plan, hands);
-    prove_same_etcd(text, plan, hands);
+    const auto file = run.ports.files.read(paths::encryption_config).value_or("");
+    await_use(none ? "" : encryption_digest(file), plan, run);
+    prove_same_etcd(text, plan, run);
   };
-  pod == before ? use() : hands.in_turn(use);
+  pod == before ? use() : run.with_cluster_lock(use);
   if (plan.rehearsal) return;
-  if (none) take_file_away(hands.files);
+  if (none) take_file_away(run.ports.files);
 }
 
 }  // namespace kcluster

@@ -22,7 +22,7 @@ constexpr Millis kStart = std::chrono::minutes(5);
 constexpr std::size_t kLongestLog = 600;
 
 void make_data(const DrillPlan& plan, const FileBytes& snapshot, const DrillRoom& room,
-               const DrillPorts& ports, const Advance& pace, DrillSeen& seen) {
+               const Ports& ports, const Advance& pace, DrillSeen& seen) {
   RestorePlan wish;
   wish.snapshot = plan.name;
   wish.digest = plan.digest;
@@ -71,8 +71,7 @@ Error died(const Outcome& outcome, const DrillRoom& room, const Files& files) {
                "version with --etcd-binary");
 }
 
-void await_etcd(Program& program, const Etcd& etcd, const DrillRoom& room,
-                const DrillPorts& ports) {
+void await_etcd(Program& program, const Etcd& etcd, const DrillRoom& room, const Ports& ports) {
   ports.clock.await("etcd on the restored data", kStart, [&]() -> std::optional<std::string> {
     if (const auto outcome = program.ended()) throw died(*outcome, room, ports.files);
     const auto status = etcd.status(room.client_url());
@@ -137,7 +136,7 @@ void judge_drill(DrillSeen& seen) {
   if (ours.auth) seen.warnings.push_back("etcd's authentication was disabled for the drill");
 }
 
-DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const DrillPorts& ports,
+DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& ports,
                 const Advance& pace) {
   DrillRoom room(plan.work_folder, ports.files, ports.system);
   room.need_space(snapshot.size());

@@ -11,6 +11,7 @@
 #include "host/clock.h"
 #include "host/files.h"
 #include "host/system.h"
+#include "ports/ports.h"
 #include "snapshot/resources.h"
 #include "snapshot/verify.h"
 
@@ -39,21 +40,12 @@ struct DrillSeen {
   std::vector<std::string> warnings;
 };
 
-struct DrillPorts {
-  Files& files;
-  System& system;
-  const Clock& clock;
-  const std::function<std::shared_ptr<Cri>(const std::string& socket)>& cri;
-  const OpenEtcd& etcd;
-  const Tell& tell;
-};
-
 /// Restores the snapshot into a scratch folder and starts an etcd on it that speaks over a socket
 /// in that folder alone, without privileges, then compares. Nothing of it is left, whatever
 /// happens: what a killed one left goes first. Throws Error for a damaged snapshot, for one of a
 /// newer etcd, for an etcd that does not start, and while another drill is under way in that
 /// folder.
-DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const DrillPorts& ports,
+DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& ports,
                 const Advance& pace);
 
 /// Fills `faults` and `warnings` from what was seen.

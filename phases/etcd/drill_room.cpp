@@ -56,7 +56,7 @@ std::optional<Running> running_etcd(const Cri& cri) {
   return std::nullopt;
 }
 
-Running find_running(const DrillPlan& plan, const DrillPorts& ports) {
+Running find_running(const DrillPlan& plan, const Ports& ports) {
   std::string why;
   for (const auto& socket : plan.cri_sockets) {
     const auto found = attempt([&] { return running_etcd(*ports.cri(socket)); });
@@ -114,7 +114,7 @@ void DrillRoom::need_space(std::uint64_t size) const {
                 "free some disk space there, or choose another directory with --work-dir");
 }
 
-FoundEtcd find_etcd(const DrillPlan& plan, const DrillRoom& room, const DrillPorts& ports) {
+FoundEtcd find_etcd(const DrillPlan& plan, const DrillRoom& room, const Ports& ports) {
   if (!plan.binary.empty())
     return {plan.binary, version_of(plan.binary, ports.system), plan.binary};
   const auto running = find_running(plan, ports);

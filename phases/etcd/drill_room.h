@@ -39,6 +39,6 @@ struct FoundEtcd {
 
 /// The one that the plan names, else a copy of the program that this node's etcd runs: a pod of its
 /// own would be killed by the kubelet, which ends every pod that it does not know.
-FoundEtcd find_etcd(const DrillPlan& plan, const DrillRoom& room, const DrillPorts& ports);
+FoundEtcd find_etcd(const DrillPlan& plan, const DrillRoom& room, const Ports& ports);
 
 }  // namespace kcluster

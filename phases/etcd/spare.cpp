@@ -1,14 +1,16 @@
 #include "phases/etcd/spare.h"
+#include "base/attempt.h"
 
 namespace kcluster {
 
-void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink) {
+void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink, QuorumLoss loss) {
   const auto quorum = health.quorum();
   if (quorum.voters() == 1) return;
   const auto own = etcd.status(etcd.endpoints().front());
   if (const auto against = quorum.against_stopping(own.member_id)) {
-    if (!quorum.is_pair())
-      throw Error(*against, "start the other members first: kcluster etcd members");
+    if (loss == QuorumLoss::refused && !quorum.is_pair())
+      throw Error("this node's etcd cannot restart now: " + *against,
+                  "start the other members first: kcluster etcd members");
     tell(sink,
          {Event::Kind::warning, "etcd", *against + ": the API does not respond during this time"});
   }
@@ -17,7 +19,9 @@ void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink) {
     if (each.member.id == own.member_id || each.member.learner ||
         !quorum_fault(each, health.alarms_fault).empty())
       continue;
-    etcd.move_leader(each.member.id);
+    // Without it the others elect a leader, which only takes a moment longer.
+    if (const auto moved = attempt([&] { return etcd.move_leader(each.member.id), true; }); !moved)
+      return tell(sink, {Event::Kind::warning, "etcd", "leadership was not moved: " + moved.why});
     return tell(sink, {Event::Kind::did, "etcd", "moved leadership to another member"});
   }
 }

@@ -2,11 +2,14 @@
 #include "base/event.h"
 #include "etcd/etcd.h"
 #include "etcd/health.h"
+#include "phases/etcd/members.h"
 
 namespace kcluster {
 
 /// Before the member at etcd's first endpoint stops: throws Error unless the others keep their
 /// quorum (one of two always pauses etcd, which is told), and moves the leadership away from it.
-void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& tell);
+/// With QuorumLoss::allowed it only warns.
+void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& tell,
+                  QuorumLoss loss = QuorumLoss::refused);
 
 }  // namespace kcluster

@@ -7,7 +7,7 @@
 #include "cri/cri.h"
 #include "cri/image_store.h"
 #include "plan/preflight.h"
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 

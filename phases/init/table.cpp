@@ -35,17 +35,14 @@ Client admin(const InitPlan& plan, Ports& ports) {
 }
 
 void wait(const InitPlan& plan, Ports& ports) {
-  const auto cri = ports.cri(plan.cri_socket);
-  const WaitEyes eyes{ports.files, ports.system, ports.clock, *cri, ports.http};
-  wait_kubelet(plan.wait, eyes);
+  wait_kubelet(plan.wait, read_only(ports, plan.cri_socket));
   refuse_overridden_name(ports.files);
-  wait_components(plan.wait, strongest_endpoint(plan.api, ports.files), eyes);
+  wait_components(plan.wait, strongest_endpoint(plan.api, ports.files),
+                  read_only(ports, plan.cri_socket));
 }
 
 void wait_for_leaders(const InitPlan& plan, Ports& ports) {
-  const auto cri = ports.cri(plan.cri_socket);
-  wait_leaders(plan.wait, admin(plan, ports),
-               {ports.files, ports.system, ports.clock, *cri, ports.http});
+  wait_leaders(plan.wait, admin(plan, ports), read_only(ports, plan.cri_socket));
 }
 
 bool etcd_is_local(const InitPlan& plan) { return plan.etcd.local; }
@@ -146,7 +143,7 @@ constexpr Row kAddons[] = {
 };
 
 void check_and_pull(const InitPlan& plan, Ports& ports) {
-  preflight(plan.preflight, init_checks(), look(ports), ports.tell);
+  preflight(plan.preflight, init_checks(), read_only(ports), ports.tell);
   provide_images(plan.pull, plan.cri_socket, ports);
 }
 
@@ -163,7 +160,10 @@ void approve_serving_certificates(const InitPlan& plan, Ports& ports) {
 }
 
 constexpr Row kInit[] = {
-    {"preflight", "run preflight checks and pull images", check_and_pull},
+    {.name = "preflight",
+     .summary = "run preflight checks and pull images",
+     .run = check_and_pull,
+     .read_only = true},
     {.name = "virtual-ip",
      .summary = "start keepalived with the virtual IP",
      .run = [](auto& p, auto& w) { start_virtual_ip(p.virtual_ip, p.wait.advertise_address, w); },

@@ -5,13 +5,13 @@
 #include "base/yaml.h"
 #include "host/rfc3339.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "manifest/static_pod.h"
 #include "phases/wait_doctor.h"
 
 namespace kcluster {
 namespace {
 
-constexpr const char* kLeaders[] = {"kube-controller-manager", "kube-scheduler"};
 // a Lease is renewed every 2 s, and given up after 10 s in which that did not work
 constexpr Seconds kFirstTerm{2}, kAfterLoss{10};
 
@@ -50,12 +50,12 @@ std::optional<std::string> not_leading(const std::string& name, const std::strin
 
 }  // namespace
 
-void wait_leaders(const WaitPlan& plan, const Client& api, const WaitEyes& eyes) {
-  for (const std::string name : kLeaders)
-    if (const auto path = lease_of(name, eyes.files); !path.empty())
+void wait_leaders(const WaitPlan& plan, const Client& api, const ReadPorts& ports) {
+  for (const std::string name : kElectedComponents)
+    if (const auto path = lease_of(name, ports.files); !path.empty())
       await_explained(
           name + " to lead", plan.components_limit, [&] { return not_leading(name, path, api); },
-          name, eyes);
+          name, ports);
 }
 
 }  // namespace kcluster

@@ -122,9 +122,9 @@ EtcdMember now(const EtcdJoinPlan& plan, const Etcd& etcd) {
 
 /// Until the kubelet has started it; at the limit the runtime and the kubelet say why it has not.
 /// No Doctor looks on meanwhile: the API server beside it exits until this etcd answers.
-void await_start(const EtcdJoinPlan& plan, const Etcd& etcd, const WaitEyes& eyes) {
+void await_start(const EtcdJoinPlan& plan, const Etcd& etcd, const ReadPorts& ports) {
   const auto outcome = attempt([&] {
-    eyes.clock.await("this node's etcd to start", limit_of(plan), [&]() -> Reason {
+    ports.clock.await("this node's etcd to start", limit_of(plan), [&]() -> Reason {
       bool is_up = false;
       const auto unread = not_yet([&] { is_up = started(now(plan, etcd)); });
       if (unread || is_up) return unread;
@@ -132,7 +132,7 @@ void await_start(const EtcdJoinPlan& plan, const Etcd& etcd, const WaitEyes& eye
     });
     return true;
   });
-  if (!outcome) throw Doctor(eyes).explain(outcome.why, {"etcd"});
+  if (!outcome) throw Doctor(ports).explain(outcome.why, {"etcd"});
 }
 
 }  // namespace
@@ -146,9 +146,9 @@ void etcd_join(const EtcdJoinPlan& plan, Etcd& etcd, Files& files, const Clock& 
   etcd_pod(plan_etcd(plan.config, plan.around, peers(plan, members)), files, PodWriter::join);
 }
 
-void etcd_promote(const EtcdJoinPlan& plan, Etcd& etcd, const WaitEyes& eyes) {
-  if (!started(own_in(listed(plan, etcd, eyes.clock), plan))) await_start(plan, etcd, eyes);
-  eyes.clock.await("this node's etcd to be in sync", limit_of(plan), [&]() -> Reason {
+void etcd_promote(const EtcdJoinPlan& plan, Etcd& etcd, const ReadPorts& ports) {
+  if (!started(own_in(listed(plan, etcd, ports.clock), plan))) await_start(plan, etcd, ports);
+  ports.clock.await("this node's etcd to be in sync", limit_of(plan), [&]() -> Reason {
     return not_yet([&] {
       const auto own = now(plan, etcd);
       if (own.learner) etcd.promote(own.id);

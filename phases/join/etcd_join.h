@@ -36,6 +36,6 @@ void etcd_join(const EtcdJoinPlan& plan, Etcd& etcd, Files& files, const Clock& 
 
 /// etcd-promote: waits until this node's member is in sync and makes it a voter. One that votes
 /// already is left alone. Where its etcd does not start, throws Error as wait_components does.
-void etcd_promote(const EtcdJoinPlan& plan, Etcd& etcd, const WaitEyes& eyes);
+void etcd_promote(const EtcdJoinPlan& plan, Etcd& etcd, const ReadPorts& ports);
 
 }  // namespace kcluster

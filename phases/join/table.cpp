@@ -66,26 +66,22 @@ bool is_control_plane(const JoinPlan& plan) { return plan.role == NodeRole::cont
 bool etcd_is_local(const JoinPlan& plan) { return is_control_plane(plan) && plan.etcd.local; }
 
 void wait_bootstrap(const JoinPlan& plan, Ports& ports) {
-  const auto cri = ports.cri(plan.cri_socket);
-  wait_kubelet(plan.wait, {ports.files, ports.system, ports.clock, *cri, ports.http});
+  wait_kubelet(plan.wait, read_only(ports, plan.cri_socket));
   refuse_overridden_name(ports.files);
   wait_node(plan.node_wait, kubelet_client(plan, ports), ports.clock);
 }
 
 void promote_etcd(const JoinPlan& plan, Ports& ports) {
-  const auto cri = ports.cri(plan.cri_socket);
-  etcd_promote(plan.etcd, *etcd_of(plan, ports),
-               {ports.files, ports.system, ports.clock, *cri, ports.http});
+  etcd_promote(plan.etcd, *etcd_of(plan, ports), read_only(ports, plan.cri_socket));
 }
 
 void wait_control_plane(const JoinPlan& plan, Ports& ports) {
-  const auto cri = ports.cri(plan.cri_socket);
   wait_components(plan.wait, local_endpoint(plan.api, plan.api.admin_conf, ports.files),
-                  {ports.files, ports.system, ports.clock, *cri, ports.http});
+                  read_only(ports, plan.cri_socket));
 }
 
 void check_cluster(const JoinPlan& plan, Ports& ports) {
-  preflight(plan.cluster_checks, joined_checks(plan.role), look(ports), ports.tell);
+  preflight(plan.cluster_checks, joined_checks(plan.role), read_only(ports), ports.tell);
   provide_images(plan.pull, plan.cri_socket, ports);
 }
 
@@ -101,7 +97,7 @@ void check_members(const JoinPlan& plan, Ports& ports) {
     await_quorum(plan.etcd, *etcd, ports.clock);
     return check_etcd(plan.etcd, *etcd, ports.http);
   }
-  preflight(plan.etcd_checks, external_etcd_checks(), look(ports), ports.tell);
+  preflight(plan.etcd_checks, external_etcd_checks(), read_only(ports), ports.tell);
 }
 
 void announce_etcd(const JoinPlan& plan, Ports& ports) {
@@ -117,7 +113,7 @@ void pod_network(const JoinPlan& plan, Ports& ports) {
 
 constexpr Row kPreflight[] = {
     {"node", "run preflight checks that need no cluster",
-     [](auto& p, auto& w) { preflight(p.node_checks, join_checks(), look(w), w.tell); }},
+     [](auto& p, auto& w) { preflight(p.node_checks, join_checks(), read_only(w), w.tell); }},
     {"cluster", "run preflight checks against the cluster and pull images", check_cluster},
 };
 
@@ -173,7 +169,10 @@ constexpr Row kControlPlaneJoin[] = {
 // A control plane writes everything before its kubelet first starts, etcd's pod among it: kubeadm
 // starts the kubelet first and lets it find the rest.
 constexpr Row kJoin[] = {
-    {"preflight", "run preflight checks and pull images", nullptr, kPreflight},
+    {.name = "preflight",
+     .summary = "run preflight checks and pull images",
+     .rows = kPreflight,
+     .read_only = true},
     {"control-plane-prepare", "prepare this node as a control plane", nullptr, kPrepare, nullptr,
      is_control_plane},
     {"check-etcd",

@@ -1,6 +1,6 @@
 #pragma once
 #include "plan/network_manifest.h"
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 

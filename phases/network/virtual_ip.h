@@ -5,7 +5,7 @@
 
 #include "host/system.h"
 #include "kube/client.h"
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 /// An address that the control planes share by VRRP, through a keepalived of kcluster's own.
 /// ConfigMap kube-system/kcluster-virtual-ip names it; each control plane says in an annotation of

@@ -9,6 +9,7 @@
 #include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
 #include "kube/renamed_host.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
@@ -40,8 +41,8 @@ void move_control_plane(const std::string& from, const std::string& to, Files& f
       change_sans({path(row.certificate), path(row.key), path(row.ca)}, {to}, {from}, files, now);
   }
   const auto moved = [&](const std::string& text) { return replace_address(text, from, to); };
-  for (const auto* component : kStaticPods) edit_file(files, manifest_path(component), moved);
-  for (const auto* path : kKubeconfigs) edit_file(files, path, moved);
+  for (const auto* component : kControlPlanePods) edit_file(files, manifest_path(component), moved);
+  for (const auto* path : kControlPlaneKubeconfigs) edit_file(files, path, moved);
   edit_file(files, paths::kubelet_config, moved);
 }
 

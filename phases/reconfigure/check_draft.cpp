@@ -6,6 +6,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "diagnosis/mask.h"
+#include "kubernetes/control_plane.h"
 #include "manifest/pod_items.h"
 #include "phases/reconfigure/configure.h"
 #include "phases/reconfigure/draft.h"
@@ -65,7 +66,7 @@ void check_volume(const PodItem& volume, const Files& node) {
 }  // namespace
 
 void check_draft(const Files& draft, const Files& node, const RunComponent& run, const Tell& sink) {
-  for (const std::string component : kStaticPods) {
+  for (const std::string component : kControlPlanePods) {
     const auto before = read_pod(node, component), after = read_pod(draft, component);
     if (before == after) continue;
     const auto running = pod_items(before, component);

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/yaml.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/merge_pod.h"
 #include "manifest/pod_form.h"
@@ -109,7 +110,7 @@ Json applied_kubelet_settings(Config config, const Surroundings& around, const J
 
 PodsHere pods_here(const Config& config, const Surroundings& around, const Files& files) {
   Manifests manifests;
-  for (const auto* component : kStaticPods)
+  for (const auto* component : kControlPlanePods)
     if (const auto text = files.read(manifest_path(component))) manifests[component] = *text;
   return plan_pods_here(manifests, config, around, false);
 }

@@ -7,6 +7,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "kubernetes/control_plane.h"
 #include "manifest/pod_form.h"
 #include "manifest/static_pod.h"
 #include "phases/certs/authority.h"
@@ -48,7 +49,7 @@ void take_draft(const MemoryFiles& draft, const Files& node, NodeChange& change)
     if (edit.before != edit.after && !change.writes(edit.path))
       change.files.push_back(std::move(edit));
   }
-  for (const std::string component : kStaticPods) {
+  for (const std::string component : kControlPlanePods) {
     const auto pod = read_pod(draft, component);
     if (pod.is_null()) continue;
     if (change.writes(manifest_path(component)) ||

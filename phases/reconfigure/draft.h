@@ -12,13 +12,6 @@
 /// A NodeChange is drafted by editing MemoryFiles that lie over the node's files.
 namespace kcluster {
 
-/// etcd first.
-inline constexpr const char* kStaticPods[] = {"etcd", "kube-apiserver", "kube-controller-manager",
-                                              "kube-scheduler"};
-inline constexpr const char* kKubeconfigs[] = {paths::admin_conf, paths::super_admin_conf,
-                                               paths::controller_manager_conf,
-                                               paths::scheduler_conf, paths::kubelet_conf};
-
 FileState file_state(const Files& files, const std::string& path);
 
 /// Adds to the change every file in which the draft differs from the node, the static pods that

@@ -2,14 +2,12 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
-#include "phases/upgrade/notes.h"
 
 namespace kcluster {
 namespace {
 
 constexpr int kVersion = 1;
 Path journal_path() { return kChangeFolder / "change.json"; }
-Path superseded_path() { return Path(paths::upgrade) / "superseded.json"; }
 
 }  // namespace
 
@@ -51,21 +49,6 @@ void refuse_open_change(const Files& files) {
                 "to finish it: kcluster reconfigure rollback", Exit::usage);
   throw Error("`" + command + "` was interrupted on this node",
               "run it again, or undo it: kcluster reconfigure rollback", Exit::usage);
-}
-
-void supersede_upgrade(const std::string& command, Files& files) {
-  if (const auto upgrade = read_upgrade(files))
-    files.write(superseded_path(), Json{{"id", upgrade->spec.id}, {"by", command}}.dump() + "\n",
-                {0600});
-}
-
-void refuse_superseded(const std::string& upgrade_id, const Files& files) {
-  const auto note = Json::parse(files.read(superseded_path()).value_or(""), nullptr, false);
-  if (string_in(note, "/id") == upgrade_id)
-    throw Error(
-        "`" + string_in(note, "/by") +
-            "` has run since the upgrade, so the certificates saved before it no longer work",
-        "stay on this version; `kcluster doctor` helps with what is wrong", Exit::usage);
 }
 
 }  // namespace kcluster

@@ -19,6 +19,7 @@ struct ChangeJournal {
   std::string state() const;
 };
 
+inline constexpr std::string_view kChangeJournal = "change";  ///< in phases/journals.h
 inline const Path kChangeFolder = Path(paths::state) / "reconfigure";
 
 /// Throws Error for a journal that cannot be read.
@@ -28,9 +29,5 @@ void forget_change(Files& files);
 
 /// Throws Error (exit usage) while a change or its rollback is unfinished.
 void refuse_open_change(const Files& files);
-
-/// An upgrade's rollback would bring back the old address or CA: these two rule it out.
-void supersede_upgrade(const std::string& command, Files& files);
-void refuse_superseded(const std::string& upgrade_id, const Files& files);
 
 }  // namespace kcluster

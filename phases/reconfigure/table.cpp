@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <set>
-
 #include "base/attempt.h"
 #include "base/text.h"
 #include "etcd/health.h"
@@ -11,11 +9,10 @@
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_access.h"
 #include "kube/pod_command.h"
-#include "kubernetes/names.h"
+#include "kubernetes/control_plane.h"
 #include "manifest/static_pod.h"
 #include "phases/certs/authority.h"
 #include "phases/etcd/identity.h"
-#include "phases/etcd/spare.h"
 #include "phases/images/bundle.h"
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/cluster.h"
@@ -23,6 +20,7 @@
 #include "phases/reconfigure/full_etcd.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/rest.h"
+#include "phases/restart.h"
 #include "phases/wait_control_plane.h"
 #include "phases/wait_doctor.h"
 #include "plan/cluster.h"
@@ -114,24 +112,15 @@ void announce_peer_urls(const NodeChange& change, Etcd& etcd, const Ports& ports
   });
 }
 
-/// A component that fails three times is not waited for any longer: the API may be down meanwhile.
 void await_component(const std::string& component, const NodeChange& change, const Missing& missing,
-                     const WaitEyes& eyes) {
+                     const Ports& ports) {
   const bool can_roll_back =
       change.restarts_pod(component) && !change.undoing && !change.forward_only;
-  std::set<std::string> failures;
-  const auto check = [&] {
-    for (const auto& each : can_roll_back ? eyes.cri.containers() : std::vector<Container>{})
-      if (each.name == component && each.pod_namespace == names::kube_system &&
-          each.state == Container::State::exited)
-        failures.insert(each.id);
-    if (failures.size() >= 3) throw Error("it keeps exiting");
-    return missing();
-  };
-  await_explained(component + " to become healthy", change.limit, check, component, eyes);
+  await_restart({component, change.limit, can_roll_back}, missing,
+                read_only(ports, change.restarts.cri_socket));
 }
 
-void await_etcd(const NodeChange& change, const Ports& ports, const WaitEyes& eyes) {
+void await_etcd(const NodeChange& change, const Ports& ports) {
   const auto etcd = open_etcd(ports);
   if (has_member(ports.files)) {
     const auto leaderless = [&] { return no_leader_yet(*etcd, etcd->endpoints().front()); };
@@ -139,7 +128,7 @@ void await_etcd(const NodeChange& change, const Ports& ports, const WaitEyes& ey
       ports.clock.await("most control planes to have the new etcd CA", limit_of(change),
                         leaderless);
     else
-      await_component("etcd", change, leaderless, eyes);
+      await_component("etcd", change, leaderless, ports);
     disarm_after_new_quota(change, *etcd, ports.tell);
     if (!change.address_after.empty()) announce_peer_urls(change, *etcd, ports);
   }
@@ -152,33 +141,31 @@ Reason unanswered(const Endpoint& peer, const std::string& path, const Ports& po
   return answer->ok() ? Reason() : fmt::format("{} returns {}", path, answer->status);
 }
 
-void await_kubelet(const NodeChange& change, const Ports& ports, const WaitEyes& eyes) {
+void await_kubelet(const NodeChange& change, const Ports& ports) {
   const auto missing = [&]() -> Reason {
     const auto since = ports.system.running_since(kKubelet);
     if (!since || ports.clock.now() - *since < kKubeletStable) return "it is starting";
     return unanswered(kubelet_access(ports.files).endpoint, "/api/v1/nodes/" + change.node, ports);
   };
-  await_explained("the kubelet to reach the cluster", change.limit, missing, "kubelet", eyes);
+  await_explained("the kubelet to reach the cluster", change.limit, missing, "kubelet",
+                  read_only(ports, change.restarts.cri_socket));
 }
 
 void await_health(const NodeChange& change, Ports& ports) {
-  const auto cri = ports.cri(change.restarts.cri_socket);
-  const WaitEyes eyes{ports.files, ports.system, ports.clock, *cri, ports.http};
-  const WaitPlan limits{.kubelet_limit = change.limit};
-  wait_kubelet(limits, eyes);
-  if (!change.restarts.pods.empty()) await_etcd(change, ports, eyes);
+  const auto view = read_only(ports, change.restarts.cri_socket);
+  wait_kubelet({.kubelet_limit = change.limit}, view);
+  if (!change.restarts.pods.empty()) await_etcd(change, ports);
   if (change.control_plane) {
     auto server = own_endpoint(ports.files);
     const auto certificate = flag_of(kServer, "tls-cert-file", ports.files);
     if (change.writes(certificate))  // trust that one alone, to see that it is served
       server.authorities = read_certificates(ports.files, certificate)->front().pem();
-    for (const auto* component : {kServer, "kube-controller-manager", "kube-scheduler"}) {
-      const auto probe = component_probe(component, limits, server, ports.files);
-      const auto missing = [&] { return unanswered(probe.endpoint, probe.path, ports); };
-      await_component(component, change, missing, eyes);
+    for (const auto* component : kKubernetesComponents) {
+      const auto missing = [&] { return failed_probe(component, server, view); };
+      await_component(component, change, missing, ports);
     }
   }
-  if (change.kubelet) await_kubelet(change, ports, eyes);
+  if (change.kubelet) await_kubelet(change, ports);
 }
 
 void update_cluster(const NodeChange& change, Ports& ports) {
@@ -194,27 +181,41 @@ void update_cluster(const NodeChange& change, Ports& ports) {
 
 bool touches_node(const NodeChange& change) { return !change.files.empty() || change.kubelet; }
 
+/// What did not work before a change will not be healthy after its rollback: only the files go
+/// back.
+bool only_files(const NodeChange& change) { return change.undoing && change.forward_only; }
+
+/// A change that repairs a node cannot expect the API to grant a lock.
+bool restarts_in_order(const NodeChange& change) {
+  return !change.restarts.pods.empty() && !change.forward_only;
+}
+
 constexpr Phase<NodeChange> kChange[] = {
     {.name = "images",
      .summary = "pull new images",
      .run = [](auto& p, auto& w) { provide_images({p.images}, p.restarts.cri_socket, w); },
-     .wanted = [](auto& p) { return !p.images.empty(); }},
+     .wanted = [](auto& p) { return !p.images.empty() && !only_files(p); },
+     .read_only = true},
     {.name = "etcd",
      .summary = "check that etcd keeps its quorum",
      .run = check_etcd,
-     .wanted = [](auto& p) { return !p.restarts.pods.empty(); }},
+     .wanted = [](auto& p) { return !p.restarts.pods.empty() && !only_files(p); },
+     .read_only = true,
+     .needs_cluster_lock = restarts_in_order},
     {.name = "swap",
      .summary = "write the files and restart what reads them",
      .run = swap_files,
-     .wanted = touches_node},
+     .wanted = touches_node,
+     .needs_cluster_lock = restarts_in_order},
     {.name = "health",
      .summary = "wait until this node is healthy",
      .run = await_health,
-     .wanted = touches_node},
+     .wanted = [](auto& p) { return touches_node(p) && !only_files(p); },
+     .needs_cluster_lock = restarts_in_order},
     {.name = "cluster",
      .summary = "update the cluster's objects",
      .run = update_cluster,
-     .wanted = [](auto& p) { return !p.objects.empty() || p.proxy; }},
+     .wanted = [](auto& p) { return (!p.objects.empty() || p.proxy) && !only_files(p); }},
 };
 
 }  // namespace

@@ -4,8 +4,8 @@
 #include "kube/client.h"
 #include "kubernetes/paths.h"
 #include "plan/reconfigure/change.h"
+#include "ports/ports.h"
 #include "workflow/phase.h"
-#include "workflow/ports.h"
 
 namespace kcluster {
 

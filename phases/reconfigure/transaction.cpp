@@ -6,34 +6,31 @@
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/table.h"
 #include "phases/rest.h"
-#include "workflow/steps.h"
-#include "workflow/transact.h"
 
 namespace kcluster {
 namespace {
 
-bool only_checks(const Step& step) { return step.name == "images" || step.name == "etcd"; }
+// This node's API server may be what is broken, so a repair does not wait long for the cluster
+// lock.
+constexpr Seconds kRepairApiTimeout{2};
 
-void run_phases(ChangeJournal& journal, Ports& ports, const ChangeHooks& hooks) {
-  recover(ports.files, ports.system);
-  auto steps = due_steps(change_table(), journal.change, ports, {});
-  if (!journal.phase.empty())
-    steps.erase(steps.begin(), std::ranges::find(steps, journal.phase, &Step::name));
-  // what did not work before the change will not be healthy after its rollback
-  const bool hopeless = journal.change.undoing && journal.change.forward_only;
-  for (const auto& step : steps) {
-    if (!step.wanted || (hopeless && step.name != "swap")) continue;
-    if (step.name == "etcd" || (step.name == "swap" && !journal.phase.empty())) hooks.take_turn();
-    if (!only_checks(step)) {
-      journal.phase = step.name;
-      write_change(journal, ports.files);
-    }
-    run_steps({&step, 1}, ports.tell, hooks.stop());
-    if (step.name == "health") hooks.release_turn();
+/// Returns whether the node is as it was before.
+bool roll_back(const ChangeJournal& journal, Runner& runner) {
+  auto& ports = runner.ports();
+  const auto notify = [&](const char* text) {
+    tell(ports.tell, {Event::Kind::notice, journal.change.node, text});
+  };
+  if (journal.phase.empty() || journal.change.undoing) return false;
+  if (journal.change.forward_only) {
+    notify("not rolled back; run the same command again to continue");
+    return false;
   }
-  ports.files.remove(kChangeEtcdNote);
-  journal.finished = true;
-  write_change(journal, ports.files);
+  notify("rolling back");
+  const auto reverse = rollback_of(journal, ports.files);
+  write_change(reverse, ports.files);
+  run_change(reverse, runner);
+  notify("rolled back: it runs as before");
+  return true;
 }
 
 }  // namespace
@@ -50,19 +47,27 @@ ChangeJournal rollback_of(const ChangeJournal& journal, const Files& files) {
   return back;
 }
 
-void run_change(ChangeJournal journal, Ports& ports, const ChangeHooks& hooks) {
-  const auto roll_back = [&] {
-    if (journal.phase.empty() || journal.change.undoing) return;
-    if (journal.change.forward_only)
-      return tell(ports.tell, {Event::Kind::notice, journal.change.node,
-                               "not rolled back; run the same command again to continue"});
-    tell(ports.tell, {Event::Kind::notice, journal.change.node, "rolling back"});
-    auto back = rollback_of(journal, ports.files);
-    write_change(back, ports.files);
-    run_phases(back, ports, hooks);
-    tell(ports.tell, {Event::Kind::notice, journal.change.node, "rolled back: it runs as before"});
+void run_change(ChangeJournal journal, Runner& runner) {
+  auto& ports = runner.ports();
+  recover(ports.files, ports.system);
+  auto steps = due_steps(change_table(), journal.change, ports, {});
+  if (!journal.phase.empty())
+    steps.erase(steps.begin(), std::ranges::find(steps, journal.phase, &Step::name));
+  const auto record = [&](const std::string& phase) {
+    journal.phase = phase;
+    write_change(journal, ports.files);
   };
-  transact([&] { run_phases(journal, ports, hooks); }, hooks.rearm, roll_back);
+  const auto finish = [&] {
+    ports.files.remove(kChangeEtcdNote);
+    journal.finished = true;
+    write_change(journal, ports.files);
+  };
+  RunOptions options{.show_skipped = false};
+  if (journal.change.undoing || !journal.phase.empty()) options.api_timeout = kRepairApiTimeout;
+  runner.run_transaction(steps, {.record = record,
+                                 .commit = finish,
+                                 .roll_back = [&] { return roll_back(journal, runner); },
+                                 .options = options});
 }
 
 }  // namespace kcluster

@@ -12,7 +12,7 @@
 namespace kcluster {
 namespace {
 
-std::vector<Left> left_pods(const LeftPlan& plan, const Look& look) {
+std::vector<Left> left_pods(const LeftPlan& plan, const ReadPorts& look) {
   if (plan.cri_socket.empty()) return {};
   const auto pods = attempt([&] { return look.cri(plan.cri_socket)->pods(); });
   if (!pods)
@@ -25,14 +25,14 @@ std::vector<Left> left_pods(const LeftPlan& plan, const Look& look) {
   return found;
 }
 
-std::vector<Left> left_node(const LeftPlan& plan, const Look&) {
+std::vector<Left> left_node(const LeftPlan& plan, const ReadPorts&) {
   if (!plan.cluster_goes_on) return {};
   return {{"the cluster's Node object " + plan.node_name,
            "run on a control plane: kcluster node remove " + plan.node_name}};
 }
 
 // k/k cmd/kubeadm/app/util/users: made for rootless control planes
-std::vector<Left> left_users(const LeftPlan&, const Look& look) {
+std::vector<Left> left_users(const LeftPlan&, const ReadPorts& look) {
   const auto users = look.files.read("/etc/passwd").value_or("");
   std::vector<Left> found;
   for (const char* name : {"kubeadm-etcd", "kubeadm-kas", "kubeadm-kcm", "kubeadm-ks"})
@@ -42,7 +42,7 @@ std::vector<Left> left_users(const LeftPlan&, const Look& look) {
 }
 
 // Its members are nobody's node, and other control planes may live on them.
-std::vector<Left> left_etcd(const LeftPlan& plan, const Look&) {
+std::vector<Left> left_etcd(const LeftPlan& plan, const ReadPorts&) {
   if (plan.external_etcd.empty()) return {};
   return {{"the cluster's data in the external etcd at " + plan.external_etcd,
            "if no control plane uses it any more: etcdctl --endpoints " + plan.external_etcd +
@@ -95,7 +95,7 @@ Json to_json(const std::vector<Left>& all) {
 }
 
 /// In the table's order; each row in a thread of its own, as some run programs.
-std::vector<Left> find_all(const LeftPlan& plan, const Look& look) {
+std::vector<Left> find_all(const LeftPlan& plan, const ReadPorts& look) {
   std::vector<std::future<std::vector<Left>>> running;
   for (const auto& row : left_rows())
     running.push_back(std::async(std::launch::async, [&] { return row.find(plan, look); }));
@@ -109,7 +109,7 @@ std::vector<Left> find_all(const LeftPlan& plan, const Look& look) {
 
 std::span<const LeftRow> left_rows() { return kRows; }
 
-void clean_network(const LeftPlan& plan, const Look& look, Files& files, System& system,
+void clean_network(const LeftPlan& plan, const ReadPorts& look, Files& files, System& system,
                    const Tell& sink) {
   Clearing clearing(system.mounts(), files);
   for (const auto& left : find_all(plan, look)) {
@@ -126,7 +126,7 @@ void clean_network(const LeftPlan& plan, const Look& look, Files& files, System&
   }
 }
 
-void tell_left(const LeftPlan& plan, const Look& look, Report& report) {
+void tell_left(const LeftPlan& plan, const ReadPorts& look, Report& report) {
   auto all = find_all(plan, look);
   for (auto& left : all) left.ours = left.ours || (plan.clean_network && is_of_network(left));
   const bool ours = std::any_of(all.begin(), all.end(), [](const Left& left) { return left.ours; });

@@ -25,30 +25,30 @@ struct Left {
 /// A row of the table of what a reset leaves.
 struct LeftRow {
   std::string_view name;
-  std::vector<Left> (*find)(const LeftPlan&, const Look&);
+  std::vector<Left> (*find)(const LeftPlan&, const ReadPorts&);
 };
 std::span<const LeftRow> left_rows();
 
 /// Adds what is left to the report. Throws Error with everything as findings when something stays
 /// that should have gone.
-void tell_left(const LeftPlan& plan, const Look& look, Report& report);
+void tell_left(const LeftPlan& plan, const ReadPorts& look, Report& report);
 
 /// Removes what pod networks and kube-proxy left. What cannot be removed is a warning here, and an
 /// error in tell_left.
-void clean_network(const LeftPlan& plan, const Look& look, Files& files, System& system,
+void clean_network(const LeftPlan& plan, const ReadPorts& look, Files& files, System& system,
                    const Tell& tell);
 
 // left_files.cpp
-std::vector<Left> left_mounts(const LeftPlan& plan, const Look& look);
-std::vector<Left> left_files(const LeftPlan& plan, const Look& look);
-std::vector<Left> left_kubeconfigs(const LeftPlan& plan, const Look& look);
-std::vector<Left> left_network_state(const LeftPlan& plan, const Look& look);
+std::vector<Left> left_mounts(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_files(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_kubeconfigs(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_network_state(const LeftPlan& plan, const ReadPorts& look);
 // left_network.cpp
-std::vector<Left> left_rules(const LeftPlan& plan, const Look& look);
-std::vector<Left> left_rules_of_ipv6(const LeftPlan& plan, const Look& look);
-std::vector<Left> left_tables(const LeftPlan& plan, const Look& look);
-std::vector<Left> left_balancing(const LeftPlan& plan, const Look& look);
-std::vector<Left> left_routes(const LeftPlan& plan, const Look& look);
-std::vector<Left> left_links(const LeftPlan& plan, const Look& look);
+std::vector<Left> left_rules(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_rules_of_ipv6(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_tables(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_balancing(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_routes(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_links(const LeftPlan& plan, const ReadPorts& look);
 
 }  // namespace kcluster

@@ -77,7 +77,7 @@ std::string home_of(const std::string& user, const Files& files) {
 
 }  // namespace
 
-std::vector<Left> left_mounts(const LeftPlan& plan, const Look& look) {
+std::vector<Left> left_mounts(const LeftPlan& plan, const ReadPorts& look) {
   std::vector<Left> found;
   for (const auto& mount : look.system.mounts())
     if (below_one(mount.point, plan, look.files) && !managed(mount.point, plan, look.files))
@@ -87,7 +87,7 @@ std::vector<Left> left_mounts(const LeftPlan& plan, const Look& look) {
   return found;
 }
 
-std::vector<Left> left_files(const LeftPlan& plan, const Look& look) {
+std::vector<Left> left_files(const LeftPlan& plan, const ReadPorts& look) {
   std::vector<Left> found;
   for (const auto& folder : plan.folders)
     for (const auto& name : look.files.list(folder.path).value_or(std::vector<std::string>{})) {
@@ -103,7 +103,7 @@ std::vector<Left> left_files(const LeftPlan& plan, const Look& look) {
   return found;
 }
 
-std::vector<Left> left_network_state(const LeftPlan&, const Look& look) {
+std::vector<Left> left_network_state(const LeftPlan&, const ReadPorts& look) {
   std::vector<Left> found;
   for (const auto* path : kNetworkState)
     if (look.files.look(path))
@@ -111,7 +111,7 @@ std::vector<Left> left_network_state(const LeftPlan&, const Look& look) {
   return found;
 }
 
-std::vector<Left> left_kubeconfigs(const LeftPlan&, const Look& look) {
+std::vector<Left> left_kubeconfigs(const LeftPlan&, const ReadPorts& look) {
   std::vector<std::string> homes{look.environment("HOME").value_or("")};
   if (const auto user = look.environment("SUDO_USER")) homes.push_back(home_of(*user, look.files));
   std::vector<Left> found;

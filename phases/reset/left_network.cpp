@@ -81,7 +81,7 @@ std::vector<Left> rules_of(const std::string& tool, const System& system) {
 /// A network's pods bring their own iptables, which may use the legacy tables while the host does
 /// not.
 std::vector<Left> rules_of_family(const std::string& tool, const char* legacy_tables,
-                                  const Look& look) {
+                                  const ReadPorts& look) {
   auto found = rules_of(tool, look.system);
   const auto legacy = attempt([&] { return look.files.read(legacy_tables).value_or(""); });
   if (legacy && !legacy->empty() &&
@@ -106,7 +106,7 @@ void add_calico_routes(const char* family, const System& system, std::vector<Lef
 }
 
 /// With host-gw, flannel's routes lead through the machine's own interface and have no mark.
-void add_flannel_routes(const Look& look, std::vector<Left>& found) {
+void add_flannel_routes(const ReadPorts& look, std::vector<Left>& found) {
   for (const auto& line : split(look.files.read("/run/flannel/subnet.env").value_or(""), '\n')) {
     const auto setting = split(line, '=');
     const auto network = parse_cidr(setting.back());
@@ -121,15 +121,15 @@ void add_flannel_routes(const Look& look, std::vector<Left>& found) {
 
 }  // namespace
 
-std::vector<Left> left_rules(const LeftPlan&, const Look& look) {
+std::vector<Left> left_rules(const LeftPlan&, const ReadPorts& look) {
   return rules_of_family("iptables", "/proc/net/ip_tables_names", look);
 }
 
-std::vector<Left> left_rules_of_ipv6(const LeftPlan&, const Look& look) {
+std::vector<Left> left_rules_of_ipv6(const LeftPlan&, const ReadPorts& look) {
   return rules_of_family("ip6tables", "/proc/net/ip6_tables_names", look);
 }
 
-std::vector<Left> left_tables(const LeftPlan&, const Look& look) {
+std::vector<Left> left_tables(const LeftPlan&, const ReadPorts& look) {
   std::vector<Left> found;
   for (const auto& line : split(ask(look.system, {"nft", "list", "tables"}), '\n'))
     for (const auto* owner : {" kube-proxy", " calico", " flannel"})
@@ -138,7 +138,7 @@ std::vector<Left> left_tables(const LeftPlan&, const Look& look) {
   return found;
 }
 
-std::vector<Left> left_balancing(const LeftPlan&, const Look& look) {
+std::vector<Left> left_balancing(const LeftPlan&, const ReadPorts& look) {
   const auto text = attempt([&] { return look.files.read("/proc/net/ip_vs").value_or(""); });
   const auto lines = text ? split(trim(*text), '\n') : std::vector<std::string>{};
   constexpr std::size_t headings = 3;
@@ -150,14 +150,14 @@ std::vector<Left> left_balancing(const LeftPlan&, const Look& look) {
            certain ? Left::Cleaning::command : Left::Cleaning::none}};
 }
 
-std::vector<Left> left_routes(const LeftPlan&, const Look& look) {
+std::vector<Left> left_routes(const LeftPlan&, const ReadPorts& look) {
   std::vector<Left> found;
   for (const auto* family : {"-4", "-6"}) add_calico_routes(family, look.system, found);
   add_flannel_routes(look, found);
   return found;
 }
 
-std::vector<Left> left_links(const LeftPlan&, const Look& look) {
+std::vector<Left> left_links(const LeftPlan&, const ReadPorts& look) {
   std::vector<Left> found;
   for (const auto& link : link_names(look.files)) {
     // deleting one end of a pair takes the other along

@@ -34,16 +34,19 @@ constexpr Row kCleanup[] = {
      [](auto& p, auto& w) { remove_files(p.cleanup, w.files, w.system); }},
     {"network",
      "remove the rules, links, routes and files of the pod network",
-     [](auto& p, auto& w) { clean_network(p.left, look(w), w.files, w.system, w.tell); },
+     [](auto& p, auto& w) { clean_network(p.left, read_only(w), w.files, w.system, w.tell); },
      {},
      nullptr,
      [](auto& p) { return p.left.clean_network; }},
-    {"left", "list what is left", [](auto& p, auto& w) { tell_left(p.left, look(w), w.report); }},
+    {"left", "list what is left",
+     [](auto& p, auto& w) { tell_left(p.left, read_only(w), w.report); }},
 };
 
 constexpr Row kResetRows[] = {
-    {"preflight", "run preflight checks",
-     [](auto& p, auto& w) { preflight(p.preflight, reset_checks(), look(w), w.tell); }},
+    {.name = "preflight",
+     .summary = "run preflight checks",
+     .run = [](auto& p, auto& w) { preflight(p.preflight, reset_checks(), read_only(w), w.tell); },
+     .read_only = true},
     {"journal", "record the paths, so that an interrupted reset can continue",
      [](auto& p, auto& w) { note_hints(p.hints, w.files); }},
     {"remove-etcd-member", "remove this node's etcd member and its data",

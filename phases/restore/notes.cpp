@@ -1,8 +1,10 @@
 #include "phases/restore/notes.h"
 
+#include "base/error.h"
 #include "base/json_in.h"
 #include "kubernetes/paths.h"
 #include "phases/restore/table.h"
+#include "workflow/journal.h"
 
 namespace kcluster {
 namespace {
@@ -39,6 +41,13 @@ void keep_earlier(const std::string& id, Files& files) {
   const auto root = Json::parse(files.read(place("restore")).value_or(""), nullptr, false);
   if (string_in(root, "/state") != kStates[1] || string_in(root, "/spec/id") == id) return;
   for (const char* name : kNotes) replace(earlier(name), place(name), files);
+}
+
+/// `restore --pki` has no last step of its own: it is complete when the init that it runs is.
+bool init_completed_it(const Files& files) {
+  const auto init = files.look(Path(paths::state) / "init.json");
+  if (!init || !files.look(kRestoredConfiguration)) return false;
+  return init->modified >= files.look(place("restore"))->modified && read_journal(files)->finished;
 }
 
 std::vector<std::string> texts(const Json& root, const char* where) {
@@ -96,7 +105,25 @@ std::optional<BegunRestore> read_begun_restore(const Files& files) {
   const auto state = string_in(root, "/state");
   for (std::size_t i = 0; i < std::size(kStates); ++i)
     if (state == kStates[i]) begun.state = static_cast<BegunRestore::State>(i);
+  if (begun.state == BegunRestore::State::open && init_completed_it(files))
+    begun.state = BegunRestore::State::finished;
   return begun;
+}
+
+void refuse_open_restore(const Files& files) {
+  const auto begun = read_begun_restore(files);
+  if (!begun || begun->state == BegunRestore::State::finished) return;
+  require_no_undo(*begun);
+  throw Error("a restore of " + begun->file + " was started and is not complete",
+              "to complete it: kcluster etcd restore " + begun->file +
+                  "; to undo it: kcluster etcd restore --undo",
+              Exit::usage);
+}
+
+void require_no_undo(const BegunRestore& begun) {
+  if (begun.state != BegunRestore::State::undoing) return;
+  throw Error("the restore of " + begun.file + " is being undone",
+              "to complete that: kcluster etcd restore --undo --discard-writes", Exit::usage);
 }
 
 void write_begun_restore(const BegunRestore& begun, Files& files) {

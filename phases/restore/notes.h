@@ -11,6 +11,9 @@
 /// What the phases of a restore leave for each other, below paths::etcd_restore; nothing secret.
 namespace kcluster {
 
+/// The configuration that `restore --pki` gives to init.
+inline constexpr const char* kRestoredConfiguration = "/var/lib/kcluster/etcd-restore/cluster.yaml";
+
 /// Of the data that were built.
 struct BuiltNote {
   std::int64_t revision = 0;

@@ -6,11 +6,12 @@
 #include "base/error.h"
 #include "etcd/hash.h"
 #include "etcd/health.h"
+#include "kubernetes/control_plane.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/rest.h"
+#include "phases/restart.h"
 #include "phases/restore/notes.h"
 #include "phases/restore/table.h"
-#include "phases/wait_doctor.h"
 #include "snapshot/cluster.h"
 
 namespace kcluster {
@@ -73,11 +74,12 @@ void disarm_old(Etcd& etcd, const Tell& sink) {
 }  // namespace
 
 void start_etcd(const EtcdRestorePlan& plan, Files& files, const OpenEtcd& open,
-                const WaitEyes& eyes) {
+                const ReadPorts& ports) {
   put_back(plan.aside, "etcd", files);
   const auto etcd = open(own_access(plan, files));
   const auto missing = [&] { return no_leader_yet(*etcd, own_endpoint(plan)); };
-  await_explained("etcd to elect a leader", plan.limit, missing, "etcd", eyes);
+  await_restart({.component = "etcd", .limit = plan.limit, .goal = "to elect a leader"}, missing,
+                ports);
 }
 
 void prove_etcd(const EtcdRestorePlan& plan, const Files& files, const OpenEtcd& open,
@@ -91,9 +93,13 @@ void prove_etcd(const EtcdRestorePlan& plan, const Files& files, const OpenEtcd&
   disarm_old(*etcd, sink);
 }
 
-void start_components(const EtcdRestorePlan& plan, Files& files, const WaitEyes& eyes) {
+void start_components(const EtcdRestorePlan& plan, Files& files, const ReadPorts& ports) {
   put_all_back(plan.aside, files);
-  wait_components(plan.wait, strongest_endpoint(plan.api, files), eyes);
+  const auto user = strongest_endpoint(plan.api, files);
+  for (const auto* component : kKubernetesComponents) {
+    const auto missing = [&] { return failed_probe(component, user, ports, plan.wait); };
+    await_restart({component, plan.wait.components_limit}, missing, ports);
+  }
 }
 
 void require_discard(const EtcdRestorePlan& plan, const Files& files, const OpenEtcd& open) {

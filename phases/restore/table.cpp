@@ -14,15 +14,6 @@ namespace {
 
 using Part = Phase<EtcdRestorePlan>;
 
-/// The runtime is opened by the first look at it.
-struct Watching {
-  Watching(const EtcdRestorePlan& plan, const Ports& ports)
-      : cri(ports.cri(plan.aside.cri_socket)),
-        eyes{ports.files, ports.system, ports.clock, *cri, ports.http} {}
-  std::shared_ptr<Cri> cri;
-  WaitEyes eyes;
-};
-
 void take_off(const EtcdRestorePlan& plan, Ports& ports) {
   set_aside(
       plan.aside, [&] { return ports.cri(plan.aside.cri_socket); }, ports.files, ports.system,
@@ -82,13 +73,13 @@ constexpr Part kSwapBack{"swap", "move the old data back into place", [](auto& p
                            swap_data_back(p, w.files);
                          }};
 constexpr Part kStartEtcd{"etcd", "start etcd", [](auto& p, auto& w) {
-                            start_etcd(p, w.files, w.etcd, Watching(p, w).eyes);
+                            start_etcd(p, w.files, w.etcd, read_only(w, p.aside.cri_socket));
                           }};
 constexpr Part kProve{"prove", "compare members and data with the snapshot",
                       [](auto& p, auto& w) { prove_etcd(p, w.files, w.etcd, w.tell); }};
 constexpr Part kComponents{"control-plane", "start the rest of the control plane",
                            [](auto& p, auto& w) {
-                             start_components(p, w.files, Watching(p, w).eyes);
+                             start_components(p, w.files, read_only(w, p.aside.cri_socket));
                              regain_virtual_ip(w);
                            }};
 constexpr Part kPublish{"publish", "publish the current CA and address in the cluster", publish};

@@ -33,6 +33,10 @@ struct BegunRestore {
 };
 std::optional<BegunRestore> read_begun_restore(const Files& files);
 void write_begun_restore(const BegunRestore& begun, Files& files);
+/// Throws Error (exit usage) while a restore or its undo is unfinished.
+void refuse_open_restore(const Files& files);
+/// Throws Error (exit usage) if its undo has begun.
+void require_no_undo(const BegunRestore& begun);
 
 /// Notes what the cluster has now, if its API server answers: afterwards it shows what the restore
 /// took away and brought back.
@@ -67,14 +71,14 @@ void swap_data_back(const EtcdRestorePlan& plan, Files& files);
 
 /// Lets etcd start from the data in place and waits until it has a leader.
 void start_etcd(const EtcdRestorePlan& plan, Files& files, const OpenEtcd& open,
-                const WaitEyes& eyes);
+                const ReadPorts& ports);
 /// Holds the members, and the HashKV of each that answers, against what was built; disarms the
 /// alarms that came with the snapshot. Throws Error when they differ.
 void prove_etcd(const EtcdRestorePlan& plan, const Files& files, const OpenEtcd& open,
                 const Tell& tell);
 
 /// Lets the rest of the control plane start, and waits until it is healthy.
-void start_components(const EtcdRestorePlan& plan, Files& files, const WaitEyes& eyes);
+void start_components(const EtcdRestorePlan& plan, Files& files, const ReadPorts& ports);
 
 /// Removes the bootstrap tokens that the restore brought back, unless they are to be kept: those
 /// that were not there before it, all of them when that is not known.

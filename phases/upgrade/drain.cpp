@@ -71,12 +71,11 @@ constexpr Row kDrain[] = {
 
 constexpr Row kReturn[] = {
     {"kubelet", "restart the kubelet",
-     [](auto& p, auto& w) {
-       const auto cri = w.cri(p.cri_socket);
-       restart_drained_kubelet(p, w.system, {w.files, w.system, w.clock, *cri, w.http});
-     }},
-    {"ready", "wait until the node is ready",
-     [](auto& p, auto& w) { await_upgraded_node(p, client(p, w), w.clock); }},
+     [](auto& p, auto& w) { restart_drained_kubelet(p, w.system, read_only(w, p.cri_socket)); }},
+    {.name = "ready",
+     .summary = "wait until the node is ready",
+     .run = [](auto& p, auto& w) { await_upgraded_node(p, client(p, w), w.clock); },
+     .skip_in_dry_run = true},
     {"uncordon", "uncordon the node",
      [](auto& p, auto& w) {
        auto api = client(p, w);
@@ -115,10 +114,10 @@ void drain_for_upgrade(const UpgradeDrainPlan& plan, Files& files, Client& api, 
   });
 }
 
-void restart_drained_kubelet(const UpgradeDrainPlan& plan, System& system, const WaitEyes& eyes) {
+void restart_drained_kubelet(const UpgradeDrainPlan& plan, System& system, const ReadPorts& ports) {
   system.unit(kKubelet, UnitAction::refresh);  // a package may have brought another unit
   system.unit(kKubelet, UnitAction::restart);
-  wait_kubelet(plan.wait, eyes);
+  wait_kubelet(plan.wait, ports);
 }
 
 void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock) {

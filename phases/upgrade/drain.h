@@ -22,7 +22,7 @@ void drain_for_upgrade(const UpgradeDrainPlan& plan, Files& files, Client& api, 
                        const Tell& tell);
 
 /// Starts the kubelet that is installed now, with its configuration as it is now.
-void restart_drained_kubelet(const UpgradeDrainPlan& plan, System& system, const WaitEyes& eyes);
+void restart_drained_kubelet(const UpgradeDrainPlan& plan, System& system, const ReadPorts& ports);
 
 /// Until the cluster says that the node is ready with that kubelet.
 void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock);

@@ -74,6 +74,19 @@ void write_upgrade(const BegunUpgrade& begun, Files& files) {
   files.write(place(), root.dump(2) + "\n", {0600, Secrecy::secret});
 }
 
+void refuse_open_upgrade(const Files& files) {
+  const auto upgrade = read_upgrade(files);
+  if (upgrade && (upgrade->state == BegunUpgrade::State::open ||
+                  upgrade->state == BegunUpgrade::State::going_back))
+    throw Error("an upgrade of this node is unfinished",
+                "finish it first; see `kcluster upgrade status`", Exit::usage);
+}
+
+std::string last_upgrade_id(const Files& files) {
+  const auto upgrade = read_upgrade(files);
+  return upgrade ? upgrade->spec.id : "";
+}
+
 void note_row(const std::string& row, Files& files) {
   change(files, [&](BegunUpgrade& begun) { begun.row = row; });
 }

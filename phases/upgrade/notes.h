@@ -31,6 +31,13 @@ struct BegunUpgrade {
 /// nullopt: none was ever begun. Throws Error for a journal that cannot be read.
 std::optional<BegunUpgrade> read_upgrade(const Files& files);
 void write_upgrade(const BegunUpgrade& begun, Files& files);
+/// For the table of journals (phases/journals.h).
+inline constexpr std::string_view kUpgradeJournal = "upgrade";
+/// Throws Error (exit usage) while an upgrade or its rollback is unfinished.
+void refuse_open_upgrade(const Files& files);
+/// "": no upgrade was ever started.
+std::string last_upgrade_id(const Files& files);
+
 /// Changes what it says of the upgrade that is noted there.
 void note_row(const std::string& row, Files& files);
 void note_hashes(const std::map<std::string, std::string>& hashes, Files& files);

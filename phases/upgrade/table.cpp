@@ -16,33 +16,33 @@ Client admin(const UpgradePlan& plan, Ports& ports) {
   return admin_client(plan.api, ports.files, ports.http, ports.clock);
 }
 
-/// The runtime is opened by the first look at it.
-struct Watching {
-  Watching(const UpgradePlan& plan, const Ports& ports)
-      : cri(ports.cri(plan.aside.cri_socket)),
-        eyes{ports.files, ports.system, ports.clock, *cri, ports.http} {}
-  std::shared_ptr<Cri> cri;
-  WaitEyes eyes;
-};
-
 auto runtime(const UpgradePlan& plan, Ports& ports) {
   return [&plan, &ports] { return ports.cri(plan.aside.cri_socket); };
 }
 
 bool of_cluster(const UpgradePlan& plan) { return plan.whole; }
 
-constexpr Row kHealth{"health", "wait until the control plane is healthy", [](auto& p, auto& w) {
-                        await_control_plane(p, w.etcd, Watching(p, w).eyes);
-                      }};
+constexpr Row kHealth{
+    .name = "health",
+    .summary = "wait until the control plane is healthy",
+    .run = [](auto& p,
+              auto& w) { await_control_plane(p, w.etcd, read_only(w, p.aside.cri_socket)); },
+    .needs_cluster_lock = kAlways,
+    .skip_in_dry_run = true};
 
 constexpr Row kControlPlane[] = {
-    {"swap", "replace the static pods while the kubelet is stopped",
-     [](auto& p, auto& w) {
-       swap_control_plane(p, w.files, w.system, w.etcd, runtime(p, w), w.tell);
-     }},
+    {.name = "swap",
+     .summary = "replace the static pods while the kubelet is stopped",
+     .run =
+         [](auto& p, auto& w) {
+           swap_control_plane(p, w.files, w.system, w.etcd, runtime(p, w), w.tell);
+         },
+     .needs_cluster_lock = kAlways},
     kHealth,
-    {"verify", "check that the running components match the plan",
-     [](auto& p, auto& w) { prove_control_plane(p, Watching(p, w).eyes); }},
+    {.name = "verify",
+     .summary = "check that the running components match the plan",
+     .run = [](auto& p, auto& w) { prove_control_plane(p, read_only(w, p.aside.cri_socket)); },
+     .skip_in_dry_run = true},
 };
 
 constexpr Row kUploadConfig[] = {
@@ -79,14 +79,20 @@ constexpr Row kAddons[] = {
      [](auto& p) { return p.proxy.wanted; }},
 };
 
+void check_and_pull_images(const UpgradePlan& plan, Ports& ports) {
+  if (plan.preflight) preflight(*plan.preflight, upgrade_checks(), read_only(ports), ports.tell);
+  provide_images(images_of_pods(plan), plan.aside.cri_socket, ports);
+}
+
 constexpr Row kUpgrade[] = {
-    {"preflight", "run preflight checks and pull images",
-     [](auto& p, auto& w) {
-       if (p.preflight) preflight(*p.preflight, upgrade_checks(), look(w), w.tell);
-       provide_images(images_of_pods(p), p.aside.cri_socket, w);
-     }},
-    {"backup", "back up etcd, keys and files, and verify the backup",
-     [](auto& p, auto& w) { back_up_before_upgrade(p, w.files, w.etcd, w.clock, w.tell); }},
+    {.name = "preflight",
+     .summary = "run preflight checks and pull images",
+     .run = check_and_pull_images,
+     .read_only = true},
+    {.name = "backup",
+     .summary = "back up etcd, keys and files, and verify the backup",
+     .run = [](auto& p, auto& w) { back_up_before_upgrade(p, w.files, w.etcd, w.clock, w.tell); },
+     .skip_in_dry_run = true},
     {"kubelet-access", "grant the API server's client certificate access to kubelets",
      [](auto& p, auto& w) {
        auto api = admin(p, w);
@@ -126,13 +132,17 @@ constexpr Row kUpgrade[] = {
 };
 
 constexpr Row kRollback[] = {
-    {"etcd-downgrade", "downgrade etcd's storage version",
-     [](auto& p, auto& w) { lower_etcd(p, w.files, w.etcd, w.clock, w.tell); }},
-    {"control-plane", "restore files and static pods while the kubelet is stopped",
-     [](auto& p, auto& w) { put_back_node(p, w.files, w.system, runtime(p, w), w.tell); }},
+    {.name = "etcd-downgrade",
+     .summary = "downgrade etcd's storage version",
+     .run = [](auto& p, auto& w) { lower_etcd(p, w.files, w.etcd, w.clock, w.tell); },
+     .needs_cluster_lock = kAlways},
+    {.name = "control-plane",
+     .summary = "restore files and static pods while the kubelet is stopped",
+     .run = [](auto& p, auto& w) { put_back_node(p, w.files, w.system, runtime(p, w), w.tell); },
+     .needs_cluster_lock = kAlways},
     kHealth,
     {"verify", "check that the previous components are running",
-     [](auto& p, auto& w) { prove_version(p, p.spec.from, Watching(p, w).eyes); }},
+     [](auto& p, auto& w) { prove_version(p, p.spec.from, read_only(w, p.aside.cri_socket)); }},
     {"cluster", "restore the cluster's objects",
      [](auto& p, auto& w) { put_back_cluster(p, w.files, w.http, w.tell); }},
 };

@@ -40,13 +40,13 @@ void swap_control_plane(const UpgradePlan& plan, Files& files, System& system, c
 bool stands_already(const UpgradePlan& plan, const Files& files);
 
 /// Until kubelet, etcd and the components are healthy, each by its own word.
-void await_control_plane(const UpgradePlan& plan, const OpenEtcd& open, const WaitEyes& eyes);
+void await_control_plane(const UpgradePlan& plan, const OpenEtcd& open, const ReadPorts& ports);
 
 /// Holds what runs against the plan: image and arguments of each container, newer than the upgrade,
 /// in a pod of another manifest; and the version that the API server says. Throws Error.
-void prove_control_plane(const UpgradePlan& plan, const WaitEyes& eyes);
+void prove_control_plane(const UpgradePlan& plan, const ReadPorts& ports);
 /// The last of it alone, of either version.
-void prove_version(const UpgradePlan& plan, const std::string& version, const WaitEyes& eyes);
+void prove_version(const UpgradePlan& plan, const std::string& version, const ReadPorts& ports);
 
 /// Other control planes whose API servers still have another version: node names.
 std::vector<std::string> behind(const UpgradePlan& plan, const Client& api);

@@ -1,7 +1,17 @@
 #include "phases/upgrade/worker.h"
 
+#include "host/environment.h"
+#include "kube/kubelet_access.h"
+#include "observe/cluster.h"
+#include "observe/membership.h"
+#include "observe/surroundings.h"
 #include "phases/images/bundle.h"
 #include "phases/kubelet.h"
+#include "phases/reach.h"
+#include "plan/images.h"
+#include "plan/join/settle.h"
+
+#include <algorithm>
 
 namespace kcluster {
 namespace {
@@ -10,13 +20,53 @@ constexpr Phase<WorkerUpgrade> kWorker[] = {
     {.name = "preflight",
      .summary = "load missing images from the bundle",
      .run = [](auto& p, auto& w) { provide_images(p.pull, p.cri_socket, w); },
-     .wanted = [](auto& p) { return static_cast<bool>(p.pull.bundle); }},
+     .wanted = [](auto& p) { return static_cast<bool>(p.pull.bundle); },
+     .read_only = true},
     {"kubelet-config", "write the kubelet configuration",
      [](auto& p, auto& w) { upgrade_kubelet_config(p.kubelet, w.files); }},
 };
 
+/// The user may name any phase of a control plane: one command line serves every node.
+std::vector<Step> worker_steps(const WorkerUpgrade& worker, const UpgradeRequest& wanted,
+                               Ports& ports) {
+  const Selection selection{wanted.phase, wanted.apply.skip_phases};
+  auto steps = due_steps(std::span<const Phase<WorkerUpgrade>>(kWorker), worker, ports, {});
+  std::erase_if(steps,
+                [&](const Step& step) { return !step.wanted || !selected(selection, step.name); });
+  if (!steps.empty()) return steps;
+  return {{wanted.phase.empty() ? "kubelet-config" : wanted.phase, "does not apply to workers",
+           nullptr, false}};
+}
+
 }  // namespace
 
-std::span<const Phase<WorkerUpgrade>> worker_upgrade_table() { return kWorker; }
+WorkerUpgrade look_at_worker(const UpgradeRequest& wanted, const Ports& observed) {
+  const auto access = kubelet_access(observed.files);
+  const Patience patience{&observed.clock, api_patience};
+  const Client api(observed.http(access.endpoint), patience);
+  const auto seen = observe_cluster(api, access.node, observed.clock);
+  auto config = joined_config(observe_membership(observed.files), seen.configuration, seen.kubelet);
+  config.init.patches_directory = wanted.apply.patches_directory;
+  const auto around = observe_surroundings(config, observed.files, observed.system, environment());
+  WorkerUpgrade worker{seen.configuration.kubernetes_version.text(),
+                       plan_kubelet(config, around),
+                       {},
+                       config.init.node.cri_socket};
+  if (wanted.bundle) worker.pull = plan_pull(config, worker_images(config));
+  worker.pull.bundle = wanted.bundle;
+  return worker;
+}
+
+void upgrade_worker(const WorkerUpgrade& worker, const UpgradeRequest& wanted, Runner& runner) {
+  auto& ports = runner.ports();
+  runner.run(worker_steps(worker, wanted, ports));
+  if (!wanted.phase.empty()) return;
+  ports.report.results.push_back(
+      {"upgraded",
+       {{"to", worker.version}},
+       fmt::format("the kubelet's configuration was updated for {0}\n\ninstall the kubelet {0}, "
+                   "then run: kcluster upgrade node --drain\n",
+                   worker.version)});
+}
 
 }  // namespace kcluster

@@ -2,8 +2,9 @@
 #include <span>
 #include <string>
 
+#include "phases/upgrade/request.h"
 #include "plan/upgrade/plan.h"
-#include "workflow/phase.h"
+#include "workflow/runner.h"
 
 namespace kcluster {
 
@@ -16,7 +17,9 @@ struct WorkerUpgrade {
   std::string cri_socket;
 };
 
-/// What `upgrade node` does on a worker; the names are those of upgrade_table().
-std::span<const Phase<WorkerUpgrade>> worker_upgrade_table();
+WorkerUpgrade look_at_worker(const UpgradeRequest& wanted, const Ports& observed);
+
+/// What `upgrade node` does on a worker. Its phases have the names of those in upgrade_table().
+void upgrade_worker(const WorkerUpgrade& worker, const UpgradeRequest& wanted, Runner& runner);
 
 }  // namespace kcluster

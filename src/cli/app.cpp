@@ -50,6 +50,7 @@ constexpr Command kCommands[] = {
     {"kubeconfig", "create kubeconfigs for users", add_kubeconfig_files},
     {"config", "print and check configuration files", add_config},
     {"bundle", "create and load image bundles for offline nodes", add_bundle},
+    {"history", "show the commands that changed this node, and how they ended", add_history},
     {"recover", "restore static pods and start the kubelet after an interrupted command",
      add_recover},
     {"completion", "print a shell completion script", add_completion},

@@ -4,10 +4,11 @@
 #include <fmt/format.h>
 
 #include "base/attempt.h"
-#include "cli/node.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
+#include "cli/session.h"
 #include "observe/audit.h"
+#include "phases/reach.h"
 #include "report/audit.h"
 
 namespace kcluster {
@@ -51,11 +52,10 @@ void judge(const AuditReport& report, const std::string& fail_on) {
 }
 
 void run_audit(const Globals& globals, const AuditOptions& options) {
-  Node node(globals, Node::Effects::real);
-  const Ports& ports = node.ports();
+  LocalRunner runner(globals);
+  const Ports& ports = runner.ports();
   const auto cluster = asker(options.kubeconfig, ports);
-  const auto seen =
-      observe_audit({ports.files, ports.system, ports.http, cluster.value, cluster.why});
+  const auto seen = observe_audit(read_only(ports), cluster);
   const auto report = audit_report(seen, ports.clock.now());
   show(report, options, globals.output);
   judge(report, options.fail_on);

@@ -6,16 +6,17 @@
 #include "base/error.h"
 #include "base/platform.h"
 #include "bundle/oci.h"
-#include "cli/advance.h"
-#include "cli/init/command.h"
-#include "cli/node.h"
+#include "cli/dry_run_text.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
 #include "cli/sign_key.h"
 #include "cri/sandbox_image.h"
 #include "observe/node.h"
+#include "phases/advance.h"
 #include "phases/images/bundle.h"
 #include "phases/images/skopeo.h"
+#include "phases/init/prepare.h"
+#include "phases/reach.h"
 #include "plan/images.h"
 #include "plan/settle.h"
 #include "report/bundle.h"
@@ -32,7 +33,6 @@ struct CreateOptions {
 struct LoadOptions {
   BundleChoice choice;
   std::optional<std::string> cri_socket;
-  bool dry_run = false;
 };
 
 Config settled_wishes(const InitFlags& flags, Ports& ports) {
@@ -48,10 +48,10 @@ std::string default_name(const std::string& version) {
 }
 
 void create(const Globals& globals, const CreateOptions& options) {
-  Node node(globals, Node::Effects::real);
-  auto& ports = node.ports();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
   const Config wanted = settled_wishes(options.flags, ports);
-  const auto signer = read_signer(options.key, ports.files, node.stop());
+  const auto signer = read_signer(options.key, ports.files, runner.stop());
   const auto& socket = wanted.init.node.cri_socket;
   const auto cri = ports.cri(socket);
   const auto sandbox = sandbox_image(*cri, ports.system);
@@ -67,16 +67,16 @@ void create(const Globals& globals, const CreateOptions& options) {
   plan.program = ports.system.facts().program;
   plan.signer = signer ? &*signer : nullptr;
   const auto made = save_bundle(plan, *store, ports.files, ports.clock,
-                                told_advance("bundle", ports.tell, node.stop()));
+                                told_advance("bundle", ports.tell, runner.stop()));
   ports.report.results.push_back(bundle_result(made, plan.file.string()));
   print_results(ports.report, globals.output);
 }
 
 void verify(const Globals& globals, const LoadOptions& options) {
-  Node node(globals, Node::Effects::real);
-  auto& ports = node.ports();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
   const auto seen = open_bundle_file(options.choice, ports.files,
-                                     told_advance("bundle", ports.tell, node.stop()));
+                                     told_advance("bundle", ports.tell, runner.stop()));
   ports.report.results.push_back(bundle_result(seen.bundle, options.choice.file));
   print_results(ports.report, globals.output);
 }
@@ -88,10 +88,10 @@ std::vector<std::string> names_of(const Bundle& bundle) {
 }
 
 void load(const Globals& globals, const LoadOptions& options) {
-  Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
-  auto& ports = node.ports();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
   const auto seen = open_bundle_file(options.choice, ports.files,
-                                     told_advance("bundle", ports.tell, node.stop()));
+                                     told_advance("bundle", ports.tell, runner.stop()));
   NodeRegistration registration;
   registration.cri_socket = options.cri_socket.value_or("");
   settle_socket(registration,
@@ -101,7 +101,7 @@ void load(const Globals& globals, const LoadOptions& options) {
   const auto names =
       load_bundle(seen, *ports.images(socket), *ports.cri(socket), ports.clock, ports.tell);
   ports.report.results.push_back(loaded_result(names));
-  print_outcome(ports.report, node.would_change(), globals.output);
+  print_outcome(ports.report, would_change(runner), globals.output);
 }
 
 CLI::App& add_part(CLI::App& bundle, const char* name, const char* summary) {
@@ -152,7 +152,7 @@ void add_bundle(CLI::App& command, Session& session) {
   auto& c = add_part(command, "load", "import a bundle's images into the container runtime");
   const auto options = add_reader(c, session, load);
   c.add_option("--cri-socket", options->cri_socket, "socket of the container runtime");
-  c.add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
+  add_dry_run(c);
 }
 
 void add_bundle_choice(CLI::App& command, BundleChoice& choice) {

@@ -5,5 +5,6 @@
 /// of them, each would compile the virtual functions of its formatters, too: three seconds more.
 namespace CLI {
 class App;
+class Option;
 class ParseError;
 }  // namespace CLI

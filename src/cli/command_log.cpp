@@ -68,18 +68,13 @@ spdlog::logger logger_for(std::FILE* file) {
 
 class LoggedHttp : public Http {
  public:
-  LoggedHttp(std::shared_ptr<Http> peer, std::string url, std::shared_ptr<CommandLog> log,
-             std::function<void()> changes)
-      : peer_(std::move(peer)),
-        url_(std::move(url)),
-        log_(std::move(log)),
-        changes_(std::move(changes)) {}
+  LoggedHttp(std::shared_ptr<Http> peer, std::string url, std::shared_ptr<CommandLog> log)
+      : peer_(std::move(peer)), url_(std::move(url)), log_(std::move(log)) {}
 
   Response get(const std::string& path) const override {
     return call("GET", path, [&] { return peer_->get(path); });
   }
   Response send(const Request& request) override {
-    if (request.method != "GET" && request.path.find("dryRun=") == std::string::npos) changes_();
     return call(request.method, request.path, [&] { return peer_->send(request); });
   }
 
@@ -98,7 +93,6 @@ class LoggedHttp : public Http {
   std::shared_ptr<Http> peer_;
   std::string url_;
   std::shared_ptr<CommandLog> log_;
-  std::function<void()> changes_;
 };
 
 }  // namespace
@@ -178,9 +172,8 @@ void CommandLog::failed(const Error& error) {
 }
 
 std::shared_ptr<Http> logged(std::shared_ptr<Http> peer, std::string url,
-                             std::shared_ptr<CommandLog> log, std::function<void()> changes) {
-  return std::make_shared<LoggedHttp>(std::move(peer), std::move(url), std::move(log),
-                                      std::move(changes));
+                             std::shared_ptr<CommandLog> log) {
+  return std::make_shared<LoggedHttp>(std::move(peer), std::move(url), std::move(log));
 }
 
 std::optional<LoggedFailure> last_failure(const Path& directory, const Files& files) {

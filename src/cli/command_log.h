@@ -39,9 +39,9 @@ class CommandLog {
   std::unique_ptr<State> state_;
 };
 
-/// The peer at `url`, with its requests logged; `changes` is called before each write.
+/// The peer at `url`, with its requests logged.
 std::shared_ptr<Http> logged(std::shared_ptr<Http> peer, std::string url,
-                             std::shared_ptr<CommandLog> log, std::function<void()> changes);
+                             std::shared_ptr<CommandLog> log);
 
 struct LoggedFailure {
   std::string log, error;  ///< the file, and the first line of the error

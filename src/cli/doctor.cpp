@@ -6,9 +6,9 @@
 #include "base/attempt.h"
 #include "cli/command_log.h"
 #include "cli/machines/commands.h"
-#include "cli/node.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
+#include "phases/reach.h"
 #include "kubernetes/paths.h"
 #include "observe/examine.h"
 #include "phases/support_bundle.h"
@@ -64,10 +64,9 @@ void show(const DoctorReport& report, const std::string& output) {
 }
 
 void run_doctor(const Globals& globals, const DoctorOptions& options) {
-  Node node(globals, Node::Effects::real);
-  Ports& ports = node.ports();
-  const auto seen =
-      examine({ports.files, ports.system, ports.clock, ports.http, ports.cri, ports.etcd});
+  LocalRunner runner(globals);
+  Ports& ports = runner.ports();
+  const auto seen = examine(read_only(ports));
   auto report = doctor_report(seen);
   if (report.roots() > 0) quote_last_failure(ports.files, report);
   show(report, globals.output);

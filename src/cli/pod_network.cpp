@@ -4,7 +4,8 @@
 #include <memory>
 
 #include "base/error.h"
-#include "cli/node.h"
+#include "cli/dry_run_text.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
 #include "http/real_http.h"
@@ -14,13 +15,9 @@
 namespace kcluster {
 namespace {
 
-struct Choices {
-  bool dry_run = false;
-};
-
-void show(const Node& node, Report& report, Result result, const std::string& output) {
+void show(const Runner& runner, Report& report, Result result, const std::string& output) {
   report.results.push_back(std::move(result));
-  if (output == "text") fmt::print("{}", node.would_change());
+  if (output == "text") fmt::print("{}", would_change(runner));
   print_results(report, output);
 }
 
@@ -34,40 +31,36 @@ void require_reach(const BridgeWork& work) {
 enum class Keep { no, yes };
 
 // The cluster is only looked at, so that a dry run asks the real one too.
-void take_part(const Globals& globals, const Choices& choices, Duration limit, Keep keep) {
-  Node node(globals, choices.dry_run ? Node::Effects::dry : Node::Effects::real);
-  Ports& w = node.ports();
+void take_part(const Globals& globals, Duration limit, Keep keep) {
+  LocalRunner runner(globals);
+  Ports& w = runner.ports();
   const auto access = kubelet_access(w.files);
-  const Client api(make_http(access.endpoint, node.stop()),
+  const Client api(make_http(access.endpoint, runner.stop()),
                    {&w.clock, std::chrono::duration_cast<Millis>(limit)});
   const BridgePlan plan{access.node, w.system.facts().program, limit};
   const auto work = sync_bridge(plan, api, w.files, w.system, w.clock, w.tell);
   if (keep == Keep::yes) keep_bridge(plan, w.files, w.system, w.tell);
-  show(node, w.report, bridge_result(plan, work), globals.output);
+  show(runner, w.report, bridge_result(plan, work), globals.output);
   if (keep == Keep::yes) require_reach(work);
 }
 
 // Under a timer, what is not ready yet is the next run's, and a node that is out of reach is no
 // failure of this one's: it is warned of.
-void sync(const Globals& globals, const Choices& choices) {
-  take_part(globals, choices, Duration(0), Keep::no);
-}
+void sync(const Globals& globals) { take_part(globals, Duration(0), Keep::no); }
 
-void install(const Globals& globals, const Choices& choices) {
-  take_part(globals, choices, std::chrono::minutes(1), Keep::yes);
-}
+void install(const Globals& globals) { take_part(globals, std::chrono::minutes(1), Keep::yes); }
 
-void remove(const Globals& globals, const Choices& choices) {
-  Node node(globals, choices.dry_run ? Node::Effects::dry : Node::Effects::real);
-  Ports& w = node.ports();
+void remove(const Globals& globals) {
+  LocalRunner runner(globals);
+  Ports& w = runner.ports();
   remove_bridge(w.files, w.system, w.tell);
-  show(node, w.report, left_of_bridge(w.system.facts()), globals.output);
+  show(runner, w.report, left_of_bridge(w.system.facts()), globals.output);
 }
 
 /// A row of `kcluster pod-network`.
 struct Action {
   const char *name, *summary;
-  void (*run)(const Globals&, const Choices&);
+  void (*run)(const Globals&);
 };
 
 constexpr Action kActions[] = {
@@ -78,10 +71,9 @@ constexpr Action kActions[] = {
 
 void add_action(CLI::App& command, Session& session, const Action& action) {
   auto* made = command.add_subcommand(action.name, action.summary);
-  auto choices = std::make_shared<Choices>();
-  made->add_flag("--dry-run", choices->dry_run, "show what would be done; change nothing");
+  add_dry_run(*made);
   add_output(*made, session.globals);
-  runs(*made, session, [&session, choices, run = action.run] { run(session.globals, *choices); });
+  runs(*made, session, [&session, run = action.run] { run(session.globals); });
 }
 
 }  // namespace

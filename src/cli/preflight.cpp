@@ -5,10 +5,10 @@
 
 #include "base/error.h"
 #include "cli/init/command.h"
-#include "cli/node.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
-#include "cli/virtual_ip.h"
+#include "phases/network/virtual_ip_commands.h"
 #include "phases/preflight.h"
 #include "preflight/run.h"
 #include "report/preflight.h"
@@ -22,12 +22,12 @@ void print(const PreflightReport& report, const std::string& output) {
 }
 
 void run_preflight(const Globals& globals, const InitOptions& options) {
-  Node node(globals, Node::Effects::real);
-  Ports& ports = node.ports();
+  LocalRunner runner(globals);
+  Ports& ports = runner.observed();
   const Prepared prepared = prepare_init(options, Scope::part, ports);
-  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, node.observed());
+  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, runner.observed());
   const auto& plan = prepared.plan.preflight;
-  PreflightReport report{"init", run_checks(init_checks(), plan.checks, look(ports))};
+  PreflightReport report{"init", run_checks(init_checks(), plan.checks, read_only(ports))};
   apply_ignores(report.checks, plan.ignored);
   print(report, globals.output);
   const auto findings = findings_of(report.checks);

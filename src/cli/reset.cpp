@@ -2,56 +2,22 @@
 #include <fmt/format.h>
 
 #include "base/text.h"
-#include "base/warnings.h"
 #include "cli/confirm.h"
-#include "cli/init/command.h"
+#include "cli/dry_run_text.h"
 #include "cli/machines/commands.h"
-#include "cli/node.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/tables.h"
-#include "observe/reset.h"
 #include "phases/reset/table.h"
-#include "workflow/steps.h"
+#include "phases/reset/workflow.h"
 
 namespace kcluster {
 namespace {
 
-struct ResetOptions {
-  ResetFlags flags;
-  ResetChoices choices;
-  std::string kubeconfig;  ///< taken for kubeadm's sake: everything is known from this node's files
-};
-
-ResetConfiguration read_wishes(const ResetFlags& flags, const Ports& ports) {
-  LoadedReset loaded;
-  if (flags.config)
-    loaded = load_reset(read_configuration(*flags.config, ports.files), *flags.config);
-  tell_warnings(ports.tell, loaded.warnings);
-  return merge_flags(std::move(loaded.config), flags);
-}
-
-// As kubeadm, whose preflight asks: a single other phase does not.
-void ask(const ResetConfiguration& wanted, const ResetPlan& plan, const Selection& selection,
-         const std::stop_token& stop) {
-  if (wanted.force || wanted.dry_run || !selected(selection, "preflight")) return;
-  fmt::print("{}", plan.losses);
-  confirm("Are you sure you want to proceed?", "--force", stop);
-}
-
 void run_reset(const Globals& globals, const ResetOptions& options, const std::string& phase) {
-  Node node(globals, Node::Effects::real);
-  const auto wanted = read_wishes(options.flags, node.observed());
-  const Selection selection{phase, wanted.skip_phases};
-  check_names(selection, row_names<ResetPlan>(reset_table()));
-  if (wanted.dry_run) node.rehearse();
-  node.hold();
-  Ports& ports = node.ports();
-  const auto seen = observe_reset(ports.files, ports.system, ports.etcd);
-  const auto plan = plan_reset(wanted, seen, options.choices);
-  const auto steps = due_steps<ResetPlan>(reset_table(), plan, ports, selection);
-  ask(wanted, plan, selection, node.stop());
-  run_steps(steps, ports.tell, node.stop());
-  print_outcome(ports.report, node.would_change(), globals.output);
+  LocalRunner runner(globals);
+  reset_this_node(options, phase, prompt_unless(false, "--force", runner), runner);
+  print_outcome(runner.ports().report, would_change(runner), globals.output);
 }
 
 void add_flags(CLI::App& c, ResetOptions& o) {

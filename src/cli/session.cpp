@@ -11,7 +11,25 @@ std::string words_of(const CLI::App& command) {
   return above ? words_of(*above) + " " + command.get_name() : command.get_name();
 }
 
+/// The flag may also stand before the subcommand, as in `kcluster token --dry-run create`.
+void read_dry_run(const CLI::App& command, Globals& globals) {
+  if (const auto* above = command.get_parent()) read_dry_run(*above, globals);
+  const auto* flag = command.get_option_no_throw("--dry-run");
+  if (!flag) return;
+  globals.has_dry_run = true;
+  if (flag->count() > 0) globals.dry_run = CLI::detail::to_flag_value(flag->results().back()) > 0;
+}
+
 }  // namespace
+
+CLI::Option* add_dry_run(CLI::App& command, const char* summary) {
+  return command.add_flag("--dry-run")->description(summary);
+}
+
+void add_kubeconfig(CLI::App& command, std::string& kubeconfig) {
+  command.add_option("--kubeconfig", kubeconfig,
+                     "kubeconfig of the cluster; default: $KUBECONFIG, ~/.kube/config, admin.conf");
+}
 
 void runs(CLI::App& command, Session& session, std::function<void()> run) {
   // CLI11 calls a command's callback after its subcommand's: a chosen subcommand stays chosen
@@ -19,6 +37,7 @@ void runs(CLI::App& command, Session& session, std::function<void()> run) {
     if (!command.get_subcommands().empty()) return;
     session.run = run;
     session.globals.command = words_of(command);
+    read_dry_run(command, session.globals);
   });
 }
 

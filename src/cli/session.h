@@ -17,6 +17,8 @@ struct Globals {
   std::string output = "text";  ///< text, json, yaml, or a template (output.h)
   bool allow_missing_keys = true;  ///< in such a template
   std::string command;          ///< the one that runs: "kcluster upgrade apply"
+  bool has_dry_run = false;     ///< the command has that flag, so it changes something
+  bool dry_run = false;         ///< it was given; runs() sets both, whoever declared the flag
   std::string vmodule;          ///< taken for kubeadm's sake
   std::shared_ptr<CommandLog> log;  ///< null: nothing is logged
 };
@@ -29,6 +31,13 @@ struct Session {
 
 /// What the program does where that command is chosen, and no subcommand that says otherwise.
 void runs(CLI::App& command, Session& session, std::function<void()> run);
+
+/// --kubeconfig, for commands that talk to a cluster.
+void add_kubeconfig(CLI::App& command, std::string& kubeconfig);
+
+/// Declares --dry-run. The command's runner gets its value; the command need not look at it.
+CLI::Option* add_dry_run(CLI::App& command,
+                         const char* summary = "show what would be done; change nothing");
 
 /// One row of the program's commands.
 struct Command {
@@ -49,6 +58,7 @@ void add_encryption(CLI::App& command, Session& session);
 void add_reset(CLI::App& command, Session& session);
 void add_upgrade(CLI::App& command, Session& session);
 void add_node(CLI::App& command, Session& session);
+void add_history(CLI::App& command, Session& session);
 void add_recover(CLI::App& command, Session& session);
 void add_token(CLI::App& command, Session& session);
 void add_join_command(CLI::App& command, Session& session);

@@ -8,9 +8,9 @@
 #include "base/attempt.h"
 #include "base/text.h"
 #include "cli/machines/commands.h"
-#include "cli/node.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
+#include "phases/reach.h"
 #include "cli/session.h"
 #include "cli/virtual_ip.h"
 #include "cli/watch.h"
@@ -95,14 +95,14 @@ Millis timeout_of(const std::string& text) {
 
 void run_status(const Globals& globals, const StatusOptions& options) {
   const auto timeout = timeout_of(options.timeout);
-  Node node(globals, Node::Effects::real);
-  Ports& ports = node.ports();
+  LocalRunner runner(globals);
+  Ports& ports = runner.ports();
   std::vector<std::string> unseen;
   const auto cluster = asker(options.kubeconfig, ports, unseen);
-  const auto etcd = etcd_here(ports, unseen);
+  StatusQuery query{read_only(ports), cluster, etcd_here(ports, unseen)};
+  query.patience = timeout;
   const auto look = [&](const ShowSoon& soon) {
-    auto status =
-        look_at_cluster({ports.files, ports.clock, ports.http, cluster, etcd, timeout}, soon);
+    auto status = look_at_cluster(query, soon);
     status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
     status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
     ports.report.results = cluster_status_results(status, ports.clock.now());
@@ -110,7 +110,7 @@ void run_status(const Globals& globals, const StatusOptions& options) {
     return status;
   };
   if (options.watch)
-    return watch_report([&] { return look({}), ports.report; }, globals.output, node.stop());
+    return watch_report([&] { return look({}), ports.report; }, globals.output, runner.stop());
   Parts parts;
   const auto show = [&](const ClusterStatus& status) {
     parts.print(cluster_status_results(status, ports.clock.now()));

@@ -4,7 +4,7 @@
 #include "base/platform.h"
 #include "base/program.h"
 #include "cli/build_info.h"
-#include "cli/node.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
 #include "kubernetes/versions.h"
@@ -38,8 +38,8 @@ Json facts(const Version& version) {
 
 /// What init would deploy here: the kubelet's version. Without one, the newest minor.
 Version kubernetes_version(const Globals& globals) {
-  Node node(globals, Node::Effects::real);
-  const auto kubelet = Version::parse(kubelet_version(node.ports().system).value_or(""));
+  LocalRunner runner(globals);
+  const auto kubelet = Version::parse(kubelet_version(runner.ports().system).value_or(""));
   return kubelet && find_minor(*kubelet) ? *kubelet : Version{1, known_minors().back().minor, 0};
 }
 

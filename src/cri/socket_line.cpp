@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 
 namespace kcluster {
 namespace {
@@ -33,7 +33,7 @@ void SocketLine::check(const CallStatus& status, const std::string& doing) const
       fmt::format("{}: the container runtime at {}: {}", doing, socket_, status.message);
   switch (status.code) {
     case Code::deadline_exceeded:
-      throw Late(what, "it may be busy: run the same command again");
+      throw TimedOut(what, "it may be busy: run the same command again");
     case Code::unavailable:
       throw Silence(what, "check that the container runtime runs: systemctl status containerd");
     case Code::unimplemented:

@@ -5,12 +5,12 @@
 #include "base/text.h"
 #include "diagnosis/component_proof.h"
 #include "diagnosis/proofs.h"
+#include "kubernetes/control_plane.h"
 
 namespace kcluster {
 namespace {
 
 constexpr const char* kServer = "kube-apiserver";
-constexpr const char* kManagers[] = {"kube-controller-manager", "kube-scheduler"};
 constexpr const char* kProxy = "kube-proxy";
 constexpr const char* kDns = "kube-dns";  // k8s-app of CoreDNS, too
 
@@ -109,7 +109,7 @@ MaybeProof prove_api_refuses(const Examination& seen) {
 MaybeProof prove_managers(const Examination& seen) {
   if (seen.role != Examination::Role::control_plane) return std::nullopt;
   MaybeProof all;
-  for (const auto* name : kManagers) {
+  for (const auto* name : kElectedComponents) {
     auto proof = component_down(seen, name);
     if (!proof) continue;
     if (!all) {

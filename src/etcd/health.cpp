@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <future>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 
 namespace kcluster {
 namespace {

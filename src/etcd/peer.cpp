@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "etcd/refusal_text.h"
 #include "http/real_http.h"
 
@@ -83,7 +83,7 @@ void EtcdPeer::check(const CallStatus& status, const std::string& doing) const {
   if (!no_answer(status)) throw Error(what, "check that this is the address of an etcd");
   if (status.code == Code::unavailable) look_at_handshake();
   if (status.code == Code::deadline_exceeded)
-    throw Late(what, "it may be busy: run the same command again");
+    throw TimedOut(what, "it may be busy: run the same command again");
   throw Silence(what, "check that etcd is running there, and that no firewall blocks it");
 }
 

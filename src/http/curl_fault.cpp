@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "base/text.h"
 
 namespace kcluster {
@@ -54,8 +54,8 @@ void throw_fault(const TransferFault& fault) {
       throw Silence(fmt::format("no response from {}: {}", fault.url, fault.text),
                     "check that it is running, and that no firewall blocks it");
     case Kind::late:
-      throw Late(fmt::format("no response from {} in time: {}", fault.url, fault.text),
-                 "it may be busy: run the same command again");
+      throw TimedOut(fmt::format("no response from {} in time: {}", fault.url, fault.text),
+                     "it may be busy: run the same command again");
     case Kind::certificate:
       throw_error(fault, "its certificate is not trusted", certificate_remedy(fault));
     case Kind::our_credentials:

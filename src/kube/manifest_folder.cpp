@@ -9,14 +9,13 @@
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/yaml.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 
 namespace kcluster {
 namespace {
 
-constexpr std::string_view kComponents[] = {"etcd", "kube-apiserver", "kube-controller-manager",
-                                            "kube-scheduler"};
 constexpr std::string_view kEndings[] = {".yaml", ".yml", ".json"};
 constexpr const char* kAway = "/root/";
 
@@ -30,7 +29,8 @@ std::string plain_word(const std::string& word) {
 std::string path_of(const std::string& name) { return std::string(paths::manifests) + "/" + name; }
 
 bool is_component(std::string_view name) {
-  return std::find(std::begin(kComponents), std::end(kComponents), name) != std::end(kComponents);
+  return std::find(std::begin(kControlPlanePods), std::end(kControlPlanePods), name) !=
+         std::end(kControlPlanePods);
 }
 
 bool is_own_file(const std::string& name) {

@@ -22,6 +22,7 @@
 #include "machines/step.h"
 #include "manifest/template.h"
 #include "phases/network/virtual_ip.h"
+#include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/table.h"
 
 namespace kcluster {

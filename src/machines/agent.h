@@ -1,5 +1,5 @@
 #pragma once
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 

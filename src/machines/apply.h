@@ -3,7 +3,7 @@
 #include "machines/fleet.h"
 #include "plan/machines/plan.h"
 #include "plan/reset/plan.h"
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 

@@ -5,7 +5,6 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
-#include "host/probe.h"
 #include "kube/join_command.h"
 #include "kube/kubeconfig.h"
 #include "kube/node_network.h"
@@ -72,18 +71,6 @@ MachineFacts observe_machine(const Files& files, const System& system) {
             .value_or("");
   if (files.look(paths::kubelet_conf)) observe_member(files, facts);
   return facts;
-}
-
-void check_virtual_ip(const std::string& address, const std::string& own, const Ports& observed) {
-  virtual_ip_interface(address, own, observed.system);
-  if (const auto shared = read_virtual_ip(observed.files); shared && shared->address == address)
-    return;
-  // Behind a firewall a machine still answers the ARP request that the connection causes.
-  if (answers_tcp(address, ports::apiserver, Millis(500)) ||
-      !observed.system.ask({"ip", "neighbour", "show", "to", address, "nud", "reachable"})
-           .out.empty())
-    throw Error("the virtual IP " + address + " is already in use",
-                "choose a free address outside the DHCP range", Exit::preflight);
 }
 
 }  // namespace kcluster

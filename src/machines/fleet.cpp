@@ -9,7 +9,7 @@
 namespace kcluster {
 
 void Fleet::connect() {
-  roll_call_.emplace(file_.machines, [this](const MachineSpec& machine, const auto& responds) {
+  connector_.emplace(file_.machines, [this](const MachineSpec& machine, const auto& responds) {
     const auto in_time = [&] {
       if (!responds())
         throw Unreachable("it responded too late for this run", "run the same command again");
@@ -17,7 +17,7 @@ void Fleet::connect() {
     record_failure(machine.name, [&] { open(machine, in_time); });
     return !is_unfit(machine);
   });
-  for (const auto& name : roll_call_->silent()) {
+  for (const auto& name : connector_->silent()) {
     const Finding silence{Finding::Weight::error, name, "", "it has not responded yet",
                           "run the same command again"};
     const std::lock_guard held(lock_);
@@ -26,7 +26,7 @@ void Fleet::connect() {
 }
 
 bool Fleet::admit_latecomers() {
-  const auto late = roll_call_ ? roll_call_->late() : std::set<std::string>();
+  const auto late = connector_ ? connector_->late() : std::set<std::string>();
   const auto unfit = [this](const MachineSpec& machine) { return is_unfit(machine); };
   if (late.empty() || std::ranges::any_of(file_.machines, unfit)) return false;
   for (const auto& name : late) {
@@ -43,7 +43,7 @@ Remote& Fleet::open(const MachineSpec& machine, const std::function<void()>& res
   if (remotes_.contains(machine.name)) return *remotes_[machine.name];
   held.unlock();
   auto remote = std::make_unique<Remote>(
-      login_.open(machine.ssh, responds),
+      open_agent_(machine.ssh, responds),
       [this, name = machine.name](const Json& event) { events_(name, event); });
   held.lock();
   return *remotes_.try_emplace(machine.name, std::move(remote)).first->second;

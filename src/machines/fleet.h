@@ -10,9 +10,9 @@
 
 #include "base/error.h"
 #include "config/machines.h"
+#include "machines/connector.h"
 #include "machines/login.h"
 #include "machines/remote.h"
-#include "machines/roll_call.h"
 
 namespace kcluster {
 
@@ -22,8 +22,12 @@ using MachineEvents = std::function<void(const std::string& machine, const Json&
 /// The connections to a file's machines, and what has failed on which.
 class Fleet {
  public:
-  Fleet(const MachinesFile& file, Login& login, MachineEvents events)
-      : file_(file), login_(login), events_(std::move(events)) {}
+  /// Starts a machine's agent, as Login::open does.
+  using OpenAgent = std::function<std::unique_ptr<Dialog>(const SshTarget&,
+                                                          const std::function<void()>& responds)>;
+
+  Fleet(const MachinesFile& file, OpenAgent open_agent, MachineEvents events)
+      : file_(file), open_agent_(std::move(open_agent)), events_(std::move(events)) {}
 
   /// Connects to all machines now. Workers that are still silent when the others are connected
   /// count as unreachable, so that nobody waits for their timeout.
@@ -66,7 +70,7 @@ class Fleet {
   void fail(const std::string& machine, const Error& error);
 
   const MachinesFile& file_;
-  Login& login_;
+  OpenAgent open_agent_;
   MachineEvents events_;
   mutable std::mutex lock_;
   std::map<std::string, std::unique_ptr<Remote>> remotes_;
@@ -74,7 +78,7 @@ class Fleet {
   std::set<std::string> unreachable_;
   std::string who_;
   bool latecomers_ = false;
-  std::optional<RollCall> roll_call_;  ///< last, so that it ends first
+  std::optional<Connector> connector_;  ///< last, so that it ends first
 };
 
 }  // namespace kcluster

@@ -10,7 +10,7 @@
 #include "base/error.h"
 #include "config/machines.h"
 #include "host/dialog.h"
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 

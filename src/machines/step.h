@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "host/system.h"
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 /// A command that runs as a transient systemd unit, so that it outlives the connection. A machine
 /// has one at a time; its files are in /run/kcluster/step.

@@ -6,7 +6,7 @@
 #include "config/machines.h"
 #include "machines/fleet.h"
 #include "plan/machines/plan.h"
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 /// Looks at a file's machines before anything changes. Each function throws Error (exit preflight)
 /// with all that it found wrong.

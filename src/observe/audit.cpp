@@ -25,9 +25,9 @@ Role role_here(const Files& files) {
   return Role::none;
 }
 
-std::string own_name(const AuditEyes& eyes) {
-  const auto known = attempt([&] { return kubelet_access(eyes.files).node; });
-  return known ? *known : lower(eyes.system.facts().hostname);
+std::string own_name(const ReadPorts& ports) {
+  const auto known = attempt([&] { return kubelet_access(ports.files).node; });
+  return known ? *known : lower(ports.system.facts().hostname);
 }
 
 void look_at_network(const Files& files, AuditEvidence& seen) {
@@ -38,38 +38,38 @@ void look_at_network(const Files& files, AuditEvidence& seen) {
 }
 
 /// A worker has no administrator's kubeconfig, which is as it is to be.
-void look_at_cluster(const AuditEyes& eyes, AuditEvidence& seen) {
+void look_at_cluster(const ReadPorts& ports, const Attempt<Kubeconfig>& user, AuditEvidence& seen) {
   auto& cluster = seen.cluster;
-  if (!eyes.cluster) {
+  if (!user) {
     if (seen.role == Role::control_plane)
-      cluster.silence = eyes.why_not;
+      cluster.silence = user.why;
     else
       cluster.unneeded = "the cluster is only audited on a control plane, or with --kubeconfig";
     return;
   }
-  auto peer = endpoint(*eyes.cluster);
+  auto peer = endpoint(*user);
   peer.timeout = kPatience;
-  const auto answer = attempt([&] { return eyes.http(peer)->get("/version"); });
+  const auto answer = attempt([&] { return ports.http(peer)->get("/version"); });
   if (!answer)
     cluster.silence = answer.why;
   else
-    look_at_objects(Client(eyes.http(peer)), cluster);
+    look_at_objects(Client(ports.http(peer)), cluster);
 }
 
 }  // namespace
 
-AuditEvidence observe_audit(const AuditEyes& eyes) {
+AuditEvidence observe_audit(const ReadPorts& ports, const Attempt<Kubeconfig>& user) {
   AuditEvidence seen;
-  seen.role = role_here(eyes.files);
-  seen.node = own_name(eyes);
-  if (seen.role == Role::control_plane) look_at_programs(eyes.files, seen);
+  seen.role = role_here(ports.files);
+  seen.node = own_name(ports);
+  if (seen.role == Role::control_plane) look_at_programs(ports.files, seen);
   if (seen.role != Role::none) {
-    seen.kubelet = look_at_kubelet(eyes.files, eyes.system);
-    look_at_files(eyes.files, seen);
-    look_at_network(eyes.files, seen);
-    seen.masters = masters_here(eyes.files);
+    seen.kubelet = look_at_kubelet(ports.files, ports.system);
+    look_at_files(ports.files, seen);
+    look_at_network(ports.files, seen);
+    seen.masters = masters_here(ports.files);
   }
-  look_at_cluster(eyes, seen);
+  look_at_cluster(ports, user, seen);
   return seen;
 }
 

@@ -4,6 +4,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "kube/kubeconfig.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/pod_networks.h"
@@ -17,9 +18,6 @@ using File = AuditEvidence::File;
 using Map = std::map<std::string, File>;
 
 constexpr int kDeepest = 4;  // folders below a folder
-constexpr const char* kKubeconfigs[] = {paths::admin_conf, paths::super_admin_conf,
-                                        paths::controller_manager_conf, paths::scheduler_conf,
-                                        paths::kubelet_conf};
 
 /// What a link leads to counts: that is what is read, and what chmod changes.
 void add(const std::string& path, const Files& files, Map& all) {
@@ -50,7 +48,7 @@ void look_at_files(const Files& files, AuditEvidence& seen) {
   for (const auto* program :
        {&seen.apiserver, &seen.controller_manager, &seen.scheduler, &seen.etcd})
     add(manifest_of(program->name).front(), files, seen.files);
-  for (const auto* path : kKubeconfigs) add(path, files, seen.files);
+  for (const auto* path : kControlPlaneKubeconfigs) add(path, files, seen.files);
   for (const auto& path : seen.kubelet.unit_files) add(path, files, seen.files);
   add(proxy_kubeconfig, files, seen.files);
   add(seen.kubelet.path, files, seen.files);
@@ -62,7 +60,7 @@ void look_at_files(const Files& files, AuditEvidence& seen) {
 
 std::vector<std::string> masters_here(const Files& files) {
   std::vector<std::string> found;
-  for (const auto* path : kKubeconfigs) {
+  for (const auto* path : kControlPlaneKubeconfigs) {
     const auto groups = attempt([&] {
       if (!files.look(path)) return std::vector<std::string>{};
       const auto pem = read_kubeconfig(path, files).certificate;

@@ -10,6 +10,7 @@
 #include "base/yaml.h"
 #include "host/mounts.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "plan/pods/mounts.h"
 #include "plan/pods/static_pod.h"
@@ -19,8 +20,6 @@ namespace {
 
 constexpr std::uint64_t kLargest = 16 << 20;  // bytes of one file; configurations are far smaller
 constexpr std::size_t kMostEntries = 2000;    // of one directory tree, likewise
-constexpr std::string_view kComponents[] = {"etcd", "kube-apiserver", "kube-controller-manager",
-                                            "kube-scheduler"};
 
 class Collect {
  public:
@@ -85,7 +84,9 @@ class Collect {
   std::set<std::string> warnings_;
 };
 
-bool is_component(const std::string& name) { return std::ranges::count(kComponents, name) > 0; }
+bool is_component(const std::string& name) {
+  return std::ranges::count(kControlPlanePods, name) > 0;
+}
 
 bool is_log(const std::string& flag) { return flag.ends_with("log-path") || flag == "log-file"; }
 

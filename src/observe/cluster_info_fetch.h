@@ -22,9 +22,9 @@ FetchedInfo fetch_cluster_info(const Http& http, const std::string& url);
 /// An endpoint for cluster-info: bounded answers, short patience.
 Endpoint info_endpoint(std::string url);
 
-Discovered discover_by_token(const JoinConfiguration& settled, const DiscoveryEyes& eyes);
+Discovered discover_by_token(const JoinConfiguration& settled, const ReadPorts& ports);
 /// Without the TLS bootstrap token, which comes beside the file.
-Discovered discover_by_file(const JoinConfiguration& settled, const DiscoveryEyes& eyes);
+Discovered discover_by_file(const JoinConfiguration& settled, const ReadPorts& ports);
 inline Millis discovery_limit(const JoinConfiguration& settled) {
   return std::chrono::duration_cast<Millis>(settled.timeouts.discovery);
 }

@@ -14,9 +14,9 @@ bool has_credentials(const Kubeconfig& config) {
 
 }  // namespace
 
-Discovered discover(const JoinConfiguration& settled, const DiscoveryEyes& eyes) {
+Discovered discover(const JoinConfiguration& settled, const ReadPorts& ports) {
   const auto& wanted = settled.discovery;
-  auto found = wanted.token ? discover_by_token(settled, eyes) : discover_by_file(settled, eyes);
+  auto found = wanted.token ? discover_by_token(settled, ports) : discover_by_file(settled, ports);
   if (wanted.tls_bootstrap) {
     found.bootstrap.user = kBootstrapUser;
     found.bootstrap.token = wanted.tls_bootstrap->bearer();

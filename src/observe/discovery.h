@@ -8,17 +8,9 @@
 #include "host/files.h"
 #include "http/http.h"
 #include "kube/kubeconfig.h"
+#include "ports/read_ports.h"
 
 namespace kcluster {
-
-using OpenPeer = std::function<std::shared_ptr<const Http>(const Endpoint&)>;
-
-/// What discovery may look with.
-struct DiscoveryEyes {
-  const OpenPeer& http;
-  const Files& files;
-  const Clock& clock;
-};
 
 /// The cluster, known to be the one that was meant.
 struct Discovered {
@@ -35,6 +27,6 @@ struct Discovered {
 /// signature is not there yet, up to `timeouts.discovery`. Throws Error, each with its own remedy,
 /// for an unreachable server, one that is not Kubernetes, an unknown or expired token, a wrong one,
 /// a wrong hash, a clock too far off, and missing credentials.
-Discovered discover(const JoinConfiguration& settled, const DiscoveryEyes& eyes);
+Discovered discover(const JoinConfiguration& settled, const ReadPorts& ports);
 
 }  // namespace kcluster

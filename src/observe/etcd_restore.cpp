@@ -4,6 +4,7 @@
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
 #include "observe/node.h"
@@ -13,8 +14,6 @@
 namespace kcluster {
 namespace {
 
-constexpr const char* kPods[] = {"etcd", "kube-apiserver", "kube-controller-manager",
-                                 "kube-scheduler"};
 constexpr std::chrono::seconds kShort{2};  // the user waits to be asked
 
 Json pod_of(const char* component, const Files& files) {
@@ -51,7 +50,7 @@ SeenRestore observe_restore(const Files& files, const System& system, const Open
   seen.etcd = observe_etcd_pod(files);
   const auto pod = pod_of("etcd", files);
   seen.etcd_version = image_tag(pod_image(pod, "etcd"));
-  for (const char* component : kPods)
+  for (const char* component : kControlPlanePods)
     if (manifest_place(files, component)) seen.pods.push_back(component);
   take_server(pod_of("kube-apiserver", files), seen);
   seen.cri_socket = kubelet_socket(files);

@@ -15,14 +15,14 @@ namespace {
 
 constexpr const char* kKubelet = "kubelet";
 
-std::string own_name(const ExamineEyes& eyes, const Facts& machine) {
-  const auto known = registered_name(eyes.files);
+std::string own_name(const ReadPorts& ports, const Facts& machine) {
+  const auto known = registered_name(ports.files);
   return known ? *known : lower(machine.hostname);
 }
 
 /// Those with a health endpoint, on this node.
-std::vector<ComponentStatus> components(const ExamineEyes& eyes, const std::string& node) {
-  return own_components({eyes.files, eyes.clock, eyes.http, std::nullopt, {}, eyes.patience}, node);
+std::vector<ComponentStatus> components(const ReadPorts& ports, const std::string& node) {
+  return own_components({ports}, node);
 }
 
 void take_components(const std::vector<ComponentStatus>& all, Examination& seen) {
@@ -42,34 +42,35 @@ void note(const Part& part, Examination& seen) {
   seen.late.insert(seen.late.end(), part.late.begin(), part.late.end());
 }
 
-void look_at_machine(const ExamineEyes& eyes, Examination& seen) {
-  seen.kernel = examine_kernel(eyes.files);
-  seen.disks = examine_disks(eyes.files, eyes.system, seen.unseen);
-  if (eyes.files.look(paths::rest)) seen.at_rest = paths::rest;
-  if (seen.role == Examination::Role::control_plane) seen.manifests = examine_manifests(eyes.files);
+void look_at_machine(const ReadPorts& ports, Examination& seen) {
+  seen.kernel = examine_kernel(ports.files);
+  seen.disks = examine_disks(ports.files, ports.system, seen.unseen);
+  if (ports.files.look(paths::rest)) seen.at_rest = paths::rest;
+  if (seen.role == Examination::Role::control_plane)
+    seen.manifests = examine_manifests(ports.files);
   if (seen.role != Examination::Role::none)
-    seen.strays = examine_strays(eyes.files, seen.role, seen.unseen);
-  if (const auto renamed = renamed_host(eyes.files, seen.machine.hostname))
+    seen.strays = examine_strays(ports.files, seen.role, seen.unseen);
+  if (const auto renamed = renamed_host(ports.files, seen.machine.hostname))
     seen.renamed = {renamed->registered, renamed->what(), renamed->remedy()};
-  seen.backup_fault = backup_timer_fault(eyes.files, eyes.system, seen.now);
-  seen.certificates = examine_certificates(eyes.files, seen.role);
+  seen.backup_fault = backup_timer_fault(ports.files, ports.system, seen.now);
+  seen.certificates = examine_certificates(ports.files, seen.role);
 }
 
 }  // namespace
 
-Examination examine(const ExamineEyes& eyes) {
+Examination examine(const ReadPorts& ports) {
   Examination seen;
-  seen.now = eyes.clock.now();
-  seen.machine = eyes.system.facts();
-  seen.role = examine_role(eyes.files);
-  seen.node = own_name(eyes, seen.machine);
+  seen.now = ports.clock.now();
+  seen.machine = ports.system.facts();
+  seen.role = examine_role(ports.files);
+  seen.node = own_name(ports, seen.machine);
   const auto in_thread = std::launch::async;
-  auto runtime = std::async(in_thread, [&] { return examine_runtime(eyes); });
-  auto etcd = std::async(in_thread, [&] { return examine_etcd(eyes); });
-  auto api = std::async(in_thread, [&] { return examine_api(eyes, seen.role, seen.node); });
-  auto own = std::async(in_thread, [&] { return components(eyes, seen.node); });
-  seen.kubelet = examine_kubelet(eyes, seen.unseen);
-  look_at_machine(eyes, seen);
+  auto runtime = std::async(in_thread, [&] { return examine_runtime(ports); });
+  auto etcd = std::async(in_thread, [&] { return examine_etcd(ports); });
+  auto api = std::async(in_thread, [&] { return examine_api(ports, seen.role, seen.node); });
+  auto own = std::async(in_thread, [&] { return components(ports, seen.node); });
+  seen.kubelet = examine_kubelet(ports, seen.unseen);
+  look_at_machine(ports, seen);
   auto runtime_side = runtime.get();
   auto etcd_side = etcd.get();
   auto api_side = api.get();
@@ -78,7 +79,7 @@ Examination examine(const ExamineEyes& eyes) {
   note(etcd_side, seen);
   note(api_side, seen);
   seen.runtime = std::move(runtime_side.runtime);
-  seen.cni = examine_cni(eyes.files, seen.runtime.plugin_directories);
+  seen.cni = examine_cni(ports.files, seen.runtime.plugin_directories);
   seen.told = std::move(runtime_side.told);
   tell_crashes(runtime_side.crashes, seen);
   seen.kubelet.active = seen.told.kubelet_active;

@@ -2,7 +2,7 @@
 #include <future>
 
 #include "base/json_in.h"
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "base/net.h"
 #include "base/text.h"
 #include "http/date.h"
@@ -24,10 +24,10 @@ constexpr int kUnauthorized = 401;
 constexpr const char* kServer = "kube-apiserver";
 
 /// Who asks: the administrator, else the kubelet.
-std::optional<Kubeconfig> asker(const ExamineEyes& eyes, Unseen& unseen) {
+std::optional<Kubeconfig> asker(const ReadPorts& ports, Unseen& unseen) {
   for (const auto* path : {paths::admin_conf, paths::kubelet_conf}) {
-    if (!eyes.files.look(path)) continue;
-    auto config = attempt([&] { return read_kubeconfig(path, eyes.files); });
+    if (!ports.files.look(path)) continue;
+    auto config = attempt([&] { return read_kubeconfig(path, ports.files); });
     if (config) return config.value;
     unseen.push_back("the cluster by " + std::string(path) + ": " + config.why);
   }
@@ -35,12 +35,12 @@ std::optional<Kubeconfig> asker(const ExamineEyes& eyes, Unseen& unseen) {
 }
 
 /// The node's own API server before the one that all share.
-std::vector<Endpoint> servers(const Kubeconfig& config, Role role, const ExamineEyes& eyes) {
+std::vector<Endpoint> servers(const Kubeconfig& config, Role role, const ReadPorts& ports) {
   std::vector<Endpoint> all;
   const auto shared = endpoint(config);
   if (role == Role::control_plane)
     if (const auto own =
-            attempt([&] { return component_probe(kServer, {}, shared, eyes.files).endpoint; }))
+            attempt([&] { return component_probe(kServer, {}, shared, ports.files).endpoint; }))
       all.push_back(*own);
   if (all.empty() || all.front().url != shared.url) all.push_back(shared);
   return all;
@@ -66,11 +66,11 @@ void take_date(const Response& answer, const std::string& server, Time now, Exam
 }
 
 /// The first that answers, and whether it is ready.
-std::optional<Endpoint> first_answer(const ExamineEyes& eyes, const std::vector<Endpoint>& all,
+std::optional<Endpoint> first_answer(const ReadPorts& ports, const std::vector<Endpoint>& all,
                                      ApiFindings& found) {
   for (const auto& each : all) {
-    const TimeLeft time(eyes.clock, eyes.patience);
-    const auto peer = http_within(time, each, eyes.http);
+    const TimeLeft time(ports.clock, ports.patience);
+    const auto peer = http_within(time, each, ports.http);
     const auto answer = ask_again(
         time, [&] { return attempt_in_time([&] { return peer->get("/readyz?verbose"); }); },
         [](const auto& said) { return said.late || (said && failed_checks(said->body).empty()); });
@@ -83,7 +83,7 @@ std::optional<Endpoint> first_answer(const ExamineEyes& eyes, const std::vector<
       continue;
     }
     found.api.server = each.url;
-    take_date(*answer, each.url, eyes.clock.now(), found.api);
+    take_date(*answer, each.url, ports.clock.now(), found.api);
     if (answer->status == kUnauthorized) found.api.refusal = "401 Unauthorized";
     found.api.unready = failed_checks(answer->body);
     return each;
@@ -107,37 +107,37 @@ std::vector<std::string> other_servers(const Client& api, const std::string& own
 }
 
 /// An API server on this machine has this machine's clock.
-void compare_clocks(const ExamineEyes& eyes, const Endpoint& own,
+void compare_clocks(const ReadPorts& ports, const Endpoint& own,
                     const std::vector<std::string>& others, Examination::Api& api) {
   std::vector<std::future<std::optional<Response>>> asked;
   for (const auto& url : others)
-    asked.push_back(std::async(std::launch::async, [&eyes, &url, &own] {
+    asked.push_back(std::async(std::launch::async, [&ports, &url, &own] {
       Endpoint peer;
       peer.url = url;
       peer.authorities = own.authorities;
-      peer.timeout = eyes.patience;
-      return attempt([&] { return eyes.http(peer)->get("/version"); }).value;
+      peer.timeout = ports.patience;
+      return attempt([&] { return ports.http(peer)->get("/version"); }).value;
     }));
   for (std::size_t i = 0; i < asked.size(); ++i)
-    if (const auto answer = asked[i].get()) take_date(*answer, others[i], eyes.clock.now(), api);
+    if (const auto answer = asked[i].get()) take_date(*answer, others[i], ports.clock.now(), api);
 }
 
 }  // namespace
 
-ApiFindings examine_api(const ExamineEyes& eyes, Role role, const std::string& node) {
+ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& node) {
   ApiFindings found;
   if (role == Role::none) return found;
-  const auto config = asker(eyes, found.unseen);
+  const auto config = asker(ports, found.unseen);
   if (!config) return found;
-  const auto server = first_answer(eyes, servers(*config, role, eyes), found);
+  const auto server = first_answer(ports, servers(*config, role, ports), found);
   if (!server || !found.api.refusal.empty()) return found;
   auto limited = *server;
-  limited.timeout = eyes.patience;
-  Client api(eyes.http(limited));
+  limited.timeout = ports.patience;
+  Client api(ports.http(limited));
   if (role == Role::control_plane)
     if (const auto others = attempt([&] { return other_servers(api, node); }))
-      compare_clocks(eyes, *server, *others, found.api);
-  examine_objects(api, role, node, eyes.clock.now(), found);
+      compare_clocks(ports, *server, *others, found.api);
+  examine_objects(api, role, node, ports.clock.now(), found);
   return found;
 }
 

@@ -5,6 +5,7 @@
 #include "base/yaml.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
 #include "pki/certificate.h"
@@ -16,10 +17,6 @@ namespace {
 
 using Shown = Examination::Certificate;
 using Chain = std::vector<Certificate>;
-
-constexpr const char* kKubeconfigs[] = {paths::admin_conf, paths::super_admin_conf,
-                                        paths::controller_manager_conf, paths::scheduler_conf,
-                                        paths::kubelet_conf};
 
 std::string file_of(const CertificateRow& row) {
   return std::string(paths::pki) + "/" + std::string(row.file) + ".crt";
@@ -180,7 +177,7 @@ std::vector<Shown> examine_certificates(const Files& files, Examination::Role ro
   };
   if (role == Examination::Role::none) return all;
   for (const auto& row : certificate_table()) add(look_at(row, files));
-  for (const auto* path : kKubeconfigs) add(look_at_kubeconfig(path, files));
+  for (const auto* path : kControlPlaneKubeconfigs) add(look_at_kubeconfig(path, files));
   return all;
 }
 

@@ -34,14 +34,14 @@ double slow_share(const std::string& metrics) {
 }
 
 /// Over the plain port that etcd has for its probes.
-void look_at_speed(const ExamineEyes& eyes, const std::vector<std::string>& command,
+void look_at_speed(const ReadPorts& ports, const std::vector<std::string>& command,
                    EtcdFindings& found) {
   const auto urls = flag_value(command, "listen-metrics-urls").value_or("");
   if (urls.empty()) return;
   const auto answer = attempt([&] {
     Endpoint peer;
     peer.url = parse_etcd_endpoint(split(urls, ',').front()).url;
-    return http_within({eyes.clock, eyes.patience}, peer, eyes.http)->get("/metrics");
+    return http_within({ports.clock, ports.patience}, peer, ports.http)->get("/metrics");
   });
   if (answer && answer->ok())
     found.etcd.slow_syncs = slow_share(answer->body);
@@ -52,14 +52,15 @@ void look_at_speed(const ExamineEyes& eyes, const std::vector<std::string>& comm
 
 /// The kubelet gets its own certificate only from a cluster that init has set up, and such a
 /// cluster has kubeadm's role bindings.
-bool is_emptied(const ExamineEyes& eyes, EtcdAccess access) {
-  const auto kubeconfig = eyes.files.read(paths::kubelet_conf).value_or("");
+bool is_emptied(const ReadPorts& ports, EtcdAccess access) {
+  const auto kubeconfig = ports.files.read(paths::kubelet_conf).value_or("");
   if (kubeconfig.find("kubelet-client-current.pem") == kubeconfig.npos) return false;
-  const auto server = command_here("kube-apiserver", eyes.files);
+  const auto server = command_here("kube-apiserver", ports.files);
   const auto prefix = Path("/") / flag_value(server, "etcd-prefix").value_or("registry");
-  access.timeout = eyes.patience / 4;
-  const auto bindings = attempt(
-      [&] { return eyes.etcd(access)->count((prefix / "clusterrolebindings/kubeadm:").string()); });
+  access.timeout = ports.patience / 4;
+  const auto bindings = attempt([&] {
+    return ports.etcd(access)->count((prefix / "clusterrolebindings/kubeadm:").string());
+  });
   return bindings && *bindings == 0;
 }
 
@@ -68,11 +69,11 @@ void take_fault(const std::string& why, EtcdFindings& found) {
   found.unseen.push_back("etcd: " + why);
 }
 
-void ask_members(const ExamineEyes& eyes, EtcdAccess access, EtcdFindings& found) {
-  const TimeLeft time(eyes.clock, eyes.patience);
+void ask_members(const ReadPorts& ports, EtcdAccess access, EtcdFindings& found) {
+  const TimeLeft time(ports.clock, ports.patience);
   const auto health = settled_health(time, [&](Millis each) {
     access.timeout = each / static_cast<int>(std::max<std::size_t>(access.endpoints.size(), 1));
-    return eyes.etcd(access);
+    return ports.etcd(access);
   });
   found.etcd.health = health.value;
   if (health.late) {
@@ -82,28 +83,28 @@ void ask_members(const ExamineEyes& eyes, EtcdAccess access, EtcdFindings& found
     take_fault(health.why, found);
   }
   if (!health) return;
-  if (health->quorum().margin() >= 0) found.etcd.emptied = is_emptied(eyes, access);
+  if (health->quorum().margin() >= 0) found.etcd.emptied = is_emptied(ports, access);
   for (const auto& each : health->members)
     if (each.late) found.late.push_back({"etcd " + member_label(each.member), each.status.why});
 }
 
 }  // namespace
 
-EtcdFindings examine_etcd(const ExamineEyes& eyes) {
+EtcdFindings examine_etcd(const ReadPorts& ports) {
   EtcdFindings found;
-  found.etcd.external = uses_external_etcd(eyes.files);
-  const auto command = command_here("etcd", eyes.files);
+  found.etcd.external = uses_external_etcd(ports.files);
+  const auto command = command_here("etcd", ports.files);
   found.etcd.own_name = flag_value(command, "name").value_or("");
   const auto access = attempt([&]() -> std::optional<EtcdAccess> {
-    const auto seen = observe_etcd(eyes.files);
+    const auto seen = observe_etcd(ports.files);
     if (!seen) return std::nullopt;
-    return etcd_access(*seen, eyes.files);
+    return etcd_access(*seen, ports.files);
   });
   if (!access)
     take_fault(access.why, found);
   else if (*access)
-    ask_members(eyes, **access, found);
-  if (found.etcd.health) look_at_speed(eyes, command, found);
+    ask_members(ports, **access, found);
+  if (found.etcd.health) look_at_speed(ports, command, found);
   return found;
 }
 

@@ -27,11 +27,11 @@ void read_configuration(const Files& files, Examination::Kubelet& kubelet) {
 }
 
 /// What the API server says to the token in bootstrap-kubelet.conf; "": it takes it, or is silent.
-std::string ask_with_token(const ExamineEyes& eyes) {
+std::string ask_with_token(const ReadPorts& ports) {
   const auto answer = attempt([&] {
-    auto peer = endpoint(read_kubeconfig(paths::bootstrap_kubelet_conf, eyes.files));
-    peer.timeout = eyes.patience;
-    return std::pair(peer.url, eyes.http(peer)->get("/apis/certificates.k8s.io/v1").status);
+    auto peer = endpoint(read_kubeconfig(paths::bootstrap_kubelet_conf, ports.files));
+    peer.timeout = ports.patience;
+    return std::pair(peer.url, ports.http(peer)->get("/apis/certificates.k8s.io/v1").status);
   });
   if (!answer || answer->second != kUnauthorized) return "";
   return answer->first + " answers 401 Unauthorized";
@@ -39,20 +39,20 @@ std::string ask_with_token(const ExamineEyes& eyes) {
 
 }  // namespace
 
-Examination::Kubelet examine_kubelet(const ExamineEyes& eyes, Unseen& unseen) {
+Examination::Kubelet examine_kubelet(const ReadPorts& ports, Unseen& unseen) {
   Examination::Kubelet kubelet;
-  const auto state = attempt([&] { return eyes.system.unit_file_state("kubelet"); });
+  const auto state = attempt([&] { return ports.system.unit_file_state("kubelet"); });
   if (state)
     kubelet.unit_file = state->value_or("");
   else
     unseen.push_back("the kubelet's unit: " + state.why);
   kubelet.since =
-      attempt([&] { return eyes.system.running_since("kubelet"); }).value.value_or(std::nullopt);
-  read_configuration(eyes.files, kubelet);
-  kubelet.has_kubeconfig = eyes.files.look(paths::kubelet_conf).has_value();
-  kubelet.has_bootstrap = eyes.files.look(paths::bootstrap_kubelet_conf).has_value();
+      attempt([&] { return ports.system.running_since("kubelet"); }).value.value_or(std::nullopt);
+  read_configuration(ports.files, kubelet);
+  kubelet.has_kubeconfig = ports.files.look(paths::kubelet_conf).has_value();
+  kubelet.has_bootstrap = ports.files.look(paths::bootstrap_kubelet_conf).has_value();
   if (!kubelet.has_kubeconfig && kubelet.has_bootstrap)
-    kubelet.bootstrap_refused = ask_with_token(eyes);
+    kubelet.bootstrap_refused = ask_with_token(ports);
   return kubelet;
 }
 

@@ -7,6 +7,7 @@
 #include "etcd/endpoint.h"
 #include "kube/manifest_folder.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
 
@@ -19,7 +20,6 @@ using Command = std::vector<std::string>;
 
 constexpr const char* kEtcd = "etcd";
 constexpr const char* kServer = "kube-apiserver";
-constexpr const char* kComponents[] = {kEtcd, kServer, "kube-controller-manager", "kube-scheduler"};
 /// Where a manifest is moved to that is to stop its pod for a while.
 constexpr const char* kOtherFolders[] = {paths::manifests, paths::kubernetes, paths::aside, "/root",
                                          "/tmp"};
@@ -120,7 +120,7 @@ std::string peer_host(const Command& command) {
 
 Role examine_role(const Files& files) {
   const auto there = [&](const std::string& path) { return files.look(path).has_value(); };
-  for (const auto* name : kComponents)
+  for (const auto* name : kControlPlanePods)
     if (there(path_of(name))) return Role::control_plane;
   if (there(std::string(paths::pki) + "/apiserver.crt") || there(paths::admin_conf))
     return Role::control_plane;
@@ -155,7 +155,7 @@ std::vector<Examination::StrayManifest> examine_strays(const Files& files, Role 
 
 std::vector<Manifest> examine_manifests(const Files& files) {
   std::vector<Manifest> all;
-  for (const std::string component : kComponents)
+  for (const std::string component : kControlPlanePods)
     if (component != kEtcd || !uses_external_etcd(files)) all.push_back(look_at(component, files));
   return all;
 }

@@ -26,12 +26,12 @@ struct RuntimeSide {
   Unseen unseen;
   LateOnes late;
 };
-RuntimeSide examine_runtime(const ExamineEyes& eyes);
+RuntimeSide examine_runtime(const ReadPorts& ports);
 /// Of one that crashes again and again the crash is told, not that it runs just now. One that is
 /// well must have been started anew often for that: few ends are somebody's who wanted it so.
 void tell_crashes(const std::vector<ContainerEvidence>& crashes, Examination& seen);
 // examine_kubelet.cpp
-Examination::Kubelet examine_kubelet(const ExamineEyes& eyes, Unseen& unseen);
+Examination::Kubelet examine_kubelet(const ReadPorts& ports, Unseen& unseen);
 // examine_manifests.cpp
 /// As its manifest here says; empty: there is none, or none that can be read.
 std::vector<std::string> command_here(const std::string& component, const Files& files);
@@ -56,14 +56,14 @@ struct EtcdFindings {
   Unseen unseen;
   LateOnes late;
 };
-EtcdFindings examine_etcd(const ExamineEyes& eyes);
+EtcdFindings examine_etcd(const ReadPorts& ports);
 // examine_api.cpp
 struct ApiFindings {
   Examination::Api api;
   Unseen unseen;
   LateOnes late;
 };
-ApiFindings examine_api(const ExamineEyes& eyes, Examination::Role role, const std::string& node);
+ApiFindings examine_api(const ReadPorts& ports, Examination::Role role, const std::string& node);
 // examine_objects.cpp
 /// The node's own object, pods, webhooks, as far as whoever asks may see them.
 void examine_objects(Client& api, Examination::Role role, const std::string& node, Time now,

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "cri/runtime_facts.h"
 #include "diagnosis/causes.h"
 #include "observe/examine_parts.h"
@@ -60,22 +60,22 @@ void tell_crashes(const std::vector<ContainerEvidence>& crashes, Examination& se
   }
 }
 
-RuntimeSide examine_runtime(const ExamineEyes& eyes) {
+RuntimeSide examine_runtime(const ReadPorts& ports) {
   RuntimeSide side;
-  const auto socket = attempt([&] { return kubelet_socket(eyes.files); });
+  const auto socket = attempt([&] { return kubelet_socket(ports.files); });
   side.runtime.socket = socket.value.value_or("");
   if (side.runtime.socket.empty()) {
-    side.told = gather({{}, "no socket was found"}, eyes.system, eyes.files);
+    side.told = gather({{}, "no socket was found"}, ports.system, ports.files);
     return side;
   }
-  const auto cri = eyes.cri(side.runtime.socket);
+  const auto cri = ports.cri(side.runtime.socket);
   const auto state = attempt_in_time([&] { return cri->state(); });
   if (!state) {
     if (state.late)
       side.late.push_back({side.runtime.socket, state.why});
     else
       side.runtime.silence = state.why;
-    side.told = gather({{}, state.why}, eyes.system, eyes.files);
+    side.told = gather({{}, state.why}, ports.system, ports.files);
     side.unseen.push_back("containers: " + state.why);
     return side;
   }
@@ -85,13 +85,13 @@ RuntimeSide examine_runtime(const ExamineEyes& eyes) {
   if (const auto settings = attempt([&] { return settings_of(*cri); }))
     side.runtime.plugin_directories = settings->cni_plugin_directories;
   const auto all = attempt([&] { return cri->containers(); });
-  side.told = gather(all, eyes.system, eyes.files);
+  side.told = gather(all, ports.system, ports.files);
   if (all)
     side.crashes = crashes_of(
         *all,
-        std::chrono::duration_cast<std::chrono::nanoseconds>(eyes.clock.now().time_since_epoch())
+        std::chrono::duration_cast<std::chrono::nanoseconds>(ports.clock.now().time_since_epoch())
             .count(),
-        eyes.files, side.told);
+        ports.files, side.told);
   return side;
 }
 

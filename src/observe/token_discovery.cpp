@@ -20,17 +20,17 @@ constexpr Seconds kYoung{300};
 /// Waits for an answer at all, then, for a shorter while, for the token's signature in it.
 class SignedInfo {
  public:
-  SignedInfo(const JoinConfiguration& settled, const DiscoveryEyes& eyes)
+  SignedInfo(const JoinConfiguration& settled, const ReadPorts& ports)
       : token_(settled.discovery.token->token),
         url_("https://" + settled.discovery.token->api_server_endpoint),
         limit_(discovery_limit(settled)),
-        eyes_(eyes) {}
+        ports_(ports) {}
 
   FetchedInfo await() {
     auto endpoint = info_endpoint(url_);
     endpoint.verify = Endpoint::Verify::no;
-    const auto http = eyes_.http(endpoint);
-    eyes_.clock.await("the cluster at " + url_, limit_, [&] { return missing(*http); });
+    const auto http = ports_.http(endpoint);
+    ports_.clock.await("the cluster at " + url_, limit_, [&] { return missing(*http); });
     return *last_;
   }
 
@@ -41,7 +41,7 @@ class SignedInfo {
       throw Error(url_ + " does not allow anonymous reads of cluster-info",
                   "join with --discovery-file, or allow it: kcluster init phase bootstrap-token");
     if (last_->info->signatures.contains(token_.id)) return std::nullopt;
-    const auto now = eyes_.clock.now();
+    const auto now = ports_.clock.now();
     if (!first_) first_ = now;
     if (now - *first_ >= patience()) unknown();
     return fmt::format("it has no signature for token {} yet", token_.id);
@@ -63,7 +63,7 @@ class SignedInfo {
   const Token& token_;
   std::string url_;
   Millis limit_;
-  const DiscoveryEyes& eyes_;
+  const ReadPorts& ports_;
   std::optional<FetchedInfo> last_;
   std::optional<Time> first_;
 };
@@ -117,32 +117,33 @@ std::string trusted(const ClusterInfo& info, const TokenDiscovery& wanted) {
 }
 
 FetchedInfo fetch_verified(const std::string& url, const std::string& authorities,
-                           const FetchedInfo& first, Millis limit, const DiscoveryEyes& eyes) {
+                           const FetchedInfo& first, Millis limit, const ReadPorts& ports) {
   auto endpoint = info_endpoint(url);
   endpoint.authorities = authorities;
-  const auto http = eyes.http(endpoint);
+  const auto http = ports.http(endpoint);
   FetchedInfo second;
   try {
-    eyes.clock.await("a verified response from " + url, limit, [&]() -> std::optional<std::string> {
-      second = fetch_cluster_info(*http, url);
-      return std::nullopt;
-    });
+    ports.clock.await("a verified response from " + url, limit,
+                      [&]() -> std::optional<std::string> {
+                        second = fetch_cluster_info(*http, url);
+                        return std::nullopt;
+                      });
   } catch (const Interrupted&) {
     throw;
   } catch (const Error& fault) {
-    explain(fault, first, eyes.clock);
+    explain(fault, first, ports.clock);
   }
   return second;
 }
 
 }  // namespace
 
-Discovered discover_by_token(const JoinConfiguration& settled, const DiscoveryEyes& eyes) {
+Discovered discover_by_token(const JoinConfiguration& settled, const ReadPorts& ports) {
   const auto& wanted = *settled.discovery.token;
-  const auto first = SignedInfo(settled, eyes).await();
+  const auto first = SignedInfo(settled, ports).await();
   const auto url = "https://" + wanted.api_server_endpoint;
   const auto second =
-      fetch_verified(url, trusted(*first.info, wanted), first, discovery_limit(settled), eyes);
+      fetch_verified(url, trusted(*first.info, wanted), first, discovery_limit(settled), ports);
   if (!second.info || second.info->kubeconfig != first.info->kubeconfig)
     throw Error(
         fmt::format("{} returned a different cluster-info over the verified connection", url),
@@ -151,7 +152,7 @@ Discovered discover_by_token(const JoinConfiguration& settled, const DiscoveryEy
   found.bootstrap.server = url;
   found.server = first.info->server;
   found.bootstrap.authorities = first.info->authorities;
-  if (second.date) found.clock_ahead = ahead_of(eyes.clock.now(), *second.date);
+  if (second.date) found.clock_ahead = ahead_of(ports.clock.now(), *second.date);
   return found;
 }
 

@@ -8,6 +8,7 @@
 #include "base/yaml.h"
 #include "kube/pod_command.h"
 #include "kube/webhooks.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/versions.h"
@@ -19,9 +20,6 @@
 
 namespace kcluster {
 namespace {
-
-constexpr const char* kManifests[] = {"kube-apiserver", "kube-controller-manager",
-                                      "kube-scheduler"};
 
 /// Looks that may fail, each noted under what it was about.
 class Looks {
@@ -127,7 +125,7 @@ void take_configs(const Client& api, Looks& looks, SeenUpgrade& seen) {
 }
 
 /// The server that answered, then each control plane's own: metrics are every server's own.
-std::vector<Endpoint> servers(const StatusEyes& eyes, const std::string& answered,
+std::vector<Endpoint> servers(const StatusQuery& query, const std::string& answered,
                               const std::vector<MirrorPod>& pods) {
   std::vector<std::string> urls;
   for (const auto& pod : pods)
@@ -135,9 +133,9 @@ std::vector<Endpoint> servers(const StatusEyes& eyes, const std::string& answere
   if (urls.empty()) urls.push_back(answered);
   std::vector<Endpoint> out;
   for (const auto& url : urls) {
-    out.push_back(endpoint(*eyes.cluster));
+    out.push_back(endpoint(*query.cluster));
     out.back().url = url;
-    out.back().timeout = eyes.patience;
+    out.back().timeout = query.patience;
   }
   return out;
 }
@@ -155,10 +153,10 @@ void merge(std::vector<SeenDeprecatedUse> more, std::vector<SeenDeprecatedUse>& 
   }
 }
 
-void ask_servers(const StatusEyes& eyes, const Json& pods, Looks& looks, SeenUpgrade& seen) {
-  for (const auto& server : servers(eyes, seen.endpoint, mirror_pods(pods)))
+void ask_servers(const StatusQuery& query, const Json& pods, Looks& looks, SeenUpgrade& seen) {
+  for (const auto& server : servers(query, seen.endpoint, mirror_pods(pods)))
     looks.at("metrics of " + server.url, [&] {
-      const auto answer = eyes.http(server)->get("/metrics");
+      const auto answer = query.http(server)->get("/metrics");
       if (!answer.ok()) throw Error("answers " + std::to_string(answer.status));
       merge(deprecated_in_metrics(answer.body), seen.deprecated);
     });
@@ -173,12 +171,12 @@ void ask_version(const Client& api, SeenVersions& versions) {
     if (!Version::parse(each.version)) each.version = text;
 }
 
-void ask_cluster(const StatusEyes& eyes, SeenUpgrade& seen) {
+void ask_cluster(const StatusQuery& query, SeenUpgrade& seen) {
   Looks looks(seen.unseen);
-  auto server = endpoint(*eyes.cluster);
+  auto server = endpoint(*query.cluster);
   server.url = seen.endpoint;
-  server.timeout = eyes.patience;
-  Client api(eyes.http(server));
+  server.timeout = query.patience;
+  Client api(query.http(server));
   Json pods = Json::object();
   looks.at("the control plane's pods", [&] {
     pods = api.get("/api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane")
@@ -194,7 +192,7 @@ void ask_cluster(const StatusEyes& eyes, SeenUpgrade& seen) {
       seen.webhooks.push_back({each.what(), each.remedy(), each.concerns_cluster});
   });
   looks.at("disruption budgets", [&] { seen.budgets = blocking_budgets(api); });
-  ask_servers(eyes, pods, looks, seen);
+  ask_servers(query, pods, looks, seen);
   looks.at("objects of removed APIs", [&] {
     const auto own = Version::parse(seen.versions.configured);
     if (own) merge(written_through_removed(api, own->minor), seen.deprecated);
@@ -242,7 +240,7 @@ void look_at_node(const Files& files, const OpenCri& cri, SeenUpgrade& seen) {
   });
   looks.at("the kubelet's arguments",
            [&] { seen.kubelet_arguments = files.read(paths::kubelet_flags).value_or(""); });
-  for (const auto* name : kManifests) {
+  for (const auto* name : kKubernetesComponents) {
     const auto path = std::string(paths::manifests) + "/" + name + ".yaml";
     if (!files.look(path)) seen.missing_manifests.push_back(path);
   }
@@ -250,13 +248,13 @@ void look_at_node(const Files& files, const OpenCri& cri, SeenUpgrade& seen) {
 
 }  // namespace
 
-SeenUpgrade observe_upgrade(const StatusEyes& eyes, const OpenCri& cri) {
+SeenUpgrade observe_upgrade(const StatusQuery& query, const OpenCri& cri) {
   SeenUpgrade seen;
-  const auto status = look_at_cluster(eyes);
+  const auto status = look_at_cluster(query);
   take_status(status, seen);
   if (status.etcd) take_etcd(*status.etcd, seen);
-  look_at_node(eyes.files, cri, seen);
-  if (eyes.cluster && !seen.endpoint.empty()) ask_cluster(eyes, seen);
+  look_at_node(query.files, cri, seen);
+  if (query.cluster && !seen.endpoint.empty()) ask_cluster(query, seen);
   return seen;
 }
 

@@ -7,6 +7,6 @@ namespace kcluster {
 
 /// What runs in the cluster and what an upgrade has to mind, by asking its API servers, its etcd
 /// and this node. What does not answer is absent and named in `unseen`, never a failure.
-SeenUpgrade observe_upgrade(const StatusEyes& eyes, const OpenCri& cri);
+SeenUpgrade observe_upgrade(const StatusQuery& query, const OpenCri& cri);
 
 }  // namespace kcluster

@@ -6,6 +6,7 @@
 #include "base/yaml.h"
 #include "kube/kubelet_access.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
@@ -62,7 +63,7 @@ std::vector<std::string> other_control_planes(const Client& api, const std::stri
 
 Manifests manifests_here(const Files& files) {
   Manifests manifests;
-  for (const char* component : {"etcd", kServer, "kube-controller-manager", "kube-scheduler"})
+  for (const char* component : kControlPlanePods)
     if (const auto place = manifest_place(files, component))
       if (auto text = files.read(*place)) manifests[component] = *std::move(text);
   return manifests;

@@ -3,6 +3,7 @@
 #include "base/error.h"
 #include "base/yaml.h"
 #include "config/print.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
@@ -13,10 +14,6 @@
 
 namespace kcluster {
 namespace {
-
-/// The files that every control plane shares, under their names in kubeadm-certs.
-constexpr const char* shared[] = {"ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key",
-                                  "sa.key", "sa.pub"};
 
 std::vector<SharedFile> etcd_files(const ClusterConfiguration& cluster) {
   const auto& folder = cluster.certificates_dir;
@@ -57,7 +54,7 @@ UploadConfigPlan plan_upload_config(const Config& settled) {
 
 UploadCertsPlan plan_upload_certs(const Config& settled) {
   UploadCertsPlan plan{etcd_files(settled.cluster)};
-  for (const auto* name : shared)
+  for (const auto* name : kSharedKeyFiles)
     plan.files.push_back({name, settled.cluster.certificates_dir + "/" + name});
   if (secrets_are_encrypted(settled.cluster))
     plan.files.push_back({names::shared_encryption_config, paths::encryption_config});

@@ -3,6 +3,7 @@
 #include <cctype>
 
 #include "base/error.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/versions.h"
 
 namespace kcluster {
@@ -73,8 +74,7 @@ std::vector<std::string> worker_images(const Config& settled) {
 std::vector<std::string> images(const Config& settled) {
   const auto& cluster = settled.cluster;
   std::vector<std::string> out;
-  for (const char* name : {"kube-apiserver", "kube-controller-manager", "kube-scheduler"})
-    out.push_back(kubernetes_image(cluster, name));
+  for (const char* name : kKubernetesComponents) out.push_back(kubernetes_image(cluster, name));
   const auto everywhere = worker_images(settled);
   out.insert(out.end(), everywhere.begin(), everywhere.end());
   if (!cluster.external_etcd) out.push_back(etcd_image(cluster));

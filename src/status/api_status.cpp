@@ -1,10 +1,11 @@
 #include "status/api_status.h"
 
 #include "base/json_in.h"
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "base/yaml.h"
 #include "kube/client.h"
 #include "kube/tokens.h"
+#include "kubernetes/control_plane.h"
 #include "status/health_probes.h"
 #include "status/nodes.h"
 #include "status/time_left.h"
@@ -14,15 +15,14 @@ namespace {
 
 constexpr const char* kSystem = "/api/v1/namespaces/kube-system";
 constexpr const char* kLeases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/";
-constexpr const char* kLeaders[] = {"kube-controller-manager", "kube-scheduler"};
 
 /// The kubeconfig's server, then the API server whose manifest is here.
-std::vector<Endpoint> candidates(const StatusEyes& eyes) {
+std::vector<Endpoint> candidates(const StatusQuery& query) {
   std::vector<Endpoint> all;
-  if (!eyes.cluster) return all;
-  all.push_back(endpoint(*eyes.cluster));
+  if (!query.cluster) return all;
+  all.push_back(endpoint(*query.cluster));
   const auto here = attempt(
-      [&] { return component_probe("kube-apiserver", {}, all.front(), eyes.files).endpoint; });
+      [&] { return component_probe("kube-apiserver", {}, all.front(), query.files).endpoint; });
   if (here && here->url != all.front().url) all.push_back(*here);
   return all;
 }
@@ -59,7 +59,7 @@ void look_around(const Client& api, Time now, ApiStatus& seen) {
     const auto list = api.get(std::string(kSystem) + "/pods?labelSelector=tier%3Dcontrol-plane");
     seen.pods = mirror_pods(list.value_or(Json::object()));
   });
-  for (const auto* name : kLeaders)
+  for (const auto* name : kElectedComponents)
     look_at(std::string("the lease of ") + name, [&] {
       const auto lease = api.get(std::string(kLeases) + name);
       seen.leaders[name] = lease ? lease_holder(*lease, now) : "";
@@ -79,17 +79,17 @@ std::vector<NodeStatus> own_node_alone(const Client& api, const std::optional<st
 
 }  // namespace
 
-ApiStatus ask_api(const StatusEyes& eyes, const std::optional<std::string>& own_node) {
+ApiStatus ask_api(const StatusQuery& query, const std::optional<std::string>& own_node) {
   ApiStatus seen;
-  const TimeLeft time(eyes.clock, eyes.patience);
-  const auto servers = candidates(eyes);
+  const TimeLeft time(query.clock, query.patience);
+  const auto servers = candidates(query);
   for (const auto& server : servers) {
     const bool last = &server == &servers.back();
-    const TimeLeft its(eyes.clock, last ? time.left() : time.left() / 2);
+    const TimeLeft its(query.clock, last ? time.left() : time.left() / 2);
     const auto nodes = ask_again(
         its,
         [&] {
-          const Client asked(http_within(its, server, eyes.http));
+          const Client asked(http_within(its, server, query.http));
           return attempt_in_time([&] { return asked.get(kNodes); });
         },
         [](const auto& answer) { return answer || answer.late || !answer.silence; });
@@ -98,13 +98,13 @@ ApiStatus ask_api(const StatusEyes& eyes, const std::optional<std::string>& own_
       if (nodes.silence && !nodes.late) seen.fault = nodes.why;
       if (nodes.silence) continue;
     }
-    const Client api(http_within(time, server, eyes.http));
+    const Client api(http_within(time, server, query.http));
     seen.endpoint = server.url;
     seen.fault.clear();
     seen.nodes =
         nodes ? node_statuses(nodes->value_or(Json::object())) : own_node_alone(api, own_node);
     seen.all_nodes = nodes && nodes->has_value();
-    look_around(api, eyes.clock.now(), seen);
+    look_around(api, query.clock.now(), seen);
     return seen;
   }
   if (!seen.late.empty()) seen.fault.clear();

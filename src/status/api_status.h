@@ -25,6 +25,6 @@ struct ApiStatus {
 
 /// Asks the kubeconfig's server; when that is silent (a balancer, say), this node's own. What who
 /// asks may not see is named in `unseen`; of the Nodes it is at least this one's, if that may be.
-ApiStatus ask_api(const StatusEyes& eyes, const std::optional<std::string>& own_node);
+ApiStatus ask_api(const StatusQuery& query, const std::optional<std::string>& own_node);
 
 }  // namespace kcluster

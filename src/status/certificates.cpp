@@ -3,16 +3,13 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "pki/certificate.h"
 #include "pki/table.h"
 
 namespace kcluster {
 namespace {
-
-constexpr const char* kKubeconfigs[] = {paths::admin_conf, paths::super_admin_conf,
-                                        paths::controller_manager_conf, paths::scheduler_conf,
-                                        paths::kubelet_conf};
 
 CertificateStatus of_leaf(const std::string& file, const std::string& pem) {
   const auto leaf = Certificate::parse(pem, file).front();
@@ -48,7 +45,7 @@ std::vector<CertificateStatus> node_certificates(const Files& files,
     add([&] {
       return of_file(std::string(paths::pki) + "/" + std::string(row.file) + ".crt", files);
     });
-  for (const auto* path : kKubeconfigs) add([&] { return of_kubeconfig(path, files); });
+  for (const auto* path : kControlPlaneKubeconfigs) add([&] { return of_kubeconfig(path, files); });
   std::stable_sort(found.begin(), found.end(),
                    [](const auto& a, const auto& b) { return a.expires < b.expires; });
   return found;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <future>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "kube/kubelet_access.h"
 #include "status/api_status.h"
 #include "status/certificates.h"
@@ -53,10 +53,10 @@ struct EtcdSide {
   bool late = false;
 };
 
-EtcdSide look_at_etcd(const StatusEyes& eyes) {
-  if (!eyes.etcd) return {};
-  const TimeLeft time(eyes.clock, eyes.patience);
-  const auto seen = settled_health(time, eyes.etcd);
+EtcdSide look_at_etcd(const StatusQuery& query) {
+  if (!query.open_etcd) return {};
+  const TimeLeft time(query.clock, query.patience);
+  const auto seen = settled_health(time, query.open_etcd);
   return {seen.value, seen.late ? not_answered_in(time.passed()) : seen.why, seen.late};
 }
 
@@ -83,11 +83,11 @@ struct ApiSide {
   std::vector<ComponentStatus> others;
 };
 
-ApiSide look_at_api(const StatusEyes& eyes, const std::optional<std::string>& named,
+ApiSide look_at_api(const StatusQuery& query, const std::optional<std::string>& named,
                     const std::string& node) {
-  const TimeLeft time(eyes.clock, eyes.patience);
-  auto api = ask_api(eyes, named);
-  auto rest = eyes;
+  const TimeLeft time(query.clock, query.patience);
+  auto api = ask_api(query, named);
+  auto rest = query;
   rest.patience = time.left();
   auto others = other_components(rest, node, api.pods);
   return {std::move(api), std::move(others)};
@@ -148,17 +148,17 @@ struct Asked {
 
 }  // namespace
 
-ClusterStatus look_at_cluster(const StatusEyes& eyes, const ShowSoon& soon) {
+ClusterStatus look_at_cluster(const StatusQuery& query, const ShowSoon& soon) {
   const auto begun = std::chrono::steady_clock::now();
-  const auto named = own_name(eyes.files);
+  const auto named = own_name(query.files);
   const auto node = named.value_or("this node");
   const auto in_thread = std::launch::async;
-  const Asked asked{std::async(in_thread, [&] { return own_components(eyes, node); }).share(),
-                    std::async(in_thread, [&] { return look_at_api(eyes, named, node); }).share(),
-                    std::async(in_thread, [&] { return look_at_etcd(eyes); }).share()};
+  const Asked asked{std::async(in_thread, [&] { return own_components(query, node); }).share(),
+                    std::async(in_thread, [&] { return look_at_api(query, named, node); }).share(),
+                    std::async(in_thread, [&] { return look_at_etcd(query); }).share()};
   ClusterStatus here;
-  look_at_backup(eyes.files, here);
-  here.certificates = node_certificates(eyes.files, here.unseen);
+  look_at_backup(query.files, here);
+  here.certificates = node_certificates(query.files, here.unseen);
   if (soon.show && !asked.wait_until(begun + soon.after)) soon.show(asked.with(here));
   asked.own.wait();
   asked.cluster.wait();

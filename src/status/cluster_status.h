@@ -11,6 +11,7 @@
 #include "http/http.h"
 #include "kube/bootstrap_token.h"
 #include "kube/kubeconfig.h"
+#include "ports/read_ports.h"
 #include "status/last_backup.h"
 
 namespace kcluster {
@@ -62,18 +63,14 @@ struct ClusterStatus {
   std::vector<std::string> pending;  ///< parts that are still waited for: "etcd"
 };
 
-/// How long all of it may take, and when what is there by then is shown.
-inline constexpr std::chrono::milliseconds status_patience{10000}, status_soon{800};
+/// When what has arrived so far is shown.
+inline constexpr std::chrono::milliseconds status_soon{800};
 
-/// What status may look with.
-struct StatusEyes {
-  const Files& files;
-  const Clock& clock;
-  std::function<std::shared_ptr<Http>(const Endpoint&)> http;
-  std::optional<Kubeconfig> cluster;  ///< who asks; none: only the node is looked at
-  /// An etcd each of whose calls may take so long; empty: it is not looked at.
-  std::function<std::shared_ptr<const Etcd>(std::chrono::milliseconds)> etcd;
-  std::chrono::milliseconds patience = status_patience;  ///< for all of it
+/// The ports, and whom to ask through them.
+struct StatusQuery : ReadPorts {
+  std::optional<Kubeconfig> cluster = {};  ///< who asks; none: only the node is checked
+  /// Opens etcd with a timeout for each call; empty: etcd is not checked.
+  std::function<std::shared_ptr<const Etcd>(std::chrono::milliseconds)> open_etcd = {};
 };
 
 /// Whom to show what is there, once, when not everything has come by then.
@@ -84,6 +81,6 @@ struct ShowSoon {
 
 /// Asks everything at once. Nothing that fails is an Error: it is named in `unseen`. What fails is
 /// asked again within some seconds, and what does not answer in time is no failure but `late`.
-ClusterStatus look_at_cluster(const StatusEyes& eyes, const ShowSoon& soon = {});
+ClusterStatus look_at_cluster(const StatusQuery& query, const ShowSoon& soon = {});
 
 }  // namespace kcluster

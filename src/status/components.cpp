@@ -4,9 +4,10 @@
 #include <future>
 
 #include "base/json_in.h"
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "host/rfc3339.h"
 #include "kube/readiness.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "status/health_probes.h"
 #include "status/time_left.h"
@@ -16,15 +17,14 @@ namespace {
 
 constexpr const char* kEtcd = "etcd";
 constexpr const char* kApiServer = "kube-apiserver";
-constexpr const char* kComponents[] = {kApiServer, "kube-controller-manager", "kube-scheduler"};
 constexpr Seconds kUsualLease{15};
 constexpr const char* kAdvertised =
     "/metadata/annotations/kubeadm.kubernetes.io~1kube-apiserver.advertise-address.endpoint";
 
-ComponentStatus ask(const StatusEyes& eyes, const std::string& node, const HealthProbe& probe) {
+ComponentStatus ask(const StatusQuery& query, const std::string& node, const HealthProbe& probe) {
   ComponentStatus status{node, probe.component};
-  const TimeLeft time(eyes.clock, eyes.patience);
-  const auto peer = http_within(time, probe.endpoint, eyes.http);
+  const TimeLeft time(query.clock, query.patience);
+  const auto peer = http_within(time, probe.endpoint, query.http);
   const auto answer = ask_again(
       time, [&] { return attempt_in_time([&] { return peer->get(probe.path); }); },
       [](const auto& said) { return said.late || (said && said->ok()); });
@@ -38,12 +38,12 @@ ComponentStatus ask(const StatusEyes& eyes, const std::string& node, const Healt
 }
 
 /// Each in a thread of its own: one that does not answer holds no other up.
-std::vector<ComponentStatus> ask_all(const StatusEyes& eyes,
+std::vector<ComponentStatus> ask_all(const StatusQuery& query,
                                      const std::vector<std::pair<std::string, HealthProbe>>& all) {
   std::vector<std::future<ComponentStatus>> asked;
   for (const auto& [node, probe] : all)
-    asked.push_back(std::async(std::launch::async, [&eyes, &node = node, &probe = probe] {
-      return ask(eyes, node, probe);
+    asked.push_back(std::async(std::launch::async, [&query, &node = node, &probe = probe] {
+      return ask(query, node, probe);
     }));
   std::vector<ComponentStatus> answers;
   for (auto& each : asked) answers.push_back(each.get());
@@ -51,10 +51,10 @@ std::vector<ComponentStatus> ask_all(const StatusEyes& eyes,
 }
 
 /// An API server is asked who it is by the cluster's authorities, and needs no credentials of ours.
-Endpoint api_endpoint(const StatusEyes& eyes, const std::string& address) {
+Endpoint api_endpoint(const StatusQuery& query, const std::string& address) {
   Endpoint endpoint;
   endpoint.url = "https://" + address;
-  if (eyes.cluster) endpoint.authorities = eyes.cluster->authorities;
+  if (query.cluster) endpoint.authorities = query.cluster->authorities;
   return endpoint;
 }
 
@@ -66,30 +66,31 @@ void add_reason(MirrorPod& pod, const Json& item) {
 }
 
 bool is_control_plane(const Files& files) {
-  return std::any_of(std::begin(kComponents), std::end(kComponents), [&](const char* name) {
-    return files.look(std::string(paths::manifests) + "/" + name + ".yaml").has_value();
-  });
+  return std::any_of(
+      std::begin(kKubernetesComponents), std::end(kKubernetesComponents), [&](const char* name) {
+        return files.look(std::string(paths::manifests) + "/" + name + ".yaml").has_value();
+      });
 }
 
 }  // namespace
 
-std::vector<ComponentStatus> own_components(const StatusEyes& eyes, const std::string& node) {
-  const bool control_plane = is_control_plane(eyes.files);
+std::vector<ComponentStatus> own_components(const StatusQuery& query, const std::string& node) {
+  const bool control_plane = is_control_plane(query.files);
   std::vector<std::pair<std::string, HealthProbe>> probes;
   std::vector<ComponentStatus> unasked;
-  if (const auto kubelet = attempt([&] { return kubelet_probe(eyes.files); }); kubelet && *kubelet)
+  if (const auto kubelet = attempt([&] { return kubelet_probe(query.files); }); kubelet && *kubelet)
     probes.emplace_back(node, **kubelet);
-  auto api = api_endpoint(eyes, "");
-  if (!eyes.cluster) api.verify = Endpoint::Verify::no;
-  for (const auto* name : kComponents) {
+  auto api = api_endpoint(query, "");
+  if (!query.cluster) api.verify = Endpoint::Verify::no;
+  for (const auto* name : kKubernetesComponents) {
     if (!control_plane) break;
-    const auto probe = attempt([&] { return component_probe(name, {}, api, eyes.files); });
+    const auto probe = attempt([&] { return component_probe(name, {}, api, query.files); });
     if (probe)
       probes.emplace_back(node, *probe);
     else
       unasked.push_back({node, name, ComponentStatus::Evidence::answer, false, false, probe.why});
   }
-  auto all = ask_all(eyes, probes);
+  auto all = ask_all(query, probes);
   all.insert(all.end(), unasked.begin(), unasked.end());
   return all;
 }
@@ -115,19 +116,19 @@ std::string lease_holder(const Json& lease, Time now) {
   return holder.substr(0, holder.find('_'));
 }
 
-std::vector<ComponentStatus> other_components(const StatusEyes& eyes, const std::string& own_node,
+std::vector<ComponentStatus> other_components(const StatusQuery& query, const std::string& own_node,
                                               const std::vector<MirrorPod>& pods) {
   std::vector<std::pair<std::string, HealthProbe>> servers;
   std::vector<ComponentStatus> judged;
   for (const auto& pod : pods) {
     if (pod.node == own_node || pod.component == kEtcd) continue;
     if (pod.component == kApiServer && !pod.address.empty())
-      servers.push_back({pod.node, {kApiServer, api_endpoint(eyes, pod.address), "/readyz"}});
+      servers.push_back({pod.node, {kApiServer, api_endpoint(query, pod.address), "/readyz"}});
     else
       judged.push_back(
           {pod.node, pod.component, ComponentStatus::Evidence::pod, pod.ready, false, pod.why});
   }
-  auto all = ask_all(eyes, servers);
+  auto all = ask_all(query, servers);
   all.insert(all.end(), judged.begin(), judged.end());
   return all;
 }

@@ -9,7 +9,7 @@ namespace kcluster {
 
 /// This node's components by their own health endpoints, all at once: those whose manifest is here,
 /// and the kubelet if it is configured.
-std::vector<ComponentStatus> own_components(const StatusEyes& eyes, const std::string& node);
+std::vector<ComponentStatus> own_components(const StatusQuery& query, const std::string& node);
 
 /// A static pod of a control plane as its kubelet mirrors it.
 struct MirrorPod {
@@ -26,7 +26,7 @@ std::string lease_holder(const Json& lease, Time now);
 
 /// Those of other nodes: API servers are asked, all at once; the others are judged by their pods.
 /// etcd is left out: its members are asked elsewhere.
-std::vector<ComponentStatus> other_components(const StatusEyes& eyes, const std::string& own_node,
+std::vector<ComponentStatus> other_components(const StatusQuery& query, const std::string& own_node,
                                               const std::vector<MirrorPod>& pods);
 
 }  // namespace kcluster

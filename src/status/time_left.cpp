@@ -40,9 +40,9 @@ class HttpWithin : public Http {
     }
     try {
       return call(*peer_);
-    } catch (const Late& late) {
+    } catch (const TimedOut& late) {
       const auto took = time_.passed() - begun;  // a connection has a limit of its own
-      throw Late(not_answered_in(took > Millis(0) ? took : left), late.remedy);
+      throw TimedOut(not_answered_in(took > Millis(0) ? took : left), late.remedy);
     }
   }
 

@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "etcd/health.h"
 #include "host/clock.h"
 #include "http/http.h"
@@ -30,7 +30,7 @@ class TimeLeft {
 /// "not answered in 0.8 s"
 std::string not_answered_in(Millis limit);
 
-/// A peer whose every request may take what is left. What does not come by then is Late, with
+/// A peer whose every request may take what is left. What does not come by then is TimedOut, with
 /// not_answered_in() as its words. For one thread.
 std::shared_ptr<Http> http_within(
     const TimeLeft& time, const Endpoint& endpoint,

@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 

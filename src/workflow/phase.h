@@ -3,7 +3,7 @@
 #include <span>
 #include <string_view>
 
-#include "workflow/ports.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 
@@ -38,6 +38,17 @@ struct Phase {
   void (*ahead)(const Plan&, Ports&, std::span<const std::string_view> due) = nullptr;
   bool (*wanted)(const Plan&) = [](const Plan&) { return true; };
   bool hidden = false;  ///< not listed by --help, as in kubeadm
+
+  /// It changes nothing that a rollback would undo, so it is not journaled. It may pull images.
+  bool read_only = false;
+  /// It stops etcd or the API server, or waits for them to come back. The runner holds the cluster
+  /// lock across consecutive phases of this kind.
+  bool (*needs_cluster_lock)(const Plan&) = [](const Plan&) { return false; };
+  /// It needs the real effects of earlier phases, so a dry run leaves it out.
+  bool skip_in_dry_run = false;
 };
+
+/// For the conditions of a phase that do not depend on its plan.
+inline constexpr auto kAlways = [](const auto&) { return true; };
 
 }  // namespace kcluster

@@ -21,6 +21,7 @@ struct Step {
   std::string name, summary;  ///< "certs/ca"
   std::function<void()> run;
   bool wanted = true;  ///< false: told as skipped, not run
+  bool read_only = false, needs_cluster_lock = false, skip_in_dry_run = false;  ///< as in Phase
 };
 
 /// A leaf of a table by its path, before anything is bound.
@@ -53,6 +54,17 @@ std::vector<RowName> row_names(std::span<const Phase<Plan>> table, const std::st
   return names;
 }
 
+template <class Plan>
+Step bind_phase(const Phase<Plan>& phase, std::string path, const Plan& plan, Ports& ports) {
+  return {.name = std::move(path),
+          .summary = std::string(phase.summary),
+          .run = [&plan, &ports, phase] { phase.run(plan, ports, phase.name); },
+          .wanted = phase.wanted(plan),
+          .read_only = phase.read_only,
+          .needs_cluster_lock = phase.needs_cluster_lock(plan),
+          .skip_in_dry_run = phase.skip_in_dry_run};
+}
+
 /// The due leaves below one row of the top level; what they share goes ahead of the first.
 template <class Plan>
 std::vector<Step> group_steps(const Phase<Plan>& row, const Plan& plan, Ports& ports,
@@ -64,9 +76,9 @@ std::vector<Step> group_steps(const Phase<Plan>& row, const Plan& plan, Ports& p
     std::string path = std::string(row.name) + "/" + std::string(leaf.name);
     if (!selected(selection, path)) continue;
     due.push_back(leaf.name);
-    steps.push_back({std::move(path), std::string(leaf.summary),
-                     [&plan, &ports, leaf] { leaf.run(plan, ports, leaf.name); },
-                     wanted && leaf.wanted(plan)});
+    steps.push_back(bind_phase(leaf, std::move(path), plan, ports));
+    steps.back().wanted &= wanted;
+    steps.back().read_only |= row.read_only;
   }
   if (row.ahead && wanted && !steps.empty())
     steps.front().run = [&plan, &ports, ahead = row.ahead, due, first = steps.front().run] {
@@ -84,8 +96,7 @@ std::vector<Step> due_steps(std::span<const Phase<Plan>> table, const Plan& plan
   std::vector<Step> steps;
   for (const auto& row : table) {
     if (row.run && selected(selection, std::string(row.name)))
-      steps.push_back({std::string(row.name), std::string(row.summary),
-                       [&plan, &ports, row] { row.run(plan, ports, row.name); }, row.wanted(plan)});
+      steps.push_back(bind_phase(row, std::string(row.name), plan, ports));
     auto below = group_steps<Plan>(row, plan, ports, selection);
     std::move(below.begin(), below.end(), std::back_inserter(steps));
   }

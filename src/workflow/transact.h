@@ -4,17 +4,13 @@
 
 namespace kcluster {
 
-/// A way there and, when it fails, the way back; then the failure passes on. `rearm` comes before
-/// the way back: one Ctrl-C must not also stop that. A failure of the way back itself replaces the
-/// first.
-inline void transact(const std::function<void()>& there, const std::function<void()>& rearm,
-                     const std::function<void()>& back) {
+/// Runs `work`. If it fails, runs `undo` and rethrows; a failure of `undo` replaces the first one.
+inline void transact(const std::function<void()>& work, const std::function<void()>& undo) {
   try {
-    return there();
+    return work();
   } catch (const std::exception&) {
     const auto why = std::current_exception();
-    rearm();
-    back();
+    undo();
     std::rethrow_exception(why);
   }
 }

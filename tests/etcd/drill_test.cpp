@@ -23,7 +23,9 @@ class Trial {
     RealFiles files;
     RealSystem system(interrupt_);
     const OpenEtcd open = [](const EtcdAccess& access) { return make_etcd(access, {}); };
-    return drill(plan, *files.open(file), {files, system, *clock, {}, open, {}}, {});
+    Report report;
+    const Ports ports{files, system, *clock, report, {}, {}, {}, {}, open};
+    return drill(plan, *files.open(file), ports, {});
   }
   bool nothing_left() const { return std::filesystem::is_empty(temp_.path()); }
 

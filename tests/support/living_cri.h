@@ -35,6 +35,7 @@ class LivingCri : public SpokenCri {
       made.id = "container-" + name;
       made.name = name;
       made.pod_id = "pod-" + name;
+      made.pod_namespace = "kube-system";
       made.state = Container::State::running;
       made.asked_image = pod ? string_in(*pod, "/spec/containers/0/image") : "";
       made.created = since(name);

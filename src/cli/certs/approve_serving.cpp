@@ -2,11 +2,13 @@
 
 #include "base/error.h"
 #include "cli/certs/command.h"
+#include "cli/dry_run_text.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
 #include "observe/stored_configuration.h"
 #include "phases/certs/approval_timer.h"
 #include "phases/certs/approve_serving.h"
+#include "phases/reach.h"
 #include "plan/certs/api_names.h"
 
 namespace kcluster {
@@ -18,7 +20,7 @@ using Outcome = ServingVerdict::Outcome;
 struct ApproveServingOptions {
   ServingChoice choice;
   std::string kubeconfig, schedule = usual_approval_schedule;
-  bool deny = false, dry_run = false, install_timer = false, remove_timer = false;
+  bool deny = false, install_timer = false, remove_timer = false;
 };
 
 /// What stays undecided has to be seen in the journal of the timer's runs, too.
@@ -28,11 +30,11 @@ void warn(const std::vector<ServingVerdict>& verdicts, const Tell& sink) {
       tell(sink, {Event::Kind::warning, one.request, "left pending: " + one.why});
 }
 
-void approve(const ApproveServingOptions& options, Node& node) {
-  auto cluster = reach(options.kubeconfig, node, api_patience);
+void approve(const ApproveServingOptions& options, Runner& runner) {
+  auto cluster = reach(options.kubeconfig, runner, api_patience);
   const auto names = plan_api_names(stored_configuration(cluster.api));
   const auto verdicts = approve_serving(options.choice, names, cluster.api);
-  Ports& ports = node.ports();
+  Ports& ports = runner.ports();
   warn(verdicts, ports.tell);
   ports.report.results.push_back(serving_result(verdicts));
 }
@@ -47,19 +49,19 @@ void require_plain(const ApproveServingOptions& options) {
 void run_approve_serving(const Globals& globals, ApproveServingOptions options) {
   if (options.install_timer) require_plain(options);
   options.choice.misfits = options.deny ? Misfits::deny : Misfits::keep;
-  Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
-  Ports& ports = node.ports();
+  LocalRunner runner(globals);
+  Ports& ports = runner.ports();
   if (options.remove_timer) {
     remove_approval_timer(ports.files, ports.system);
   } else if (options.install_timer) {
-    const auto kubeconfig = kubeconfig_path(options.kubeconfig, node.observed()).string();
+    const auto kubeconfig = kubeconfig_path(options.kubeconfig, runner.observed()).string();
     ports.report.results.push_back(
         install_approval_timer(approval_command(ports.system.facts().program, kubeconfig),
                                options.schedule, ports.files, ports.system, ports.tell));
   } else {
-    approve(options, node);
+    approve(options, runner);
   }
-  print_outcome(ports.report, node.would_change(), globals.output);
+  print_outcome(ports.report, would_change(runner), globals.output);
 }
 
 }  // namespace
@@ -76,7 +78,7 @@ void add_approve_serving(CLI::App& certs, Session& session) {
   c->add_option("--schedule", options->schedule, "timer schedule in systemd.time(7) format")
       ->needs(install);
   c->add_flag("--remove-timer", options->remove_timer, "remove the timer")->excludes(install);
-  c->add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
+  add_dry_run(*c);
   add_output(*c, session.globals);
   runs(*c, session, [&session, options] { run_approve_serving(session.globals, *options); });
 }

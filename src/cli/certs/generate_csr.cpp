@@ -2,13 +2,14 @@
 #include <CLI/App.hpp>
 
 #include "cli/certs/command.h"
-#include "cli/init/command.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
 #include "config/print.h"
 #include "kubernetes/versions.h"
 #include "observe/node.h"
 #include "phases/certs/signing_requests.h"
+#include "phases/init/prepare.h"
+#include "phases/reach.h"
 #include "plan/settle.h"
 
 namespace kcluster {
@@ -33,8 +34,8 @@ KubeconfigsPlan to_be_signed(const Config& settled, const std::string& folder) {
 }
 
 void generate(const Globals& globals, const CsrOptions& options) {
-  Node node(globals, Node::Effects::real);
-  auto& ports = node.ports();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
   auto settled = settled_for_files(options.config, ports);
   if (!options.cert_dir.empty()) settled.cluster.certificates_dir = absolute(options.cert_dir);
   const auto folder = absolute(options.kubeconfig_dir);

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "cli/certs/command.h"
+#include "cli/local_runner.h"
 #include "cli/session.h"
 #include "config/duration.h"
 #include "phases/certs/kubeconfig.h"
@@ -35,8 +36,8 @@ Duration validity_of(const UserOptions& options, const Tell& sink) {
 void print_user(const Globals& globals, const UserOptions& options) {
   if (options.client_name.empty())
     throw Error("--client-name is empty", "specify the user name", Exit::usage);
-  Node node(globals, Node::Effects::real);
-  auto& ports = node.ports();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
   const auto validity = validity_of(options, ports.tell);
   const auto settled = settled_for_files(options.config, ports);
   auto plan = plan_kubeconfigs(settled);

@@ -2,8 +2,10 @@
 
 #include "base/text.h"
 #include "cli/certs/command.h"
+#include "cli/dry_run_text.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
+#include "phases/reach.h"
 #include "manifest/units.h"
 #include "phases/timer_unit.h"
 
@@ -43,8 +45,8 @@ void install(const RenewOptions& options, Ports& ports) {
 
 bool settle_renewal_timer(const Globals& globals, const RenewOptions& options) {
   if (!options.install_timer && !options.remove_timer) return false;
-  Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
-  auto& ports = node.ports();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
   if (options.install_timer) {
     const auto plan = plan_renewal({});
     for (const auto& name : options.names)
@@ -53,7 +55,7 @@ bool settle_renewal_timer(const Globals& globals, const RenewOptions& options) {
   } else {
     remove_timer(certs_renew_timer, ports.files, ports.system);
   }
-  print_outcome(ports.report, node.would_change(), globals.output);
+  print_outcome(ports.report, would_change(runner), globals.output);
   return true;
 }
 

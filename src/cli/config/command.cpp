@@ -4,10 +4,9 @@
 #include <CLI/App.hpp>
 
 #include "base/warnings.h"
-#include "cli/init/command.h"
 #include "cli/machines/commands.h"
-#include "cli/node.h"
-#include "cli/reach.h"
+#include "cli/local_runner.h"
+#include "phases/reach.h"
 #include "config/join.h"
 #include "config/load.h"
 #include "config/machines.h"
@@ -15,14 +14,15 @@
 #include "config/print.h"
 #include "config/reset.h"
 #include "config/upgrade.h"
+#include "phases/read_configuration.h"
 #include "plan/components.h"
 
 namespace kcluster {
 namespace {
 
 void validate_file(const Globals& globals, const std::string& path) {
-  Node node(globals, Node::Effects::real);
-  const auto& ports = node.ports();
+  LocalRunner runner(globals);
+  const auto& ports = runner.ports();
   const auto text = read_configuration(path, ports.files);
   tell_warnings(ports.tell, has_machines(text, path) ? load_machines(text, path).warnings
                                                      : check_configuration(text, path));
@@ -34,8 +34,8 @@ struct MigrateOptions {
 };
 
 void migrate_config(const Globals& globals, const MigrateOptions& options) {
-  Node node(globals, Node::Effects::real);
-  auto& ports = node.ports();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
   const auto& path = options.old_config;
   const auto migrated = migrate_file(read_configuration(path, ports.files), path);
   tell_warnings(ports.tell, migrated.warnings);

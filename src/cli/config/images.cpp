@@ -4,8 +4,8 @@
 #include "base/error.h"
 #include "base/program.h"
 #include "cli/config/command.h"
-#include "cli/init/command.h"
-#include "cli/node.h"
+#include "phases/init/prepare.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cri/sandbox_image.h"
 #include "observe/node.h"
@@ -32,16 +32,16 @@ Seen seen_by(const Ports& ports, const Config& wanted) {
 }
 
 void list_images(const Globals& globals, const InitFlags& flags) {
-  Node node(globals, Node::Effects::real);
-  Config wanted = read_wishes(flags, node.ports());
-  settle_version(wanted.cluster, seen_by(node.ports(), wanted));
+  LocalRunner runner(globals);
+  Config wanted = read_wishes(flags, runner.ports());
+  settle_version(wanted.cluster, seen_by(runner.ports(), wanted));
   print_images(images(wanted), globals);
 }
 
 // Asked for by its user, so also where a tag may have moved: every image is pulled.
 void fetch_images(const Globals& globals, const InitFlags& flags) {
-  Node node(globals, Node::Effects::real);
-  Ports& ports = node.ports();
+  LocalRunner runner(globals);
+  Ports& ports = runner.ports();
   Config wanted = read_wishes(flags, ports);
   const Seen seen = seen_by(ports, wanted);
   settle_version(wanted.cluster, seen);

@@ -2,8 +2,9 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "cli/dry_run_text.h"
 #include "cli/etcd/backup.h"
-#include "cli/node.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "manifest/units.h"
 #include "phases/timer_unit.h"
@@ -54,14 +55,14 @@ void install(const BackupOptions& options, Ports& ports) {
 
 bool settle_backup_timer(const Globals& globals, const BackupOptions& options) {
   if (!options.install_timer && !options.remove_timer) return false;
-  Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
-  auto& ports = node.ports();
-  node.hold();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
+  runner.lock_node();
   if (options.install_timer)
     install(options, ports);
   else
     remove_timer(etcd_backup_timer, ports.files, ports.system);
-  print_outcome(ports.report, node.would_change(), globals.output);
+  print_outcome(ports.report, would_change(runner), globals.output);
   return true;
 }
 

@@ -2,12 +2,13 @@
 #include <CLI/App.hpp>
 
 #include "base/error.h"
-#include "cli/control_plane_turn.h"
+#include "cli/dry_run_text.h"
 #include "cli/etcd/snapshot.h"
-#include "cli/node.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
 #include "phases/etcd/members.h"
+#include "phases/reach.h"
 #include "report/etcd.h"
 
 namespace kcluster {
@@ -18,7 +19,7 @@ struct EtcdOptions {
   EtcdSeen access;     ///< what is empty is taken from this node
   std::string member;  ///< name or id
   std::int64_t revision = 0;
-  bool dry_run = false, allow_quorum_loss = false, corrupt = false;
+  bool allow_quorum_loss = false, corrupt = false;
 };
 
 /// pause: members do not answer meanwhile, so that the control planes take turns.
@@ -103,25 +104,21 @@ constexpr EtcdCommand kEtcdCommands[] = {
 };
 
 void run_etcd_command(const Globals& globals, const EtcdCommand& row, const EtcdOptions& options) {
-  Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
-  Ports& ports = node.ports();
+  LocalRunner runner(globals);
+  Ports& ports = runner.ports();
   const auto etcd = ports.etcd(etcd_access(reach_etcd(options.access, ports.files), ports.files));
-  if (row.does != Does::look) node.keep_log();
-  const bool pauses = row.does == Does::pause && !options.dry_run;
-  const auto turn = pauses ? control_plane_turn(node) : nullptr;
-  if (turn) turn->take();
-  row.run(options, *etcd, ports);
-  if (turn) turn->release();
-  if (options.dry_run && globals.output == "text")
-    fmt::print("{}", node.would_change());
+  if (row.does != Does::look) runner.record_change();
+  const auto work = [&] { row.run(options, *etcd, ports); };
+  row.does == Does::pause ? runner.with_cluster_lock(work) : work();
+  if (runner.dry_run() && globals.output == "text")
+    fmt::print("{}", would_change(runner));
   else
     print_results(ports.report, globals.output);
 }
 
 void add_shared(CLI::App& command, EtcdOptions& options, Does does) {
   add_etcd_access(command, options.access);
-  if (does != Does::look)
-    command.add_flag("--dry-run", options.dry_run, "show what would be done; change nothing");
+  if (does != Does::look) add_dry_run(command);
 }
 
 CLI::App& group_of(CLI::App& etcd, const std::string& name) {
@@ -144,24 +141,6 @@ void add_etcd_access(CLI::App& command, EtcdSeen& access) {
   command.add_option("--cacert", access.authority_file, "etcd's CA certificate");
   command.add_option("--cert", access.certificate_file, "client certificate");
   command.add_option("--key", access.key_file, "client key");
-}
-
-// what the flags name wins; endpoints of another place have other certificates unless these are
-// named
-EtcdSeen reach_etcd(const EtcdSeen& named, const Files& files) {
-  EtcdSeen made = named;
-  const auto found = observe_etcd(files);
-  if (!found && named.endpoints.empty())
-    throw Error("this node has neither an etcd nor an API server manifest",
-                "run the command on a control plane, or set --endpoints", Exit::usage);
-  const EtcdSeen here = found.value_or(EtcdSeen{});
-  if (made.endpoints.empty()) made.endpoints = here.endpoints;
-  for (auto& endpoint : made.endpoints)
-    if (endpoint.find("://") == std::string::npos) endpoint = "https://" + endpoint;
-  if (made.authority_file.empty()) made.authority_file = here.authority_file;
-  if (made.certificate_file.empty()) made.certificate_file = here.certificate_file;
-  if (made.key_file.empty()) made.key_file = here.key_file;
-  return made;
 }
 
 void add_etcd(CLI::App& command, Session& session) {

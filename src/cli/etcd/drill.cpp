@@ -2,11 +2,13 @@
 #include <CLI/App.hpp>
 
 #include "base/error.h"
-#include "cli/advance.h"
-#include "cli/etcd/backup_file.h"
+#include "cli/etcd/seal_source.h"
+#include "cli/local_runner.h"
+#include "phases/advance.h"
+#include "phases/etcd/backup_file.h"
 #include "cli/etcd/snapshot.h"
 #include "cli/output.h"
-#include "cli/reach.h"
+#include "phases/reach.h"
 #include "kubernetes/paths.h"
 #include "observe/node.h"
 #include "phases/etcd/drill.h"
@@ -105,14 +107,12 @@ DrillPlan plan_of(const DrillOptions& options, const BackupFile& backup, Ports& 
 void run_etcd_drill(const Globals& globals, const DrillOptions& options) {
   if (globals.rootfs != "/")
     throw Error("a drill cannot run with --rootfs", "remove --rootfs", Exit::usage);
-  Node node(globals, Node::Effects::real);
-  auto& ports = node.ports();
-  const auto pace = told_advance("drill", ports.tell, node.stop());
-  const BackupFile backup(options.backup, node, pace);
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
+  const auto pace = told_advance("drill", ports.tell, runner.stop());
+  const BackupFile backup(options.backup, runner, pace);
   const auto plan = plan_of(options, backup, ports);
-  const auto seen =
-      drill(plan, backup.snapshot(),
-            {ports.files, ports.system, ports.clock, ports.cri, ports.etcd, ports.tell}, pace);
+  const auto seen = drill(plan, backup.snapshot(), ports, pace);
   for (const auto& warning : seen.warnings)
     tell(ports.tell, {Event::Kind::warning, "drill", warning});
   ports.report.results.push_back(drill_result(seen, backup.name()));

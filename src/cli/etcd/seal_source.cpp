@@ -133,4 +133,18 @@ SealSource read_seal_source(const SealOptions& options, Ask times, const Files& 
                       stop)};
 }
 
+void add_backup_choice(CLI::App& command, BackupChoice& choice) {
+  const auto seal = std::make_shared<SealOptions>();
+  add_seal_options(command, *seal);
+  choice.read_key = [seal](const std::string& name, SealSource::Kind kind, Runner& runner) {
+    if (kind == SealSource::Kind::key_file && seal->key_file.empty())
+      throw Error(name + " was encrypted with a key file", "specify it with --key-file",
+                  Exit::usage);
+    return read_seal_source(*seal, Ask::once, runner.observed().files, runner.stop());
+  };
+  command.add_flag(
+      "--skip-hash-check", choice.skip_hash_check,
+      "accept a file without a SHA-256 at its end, such as a copy of a member's own database");
+}
+
 }  // namespace kcluster

@@ -5,6 +5,7 @@
 #include "archive/sealed_file.h"
 #include "cli/cli11.h"
 #include "host/files.h"
+#include "phases/etcd/backup_file.h"
 
 namespace kcluster {
 
@@ -37,5 +38,8 @@ Secret read_key_file(const std::string& path, const Files& files, const char* re
 /// for a key file that others may read.
 SealSource read_seal_source(const SealOptions& options, Ask ask, const Files& files,
                             const std::stop_token& stop);
+
+/// The flags that say how a backup is opened.
+void add_backup_choice(CLI::App& command, BackupChoice& choice);
 
 }  // namespace kcluster

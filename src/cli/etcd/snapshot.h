@@ -12,7 +12,9 @@ void add_etcd_drill(CLI::App& etcd, Session& session);
 
 /// What every command that speaks to etcd takes: --endpoints, --cacert, --cert, --key.
 void add_etcd_access(CLI::App& command, EtcdSeen& access);
-/// What the flags name, the rest as this node has it.
-EtcdSeen reach_etcd(const EtcdSeen& named, const Files& files);
+
+/// `restore plan`, which decides for all nodes, and the steps that then run on each of them.
+void add_restore_plan(CLI::App& restore, Session& session);
+void add_restore_barriers(CLI::App& restore, Session& session);
 
 }  // namespace kcluster

@@ -1,8 +1,10 @@
 #include <CLI/App.hpp>
 
 #include "base/json_in.h"
-#include "cli/advance.h"
-#include "cli/etcd/backup_file.h"
+#include "cli/etcd/seal_source.h"
+#include "cli/local_runner.h"
+#include "phases/advance.h"
+#include "phases/etcd/backup_file.h"
 #include "cli/etcd/snapshot.h"
 #include "cli/output.h"
 #include "host/rfc3339.h"
@@ -18,10 +20,10 @@ std::optional<Seconds> age_of(const ArchiveSeen& seen, const Clock& clock) {
 }
 
 void run_verify(const Globals& globals, const BackupChoice& choice) {
-  Node node(globals, Node::Effects::real);
-  auto& ports = node.ports();
-  const auto pace = told_advance("verify", ports.tell, node.stop());
-  const BackupFile backup(choice, node, pace);
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
+  const auto pace = told_advance("verify", ports.tell, runner.stop());
+  const BackupFile backup(choice, runner, pace);
   backup.warn_of_gaps(ports.tell);
   if (const auto& seen = backup.archive())
     ports.report.results.push_back(archive_result(*seen, age_of(*seen, ports.clock)));

@@ -6,8 +6,8 @@
 #include "base/error.h"
 #include "base/yaml.h"
 #include "cli/init/command.h"
-#include "cli/reach.h"
 #include "manifest/addons.h"
+#include "phases/reach.h"
 
 namespace kcluster {
 namespace {

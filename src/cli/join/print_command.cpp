@@ -2,9 +2,10 @@
 #include <CLI/App.hpp>
 
 #include "base/error.h"
-#include "cli/node.h"
+#include "cli/dry_run_text.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
+#include "phases/reach.h"
 #include "cli/session.h"
 #include "config/token_flags.h"
 #include "observe/stored_configuration.h"
@@ -20,7 +21,7 @@ constexpr const char* kSealedLife = "2h";  // no longer than the certificates li
 struct Options {
   std::string kubeconfig;
   std::optional<std::string> ttl, certificate_key;
-  bool control_plane = false, dry_run = false;
+  bool control_plane = false;
 };
 
 // A line without an authority's key would not work; its owner hands out certificates by hand.
@@ -90,12 +91,12 @@ std::string validity(const Invitation& invitation) {
 }
 
 void run_join_command(const Globals& globals, const Options& options) {
-  Node node(globals, options.dry_run ? Node::Effects::dry : Node::Effects::real);
-  auto& ports = node.ports();
-  auto cluster = reach(options.kubeconfig, node, api_patience);
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
+  auto cluster = reach(options.kubeconfig, runner, api_patience);
   const auto invitation =
       invite(plan(options, cluster.api, ports.files), ports.files, cluster.api, ports.clock);
-  fmt::print("{}", node.would_change());
+  fmt::print("{}", would_change(runner));
   if (globals.output != "text") return print_value(to_json(invitation), globals.output);
   // the line alone goes to stdout, so that it can be piped to the machine that joins
   fmt::print("{}\n", join_command_line(invitation.words));
@@ -114,7 +115,7 @@ void add_join_command(CLI::App& command, Session& session) {
   command.add_option("--ttl", options->ttl,
                      "token lifetime; 0 never expires; default: 24h, for a control plane 2h");
   add_kubeconfig(command, options->kubeconfig);
-  command.add_flag("--dry-run", options->dry_run, "show what would be done; change nothing");
+  add_dry_run(command);
   add_output(command, session.globals);
   runs(command, session, [&session, options] { run_join_command(session.globals, *options); });
 }

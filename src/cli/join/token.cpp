@@ -4,10 +4,11 @@
 #include <algorithm>
 
 #include "base/error.h"
-#include "cli/init/command.h"
-#include "cli/node.h"
+#include "cli/dry_run_text.h"
+#include "phases/init/prepare.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
+#include "phases/reach.h"
 #include "cli/session.h"
 #include "config/token_flags.h"
 #include "kube/join_command.h"
@@ -21,17 +22,12 @@ namespace {
 /// What every subcommand takes.
 struct TokenOptions {
   std::string kubeconfig;
-  bool dry_run = false;
 };
 
 struct CreateOptions {
   TokenFlags flags;
   bool print_join_command = false;
 };
-
-Node::Effects effects(const TokenOptions& options) {
-  return options.dry_run ? Node::Effects::dry : Node::Effects::real;
-}
 
 void check_create(const CreateOptions& options) {
   refuse_beside_file(options.flags);
@@ -61,17 +57,17 @@ std::string words_for(const TokenSecret& token, const CreateOptions& options,
 
 void create(const Globals& globals, const TokenOptions& common, const CreateOptions& options) {
   check_create(options);
-  Node node(globals, effects(common));
-  auto tokens = wished(options, node.ports());
-  auto cluster = reach(common.kubeconfig, node, api_patience);
+  LocalRunner runner(globals);
+  auto tokens = wished(options, runner.ports());
+  auto cluster = reach(common.kubeconfig, runner, api_patience);
   std::vector<TokenSecret> made;
   for (auto& token : tokens) {
     draw_if_missing(token);
-    made.push_back(token_of(token, node.ports().clock.now()));
+    made.push_back(token_of(token, runner.ports().clock.now()));
   }
   const auto shown = words_for(made.front(), options, cluster);
   for (const auto& token : made) create_token(token, cluster.api);
-  fmt::print("{}{}\n", node.would_change(), shown);
+  fmt::print("{}{}\n", would_change(runner), shown);
 }
 
 void print_all(const std::vector<TokenSecret>& tokens, const Globals& globals, Time now) {
@@ -83,11 +79,11 @@ void print_all(const std::vector<TokenSecret>& tokens, const Globals& globals, T
 }
 
 void list(const Globals& globals, const TokenOptions& common) {
-  Node node(globals, effects(common));
-  const auto found = list_tokens(reach(common.kubeconfig, node).api);
+  LocalRunner runner(globals);
+  const auto found = list_tokens(reach(common.kubeconfig, runner).api);
   for (const auto& fault : found.faults)
-    tell(node.ports().tell, {Event::Kind::warning, "token list", fault});
-  print_all(found.tokens, globals, node.ports().clock.now());
+    tell(runner.ports().tell, {Event::Kind::warning, "token list", fault});
+  print_all(found.tokens, globals, runner.ports().clock.now());
 }
 
 std::string id_of(const std::string& word) {
@@ -102,13 +98,13 @@ void remove(const Globals& globals, const TokenOptions& common,
             const std::vector<std::string>& words) {
   std::vector<std::string> ids;
   std::transform(words.begin(), words.end(), std::back_inserter(ids), id_of);
-  Node node(globals, effects(common));
-  auto cluster = reach(common.kubeconfig, node);
+  LocalRunner runner(globals);
+  auto cluster = reach(common.kubeconfig, runner);
   for (const auto& id : ids) {
     delete_token(id, cluster.api);
-    if (!common.dry_run) fmt::print("bootstrap token \"{}\" deleted\n", id);
+    if (!runner.dry_run()) fmt::print("bootstrap token \"{}\" deleted\n", id);
   }
-  fmt::print("{}", node.would_change());
+  fmt::print("{}", would_change(runner));
 }
 
 using Common = std::shared_ptr<TokenOptions>;
@@ -156,7 +152,7 @@ void add_token(CLI::App& command, Session& session) {
   auto common = std::make_shared<TokenOptions>();
   command.require_subcommand(1);
   add_kubeconfig(command, common->kubeconfig);
-  command.add_flag("--dry-run", common->dry_run, "show what would be done; change nothing");
+  add_dry_run(command);
   add_create(command, session, common);
   add_list(command, session, common);
   add_delete(command, session, common);

@@ -7,6 +7,7 @@
 
 #include "base/json_in.h"
 #include "host/pause.h"
+#include "report/printable.h"
 #include "report/template.h"
 
 namespace kcluster {
@@ -26,12 +27,6 @@ winsize terminal_size() {
 }
 
 }  // namespace
-
-std::string printable(std::string text) {
-  std::erase_if(text,
-                [](unsigned char c) { return (c < ' ' && c != '\n' && c != '\t') || c == 0x7f; });
-  return text;
-}
 
 Board::Board(Progress progress) : progress_(progress) {
   if (progress == Progress::live)

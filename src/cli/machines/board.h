@@ -12,9 +12,6 @@
 
 namespace kcluster {
 
-/// Text from another machine, without control characters but newline and tab.
-std::string printable(std::string text);
-
 /// The progress of several machines on standard error: a live line each on a terminal, plain lines
 /// with the machine's name in a pipe, or JSON. May be used from many threads.
 class Board {

@@ -7,8 +7,9 @@
 
 #include "base/warnings.h"
 #include "cli/etcd/seal_source.h"
-#include "cli/init/command.h"
+#include "cli/local_runner.h"
 #include "machines/agent.h"
+#include "phases/read_configuration.h"
 
 namespace kcluster {
 namespace {
@@ -33,21 +34,21 @@ LoginOptions login_options(const MachinesOptions& options, const std::stop_token
 }  // namespace
 
 Driver::Driver(const Globals& globals, const MachinesOptions& options)
-    : node(without_progress(globals), Node::Effects::real),
-      file(load_machines(read_configuration(options.file, node.ports().files), options.file)),
+    : runner(without_progress(globals)),
+      file(load_machines(read_configuration(options.file, runner.observed().files), options.file)),
       board(choose_progress(globals.progress)),
-      login(login_options(options, node.stop()), node.ports(), node.stop()),
-      fleet(file, login,
+      login(login_options(options, runner.stop()), runner.observed(), runner.stop()),
+      fleet(file, std::bind_front(&Login::open, &login),
             [this](const std::string& machine, const Json& event) { board.show(machine, event); }) {
   tell_warnings(progress_renderer(choose_progress(globals.progress), 0), file.warnings);
 }
 
 void Driver::locked(const std::function<void()>& work) {
-  const auto& ports = node.ports();
+  const auto& ports = runner.ports();
   const auto host = ports.system.facts();
   const auto user = ports.environment("USER").value_or("user " + std::to_string(host.uid));
   try {
-    fleet.lock(fmt::format("{}@{} ({})", user, host.hostname, node.command()));
+    fleet.lock(fmt::format("{}@{} ({})", user, host.hostname, runner.command()));
     board.close();
     work();
     board.close();
@@ -87,8 +88,8 @@ void add_agent(CLI::App& command, Session& session) {
   runs(command, session, [&session] {
     auto globals = without_progress(session.globals);
     globals.log.reset();  // its steps keep their own
-    Node node(globals, Node::Effects::real);
-    serve_driver(STDIN_FILENO, STDOUT_FILENO, node.ports());
+    LocalRunner runner(globals);
+    serve_driver(STDIN_FILENO, STDOUT_FILENO, runner.ports());
   });
 }
 

@@ -1,9 +1,9 @@
 #pragma once
 #include <functional>
 
+#include "cli/local_runner.h"
 #include "cli/machines/board.h"
 #include "cli/machines/commands.h"
-#include "cli/node.h"
 #include "cli/session.h"
 #include "config/machines.h"
 #include "machines/fleet.h"
@@ -18,7 +18,7 @@ struct Driver {
   /// Runs work that changes machines, with all of them locked. An interruption says what goes on.
   void locked(const std::function<void()>& work);
 
-  Node node;
+  LocalRunner runner;
   MachinesFile file;
   Board board;
   Login login;

@@ -29,6 +29,7 @@
 #include "plan/machines/differences.h"
 #include "plan/machines/plan.h"
 #include "report/columns.h"
+#include "report/printable.h"
 #include "report/tokens.h"
 
 namespace kcluster {
@@ -155,7 +156,8 @@ Json fetch_backup(Remote& remote, Cells words, const Secret& key, NewFile& file)
 void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch) {
   Driver driver(globals, options);
   if (watch)
-    return watch_report([&] { return status_report(driver); }, globals.output, driver.node.stop());
+    return watch_report([&] { return status_report(driver); }, globals.output,
+                        driver.runner.stop());
   const auto report = status_report(driver);
   show(report, globals, driver);
   if (report.results.back().value.is_null())
@@ -213,11 +215,11 @@ void expiration_on_machines(const Globals& globals, const MachinesOptions& optio
 void back_up_from_machines(const Globals& globals, const MachinesOptions& options,
                            const BackupOptions& backup) {
   Driver driver(globals, options);
-  auto& ports = driver.node.ports();
+  auto& ports = driver.runner.ports();
   const auto target = backup_target(backup, ports.files, ports.clock.now());
   SealSource seal;
   if (backup.encrypt)
-    seal = read_seal_source(backup.seal, Ask::twice, ports.files, driver.node.stop());
+    seal = read_seal_source(backup.seal, Ask::twice, ports.files, driver.runner.stop());
   Cells words;
   if (backup.snapshot_only) words = {"--snapshot-only"};
   if (backup.encrypt)
@@ -261,7 +263,7 @@ void reset_all_machines(const Globals& globals, const MachinesOptions& options,
     }
     if (!yes)
       confirm("Delete the cluster with all its data on " + join(names, ", ") + "?", "--yes",
-              driver.node.stop());
+              driver.runner.stop());
     reset_machines(survey, choices, driver.fleet);
   });
   show(table_of(driver, before, {"STATE"},

@@ -1,7 +1,7 @@
 #include <CLI/App.hpp>
 
 #include "cli/bundle.h"
-#include "cli/reach.h"
+#include "phases/reach.h"
 #include "cli/upgrade/command.h"
 
 namespace kcluster {
@@ -47,7 +47,8 @@ void add_work_flags(CLI::App& c, UpgradeFlags& f) {
 
 }  // namespace
 
-void add_upgrade_flags(CLI::App& command, UpgradeOptions& options, UpgradeCommand which) {
+void add_upgrade_flags(CLI::App& command, UpgradeRequest& options, UpgradeCommand which) {
+  options.which = which;
   auto& flags = options.flags;
   const bool node = which == UpgradeCommand::node, diff = which == UpgradeCommand::diff;
   add_kubeconfig(command, options.kubeconfig);
@@ -61,7 +62,7 @@ void add_upgrade_flags(CLI::App& command, UpgradeOptions& options, UpgradeComman
                        "lines of context around each change; default: 3");
   if (which != UpgradeCommand::plan)
     command.add_flag(
-        "--reset-manual-changes", options.reset_manual_changes,
+        "--reset-manual-changes", options.settings.reset_manual_changes,
         "replace changes made by hand in static pod manifests with the cluster's configuration; "
         "etcd's data directory and the flags needed to read stored data are kept");
   if (node || which == UpgradeCommand::apply) add_work_flags(command, flags);

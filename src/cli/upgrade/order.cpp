@@ -3,8 +3,9 @@
 #include <CLI/App.hpp>
 #include "base/attempt.h"
 #include "base/error.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cli/reach.h"
+#include "phases/reach.h"
 #include "cli/upgrade/command.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
@@ -30,8 +31,8 @@ Kubeconfig asker(const std::string& given, const Ports& here) {
 }
 
 void run_upgrade_order(const Globals& globals, const std::string& kubeconfig) {
-  Node node(globals, Node::Effects::real);
-  auto& ports = node.ports();
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
   const auto seen = look_before_upgrade(asker(kubeconfig, ports), ports);
   const auto here = attempt([&] { return observe_membership(ports.files).node.name; });
   ports.report.results = upgrade_course_results(seen, upgrade_course(seen, here ? *here : ""));

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/upgrade/command.h"
 #include "host/rfc3339.h"
@@ -58,8 +59,8 @@ Result drain_of(const DrainedNode& drained) {
 void add_upgrade_status(CLI::App& command, Session& session) {
   add_output(command, session.globals);
   runs(command, session, [&session] {
-    Node node(session.globals, Node::Effects::real);
-    auto& ports = node.ports();
+    LocalRunner runner(session.globals);
+    auto& ports = runner.ports();
     ports.report.results.push_back(result_of(read_upgrade(ports.files)));
     if (const auto drained = read_drained(ports.files))
       ports.report.results.push_back(drain_of(*drained));

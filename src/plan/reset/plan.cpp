@@ -43,8 +43,8 @@ const ManagedFolder kState{
     paths::state,
     {"init.json", "join.json", "last-backup.json", "etcd-restore", "encryption-aside", "rest.json",
      "rest.lock", "renewal.json", "certs-recovery.json", "certs-before", "encryption-etcd.json",
-     "restarts-etcd.json", "reconfigure", "ca-rotation", "previous-ca.crt", kTemporary,
-     "reset.json"},
+     "restarts-etcd.json", "reconfigure", "ca-rotation", "previous-ca.crt", "history", "undo",
+     kTemporary, "reset.json"},
     ManagedFolder::Folder::goes};
 
 std::string first_of(std::initializer_list<std::string> values) {

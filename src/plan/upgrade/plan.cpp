@@ -55,7 +55,7 @@ void drop_ended_gates(ClusterConfiguration& cluster) {
 }  // namespace
 
 Config upgraded_config(const UpgradeOrigin& seen, const std::string& version,
-                       const UpgradeManner& choices) {
+                       const UpgradeSettings& choices) {
   Config config;
   config.cluster = seen.cluster;
   config.cluster.kubernetes_version = version;
@@ -78,7 +78,7 @@ Config upgraded_config(const UpgradeOrigin& seen, const std::string& version,
 }
 
 UpgradePlan plan_upgrade(const UpgradeSpec& spec, const Config& settled, const UpgradeOrigin& seen,
-                         const Surroundings& around, const UpgradeManner& choices) {
+                         const Surroundings& around, const UpgradeSettings& choices) {
   UpgradePlan plan;
   plan.spec = spec;
   plan.node = seen.name;

@@ -54,7 +54,7 @@ struct UpgradeOrigin {
 };
 
 /// How the user wants it done.
-struct UpgradeManner {
+struct UpgradeSettings {
   bool whole = true;  ///< the cluster's first control plane; false: a node that follows it
   bool renew_certificates = true, upgrade_etcd = true;
   std::string patches;
@@ -96,10 +96,10 @@ struct UpgradePlan {
 /// The cluster's own configuration in the new version with this node's part, as the planners that
 /// init uses take it.
 Config upgraded_config(const UpgradeOrigin& seen, const std::string& version,
-                       const UpgradeManner& choices);
+                       const UpgradeSettings& choices);
 
 /// Pure; `settled` is upgraded_config().
 UpgradePlan plan_upgrade(const UpgradeSpec& spec, const Config& settled, const UpgradeOrigin& seen,
-                         const Surroundings& around, const UpgradeManner& choices);
+                         const Surroundings& around, const UpgradeSettings& choices);
 
 }  // namespace kcluster

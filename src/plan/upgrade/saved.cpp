@@ -97,7 +97,7 @@ UpgradeOrigin parse_seen(const Json& root) {
   return seen;
 }
 
-Json choices_json(const UpgradeManner& choices) {
+Json choices_json(const UpgradeSettings& choices) {
   return {{"whole", choices.whole},
           {"renewCertificates", choices.renew_certificates},
           {"upgradeEtcd", choices.upgrade_etcd},
@@ -109,7 +109,7 @@ Json choices_json(const UpgradeManner& choices) {
           {"resetManualChanges", choices.reset_manual_changes}};
 }
 
-UpgradeManner parse_choices(const Json& root) {
+UpgradeSettings parse_choices(const Json& root) {
   return {flag(root, "/whole"),
           flag(root, "/renewCertificates"),
           flag(root, "/upgradeEtcd"),

@@ -8,7 +8,7 @@ namespace kcluster {
 /// still answers then. Of secrets it has what stands in the manifests of static pods.
 struct SavedUpgrade {
   UpgradeOrigin seen;
-  UpgradeManner choices;
+  UpgradeSettings choices;
 };
 
 Json to_json(const SavedUpgrade& saved);

@@ -46,12 +46,10 @@ TEST_CASE("a log file is private, and has what happened before the first change"
 TEST_CASE("a log has API writes, but no reads, bodies or tokens") {
   Logs logs;
   const auto log = logs.kept("kcluster token create");
-  int changes = 0;
-  const auto api = logged(std::make_shared<MemoryHttp>(), "https://api", log, [&] { ++changes; });
+  const auto api = logged(std::make_shared<MemoryHttp>(), "https://api", log);
   api->get("/api/v1/nodes");
   api->send({"POST", "/api/v1/namespaces", R"({"metadata": {"name": "in-the-body"}})"});
   log->failed(Error("abcdef.0123456789abcdef was rejected"));
-  CHECK(changes == 1);
   CHECK_THAT(logs.text(),
              Contains("POST https://api/api/v1/namespaces (201)") && Contains("was rejected"));
   CHECK_THAT(logs.text(),

@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "etcd/memory_etcd.h"
 #include "etcd/refusal.h"
 
@@ -70,7 +70,7 @@ struct BusyEtcd : MemoryEtcd {
   BusyEtcd(EtcdCluster canned, std::set<std::string> endpoints)
       : MemoryEtcd(std::move(canned)), busy(std::move(endpoints)) {}
   EtcdStatus status(const std::string& endpoint) const override {
-    if (busy.contains(endpoint)) throw Late("timed out");
+    if (busy.contains(endpoint)) throw TimedOut("timed out");
     return MemoryEtcd::status(endpoint);
   }
 };

@@ -4,7 +4,7 @@
 #include <mutex>
 #include <thread>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "tests/support/peer.h"
 
 namespace kcluster {
@@ -111,7 +111,7 @@ TEST_CASE("no answer is Silence: refused, cut off, cut short, too late, unknown 
     talk.request();
   });
   CHECK_THROWS_WITH(client(slow, 200)->get("/"), Catch::Contains("no response from " + slow.url()));
-  CHECK_THROWS_AS(client(slow, 200)->get("/"), Late);
+  CHECK_THROWS_AS(client(slow, 200)->get("/"), TimedOut);
 }
 
 TEST_CASE("after a cut the next request takes a new connection") {

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "audit/points.h"
+#include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
 #include "kubernetes/names.h"
@@ -121,8 +122,9 @@ struct World {
   }
 
   AuditEvidence look() {
-    return observe_audit({files, system, [this](const Endpoint&) { return api; }, cluster,
-                          "there is no kubeconfig"});
+    const MemoryClock clock;
+    return observe_audit({files, system, clock, {}, [this](const Endpoint&) { return api; }},
+                         {cluster, "there is no kubeconfig"});
   }
 };
 

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "host/memory_files.h"
+#include "host/memory_system.h"
 #include "observe/discovery.h"
 #include "tests/support/joinable.h"
 
@@ -43,7 +44,7 @@ struct World {
     if (!date.empty()) response.headers["date"] = date;
     return response;
   };
-  OpenPeer open = [this](const Endpoint& endpoint) {
+  Dial open = [this](const Endpoint& endpoint) {
     return std::make_shared<Watched>(endpoint, answer, asked);
   };
   JoinConfiguration wanted;
@@ -55,7 +56,7 @@ struct World {
     token.ca_cert_hashes = {cluster.pin()};
     wanted.discovery.tls_bootstrap = token.token;
   }
-  Discovered find() { return discover(wanted, {open, files, cluster.clock}); }
+  Discovered find() { return discover(wanted, {files, MemorySystem(), cluster.clock, {}, open}); }
   /// The Error that finding ends with; both its halves must be filled.
   std::string fault() {
     try {

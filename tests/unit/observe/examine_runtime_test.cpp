@@ -23,7 +23,7 @@ TEST_CASE("a silent runtime is told, and the kubelet's journal all the same") {
   world.socket();
   world.cri->silence = "connection refused";
   world.system.machine.journals["kubelet"] = {"one"};
-  const auto side = examine_runtime(world.eyes());
+  const auto side = examine_runtime(world.ports());
   CHECK(side.runtime.silence == "connection refused");
   CHECK(side.told.kubelet == std::vector<std::string>{"one"});
   CHECK_FALSE(side.told.kubelet_active);
@@ -43,7 +43,7 @@ std::string told_of(unsigned attempt, const std::string& unwell) {
   before.created = before.started = now - 60'000'000'000;
   before.finished = now - 50'000'000'000;
   world.cri->all = {newest, before};
-  const auto side = examine_runtime(world.eyes());
+  const auto side = examine_runtime(world.ports());
   Examination seen;
   seen.told = side.told;
   seen.components = {{newest.name, unwell}};
@@ -74,12 +74,12 @@ TEST_CASE("etcd that ends well again and again was removed, if it says so") {
   before.finished = now - 50'000'000'000;
   before.log_path = "/log";
   world.cri->all = {newest, before};
-  CHECK(examine_runtime(world.eyes()).crashes.empty());  // somebody has stopped it
+  CHECK(examine_runtime(world.ports()).crashes.empty());  // somebody has stopped it
   world.files.write("/log",
                     "2026-11-21T14:30:24.1Z stderr F the member has been permanently removed from "
                     "the cluster\n",
                     {});
-  CHECK(examine_runtime(world.eyes()).crashes.size() == 1);
+  CHECK(examine_runtime(world.ports()).crashes.size() == 1);
 }
 
 }  // namespace kcluster

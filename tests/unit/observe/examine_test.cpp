@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "base/yaml.h"
 #include "cri/runtime_facts.h"
 #include "diagnosis/ailments.h"
@@ -60,7 +60,7 @@ const Examination::Certificate* find(const std::vector<Examination::Certificate>
 
 TEST_CASE("an empty machine is examined without an error") {
   ExaminedWorld world;
-  const auto seen = examine(world.eyes());
+  const auto seen = examine(world.ports());
   CHECK(seen.role == Examination::Role::none);
   CHECK_FALSE(seen.unseen.empty());
 }
@@ -117,7 +117,7 @@ TEST_CASE("a copied kubeconfig, a copied manifest and a renamed host are seen wi
     world.files.write(std::string(paths::manifests) + "/" + name,
                       "apiVersion: v1\nkind: Pod\nmetadata: {name: etcd}\n", {});
   world.system.machine.facts.hostname = "node-9";
-  const auto seen = examine(world.eyes());
+  const auto seen = examine(world.ports());
   CHECK(seen.node == "node-1");
   CHECK(seen.renamed.registered == "node-1");
   REQUIRE(seen.strays.size() == 1);
@@ -191,11 +191,11 @@ TEST_CASE("a plugin counts only where the runtime looks, and flannel uses a brid
 TEST_CASE("the kubelet's configuration: missing, damaged, with swap allowed") {
   ExaminedWorld world;
   Unseen unseen;
-  CHECK_FALSE(examine_kubelet(world.eyes(), unseen).has_config);
+  CHECK_FALSE(examine_kubelet(world.ports(), unseen).has_config);
   world.files.write(paths::kubelet_config, "a: [", {});
-  CHECK_FALSE(examine_kubelet(world.eyes(), unseen).config_fault.empty());
+  CHECK_FALSE(examine_kubelet(world.ports(), unseen).config_fault.empty());
   world.files.write(paths::kubelet_config, "failSwapOn: false\ncgroupDriver: systemd\n", {});
-  const auto kubelet = examine_kubelet(world.eyes(), unseen);
+  const auto kubelet = examine_kubelet(world.ports(), unseen);
   CHECK_FALSE(kubelet.fail_swap_on);
   CHECK(kubelet.cgroup_driver == "systemd");
 }
@@ -208,7 +208,7 @@ TEST_CASE("a token that the API server refuses is seen") {
   config.token = std::make_shared<const Secret>("abcdef.0123456789abcdef");
   world.files.write(paths::bootstrap_kubelet_conf, kubeconfig_text(config), {0600});
   world.http->answers["/apis/certificates.k8s.io/v1"] = {401, "", {}};
-  const auto kubelet = examine_kubelet(world.eyes(), unseen);
+  const auto kubelet = examine_kubelet(world.ports(), unseen);
   CHECK(kubelet.bootstrap_refused == "https://10.0.0.1:6443 answers 401 Unauthorized");
 }
 
@@ -219,7 +219,7 @@ Examination::Api ask(ExaminedWorld& world) {
   config.authorities = Signer().certificate.pem();
   config.token = std::make_shared<const Secret>("t");
   world.files.write(paths::admin_conf, kubeconfig_text(config), {0600});
-  return examine_api(world.eyes(), Examination::Role::control_plane, "node-1").api;
+  return examine_api(world.ports(), Examination::Role::control_plane, "node-1").api;
 }
 
 }  // namespace
@@ -294,13 +294,13 @@ TEST_CASE("a check of readyz that fails once is asked again before it counts") {
 TEST_CASE("a control plane that does not answer in time is late, not silent") {
   ExaminedWorld world;
   struct Busy : ToldHttp {
-    Response get(const std::string&) const override { throw Late("timed out"); }
+    Response get(const std::string&) const override { throw TimedOut("timed out"); }
   };
   world.http = std::make_shared<Busy>();
   const auto api = ask(world);
   CHECK(api.silence.empty());
   world.files.write(manifest("kube-scheduler"), pod("kube-scheduler", {}), {});
-  const auto seen = examine(world.eyes());
+  const auto seen = examine(world.ports());
   CHECK(std::any_of(seen.late.begin(), seen.late.end(),
                     [](const auto& each) { return each.name == "kube-scheduler"; }));
   REQUIRE(seen.component("kube-scheduler"));
@@ -310,7 +310,7 @@ TEST_CASE("a control plane that does not answer in time is late, not silent") {
 TEST_CASE("before init or join it is told that the kubelet may exit") {
   ExaminedWorld world;
   world.system.machine.unit_files["kubelet"] = "enabled";
-  const auto seen = examine(world.eyes());
+  const auto seen = examine(world.ports());
   REQUIRE_FALSE(seen.unseen.empty());
   CHECK_THAT(seen.unseen.back(), Catch::Contains("it is normal"));
 }

@@ -43,14 +43,14 @@ struct ExaminedWorld {
   std::shared_ptr<ToldCri> cri = std::make_shared<ToldCri>();
   Millis patience{100};
 
-  ExamineEyes eyes() {
-    return {files,
-            system,
-            clock,
-            [this](const Endpoint&) { return http; },
-            [this](const std::string&) { return cri; },
-            [](const EtcdAccess&) { return std::make_shared<MemoryEtcd>(); },
-            patience};
+  ReadPorts ports() {
+    return {.files = files,
+            .system = system,
+            .clock = clock,
+            .cri = [this](const std::string&) { return cri; },
+            .http = [this](const Endpoint&) { return http; },
+            .etcd = [](const EtcdAccess&) { return std::make_shared<MemoryEtcd>(); },
+            .patience = patience};
   }
   void socket() {
     files.write(paths::kubelet_instance_config, "containerRuntimeEndpoint: unix:///run/x.sock\n",

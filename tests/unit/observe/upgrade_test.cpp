@@ -118,7 +118,7 @@ Json budget(const std::string& name, int allowed, const Json& selector) {
 
 TEST_CASE("every component's version is read off the cluster, by node") {
   const Upgradable made;
-  const auto seen = observe_upgrade(made.eyes(), runtime({"r/kube-apiserver:v1.36.3"}));
+  const auto seen = observe_upgrade(made.ports(), runtime({"r/kube-apiserver:v1.36.3"}));
   CHECK(seen.endpoint == kBalancer);
   CHECK(seen.versions.apiservers == std::vector<NodeVersion>{{"cp", "v1.35.4"}});
   CHECK(seen.versions.schedulers == std::vector<NodeVersion>{{"cp", "v1.35.3"}});
@@ -139,7 +139,7 @@ TEST_CASE("every component's version is read off the cluster, by node") {
 
 TEST_CASE("stored configurations are read, and whether somebody changed them") {
   const Upgradable made;
-  const auto seen = observe_upgrade(made.eyes(), runtime({}));
+  const auto seen = observe_upgrade(made.ports(), runtime({}));
   REQUIRE(seen.configuration);
   CHECK(seen.configuration->kubernetes_version == "v1.35.4");
   CHECK((seen.kubelet && seen.kubelet_generated));
@@ -152,7 +152,7 @@ TEST_CASE("stored configurations are read, and whether somebody changed them") {
 
 TEST_CASE("deprecated APIs are those of every API server's own metrics, once each") {
   const Upgradable made;
-  const auto seen = observe_upgrade(made.eyes(), runtime({}));
+  const auto seen = observe_upgrade(made.ports(), runtime({}));
   REQUIRE(seen.deprecated.size() == 2);
   CHECK(seen.deprecated[0].resource == "ipaddresses");
   CHECK(seen.deprecated[0].removed_release == "1.37");
@@ -169,8 +169,9 @@ TEST_CASE("metrics of any shape are looked through without harm") {
 TEST_CASE("a cluster that does not answer is absent, and so is what else does not") {
   ClusterWorld made;
   made.put_control_plane();
-  const auto seen = observe_upgrade(
-      made.eyes(), [](const std::string&) -> std::shared_ptr<Cri> { throw Silence("no runtime"); });
+  const auto seen = observe_upgrade(made.ports(), [](const std::string&) -> std::shared_ptr<Cri> {
+    throw Silence("no runtime");
+  });
   CHECK(seen.endpoint.empty());
   CHECK_FALSE((seen.configuration || seen.images || seen.etcd_seen));
   CHECK_FALSE(seen.unseen.empty());
@@ -182,7 +183,7 @@ TEST_CASE("what the API server refuses is named, the rest is still seen") {
   put_cluster(*api);
   api->refused["/apis/policy/v1/poddisruptionbudgets"] = 403;
   made.peers[kBalancer] = api;
-  const auto seen = observe_upgrade(made.eyes(), runtime({}));
+  const auto seen = observe_upgrade(made.ports(), runtime({}));
   CHECK(std::any_of(seen.unseen.begin(), seen.unseen.end(), [](const std::string& what) {
     return what.starts_with("disruption budgets: ");
   }));
@@ -203,16 +204,16 @@ TEST_CASE("answers of any shape are looked through without harm") {
     Upgradable made;
     auto parrot = std::make_shared<Parrot>();
     parrot->words = words;
-    auto eyes = made.eyes();
-    eyes.http = [parrot](const Endpoint&) { return parrot; };
-    CHECK_NOTHROW(observe_upgrade(eyes, runtime({})));
+    auto query = made.ports();
+    query.http = [parrot](const Endpoint&) { return parrot; };
+    CHECK_NOTHROW(observe_upgrade(query, runtime({})));
   }
 }
 
 TEST_CASE("an API server whose image has no tag says its version itself") {
   Upgradable made;
   put_pod(made.peer(kBalancer), "kube-apiserver", "r/kube-apiserver@sha256:00");
-  const auto seen = observe_upgrade(made.eyes(), runtime({}));
+  const auto seen = observe_upgrade(made.ports(), runtime({}));
   CHECK(seen.versions.apiservers == std::vector<NodeVersion>{{"cp", "v1.35.4"}});
 }
 

@@ -11,6 +11,7 @@
 #include "host/memory_system.h"
 #include "phases/certs/generate.h"
 #include "phases/certs/renew_certs.h"
+#include "tests/support/borrowed.h"
 #include "tests/support/spoken_cri.h"
 
 using namespace kcluster;
@@ -96,6 +97,9 @@ struct CertificateUsersNode {
     peers.dialled.push_back(to);
     return std::make_shared<Peer>(peers, to.url);
   };
+  Report report;
+  Ports ports{files, system, clock, report, dial, borrowed(cri), {}, tell};
+  RestartPlan restarts{.etcd = [this] { return etcd; }};
 
   CertificateUsersNode() {
     const auto certificates = plan_certificates(settled());
@@ -131,14 +135,12 @@ struct CertificateUsersNode {
   bool restart(const std::string& certificate) {
     const Names names{certificate};
     const auto user = certificate_users(plan, names, files).at(0);
-    const WaitEyes eyes{files, system, clock, cri, dial};
-    return restart_user(user, {eyes, cri, [this] { return etcd; }, tell});
+    return restart_user(user, restarts, ports);
   }
   Leader restart_etcd() {
     const Names names{"etcd-server", "etcd-peer"};
     const auto user = certificate_users(plan, names, files).at(0);
-    const WaitEyes eyes{files, system, clock, cri, dial};
-    return restart_member(user, {eyes, cri, [this] { return etcd; }, tell});
+    return restart_member(user, restarts, ports);
   }
   void another_member() {
     auto& members = etcd->cluster.members;
@@ -284,9 +286,7 @@ TEST_CASE("what is only stopped is not waited for") {
   node.cri.dead = true;
   const Names names{"scheduler.conf"};
   const auto user = certificate_users(node.plan, names, node.files).at(0);
-  const WaitEyes eyes{node.files, node.system, node.clock, node.cri, node.dial};
-  const RestartHands hands{eyes, node.cri, [&] { return node.etcd; }, node.tell};
-  CHECK(stop_user(user, hands));
-  CHECK_FALSE(stop_user(user, hands));
+  CHECK(stop_user(user, node.restarts, node.ports));
+  CHECK_FALSE(stop_user(user, node.restarts, node.ports));
   CHECK(node.cri.stopped == Names{"kube-scheduler 5"});
 }

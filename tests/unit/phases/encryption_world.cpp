@@ -152,10 +152,10 @@ EncryptionOutcome EncryptionWorld::run(const std::string& name, EncryptionWish w
                 std::string(paths::state) + "/encryption-aside",
                 "unix:///run/c.sock",
                 "/usr/bin/kcluster"};
-  const Dial look = dial();
-  const Tell nobody;
-  return change_encryption(plan, {files, system, clock, through, look,
-                                  [&here] { return here.cri; }, {etcd}, nobody});
+  Report report;
+  Ports ports{files,  system,  clock,
+              report, through, [&here](const std::string&) { return here.cri; }};
+  return change_encryption(plan, {ports, dial(), {etcd}});
 }
 
 int EncryptionWorld::run_all(EncryptionWish wish) {

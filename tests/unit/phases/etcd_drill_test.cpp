@@ -67,7 +67,8 @@ struct EtcdDrillWorld {
   }
   DrillSeen run() { return run(files, system); }
   DrillSeen run(Files& on, System& by) {
-    return drill(plan, snapshot, {on, by, clock, cri, open, tell}, {});
+    Report report;
+    return drill(plan, snapshot, {on, by, clock, report, {}, cri, {}, tell, open}, {});
   }
   std::vector<std::string> left() const { return *files.list("/var/lib/kcluster"); }
 };

@@ -8,6 +8,7 @@
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "tests/support/borrowed.h"
 #include "tests/support/fake_api.h"
 #include "tests/support/mortal_files.h"
 #include "tests/support/scripted_http.h"
@@ -46,7 +47,7 @@ struct EtcdJoinWorld {
     MemorySystem system{Machine{}};
     system.machine.active = {"kubelet"};
     const SpokenCri cri;
-    etcd_promote(plan, etcd, {files, system, clock, cri, nullptr});
+    etcd_promote(plan, etcd, {files, system, clock, borrowed(cri), nullptr});
   }
   void has_data() { files.make_dir("/var/lib/etcd/member", 0700); }
   void add(const EtcdMember& member) { etcd.cluster.members.push_back(member); }
@@ -281,7 +282,7 @@ TEST_CASE("a join outlasts a quorum that is away for a moment, up to its limit")
   MemorySystem system{Machine{}};
   system.machine.active = {"kubelet"};
   const SpokenCri cri;
-  etcd_promote(world.plan, etcd, {world.files, system, world.clock, cri, nullptr});
+  etcd_promote(world.plan, etcd, {world.files, system, world.clock, borrowed(cri), nullptr});
   CHECK_FALSE(find_by_peer_url(etcd.members(Etcd::Reading::linearizable), kPeer)->learner);
   etcd.back = Time::max();
   CHECK_THROWS_WITH(join(), Catch::Contains("request timed out"));

@@ -220,7 +220,7 @@ TEST_CASE("whenever the disk fills, all is back with the old data, and again it 
     FillingFiles filling(n.files, disk);
     const auto back = [&] { abandon_restore(n.plan, filling, n.system); };
     try {
-      transact([&] { n.restore(filling, n.system); }, [] {}, back);
+      transact([&] { n.restore(filling, n.system); }, back);
     } catch (const Error& error) {
       CHECK_THAT(render(error), Catch::Contains("No space left on device") &&
                                     Catch::Contains("free some disk space"));

@@ -40,11 +40,8 @@ void install(UpgradeWorld& w, const EncryptionProviders& providers) {
   plan.aside = w.plan.aside;
   plan.aside.pods = {kServer};
   plan.rehearsal = true;  // no API server is there that could say it has read the file
-  const Dial dial = [&w](const Endpoint&) { return w.api; };
-  const auto runtime = [&w]() -> std::shared_ptr<Cri> { return w.cri; };
-  const Tell silent;
-  install_encryption({"write", providers}, plan,
-                     {w.files, w.system, w.clock, dial, dial, runtime, {}, silent});
+  auto ports = w.ports_over(w.files, w.system, {});
+  install_encryption({"write", providers}, plan, {ports, ports.http, {}});
 }
 
 Config joined() { return upgraded_config(node_to_upgrade(), kUpgradedFrom, {}); }

@@ -113,12 +113,12 @@ TEST_CASE("an unfit node stops the phase, ignored errors are told as warnings") 
   const MemorySystem system;
   const MemoryClock clock;
   const auto cri = std::make_shared<SpokenCri>();
-  const Look look{files,
-                  system,
-                  clock,
-                  [&](const std::string&) { return cri; },
-                  [](const Endpoint&) { return nullptr; },
-                  [](const std::string&) { return std::nullopt; }};
+  const ReadPorts look{files,
+                       system,
+                       clock,
+                       [&](const std::string&) { return cri; },
+                       [](const Endpoint&) { return nullptr; },
+                       [](const std::string&) { return std::nullopt; }};
   PreflightPlan plan;
   plan.checks.node_name = "node-1";
   try {

@@ -22,6 +22,7 @@
 #include "plan/reconfigure/change.h"
 #include "plan/reconfigure/settings.h"
 #include "plan/upgrade/plan.h"
+#include "tests/support/memory_runner.h"
 #include "tests/support/mortal_ports.h"
 #include "tests/unit/phases/upgrade_world.h"
 
@@ -55,8 +56,8 @@ struct ReconfigureWorld : UpgradeWorld {
   }
 
   void run(const ChangeJournal& journal) {
-    auto ports = ports_over(files, system, {});
-    run_change(journal, ports, {});
+    auto runner = runner_over(ports_over(files, system, {}), "reconfigure apply");
+    run_change(journal, runner);
   }
 
   /// Whether it got to its end before its process died at that change.
@@ -64,12 +65,10 @@ struct ReconfigureWorld : UpgradeWorld {
     const auto life = std::make_shared<Life>(last, Tear::after);
     MortalFiles mortal_files(files, life);
     MortalSystem mortal_system(system, life);
-    auto ports = ports_over(mortal_files, mortal_system, life);
-    try {
-      return run_change({change}, ports, {}), true;
-    } catch (const Crash&) {
-      return false;
-    }
+    return !crashes([&] {
+      auto runner = runner_over(ports_over(mortal_files, mortal_system, life), "reconfigure apply");
+      run_change({change}, runner);
+    });
   }
 
   void edit_by_hand(const std::string& component, const std::string& flag,

@@ -11,6 +11,7 @@
 #include "plan/pods/mounts.h"
 #include "tests/unit/phases/forgetful_etcd.h"
 #include "tests/unit/phases/upgrade_world.h"
+#include "workflow/history.h"
 
 using namespace kcluster;
 
@@ -86,17 +87,24 @@ TEST_CASE("killed at any change, an upgrade can be put back, and its way back be
   }
 }
 
-TEST_CASE("an empty etcd after the swap makes the upgrade go back, before it changes the cluster") {
+TEST_CASE("an empty etcd after the swap makes the upgrade roll itself back") {
   UpgradeWorld w;
   lose_data(w);
   const auto before = w.all();
-  const auto changed = w.changed_objects();
-  for (int run = 1; run <= 2; ++run)  // one that goes on compares with what was noted first
-    CHECK_THROWS_WITH(w.upgrade(w.files, w.system),
-                      Catch::Contains("its revision is 12, it was 5000") &&
-                          Catch::Contains("its data directory is /var/lib/etcd"));
-  CHECK(w.changed_objects() <= changed + 2);  // the access to kubelets of before the swap
-  w.roll_back(w.files, w.system);
+  CHECK_THROWS_WITH(w.upgrade(w.files, w.system),
+                    Catch::Contains("its revision is 12, it was 5000") &&
+                        Catch::Contains("its data directory is /var/lib/etcd"));
+  CHECK(w.all() == before);
+  CHECK(read_upgrade(w.files)->state == BegunUpgrade::State::undone);
+  CHECK(read_history(w.files).back().state == HistoryEntry::State::rolled_back);
+}
+
+TEST_CASE("an upgrade that is continued compares etcd with what it was before the first run") {
+  UpgradeWorld w;
+  lose_data(w);
+  const auto before = w.all();
+  w.upgrade(w.files, w.system, {}, "control-plane/swap");
+  CHECK_THROWS_WITH(w.upgrade(w.files, w.system), Catch::Contains("it was 5000"));
   CHECK(w.all() == before);
 }
 
@@ -119,7 +127,6 @@ TEST_CASE("a finished upgrade is rolled back to what etcd has by then") {
   w.etcd->cluster.keys.clear();  // months later, or restored from a snapshot
   w.etcd->cluster.id = 0xc2;
   w.etcd->cluster.revision = 90;
-  note_etcd_before_rollback(w.plan, w.files, [&](const EtcdAccess&) { return w.etcd; });
   CHECK_NOTHROW(w.roll_back(w.files, w.system));
 }
 

@@ -9,6 +9,7 @@
 #include "host/memory_system.h"
 #include "kubernetes/paths.h"
 #include "phases/drain.h"
+#include "tests/support/borrowed.h"
 #include "tests/support/fake_api.h"
 #include "tests/support/mortal_ports.h"
 
@@ -127,7 +128,7 @@ TEST_CASE("the drained node's kubelet is started anew, with units read again") {
   w.files.write(paths::kubelet_config, "healthzBindAddress: 127.0.0.1\nhealthzPort: 10248\n",
                 {0644});
   w.http->answer("/healthz", {200, "ok", {}});
-  restart_drained_kubelet(w.plan, w.system, {w.files, w.system, w.clock, cri, dial});
+  restart_drained_kubelet(w.plan, w.system, {w.files, w.system, w.clock, borrowed(cri), dial});
   REQUIRE(w.system.changes().size() == 2);
   CHECK(w.system.changes()[0].action == UnitAction::refresh);
   CHECK(w.system.changes()[1].action == UnitAction::restart);

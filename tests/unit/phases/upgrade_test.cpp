@@ -25,11 +25,11 @@ TEST_CASE("an upgrade replaces the static pods and brings the cluster's objects 
 TEST_CASE("a second run of an upgrade changes nothing") {
   UpgradeWorld w(true);
   w.upgrade(w.files, w.system);
-  const auto files = w.files.changes().size();
+  const auto before = w.all();
   const auto sent = w.changed_objects();
   const auto units = w.system.changes().size();
   w.upgrade(w.files, w.system);
-  CHECK(w.files.changes().size() == files);
+  CHECK(w.all() == before);
   CHECK(w.changed_objects() == sent);
   CHECK(w.system.changes().size() == units);
 }
@@ -158,7 +158,7 @@ TEST_CASE("what people set on CoreDNS and kube-proxy outlives an upgrade, and is
   w.upgrade(w.files, w.system);
   CHECK(w.api->object(dns)->at(memory) == "1Gi");
   CHECK(w.api->object(proxy)->dump().find("--v=4") != std::string::npos);
-  REQUIRE(w.report.results.size() == 1);
+  REQUIRE(w.report.results.size() == 2);
   CHECK(w.report.results.front().name == "kept");
   CHECK(w.report.results.front().value.size() == 2);
   CHECK_THAT(w.report.results.front().words, Catch::Contains("coredns keeps resources {"));

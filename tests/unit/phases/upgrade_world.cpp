@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-#include "host/undo_files.h"
+#include "base/yaml.h"
+#include "kube/pod_command.h"
 #include "manifest/addons.h"
 #include "manifest/static_pod.h"
 #include "phases/certs/generate.h"
@@ -11,12 +12,35 @@
 #include "phases/init/control_plane.h"
 #include "phases/init/etcd_pod.h"
 #include "phases/init/upload_config.h"
+#include "phases/upgrade/control_plane.h"
 #include "plan/init.h"
+#include "plan/pods/mounts.h"
 #include "plan/settle.h"
-#include "workflow/steps.h"
-#include "workflow/undo_http.h"
+#include "tests/support/memory_runner.h"
 
 namespace kcluster {
+
+namespace {
+
+/// Reports the version of the image that its manifest names.
+class VersionedApiServer : public Http {
+ public:
+  VersionedApiServer(std::shared_ptr<Http> api, const Files& files)
+      : api_(std::move(api)), files_(files) {}
+
+  Response get(const std::string& path) const override {
+    if (path != "/version") return api_->get(path);
+    const auto pod = one_mapping(files_.read(kServerPod).value(), kServerPod).value();
+    return {200, Json{{"gitVersion", image_tag(pod_image(pod, "kube-apiserver"))}}.dump(), {}};
+  }
+  Response send(const Request& request) override { return api_->send(request); }
+
+ private:
+  std::shared_ptr<Http> api_;
+  const Files& files_;
+};
+
+}  // namespace
 
 UpgradeOrigin node_to_upgrade() {
   UpgradeOrigin seen;
@@ -58,7 +82,6 @@ UpgradeWorld::UpgradeWorld(bool renew) {
   system.machine.unit_files = {{"kubelet", "enabled"}};
   system.machine.active = {"kubelet"};
   choices.renew_certificates = renew;
-  api->answer("/version", {200, R"({"gitVersion":"v1.36.3"})", {}});
   api->put("/api/v1/namespaces/kube-system",
            {{"kind", "Namespace"}, {"metadata", {{"name", "kube-system"}, {"uid", "this-one"}}}});
   Client client(api);
@@ -90,8 +113,9 @@ Ports UpgradeWorld::ports_over(Files& with, System& on, std::shared_ptr<Life> li
                clock,
                report,
                [this, life](const Endpoint&) -> std::shared_ptr<Http> {
-                 if (!life) return api;
-                 return std::make_shared<MortalHttp>(api, life);
+                 const auto server = std::make_shared<VersionedApiServer>(api, files);
+                 if (!life) return server;
+                 return std::make_shared<MortalHttp>(server, life);
                },
                [this](const std::string&) { return cri; },
                [](const std::string&) { return std::nullopt; },
@@ -103,19 +127,13 @@ Ports UpgradeWorld::ports_over(Files& with, System& on, std::shared_ptr<Life> li
 
 void UpgradeWorld::upgrade(Files& with, System& on, std::shared_ptr<Life> life,
                            const std::string& only) {
-  UndoFiles undo(with, upgrade_folder::files, {paths::kubernetes, paths::kubelet});
-  Ports ports = ports_over(undo, on, life);
-  ports.http = [dial = ports.http, &with](const Endpoint& peer) {
-    return std::make_shared<UndoHttp>(dial(peer), with, upgrade_folder::objects);
-  };
-  const Selection selection{only, {"preflight", "backup"}};
-  run_steps(due_steps<UpgradePlan>(upgrade_table(), plan, ports, selection), {}, {});
+  auto runner = runner_over(ports_over(with, on, life), "upgrade apply");
+  run_upgrade(*read_upgrade(files), plan, {only, {"preflight", "backup"}}, runner);
 }
 
 void UpgradeWorld::roll_back(Files& with, System& on, std::shared_ptr<Life> life) {
-  api->answer("/version", {200, R"({"gitVersion":"v1.35.4"})", {}});
-  Ports ports = ports_over(with, on, life);
-  run_steps(due_steps<UpgradePlan>(rollback_table(), plan, ports, {}), {}, {});
+  auto runner = runner_over(ports_over(with, on, life), "upgrade rollback");
+  roll_back_control_plane(*read_upgrade(files), plan, runner);
 }
 
 long UpgradeWorld::changed_objects() const {

@@ -36,11 +36,11 @@ struct UpgradeWorld {
   std::shared_ptr<LivingCri> cri = std::make_shared<LivingCri>(files, clock);
   std::shared_ptr<MemoryEtcd> etcd = std::make_shared<MemoryEtcd>();
   UpgradePlan plan;
-  UpgradeManner choices;
+  UpgradeSettings choices;
 
   explicit UpgradeWorld(bool renew = false);
 
-  /// As `upgrade apply` does it; the backup has its own tests.
+  /// Runs the real transaction, without the checks and the backup, which have their own tests.
   void upgrade(Files& with, System& on, std::shared_ptr<Life> life = {},
                const std::string& only = "");
   void roll_back(Files& with, System& on, std::shared_ptr<Life> life = {});

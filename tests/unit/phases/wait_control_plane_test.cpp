@@ -6,6 +6,7 @@
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "tests/support/borrowed.h"
 #include "tests/support/spoken_cri.h"
 
 namespace kcluster {
@@ -78,13 +79,13 @@ struct Node {
     files.write(container.log_path, "2026-11-21T14:30:24.1Z stderr F " + log + "\n", {});
     cri.all.push_back(container);
   }
-  WaitEyes eyes() { return {files, system, clock, cri, dial}; }
+  ReadPorts ports() { return {files, system, clock, borrowed(cri), dial}; }
   void wait() {
-    const auto now = eyes();
+    const auto now = ports();
     wait_components(plan, Endpoint{"https://elsewhere", "CA"}, now);
   }
   void wait_for_kubelet() {
-    const auto now = eyes();
+    const auto now = ports();
     wait_kubelet(plan, now);
   }
   template <class Wait>

@@ -7,6 +7,7 @@
 #include "host/memory_files.h"
 #include "host/memory_system.h"
 #include "http/memory_http.h"
+#include "tests/support/borrowed.h"
 #include "tests/support/spoken_cri.h"
 
 namespace kcluster {
@@ -33,7 +34,7 @@ struct WaitLeadersCluster {
   void wait() {
     WaitPlan plan;
     plan.components_limit = std::chrono::seconds(20);
-    wait_leaders(plan, Client(api), {files, system, clock, cri, dial});
+    wait_leaders(plan, Client(api), {files, system, clock, borrowed(cri), dial});
   }
 };
 

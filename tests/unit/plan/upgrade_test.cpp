@@ -56,7 +56,7 @@ TEST_CASE("what an upgrade was settled from is read back, and what is none is re
   auto seen = origin();
   seen.cluster.api_server.extra_args = {{"v", "3"}};
   seen.backup = {"", {"/etc/kubernetes/admin.conf"}, {{"etcdVersion", "3.6.6"}}, "kind: x\n"};
-  UpgradeManner manner;
+  UpgradeSettings manner;
   manner.renew_certificates = false;
   manner.ignored = {"CoreDNSMigration"};
   const SavedUpgrade saved{seen, manner};

@@ -10,18 +10,18 @@ using namespace kcluster;
 
 namespace {
 
-std::vector<Finding> content(const CheckPlan&, const Look&) { return {}; }
-std::vector<Finding> two(const CheckPlan&, const Look&) {
+std::vector<Finding> content(const CheckPlan&, const ReadPorts&) { return {}; }
+std::vector<Finding> two(const CheckPlan&, const ReadPorts&) {
   return {{Finding::Weight::warning, "Two-a", "", "a", ""},
           {Finding::Weight::error, "Two-b", "", "b", "mend b"}};
 }
-std::vector<Finding> broken(const CheckPlan&, const Look&) {
+std::vector<Finding> broken(const CheckPlan&, const ReadPorts&) {
   throw std::runtime_error("no such luck");
 }
-std::vector<Finding> failing(const CheckPlan&, const Look&) {
+std::vector<Finding> failing(const CheckPlan&, const ReadPorts&) {
   throw Error("cannot read", "try root");
 }
-std::vector<Finding> stopped(const CheckPlan&, const Look&) { throw Interrupted(); }
+std::vector<Finding> stopped(const CheckPlan&, const ReadPorts&) { throw Interrupted(); }
 
 constexpr Check kRows[] = {{"First", "the first", content},
                            {"Two", "the second", two},

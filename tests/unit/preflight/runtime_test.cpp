@@ -10,7 +10,7 @@ namespace {
 constexpr const char* kConfig = "/etc/containerd/config.toml";
 constexpr const char* kPause = "registry.k8s.io/pause:3.10.2";
 
-std::string remedy(SoundNode& node, Findings (*check)(const CheckPlan&, const Look&)) {
+std::string remedy(SoundNode& node, Findings (*check)(const CheckPlan&, const ReadPorts&)) {
   const auto findings = check(node.plan(), node.look());
   REQUIRE(findings.size() == 1);
   return findings[0].remedy;

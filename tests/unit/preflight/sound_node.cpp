@@ -17,7 +17,7 @@ SoundNode::SoundNode() {
   seen.kubelet_version = "v1.36.3";
 }
 
-Look SoundNode::look() {
+ReadPorts SoundNode::look() {
   clock = std::make_unique<MemoryClock>(time);
   return {files,
           system,

@@ -39,7 +39,7 @@ class SpokenEtcd : public Http {
 /// A node with which every check of init is content, and the ways to spoil it.
 struct SoundNode {
   SoundNode();
-  Look look();
+  ReadPorts look();
   CheckPlan plan() const;
   void write(const char* path, std::string_view bytes) { files.write(path, bytes, {0644}); }
 

@@ -77,7 +77,7 @@ const ComponentStatus& find(const ClusterStatus& status, const std::string& name
 TEST_CASE("nodes are told with what kubectl shows of them, and why one is not ready") {
   ClusterWorld w;
   put_cluster(w.peer(kBalancer));
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   REQUIRE(status.nodes.size() == 1);
   const auto& node = status.nodes.front();
   CHECK(node.roles == std::vector<std::string>{"control-plane"});
@@ -95,7 +95,7 @@ TEST_CASE("components of other nodes: API servers are asked, the rest judged by 
   ClusterWorld w;
   put_cluster(w.peer(kBalancer));
   w.peer("https://192.168.1.23:6443");
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   const auto& server = find(status, "kube-apiserver", "cka-control2");
   CHECK(server.evidence == ComponentStatus::Evidence::answer);
   CHECK(server.well);
@@ -114,11 +114,11 @@ TEST_CASE("a pod's word is worth nothing when its node is gone or its kubelet si
   auto& api = w.peer(kBalancer);
   put_cluster(api);
   put_pod(api, "kube-scheduler", "cka-control3", "True");
-  const auto gone = find(look_at_cluster(w.eyes()), "kube-scheduler", "cka-control3");
+  const auto gone = find(look_at_cluster(w.ports()), "kube-scheduler", "cka-control3");
   CHECK_FALSE(gone.well);
   CHECK_THAT(gone.why, Catch::Contains("no longer in the cluster"));
   put_node(api, "cka-control2", "Unknown");
-  const auto silent = find(look_at_cluster(w.eyes()), "kube-scheduler", "cka-control2");
+  const auto silent = find(look_at_cluster(w.ports()), "kube-scheduler", "cka-control2");
   CHECK_FALSE(silent.well);
   CHECK_THAT(silent.why, Catch::Contains("stopped reporting"));
 }
@@ -127,7 +127,7 @@ TEST_CASE("a lease that nobody renews has no leader") {
   ClusterWorld w;
   put_cluster(w.peer(kBalancer));
   w.clock.advance(std::chrono::minutes(1));
-  CHECK_FALSE(find(look_at_cluster(w.eyes()), "kube-scheduler", "cka-control2").leads);
+  CHECK_FALSE(find(look_at_cluster(w.ports()), "kube-scheduler", "cka-control2").leads);
 }
 
 TEST_CASE("this node's components are asked at their own endpoints") {
@@ -135,7 +135,7 @@ TEST_CASE("this node's components are asked at their own endpoints") {
   w.put_control_plane();
   w.peer("https://127.0.0.1:10257");
   w.peer("http://127.0.0.1:10248").answer("/healthz", {500, "sick", {}});
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   CHECK(find(status, "kube-controller-manager", "this node").well);
   CHECK(find(status, "kube-scheduler", "this node").why == "connection refused");
   CHECK(find(status, "kubelet", "this node").why == "http://127.0.0.1:10248/healthz answers 500");
@@ -147,7 +147,7 @@ TEST_CASE(
   w.put_control_plane();
   w.files.remove("/etc/kubernetes/manifests/kube-apiserver.yaml");
   w.peer("https://127.0.0.1:10257");
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   CHECK_THAT(find(status, "kube-apiserver", "this node").why,
              Catch::Contains("/etc/kubernetes/manifests/kube-apiserver.yaml"));
   CHECK(find(status, "kube-controller-manager", "this node").well);
@@ -157,7 +157,7 @@ TEST_CASE("behind a silent balancer this node's own API server is asked") {
   ClusterWorld w;
   w.put_control_plane();
   put_cluster(w.peer(kOwnApi));
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   CHECK(status.endpoint == kOwnApi);
   CHECK(status.nodes.size() == 1);
   CHECK(status.unseen ==
@@ -167,7 +167,7 @@ TEST_CASE("behind a silent balancer this node's own API server is asked") {
 TEST_CASE("while no API server answers, what else there is is told") {
   ClusterWorld w;
   w.etcd = std::make_shared<MemoryEtcd>();
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   CHECK(status.endpoint.empty());
   REQUIRE(status.etcd);
   CHECK(status.etcd->quorum().sound() == 1);
@@ -179,7 +179,7 @@ TEST_CASE("who may see only a part is told what is not shown") {
   auto& api = w.peer(kBalancer);
   put_cluster(api);
   api.answer(kSystem + "secrets", {403, "{}", {}});
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   CHECK(status.nodes.size() == 1);
   CHECK(status.tokens.empty());
   CHECK(status.unseen.size() == 1);
@@ -192,7 +192,7 @@ TEST_CASE("a worker's kubelet sees its own node, and is told that it does not se
   put_node(api, "cka-worker2", "True");
   api.answer("/api/v1/nodes", {403, "{}", {}});
   w.put_kubelet("cka-worker1");
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   CHECK(status.endpoint == kBalancer);
   REQUIRE(status.nodes.size() == 1);
   CHECK(status.nodes.front().name == "cka-worker1");
@@ -203,17 +203,17 @@ TEST_CASE("a worker's kubelet sees its own node, and is told that it does not se
 TEST_CASE("the last backup is the one that was noted here; a note of no sense is not seen") {
   ClusterWorld w;
   put_cluster(w.peer(kBalancer));
-  CHECK_FALSE(look_at_cluster(w.eyes()).backup);
+  CHECK_FALSE(look_at_cluster(w.ports()).backup);
   const auto taken = w.clock.now();
   note_backup({taken, "/var/backups/a.tar", 12}, w.files);
   CHECK(w.files.look("/var/lib/kcluster/last-backup.json")->mode == 0600);
-  const auto seen = look_at_cluster(w.eyes()).backup;
+  const auto seen = look_at_cluster(w.ports()).backup;
   REQUIRE(seen);
   CHECK(seen->file == "/var/backups/a.tar");
   CHECK(seen->revision == 12);
   CHECK(seen->taken == taken);
   w.files.write("/var/lib/kcluster/last-backup.json", "{torn", {0600});
-  const auto torn = look_at_cluster(w.eyes());
+  const auto torn = look_at_cluster(w.ports());
   CHECK_FALSE(torn.backup);
   CHECK(torn.unseen.size() == 1);
 }
@@ -221,7 +221,7 @@ TEST_CASE("the last backup is the one that was noted here; a note of no sense is
 TEST_CASE("tokens are told by their ids, their secrets stay out") {
   ClusterWorld w;
   put_cluster(w.peer(kBalancer));
-  const auto status = look_at_cluster(w.eyes());
+  const auto status = look_at_cluster(w.ports());
   REQUIRE(status.tokens.size() == 1);
   CHECK(status.tokens.front().id == "abcdef");
   CHECK(status.tokens.front().secret == nullptr);

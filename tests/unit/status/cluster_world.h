@@ -3,6 +3,7 @@
 
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
+#include "host/memory_system.h"
 #include "http/memory_http.h"
 #include "pki/certificate.h"
 #include "status/cluster_status.h"
@@ -12,6 +13,7 @@ namespace kcluster {
 /// A control plane's files and the peers it may ask, each by URL; without one a peer is silent.
 struct ClusterWorld {
   MemoryFiles files;
+  MemorySystem system;
   MemoryClock clock{Time(Seconds(1795271424))};  // 2026-11-21T14:30:24Z
   std::map<std::string, std::shared_ptr<MemoryHttp>> peers;
   std::optional<Kubeconfig> cluster{Kubeconfig{"kubernetes", "admin", "https://balancer:6443"}};
@@ -31,14 +33,13 @@ struct ClusterWorld {
     if (!etcd) return {};
     return [this](std::chrono::milliseconds) { return etcd; };
   }
-  StatusEyes eyes() const {
-    return {files, clock,
-            [this](const Endpoint& to) -> std::shared_ptr<Http> {
-              const auto known = peers.find(to.url);
-              if (known != peers.end()) return known->second;
-              return std::make_shared<Silent>();
-            },
-            cluster, open_etcd()};
+  StatusQuery ports() const {
+    const auto dial = [this](const Endpoint& to) -> std::shared_ptr<Http> {
+      const auto known = peers.find(to.url);
+      if (known != peers.end()) return known->second;
+      return std::make_shared<Silent>();
+    };
+    return {{files, system, clock, {}, dial}, cluster, open_etcd()};
   }
   void put_control_plane() {
     manifest("kube-apiserver", "--advertise-address=192.168.1.20");

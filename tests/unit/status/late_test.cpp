@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 #include <future>
 
-#include "base/late.h"
+#include "base/timed_out.h"
 #include "etcd/memory_etcd.h"
 #include "status/verdict.h"
 #include "tests/unit/status/cluster_world.h"
@@ -22,23 +22,23 @@ struct Slow : Http {
       : clock(its), endpoint(std::move(to)), takes(each) {}
   Response get(const std::string&) const override {
     clock.advance(std::min(takes, endpoint.timeout));
-    if (takes > endpoint.timeout) throw Late("timed out");
+    if (takes > endpoint.timeout) throw TimedOut("timed out");
     return {200, R"({"items":[]})", {}};
   }
   Response send(const Request& request) override { return get(request.path); }
 };
 
 /// A world in which one peer is another one.
-StatusEyes with_peer(const ClusterWorld& w, const std::string& url,
-                     std::function<std::shared_ptr<Http>(const Endpoint&)> made) {
-  auto eyes = w.eyes();
-  eyes.http = [others = eyes.http, url, made = std::move(made)](const Endpoint& to) {
+StatusQuery with_peer(const ClusterWorld& w, const std::string& url,
+                      std::function<std::shared_ptr<Http>(const Endpoint&)> made) {
+  auto query = w.ports();
+  query.http = [others = query.http, url, made = std::move(made)](const Endpoint& to) {
     return to.url == url ? made(to) : others(to);
   };
-  return eyes;
+  return query;
 }
 
-StatusEyes with_slow(const ClusterWorld& w, const std::string& url, Millis takes) {
+StatusQuery with_slow(const ClusterWorld& w, const std::string& url, Millis takes) {
   return with_peer(w, url, [&w, takes](const Endpoint& to) {
     return std::make_shared<Slow>(w.clock, to, takes);
   });
@@ -78,9 +78,9 @@ TEST_CASE("an answer after three seconds is an answer") {
 TEST_CASE("who does not answer in time is neither well nor down") {
   ClusterWorld w;
   put_healthy(w);
-  auto eyes = with_slow(w, kScheduler, Millis(60000));
-  eyes.patience = Millis(800);
-  const auto status = look_at_cluster(eyes);
+  auto query = with_slow(w, kScheduler, Millis(60000));
+  query.patience = Millis(800);
+  const auto status = look_at_cluster(query);
   const auto& scheduler = find(status, "kube-scheduler");
   CHECK_FALSE(scheduler.well);
   CHECK(scheduler.late);
@@ -124,10 +124,10 @@ TEST_CASE("what fails is asked again before it is judged, a few times within som
 TEST_CASE("the limit holds for all that is asked, not for each answer") {
   ClusterWorld w;
   w.cluster = Kubeconfig{"kubernetes", "admin", kBalancer};
-  auto eyes = with_slow(w, kBalancer, Millis(900));
-  eyes.patience = Millis(3000);
+  auto query = with_slow(w, kBalancer, Millis(900));
+  query.patience = Millis(3000);
   const auto begun = w.clock.now();
-  const auto status = look_at_cluster(eyes);
+  const auto status = look_at_cluster(query);
   CHECK(status.endpoint == kBalancer);
   CHECK_FALSE(status.late.empty());
   CHECK(w.clock.now() - begun <= Millis(4500));  // who is asked last is given a moment
@@ -140,7 +140,7 @@ TEST_CASE("a server that does not answer in time is not known to be down, one th
   CHECK(late.endpoint.empty());
   CHECK(late.api_fault.empty());
   CHECK(health_of(late, w) == ClusterHealth::unknown);
-  const auto refused = look_at_cluster(w.eyes());
+  const auto refused = look_at_cluster(w.ports());
   CHECK(refused.api_fault == "connection refused");
   CHECK(health_of(refused, w) == ClusterHealth::down);
 }
@@ -187,11 +187,11 @@ TEST_CASE("an etcd that is late is named so, one that refuses is degraded") {
   ClusterWorld w;
   put_healthy(w);
   w.etcd = std::make_shared<FaultyEtcd<Silence>>();
-  auto status = look_at_cluster(w.eyes());
+  auto status = look_at_cluster(w.ports());
   CHECK(status.etcd_fault == "no answer");
   CHECK(health_of(status, w) == ClusterHealth::degraded);
-  w.etcd = std::make_shared<FaultyEtcd<Late>>();
-  status = look_at_cluster(w.eyes());
+  w.etcd = std::make_shared<FaultyEtcd<TimedOut>>();
+  status = look_at_cluster(w.ports());
   CHECK(status.etcd_fault.empty());
   CHECK(status.late.size() == 1);
   CHECK(health_of(status, w) == ClusterHealth::unknown);
@@ -200,7 +200,7 @@ TEST_CASE("an etcd that is late is named so, one that refuses is degraded") {
 TEST_CASE("of the reasons that count the worst word is taken") {
   ClusterWorld w;
   put_healthy(w);
-  auto status = look_at_cluster(w.eyes());
+  auto status = look_at_cluster(w.ports());
   CHECK(health_of(status, w) == ClusterHealth::healthy);
   status.components.front().late = true;
   status.components.front().well = false;

@@ -1,0 +1,20 @@
+#pragma once
+#include "config/join.h"
+#include "phases/certs/renew_node.h"
+
+namespace kcluster {
+
+struct RecoverOptions {
+  CertsChoice choice;
+  JoinFlags access;  ///< of a worker: where the cluster is, and a token
+  Selection phases;
+  bool restarts = true;  ///< false with --rootfs: what runs here is not that node
+};
+
+/// Brings this node back after its certificates have expired.
+void recover_node(const RecoverOptions& options, Runner& runner);
+
+/// Reports the nodes that need `certs recover` too, each with its command; a failure is a warning.
+void report_nodes_to_recover(Ports& ports);
+
+}  // namespace kcluster

@@ -1,0 +1,200 @@
+#include "phases/init/prepare.h"
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/warnings.h"
+#include "config/load.h"
+#include "config/print.h"
+#include "config/syntax.h"
+#include "config/validate.h"
+#include "host/environment.h"
+#include "kube/kubeconfig.h"
+#include "manifest/patches.h"
+#include "observe/node.h"
+#include "observe/surroundings.h"
+#include "phases/init/bootstrap_token.h"
+#include "phases/init/choose_network.h"
+#include "phases/init/inherit.h"
+#include "phases/init/table.h"
+#include "phases/init/unused_parts.h"
+#include "phases/init/upload_certs.h"
+#include "phases/network/read_manifests.h"
+#include "phases/reach.h"
+#include "phases/read_configuration.h"
+#include "plan/certs/kubeconfigs.h"
+#include "plan/encryption.h"
+#include "plan/hardening.h"
+#include "plan/settle.h"
+#include "workflow/journal.h"
+
+#include "plan/endpoint.h"
+#include "workflow/steps.h"
+
+namespace kcluster {
+namespace {
+
+Config settle_valid(Config wanted, const Seen& seen, const Tell& sink) {
+  Config settled = settle(std::move(wanted), seen);
+  const auto findings = validate(settled);
+  tell_warnings(sink, findings);
+  for (const auto& finding : findings)
+    if (finding.weight == Finding::Weight::error) {
+      Error error("invalid configuration", "correct the settings listed", Exit::usage);
+      error.findings = findings;
+      throw error;
+    }
+  return settled;
+}
+
+/// A token that is described without being given, as by --token-ttl alone, is made here; the first
+/// one is that of the init that was interrupted.
+void complete_tokens(Config& config, const std::optional<Journal>& journal) {
+  auto& tokens = config.init.bootstrap_tokens;
+  if (tokens.empty()) tokens.emplace_back();
+  auto& first = tokens.front();
+  if (!first.secret && journal) first.set(Token::parse(journal->token.reveal()).value_or(Token{}));
+  for (auto& token : tokens) draw_if_missing(token);
+}
+
+void add_certificate_key(Config& config, const std::optional<Journal>& journal) {
+  if (config.init.certificate_key) return;
+  const bool kept = journal && !journal->certificate_key.empty();
+  config.init.certificate_key = std::make_shared<const Secret>(
+      kept ? journal->certificate_key.clone() : make_certificate_key());
+}
+
+Config with_flags(Config config, const InitFlags& flags) {
+  auto wishes = merge_flags(std::move(config), flags);
+  wishes.init.patches_directory = absolute(wishes.init.patches_directory);
+  return wishes;
+}
+
+Config profiled(Config wishes, const InitOptions& options, const Tell& sink) {
+  if (options.profile.empty()) return wishes;
+  for (const auto& sentence : harden(wishes))
+    tell(sink, {Event::Kind::warning, "--profile " + options.profile, sentence});
+  return wishes;
+}
+
+void use_virtual_ip(const std::string& address, Config& config) {
+  auto& endpoint = config.cluster.control_plane_endpoint;
+  if (!endpoint.empty() && endpoint_host(endpoint) != address)
+    throw Error("--virtual-ip differs from the control-plane endpoint " + endpoint,
+                "remove one of them", Exit::usage);
+  const auto port = parse_host_port(endpoint).value_or(HostPort()).port;
+  if (!port.empty() && port != std::to_string(config.init.local_api.bind_port))
+    throw Error("a virtual IP cannot serve the port of the control-plane endpoint " + endpoint,
+                "remove that port, or set it as the API server's bind port", Exit::usage);
+  endpoint = address;  // with the API server's port
+}
+
+void redirect(const PhaseOptions& options, const Config& settled, const Ports& ports,
+              InitPlan& plan) {
+  if (!options.kubeconfig_dir.empty())
+    plan.kubeconfigs = plan_kubeconfigs(settled, absolute(options.kubeconfig_dir));
+  if (options.kubeconfig.empty()) return;
+  plan.api.admin_conf = absolute(options.kubeconfig);
+  plan.api.local_url = read_kubeconfig(plan.api.admin_conf, ports.files).server;
+}
+
+}  // namespace
+
+void check_phase_names(const std::string& phase, const std::vector<std::string>& skipped) {
+  check_names({phase, skipped}, row_names<InitPlan>(init_table()));
+}
+
+Config read_wishes(const InitFlags& flags, const Ports& ports) {
+  Loaded loaded;
+  if (flags.config)
+    loaded = load_init(read_configuration(*flags.config, ports.files), *flags.config);
+  tell_warnings(ports.tell, loaded.warnings);
+  return with_flags(std::move(loaded.config), flags);
+}
+
+Json node_wishes(const NodeRegistration& node, const std::string& patches) {
+  Json taints = Json::array();
+  for (const auto& taint : node.taints.value_or(std::vector<Taint>{}))
+    taints.push_back(taint.key + "=" + taint.value + ":" + taint.effect);
+  Json args = Json::array();
+  for (const auto& arg : node.kubelet_extra_args) args.push_back(arg.name + "=" + arg.value);
+  return {{"name", node.name},
+          {"criSocket", node.cri_socket},
+          {"taints", taints},
+          {"kubeletExtraArgs", args},
+          {"patches", patches}};
+}
+
+Json wishes_of(const Config& settled, const InitOptions& options, const PodNetworkChoice& network) {
+  Json node = node_wishes(settled.init.node, settled.init.patches_directory);
+  node["advertiseAddress"] = settled.init.local_api.advertise_address;
+  node["bindPort"] = settled.init.local_api.bind_port;
+  return {{"cluster", cluster_configuration_json(settled.cluster)},
+          {"node", node},
+          {"kubelet", settled.kubelet},
+          {"proxy", settled.proxy},
+          {"podNetwork", journaled_pod_network(network)},
+          {"uploadCerts", options.flags.upload_certs}};
+}
+
+Prepared prepare_init(const InitOptions& options, Scope scope, Ports& observed,
+                      const std::string& phase) {
+  return prepare_init(read_init_input(options, observed), options, scope, observed, phase);
+}
+
+InitInput read_init_input(const InitOptions& options, const Ports& ports,
+                          const std::string& phase) {
+  const auto inherited =
+      options.flags.config ? std::nullopt : inherited_configuration(phase, ports);
+  auto wishes =
+      inherited ? with_flags(*inherited, options.flags) : read_wishes(options.flags, ports);
+  return {std::move(wishes), read_pod_network(pod_network_choice(options, ports.files), ports),
+          inherited.has_value()};
+}
+
+Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope scope,
+                      Ports& observed, const std::string& phase) {
+  Prepared prepared;
+  prepared.pod_network = input.pod_network.choice;
+  Config wanted = profiled(input.wishes, options, observed.tell);
+  if (!options.encrypt_secrets.empty()) encrypt_secrets(wanted.cluster);
+  if (!options.virtual_ip.empty()) use_virtual_ip(options.virtual_ip, wanted);
+  check_phase_names("", wanted.init.skip_phases);
+  const Seen seen =
+      observe_node(observed.files, observed.system, observed.cri, wanted.init.node.cri_socket);
+  fill_unused(wanted, phase, seen);
+  auto journal = read_journal(observed.files);
+  const bool resumed =
+      journal && still_there(*journal, observed.files, wanted.cluster.certificates_dir);
+  const bool finished = resumed && journal->finished && scope == Scope::whole;
+  if (finished && !input.pod_network.manifests.empty() &&
+      wanted.cluster.networking.pod_subnet.empty())  // it may have come from a manifest
+    wanted.cluster.networking.pod_subnet =
+        string_in(journal->wishes, "/cluster/networking/podSubnet");
+  if (!finished && phase.empty()) require_complete_network(input.pod_network.manifests);
+  const auto network =
+      finished ? input.pod_network : fit_pod_network(input.pod_network, wanted, phase, observed);
+  prepared.settled = settle_valid(wanted, seen, observed.tell);
+  if (resumed) {
+    allow_other_manifests(*journal, network.choice);
+    if (scope == Scope::whole)
+      require_same_wishes(*journal, wishes_of(prepared.settled, options, network.choice));
+    prepared.finished = journal->finished;
+    prepared.beginning = Beginning::resumed;
+  }
+  complete_tokens(prepared.settled, journal);
+  add_certificate_key(prepared.settled, journal);
+  const auto around =
+      observe_surroundings(prepared.settled, observed.files, observed.system, environment());
+  prepared.plan = plan_init(
+      prepared.settled, seen, around,
+      {prepared.beginning, network, options.flags.upload_certs, !options.flags.skip_token_print,
+       !options.flags.skip_certificate_key_print, options.encrypt_secrets});
+  prepared.plan.upload_config.keep_kubelet_configuration = input.inherited;
+  prepared.plan.virtual_ip = options.virtual_ip;
+  prepared.plan.pull.bundle = options.bundle;
+  redirect(options.phase, prepared.settled, observed, prepared.plan);
+  tell_warnings(observed.tell, parse_patches(around.patches).ignored);
+  return prepared;
+}
+
+}  // namespace kcluster

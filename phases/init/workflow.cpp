@@ -1,0 +1,63 @@
+#include "phases/init/workflow.h"
+
+#include <algorithm>
+
+#include "base/error.h"
+#include "config/node_range.h"
+#include "phases/init/table.h"
+#include "workflow/journalled.h"
+
+namespace kcluster {
+namespace {
+
+Journal journal_of(const Prepared& prepared, const InitOptions& options) {
+  Journal journal;
+  journal.wishes = wishes_of(prepared.settled, options, prepared.pod_network);
+  const auto& token = prepared.settled.init.bootstrap_tokens.front();
+  journal.token = token.bearer()->clone();
+  journal.certificate_key = prepared.settled.init.certificate_key->clone();
+  return journal;
+}
+
+std::vector<Step> init_steps(const Prepared& prepared, const std::string& phase, Runner& runner) {
+  const auto& settled = prepared.settled;
+  runner.expect(settled.init.node.name, first_node_ranges(settled.cluster));
+  return due_steps(init_table(), prepared.plan, runner.ports(), {phase, settled.init.skip_phases});
+}
+
+}  // namespace
+
+// Errors are reported before anything is written, even the lock. With the lock the node is read
+// again, because another command may have changed it in between.
+Prepared begin_init(const InitOptions& options, const std::string& phase, Runner& runner) {
+  const auto scope = phase.empty() ? Scope::whole : Scope::part;
+  const auto input = read_init_input(options, runner.observed(), phase);
+  auto prepared = prepare_init(input, options, scope, runner.observed(), phase);
+  if (prepared.settled.init.dry_run) runner.begin_dry_run();
+  if (runner.dry_run()) return prepared;
+  runner.lock_node();
+  Ports quiet = runner.observed();
+  quiet.tell = {};  // the warnings were shown already
+  return prepare_init(input, options, scope, quiet, phase);
+}
+
+void run_init_phase(const Prepared& prepared, const std::string& phase, Runner& runner) {
+  runner.run(init_steps(prepared, phase, runner));
+}
+
+void run_whole_init(const Prepared& prepared, const InitOptions& options, Runner& runner,
+                    const std::function<void()>& show_result) {
+  const auto steps = init_steps(prepared, "", runner);
+  try {
+    run_journalled(steps, journal_of(prepared, options), runner, show_result);
+  } catch (Error& error) {
+    // Only a whole init may advise this: the wait also runs on nodes that have data.
+    if (error.exit != Exit::interrupted &&
+        std::ranges::count(error.during, "phase wait-control-plane") > 0)
+      error.remedy +=
+          "; to start over with a changed configuration: `kcluster reset`, then `kcluster init`";
+    throw;
+  }
+}
+
+}  // namespace kcluster

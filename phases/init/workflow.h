@@ -1,0 +1,20 @@
+#pragma once
+#include <functional>
+#include <string>
+
+#include "phases/init/prepare.h"
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+/// Plans init, or one phase of it ("certs/ca"), and takes the node lock unless it is a dry run.
+Prepared begin_init(const InitOptions& options, const std::string& phase, Runner& runner);
+
+/// Runs one phase, without the journal.
+void run_init_phase(const Prepared& prepared, const std::string& phase, Runner& runner);
+
+/// Runs all phases with the journal (workflow/journalled.h).
+void run_whole_init(const Prepared& prepared, const InitOptions& options, Runner& runner,
+                    const std::function<void()>& show_result);
+
+}  // namespace kcluster

@@ -1,0 +1,21 @@
+#include "phases/journals.h"
+
+#include "phases/reconfigure/journal.h"
+#include "phases/restore/table.h"
+#include "phases/upgrade/notes.h"
+
+namespace kcluster {
+namespace {
+
+constexpr JournalKind kJournals[] = {
+    {.name = kUpgradeJournal, .require_finished = refuse_open_upgrade, .last_id = last_upgrade_id},
+    {.name = kChangeJournal, .require_finished = refuse_open_change},
+    // A restore itself is never refused: it may be the only way to make the others work again.
+    {.name = "restore", .require_finished = refuse_open_restore},
+};
+
+}  // namespace
+
+std::span<const JournalKind> node_journals() { return kJournals; }
+
+}  // namespace kcluster

@@ -1,0 +1,25 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "config/types.h"
+#include "ports/ports.h"
+#include "report/drift.h"
+
+namespace kcluster {
+
+struct DriftOptions {
+  std::optional<std::string> config, patches;
+  std::string kubeconfig;
+};
+
+struct NodeDrift {
+  std::vector<Drift> drifts;
+  std::optional<Config> config = {};  ///< what the node was compared with, if it could be read
+};
+
+/// Reports where this node differs from its configuration.
+NodeDrift find_drift(const DriftOptions& options, Ports& ports);
+
+}  // namespace kcluster

@@ -1,0 +1,248 @@
+#include "phases/reconfigure/settings.h"
+
+#include <fmt/format.h>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "config/join.h"
+#include "cri/exec.h"
+#include "host/memory_files.h"
+#include "kube/client.h"
+#include "observe/membership.h"
+#include "observe/settings.h"
+#include "observe/surroundings.h"
+#include "phases/certs/rotate_cluster.h"
+#include "phases/encryption/notes.h"
+#include "phases/read_configuration.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/reconfigure/configure.h"
+#include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/followers.h"
+#include "phases/reconfigure/journal.h"
+#include "phases/reconfigure/table.h"
+#include "phases/reconfigure/transaction.h"
+#include "phases/static_pods.h"
+#include "plan/pods/static_pod.h"
+#include "plan/preflight.h"
+#include "plan/reconfigure/change.h"
+#include "ports/ports.h"
+#include "report/manual_changes.h"
+#include "report/reconfigure.h"
+
+namespace kcluster {
+namespace {
+
+/// This node and its cluster's settings.
+struct View {
+  explicit View(const Ports& ports)
+      : member(observe_membership(ports.files)),
+        api(own_client(ports)),
+        stored(observe_settings(api, member)),
+        around(observe_surroundings(config(stored), ports.files, ports.system, {})) {}
+
+  Config config(const Json& settings) const { return node_config(settings, member); }
+  std::string node_path() const { return "/api/v1/nodes/" + member.node.name; }
+  Json own_node() const { return api.get(node_path()).value_or(Json()); }
+  /// A kubelet may only read its own.
+  std::vector<Json> nodes() const {
+    return member.control_plane ? cluster_nodes(api) : std::vector<Json>(1, own_node());
+  }
+  std::size_t control_planes() const {
+    return member.control_plane ? count_control_planes(api) : 0;
+  }
+
+  JoinConfiguration member;
+  Client api;
+  Json stored;
+  Surroundings around;
+};
+
+/// Who is behind `wanted`, leaving out the node of that name.
+Result behind_result(const View& view, const Json& wanted, const std::string& except = {}) {
+  std::vector<Follower> followers;
+  for (const auto& node : view.nodes()) {
+    const auto name = string_in(node, "/metadata/name");
+    const auto running = settings_on(node, view.stored, view.api);
+    if (name != except && affects_node(running, wanted, role_of(node)))
+      followers.push_back({name, role_of(node), setting_changes(running, wanted)});
+  }
+  return followers_result(followers);
+}
+
+void require_control_plane(const View& view) {
+  if (!view.member.control_plane)
+    throw Error("this node is not a control plane",
+                "run the command on a control plane, then here: kcluster reconfigure node",
+                Exit::usage);
+}
+
+std::vector<std::string> node_addresses(const View& view) {
+  std::vector<std::string> addresses;
+  for (const auto& node : view.nodes())
+    for (const auto& each : list_in(node, "/status/addresses"))
+      addresses.push_back(string_in(each, "/address"));
+  return addresses;
+}
+
+RunComponent in_containers(const std::string& socket, Runner& runner) {
+  return [&runner, socket](const std::string& component, const std::vector<std::string>& argv) {
+    const auto running = running_pods({component}, *runner.observed().cri(socket));
+    if (running.empty()) throw Error("it is not running");
+    return exec_in_container(socket, running.at(component).container.id, argv, runner.stop());
+  };
+}
+
+/// What brings this node from the settings it runs with to `wanted`.
+NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions& options,
+                     Runner& runner) {
+  auto& ports = runner.observed();
+  auto change = new_change(options, view.control_planes(), runner);
+  const auto before = view.config(settings_on(view.own_node(), view.stored, view.api));
+  const auto after = view.config(wanted);
+  MemoryFiles draft(&ports.files);
+  change.kubelet = configure_kubelet(before, after, view.around, draft);
+  if (change.control_plane) {
+    configure_control_plane(before, after, view.around, draft, ports.clock.now());
+    check_draft(draft, ports.files, in_containers(change.restarts.cri_socket, runner), ports.tell);
+    ports.report.results.push_back(manual_changes_result(manual_edits(after, view.around, draft)));
+  }
+  take_draft(draft, ports.files, change);
+  plan_edit(view.node_path(), kBehindPointer, nullptr, view.api, change);
+  return change;
+}
+
+void plan_cluster(const View& view, const Json& wanted, NodeChange& change, Report& report) {
+  change.settings_before = view.stored;
+  change.settings_after = wanted;
+  plan_stored_settings(view.api, change);
+  report.results.insert(report.results.begin(),
+                        settings_result(setting_changes(view.stored, wanted)));
+}
+
+void show_and_apply(const View& view, const NodeChange& change, const Approve& approve,
+                    Runner& runner) {
+  auto& report = runner.observed().report;
+  const auto others = behind_result(
+      view, change.settings_after.is_null() ? view.stored : change.settings_after, change.node);
+  report.results.push_back(change_result(change, view.control_planes()));
+  const auto question =
+      others.value.empty()
+          ? "Apply this?"
+          : fmt::format("Apply this here, with {} more to follow?", others.value.size());
+  const bool applied = !change.empty() && approve(question);
+  if (applied) apply_change({change}, runner);
+  report.results.push_back(
+      {"applied", applied, applied ? "done; to undo it: kcluster reconfigure rollback\n" : ""});
+  report.results.push_back(others);
+}
+
+/// Both commands must work while the API is down.
+void report_followers(const Ports& ports) {
+  const auto behind = attempt([&] {
+    ports.http(own_endpoint(ports.files))->get("/livez");  // once, without patience
+    const View view(ports);
+    auto result = behind_result(view, view.stored);
+    if (result.value.empty())
+      result.words =
+          view.member.control_plane ? "all nodes are up to date\n" : "this node is up to date\n";
+    return result;
+  });
+  ports.report.results.push_back(
+      behind
+          ? *behind
+          : Result{"behind", nullptr, "cannot tell which nodes are behind: " + behind.why + "\n"});
+}
+
+}  // namespace
+
+void apply_settings(SettingsOptions options, const Approve& approve, Runner& runner) {
+  auto& ports = runner.observed();
+  auto& request = options.request;
+  if (!request.file_name.empty()) request.file = read_configuration(request.file_name, ports.files);
+  resume_change(options, runner);
+  const View view(ports);
+  require_control_plane(view);
+  const auto wanted = requested_settings(view.stored, request, view.member, ports.tell);
+  refuse_fixed_settings(view.stored, wanted, node_addresses(view));
+  auto change = plan_node(view, wanted, options, runner);
+  plan_cluster(view, wanted, change, ports.report);
+  plan_addon_edits(view.config(view.stored), view.config(wanted), view.api, change);
+  show_and_apply(view, change, approve, runner);
+}
+
+void follow_settings(const SettingsOptions& options, const Approve& approve, Runner& runner) {
+  resume_change(options, runner);
+  const View view(runner.observed());
+  show_and_apply(view, plan_node(view, view.stored, options, runner), approve, runner);
+}
+
+void adopt_settings(const SettingsOptions& options, const Approve& approve, Runner& runner) {
+  auto& ports = runner.observed();
+  resume_change(options, runner);
+  const View view(ports);
+  require_control_plane(view);
+  refuse_during_rotation(view.api);
+  refuse_during_encryption_change(view.api);
+  if (affects_node(settings_on(view.own_node(), view.stored, view.api), view.stored,
+                   NodeRole::control_plane))
+    throw Error("this node is behind the cluster's settings",
+                "first run: kcluster reconfigure node", Exit::usage);
+  const auto config = adopted(view.config(view.stored), view.around, ports.files);
+  check_settings(settings_of(config));
+  auto change = new_change(options, view.control_planes(), runner);
+  plan_cluster(view, settings_of(config), change, ports.report);
+  ports.report.results.push_back(
+      manual_changes_result(manual_edits(config, view.around, ports.files)));
+  show_and_apply(view, change, approve, runner);
+}
+
+void report_change_status(Runner& runner) {
+  auto& ports = runner.observed();
+  Result last{"last", nullptr, "no change was made on this node\n"};
+  if (const auto journal = read_change(ports.files)) {
+    const auto& change = journal->change;
+    last.value = {{"id", change.id},
+                  {"command", change.command},
+                  {"state", journal->state()},
+                  {"phase", journal->phase}};
+    last.words = fmt::format("last change on {}: {}, {}: {}\n", change.node, change.command,
+                             change.id, journal->state());
+    if (!journal->finished)
+      last.words +=
+          fmt::format("interrupted in phase {}; run it again, or: kcluster reconfigure rollback\n",
+                      journal->phase);
+  }
+  ports.report.results.push_back(last);
+  report_followers(ports);
+}
+
+void roll_back_change(const SettingsOptions& options, const Approve& approve, Runner& runner) {
+  auto& ports = runner.observed();
+  runner.begin_transaction(kChangeJournal);
+  const auto journal = read_change(ports.files);
+  if (!journal || journal->state() == "undone")
+    throw Error("there is no change to roll back on this node", "see `kcluster reconfigure status`",
+                Exit::usage);
+  if (journal->finished && !journal->change.address_before.empty())
+    throw Error("the last change moved this node",
+                "to move it back: kcluster reconfigure address " + journal->change.address_before,
+                Exit::usage);
+  if (journal->finished)
+    refuse_if_overtaken(journal->change, Client(ports.http(own_endpoint(ports.files))));
+  auto back = rollback_of(*journal, ports.files);
+  back.change.limit = change_limit(options);
+  auto& results = ports.report.results;
+  results.push_back(
+      settings_result(setting_changes(back.change.settings_before, back.change.settings_after)));
+  results.push_back(change_result(back.change, 0));
+  const bool applied = approve("Roll back?");
+  if (applied) apply_change(back, runner);
+  results.push_back({"applied", applied, applied ? "rolled back\n" : ""});
+  if (applied) report_followers(ports);
+}
+
+}  // namespace kcluster

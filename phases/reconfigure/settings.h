@@ -1,0 +1,23 @@
+#pragma once
+#include "config/settings.h"
+#include "phases/reconfigure/workflow.h"
+#include "plan/reconfigure/settings.h"
+
+namespace kcluster {
+
+struct SettingsOptions : ChangeOptions {
+  SettingsRequest request;
+};
+
+/// Changes the cluster's stored settings, and this control plane with them.
+void apply_settings(SettingsOptions options, const Approve& approve, Runner& runner);
+/// Brings this node to the stored settings.
+void follow_settings(const SettingsOptions& options, const Approve& approve, Runner& runner);
+/// Stores this control plane's manual changes as the cluster's settings.
+void adopt_settings(const SettingsOptions& options, const Approve& approve, Runner& runner);
+/// Rolls back this node's last change, finished or not.
+void roll_back_change(const SettingsOptions& options, const Approve& approve, Runner& runner);
+/// Reports this node's last change, and the nodes that are behind.
+void report_change_status(Runner& runner);
+
+}  // namespace kcluster

@@ -1,0 +1,78 @@
+#include "phases/reconfigure/workflow.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "config/duration.h"
+#include "kube/manifest_folder.h"
+#include "kube/renamed_host.h"
+#include "observe/membership.h"
+#include "phases/etcd/archive.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/reconfigure/table.h"
+#include "phases/reconfigure/transaction.h"
+#include "plan/preflight.h"
+
+namespace kcluster {
+namespace {
+
+// Seconds to finish requests in. An API server that is alone has nowhere to send its clients.
+constexpr unsigned kGraceAlone = 2, kGraceTogether = 20;
+}  // namespace
+
+Duration change_limit(const ChangeOptions& options) {
+  const auto limit = parse_duration(options.timeout);
+  if (limit && *limit >= Seconds(1)) return *limit;
+  throw Error("invalid duration \"" + options.timeout + "\" in --timeout", "use one such as 4m",
+              Exit::usage);
+}
+
+std::optional<NodeChange> resume_change(const ChangeOptions& options, Runner& runner) {
+  auto& ports = runner.observed();
+  const auto limit = change_limit(options);
+  runner.begin_transaction(kChangeJournal);
+  auto journal = read_change(ports.files);
+  if (!journal || journal->finished) return std::nullopt;
+  if (runner.dry_run() || journal->change.command != runner.command())
+    refuse_open_change(ports.files);
+  tell(ports.tell, {Event::Kind::notice, journal->change.node,
+                    journal->change.undoing ? "finishing the interrupted rollback"
+                                            : "continuing the interrupted change"});
+  journal->change.limit = limit;
+  apply_change(*journal, runner);
+  return journal->change.undoing ? std::nullopt : std::optional(journal->change);
+}
+
+NodeChange new_change(const ChangeOptions& options, std::size_t control_planes, Runner& runner) {
+  const auto& ports = runner.observed();
+  for (const auto& stray : stray_manifests(ports.files))
+    if (stray.kind == StrayManifest::Kind::copy)
+      throw Error(stray.what(), stray.remedy(), Exit::preflight);
+  const auto member = observe_membership(ports.files);
+  NodeChange change{runner.command(), time_stamp(ports.clock.now()), member.node.name,
+                    member.control_plane.has_value(), change_limit(options)};
+  change.restarts = {{},
+                     kChangeFolder / "aside",
+                     member.node.cri_socket,
+                     ports.system.facts().program,
+                     control_planes > 1 ? kGraceTogether : kGraceAlone};
+  return change;
+}
+
+std::size_t count_control_planes(const Client& api) {
+  return static_cast<std::size_t>(
+      std::ranges::count(cluster_nodes(api), NodeRole::control_plane, role_of));
+}
+
+void apply_change(const ChangeJournal& journal, Runner& runner) {
+  const auto& change = journal.change;
+  const auto& ports = runner.observed();
+  // a kubelet that restarts under another name would start every static pod a second time
+  const auto renamed = renamed_host(ports.files, ports.system.facts().hostname);
+  if (renamed && journal.phase.empty() && !change.writes(paths::kubelet_flags))
+    throw Error(renamed->what(), renamed->remedy(), Exit::preflight);
+
+  run_change(journal, runner);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,33 @@
+#pragma once
+#include <optional>
+#include <string>
+
+#include "kube/client.h"
+#include "phases/reconfigure/journal.h"
+#include "plan/reconfigure/change.h"
+#include "workflow/confirm.h"
+#include "workflow/runner.h"
+
+/// What the commands that make a NodeChange share.
+namespace kcluster {
+
+struct ChangeOptions {
+  bool yes = false;
+  std::string timeout = "4m";
+};
+
+/// Of --timeout. Throws Error (exit usage).
+Duration change_limit(const ChangeOptions& options);
+
+/// Takes the node lock and finishes this command's interrupted change; returns it, if there was
+/// one. Throws Error (exit usage) while another transaction is unfinished.
+std::optional<NodeChange> resume_change(const ChangeOptions& options, Runner& runner);
+
+/// An empty change of this node. Needs no API server.
+NodeChange new_change(const ChangeOptions& options, std::size_t control_planes, Runner& runner);
+std::size_t count_control_planes(const Client& api);
+
+/// As run_change(), but refuses on a host that was renamed.
+void apply_change(const ChangeJournal& journal, Runner& runner);
+
+}  // namespace kcluster

@@ -1,0 +1,93 @@
+#include "phases/reset/remove_workflow.h"
+
+#include <fmt/format.h>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "config/duration.h"
+#include "etcd/etcd.h"
+#include "observe/cluster_node.h"
+#include "observe/etcd.h"
+#include "observe/reset.h"
+#include "phases/reach.h"
+#include "phases/reset/remove_node.h"
+#include "workflow/steps.h"
+
+namespace kcluster {
+namespace {
+
+Duration timeout_of(const std::string& text) {
+  const auto timeout = parse_duration(text);
+  if (!timeout || *timeout <= Duration::zero())
+    throw Error("invalid duration \"" + text + "\" in --timeout", "use one such as 5m",
+                Exit::usage);
+  return *timeout;
+}
+
+bool has_member(const std::string& name, const EtcdFiles& client, const Ports& ports) {
+  if (client.endpoints.empty()) return false;
+  const EtcdSeen seen{client.endpoints, client.authority, client.certificate, client.key};
+  const auto etcd = ports.etcd(etcd_access(seen, ports.files));
+  return find_by_name(etcd->members(Etcd::Reading::serializable), name) != nullptr;
+}
+
+/// A node that is neither in the cluster nor in etcd was misspelt, or is gone already.
+[[noreturn]] void refuse_unknown(const std::string& name, const Client& api) {
+  const auto names = node_names(api);
+  const auto near = did_you_mean(name, names);
+  throw Error("the cluster has no node " + name,
+              near ? "did you mean " + *near + "?" : "its nodes are " + join(names, ", "),
+              Exit::usage);
+}
+
+NodeRemovePlan prepare(const RemoveOptions& options, Runner& runner) {
+  auto choices = options.choices;
+  choices.timeout = timeout_of(options.timeout);
+  const auto cluster = reach(options.kubeconfig, runner);
+  const Ports& ports = runner.ports();
+  const auto here = observe_reset(ports.files, ports.system, ports.etcd);
+  const auto seen = observe_cluster_node(options.node, cluster.api, ports.clock);
+  auto plan = plan_node_remove(options.node, here, seen, choices);
+  plan.kubeconfig = cluster.path;
+  if (!seen && !has_member(options.node, plan.etcd, ports))
+    refuse_unknown(options.node, cluster.api);
+  if (seen && !seen->ready)
+    tell(ports.tell, {Event::Kind::warning, options.node,
+                      "the node is not responding: its pods are deleted without being stopped"});
+  return plan;
+}
+
+/// What did not come to its end leaves the node without new pods.
+void tell_cordoned(const NodeRemovePlan& plan, const Ports& ports) {
+  const auto cordoned = attempt([&] {
+    const Client api(ports.http(endpoint(read_kubeconfig(plan.kubeconfig, ports.files))));
+    const auto live = api.get("/api/v1/nodes/" + plan.node);
+    return live && value_in(*live, "/spec/unschedulable") == true;
+  });
+  if (cordoned && !*cordoned) return;
+  tell(ports.tell,
+       {Event::Kind::warning, plan.node,
+        fmt::format("the node {} cordoned: no new pods are scheduled to it. Run the same command "
+                    "again to continue, or uncordon it: kubectl uncordon {}",
+                    cordoned ? "stays" : "may be", plan.node)});
+}
+
+}  // namespace
+
+void remove_from_cluster(const RemoveOptions& options, Runner& runner) {
+  const auto plan = prepare(options, runner);
+  Ports& ports = runner.ports();
+  const auto steps = due_steps<NodeRemovePlan>(node_remove_table(), plan, ports, {});
+  const auto warn = [&] {
+    if (plan.drained) tell_cordoned(plan, ports);
+    return false;
+  };
+  runner.run_transaction(steps, {.roll_back = warn});
+  ports.report.results.push_back(
+      {"node", options.node,
+       fmt::format("node {} was removed from the cluster; on that machine run: kcluster reset\n",
+                   options.node)});
+}
+
+}  // namespace kcluster

@@ -1,0 +1,158 @@
+#include <fmt/format.h>
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/yaml.h"
+#include "config/print.h"
+#include "kube/client.h"
+#include "kube/kubeconfig.h"
+#include "kube/pod_command.h"
+#include "kubernetes/paths.h"
+#include "observe/etcd.h"
+#include "phases/advance.h"
+#include "phases/init/workflow.h"
+#include "phases/read_configuration.h"
+#include "phases/restore/archived_cluster.h"
+#include "phases/restore/files.h"
+#include "phases/restore/notes.h"
+#include "phases/restore/publish.h"
+#include "phases/restore/workflow.h"
+#include "plan/reconfigure/change.h"
+#include "preflight/words.h"
+
+namespace kcluster {
+namespace {
+
+/// The restored data hold what these would write.
+constexpr const char* kThere[] = {"controller-accounts", "upload-config", "upload-certs",
+                                  "bootstrap-token",     "addon",         "pod-network",
+                                  "show-join-command"};
+
+void require_new_machine(const Files& files) {
+  if (read_begun_restore(files)) return;  // cut off: it goes on
+  if (const auto place = manifest_place(files, "etcd"))
+    throw Error("this node is already a control plane: " + place->string(),
+                "--pki is for a machine without a cluster; here: kcluster etcd restore FILE",
+                Exit::usage);
+}
+
+/// The cluster's configuration from the archive, the node's part from the user.
+void write_configuration(const RestoreOptions& options, const std::string& cluster,
+                         const std::string& kubelet, Files& files) {
+  std::string text = cluster;
+  if (!kubelet.empty()) text += "---\n" + kubelet;
+  if (!options.node_config.empty())
+    text += "---\n" + read_configuration(options.node_config, files);
+  files.make_dir(paths::etcd_restore, 0700);
+  files.write(kRestoredConfiguration, text, {0600});
+}
+
+InitOptions init_options(const RestoreOptions& options) {
+  InitOptions init;
+  init.flags.config = kRestoredConfiguration;
+  init.flags.skip_phases.assign(std::begin(kThere), std::end(kThere));
+  init.flags.ignore_preflight_errors = options.ignore_preflight_errors;
+  if (!options.node_name.empty()) init.flags.node_name = options.node_name;
+  return init;
+}
+
+SeenRestore as_planned(const Prepared& prepared) {
+  const auto& address = prepared.settled.init.local_api.advertise_address;
+  SeenRestore seen;
+  seen.etcd = SeenEtcdPod{
+      prepared.settled.init.node.name, etcd_peer_url(address), prepared.plan.etcd.data_dir, {}};
+  seen.etcd_version = image_tag(prepared.plan.etcd.pod.image);
+  return seen;
+}
+
+BegunRestore begin(const RestoreOptions& options, const BackupFile& backup, const SeenRestore& seen,
+                   const Ports& ports) {
+  const auto identity = snapshot_identity(backup.snapshot());
+  if (const auto begun = read_begun_restore(ports.files); begun && begun->spec.snapshot == identity)
+    return *begun;
+  return {begin_restore(options, backup, seen, ports.clock), backup.name()};
+}
+
+/// Writes the cluster's files and init's configuration. Where that names the address of the
+/// archived node, as the endpoint for example, it gets this node's.
+Prepared prepare_node(const RestoreOptions& options, const BackupFile& backup, const Config& old,
+                      const Files& archived, Ports& ports) {
+  const auto cluster = write_yaml(cluster_configuration_json(old.cluster));
+  const auto kubelet = archived.read(paths::kubelet_config).value_or("");
+  put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
+  write_configuration(options, cluster, kubelet, ports.files);
+  Ports quiet = ports;
+  quiet.tell = {};  // the second look tells the warnings
+  const auto& from = old.init.local_api.advertise_address;
+  const auto to = prepare_init(init_options(options), Scope::part, quiet)
+                      .settled.init.local_api.advertise_address;
+  if (!from.empty())
+    write_configuration(options, replace_address(cluster, from, to),
+                        replace_address(kubelet, from, to), ports.files);
+  auto prepared = prepare_init(init_options(options), Scope::whole, ports);
+  // what lies there by then are the data that were just restored
+  prepared.plan.preflight.ignored.push_back(named("DirAvailable", prepared.plan.etcd.data_dir));
+  return prepared;
+}
+
+/// The machine is new, so nothing is set aside: what was built is the first that lies there.
+void place_data(const BegunRestore& begun, const EtcdRestorePlan& plan, Files& files) {
+  write_begun_restore(begun, files);
+  build_data(plan, files);
+  swap_data(plan, files);
+}
+
+/// The burnt down nodes are still listed.
+Result what_is_left(const Prepared& prepared, const Ports& ports) {
+  const Client api(ports.http(endpoint(read_kubeconfig(paths::admin_conf, ports.files))));
+  std::string words = "The cluster is restored, with this node as its only control plane.\n";
+  Json gone = Json::array();
+  const auto nodes = api.get("/api/v1/nodes");
+  for (const auto& node : nodes ? list_in(*nodes, "/items") : Json::array()) {
+    const auto name = string_in(node, "/metadata/name");
+    if (name == prepared.settled.init.node.name) continue;
+    gone.push_back(name);
+    words += fmt::format(
+        "{0} was a node of the cluster; if it no longer exists: kcluster node remove {0}\n", name);
+  }
+  words += "To join control planes and workers: kcluster join-command\n";
+  return {"restored", {{"nodesOfBefore", gone}}, words};
+}
+
+}  // namespace
+
+void restore_with_pki(const RestoreOptions& options, Runner& runner,
+                      const std::function<void()>& show_result) {
+  auto& ports = runner.ports();
+  require_new_machine(ports.files);
+  const auto pace = told_advance("verify", ports.tell, runner.stop());
+  const BackupFile backup(options.backup, runner, pace);
+  auto source = backup.source(pace);
+  const auto old = archived_configuration(backup, source.archived.get(), ports);
+  backup.warn_of_gaps(ports.tell);
+  const auto snapshot = examine_for_restore(source, backup.name(), *source.archived);
+  runner.lock_node();
+  const auto prepared = prepare_node(options, backup, old, *source.archived, ports);
+  const auto seen = as_planned(prepared);
+  const auto begun = begin(options, backup, seen, ports);
+  auto plan = plan_restore(begun.spec, seen, options.choices);
+  source.pace = told_advance("restore", ports.tell, runner.stop());
+  plan.file = backup.name();
+  plan.source = &source;
+  if (runner.dry_run()) {
+    run_init_phase(prepared, "preflight", runner);
+    ports.report.results = {would_restore(plan, snapshot)};
+    ports.report.results.front().words += fmt::format(
+        "with the cluster's keys, as a control plane at {}\n", prepared.plan.api.local_url);
+    return show_result();
+  }
+  place_data(begun, plan, ports.files);
+  run_whole_init(prepared, init_options(options), runner, [&] {
+    auto api = admin_client(prepared.plan.api, ports.files, ports.http, ports.clock);
+    publish_control_plane(prepared.plan.api, begun.spec.id, ports.files, api, ports.tell);
+    ports.report.results = {what_is_left(prepared, ports)};
+    show_result();
+  });
+}
+
+}  // namespace kcluster

@@ -1,0 +1,86 @@
+#include "phases/upgrade/drained.h"
+
+#include <fmt/format.h>
+
+#include "base/error.h"
+#include "kube/kubelet_access.h"
+#include "observe/cluster_node.h"
+#include "observe/membership.h"
+#include "observe/node.h"
+#include "phases/reach.h"
+#include "phases/upgrade/drain.h"
+
+namespace kcluster {
+namespace {
+
+UpgradeDrainPlan plan_of(const UpgradeRequest& wanted, const NodeUpgrade& upgrade,
+                         const Ports& here) {
+  UpgradeDrainPlan plan;
+  plan.drain = {kubelet_access(here.files).node, drain_limit(wanted.drain)};
+  if (wanted.drain.force) plan.drain.unmanaged = DrainPlan::Unmanaged::evicted;
+  plan.version = upgrade.version;
+  plan.installed = kubelet_version(here.system).value_or("");
+  if (upgrade.control_plane || !wanted.kubeconfig.empty())
+    plan.kubeconfig = kubeconfig_path(wanted.kubeconfig, here);
+  plan.cri_socket = observe_membership(here.files).node.cri_socket;
+  plan.wait.kubelet_limit = wanted.settings.limit;
+  return plan;
+}
+
+SeenNode look_at(const UpgradeDrainPlan& plan, const Ports& ports) {
+  const Client api(ports.http(drain_access(plan, ports.files)), {&ports.clock, api_patience});
+  const auto seen = observe_cluster_node(plan.drain.node, api, ports.clock);
+  if (seen) return *seen;
+  throw Error("the cluster has no node " + plan.drain.node, "to list them: kubectl get nodes");
+}
+
+Result result_of(const UpgradeDrainPlan& plan, const char* state, std::string words) {
+  return {"drained",
+          {{"node", plan.drain.node},
+           {"version", plan.version},
+           {"installed", plan.installed},
+           {"state", state}},
+          std::move(words)};
+}
+
+Result standing(const UpgradeDrainPlan& plan) {
+  return result_of(plan, "current",
+                   fmt::format("{} and its kubelet already run {}; nothing was changed\n",
+                               plan.drain.node, plan.version));
+}
+
+Result waiting(const UpgradeDrainPlan& plan) {
+  return result_of(
+      plan, "waiting",
+      fmt::format(
+          "{} is drained; its installed kubelet is still {}\n\ninstall the kubelet {}, then run "
+          "the same command again: it restarts the kubelet and uncordons the node\n",
+          plan.drain.node, plan.installed.empty() ? "none" : plan.installed, plan.version));
+}
+
+Result returned(const UpgradeDrainPlan& plan) {
+  return result_of(
+      plan, "returned",
+      fmt::format("{} is ready with its kubelet {}\n", plan.drain.node, plan.installed));
+}
+
+}  // namespace
+
+void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, Runner& runner) {
+  auto plan = plan_of(wanted, upgrade, runner.observed());
+  runner.reach(drain_access(plan, runner.observed().files));
+  auto& ports = runner.ports();
+  const auto seen = look_at(plan, ports);
+  auto& results = ports.report.results;
+  if (!upgrade.due && !drain_is_due(seen, read_drained(ports.files), plan))
+    return results.push_back(standing(plan));
+  kubelet_is_replaced(seen, plan);  // one that is too new is refused before anything is done
+  runner.run(upgrade_drain_table(), plan);
+  if (upgrade.due) upgrade.run();
+  plan.installed = kubelet_version(ports.system).value_or("");
+  if (!kubelet_is_replaced(seen, plan)) return results.push_back(waiting(plan));
+  runner.run(upgrade_return_table(), plan);
+  results.push_back(returned(plan));
+}
+
+}  // namespace kcluster

@@ -1,0 +1,149 @@
+#include "phases/upgrade/offers.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/error.h"
+#include "base/warnings.h"
+#include "base/yaml.h"
+#include "phases/reach.h"
+#include "config/print.h"
+#include "kubernetes/removals.h"
+#include "kubernetes/versions.h"
+#include "observe/etcd.h"
+#include "observe/upgrade_node.h"
+#include "phases/preflight.h"
+#include "phases/upgrade/diff.h"
+#include "phases/upgrade/pods.h"
+#include "plan/pods/control_plane.h"
+#include "plan/pods/etcd.h"
+#include "preflight/run.h"
+#include "report/upgrade_plan.h"
+
+namespace kcluster {
+namespace {
+
+std::string known_versions() {
+  const auto minors = known_minors();
+  return fmt::format("v1.{} to v1.{}", minors.front().minor, minors.back().minor);
+}
+
+AllowedPreReleases allowed(const UpgradePlanConfig& wishes) {
+  return {wishes.allow_experimental_upgrades, wishes.allow_rc_upgrades};
+}
+
+/// What would become of changes made by hand here; a minor that is not known is refused elsewhere.
+std::vector<ManualChange> changes_here(const SeenUpgrade& seen, const Version& target,
+                                       const Ports& ports) {
+  if (!find_minor(target)) return {};
+  const auto view = upgrade_view(seen, target.text(), ports);
+  const auto here = plan_pods_here(manifests_here(ports.files), view.config, view.around, false);
+  UpgradePlan plan;
+  plan.spec.to = target.text();
+  plan.here = here;
+  plan.control_plane = plan_control_plane(view.config, view.around);
+  plan.etcd = plan_etcd(view.config, view.around);
+  plan.etcd_upgraded = plan.etcd.local;
+  return here.manifests.empty() ? std::vector<ManualChange>{} : manual_changes(plan);
+}
+
+UpgradeOffer offer(const PossibleUpgrade& upgrade, const SeenUpgrade& seen,
+                   const UpgradePlanConfig& wishes, const Ports& ports) {
+  const auto present = upgrade_view(seen, seen.configuration->kubernetes_version.text(), ports);
+  const auto etcd = wishes.etcd_upgrade ? EtcdUpgrade::wanted : EtcdUpgrade::left;
+  const auto checks =
+      upgrade_check_plan(present, seen, upgrade.version, {allowed(wishes), etcd}, ports);
+  UpgradeOffer made{upgrade,
+                    {},
+                    {},
+                    run_checks(upgrade_checks(), checks, read_only(ports)),
+                    changes_here(seen, upgrade.version, ports)};
+  apply_ignores(made.checks, wishes.ignore_preflight_errors);
+  made.components =
+      component_upgrades(seen.versions, present.config.cluster, upgrade.version, etcd);
+  made.turns = upgrade_order(seen, upgrade.version, present.config.init.node.name);
+  return made;
+}
+
+std::vector<UpgradeOffer> offers(const SeenUpgrade& seen, const UpgradePlanConfig& wishes,
+                                 const Ports& ports) {
+  const auto images = seen.images.value_or(std::vector<std::string>{});
+  std::vector<UpgradeOffer> out;
+  for (const auto& each :
+       possible_upgrades(seen.versions, images, wishes.kubernetes_version.value(), allowed(wishes)))
+    out.push_back(offer(each, seen, wishes, ports));
+  return out;
+}
+
+bool stands_in_the_way(const UpgradeOffer& offer) {
+  const auto findings = findings_of(offer.checks);
+  return std::any_of(findings.begin(), findings.end(), [](const Finding& finding) {
+    return finding.weight == Finding::Weight::error;
+  });
+}
+
+void add_notes(const SeenUpgrade& seen, const std::vector<UpgradeOffer>& offers, Report& report) {
+  const auto running = cluster_version(seen.versions);
+  if (!running || offers.empty()) return;
+  const auto target = offers.back().upgrade.version.minor;
+  Result notes{"notes", Json::array(), fmt::format("Before you upgrade to v1.{}:\n", target)};
+  for (const auto& note : upgrade_notes()) {
+    if (note.minor <= running->minor || note.minor > target) continue;
+    notes.value.push_back(note.text);
+    notes.words += fmt::format("  - {}\n", note.text);
+  }
+  if (!notes.value.empty()) report.results.push_back(std::move(notes));
+}
+
+Result configuration_result(const ClusterConfiguration& configuration) {
+  const auto json = cluster_configuration_json(configuration);
+  return {"clusterConfiguration", json, "The cluster's configuration:\n\n" + write_yaml(json)};
+}
+
+/// Without a target there is no table for what stands in the way of every upgrade.
+void tell_obstacles(const SeenUpgrade& seen, const Ports& ports) {
+  CheckPlan plan;
+  plan.upgrade.seen = seen;
+  auto checks = run_checks(upgrade_node_checks(), plan, read_only(ports));
+  apply_ignores(checks, std::vector<std::string>{"all"});  // nothing is refused
+  tell_warnings(ports.tell, findings_of(checks));
+}
+
+/// Of a plan for the version that runs: an upgrade to it applies the stored configuration.
+std::vector<Result> reconfiguration(const SeenUpgrade& seen, const Kubeconfig& cluster,
+                                    const Version& version, const Ports& ports) {
+  auto results = upgrade_diff_results(seen, cluster, version.text(), {}, ports);
+  const bool any = std::any_of(results.begin(), results.end(), [](const Result& result) {
+    return result.name != "manualChanges" && !result.words.empty();
+  });
+  const auto words =
+      any ? "The cluster runs {0} already. These are the changes that its stored configuration "
+            "would make;\nto apply them: kcluster upgrade apply {0}\n"
+          : "The cluster runs {0} already, as its stored configuration says: nothing would "
+            "change.\n";
+  results.insert(results.begin(),
+                 {"running", version.text(), fmt::format(fmt::runtime(words), version.text())});
+  return results;
+}
+
+}  // namespace
+
+bool report_upgrade_offers(const UpgradeRequest& options, Ports& ports) {
+  const auto wishes = read_upgrade_config(options, ports).plan;
+  const auto cluster = read_kubeconfig(kubeconfig_path(options.kubeconfig, ports), ports.files);
+  const auto seen = look_before_upgrade(cluster, ports);
+  const auto made = offers(seen, wishes, ports);
+  if (made.empty()) tell_obstacles(seen, ports);
+  ports.report.results = upgrade_plan_results(seen, made, known_versions());
+  add_notes(seen, made, ports.report);
+  const auto wanted = wishes.kubernetes_version.value();
+  if (wanted && made.empty() && manifest_place(ports.files, "kube-apiserver"))
+    for (auto& result : reconfiguration(seen, cluster, *wanted, ports))
+      ports.report.results.push_back(std::move(result));
+  if (wishes.print_config)
+    ports.report.results.push_back(configuration_result(*seen.configuration));
+  return std::none_of(made.begin(), made.end(), stands_in_the_way);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,57 @@
+#include "phases/upgrade/request.h"
+
+#include "base/error.h"
+#include "base/warnings.h"
+#include "config/duration.h"
+#include "phases/reach.h"
+#include "phases/read_configuration.h"
+
+namespace kcluster {
+namespace {
+
+constexpr Duration kDrainTimeout = std::chrono::minutes(5);
+
+}  // namespace
+
+UpgradeConfig read_upgrade_config(const UpgradeRequest& request, const Ports& ports) {
+  LoadedUpgrade loaded;
+  if (const auto& path = request.flags.config)
+    loaded = load_upgrade(read_configuration(*path, ports.files), *path);
+  tell_warnings(ports.tell, loaded.warnings);
+  return merge_upgrade_flags(std::move(loaded.config), request.flags, request.which);
+}
+
+UpgradeRequest settle_request(UpgradeRequest request, const Ports& ports) {
+  const auto config = read_upgrade_config(request, ports);
+  auto& apply = request.apply;
+  if (request.which == UpgradeCommand::apply) {
+    apply = config.apply;
+  } else {
+    static_cast<UpgradeRun&>(apply) = config.node;
+    static_cast<UpgradeWork&>(apply) = config.node;
+  }
+  auto& settings = request.settings;
+  settings.whole = request.which == UpgradeCommand::apply;
+  settings.renew_certificates = apply.certificate_renewal;
+  settings.upgrade_etcd = apply.etcd_upgrade;
+  settings.patches = absolute(apply.patches_directory);
+  settings.ignored = apply.ignore_preflight_errors;
+  settings.pull_policy = apply.image_pull_policy;
+  settings.pull_serial = apply.image_pull_serial;
+  settings.limit = config.timeouts.upgrade_manifests;
+  return request;
+}
+
+Duration drain_limit(const DrainOptions& drain) {
+  if (!drain.wanted && (drain.force || !drain.timeout.empty()))
+    throw Error(std::string(drain.force ? "--force" : "--drain-timeout") + " needs --drain",
+                "add --drain, or remove that flag", Exit::usage);
+  if (drain.timeout.empty()) return kDrainTimeout;
+  const auto limit = parse_duration(drain.timeout);
+  if (!limit || *limit <= Duration::zero())
+    throw Error("invalid duration \"" + drain.timeout + "\" in --drain-timeout",
+                "use one such as 5m", Exit::usage);
+  return *limit;
+}
+
+}  // namespace kcluster

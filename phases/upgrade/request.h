@@ -1,0 +1,39 @@
+#pragma once
+#include <string>
+
+#include "config/upgrade.h"
+#include "plan/upgrade/plan.h"
+#include "ports/ports.h"
+
+namespace kcluster {
+
+/// --drain and the flags that belong to it.
+struct DrainOptions {
+  bool wanted = false;
+  bool force = false;  ///< also evict pods without a controller
+  std::string timeout;
+};
+
+/// What the user asks of one of upgrade's commands. The flags are bound to its fields.
+struct UpgradeRequest {
+  UpgradeCommand which = UpgradeCommand::apply;
+  UpgradeFlags flags;  ///< those that a configuration file can set too
+  std::string kubeconfig;
+  std::string phase;  ///< only this one, such as "addon/coredns"; empty: all
+  BundleChoice bundle;
+  DrainOptions drain;
+  UpgradeSettings settings;  ///< what the journal keeps; completed by settle_request()
+  UpgradeApplyConfig apply;  ///< the file and the flags merged; set by settle_request()
+};
+
+/// The configuration file with the flags laid over this command's part. Prints warnings, and throws
+/// Error (exit usage).
+UpgradeConfig read_upgrade_config(const UpgradeRequest& request, const Ports& ports);
+
+/// Completes a request of `upgrade apply` or `upgrade node` from its configuration file.
+UpgradeRequest settle_request(UpgradeRequest request, const Ports& ports);
+
+/// Throws Error (exit usage) for a timeout that is invalid, or for flags without --drain.
+Duration drain_limit(const DrainOptions& drain);
+
+}  // namespace kcluster

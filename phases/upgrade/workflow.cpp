@@ -1,0 +1,108 @@
+#include "phases/upgrade/workflow.h"
+
+#include "base/error.h"
+#include "base/text.h"
+#include "kube/manifest_folder.h"
+#include "kube/renamed_host.h"
+#include "manifest/static_pod.h"
+#include "phases/advance.h"
+#include "phases/images/bundle.h"
+#include "phases/kubelet.h"
+#include "phases/preflight.h"
+#include "phases/upgrade/control_plane.h"
+#include "phases/upgrade/drained.h"
+#include "phases/upgrade/worker.h"
+#include "plan/upgrade/removals.h"
+
+namespace kcluster {
+namespace {
+
+/// Only the first control plane runs all checks, but every node has kubelet flags of its own.
+void warn_of_kubelet_flags(const std::string& version, const Ports& ports) {
+  const auto target = Version::parse(version);
+  if (!target) return;
+  for (const auto* path : {paths::kubelet_flags, paths::kubelet_defaults, paths::kubelet_sysconfig})
+    for (const auto& found :
+         refused_kubelet_flags(path, ports.files.read(path).value_or(""), *target))
+      tell(ports.tell, {Event::Kind::warning, found.name,
+                        found.what + "; before you upgrade the kubelet, " + found.remedy});
+}
+
+/// What `upgrade node` would do here.
+NodeUpgrade node_upgrade(const UpgradeRequest& wanted, Runner& runner) {
+  auto& files = runner.observed().files;
+  if (files.look(manifest_path("kube-apiserver"))) {
+    const auto begun = chosen(wanted, runner);
+    warn_of_kubelet_flags(begun.spec.to, runner.observed());
+    const bool stands = begun.state == BegunUpgrade::State::finished;
+    const bool due = !begun.row.empty() || begun.spec.from != begun.spec.to;
+    return {begun.spec.to, true, !stands && due,
+            [&wanted, &runner] { upgrade_control_plane(wanted, {}, runner); }};
+  }
+  const auto worker = look_at_worker(wanted, runner.observed());
+  warn_of_kubelet_flags(worker.version, runner.observed());
+  const bool due = wanted.bundle || kubelet_config_is_due(worker.kubelet, files);
+  return {worker.version, false, due,
+          [worker, &wanted, &runner] { upgrade_worker(worker, wanted, runner); }};
+}
+
+void check_drain(const UpgradeRequest& options) {
+  drain_limit(options.drain);
+  if (options.drain.wanted && !options.phase.empty())
+    throw Error("--drain cannot be used with a single phase", "remove --drain, or the phase",
+                Exit::usage);
+}
+
+void tell_lost_patches(const UpgradeRequest& wanted, const Ports& ports) {
+  const auto left = read_upgrade(ports.files);
+  if (left && left->state == BegunUpgrade::State::open) return;  // it goes on with its own
+  const auto before = patches_before(ports.files);
+  if (before.empty() || !wanted.apply.patches_directory.empty()) return;
+  tell(ports.tell, {Event::Kind::warning, "patches",
+                    "this node was created with the patches in " + before +
+                        ", which this upgrade does not use: static pods keep their changes, the "
+                        "kubelet's configuration does not; to apply them again: --patches " +
+                        before});
+}
+
+bool has_copied_manifests(const Files& files) {
+  const auto found = stray_manifests(files);
+  return std::any_of(found.begin(), found.end(), [](const StrayManifest& each) {
+    return each.kind == StrayManifest::Kind::copy;
+  });
+}
+
+/// `upgrade apply` checks this with everything else, as its phase preflight. Only a copied manifest
+/// or a renamed host is named at once: it may be why no API server responds.
+void check_node(const UpgradeRequest& wanted, const Ports& ports) {
+  const Selection selection{wanted.phase, wanted.apply.skip_phases};
+  if (!selected(selection, "preflight")) return;
+  const bool urgent =
+      has_copied_manifests(ports.files) || renamed_host(ports.files, ports.system.facts().hostname);
+  if (wanted.which != UpgradeCommand::node && !urgent) return;
+  preflight({{}, wanted.apply.ignore_preflight_errors}, upgrade_node_checks(), read_only(ports),
+            ports.tell);
+}
+
+}  // namespace
+
+void upgrade_this_node(const UpgradeRequest& request, const Confirm& confirm, Runner& runner) {
+  check_drain(request);
+  const auto wanted = settle_request(request, runner.observed());
+  if (wanted.apply.dry_run) runner.begin_dry_run();
+  auto& here = runner.observed();
+  check_request(wanted, here);
+  tell_lost_patches(wanted, here);
+  if (wanted.drain.wanted && wanted.bundle)  // nothing is evicted for a damaged one
+    open_bundle_file(wanted.bundle, here.files, told_advance("bundle", here.tell, runner.stop()));
+  runner.begin_transaction(kUpgradeJournal);
+  check_node(wanted, here);
+  if (wanted.which == UpgradeCommand::apply)
+    upgrade_control_plane(wanted, confirm, runner);
+  else if (wanted.drain.wanted)
+    upgrade_drained(wanted, node_upgrade(wanted, runner), runner);
+  else
+    node_upgrade(wanted, runner).run();
+}
+
+}  // namespace kcluster

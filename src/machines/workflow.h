@@ -1,0 +1,32 @@
+#pragma once
+#include <functional>
+#include <string>
+
+#include "machines/fleet.h"
+#include "plan/machines/plan.h"
+#include "workflow/confirm.h"
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+struct ApplyRequest {
+  ApplyChoices choices;
+  std::string kubeconfig;  ///< to add the cluster to; empty: the one that kubectl uses
+  PodNetwork network;
+};
+
+struct ApplyHooks {
+  Approve approve;
+  std::function<void()>
+      round_ended;  ///< closes the progress display, before the next plan is shown
+};
+
+/// Throws Error for what is wrong on the machine that runs `apply`, before any other is asked.
+void check_local_files(const ApplyRequest& options, const MachinesFile& file, const Ports& ports);
+
+/// Checks the machines, reports the plan, carries it out and saves the kubeconfig. Workers that
+/// respond late get a second round.
+void plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
+                    Fleet& fleet, Runner& runner);
+
+}  // namespace kcluster

@@ -1,0 +1,44 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/clock.h"
+#include "host/files.h"
+#include "kubernetes/paths.h"
+
+/// The commands that changed this node or its cluster. Each has a file of its own, so that commands
+/// which need no node lock can append at the same time.
+namespace kcluster {
+
+inline const Path kHistoryDirectory = Path(paths::state) / "history";
+
+struct HistoryEntry {
+  enum class State { running, succeeded, failed, rolled_back, interrupted };
+
+  std::string command;  ///< "kcluster upgrade apply"; no arguments, as they may hold secrets
+  long pid = 0;
+  Time started{};
+  std::optional<Time> ended;  ///< nullopt: it is running, or was killed
+  State state = State::running;
+  std::string phase;  ///< the last one that began; empty if the command has no phases
+  /// IDs of earlier transactions that can no longer be rolled back because of this command.
+  std::vector<std::string> invalidates;
+};
+
+/// "running", "succeeded", "failed", "rolled back" or "interrupted"
+std::string_view state_name(HistoryEntry::State state);
+
+/// Oldest first. A running command whose process is gone counts as interrupted. Files that cannot
+/// be parsed are left out.
+std::vector<HistoryEntry> read_history(const Files& files);
+
+/// Returns the new entry's file. Keeps the newest 20 entries of each command, so that a timer
+/// cannot push out an upgrade, and all that invalidate a rollback.
+Path append_history(const HistoryEntry& entry, Files& files);
+
+/// Does nothing if the file is gone: `reset` removes the history while it runs.
+void update_history(const Path& file, const HistoryEntry& entry, Files& files);
+
+}  // namespace kcluster

@@ -1,0 +1,257 @@
+#include "workflow/runner.h"
+
+#include <algorithm>
+#include <exception>
+
+#include "base/attempt.h"
+#include "base/error.h"
+#include "host/held_files.h"
+#include "host/told_files.h"
+#include "kubernetes/paths.h"
+#include "workflow/dry_run.h"
+#include "workflow/history_recorder.h"
+#include "workflow/node_lock.h"
+#include "workflow/node_lock_policy.h"
+#include "workflow/own_control_plane.h"
+#include "workflow/read_only_ports.h"
+#include "workflow/transact.h"
+#include "workflow/undo_ports.h"
+
+namespace kcluster {
+namespace {
+
+/// Has a directory for each unfinished run_undoable(), named after its command.
+Path undo_root() { return Path(paths::state) / "undo"; }
+
+}  // namespace
+
+struct Runner::State {
+  State(Platform given, Invocation call)
+      : platform(std::move(given)),
+        invocation(std::move(call)),
+        below(platform.ports),
+        policy(node_lock_policy(invocation.command)),
+        history(invocation.command, invocation.pid, below.files, below.clock),
+        locked_files(below.files, node_folders(), [this] { before_file_change(); }),
+        told_files(locked_files, [this](const Event& event) { on_event(event); }),
+        real{told_files,
+             below.system,
+             below.clock,
+             below.report,
+             [this](const Endpoint& peer) {
+               return before_writes(below.http(peer), [this] { before_api_write(); });
+             },
+             below.cri,
+             below.environment,
+             [this](const Event& event) { on_event(event); },
+             below.etcd,
+             below.images} {}
+
+  void on_event(const Event& event) const {
+    if (!dry && (event.kind == Event::Kind::began || event.kind == Event::Kind::did))
+      platform.keep_log();
+    tell(below.tell, event);
+  }
+
+  void before_file_change() {
+    if (policy.by != NodeLockPolicy::By::first_change) return;
+    lock_node();
+    record_change();
+  }
+
+  void before_api_write() {
+    platform.keep_log();
+    if (invocation.changes_cluster) record_change();
+  }
+
+  /// A machine that only talks to the cluster, such as a laptop, gets no history.
+  void record_change() {
+    if (dry) return;
+    platform.keep_log();
+    if (invocation.keeps_history && (node_lock || is_node())) history.begin();
+  }
+
+  bool is_node() const {
+    return attempt([&] { return below.files.look(paths::kubelet_conf).has_value(); })
+        .value.value_or(false);
+  }
+
+  void lock_node() {
+    if (!node_lock && !dry) node_lock = hold_node(real, policy.patience);
+  }
+
+  void lock_cluster(const RunOptions& options) {
+    if (dry) return;
+    lock_node();
+    if (!cluster_lock) {  // not earlier, as the phases before may have replaced the credentials
+      auto plan = plan_cluster_lock(invocation.command, below);
+      plan.away = options.api_timeout;
+      cluster_lock = std::make_unique<ClusterLock>(plan, below.http, below.clock, below.tell);
+    }
+    cluster_lock->acquire();
+  }
+
+  /// A rollback may find no API server, so the knowledge that no lock is needed is kept.
+  void unlock_cluster(const RunOptions& options) {
+    if (!cluster_lock || cluster_lock->alone()) return;
+    if (options.can_become_healthy()) cluster_lock->release();
+    cluster_lock.reset();
+  }
+
+  HistoryEntry::State outcome() const {
+    using Outcome = HistoryEntry::State;
+    if (std::uncaught_exceptions() == exceptions_before) return Outcome::succeeded;
+    if (rolled_back) return Outcome::rolled_back;
+    return interrupted || platform.stop_token().stop_requested() ? Outcome::interrupted
+                                                                 : Outcome::failed;
+  }
+
+  Platform platform;
+  Invocation invocation;
+  Ports& below;
+  NodeLockPolicy policy;
+  HistoryRecorder history;
+  HeldFiles locked_files;
+  ToldFiles told_files;
+  Ports real;
+
+  std::unique_ptr<ReadOnlyPorts> read_only;
+  std::unique_ptr<DryRun> dry;
+  std::string reached_url;
+
+  std::unique_ptr<HeldLock> node_lock;
+  std::unique_ptr<ClusterLock> cluster_lock;
+  int exceptions_before = std::uncaught_exceptions();
+  bool rolled_back = false, interrupted = false;
+};
+
+Runner::Runner(Platform platform, Invocation invocation)
+    : state_(std::make_unique<State>(std::move(platform), std::move(invocation))) {
+  if (state_->invocation.dry_run) begin_dry_run();
+}
+
+Runner::~Runner() {
+  try {
+    state_->history.end(state_->outcome());
+  } catch (...) {
+    return;  // the entry then shows as interrupted
+  }
+}
+
+Ports& Runner::ports() { return state_->dry ? state_->dry->ports() : state_->real; }
+Ports& Runner::observed() { return state_->dry ? state_->read_only->ports() : state_->real; }
+std::stop_token Runner::stop() const { return state_->platform.stop_token(); }
+const std::string& Runner::command() const { return state_->invocation.command; }
+void Runner::lock_node() { state_->lock_node(); }
+void Runner::record_change() { state_->record_change(); }
+
+void Runner::run_phases(std::span<const Step> steps, const Transaction& transaction) {
+  const auto& options = transaction.options;
+  for (const auto& step : steps) {
+    if (step.wanted ? step.skip_in_dry_run && dry_run() : !options.show_skipped) continue;
+    if (stop().stop_requested()) throw Interrupted();
+    if (step.wanted)
+      step.needs_cluster_lock ? state_->lock_cluster(options) : state_->unlock_cluster(options);
+    if (step.wanted && !step.read_only) {
+      state_->history.set_phase(step.name);
+      record_change();
+      transaction.record(step.name);
+    }
+    run_steps({&step, 1}, ports().tell, stop());
+  }
+  state_->unlock_cluster(options);
+}
+
+void Runner::run(std::span<const Step> steps, const RunOptions& options) {
+  run_phases(steps, {.options = options});
+}
+
+void Runner::run_transaction(std::span<const Step> steps, const Transaction& transaction) {
+  transact([&] { run_phases(steps, transaction); },
+           [&] {
+             state_->interrupted = stop().stop_requested();
+             state_->platform.clear_interrupt();
+             state_->rolled_back = !dry_run() && transaction.roll_back();
+           });
+  transaction.commit();
+}
+
+void Runner::run_undoable(const std::function<std::vector<Step>(Ports&)>& bind) {
+  begin_transaction();
+  if (dry_run()) return run(bind(ports()));
+  const Path directory = undo_root() / command();
+  auto& files = ports().files;
+  UndoPorts undoable(ports(), directory);
+  // Renamed first: after a crash, half of the saved state must not pass for all of it.
+  const auto forget = [&] {
+    files.remove_tree(undo_root() / ".finished");
+    if (files.look(directory)) files.move(directory, undo_root() / ".finished");
+    files.remove_tree(undo_root() / ".finished");
+  };
+  const auto roll_back = [&] {
+    restore_saved_state(directory, ports());
+    return forget(), true;
+  };
+  run_transaction(bind(undoable.ports()),
+                  {.record = [&](auto&) { files.make_dir(directory, 0700); },
+                   .commit = forget,
+                   .roll_back = roll_back});
+}
+
+void Runner::begin_transaction(std::string_view own_journal) {
+  lock_node();
+  require_finished(own_journal);
+}
+
+void Runner::require_finished(std::string_view except) {
+  const auto& files = observed().files;
+  for (const auto& journal : state_->platform.journals)
+    if (journal.name != except) journal.require_finished(files);
+  for (const auto& other : files.list(undo_root()).value_or(std::vector<std::string>{}))
+    if (other != command() && !other.starts_with('.'))
+      throw Error("`" + other + "` was interrupted on this node", "run it again", Exit::usage);
+}
+
+void Runner::with_cluster_lock(const std::function<void()>& work) {
+  state_->lock_cluster({});
+  record_change();
+  work();
+  state_->unlock_cluster({});
+}
+
+void Runner::invalidate_rollbacks() {
+  if (dry_run()) return;
+  std::vector<std::string> ids;
+  for (const auto& journal : state_->platform.journals)
+    if (journal.last_id) ids.push_back(journal.last_id(observed().files));
+  std::erase_if(ids, [&](const auto& id) { return id.empty() || !rollback_blocker(id).empty(); });
+  if (!ids.empty()) state_->history.invalidate(ids);
+}
+
+std::string Runner::rollback_blocker(const std::string& id) {
+  for (const auto& entry : read_history(observed().files))
+    if (std::ranges::count(entry.invalidates, id) > 0) return entry.command;
+  return {};
+}
+
+bool Runner::dry_run() const { return state_->dry != nullptr; }
+
+void Runner::begin_dry_run() {
+  if (dry_run()) return;
+  state_->read_only = std::make_unique<ReadOnlyPorts>(state_->real);
+  state_->dry = std::make_unique<DryRun>(state_->real);
+}
+
+void Runner::reach(const Endpoint& cluster) {
+  if (!dry_run() || state_->reached_url == cluster.url) return;
+  state_->dry->reach(state_->real.http(cluster));
+  state_->reached_url = cluster.url;
+}
+
+void Runner::expect(const std::string& node_name, const std::vector<std::string>& pod_ranges) {
+  if (dry_run()) state_->dry->expect(node_name, pod_ranges);
+}
+
+DryRunChanges Runner::dry_run_changes() const { return state_->dry->changes(); }
+
+}  // namespace kcluster

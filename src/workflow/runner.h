@@ -1,0 +1,135 @@
+#pragma once
+#include <functional>
+#include <memory>
+#include <span>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "ports/ports.h"
+#include "workflow/steps.h"
+
+namespace kcluster {
+
+struct DryRunChanges;
+
+/// A journal that a feature keeps in a format of its own.
+struct JournalKind {
+  std::string_view name;
+  /// Throws Error (exit usage) that says how to finish it, if it is unfinished.
+  void (*require_finished)(const Files&) = nullptr;
+  /// The ID of the last transaction, if it saved credentials for its rollback; else "".
+  std::string (*last_id)(const Files&) = nullptr;
+};
+
+/// What a command runs on: this machine, or one in memory.
+struct Platform {
+  Ports ports;
+  std::span<const JournalKind> journals = {};
+  std::function<std::stop_token()> stop_token = [] { return std::stop_token(); };
+  /// Called before a rollback, so that the Ctrl-C that caused it does not stop it too.
+  std::function<void()> clear_interrupt = [] {};
+  /// Gives the command a log file.
+  std::function<void()> keep_log = [] {};
+};
+
+struct Invocation {
+  std::string command;  ///< "kcluster certs renew"
+  long pid = 0;
+  bool dry_run = false;
+  /// Whether its API writes count as changes. Commands that only check may create a test object.
+  bool changes_cluster = true;
+  bool keeps_history = true;  ///< false with --rootfs, which is not this node
+};
+
+struct RunOptions {
+  bool show_skipped = true;
+  /// How long to wait for an API server to grant the cluster lock. A repair waits less, because the
+  /// API may be what is broken.
+  Millis api_timeout{30000};
+  /// False releases the cluster lock without waiting for this control plane to become healthy.
+  std::function<bool()> can_become_healthy = [] { return true; };
+};
+
+/// The hooks of a command that keeps its own journal.
+struct Transaction {
+  /// Called before each phase that changes something.
+  std::function<void(const std::string& phase)> record = [](const std::string&) {};
+  /// Called after the last phase. Its failure is not rolled back.
+  std::function<void()> commit = [] {};
+  /// Called after a failure, which is then rethrown. Returns whether the changes were undone.
+  std::function<bool()> roll_back = [] { return false; };
+  RunOptions options = {};
+};
+
+/// Runs one command. It owns the node lock, the cluster lock, the dry run, the node's history and
+/// the handling of failures, so that a command only has to bring its table of phases.
+class Runner {
+ public:
+  Runner(Platform platform, Invocation invocation);
+  /// Records the outcome in the history, and releases the locks.
+  ~Runner();
+  Runner(const Runner&) = delete;
+  Runner& operator=(const Runner&) = delete;
+
+  /// For phases. In a dry run they are in memory.
+  Ports& ports();
+  /// For planning: what is really there. In a dry run nothing can be changed through them.
+  Ports& observed();
+  std::stop_token stop() const;
+  const std::string& command() const;
+
+  /// Runs a table as a transaction, with no code of the command's own. If a phase fails, the files
+  /// and objects that it and earlier ones changed are restored. If the process is killed, other
+  /// transactions are refused until the same command has run again.
+  template <class Plan>
+  void run_undoable(std::span<const Phase<Plan>> table, const Plan& plan,
+                    const Selection& selection = {}) {
+    run_undoable([&](Ports& undoable) { return due_steps(table, plan, undoable, selection); });
+  }
+  /// Runs a table that is repeated, not rolled back, after a failure.
+  template <class Plan>
+  void run(std::span<const Phase<Plan>> table, const Plan& plan, const Selection& selection = {},
+           const RunOptions& options = {}) {
+    run(due_steps(table, plan, ports(), selection), options);
+  }
+  void run(std::span<const Step> steps, const RunOptions& options = {});
+  void run_transaction(std::span<const Step> steps, const Transaction& transaction);
+
+  /// Takes the node lock; call it before reading what a plan depends on. The first change takes it
+  /// in any case. Throws Error that names the holder (node_lock_policy.h). A dry run takes none.
+  void lock_node();
+  /// Takes the node lock, and throws Error (exit usage) while a transaction is unfinished, unless
+  /// it is in the named journal, which the caller will continue.
+  void begin_transaction(std::string_view own_journal = {});
+  /// Throws as begin_transaction() does, without taking the lock.
+  void require_finished(std::string_view except = {});
+  /// For work outside a table that stops etcd or the API server.
+  void with_cluster_lock(const std::function<void()>& work);
+  /// Starts the log and the history entry. Phases, files and API writes do this by themselves.
+  void record_change();
+
+  /// Call it before replacing credentials or addresses that an earlier rollback would bring back.
+  void invalidate_rollbacks();
+  /// The command that made the rollback of that transaction unsafe; "" if it is safe.
+  std::string rollback_blocker(const std::string& id);
+
+  bool dry_run() const;
+  /// For `dryRun: true` in a configuration file. Ports that were handed out before stay real.
+  void begin_dry_run();
+  /// A dry run reads from this cluster from now on, instead of from an empty one.
+  void reach(const Endpoint& cluster);
+  /// In a dry run, makes the node appear registered with these pod ranges.
+  void expect(const std::string& node_name, const std::vector<std::string>& pod_ranges = {});
+  /// Only valid in a dry run.
+  DryRunChanges dry_run_changes() const;
+
+ private:
+  void run_undoable(const std::function<std::vector<Step>(Ports&)>& bind);
+  void run_phases(std::span<const Step> steps, const Transaction& transaction);
+
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace kcluster

@@ -1,0 +1,23 @@
+#pragma once
+#include "host/undo_files.h"
+#include "ports/ports.h"
+
+namespace kcluster {
+
+/// Ports that save the previous state of each API object, and of each file in the node's
+/// configuration, before they change it. It goes to DIRECTORY/objects and DIRECTORY/files.
+class UndoPorts {
+ public:
+  UndoPorts(Ports& below, const Path& directory);
+  Ports& ports() { return ports_; }
+
+ private:
+  UndoFiles files_;
+  Ports ports_;
+};
+
+/// Restores the files and objects saved in the directory. An object that somebody else has changed
+/// since stays as it is, with a warning.
+void restore_saved_state(const Path& directory, Ports& ports);
+
+}  // namespace kcluster
