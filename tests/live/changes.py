@@ -47,17 +47,22 @@ class Changes(unittest.TestCase):
         cls.cluster.wait_settled()
 
     @classmethod
-    def three_and_one(cls, name):
+    def three_control_planes(cls, name, version=KUBERNETES):
         lab = own_lab(cls, name)
         lab.balancer().up([lab.node(each) for each in CONTROL_PLANES])
-        cls.nodes = [booted(lab, each) for each in (*CONTROL_PLANES, "cka-worker1")]
-        cls.control, cls.second, cls.third, cls.worker = cls.nodes
+        cls.control, cls.second, cls.third = cls.nodes = [booted(lab, each, version) for each in CONTROL_PLANES]
         cls.cluster = Cluster(lab, cls.control, endpoint=BALANCER)
-        if code := cls.cluster.init():
+        if code := cls.cluster.init(version):
             raise AssertionError(f"kcluster init ended with {code}")
         options = cls.cluster.share()
         for node in (cls.second, cls.third):
             cls.cluster.join(node, None, *options)
+
+    @classmethod
+    def three_and_one(cls, name):
+        cls.three_control_planes(name)
+        cls.worker = booted(cls.cluster.lab, "cka-worker1")
+        cls.nodes.append(cls.worker)
         cls.cluster.join(cls.worker)
         cls.cluster.wait_settled()
 

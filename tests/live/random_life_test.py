@@ -1,0 +1,191 @@
+"""A cluster's whole life in random order: whatever ran before, a command refuses, succeeds or can be continued.
+
+KCLUSTER_LIFE="7 8" runs those seeds in the long tests, and KCLUSTER_LIFE="upgrade@5 renew:all" those steps.
+"""
+
+import json
+import os
+import time
+from collections import Counter
+
+from extent import long
+from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.seed import bring_images
+from kclab.shell import LabError, say, wait
+from life_steps import as_text, draw, parse, shortest
+from live.changes import SUMS, kcluster, result, sh
+from live.clusters import booted
+from live.life_operations import CommandError, KilledError, Operations
+from live.sequences import Sequences
+
+CHOSEN = os.environ.get("KCLUSTER_LIFE", "")
+STEPS = int(os.environ.get("KCLUSTER_LIFE_STEPS", "40"))
+SHORTENING_ATTEMPTS = int(os.environ.get("KCLUSTER_LIFE_ATTEMPTS", "12"))  # each one needs a new cluster
+JOIN_EVERY = 10
+FAILURES = (AssertionError, CommandError, LabError)
+
+
+class Life:
+    """Runs steps on a cluster. `possible` holds the sets of names that its data may consist of now."""
+
+    def __init__(self, test):
+        self.test, self.cluster = test, test.cluster
+        self.operations = Operations(test.control_planes)
+        self.possible, self.in_backup, self.before_restores = {frozenset()}, {}, set()
+        self.outcomes, self.done = Counter(), []
+
+    def live(self, steps):
+        """A killed step is continued only after the next one has run, so that they meet."""
+        self.write_data(0)
+        self.attempt(parse("backup")[0], 0)
+        killed = None
+        for number, step in enumerate(steps, 1):
+            self.done.append(step)
+            if not self.attempt(step, number, 0 if killed else step.killed_at, beside=killed):
+                killed = (step, number)
+                continue
+            if killed:
+                self.attempt(*killed, continuing=True)
+            killed = None
+            self.check(number)
+        if killed:
+            self.attempt(*killed, continuing=True)
+        self.check(len(steps) + 1, joins=True)
+
+    def files(self):
+        return [sh(node, SUMS) for node in self.operations.nodes]
+
+    def attempt(self, step, number, killed_at=0, beside=None, continuing=False):
+        """False if it was killed. After an error it has either changed nothing, or works when it is repeated."""
+        before, target, began = self.files(), self.data_after(step), time.monotonic()
+        outcome, detail = "continued" if continuing else "succeeded", ""
+        try:
+            self.operations.perform(step, number, killed_at)
+        except KilledError as error:
+            outcome, detail = "killed", error
+            for node in self.operations.nodes:
+                kcluster(node, "recover").check()  # its timer would, within seconds
+        except CommandError as error:
+            self.test.assertIn("try: ", str(error))
+            self.test.assertNotRegex(str(error), "has no flag|a bug in kcluster")
+            outcome, detail = "refused", error
+            if self.files() != before and not beside:
+                say(f"{step} failed: {error}")
+                self.operations.perform(step, number)
+                outcome = "repeated"
+        if outcome == "killed" or (outcome == "refused" and beside):
+            self.possible = self.possible | target
+        elif outcome != "refused":
+            self.possible = target
+        for backup in self.operations.backups:
+            self.in_backup.setdefault(backup, self.possible)
+        self.outcomes[outcome] += 1
+        say(f"life {number}: {step} {outcome} in {time.monotonic() - began:.0f} s {detail}")
+        return outcome != "killed"
+
+    def data_after(self, step):
+        if step.operation == "restore":
+            self.before_restores |= self.possible
+            return self.in_backup[self.operations.backup_for(step.variant)]
+        return set(self.before_restores) if step.operation == "undo" else self.possible
+
+    def write_data(self, number):
+        name = f"data{number}"
+        self.test.store(name)
+        self.cluster.kubectl("create", "configmap", name, f"--from-literal=value={name}").check()
+        self.possible = {names | {name} for names in self.possible}
+
+    def check(self, number, joins=False):
+        self.test.await_api()
+        maps = json.loads(self.cluster.kubectl("get", "configmaps", "-o", "json").check().out)["items"]
+        names = frozenset(each["data"]["value"] for each in maps if "value" in each["data"])
+        self.test.assertIn(names, self.possible)
+        self.test.assert_readable(*names, gone={f"data{each}" for each in range(number)} - names)
+        self.possible = {names}
+        for node in self.operations.nodes:
+            self.test.assertIsNone(result(node, "history")["unfinished"])
+            self.await_healthy(node)
+        self.check_join(joins or number % JOIN_EVERY == 0)
+        self.write_data(number)
+
+    def await_healthy(self, node):
+        """The truth is what kubectl and DNS show; doctor has to agree."""
+        try:
+            self.cluster.wait_settled(60)
+            wait("doctor to find nothing wrong", 40, lambda: kcluster(node, "doctor").ok, 1)
+        except LabError:
+            say(kcluster(node, "doctor").out + self.cluster.kubectl("get", "pods,nodes", "-A").out)
+            raise
+
+    def check_join(self, really):
+        """A dry run verifies the token, the CA and the stored configuration; every tenth join is real."""
+        worker, words = self.test.worker, self.cluster.join_words()
+        if not really or self.operations.rotation():
+            kcluster(worker, *words, "--dry-run").check()
+            return
+        kcluster(worker, *words).check()
+        self.cluster.wait_ready()
+        kcluster(self.cluster.control, "node", "remove", worker.name).check()
+        kcluster(worker, "reset", "--force", "--clean-network").check()
+
+
+class Living(Sequences):
+    several = False
+
+    def run_life(self, steps):
+        """On a new cluster. Returns the steps that ran and the failure, if there was one."""
+        cls = type(self)
+        name = f"livelife{os.getpid() % 100000}"
+        if self.several:
+            cls.three_control_planes(name, PREVIOUS)
+        else:
+            cls.one_control_plane(name, PREVIOUS)
+        cls.control_planes = cls.nodes if self.several else [cls.control]
+        cls.worker = booted(cls.cluster.lab, "cka-worker1", PREVIOUS)
+        cls.cluster.equip(cls.worker)
+        for node in (*cls.control_planes, cls.worker):
+            bring_images(node, CURRENT)
+        life = Life(self)
+        try:
+            life.live(steps)
+        except FAILURES as failure:
+            say(sh(cls.control, "kcluster history"))
+            return life.done, failure
+        finally:
+            say(f"life: {len(life.done)} steps, {dict(life.outcomes)}")
+            cls.cluster.lab.down()
+        return life.done, None
+
+    def assert_lives(self, steps, origin, attempts=0):
+        done, failure = self.run_life(steps)
+        if failure:
+            done = shortest(done, lambda some: self.run_life(some)[1], attempts)
+            raise AssertionError(f'{origin} fails; to repeat it: KCLUSTER_LIFE="{as_text(done)}"') from failure
+
+    def assert_long_lives(self, seeds):
+        words = CHOSEN.split() or seeds
+        if not words[0].isdigit():
+            self.assert_lives(parse(CHOSEN), "the chosen sequence")
+            return
+        for seed in words:
+            self.assert_lives(draw(int(seed), STEPS), f"seed {seed}", SHORTENING_ATTEMPTS)
+
+
+class ShortLife(Living):
+    def test_commands_meet_others_that_were_killed(self):
+        steps = "upgrade@8 encryption:enable encryption:enable restore:oldest@6 reconfigure:san rollback"
+        self.assert_lives(parse(steps), "the fixed sequence")
+
+
+@long
+class LongLife(Living):
+    def test_on_one_control_plane(self):
+        self.assert_long_lives(["1"])
+
+
+@long
+class LongLifeOfThree(Living):
+    several = True
+
+    def test_on_three_control_planes(self):
+        self.assert_long_lives(["2"])
