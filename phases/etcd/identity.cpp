@@ -101,7 +101,8 @@ Error another_etcd(const std::string& fault, const EtcdIdentity& before, const E
 }  // namespace
 
 void forget_etcd_identity(Files& files) {
-  for (const auto& note : {etcd_notes::upgrade, etcd_notes::encryption, etcd_notes::restarts})
+  for (const auto& note :
+       {etcd_notes::upgrade, etcd_notes::change, etcd_notes::encryption, etcd_notes::restarts})
     files.remove(note);
 }
 

@@ -23,6 +23,7 @@ struct EtcdIdentity {
 /// Beside the journals of the commands that restart etcd or the API server.
 namespace etcd_notes {
 inline const Path upgrade = Path(paths::upgrade) / "etcd.json";
+inline const Path change = Path(paths::state) / "reconfigure" / "etcd.json";
 inline const Path encryption = Path(paths::state) / "encryption-etcd.json";
 inline const Path restarts = Path(paths::state) / "restarts-etcd.json";  ///< for certificates
 }  // namespace etcd_notes

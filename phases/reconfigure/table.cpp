@@ -65,7 +65,7 @@ bool splits_etcd(const NodeChange& change, const Files& files) {
 
 /// A member that does not respond, or has no leader, can stop without costing anything.
 void check_etcd(const NodeChange& change, Ports& ports) {
-  ports.files.remove(kChangeEtcdNote);
+  ports.files.remove(etcd_notes::change);
   const auto etcd = open_etcd(ports);
   const auto own = attempt([&] { return etcd->status(etcd->endpoints().front()); });
   if (!change.forward_only && !change.undoing && !own && change.restarts_pod("etcd"))
@@ -73,7 +73,7 @@ void check_etcd(const NodeChange& change, Ports& ports) {
                 "find the cause first: kcluster doctor");
   if (!own || own->leader == 0) return;
   refuse_while_full(change, *etcd);
-  note_etcd_identity(kChangeEtcdNote, *etcd, ports.files);
+  note_etcd_identity(etcd_notes::change, *etcd, ports.files);
   if (change.restarts_pod("etcd") && !splits_etcd(change, ports.files))
     spare_member(look_at_health(*etcd), *etcd, ports.tell);
 }
@@ -132,7 +132,7 @@ void await_etcd(const NodeChange& change, const Ports& ports) {
     disarm_after_new_quota(change, *etcd, ports.tell);
     if (!change.address_after.empty()) announce_peer_urls(change, *etcd, ports);
   }
-  await_etcd_identity(kChangeEtcdNote, *etcd, ports.files, ports.clock);
+  await_etcd_identity(etcd_notes::change, *etcd, ports.files, ports.clock);
 }
 
 Reason unanswered(const Endpoint& peer, const std::string& path, const Ports& ports) {

@@ -16,7 +16,4 @@ std::span<const Phase<NodeChange>> change_table();
 Endpoint own_endpoint(const Files& files);
 Client own_client(const Ports& ports);
 
-/// What etcd was before the change (phases/etcd/identity.h).
-inline const Path kChangeEtcdNote = Path(paths::state) / "reconfigure" / "etcd.json";
-
 }  // namespace kcluster

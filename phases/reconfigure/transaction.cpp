@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "phases/etcd/identity.h"
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/table.h"
 #include "phases/rest.h"
@@ -58,7 +59,7 @@ void run_change(ChangeJournal journal, Runner& runner) {
     write_change(journal, ports.files);
   };
   const auto finish = [&] {
-    ports.files.remove(kChangeEtcdNote);
+    ports.files.remove(etcd_notes::change);
     journal.finished = true;
     write_change(journal, ports.files);
   };
