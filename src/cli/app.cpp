@@ -59,7 +59,6 @@ constexpr Command kCommands[] = {
 };
 
 void add_globals(CLI::App& app, Globals& globals) {
-  app.fallthrough();
   app.add_option("--rootfs", globals.rootfs, "the node's root directory")
       ->check(CLI::ExistingDirectory);
   app.add_option("-v,--v", globals.verbosity,
@@ -70,17 +69,30 @@ void add_globals(CLI::App& app, Globals& globals) {
   app.add_option("--progress", globals.progress, "lines, live, json or none (on stderr)");
 }
 
+/// A subcommand that refuses its parent's flags still takes those that every command has.
+void repeat_globals(CLI::App& command, Globals& globals) {
+  if (!command.get_fallthrough()) {
+    const auto own = command.get_options().size();
+    add_globals(command, globals);
+    const auto all = command.get_options();
+    for (auto* option : std::span(all).subspan(own)) option->group("");  // listed at the top only
+  }
+  for (auto* below : command.get_subcommands({})) repeat_globals(*below, globals);
+}
+
 using Words = std::span<const std::string>;
 constexpr const char* kSummary = "bootstrap and manage Kubernetes clusters";
 
 void build(CLI::App& app, Session& session, const std::function<bool(std::string_view)>& wanted) {
   app.require_subcommand(1);
+  app.fallthrough();
   add_globals(app, session.globals);
   for (const auto& row : kCommands) {
     auto* command = app.add_subcommand(row.name, row.summary);
     command->fallthrough();
     if (wanted(row.name)) row.add(*command, session);
   }
+  repeat_globals(app, session.globals);
   set_flag_rules(app);
 }
 

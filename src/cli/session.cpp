@@ -23,7 +23,9 @@ void read_dry_run(const CLI::App& command, Globals& globals) {
 }  // namespace
 
 CLI::Option* add_dry_run(CLI::App& command, const char* summary) {
-  return command.add_flag("--dry-run")->description(summary);
+  // Bound to a bool, so that the parser rejects a value such as kubectl's --dry-run=client.
+  const auto value = std::make_shared<bool>();
+  return command.add_flag("--dry-run", *value, summary)->each([value](const std::string&) {});
 }
 
 void add_kubeconfig(CLI::App& command, std::string& kubeconfig) {

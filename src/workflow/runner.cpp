@@ -99,11 +99,11 @@ struct Runner::State {
   }
 
   HistoryEntry::State outcome() const {
-    using Outcome = HistoryEntry::State;
-    if (std::uncaught_exceptions() == exceptions_before) return Outcome::succeeded;
-    if (rolled_back) return Outcome::rolled_back;
-    return interrupted || platform.stop_token().stop_requested() ? Outcome::interrupted
-                                                                 : Outcome::failed;
+    using Ending = HistoryEntry::State;
+    if (std::uncaught_exceptions() == exceptions_before) return Ending::succeeded;
+    if (rolled_back) return Ending::rolled_back;
+    return interrupted || platform.stop_token().stop_requested() ? Ending::interrupted
+                                                                 : Ending::failed;
   }
 
   Platform platform;

@@ -170,6 +170,10 @@ UPGRADE_LINES = [
     (["upgrade", "diff", "--config", "@"], ["no UpgradeConfiguration"]),
     (["upgrade", "diff", "--config", "/upgrade.yaml", "-c", "1"], ["cannot be combined with --context-lines"]),
     (["upgrade", "diff", "--dry-run"], ["no flag --dry-run"]),
+    (["etcd", "restore", "stop", "--plan", "/none", "--progress=lines", "-v", "1"], ["no restore file /none"]),
+    (["etcd", "restore", "plan", "/none", "--progress=lines"], ["there is no file /none"]),
+    (["upgrade", "node", "--dry-run=client"], ["client"]),
+    (["certs", "renew", "all", "--dry-run=client"], ["--dry-run", "client"]),
 ]
 
 # A command line after the program's name, and what the message must say. @ is a sound configuration.
