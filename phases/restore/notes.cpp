@@ -2,9 +2,12 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "phases/restore/table.h"
 #include "workflow/journal.h"
+
+#include <algorithm>
 
 namespace kcluster {
 namespace {
@@ -113,11 +116,23 @@ std::optional<BegunRestore> read_begun_restore(const Files& files) {
 void refuse_open_restore(const Files& files) {
   const auto begun = read_begun_restore(files);
   if (!begun || begun->state == BegunRestore::State::finished) return;
+  if (begun->file.empty() || member_names(begun->spec.members).size() > 1)
+    throw Error(
+        "a restore of several members was started on this node and is not complete",
+        "continue with `kcluster etcd restore build` or `start`; to go back, add --undo to `build`",
+        Exit::usage);
   require_no_undo(*begun);
   throw Error("a restore of " + begun->file + " was started and is not complete",
               "to complete it: kcluster etcd restore " + begun->file +
                   "; to undo it: kcluster etcd restore --undo",
               Exit::usage);
+}
+
+void refuse_while_restoring(const Files& files) {
+  const auto is_stopped = [&](const std::string& pod) {
+    return files.look(Path(paths::aside) / (pod + ".yaml")).has_value();
+  };
+  if (std::ranges::any_of(kControlPlanePods, is_stopped)) refuse_open_restore(files);
 }
 
 void require_no_undo(const BegunRestore& begun) {

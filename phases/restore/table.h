@@ -35,6 +35,9 @@ std::optional<BegunRestore> read_begun_restore(const Files& files);
 void write_begun_restore(const BegunRestore& begun, Files& files);
 /// Throws Error (exit usage) while a restore or its undo is unfinished.
 void refuse_open_restore(const Files& files);
+/// The same, but only while it has static pods set aside. A restore that failed in its last phases
+/// leaves a cluster that works, and whose backup file may be gone by now.
+void refuse_while_restoring(const Files& files);
 /// Throws Error (exit usage) if its undo has begun.
 void require_no_undo(const BegunRestore& begun);
 

@@ -2,7 +2,9 @@
 #include "base/pod_route.h"
 #include "host/netlink.h"
 
-/// The messages of nftables (linux/netfilter/nf_tables.h) that our own table needs.
+/// The messages of nftables (linux/netfilter/nf_tables.h) that our own table needs. They are built
+/// by hand because libnftables and libnftnl are under the GPL, which a program that carries them
+/// would have to take, and because a node may have neither them nor the `nft` command.
 namespace kcluster::nft {
 
 /// Asks for the comments of our table's rules; their answers hold them, see comment_of().
