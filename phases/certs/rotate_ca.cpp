@@ -53,6 +53,12 @@ class RotateCa {
       if (name != "all") rotatable(name);
     if (!options_.status && resume_change(options_, runner_)) forget_change(ports_.files);
     member_ = observe_membership(ports_.files);
+    const bool replaces_all =
+        options_.compromised || !options_.from.empty() || ports_.files.look(kPendingHandover);
+    if (member_.control_plane && !options_.status && !runner_.dry_run() && !replaces_all) {
+      auto client = api();
+      republish_rotation(ports_.files, client, ports_.tell);
+    }
     if (options_.status)
       report(read_rotation(api()));
     else if (!options_.from.empty())
@@ -171,6 +177,7 @@ class RotateCa {
     const auto change = plan_control_plane_stage(made.rotation, old, cluster);
     if (!confirmed()) return;
     begin_rotation(made, old, client);
+    save_rotation(client, ports_.files);
     change_node(change);
     prove_stage(made.rotation);
   }
@@ -180,6 +187,7 @@ class RotateCa {
     if (!confirmed()) return;
     auto client = api();
     if (next.mark() != stored.mark()) update_rotation(stored, next, client);
+    if (member_.control_plane) save_rotation(client, ports_.files);
     change_node(change);
     prove_stage(next);
   }

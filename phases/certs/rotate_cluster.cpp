@@ -10,6 +10,8 @@
 #include "kube/cluster_info.h"
 #include "kube/objects.h"
 #include "kubernetes/names.h"
+#include "kubernetes/paths.h"
+#include "observe/stored_configuration.h"
 #include "phases/encryption/notes.h"
 #include "phases/reconfigure/cluster.h"
 #include "pki/digest.h"
@@ -21,6 +23,8 @@ namespace {
 constexpr const char* kName = "kcluster-ca-rotation";
 constexpr const char* kMark = "/metadata/annotations/kcluster~1ca-rotation";
 constexpr const char* kKeys = "/api/v1/namespaces/kube-system/secrets/kcluster-ca-rotation";
+
+constexpr const char* kSavedRotation = "/var/lib/kcluster/rotation.json";
 
 Secret sealing_key(const Secret& key) { return Secret(hmac_sha256(key, kName)); }
 
@@ -79,7 +83,80 @@ void reissue_token_secrets(Client& api, const Tell& sink) {
   }
 }
 
+Json keys_secret() {
+  return {{"apiVersion", "v1"},
+          {"kind", "Secret"},
+          {"metadata", {{"name", kName}, {"namespace", names::kube_system}}}};
+}
+
+Json rotation_map(const Rotation& rotation) {
+  return config_map(names::kube_system, kName, {{"rotation", rotation_document(rotation).dump(2)}});
+}
+
+/// How far a control plane's files are in a rotation.
+enum class NodeProgress { not_begun, trusts_both, dropped_old, unrelated };
+
+NodeProgress progress_of(const Rotation& rotation, const std::string& folder, const Files& files) {
+  const auto& [name, pair] = *rotation.parts.begin();  // all parts change together
+  const auto trusted = files.read(folder + "/" + rotatable(name).trust_file).value_or("");
+  const Secret key(files.read(folder + "/" + rotatable(name).key_file).value_or(""));
+  if (trusted.find(pair.from) != trusted.npos && trusted.find(pair.to) != trusted.npos)
+    return NodeProgress::trusts_both;
+  if (key.empty() || is_key_of(key, pair.from)) return NodeProgress::not_begun;
+  return is_key_of(key, pair.to) ? NodeProgress::dropped_old : NodeProgress::unrelated;
+}
+
 }  // namespace
+
+void save_rotation(const Client& api, Files& files) {
+  const auto rotation = read_rotation(api);
+  const auto keys = api.get(kKeys);
+  if (!rotation || !keys || rotation->stage == RotationStage::drop)
+    return files.remove(kSavedRotation);
+  const Json saved{{"rotation", rotation_document(*rotation)}, {"keys", value_in(*keys, "/data")}};
+  files.make_dir(paths::state, 0700);
+  files.write(kSavedRotation, saved.dump(2) + "\n", {0600, Secrecy::secret});
+}
+
+bool republish_rotation(const Files& files, Client& api, const Tell& sink) {
+  const auto saved = Json::parse(files.read(kSavedRotation).value_or(""), nullptr, false);
+  if (!saved.is_object()) return false;
+  auto own = parse_rotation(value_in(saved, "/rotation"), kSavedRotation);
+  const auto stored = read_rotation(api);
+  if (stored && (stored->id == own.id || stored->compromised)) return false;
+  const auto folder = stored_configuration(api).certificates_dir;
+  if (progress_of(own, folder, files) != NodeProgress::trusts_both) return false;
+  auto secret = keys_secret();
+  secret["data"] = value_in(saved, "/keys");
+  api.create_or_update(secret);
+  share_with_nodes(kName, api);
+  unshare_certificates(api);
+  own.settled.clear();
+  api.create_or_update(rotation_map(own));
+  tell(sink,
+       {Event::Kind::notice, "CA rotation", "the restored data lacked it; it is under way again"});
+  return true;
+}
+
+void match_rotation_to_node(const Files& files, Client& api, const Tell& sink) {
+  const auto notify = [&](const std::string& text) {
+    tell(sink, {Event::Kind::notice, "CA rotation", text});
+  };
+  if (republish_rotation(files, api, sink)) return;
+  const auto stored = read_rotation(api);
+  if (!stored || stored->compromised) return;
+  const auto progress = progress_of(*stored, stored_configuration(api).certificates_dir, files);
+  if (progress == NodeProgress::unrelated) {
+    end_rotation(api);
+    notify("the one in the restored data has long been finished, and was removed");
+  } else if (progress == NodeProgress::dropped_old && stored->stage != RotationStage::drop) {
+    auto last = *stored;
+    last.stage = RotationStage::drop;
+    last.settled.clear();
+    update_rotation(*stored, last, api);
+    notify("this node has dropped the old CAs already; to end it: kcluster certs rotate-ca");
+  }
+}
 
 std::optional<Rotation> read_rotation(const Client& api) {
   const auto path = system_config_map(kName);
@@ -95,9 +172,7 @@ void refuse_during_rotation(const Client& api) {
 }
 
 void begin_rotation(const NewRotation& made, const RotationKeys& old, Client& api) {
-  Json secret{{"apiVersion", "v1"},
-              {"kind", "Secret"},
-              {"metadata", {{"name", kName}, {"namespace", names::kube_system}}}};
+  auto secret = keys_secret();
   for (const auto& [name, key] : old) {
     const auto& pair = made.rotation.parts.at(name);
     secret["data"][entry_of(pair.from + pair.to)] =
@@ -110,8 +185,7 @@ void begin_rotation(const NewRotation& made, const RotationKeys& old, Client& ap
     api.change(kKeys, [&](Json& live) { live["data"].update(secret["data"]); });
   share_with_nodes(kName, api);
   unshare_certificates(api);
-  const auto map = config_map(names::kube_system, kName,
-                              {{"rotation", rotation_document(made.rotation).dump(2)}});
+  const auto map = rotation_map(made.rotation);
   if (made.rotation.compromised)
     api.create_or_update(map);
   else if (!api.create_or_keep(map))

@@ -35,4 +35,16 @@ void settle_stage(Rotation& rotation, Client& api, const Clock& clock, const Tel
 
 void end_rotation(Client& api);
 
+/// Keeps a copy of the cluster's rotation on this control plane until its last stage. The keys in
+/// it stay encrypted with the CA keys.
+void save_rotation(const Client& api, Files& files);
+
+/// A restore takes the cluster's record of a rotation back in time, but not the nodes' files. If
+/// this control plane is in the middle of a rotation that the cluster lacks, it publishes its copy.
+bool republish_rotation(const Files& files, Client& api, const Tell& tell);
+
+/// After a restore: the same, or else advances or removes a rotation that this node has left
+/// behind.
+void match_rotation_to_node(const Files& files, Client& api, const Tell& tell);
+
 }  // namespace kcluster

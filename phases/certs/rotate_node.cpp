@@ -55,7 +55,7 @@ void trust_cluster_ca(const Rotation& rotation, const KubeletIdentity& kubelet, 
 }
 
 /// The controller manager refuses to sign with a file of several certificates, so it gets a file of
-/// its own while ca.crt holds two.
+/// its own while ca.crt holds more than one.
 void point_signer(const Rotation& rotation, const std::string& folder, Files& files) {
   constexpr const char *kManager = "kube-controller-manager", *kFlag = "cluster-signing-cert-file";
   const auto bundle = folder + "/ca.crt", single = folder + "/ca-signing.crt";
@@ -64,7 +64,7 @@ void point_signer(const Rotation& rotation, const std::string& folder, Files& fi
     throw Error(
         fmt::format("the controller manager signs with \"{}\", not with {}", present, bundle),
         fmt::format("remove --{} from its configuration first", kFlag), Exit::usage);
-  const bool last = rotation.stage == RotationStage::drop;
+  const bool last = read_certificates(files, bundle).value().size() == 1;
   if (last)
     files.remove(single);
   else

@@ -9,6 +9,7 @@
 #include "kube/pod_command.h"
 #include "kubernetes/names.h"
 #include "phases/certs/authority.h"
+#include "phases/certs/rotate_cluster.h"
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/endpoint.h"
@@ -82,6 +83,8 @@ void publish_control_plane(const ApiPlan& plan, const std::string& restore_id, c
   if (api.get(system_config_map(names::kubeadm_config)))
     correct("kubeadm-config", "kcluster reconfigure adopt",
             [&] { store_encryption_flags(files, api); });
+  correct("CA rotation", "kcluster certs rotate-ca",
+          [&] { match_rotation_to_node(files, api, sink); });
   if (!api.get(cluster_info_path)) return;
   correct("cluster-info", "kcluster init phase bootstrap-token", [&] {
     publish_ca(files, api, sink);

@@ -27,8 +27,8 @@ UpgradeRequest settle_request(UpgradeRequest request, const Ports& ports) {
   if (request.which == UpgradeCommand::apply) {
     apply = config.apply;
   } else {
-    static_cast<UpgradeRun&>(apply) = config.node;
-    static_cast<UpgradeWork&>(apply) = config.node;
+    static_cast<UpgradeRun&>(apply) = static_cast<const UpgradeRun&>(config.node);
+    static_cast<UpgradeWork&>(apply) = static_cast<const UpgradeWork&>(config.node);
   }
   auto& settings = request.settings;
   settings.whole = request.which == UpgradeCommand::apply;

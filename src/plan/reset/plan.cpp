@@ -39,13 +39,28 @@ const ManagedFolder kUpgrade{paths::upgrade,
                              {"files", "objects", "aside", "upgrade.json", "drain.json",
                               "etcd.json", "superseded.json", kTemporary},
                              ManagedFolder::Folder::goes};
-const ManagedFolder kState{
-    paths::state,
-    {"init.json", "join.json", "last-backup.json", "etcd-restore", "encryption-aside", "rest.json",
-     "rest.lock", "renewal.json", "certs-recovery.json", "certs-before", "encryption-etcd.json",
-     "restarts-etcd.json", "reconfigure", "ca-rotation", "previous-ca.crt", "history", "undo",
-     kTemporary, "reset.json"},
-    ManagedFolder::Folder::goes};
+const ManagedFolder kState{paths::state,
+                           {"init.json",
+                            "join.json",
+                            "last-backup.json",
+                            "etcd-restore",
+                            "encryption-aside",
+                            "rest.json",
+                            "rest.lock",
+                            "renewal.json",
+                            "certs-recovery.json",
+                            "certs-before",
+                            "encryption-etcd.json",
+                            "restarts-etcd.json",
+                            "reconfigure",
+                            "ca-rotation",
+                            "rotation.json",
+                            "previous-ca.crt",
+                            "history",
+                            "undo",
+                            kTemporary,
+                            "reset.json"},
+                           ManagedFolder::Folder::goes};
 
 std::string first_of(std::initializer_list<std::string> values) {
   for (const auto& value : values)

@@ -53,7 +53,7 @@ TEST_CASE("a run that is refused anyway hears every machine") {
   CHECK(call.late().empty());
 }
 
-TEST_CASE("an interruption ends the roll call") {
+TEST_CASE("an interruption ends the connecting") {
   const auto all = machines();
   Connector call(all, [](const auto&, const auto&) -> bool { throw Interrupted(); });
   CHECK_THROWS_AS(call.silent(), Interrupted);

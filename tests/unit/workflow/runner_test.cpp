@@ -72,7 +72,7 @@ struct RunnerNode {
             {{"name", "cp" + std::to_string(i)}, {"labels", {{names::control_plane_label, ""}}}}}});
   }
 
-  Platform platform(Files& disk, std::shared_ptr<Http> server) {
+  Platform platform(Files& disk, const std::shared_ptr<Http>& server) {
     return {{disk, system, clock, report, [server](const Endpoint&) { return server; }},
             journals,
             [this] { return stop.get_token(); },
