@@ -19,7 +19,7 @@ from kclab.shell import run, wait
 from kclab.systems import BARE, System
 from live.changes import kcluster, process, result, sh
 from live.clusters import own_lab
-from live.harmless_test import FILES
+from live.harmless_test import FILES, stored_objects
 from live.internet import Internet
 from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site
 from live.strike import at_phase, strike
@@ -78,11 +78,11 @@ def on_terminal(node, words, answers):
 
 class Applying(unittest.TestCase):
     def state(self):
-        """What a dry run must leave as it is."""
-        stored = sh(
-            self.control, "kubectl --kubeconfig=/etc/kubernetes/admin.conf get cm,secrets -n kube-system -o yaml"
-        )
-        return [stored, *(node.exec(["sh", "-c", FILES]).out for node in self.site.nodes)]
+        """What a dry run must leave as it is. This API server compacts etcd's history by itself."""
+        return [
+            stored_objects(self.site.cluster)[1:],
+            *(node.exec(["sh", "-c", FILES]).out for node in self.site.nodes),
+        ]
 
     def assert_refused(self, says, words=APPLY):
         refused = self.site.run(*words)
@@ -244,12 +244,39 @@ class Apply(Applying):
         self.assertEqual(self.site.apply(), [])
         self.assertIn("--audit-log-maxage=30", process(self.control, "kube-apiserver"))
 
+    def test_5b_a_change_keeps_keys_data_and_files_and_an_older_backup_restores(self):
+        sh(self.control, "kcluster encryption enable; echo mine >/etc/kubernetes/encryption/mine.yaml")
+        self.site.cluster.kubectl("create", "secret", "generic", "kept", "--from-literal=a=b").check()
+        sh(self.control, "kcluster etcd backup /root/before.tar")
+        keys = sh(self.control, "cat /etc/kubernetes/encryption/* /etc/kubernetes/pki/*ca.key")
+        self.site.settings = self.site.settings.replace("30", "31")
+        self.site.apply()
+        self.assertRegex(process(self.control, "kube-apiserver"), "(?=.*maxage=31)(?=.*encryption-provider-config)")
+        self.assertEqual(sh(self.control, "cat /etc/kubernetes/encryption/* /etc/kubernetes/pki/*ca.key"), keys)
+        self.assertEqual(self.site.cluster.kubectl("get", "secret", "kept", "-o", "jsonpath={.data.a}").out, "Yg==")
+        sh(self.control, "kcluster etcd restore /root/before.tar --dry-run")
+
     def test_6_a_machine_that_left_the_file_is_only_removed_with_prune(self):
         del self.site.machines[self.other.name]
         self.assertIn("not in the file: cka-worker2", self.site.run(*APPLY).check().out)
         self.site.apply("--prune")
         self.assert_ready()
         sh(self.other, "test ! -e /etc/kubernetes/kubelet.conf")
+
+    def test_6b_a_machine_of_the_other_architecture_gets_the_program_that_was_installed_for_it(self):
+        """The lab runs one architecture, so the other build is this one with a mark at its end."""
+        other_build = "/usr/lib/kcluster/kcluster-arm64"
+        self.laptop.push(self.laptop.read("/usr/bin/kcluster") + b"arm64", other_build, "0755")
+        self.site.enlist(self.other)
+        with spoiled(self.other, f"echo 'echo aarch64' >{UNAME}; chmod +x {UNAME}", f"rm {UNAME}"):
+            self.site.apply()
+            self.assert_ready()
+            digests = [sh(node, "sha256sum <$(which kcluster)") for node in (self.other, self.worker)]
+            self.assertEqual(
+                digests, [sh(self.laptop, f"sha256sum <{each}") for each in (other_build, "/usr/bin/kcluster")]
+            )
+            del self.site.machines[self.other.name]
+            self.site.apply("--prune")
 
     def test_7_a_worker_whose_network_is_cut_is_brought_in_by_the_next_run(self):
         self.site.enlist(self.other)
@@ -295,6 +322,7 @@ class Apply(Applying):
         self.assertIn("aborted", kcluster(self.laptop, "reset", "-f", FILE).err)
         kcluster(self.laptop, "reset", "-f", FILE, "--yes").check()
         self.assertEqual(self.site.holders(), [])
+        sh(self.control, "rm -r /var/lib/kcluster/retired-keys; rmdir /var/lib/kcluster")  # backups need those keys
         for node in self.site.nodes:
             sh(node, "test ! -e /etc/kubernetes/kubelet.conf -a ! -e /var/lib/kcluster")
 

@@ -15,6 +15,7 @@ from kclab.seed import bring_programs
 from kclab.settings import CONTROL, KUBERNETES
 from kclab.shell import Result
 from live.clusters import booted, own_lab
+from live.harmless_test import FILES, stored_objects
 from live.image_store import LIMIT, ctr, damaged, everything, named, remove_all_but
 from live.strike import strike
 
@@ -109,6 +110,17 @@ class Bundles(unittest.TestCase):
         again = self.control.exec(LOAD, timeout=LIMIT).check()
         self.assertIn("already has every image of the bundle", again.out)
         self.assertNotIn("kcluster", ctr(self.control, "leases", "ls", "-q").check().out)
+
+    def test_5b_a_dry_run_on_a_running_cluster_changes_nothing(self) -> None:
+        self.cluster.wait_settled()
+
+        def state() -> list[object]:
+            files = self.control.exec(["sh", "-c", FILES]).out
+            return [stored_objects(self.cluster)[1:], files, named(self.control)]
+
+        before = state()
+        self.control.exec([*LOAD, "--dry-run"], timeout=LIMIT).check()
+        self.assertEqual(state(), before)
 
     def test_6_a_worker_without_images_joins_with_it(self) -> None:
         remove_all_but(set(), self.source)

@@ -57,3 +57,8 @@ class Rebuild(unittest.TestCase):
         worker.exec(["sh", "-c", f"echo {heir.address} {ENDPOINT} >> /etc/hosts"]).check()
         cluster.join(worker)
         cluster.wait_ready()
+
+        # That restore is complete, so it stands in the way of no other command.
+        self.assertIsNone(json.loads(heir.exec(["kcluster", "history", "-o", "json"]).check().out)["unfinished"])
+        heir.exec(["kcluster", "etcd", "backup", "/root/later.tar"]).check()
+        heir.exec(["kcluster", "etcd", "restore", "/root/later.tar", "--dry-run"]).check()

@@ -11,6 +11,7 @@ from kclab.node import Node
 from kclab.shell import Result, wait
 from live.clusters import booted
 from live.join_control_plane_test import control_plane_words, made, members
+from live.life_operations import Operations
 
 BACKUP = "/root/backup.tar"
 PLAN = "/root/restore.json"
@@ -98,6 +99,22 @@ class RestoreOfThree(unittest.TestCase):
                          ["cka-control", "cka-control2", "cka-control3"])
         self.assertTrue(self.there("configmap", "goods"))
         self.assertFalse(self.there("configmap", "later"))
+        self.cluster.wait_ready()
+
+    def test_2a_a_backup_from_before_a_key_rotation_is_readable_on_all_three(self) -> None:
+        operations = Operations(self.nodes)
+        operations.encryption("enable", 0)
+        self.cluster.kubectl("create", "secret", "generic", "price", "--from-literal=a=b").check()
+        operations.backup("", 0)
+        operations.encryption("rotate", 0)
+        keys = "grep -rhI secret: /etc/kubernetes/encryption /var/lib/kcluster | tr -d ' '"
+        before = [set(node.exec(["sh", "-c", keys]).out.split()) for node in self.nodes]
+        operations.restore("newest", 0)
+        for node, own in zip(self.nodes, before):
+            asked = ["kubectl", "--kubeconfig=/etc/kubernetes/admin.conf", f"--server=https://{node.address}:6443"]
+            self.assertEqual(node.exec([*asked, "get", "secret", "price", "-o", "jsonpath={.data.a}"]).out, "Yg==")
+            self.assertEqual(len(own), 2)
+            self.assertLessEqual(own, set(node.exec(["sh", "-c", keys]).out.split()))
         self.cluster.wait_ready()
 
     @long

@@ -8,7 +8,7 @@ from cli.schemas_test import commands
 from kclab.settings import KUBERNETES
 from live.changes import kcluster, sh
 from live.clusters import booted
-from live.sequences import ETCDCTL, MANIFESTS, Sequences
+from live.sequences import ETCDCTL, MANIFESTS, Sequences, bring_etcd_tools
 
 SOURCES = Path(__file__).resolve().parents[2]
 SET = "--set apiServer.extraArgs.etcd-compaction-interval=0"  # so that only a command could compact
@@ -66,6 +66,25 @@ RESTLESS = re.compile(
 SPECIFICATIONS = "jsonpath={range .items[*]}{.metadata.uid}{.metadata.labels}{.spec}{'\\n'}{end}"
 
 
+def stored_objects(cluster):
+    """The revision at which each key was last written, and how far etcd's history reaches."""
+    node = cluster.control
+    if not node.exec(["which", "etcdctl"]).ok:
+        bring_etcd_tools(node)
+    written = re.findall(
+        r'"Key" : "(.*)"\n.*\n"ModRevision" : (\d+)', sh(node, f"{ETCDCTL} get --prefix / --keys-only -w fields")
+    )
+    if len(written) < 200:
+        raise AssertionError(f"etcdctl listed only {len(written)} keys")
+    history = node.exec(["sh", "-c", f"{ETCDCTL} get /none --rev 2"]).ok
+    specified = cluster.kubectl("get", "nodes,deployments,daemonsets", "-A", "-o", SPECIFICATIONS).check().out
+    return [
+        f"history: {history}",
+        *specified.splitlines(),
+        *(f"{key} {at}" for key, at in written if not RESTLESS.match(key)),
+    ]
+
+
 class Harmless(Sequences):
     @classmethod
     def setUpClass(cls):
@@ -75,21 +94,8 @@ class Harmless(Sequences):
         sh(cls.control, "mkdir /root/backups; cp /root/backup.tar /root/backups/kcluster-20260101T000000Z.tar")
         cls.cluster.wait_settled()
 
-    def objects(self):
-        """The revision at which each key was last written, and how far etcd's history reaches."""
-        told = sh(self.control, f"{ETCDCTL} get --prefix / --keys-only -w fields")
-        written = re.findall(r'"Key" : "(.*)"\n.*\n"ModRevision" : (\d+)', told)
-        self.assertGreater(len(written), 200)
-        history = self.control.exec(["sh", "-c", f"{ETCDCTL} get /none --rev 2"]).ok
-        specified = self.cluster.kubectl("get", "nodes,deployments,daemonsets", "-A", "-o", SPECIFICATIONS).check().out
-        return [
-            f"history: {history}",
-            *specified.splitlines(),
-            *(f"{key} {at}" for key, at in written if not RESTLESS.match(key)),
-        ]
-
     def state(self, node):
-        return {*node.exec(["sh", "-c", FILES]).out.splitlines(), *self.objects()}
+        return {*node.exec(["sh", "-c", FILES]).out.splitlines(), *stored_objects(self.cluster)}
 
     def assert_changes_nothing(self, node, words, refused=False):
         before = self.state(node)

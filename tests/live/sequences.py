@@ -14,13 +14,17 @@ PKI = "/etc/kubernetes/pki/etcd"
 ETCDCTL = f"etcdctl --cacert={PKI}/ca.crt --cert={PKI}/healthcheck-client.crt --key={PKI}/healthcheck-client.key"
 
 
+def bring_etcd_tools(node):
+    for tool in ("etcdctl", "etcdutl"):
+        node.push(cache.root() / "bin" / f"etcd-{versions.ETCD}" / tool, f"/usr/bin/{tool}", "0755")
+
+
 class Sequences(Changes):
     @classmethod
     def one_control_plane(cls, lab, version=KUBERNETES):
         cls.cluster = made(cls, lab, version=version)
         cls.control = cls.cluster.control
-        for tool in ("etcdctl", "etcdutl"):
-            cls.control.push(cache.root() / "bin" / f"etcd-{versions.ETCD}" / tool, f"/usr/bin/{tool}", "0755")
+        bring_etcd_tools(cls.control)
         cls.cluster.wait_settled()
 
     def run_(self, command):
