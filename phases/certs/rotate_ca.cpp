@@ -224,7 +224,13 @@ class RotateCa {
     const Step restart{"workloads", "restart pods that hold the previous CA bundle or token", [&] {
                          restart_stale_pods(rotation.settled, limit(), client, ports_.clock);
                        }};
-    if (options_.restart_workloads && rotation.strands_pods()) runner_.run({&restart, 1});
+    try {
+      if (options_.restart_workloads && rotation.strands_pods()) runner_.run({&restart, 1});
+    } catch (Error& error) {
+      if (error.remedy.empty())
+        error.remedy = "check those pods (kubectl get pods -A), then run the same command again";
+      throw;
+    }
     const auto pods = pods_to_restart(rotation);
     if (pods.empty() || options_.ignore_workloads) return;
     throw Error("these pods may hold the previous CA bundle or token, and would lose the API: " +

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/json_in.h"
+#include "base/text.h"
 #include "kube/eviction.h"
 #include "kube/readiness.h"
 
@@ -30,7 +31,26 @@ struct Workload {
   std::vector<Json> stale;
   int ready = 0;
   std::string name, terminating;
+  std::string path;  ///< of its controller, if that has a number of replicas
 };
+
+std::string scalable_path(const Json& pod, const Json& owner) {
+  const auto kind = string_in(owner, "/kind"), name = string_in(owner, "/name");
+  if (string_in(owner, "/apiVersion") != "apps/v1" ||
+      (kind != "ReplicaSet" && kind != "StatefulSet") ||
+      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") != std::string::npos)
+    return {};
+  return fmt::format("/apis/apps/v1/namespaces/{}/{}s/{}", string_in(pod, "/metadata/namespace"),
+                     lower(kind), name);
+}
+
+/// As many as were ready at first, unless it has been scaled down since, as by a rollout.
+int expected_ready(const Workload& first, const Client& api) {
+  if (first.path.empty()) return first.ready;
+  const auto controller = api.get(first.path).value_or(Json());
+  const auto& replicas = value_in(controller, "/spec/replicas");
+  return std::min(first.ready, replicas.is_number_integer() ? replicas.get<int>() : 0);
+}
 
 std::map<std::string, Workload> workloads(const std::string& since, const Client& api) {
   std::map<std::string, Workload> by_uid;
@@ -39,6 +59,7 @@ std::map<std::string, Workload> workloads(const std::string& since, const Client
       if (value_in(owner, "/controller") != true) continue;
       auto& workload = by_uid[string_in(owner, "/uid")];
       workload.name = string_in(pod, "/metadata/namespace") + "/" + string_in(owner, "/name");
+      workload.path = scalable_path(pod, owner);
       if (!string_in(pod, "/metadata/deletionTimestamp").empty())
         workload.terminating = pod_title(pod);
       else if (readiness(pod).ready || string_in(pod, "/status/phase") == "Succeeded")
@@ -71,7 +92,7 @@ void restart_stale_pods(const std::string& since, Millis limit, Client& api, con
         const auto& workload = now[uid];
         if (!workload.terminating.empty())
           waiting = workload.terminating + " is terminating";
-        else if (workload.ready < first.ready)
+        else if (workload.ready < first.ready && workload.ready < expected_ready(first, api))
           waiting =
               fmt::format("{} has {} of {} pods ready", first.name, workload.ready, first.ready);
         else if (workload.stale.empty())

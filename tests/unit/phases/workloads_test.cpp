@@ -1,0 +1,29 @@
+#include "phases/certs/workloads.h"
+
+#include <catch2/catch.hpp>
+
+#include "host/memory_clock.h"
+#include "http/memory_http.h"
+
+using namespace kcluster;
+
+TEST_CASE("an evicted pod is waited for, unless a rollout has scaled its ReplicaSet down") {
+  const auto http = std::make_shared<MemoryHttp>();
+  http->put("/api/v1/namespaces/default/pods/web-1", Json::parse(R"({
+    "metadata": {"name": "web-1", "namespace": "default", "ownerReferences": [
+      {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "1", "controller": true}]},
+    "spec": {"volumes": [{"projected": {"sources": [{"serviceAccountToken": {}}]}}]},
+    "status": {"phase": "Running", "startTime": "2025-01-01T00:00:00Z",
+               "conditions": [{"type": "Ready", "status": "True"}]}})"));
+  const int replicas = GENERATE(0, 1);
+  http->put("/apis/apps/v1/namespaces/default/replicasets/web",
+            {{"spec", {{"replicas", replicas}}}});
+  Client api(http);
+  const MemoryClock clock;
+  const auto restart = [&] { restart_stale_pods("2025-06-01T00:00:00Z", Seconds(30), api, clock); };
+  if (replicas == 0)
+    CHECK_NOTHROW(restart());
+  else
+    CHECK_THROWS_WITH(restart(), Catch::Contains("default/web has 0 of 1 pods ready"));
+  CHECK_FALSE(http->object("/api/v1/namespaces/default/pods/web-1"));
+}
