@@ -150,9 +150,9 @@ TEST_CASE("an etcd that was restored into another directory keeps it there and b
   CHECK(item_here(kEtcd, moved.item, w.files) == moved.item.value);
   REQUIRE(manual_changes(w.plan).size() == 1);
   CHECK(manual_changes(w.plan).front().rule == ChangeRule::data);
-  const auto changes = w.files.changes().size();
+  const auto upgraded = w.all();
   w.upgrade(w.files, w.system);
-  CHECK(w.files.changes().size() == changes);
+  CHECK(w.all() == upgraded);
   w.roll_back(w.files, w.system);
   CHECK(w.all() == before);
 }

@@ -132,7 +132,8 @@ class SimulatedCluster::EtcdServer : public MemoryEtcd {
     return MemoryEtcd::status(endpoints().front());
   }
   EtcdHash hash_kv(const std::string&, std::int64_t revision) const override {
-    return {simulated_.hash_kv_, revision, cluster.compacted};
+    const auto wanted = revision == 0 ? cluster.revision : revision;  // 0 asks for the newest.
+    return {simulated_.hash_kv_[wanted], wanted, cluster.compacted};
   }
   SnapshotEnd snapshot(const std::string& endpoint, const Sink& sink) const override {
     auto& state = simulated_.etcd_->cluster;
@@ -244,7 +245,8 @@ void SimulatedCluster::remember(const std::string& path, const std::string& form
 }
 
 std::string SimulatedCluster::save_database() {
-  const auto& etcd = etcd_->cluster;
+  auto& etcd = etcd_->cluster;
+  ++etcd.revision;  // the index is a write, too
   std::vector<BoltEntry> entries{
       put_entry("/index", fmt::format("{}{};", kIndexMark, saved_.size()), etcd.revision)};
   for (const auto& key : etcd.keys)
@@ -257,7 +259,7 @@ std::string SimulatedCluster::save_database() {
   auto database = make_database(buckets);
   MemoryFiles scratch;
   scratch.write("/db", database, {});
-  hash_kv_ = examine_database(*scratch.open("/db")).contents.hash_kv;
+  hash_kv_[etcd.revision] = examine_database(*scratch.open("/db")).contents.hash_kv;
   return database;
 }
 
@@ -266,7 +268,7 @@ void SimulatedCluster::load_database() {
   serve(saved_.at(std::stoul(text.substr(text.find(kIndexMark) + kIndexMark.size(), 9))));
   const auto contents = examine_database(*files.open(kSimulatedDatabase)).contents;
   auto& etcd = etcd_->cluster;
-  hash_kv_ = contents.hash_kv;
+  hash_kv_[contents.revision] = contents.hash_kv;
   etcd.revision = contents.revision;
   etcd.leader = etcd.members.front().id = contents.members.at(0).id;
   etcd.members.front().peer_urls = contents.members.at(0).peer_urls;

@@ -60,7 +60,7 @@ class SimulatedCluster {
   Data data_;
   std::vector<Data> saved_;  ///< a database file holds its index here
   bool etcd_running_ = true;
-  std::uint32_t hash_kv_ = 0;
+  std::map<std::int64_t, std::uint32_t> hash_kv_;  ///< by revision
   std::shared_ptr<MemoryHttp> store_;
   std::shared_ptr<MemoryEtcd> etcd_;
   std::shared_ptr<Cri> runtime_;
