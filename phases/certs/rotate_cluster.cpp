@@ -12,6 +12,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "observe/stored_configuration.h"
+#include "phases/certs/token_secrets.h"
 #include "phases/encryption/notes.h"
 #include "phases/reconfigure/cluster.h"
 #include "pki/digest.h"
@@ -54,33 +55,7 @@ void publish_cluster_ca(const Rotation& rotation, Client& api, const Clock& cloc
         cluster_info_kubeconfig(info.server, trust_bundle(rotation, "cluster", info.authorities));
     api.change(cluster_info_path, [&](Json& map) { map["data"]["kubeconfig"] = kubeconfig; });
   }
-  clock.await("the CA bundle in every namespace", std::chrono::minutes(5),
-              [&]() -> std::optional<std::string> {
-                const auto maps =
-                    api.get("/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt")
-                        .value_or(Json());
-                for (const auto& map : list_in(maps, "/items"))
-                  if (string_in(map, "/data/ca.crt").find(rotation.parts.at("cluster").to) ==
-                      std::string::npos)
-                    return "the controller manager has not updated " +
-                           string_in(map, "/metadata/namespace");
-                return std::nullopt;
-              });
-}
-
-/// The controller manager fills an emptied Secret with a token of the present key.
-void reissue_token_secrets(Client& api, const Tell& sink) {
-  const auto secrets =
-      api.get("/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token")
-          .value_or(Json());
-  for (auto secret : list_in(secrets, "/items")) {
-    secret.update({{"apiVersion", "v1"}, {"kind", "Secret"}});
-    api.change(api.path_of(secret), [](Json& live) {
-      if (live.contains("data")) live["data"].erase("token");
-    });
-    tell(sink, {Event::Kind::warning, object_title(secret),
-                "it gets a new token; replace the copies that you keep elsewhere"});
-  }
+  await_ca_bundles(rotation.parts.at("cluster").to, api, clock);
 }
 
 Json keys_secret() {
@@ -107,6 +82,20 @@ NodeProgress progress_of(const Rotation& rotation, const std::string& folder, co
 }
 
 }  // namespace
+
+void await_ca_bundles(const std::string& ca_pem, const Client& api, const Clock& clock) {
+  clock.await("the CA bundle in every namespace", std::chrono::minutes(5),
+              [&]() -> std::optional<std::string> {
+                const auto maps =
+                    api.get("/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt")
+                        .value_or(Json());
+                for (const auto& map : list_in(maps, "/items"))
+                  if (string_in(map, "/data/ca.crt").find(ca_pem) == std::string::npos)
+                    return "the controller manager has not updated " +
+                           string_in(map, "/metadata/namespace");
+                return std::nullopt;
+              });
+}
 
 void save_rotation(const Client& api, Files& files) {
   const auto rotation = read_rotation(api);
@@ -246,7 +235,7 @@ void settle_stage(Rotation& rotation, Client& api, const Clock& clock, const Tel
   if (rotation.parts.contains("cluster")) publish_cluster_ca(rotation, api, clock);
   if (rotation.parts.contains("sa") &&
       (rotation.compromised || rotation.stage == RotationStage::sign))
-    reissue_token_secrets(api, sink);
+    reissue_all_tokens(api, sink);
   // pods are dated in whole seconds
   const auto next_second = std::chrono::ceil<Seconds>(clock.now());
   clock.await("the next second", std::chrono::minutes(1), [&] {

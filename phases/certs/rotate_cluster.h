@@ -33,6 +33,9 @@ void mark_stage(const Rotation& rotation, const std::string& node, Client& api);
 /// servers, waits until new pods get them, reissues tokens in Secrets, and notes the time.
 void settle_stage(Rotation& rotation, Client& api, const Clock& clock, const Tell& tell);
 
+/// Waits until a pod that starts now, in any namespace, trusts that CA.
+void await_ca_bundles(const std::string& ca_pem, const Client& api, const Clock& clock);
+
 void end_rotation(Client& api);
 
 /// Keeps a copy of the cluster's rotation on this control plane until its last stage. The keys in

@@ -149,7 +149,8 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
   place_data(begun, plan, ports.files);
   run_whole_init(prepared, init_options(options), runner, [&] {
     auto api = admin_client(prepared.plan.api, ports.files, ports.http, ports.clock);
-    publish_control_plane(prepared.plan.api, begun.spec.id, ports.files, api, ports.tell);
+    publish_control_plane(prepared.plan.api, begun.spec.id, ports.files, api, ports.clock,
+                          ports.tell);
     ports.report.results = {what_is_left(prepared, ports)};
     show_result();
   });

@@ -133,7 +133,7 @@ void plan_member_restore(const RestorePlanOptions& options, Runner& runner) {
   check_names(options, members);
   const auto now = ports.clock.now();
   const RestoreSpec spec{time_stamp(now), seen.sha256, initial_cluster(options, members),
-                         fresh_cluster_token(), bump_of(options.bump, now)};
+                         fresh_cluster_token(), bump_of(options.bump, seen, now)};
   const auto path = absolute(options.output);
   const auto unanswered = silent(options, members, ports);
   ports.files.write(path, to_json(spec).dump(2) + "\n", {0600});

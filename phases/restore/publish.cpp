@@ -10,9 +10,11 @@
 #include "kubernetes/names.h"
 #include "phases/certs/authority.h"
 #include "phases/certs/rotate_cluster.h"
+#include "phases/certs/token_secrets.h"
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/endpoint.h"
+#include "phases/restore/clients.h"
 #include "phases/restore/keys.h"
 #include "status/health_probes.h"
 
@@ -26,11 +28,23 @@ std::vector<Certificate> certificates_named_by(const char* flag, const Files& fi
   return *std::move(certificates);
 }
 
+bool publishes_current_ca(const Files& files, const Client& api) {
+  const auto published = Certificate::parse(read_cluster_info(api).authorities, "cluster-info");
+  const auto current = certificates_named_by("client-ca-file", files).front().pem();
+  return std::ranges::count(published, current, &Certificate::pem) > 0;
+}
+
+/// The kubelets may start restored pods before the controller manager has updated their CA bundle,
+/// and most programs read it only once.
+void restart_with_current_ca(const std::string& restore_id, const Files& files, Client& api,
+                             const Clock& clock, const Tell& sink) {
+  await_ca_bundles(certificates_named_by("client-ca-file", files).front().pem(), api, clock);
+  restart_api_clients(restore_id, "their pods may have started with an earlier CA", api, sink);
+}
+
 void publish_ca(const Files& files, Client& api, const Tell& sink) {
   const auto ca = certificates_named_by("client-ca-file", files);
   const auto info = read_cluster_info(api);
-  const auto published = Certificate::parse(info.authorities, "cluster-info");
-  if (std::ranges::count(published, ca.front().pem(), &Certificate::pem) > 0) return;
   std::string bundle;
   for (const auto& each : ca) bundle += each.pem();
   const auto kubeconfig = cluster_info_kubeconfig(info.server, bundle);
@@ -74,7 +88,7 @@ void publish_server(const ApiPlan& plan, const std::string& restore_id, const Fi
 }  // namespace
 
 void publish_control_plane(const ApiPlan& plan, const std::string& restore_id, const Files& files,
-                           Client& api, const Tell& sink) {
+                           Client& api, const Clock& clock, const Tell& sink) {
   const auto correct = [&](const char* subject, const char* remedy, const auto& step) {
     if (const auto done = attempt([&] { return step(), true; }); !done)
       tell(sink, {Event::Kind::warning, subject,
@@ -85,9 +99,17 @@ void publish_control_plane(const ApiPlan& plan, const std::string& restore_id, c
             [&] { store_encryption_flags(files, api); });
   correct("CA rotation", "kcluster certs rotate-ca",
           [&] { match_rotation_to_node(files, api, sink); });
+  correct("service-account tokens in Secrets", "delete and create those Secrets again",
+          [&] { reissue_tokens_of_retired_keys(api, sink); });
   if (!api.get(cluster_info_path)) return;
   correct("cluster-info", "kcluster init phase bootstrap-token", [&] {
-    publish_ca(files, api, sink);
+    if (!publishes_current_ca(files, api)) {
+      // first, as a repeated run can tell only by cluster-info
+      correct("CA bundle of the pods",
+              "kubectl -n kube-system rollout restart daemonset,deployment",
+              [&] { restart_with_current_ca(restore_id, files, api, clock, sink); });
+      publish_ca(files, api, sink);
+    }
     publish_server(plan, restore_id, files, api, sink);
   });
 }

@@ -5,6 +5,7 @@
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/table.h"
 #include "phases/rest.h"
+#include "phases/restore/clients.h"
 #include "phases/restore/keys.h"
 #include "phases/restore/notes.h"
 #include "phases/restore/publish.h"
@@ -45,7 +46,18 @@ const Files* archived(const EtcdRestorePlan& plan) {
 
 void publish(const EtcdRestorePlan& plan, Ports& ports) {
   auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
-  publish_control_plane(plan.api, plan.spec.id, ports.files, api, ports.tell);
+  publish_control_plane(plan.api, plan.spec.id, ports.files, api, ports.clock, ports.tell);
+}
+
+/// An undo takes etcd's revision back. A client that goes on watching from the higher one gets no
+/// error and no further events, for good.
+void restart_watchers(const EtcdRestorePlan& plan, Ports& ports) {
+  auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+  restart_api_clients(plan.spec.id + " undone", "they see no changes after an undo", api,
+                      ports.tell);
+  tell(ports.tell, {Event::Kind::warning, "",
+                    "the kubelets of the other nodes see no changes either; on each of them: "
+                    "systemctl restart kubelet"});
 }
 
 constexpr Part kNote{"note", "record the cluster's current state",
@@ -83,6 +95,7 @@ constexpr Part kComponents{"control-plane", "start the rest of the control plane
                              regain_virtual_ip(w);
                            }};
 constexpr Part kPublish{"publish", "publish the current CA and address in the cluster", publish};
+constexpr Part kClients{"clients", "restart the addons that watch the API", restart_watchers};
 constexpr Part kTokens{
     "tokens", "delete bootstrap tokens restored from the backup",
     [](auto& p, auto& w) { remove_revived_tokens(p, w.files, w.http, w.clock, w.tell); }};
@@ -97,13 +110,14 @@ constexpr Part kWritesHere{"writes", "check which writes would be lost",
 
 constexpr Part kRestore[] = {kNote,      kBuild, kMembers,    kKeys,    kStop,   kSwap,
                              kStartEtcd, kProve, kComponents, kPublish, kTokens, kNodes};
-constexpr Part kUndo[] = {kWrites, kOldKeys, kStop, kSwapBack, kStartEtcd, kComponents, kPublish};
+constexpr Part kUndo[] = {kWrites,    kOldKeys,    kStop,    kSwapBack,
+                          kStartEtcd, kComponents, kPublish, kClients};
 // of several members: each table on every node, before the next on any
 constexpr Part kStopHere[] = {kNote, kStop};
 constexpr Part kBuildHere[] = {kBuild, kMembers, kKeys, kSwap};
 constexpr Part kStartHere[] = {kStartEtcd, kProve, kComponents, kPublish, kTokens, kNodes};
 constexpr Part kSwapBackHere[] = {kWritesHere, kSwapBack};
-constexpr Part kStartOldHere[] = {kStartEtcd, kComponents, kPublish};
+constexpr Part kStartOldHere[] = {kStartEtcd, kComponents, kPublish, kClients};
 
 }  // namespace
 

@@ -135,7 +135,7 @@ void undo_restore(const RestoreOptions& options, Runner& runner) {
        {{"discarded", plan.discarded}},
        fmt::format(
            "etcd has its previous data again. The restored data is kept in {0}; to delete it: rm "
-           "-r {0}\nClients have seen newer revisions: restart the kubelet on every other node\n",
+           "-r {0}\n",
            plan.discarded)});
 }
 
@@ -189,13 +189,14 @@ void restore_settled(SettledRestore settled, Runner& runner) {
 RestoreSpec begin_restore(const RestoreOptions& options, const BackupFile& backup,
                           const SeenRestore& seen, const Clock& clock) {
   const auto now = clock.now();
+  const auto snapshot = examine_snapshot(backup.snapshot(), Digest::optional);
   return new_restore(seen, snapshot_identity(backup.snapshot()), time_stamp(now),
-                     fresh_cluster_token(), bump_of(options.choices.bump, now));
+                     fresh_cluster_token(), bump_of(options.choices.bump, snapshot, now));
 }
 
-std::int64_t bump_of(std::optional<std::int64_t> wanted, Time now) {
+std::int64_t bump_of(std::optional<std::int64_t> wanted, const SnapshotReport& snapshot, Time now) {
   const auto since = std::chrono::duration_cast<Seconds>(now.time_since_epoch());
-  return wanted.value_or(default_bump(since.count()));
+  return wanted.value_or(default_bump(snapshot.contents.revision, since.count()));
 }
 
 std::string fresh_cluster_token() { return "kcluster-" + hex(random_bytes(16)); }

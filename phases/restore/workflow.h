@@ -23,7 +23,7 @@ struct RestoreOptions {
 RestoreSpec begin_restore(const RestoreOptions& options, const BackupFile& backup,
                           const SeenRestore& seen, const Clock& clock);
 /// By how much the revision rises: as wanted, else default_bump().
-std::int64_t bump_of(std::optional<std::int64_t> wanted, Time now);
+std::int64_t bump_of(std::optional<std::int64_t> wanted, const SnapshotReport& snapshot, Time now);
 /// Of a new etcd cluster: nobody who holds an old one can join it by chance.
 std::string fresh_cluster_token();
 

@@ -37,6 +37,7 @@ class Life:
     def live(self, steps):
         """A killed step is continued only after the next one has run, so that they meet."""
         self.write_data(0)
+        self.test.store_token()
         self.attempt(parse("backup")[0], 0)
         killed = None
         for number, step in enumerate(steps, 1):
@@ -105,6 +106,9 @@ class Life:
         for node in self.operations.nodes:
             self.test.assertIsNone(result(node, "history")["unfinished"])
             self.await_healthy(node)
+        self.test.assert_watchers_work()
+        self.test.assert_token_works()
+        self.cluster.kubectl("logs", "-n", "kube-system", f"etcd-{self.cluster.control.name}", "--tail=1").check()
         self.check_join(joins or number % JOIN_EVERY == 0)
         self.write_data(number)
 
@@ -115,6 +119,7 @@ class Life:
             wait("doctor to find nothing wrong", 40, lambda: kcluster(node, "doctor").ok, 1)
         except LabError:
             say(kcluster(node, "doctor").out + self.cluster.kubectl("get", "pods,nodes", "-A").out)
+            say(self.cluster.kubectl("logs", "-n", "kube-system", "-l", "k8s-app", "--prefix", "--tail=5").out)
             raise
 
     def check_join(self, really):
@@ -175,6 +180,18 @@ class ShortLife(Living):
     def test_commands_meet_others_that_were_killed(self):
         steps = "upgrade@8 encryption:enable encryption:enable restore:oldest@6 reconfigure:san rollback"
         self.assert_lives(parse(steps), "the fixed sequence")
+
+
+class RestoresAndUndos(Living):
+    def test_watchers_notice_each_of_them(self):
+        steps = "restore:oldest backup restore:newest restore:oldest undo"
+        self.assert_lives(parse(steps), "the fixed sequence")
+
+
+@long
+class RestoresAcrossCaRotations(Living):
+    def test_addons_and_tokens_follow_the_current_keys(self):
+        self.assert_lives(parse("restore:oldest rotate:all undo restore:oldest"), "the fixed sequence")
 
 
 @long

@@ -2,6 +2,7 @@
 
 import base64
 import json
+import time
 
 from kclab.parts import cache, versions
 from kclab.settings import KUBERNETES
@@ -42,6 +43,32 @@ class Sequences(Changes):
             {name: values.get(name) for name in (*names, *gone)},
             {**{name: base64.b64encode(name.encode()).decode() for name in names}, **dict.fromkeys(gone)},
         )
+
+    def assert_watchers_work(self):
+        """A new Service, with CoreDNS behind it, has to reach the controllers, kube-proxy and CoreDNS."""
+        name = f"watched{time.time_ns()}"
+        in_system = ("-n", "kube-system")
+        self.cluster.kubectl("expose", "service", "kube-dns", f"--name={name}", *in_system).check()
+        wait("CoreDNS to know a new Service", 90, lambda: self.cluster.resolve(f"{name}.kube-system.svc.cluster.local"))
+        rule = f"iptables-save | grep 'kube-system/{name}.* -j DNAT'"
+        wait("kube-proxy to route a new Service", 90, lambda: self.control.exec(["sh", "-c", rule]).ok)
+        self.cluster.kubectl("delete", "service", name, *in_system).check()
+
+    def store_token(self):
+        annotations = {"kubernetes.io/service-account.name": "default"}
+        secret = {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/service-account-token"}
+        secret["metadata"] = {"name": "token", "annotations": annotations}
+        self.control.push(json.dumps(secret).encode(), "/root/token.json")
+        self.cluster.kubectl("create", "-f", "/root/token.json").check()
+        self.assert_token_works()
+
+    def assert_token_works(self):
+        token = (
+            "$(kubectl --kubeconfig /etc/kubernetes/admin.conf get secret token -o jsonpath={.data.token} | base64 -d)"
+        )
+        ask = f"kubectl -s https://127.0.0.1:6443 --insecure-skip-tls-verify --token={token} auth whoami"
+        script = ["sh", "-c", f"{ask} | grep system:serviceaccount:default:default"]
+        wait("the token in the Secret to work", 60, lambda: self.control.exec(script).ok, 1)
 
     def causes(self):
         told = json.loads(kcluster(self.control, "doctor", "-o", "json").out)

@@ -69,7 +69,7 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   command
       ->add_option("--bump-revision", choices.bump,
                    "added to etcd's revision so that watch caches notice the restore; 0: nothing; "
-                   "default: some billions")
+                   "default: enough to exceed every earlier revision")
       ->check(CLI::NonNegativeNumber);
   command->add_flag("--another-cluster", choices.another_cluster,
                     "accept a backup from another cluster");

@@ -117,6 +117,10 @@ std::vector<std::string> unaccounted(const EtcdRestorePlan& plan,
   return left;
 }
 
-std::int64_t default_bump(std::int64_t unix_seconds) { return 1'000'000'000 + unix_seconds; }
+std::int64_t default_bump(std::int64_t snapshot_revision, std::int64_t unix_seconds) {
+  const auto target = unix_seconds * 10'000;
+  return snapshot_revision >= 0 && snapshot_revision < target ? target - snapshot_revision
+                                                              : 1'000'000'000;
+}
 
 }  // namespace kcluster

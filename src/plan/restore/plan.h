@@ -79,8 +79,9 @@ std::vector<std::string> member_names(const std::string& members);
 std::vector<std::string> unaccounted(const EtcdRestorePlan& plan,
                                      const std::vector<std::string>& members);
 
-/// etcd's advice for Kubernetes, 10⁹, and the seconds since 1970, so that no two restores lead to
-/// the same revision.
-std::int64_t default_bump(std::int64_t unix_seconds);
+/// Raises a snapshot's revision to 10,000 for each second since 1970. No cluster writes that fast,
+/// so the result is above every revision that clients have seen, whatever was restored before. A
+/// snapshot that is ahead of this clock gets 10⁹, which etcd advises for Kubernetes.
+std::int64_t default_bump(std::int64_t snapshot_revision, std::int64_t unix_seconds);
 
 }  // namespace kcluster

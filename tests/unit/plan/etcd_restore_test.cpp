@@ -48,9 +48,21 @@ TEST_CASE("a node without an etcd of its own is told so") {
   CHECK_THROWS_WITH(plan_restore(spec(), {}, {}), Catch::Contains("runs no etcd"));
 }
 
-TEST_CASE("two restores of one snapshot lead to different revisions") {
-  CHECK(default_bump(1'795'000'000) == 2'795'000'000);
-  CHECK(default_bump(1'795'000'001) > default_bump(1'795'000'000));
+TEST_CASE("each restore leads to a higher revision, also of an older backup than the last") {
+  std::int64_t now = 1'795'000'000;
+  const auto restored = [&](std::int64_t backup) { return backup + default_bump(backup, ++now); };
+  const std::int64_t oldest = 500, first = restored(oldest);
+  const auto second = restored(first + 300);
+  CHECK(second > first + 300);
+  CHECK(restored(oldest) > second);
+}
+
+TEST_CASE("a restore exceeds the revisions that earlier versions of kcluster led to") {
+  CHECK(default_bump(500, 1'795'000'000) > 100 * 2'795'000'000);
+}
+
+TEST_CASE("the revision rises on a machine whose clock is behind") {
+  CHECK(default_bump(17'950'000'000'000, 86'400) == 1'000'000'000);
 }
 
 }  // namespace kcluster
