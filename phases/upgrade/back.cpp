@@ -91,8 +91,7 @@ void put_back_cluster(const UpgradePlan& plan, const Files& files, const Dial& d
   const auto api = dial(strongest_endpoint(plan.api, files));
   Client client(api);
   for (const auto& left : put_back_objects(files, upgrade_folder::objects, *api)) {
-    const bool partly =
-        left.why == "it was changed since" && put_back_version(left.name, plan.spec, client);
+    const bool partly = left.why == kChangedSince && put_back_version(left.name, plan.spec, client);
     tell(sink, {Event::Kind::warning, left.name,
                 (partly ? "only its version was rolled back: " : "not rolled back: ") + left.why +
                     "; to see it: " + left.command});

@@ -18,9 +18,13 @@ void HistoryRecorder::save() {
     update_history(file_, entry_, files_);
 }
 
+void HistoryRecorder::try_save() {
+  attempt([&] { return save(), true; });
+}
+
 void HistoryRecorder::begin() {
   const std::lock_guard guard(mutex_);
-  if (!std::exchange(begun_, true)) attempt([&] { return save(), true; });
+  if (!std::exchange(begun_, true)) try_save();
 }
 
 void HistoryRecorder::set_phase(const std::string& phase) {
@@ -28,7 +32,7 @@ void HistoryRecorder::set_phase(const std::string& phase) {
   // Each write is synced to disk, so the many parts of a phase such as "certs" share one.
   const auto group = [](const std::string& name) { return name.substr(0, name.find('/')); };
   const auto previous = std::exchange(entry_.phase, phase);
-  if (!file_.empty() && group(previous) != group(phase)) attempt([&] { return save(), true; });
+  if (!file_.empty() && group(previous) != group(phase)) try_save();
 }
 
 void HistoryRecorder::invalidate(const std::vector<std::string>& ids) {
@@ -42,7 +46,7 @@ void HistoryRecorder::end(HistoryEntry::State state) {
   const std::lock_guard guard(mutex_);
   entry_.state = state;
   entry_.ended = clock_.now();
-  if (!file_.empty()) attempt([&] { return save(), true; });
+  if (!file_.empty()) try_save();
 }
 
 }  // namespace kcluster

@@ -22,6 +22,7 @@ class HistoryRecorder {
 
  private:
   void save();
+  void try_save();
 
   std::mutex mutex_;
   Files& files_;

@@ -5,6 +5,7 @@
 #include "http/api_path.h"
 #include "kube/client.h"
 #include "pki/digest.h"
+#include "workflow/undo_http.h"
 
 namespace kcluster {
 namespace {
@@ -112,14 +113,14 @@ Reason not_ours(const ObjectNote& note, const Json& now, const std::string& clus
     if (string_in(note.made, "/uid") != uid) return "it is another object of that name";
     const bool same = string_in(note.made, "/resourceVersion") == string_in(now, kVersion) ||
                       string_in(note.made, "/digest") == digest(now);
-    return same || is_sent(note, now) ? std::nullopt : Reason("it was changed since");
+    return same || is_sent(note, now) ? std::nullopt : Reason(kChangedSince);
   }
   if (!note.sent.is_null() && same_cluster(note, cluster) && is_sent(note, now) &&
       (note.before.is_null() || string_in(note.before, kUid) == uid))
     return std::nullopt;
   if (!note.cluster) return not_ours_by_old_note(note, now);
   return note.before.is_null() || note.deleted ? "it is another object of that name"
-                                               : "it was changed since";
+                                               : kChangedSince;
 }
 
 }  // namespace kcluster

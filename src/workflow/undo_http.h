@@ -26,10 +26,12 @@ class UndoHttp : public Http {
   Path folder_;
 };
 
+inline constexpr const char* kChangedSince = "it was changed since";
+
 /// An object that an undo leaves as it is.
 struct LeftObject {
   std::string name;     ///< "configmaps kube-system/kubeadm-config"
-  std::string why;      ///< "it was changed since"
+  std::string why;      ///< such as kChangedSince
   std::string command;  ///< that shows it
 };
 
