@@ -1,11 +1,13 @@
 #include "phases/support_bundle.h"
 
 #include <array>
+#include <fmt/format.h>
 
 #include "archive/tar.h"
 #include "base/attempt.h"
 #include "base/text.h"
 #include "diagnosis/mask.h"
+#include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
 
 namespace kcluster {
@@ -131,6 +133,36 @@ void write_bundle(const Path& path, const std::vector<BundleFile>& all, Time now
   for (const auto& file : all) append(file, std::chrono::system_clock::to_time_t(now), *out);
   out->append(tar::end());
   out->keep();
+}
+
+namespace {
+
+constexpr Millis kAnswerTimeout{10000};
+
+/// The cluster as it was reached; the administrator sees more than the kubelet.
+std::vector<BundleFile> reachable_objects(const Examination& seen, const Ports& ports) {
+  if (seen.api.server.empty()) return {};
+  const bool admin = ports.files.look(paths::admin_conf).has_value();
+  const auto found = attempt([&] {
+    auto peer =
+        endpoint(read_kubeconfig(admin ? paths::admin_conf : paths::kubelet_conf, ports.files));
+    peer.url = seen.api.server;
+    peer.timeout = kAnswerTimeout;
+    return bundle_objects(Client(ports.http(peer), {&ports.clock, kAnswerTimeout}));
+  });
+  return found.value.value_or(std::vector<BundleFile>{});
+}
+
+}  // namespace
+
+std::size_t save_support_bundle(const Path& path, const Examination& seen,
+                                const DoctorReport& report, Ports& ports) {
+  auto all = bundle_files(seen, ports.files, ports.system);
+  for (auto& each : reachable_objects(seen, ports)) all.push_back(std::move(each));
+  all.push_back({"diagnosis.json", to_json(report).dump(2) + "\n"});
+  all.push_back({"versions/kcluster.txt", fmt::format("v{}\n", KCLUSTER_VERSION)});
+  write_bundle(path, all, seen.now, ports.files);
+  return all.size();
 }
 
 }  // namespace kcluster

@@ -8,6 +8,8 @@
 #include "host/files.h"
 #include "host/system.h"
 #include "kube/client.h"
+#include "ports/ports.h"
+#include "report/doctor.h"
 
 namespace kcluster {
 
@@ -27,5 +29,9 @@ std::vector<BundleFile> bundle_objects(const Client& api);
 /// Writes them, every one with its secrets masked, as a tar of mode 0600. An older file there is
 /// replaced.
 void write_bundle(const Path& path, const std::vector<BundleFile>& all, Time now, Files& files);
+
+/// Collects and writes all of it, with the diagnosis. Returns the number of files.
+std::size_t save_support_bundle(const Path& path, const Examination& seen,
+                                const DoctorReport& report, Ports& ports);
 
 }  // namespace kcluster

@@ -1,5 +1,6 @@
 #include "phases/timer_unit.h"
 
+#include "base/text.h"
 #include "kubernetes/paths.h"
 
 namespace kcluster {
@@ -29,6 +30,13 @@ void install_timer(const TimerUnit& unit, Files& files, System& system, const Te
   if (system.unit_file_state(service_name) == "disabled")
     system.unit(service_name, UnitAction::enable);
   if (timer || !system.active(timer_name)) system.unit(timer_name, UnitAction::restart);
+}
+
+Result timer_result(const std::string& name, const std::string& schedule,
+                    const std::vector<std::string>& command) {
+  return {"timer",
+          {{"schedule", schedule}, {"command", command}},
+          name + ".timer runs " + schedule + ": " + join(command, " ") + "\n"};
 }
 
 void remove_timer(const std::string& name, Files& files, System& system) {

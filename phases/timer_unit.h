@@ -1,7 +1,9 @@
 #pragma once
 #include <string>
+#include <vector>
 
 #include "base/event.h"
+#include "base/report.h"
 #include "host/files.h"
 #include "host/system.h"
 #include "status/backup_timer.h"
@@ -22,6 +24,9 @@ struct TimerUnit {
 /// Writes both units, enables and starts the timer, and enables a service that wants it ([Install]);
 /// warns where systemd does not drive the node.
 void install_timer(const TimerUnit& unit, Files& files, System& system, const Tell& sink);
+/// "timer", for one that runs this command line on that schedule.
+Result timer_result(const std::string& name, const std::string& schedule,
+                    const std::vector<std::string>& command);
 /// Disables what is there of them, stops the timer, and removes both.
 void remove_timer(const std::string& name, Files& files, System& system);
 /// All that users asked for: the node leaves the cluster that they served.

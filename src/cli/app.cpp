@@ -19,7 +19,6 @@
 #include "cli/session.h"
 #include "cli/slip.h"
 #include "cli/typed_words.h"
-#include "cli/virtual_ip.h"
 
 namespace kcluster {
 namespace {

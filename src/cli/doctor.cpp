@@ -17,36 +17,9 @@
 namespace kcluster {
 namespace {
 
-constexpr Millis kPatience{10000};  // of one answer for the bundle
-
 struct DoctorOptions {
   std::string bundle;
 };
-
-/// The cluster as it was reached; the administrator sees more than the kubelet.
-std::vector<BundleFile> objects(const Examination& seen, const Ports& ports) {
-  if (seen.api.server.empty()) return {};
-  const bool admin = ports.files.look(paths::admin_conf).has_value();
-  const auto found = attempt([&] {
-    auto peer =
-        endpoint(read_kubeconfig(admin ? paths::admin_conf : paths::kubelet_conf, ports.files));
-    peer.url = seen.api.server;
-    peer.timeout = kPatience;
-    return bundle_objects(Client(ports.http(peer), {&ports.clock, kPatience}));
-  });
-  return found.value.value_or(std::vector<BundleFile>{});
-}
-
-/// How many files are in it.
-std::size_t save_bundle(const Path& path, const Examination& seen, const DoctorReport& report,
-                        Ports& ports) {
-  auto all = bundle_files(seen, ports.files, ports.system);
-  for (auto& each : objects(seen, ports)) all.push_back(std::move(each));
-  all.push_back({"diagnosis.json", to_json(report).dump(2) + "\n"});
-  all.push_back({"versions/kcluster.txt", fmt::format("v{}\n", KCLUSTER_VERSION)});
-  write_bundle(path, all, seen.now, ports.files);
-  return all.size();
-}
 
 void quote_last_failure(const Files& files, DoctorReport& report) {
   const auto found = attempt([&] { return last_failure(paths::logs, files); });
@@ -72,7 +45,7 @@ void run_doctor(const Globals& globals, const DoctorOptions& options) {
   show(report, globals.output);
   if (!options.bundle.empty()) {
     const auto path = absolute(options.bundle);
-    const auto count = save_bundle(path, seen, report, ports);
+    const auto count = save_support_bundle(path, seen, report, ports);
     if (globals.output == "text" || globals.output == "table")
       fmt::print("\nsupport bundle: {} ({} files, secrets masked)\n", path, count);
   }

@@ -5,40 +5,20 @@
 #include <map>
 #include <utility>
 
-#include "base/attempt.h"
 #include "base/text.h"
 #include "cli/machines/commands.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
-#include "phases/reach.h"
 #include "cli/session.h"
-#include "cli/virtual_ip.h"
 #include "cli/watch.h"
 #include "config/duration.h"
-#include "kubernetes/paths.h"
+#include "phases/status.h"
 #include "report/cluster_status.h"
-#include "status/backup_timer.h"
 #include "status/cluster_status.h"
 #include "status/verdict.h"
 
 namespace kcluster {
 namespace {
-
-/// A worker has no administrator's, but its kubelet's.
-Path asking_kubeconfig(const std::string& given, const Ports& ports) {
-  const auto found = kubeconfig_path(given, ports);
-  const bool none = given.empty() && !ports.files.look(found);
-  return none && ports.files.look(paths::kubelet_conf) ? Path(paths::kubelet_conf) : found;
-}
-
-/// Who asks the cluster; a node without a kubeconfig still tells of itself.
-std::optional<Kubeconfig> asker(const std::string& kubeconfig, const Ports& ports,
-                                std::vector<std::string>& unseen) {
-  auto config =
-      attempt([&] { return read_kubeconfig(asking_kubeconfig(kubeconfig, ports), ports.files); });
-  if (!config) unseen.push_back("the cluster: " + config.why);
-  return config.value;
-}
 
 /// What a monitor tells apart; 1 to 3 are taken by what fails before a cluster is looked at.
 struct HealthExit {
@@ -97,17 +77,8 @@ void run_status(const Globals& globals, const StatusOptions& options) {
   const auto timeout = timeout_of(options.timeout);
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
-  std::vector<std::string> unseen;
-  const auto cluster = asker(options.kubeconfig, ports, unseen);
-  StatusQuery query{read_only(ports), cluster, etcd_here(ports, unseen)};
-  query.patience = timeout;
   const auto look = [&](const ShowSoon& soon) {
-    auto status = look_at_cluster(query, soon);
-    status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
-    status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
-    ports.report.results = cluster_status_results(status, ports.clock.now());
-    report_virtual_ip(ports, ports.report.results);
-    return status;
+    return report_status(options.kubeconfig, timeout, soon, ports);
   };
   if (options.watch)
     return watch_report([&] { return look({}), ports.report; }, globals.output, runner.stop());

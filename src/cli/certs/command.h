@@ -14,10 +14,6 @@ namespace kcluster {
 
 void add_certs_choice(CLI::App& command, CertsChoice& choice);
 
-/// The configuration, settled for this node without a look at kubelet and runtime, which files do
-/// not depend on.
-Config settled_for_files(const std::optional<std::string>& config, Ports& ports);
-
 /// What `kcluster certs renew` was told.
 struct RenewOptions : RenewRequest {
   bool install_timer = false, remove_timer = false;
@@ -30,8 +26,5 @@ void add_generate_csr(CLI::App& certs, Session& session);
 
 /// The restarts that a dry run left out, one on each line.
 std::string would_restart(const Report& report, const Selection& selection);
-
-/// --install-timer and --remove-timer; false: neither was given.
-bool settle_renewal_timer(const Globals& globals, const RenewOptions& options);
 
 }  // namespace kcluster

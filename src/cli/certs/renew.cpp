@@ -10,12 +10,24 @@
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/tables.h"
+#include "phases/certs/renewal_timer.h"
+#include "phases/timer_unit.h"
 
 namespace kcluster {
 namespace {
 
+void change_timer(const Globals& globals, const RenewOptions& options) {
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
+  if (options.install_timer)
+    install_renewal_timer(options, options.schedule, ports);
+  else
+    remove_timer(certs_renew_timer, ports.files, ports.system);
+  print_outcome(ports.report, would_change(runner), globals.output);
+}
+
 void renew(const Globals& globals, const RenewOptions& options) {
-  if (settle_renewal_timer(globals, options)) return;
+  if (options.install_timer || options.remove_timer) return change_timer(globals, options);
   if (options.names.empty())
     throw Error("no certificate specified", "kcluster certs renew all", Exit::usage);
   check_names(options.phases, row_names(renew_table()));

@@ -1,17 +1,11 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
 
-#include "base/error.h"
 #include "base/program.h"
 #include "cli/config/command.h"
-#include "phases/init/prepare.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
-#include "cri/sandbox_image.h"
-#include "observe/node.h"
-#include "phases/preflight.h"
-#include "plan/images.h"
-#include "plan/settle.h"
+#include "phases/images/required.h"
 
 namespace kcluster {
 namespace {
@@ -27,33 +21,15 @@ void print_images(const std::vector<std::string>& names, const Globals& globals,
   for (const auto& name : names) fmt::print("{}{}\n", prefix, name);
 }
 
-Seen seen_by(const Ports& ports, const Config& wanted) {
-  return observe_node(ports.files, ports.system, ports.cri, wanted.init.node.cri_socket);
-}
-
 void list_images(const Globals& globals, const InitFlags& flags) {
   LocalRunner runner(globals);
-  Config wanted = read_wishes(flags, runner.ports());
-  settle_version(wanted.cluster, seen_by(runner.ports(), wanted));
-  print_images(images(wanted), globals);
+  print_images(required_images(flags, runner.ports()), globals);
 }
 
-// Asked for by its user, so also where a tag may have moved: every image is pulled.
 void fetch_images(const Globals& globals, const InitFlags& flags) {
   LocalRunner runner(globals);
-  Ports& ports = runner.ports();
-  Config wanted = read_wishes(flags, ports);
-  const Seen seen = seen_by(ports, wanted);
-  settle_version(wanted.cluster, seen);
-  settle_socket(wanted.init.node, seen);
-  const auto cri = ports.cri(wanted.init.node.cri_socket);
-  cri->version();  // one Silence, not one for each image
-  auto plan = plan_pull(wanted, with_sandbox(images(wanted), sandbox_image(*cri, ports.system)));
-  plan.policy = PullPlan::Policy::always;
-  Error failure("not every image could be pulled");
-  failure.findings = try_pulls(plan, *cri, ports.clock, ports.tell);
-  if (!failure.findings.empty()) throw failure;
-  print_images(plan.images, globals, called_as_kubeadm() ? "[config/images] Pulled " : "");
+  print_images(pull_required_images(flags, runner.ports()), globals,
+               called_as_kubeadm() ? "[config/images] Pulled " : "");
 }
 
 void add_image_flags(CLI::App& command, InitFlags& flags) {

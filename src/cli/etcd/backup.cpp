@@ -3,9 +3,12 @@
 #include <CLI/App.hpp>
 
 #include "base/error.h"
+#include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
 #include "cli/machines/commands.h"
 #include "cli/output.h"
+#include "phases/etcd/backup_timer.h"
+#include "phases/timer_unit.h"
 
 namespace kcluster {
 namespace {
@@ -19,8 +22,19 @@ void check(const BackupOptions& options) {
     throw Error("a plain snapshot cannot be encrypted", "remove --snapshot-only", Exit::usage);
 }
 
+void change_timer(const Globals& globals, const BackupOptions& options) {
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
+  runner.lock_node();
+  if (options.install_timer)
+    install_backup_timer(options, options.seal.key_file, options.schedule, ports);
+  else
+    remove_timer(etcd_backup_timer, ports.files, ports.system);
+  print_outcome(ports.report, would_change(runner), globals.output);
+}
+
 void run_backup(const Globals& globals, const BackupOptions& options) {
-  if (settle_backup_timer(globals, options)) return;
+  if (options.install_timer || options.remove_timer) return change_timer(globals, options);
   LocalRunner runner(globals);
   const auto read_key = [&] {
     return read_seal_source(options.seal, Ask::twice, runner.ports().files, runner.stop());

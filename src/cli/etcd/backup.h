@@ -12,7 +12,4 @@ struct BackupOptions : BackupRequest {
   SealOptions seal;
 };
 
-/// --install-timer and --remove-timer; false: neither was asked for.
-bool settle_backup_timer(const Globals& globals, const BackupOptions& options);
-
 }  // namespace kcluster

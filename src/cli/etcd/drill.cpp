@@ -4,23 +4,13 @@
 #include "base/error.h"
 #include "cli/etcd/seal_source.h"
 #include "cli/local_runner.h"
-#include "phases/advance.h"
-#include "phases/etcd/backup_file.h"
 #include "cli/etcd/snapshot.h"
 #include "cli/output.h"
-#include "phases/reach.h"
-#include "kubernetes/paths.h"
-#include "observe/node.h"
-#include "phases/etcd/drill.h"
+#include "phases/etcd/drill_backup.h"
 #include "report/columns.h"
 
 namespace kcluster {
 namespace {
-
-struct DrillOptions {
-  BackupChoice backup;
-  std::string work_dir, binary, cri_socket;
-};
 
 const char* verdict(bool same) { return same ? "same" : "DIFFERS"; }
 
@@ -77,47 +67,15 @@ void require_passed(const DrillSeen& seen, const std::string& name) {
   throw error;
 }
 
-Path work_folder(const DrillOptions& options, Files& files) {
-  if (options.work_dir.empty()) {
-    files.make_dir(paths::state, 0700);
-    return paths::state;
-  }
-  const Path folder = absolute(options.work_dir);
-  auto resolved = files.resolved(folder);
-  const auto seen = files.look(resolved);
-  if (!seen || seen->kind != Stat::Kind::folder)
-    throw Error(fmt::format("there is no directory {}", folder.string()),
-                "create it, or choose another one with --work-dir", Exit::usage);
-  return resolved;
-}
-
-DrillPlan plan_of(const DrillOptions& options, const BackupFile& backup, Ports& ports) {
-  DrillPlan plan;
-  plan.name = backup.name();
-  plan.digest = backup.digest();
-  plan.work_folder = work_folder(options, ports.files);
-  if (!options.binary.empty()) plan.binary = absolute(options.binary);
-  if (options.cri_socket.empty())
-    plan.cri_sockets = cri_sockets(ports.files);
-  else
-    plan.cri_sockets = {options.cri_socket};
-  return plan;
-}
-
 void run_etcd_drill(const Globals& globals, const DrillOptions& options) {
   if (globals.rootfs != "/")
     throw Error("a drill cannot run with --rootfs", "remove --rootfs", Exit::usage);
   LocalRunner runner(globals);
   auto& ports = runner.ports();
-  const auto pace = told_advance("drill", ports.tell, runner.stop());
-  const BackupFile backup(options.backup, runner, pace);
-  const auto plan = plan_of(options, backup, ports);
-  const auto seen = drill(plan, backup.snapshot(), ports, pace);
-  for (const auto& warning : seen.warnings)
-    tell(ports.tell, {Event::Kind::warning, "drill", warning});
-  ports.report.results.push_back(drill_result(seen, backup.name()));
+  const auto [name, seen] = drill_backup(options, runner);
+  ports.report.results.push_back(drill_result(seen, name));
   print_results(ports.report, globals.output);
-  require_passed(seen, backup.name());
+  require_passed(seen, name);
 }
 
 }  // namespace

@@ -5,13 +5,11 @@
 
 #include "base/error.h"
 #include "cli/dry_run_text.h"
-#include "phases/init/prepare.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
+#include "phases/join/create_tokens.h"
 #include "phases/reach.h"
 #include "cli/session.h"
-#include "config/token_flags.h"
-#include "kube/join_command.h"
 #include "kube/tokens.h"
 #include "phases/init/bootstrap_token.h"
 #include "report/tokens.h"
@@ -24,49 +22,9 @@ struct TokenOptions {
   std::string kubeconfig;
 };
 
-struct CreateOptions {
-  TokenFlags flags;
-  bool print_join_command = false;
-};
-
-void check_create(const CreateOptions& options) {
-  refuse_beside_file(options.flags);
-  if (options.flags.certificate_key && !options.print_join_command)
-    throw Error("--certificate-key needs --print-join-command",
-                "add --print-join-command, or remove --certificate-key", Exit::usage);
-}
-
-std::vector<BootstrapToken> wished(const CreateOptions& options, const Ports& ports) {
-  if (!options.flags.config) return {token_wish(options.flags)};
-  InitFlags flags;
-  flags.config = options.flags.config;
-  auto tokens = read_wishes(flags, ports).init.bootstrap_tokens;
-  if (tokens.empty()) tokens.emplace_back();
-  return tokens;
-}
-
-std::string words_for(const TokenSecret& token, const CreateOptions& options,
-                      const Reached& cluster) {
-  auto whole = token.bearer();
-  if (!options.print_join_command) return whole->reveal();
-  const JoinWords words{cluster.config.server, whole,
-                        pins_of(cluster.config.authorities, cluster.path.string())};
-  const auto key = std::make_shared<const Secret>(options.flags.certificate_key.value_or(""));
-  return join_command_line(key->empty() ? words : words.for_control_plane(key));
-}
-
-void create(const Globals& globals, const TokenOptions& common, const CreateOptions& options) {
-  check_create(options);
+void create(const Globals& globals, const TokenOptions& common, const TokenRequest& options) {
   LocalRunner runner(globals);
-  auto tokens = wished(options, runner.ports());
-  auto cluster = reach(common.kubeconfig, runner, api_patience);
-  std::vector<TokenSecret> made;
-  for (auto& token : tokens) {
-    draw_if_missing(token);
-    made.push_back(token_of(token, runner.ports().clock.now()));
-  }
-  const auto shown = words_for(made.front(), options, cluster);
-  for (const auto& token : made) create_token(token, cluster.api);
+  const auto shown = create_tokens(options, common.kubeconfig, runner);
   fmt::print("{}{}\n", would_change(runner), shown);
 }
 
@@ -111,7 +69,7 @@ using Common = std::shared_ptr<TokenOptions>;
 
 void add_create(CLI::App& token, Session& session, const Common& common) {
   auto* c = token.add_subcommand("create", "create a bootstrap token");
-  auto options = std::make_shared<CreateOptions>();
+  auto options = std::make_shared<TokenRequest>();
   auto& f = options->flags;
   c->add_option("token", f.token, "token to create; default: a random one");
   c->add_option("--config", f.config, "kubeadm configuration file with bootstrapTokens");

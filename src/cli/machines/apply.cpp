@@ -1,13 +1,10 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
-#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "base/json_in.h"
-#include "base/text.h"
 #include "cli/confirm.h"
 #include "cli/local_runner.h"
 #include "cli/machines/board.h"
@@ -15,20 +12,11 @@
 #include "cli/machines/driver.h"
 #include "cli/output.h"
 #include "cli/session.h"
-#include "kubernetes/paths.h"
+#include "machines/describe.h"
 #include "machines/workflow.h"
 #include "manifest/template.h"
-#include "observe/membership.h"
-#include "observe/settings.h"
-#include "phases/network/bridge.h"
 #include "phases/network/read_manifests.h"
-#include "phases/network/virtual_ip.h"
-#include "phases/reach.h"
-#include "phases/reconfigure/cluster.h"
-#include "phases/reconfigure/table.h"
-#include "plan/machines/documents.h"
 #include "plan/machines/plan.h"
-#include "plan/reconfigure/settings.h"
 #include "ports/ports.h"
 
 namespace kcluster {
@@ -62,16 +50,7 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
 
 void print_machines(const Globals& globals) {
   LocalRunner runner(globals);
-  const auto member = observe_membership(runner.ports().files);
-  if (!member.control_plane)
-    throw Error("this node is not a control plane", "run the command on one", Exit::usage);
-  const auto api = own_client(runner.ports());
-  Json machines{{"podNetwork", bridge_wanted(api) ? "bridge" : "none"}};
-  if (const auto address = shared_virtual_ip(api); !address.empty())
-    machines["endpoint"]["virtualIP"] = address;
-  if (const auto user = runner.ports().environment("SUDO_USER")) machines["ssh"]["user"] = *user;
-  fmt::print("{}",
-             describe_cluster(machines, cluster_nodes(api), observe_settings(api, member), member));
+  fmt::print("{}", describe_own_cluster(runner.ports()));
 }
 
 }  // namespace

@@ -1,0 +1,54 @@
+#include "phases/etcd/drill_backup.h"
+
+#include <fmt/format.h>
+
+#include "base/error.h"
+#include "kubernetes/paths.h"
+#include "observe/node.h"
+#include "phases/advance.h"
+#include "phases/reach.h"
+
+namespace kcluster {
+namespace {
+
+Path work_folder(const DrillOptions& options, Files& files) {
+  if (options.work_dir.empty()) {
+    files.make_dir(paths::state, 0700);
+    return paths::state;
+  }
+  const Path folder = absolute(options.work_dir);
+  auto resolved = files.resolved(folder);
+  const auto seen = files.look(resolved);
+  if (!seen || seen->kind != Stat::Kind::folder)
+    throw Error(fmt::format("there is no directory {}", folder.string()),
+                "create it, or choose another one with --work-dir", Exit::usage);
+  return resolved;
+}
+
+DrillPlan plan_of(const DrillOptions& options, const BackupFile& backup, Ports& ports) {
+  DrillPlan plan;
+  plan.name = backup.name();
+  plan.digest = backup.digest();
+  plan.work_folder = work_folder(options, ports.files);
+  if (!options.binary.empty()) plan.binary = absolute(options.binary);
+  if (options.cri_socket.empty())
+    plan.cri_sockets = cri_sockets(ports.files);
+  else
+    plan.cri_sockets = {options.cri_socket};
+  return plan;
+}
+
+}  // namespace
+
+DrilledBackup drill_backup(const DrillOptions& options, Runner& runner) {
+  auto& ports = runner.ports();
+  const auto pace = told_advance("drill", ports.tell, runner.stop());
+  const BackupFile backup(options.backup, runner, pace);
+  const auto plan = plan_of(options, backup, ports);
+  const auto seen = drill(plan, backup.snapshot(), ports, pace);
+  for (const auto& warning : seen.warnings)
+    tell(ports.tell, {Event::Kind::warning, "drill", warning});
+  return {backup.name(), seen};
+}
+
+}  // namespace kcluster

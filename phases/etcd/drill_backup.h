@@ -1,0 +1,24 @@
+#pragma once
+#include <string>
+
+#include "phases/etcd/backup_file.h"
+#include "phases/etcd/drill.h"
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+struct DrillOptions {
+  BackupChoice backup;
+  std::string work_dir, binary, cri_socket;
+};
+
+struct DrilledBackup {
+  std::string name;
+  DrillSeen seen;
+};
+
+/// `kcluster etcd drill`: opens the backup and tries to restore it. A failed comparison is no
+/// Error.
+DrilledBackup drill_backup(const DrillOptions& options, Runner& runner);
+
+}  // namespace kcluster

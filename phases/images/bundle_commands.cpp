@@ -1,0 +1,85 @@
+#include "phases/images/bundle_commands.h"
+
+#include <fmt/format.h>
+
+#include "base/platform.h"
+#include "bundle/oci.h"
+#include "cri/sandbox_image.h"
+#include "observe/node.h"
+#include "phases/advance.h"
+#include "phases/images/skopeo.h"
+#include "phases/reach.h"
+#include "plan/images.h"
+#include "plan/settle.h"
+#include "report/bundle.h"
+
+namespace kcluster {
+namespace {
+
+Config settled_wishes(const InitFlags& flags, Ports& ports) {
+  Config wanted = read_wishes(flags, ports);
+  const Seen seen = observe_node(ports.files, ports.system, ports.cri, wanted.init.node.cri_socket);
+  settle_version(wanted.cluster, seen);
+  settle_socket(wanted.init.node, seen);
+  return wanted;
+}
+
+std::string default_name(const std::string& version) {
+  return fmt::format("kcluster-bundle-{}-{}.tar", version, architecture);
+}
+
+std::vector<std::string> names_of(const Bundle& bundle) {
+  std::vector<std::string> names;
+  for (const auto& image : bundle.layout.images) names.push_back(image.name);
+  return names;
+}
+
+OpenBundle open_with_progress(const BundleChoice& choice, Runner& runner) {
+  const auto& ports = runner.ports();
+  return open_bundle_file(choice, ports.files, told_advance("bundle", ports.tell, runner.stop()));
+}
+
+}  // namespace
+
+void create_bundle(const BundleRequest& request, const Signer* signer, Runner& runner) {
+  auto& ports = runner.ports();
+  const Config wanted = settled_wishes(request.flags, ports);
+  const auto& socket = wanted.init.node.cri_socket;
+  const auto cri = ports.cri(socket);
+  const auto sandbox = sandbox_image(*cri, ports.system);
+  refuse_to_save(with_sandbox(images(wanted), sandbox), *cri);
+  BundlePlan plan;
+  plan.kubernetes_version = wanted.cluster.kubernetes_version.text();
+  plan.file = absolute(request.file.empty() ? default_name(plan.kubernetes_version) : request.file);
+  const auto store = ports.images(socket);
+  plan.images = images(wanted);
+  // the other nodes' runtimes are like this one; where the image is not here, they can do without
+  if (!sandbox.empty() && store->find(oci::full_name(sandbox)))
+    plan.images = with_sandbox(std::move(plan.images), sandbox);
+  plan.program = ports.system.facts().program;
+  plan.signer = signer;
+  const auto made = save_bundle(plan, *store, ports.files, ports.clock,
+                                told_advance("bundle", ports.tell, runner.stop()));
+  ports.report.results.push_back(bundle_result(made, plan.file.string()));
+}
+
+void verify_bundle(const BundleSource& source, Runner& runner) {
+  const auto seen = open_with_progress(source.choice, runner);
+  runner.ports().report.results.push_back(bundle_result(seen.bundle, source.choice.file));
+}
+
+void import_bundle(const BundleSource& source, Runner& runner) {
+  auto& ports = runner.ports();
+  const auto seen = open_with_progress(source.choice, runner);
+  NodeRegistration registration;
+  registration.cri_socket = source.cri_socket.value_or("");
+  settle_socket(registration,
+                observe_node(ports.files, ports.system, ports.cri, registration.cri_socket));
+  const auto& socket = registration.cri_socket;
+  refuse_to_load(source.choice.file, names_of(seen.bundle), *ports.cri(socket));
+  const auto names =
+      load_bundle(seen, *ports.images(socket), *ports.cri(socket), ports.clock, ports.tell);
+  ports.report.results.push_back(loaded_result(names));
+}
+
+}  // namespace kcluster

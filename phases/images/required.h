@@ -1,0 +1,16 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "phases/init/prepare.h"
+
+namespace kcluster {
+
+/// The images of the cluster that init would create with these flags.
+std::vector<std::string> required_images(const InitFlags& flags, const Ports& ports);
+
+/// Pulls them and the runtime's sandbox image, also those that are present: a tag may have moved.
+/// Returns their names. Throws Error with a finding for each one that failed.
+std::vector<std::string> pull_required_images(const InitFlags& flags, Ports& ports);
+
+}  // namespace kcluster

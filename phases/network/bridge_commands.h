@@ -1,0 +1,19 @@
+#pragma once
+#include <functional>
+
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+/// Prints the report. It is called before an error about the result is thrown.
+using ShowResult = std::function<void()>;
+
+/// For the timer: what is not ready yet is left to the next run, and a node that is out of reach is
+/// only warned of.
+void sync_own_bridge(Runner& runner, const ShowResult& show);
+/// Waits for this node's pod range and installs the timer. Throws Error if some pods are out of
+/// reach.
+void install_own_bridge(Runner& runner, const ShowResult& show);
+void remove_own_bridge(Runner& runner, const ShowResult& show);
+
+}  // namespace kcluster

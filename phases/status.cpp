@@ -1,0 +1,58 @@
+#include "phases/status.h"
+
+#include <fmt/format.h>
+
+#include "base/attempt.h"
+#include "kubernetes/paths.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/reach.h"
+#include "report/cluster_status.h"
+#include "status/backup_timer.h"
+
+namespace kcluster {
+namespace {
+
+/// A worker has no administrator's, but its kubelet's.
+Path asking_kubeconfig(const std::string& given, const Ports& ports) {
+  const auto found = kubeconfig_path(given, ports);
+  const bool none = given.empty() && !ports.files.look(found);
+  return none && ports.files.look(paths::kubelet_conf) ? Path(paths::kubelet_conf) : found;
+}
+
+/// Who asks the cluster; a node without a kubeconfig still tells of itself.
+std::optional<Kubeconfig> asker(const std::string& kubeconfig, const Ports& ports,
+                                std::vector<std::string>& unseen) {
+  auto config =
+      attempt([&] { return read_kubeconfig(asking_kubeconfig(kubeconfig, ports), ports.files); });
+  if (!config) unseen.push_back("the cluster: " + config.why);
+  return config.value;
+}
+
+void report_virtual_ip(const Ports& ports, std::vector<Result>& results) {
+  const auto found = attempt([&] { return read_virtual_ip(ports.files); });  // only root may
+  if (!found || !*found) return;
+  const auto& ip = **found;
+  const bool held = has_address(ip.address, ports.system);
+  results.push_back({"virtualIP",
+                     {{"address", ip.address}, {"held", held}},
+                     fmt::format("virtual IP {}: this node {} it\n", ip.address,
+                                 held ? "holds" : "does not hold")});
+}
+
+}  // namespace
+
+ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, const ShowSoon& soon,
+                            Ports& ports) {
+  std::vector<std::string> unseen;
+  const auto cluster = asker(kubeconfig, ports, unseen);
+  StatusQuery query{read_only(ports), cluster, etcd_here(ports, unseen)};
+  query.patience = timeout;
+  auto status = look_at_cluster(query, soon);
+  status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
+  status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
+  ports.report.results = cluster_status_results(status, ports.clock.now());
+  report_virtual_ip(ports, ports.report.results);
+  return status;
+}
+
+}  // namespace kcluster

@@ -1,0 +1,14 @@
+#pragma once
+#include <string>
+
+#include "ports/ports.h"
+#include "status/cluster_status.h"
+
+namespace kcluster {
+
+/// Looks at the cluster and at this node, and replaces the report's results with what it found.
+/// `kubeconfig` is empty to search for one as kubeadm does.
+ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, const ShowSoon& soon,
+                            Ports& ports);
+
+}  // namespace kcluster
