@@ -66,7 +66,8 @@ class Sequences(Changes):
         token = (
             "$(kubectl --kubeconfig /etc/kubernetes/admin.conf get secret token -o jsonpath={.data.token} | base64 -d)"
         )
-        ask = f"kubectl -s https://127.0.0.1:6443 --insecure-skip-tls-verify --token={token} auth whoami"
+        server = "--kubeconfig /dev/null -s https://127.0.0.1:6443 --insecure-skip-tls-verify"
+        ask = f"kubectl {server} --token={token} auth whoami"
         script = ["sh", "-c", f"{ask} | grep system:serviceaccount:default:default"]
         wait("the token in the Secret to work", 60, lambda: self.control.exec(script).ok, 1)
 
