@@ -1,4 +1,4 @@
-#include "src/machines/describe.h"
+#include "machines/describe.h"
 
 #include "base/error.h"
 #include "observe/membership.h"

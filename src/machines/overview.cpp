@@ -1,4 +1,4 @@
-#include "src/machines/overview.h"
+#include "machines/overview.h"
 
 #include <fmt/format.h>
 #include <map>

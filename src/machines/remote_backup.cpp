@@ -1,4 +1,4 @@
-#include "src/machines/remote_backup.h"
+#include "machines/remote_backup.h"
 
 #include "base/text.h"
 #include "host/stream.h"
