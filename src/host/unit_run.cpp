@@ -8,12 +8,15 @@ namespace kcluster {
 std::vector<std::string> messages_since_start(
     UnitRun run, unsigned lines, const std::function<std::optional<JournalEntry>()>& previous) {
   std::vector<std::string> found;
+  bool at_end = true;
   while (found.size() < lines) {
     auto entry = previous();
     if (!entry) break;
     const bool before = entry->time < run.since;
     if (run.invocation.empty() && !before) run.invocation = entry->invocation;
-    if (entry->invocation == run.invocation && !run.invocation.empty())
+    // journald cannot label the last lines of a process that has exited before it reads them.
+    at_end = at_end && entry->invocation.empty();
+    if ((at_end && !before) || (entry->invocation == run.invocation && !run.invocation.empty()))
       found.push_back(std::move(entry->message));
     else if (before || run.since == Time())
       break;

@@ -63,7 +63,10 @@ class BackupsSurvive(Sequences):
     def test_3_a_timer_that_fails_is_a_fault_until_it_works_again(self):
         sh(self.control, "mkdir /srv/full; mount -t tmpfs -o size=1m tmpfs /srv/full")
         self.run_("etcd backup /srv/full --install-timer")
-        self.assertFalse(self.control.exec(["systemctl", "start", TIMER]).ok)
+        sh(self.control, "pkill -STOP -x systemd-journal")  # as on a busy machine, it reads the error after the exit
+        started = self.control.exec(["systemctl", "start", TIMER])
+        sh(self.control, "pkill -CONT -x systemd-journal; journalctl --sync")
+        self.assertFalse(started.ok)
         status = kcluster(self.control, "status", "--exit-code")
         self.assertEqual(status.code, 5)
         self.assertRegex(status.out + status.err, "scheduled backup failed: /srv/full has . MB free")

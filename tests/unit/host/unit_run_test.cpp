@@ -39,6 +39,14 @@ TEST_CASE("what an earlier start says late does not hide what this one has said"
         Lines{"hello"});
 }
 
+TEST_CASE("last lines that journald read too late to label belong to the last start") {
+  const std::vector<JournalEntry> entries{{"", kBoot + Seconds(21), "error"},
+                                          {"new", kBoot + Seconds(20), "hello"},
+                                          {"", kBoot + Seconds(11), "earlier error"}};
+  CHECK(said({"new", {}}, 10, entries) == Lines{"hello", "error"});
+  CHECK(said({"newest", kBoot + Seconds(30)}, 10, entries).empty());
+}
+
 TEST_CASE("a clock that was set back since the start hides nothing") {
   CHECK(said({"new", kBoot + Seconds(9000)}) == Lines{"hello", "started"});
 }
