@@ -1,6 +1,7 @@
 #include "channel/channel.h"
 
 #include <grpc/support/log.h>
+#include <openssl/crypto.h>
 
 #include <algorithm>
 
@@ -14,6 +15,10 @@ using Operation = OpenCall::Operation;
 
 constexpr int kRetry = 100;         // ms until a peer that was away is tried again
 constexpr int kLongestRetry = 200;  // ms
+
+// gRPC does not join its threads, so they may still use OpenSSL while the program exits. OpenSSL
+// must therefore not free its state at exit, and only its very first call can ask for that.
+const int kOpenSslOutlivesThreads = OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
 
 grpc::ChannelArguments arguments_of(const ChannelOptions& options) {
   const auto connecting = std::max<std::int64_t>(options.endpoint.timeout.count(), kRetry);
