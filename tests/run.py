@@ -27,7 +27,9 @@ from suites import FIRST, JUNIT, TIMED, Suite
 LOGS = REPOSITORY / "build/test-results"
 DURATIONS = REPOSITORY / "tests/live/durations.json"
 TEST_COUNT = r"(?:^|\[) *(\d+/\d+)(?:\]| Test)"  # of pytest and CTest, for the progress line only
-LOWEST_PRIORITY = 19
+# Niceness beside the suites whose servers elect leaders. At 19, a busy machine leaves a test so little
+# CPU that a TLS handshake on loopback times out; builds have no time limits.
+TEST_NICENESS, BUILD_NICENESS = 10, 19
 # Nanoseconds by which a timer may fire late, in everything that the tests start. Dozens of Go programs
 # then wake up together, which saves a node a sixth of its CPU time at init and a third when it is idle.
 TIMER_SLACK = 4_000_000
@@ -43,7 +45,7 @@ class Run:
         self._stopped = False
         self._builds: dict[str, Future[None]] = {}
         self._parts: Job | None = None
-        self._niceness = LOWEST_PRIORITY if any(suite.lane in TIMED for _, suite in chosen) else 0
+        self._yields = any(suite.lane in TIMED for _, suite in chosen)
 
     def results(self) -> Results:
         lanes = dict.fromkeys(suite.lane for _, suite in self._chosen if suite.lane != FIRST)
@@ -79,7 +81,8 @@ class Run:
 
     def _build(self, build: str) -> None:
         preset, _, target = build.partition(":")
-        self._start(lambda: build_preset(preset, LOGS, self._niceness, target or "all")).check()
+        niceness = BUILD_NICENESS if self._yields else 0
+        self._start(lambda: build_preset(preset, LOGS, niceness, target or "all")).check()
 
     def _await_parts(self, names: tuple[str, ...]) -> None:
         """Until those are built, whatever is still to be built after them."""
@@ -105,7 +108,7 @@ class Run:
         except LabError as error:
             say(f"{name}: cannot run: {str(error).splitlines()[0]} {error.remedy}")
             return Results.of_run(name, junit, 1, str(error))
-        niceness = 0 if suite.lane in TIMED else self._niceness
+        niceness = TEST_NICENESS if self._yields and suite.lane not in TIMED else 0
         argv = ["nice", "-n", str(niceness), *(word.replace(JUNIT, str(junit)) for word in suite.command)]
         with self._start(lambda: Job(name, argv, log, TEST_COUNT, suite.variables)) as job:
             results = Results.of_run(name, junit, job.wait(), job.tail())
