@@ -86,10 +86,7 @@ NodeProgress progress_of(const Rotation& rotation, const std::string& folder, co
 void await_ca_bundles(const std::string& ca_pem, const Client& api, const Clock& clock) {
   clock.await("the CA bundle in every namespace", std::chrono::minutes(5),
               [&]() -> std::optional<std::string> {
-                const auto maps =
-                    api.get("/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt")
-                        .value_or(Json());
-                for (const auto& map : list_in(maps, "/items"))
+                for (const auto& map : api.list("/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt"))
                   if (string_in(map, "/data/ca.crt").find(ca_pem) == std::string::npos)
                     return "the controller manager has not updated " +
                            string_in(map, "/metadata/namespace");

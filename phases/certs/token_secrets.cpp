@@ -9,10 +9,8 @@
 namespace kcluster {
 namespace {
 
-Json token_secrets(const Client& api) {
-  const auto list =
-      api.get("/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token");
-  return list_in(list.value_or(Json()), "/items");
+std::vector<Json> token_secrets(const Client& api) {
+  return api.list("/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token");
 }
 
 /// The controller manager fills an emptied Secret with a token of the present key.

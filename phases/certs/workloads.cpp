@@ -12,10 +12,6 @@ namespace {
 
 using Reason = std::optional<std::string>;
 
-std::vector<Json> all_pods(const Client& api) {
-  return list_in(api.get("/api/v1/pods").value_or(Json()), "/items");
-}
-
 bool is_stale(const Json& pod, const std::string& since) {
   const auto phase = string_in(pod, "/status/phase"), started = string_in(pod, "/status/startTime");
   if (phase == "Succeeded" || phase == "Failed" || started.empty() || started >= since)
@@ -54,7 +50,7 @@ int expected_ready(const Workload& first, const Client& api) {
 
 std::map<std::string, Workload> workloads(const std::string& since, const Client& api) {
   std::map<std::string, Workload> by_uid;
-  for (const auto& pod : all_pods(api))
+  for (const auto& pod : api.list("/api/v1/pods"))
     for (const auto& owner : list_in(pod, "/metadata/ownerReferences")) {
       if (value_in(owner, "/controller") != true) continue;
       auto& workload = by_uid[string_in(owner, "/uid")];
@@ -76,7 +72,7 @@ std::string pod_title(const Json& pod) {
 }
 
 std::vector<Json> stale_pods(const std::string& since, const Client& api) {
-  auto pods = all_pods(api);
+  auto pods = api.list("/api/v1/pods");
   std::erase_if(pods, [&](const Json& pod) { return !is_stale(pod, since); });
   return pods;
 }

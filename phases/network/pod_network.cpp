@@ -69,8 +69,7 @@ std::string trouble_of(const Json& pod) {
 std::vector<Finding> troubled_network_pods(const Client& api) {
   constexpr std::size_t kMost = 5;
   std::vector<Finding> found;
-  const auto pods = api.get("/api/v1/pods").value_or(Json());
-  for (const auto& pod : list_in(pods, "/items")) {
+  for (const auto& pod : api.list("/api/v1/pods")) {
     const auto trouble = trouble_of(pod);
     if (value_in(pod, "/spec/hostNetwork") != true || trouble.empty()) continue;
     const auto space = string_in(pod, "/metadata/namespace"),

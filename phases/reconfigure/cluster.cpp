@@ -42,9 +42,7 @@ void await_addon(const std::string& app, const std::string& id, const Client& ap
   const auto deadline = clock.now() + kRollout;
   clock.await("the first new pod of " + app, 2 * kRollout, [&]() -> std::optional<std::string> {
     std::optional<std::string> why = "it has not been created yet";
-    const auto pods =
-        api.get(fmt::format("{}?labelSelector=k8s-app%3D{}", kPods, app)).value_or(Json());
-    for (const auto& pod : list_in(pods, "/items"))
+    for (const auto& pod : api.list(fmt::format("{}?labelSelector=k8s-app%3D{}", kPods, app)))
       if (why && string_in(pod, "/metadata/annotations/kcluster~1reconfigured") == id)
         why = unproven(pod, clock.now());
     if (!why || clock.now() < deadline) return why;
@@ -66,7 +64,7 @@ NodeRole role_of(const Json& node) {
 }
 
 std::vector<Json> cluster_nodes(const Client& api) {
-  std::vector<Json> nodes = list_in(api.get("/api/v1/nodes").value_or(Json()), "/items");
+  std::vector<Json> nodes = api.list("/api/v1/nodes");
   std::stable_partition(nodes.begin(), nodes.end(),
                         [](const Json& node) { return role_of(node) == NodeRole::control_plane; });
   return nodes;
@@ -155,11 +153,8 @@ void await_addons(const NodeChange& change, const Client& api, const Clock& cloc
 }
 
 void replace_proxy_pod(const std::string& node, Client& api) {
-  const auto pods =
-      api.get(fmt::format("{}?labelSelector=k8s-app%3Dkube-proxy&fieldSelector=spec.nodeName%3D{}",
-                          kPods, node))
-          .value_or(Json());
-  for (const auto& pod : list_in(pods, "/items"))
+  for (const auto& pod : api.list(fmt::format("{}?labelSelector=k8s-app%3Dkube-proxy&fieldSelector=spec.nodeName%3D{}",
+                          kPods, node)))
     api.remove(fmt::format("{}/{}", kPods, string_in(pod, "/metadata/name")));
 }
 

@@ -14,15 +14,11 @@ namespace {
 constexpr const char* kRestoredAnnotation =
     "/spec/template/metadata/annotations/kcluster~1restored";
 
-Json items_at(const std::string& path, const Client& api) {
-  return list_in(api.get(path).value_or(Json()), "/items");
-}
-
 /// "namespace/name". Without a role, a service account has nothing to watch.
 std::set<std::string> accounts_with_roles(const Client& api) {
   std::set<std::string> accounts;
   for (const std::string kind : {"clusterrolebindings", "rolebindings"})
-    for (const auto& binding : items_at("/apis/rbac.authorization.k8s.io/v1/" + kind, api))
+    for (const auto& binding : api.list("/apis/rbac.authorization.k8s.io/v1/" + kind))
       for (const auto& subject : list_in(binding, "/subjects")) {
         if (string_in(subject, "/kind") != "ServiceAccount") continue;
         auto space = string_in(subject, "/namespace");
@@ -45,7 +41,7 @@ void restart_api_clients(const std::string& id, const std::string& why, Client& 
   std::vector<std::string> restarted;
   std::string commands;
   for (const auto* kind : {"daemonset", "deployment", "statefulset"})
-    for (const auto& workload : items_at(fmt::format("/apis/apps/v1/{}s", kind), api)) {
+    for (const auto& workload : api.list(fmt::format("/apis/apps/v1/{}s", kind))) {
       const auto space = string_in(workload, "/metadata/namespace");
       const auto name = string_in(workload, "/metadata/name");
       if (!accounts.contains(account_of(workload))) continue;

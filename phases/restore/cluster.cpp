@@ -22,11 +22,6 @@ constexpr Millis kOthers = std::chrono::seconds(25);  // a kubelet renews its Le
 
 using Names = std::vector<std::string>;
 
-Json listed(const Client& api, const char* path) {
-  const auto answer = api.get(path);
-  return answer ? list_in(*answer, "/items") : Json::array();
-}
-
 std::string title(const Json& object) {
   const auto space = string_in(object, "/metadata/namespace");
   return (space.empty() ? "" : space + "/") + string_in(object, "/metadata/name");
@@ -35,7 +30,7 @@ std::string title(const Json& object) {
 Names titles(const Client& api, std::span<const char* const> paths) {
   Names all;
   for (const char* path : paths)
-    for (const auto& object : listed(api, path)) all.push_back(title(object));
+    for (const auto& object : api.list(path)) all.push_back(title(object));
   std::sort(all.begin(), all.end());
   return all;
 }
@@ -58,7 +53,7 @@ Names nodes_of(const Client& api) { return titles(api, std::span(&kNodes, 1)); }
 /// Node -> when its kubelet last renewed its Lease.
 std::map<std::string, std::string> renewals(const Client& api) {
   std::map<std::string, std::string> seen;
-  for (const auto& lease : listed(api, kLeases))
+  for (const auto& lease : api.list(kLeases))
     seen[string_in(lease, "/metadata/name")] = string_in(lease, "/spec/renewTime");
   return seen;
 }

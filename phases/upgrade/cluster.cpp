@@ -65,8 +65,7 @@ void back_up_before_upgrade(const UpgradePlan& plan, Files& files, const OpenEtc
 
 std::vector<std::string> behind(const UpgradePlan& plan, const Client& api) {
   std::vector<std::string> names;
-  const auto pods = api.get(kServers).value_or(Json());
-  for (const auto& pod : list_in(pods, "/items")) {
+  for (const auto& pod : api.list(kServers)) {
     const auto node = string_in(pod, "/spec/nodeName");
     const auto version = image_tag(pod_image(pod, "kube-apiserver"));
     if (node != plan.node && version != plan.spec.to) names.push_back(node);

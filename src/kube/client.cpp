@@ -76,6 +76,10 @@ std::optional<Json> Client::get(const std::string& path) const {
   return found;
 }
 
+std::vector<Json> Client::list(const std::string& path) const {
+  return list_in(get(path).value_or(Json()), "/items");
+}
+
 Presence Client::look(const std::string& path) const {
   auto found = Presence::absent;
   persist(*http_, patience_, "reading " + path + " from the API server", [&] {

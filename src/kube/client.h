@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/json.h"
 #include "host/clock.h"
@@ -30,6 +31,8 @@ class Client {
 
   /// An object or a list by its path; nullopt when there is none.
   std::optional<Json> get(const std::string& path) const;
+  /// The items of a list; none if the server does not know the path.
+  std::vector<Json> list(const std::string& path) const;
 
   /// Whether it exists, where a 403 is an answer as well.
   Presence look(const std::string& path) const;
