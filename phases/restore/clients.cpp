@@ -14,16 +14,22 @@ namespace {
 constexpr const char* kRestoredAnnotation =
     "/spec/template/metadata/annotations/kcluster~1restored";
 
-/// "namespace/name". Without a role, a service account has nothing to watch.
+constexpr std::string_view kNamespaceGroup = "system:serviceaccounts:";
+
+/// "namespace/name", or "namespace/" for all of a namespace. Without a role, a service account has
+/// nothing to watch.
 std::set<std::string> accounts_with_roles(const Client& api) {
   std::set<std::string> accounts;
   for (const std::string kind : {"clusterrolebindings", "rolebindings"})
     for (const auto& binding : api.list("/apis/rbac.authorization.k8s.io/v1/" + kind))
       for (const auto& subject : list_in(binding, "/subjects")) {
+        const auto name = string_in(subject, "/name");
+        if (string_in(subject, "/kind") == "Group" && name.starts_with(kNamespaceGroup))
+          accounts.insert(name.substr(kNamespaceGroup.size()) + "/");
         if (string_in(subject, "/kind") != "ServiceAccount") continue;
         auto space = string_in(subject, "/namespace");
         if (space.empty()) space = string_in(binding, "/metadata/namespace");
-        accounts.insert(space + "/" + string_in(subject, "/name"));
+        accounts.insert(space + "/" + name);
       }
   return accounts;
 }
@@ -44,7 +50,7 @@ void restart_api_clients(const std::string& id, const std::string& why, Client& 
     for (const auto& workload : api.list(fmt::format("/apis/apps/v1/{}s", kind))) {
       const auto space = string_in(workload, "/metadata/namespace");
       const auto name = string_in(workload, "/metadata/name");
-      if (!accounts.contains(account_of(workload))) continue;
+      if (!accounts.contains(account_of(workload)) && !accounts.contains(space + "/")) continue;
       if (!is_dns_label(space) || !is_dns_subdomain(name)) continue;  // they end up in commands
       if (space != names::kube_system) {
         commands += fmt::format("\n  kubectl -n {} rollout restart {}/{}", space, kind, name);

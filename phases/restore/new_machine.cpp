@@ -65,12 +65,12 @@ SeenRestore as_planned(const Prepared& prepared) {
   return seen;
 }
 
-BegunRestore begin(const RestoreOptions& options, const BackupFile& backup, const SeenRestore& seen,
-                   const Ports& ports) {
+BegunRestore begin(const RestoreOptions& options, const BackupFile& backup, const Advance& pace,
+                   const SeenRestore& seen, const Ports& ports) {
   const auto identity = snapshot_identity(backup.snapshot());
   if (const auto begun = read_begun_restore(ports.files); begun && begun->spec.snapshot == identity)
     return *begun;
-  return {begin_restore(options, backup, seen, ports.clock), backup.name()};
+  return {begin_restore(options, backup, pace, seen, ports.clock), backup.name()};
 }
 
 /// Writes the cluster's files and init's configuration. Where that names the address of the
@@ -134,7 +134,7 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
   runner.lock_node();
   const auto prepared = prepare_node(options, backup, old, *source.archived, ports);
   const auto seen = as_planned(prepared);
-  const auto begun = begin(options, backup, seen, ports);
+  const auto begun = begin(options, backup, pace, seen, ports);
   auto plan = plan_restore(begun.spec, seen, options.choices);
   source.pace = told_advance("restore", ports.tell, runner.stop());
   plan.file = backup.name();

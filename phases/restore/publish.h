@@ -8,7 +8,7 @@ namespace kcluster {
 
 /// The restored data describes the control plane as it was at the time of the backup. This makes
 /// cluster-info, kube-proxy and kubeadm-config name the CA, the address and the encryption that it
-/// has now, and restarts the addons if the CA is another. What cannot be corrected is a warning.
+/// has now, and restarts the addons if the CA has changed. What cannot be corrected is a warning.
 void publish_control_plane(const ApiPlan& plan, const std::string& restore_id, const Files& files,
                            Client& api, const Clock& clock, const Tell& tell);
 

@@ -53,8 +53,8 @@ void publish(const EtcdRestorePlan& plan, Ports& ports) {
 /// error and no further events, for good.
 void restart_watchers(const EtcdRestorePlan& plan, Ports& ports) {
   auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
-  restart_api_clients(plan.spec.id + " undone", "they see no changes after an undo", api,
-                      ports.tell);
+  restart_api_clients(plan.spec.id, "they see no changes after an undo", api, ports.tell);
+  if (api.list("/api/v1/nodes").size() < 2) return;
   tell(ports.tell, {Event::Kind::warning, "",
                     "the kubelets of the other nodes see no changes either; on each of them: "
                     "systemctl restart kubelet"});

@@ -32,13 +32,13 @@ void refuse_others(const SeenRestore& seen, const EtcdRestorePlan& plan) {
 
 /// The restore that was cut off, or a new one.
 BegunRestore chosen(const RestoreOptions& options, const BackupFile& backup,
-                    const SeenRestore& seen, const Ports& ports) {
+                    const Advance& pace, const SeenRestore& seen, const Ports& ports) {
   const auto begun = read_begun_restore(ports.files);
   if (begun && begun->state == BegunRestore::State::open &&
       begun->spec.snapshot == snapshot_identity(backup.snapshot()))
     return *begun;
   refuse_open_restore(ports.files);
-  return {begin_restore(options, backup, seen, ports.clock), backup.name()};
+  return {begin_restore(options, backup, pace, seen, ports.clock), backup.name()};
 }
 
 std::string question(const EtcdRestorePlan& plan) {
@@ -161,7 +161,7 @@ Result would_restore(const EtcdRestorePlan& plan, const SnapshotReport& snapshot
 SettledRestore settle_restore(const RestoreOptions& options, const BackupFile& backup,
                               const RestoreSource& source, const Ports& ports) {
   const auto seen = observe_restore(ports.files, ports.system, ports.etcd);
-  SettledRestore settled{chosen(options, backup, seen, ports), {}};
+  SettledRestore settled{chosen(options, backup, source.pace, seen, ports), {}};
   settled.plan = plan_restore(settled.begun.spec, seen, options.choices);
   settled.plan.file = backup.name();
   settled.plan.source = &source;
@@ -187,11 +187,12 @@ void restore_settled(SettledRestore settled, Runner& runner) {
 }
 
 RestoreSpec begin_restore(const RestoreOptions& options, const BackupFile& backup,
-                          const SeenRestore& seen, const Clock& clock) {
+                          const Advance& pace, const SeenRestore& seen, const Clock& clock) {
   const auto now = clock.now();
-  const auto snapshot = examine_snapshot(backup.snapshot(), Digest::optional);
+  auto bump = options.choices.bump;
+  if (!bump) bump = bump_of({}, examine_snapshot(backup.snapshot(), Digest::optional, pace), now);
   return new_restore(seen, snapshot_identity(backup.snapshot()), time_stamp(now),
-                     fresh_cluster_token(), bump_of(options.choices.bump, snapshot, now));
+                     fresh_cluster_token(), *bump);
 }
 
 std::int64_t bump_of(std::optional<std::int64_t> wanted, const SnapshotReport& snapshot, Time now) {

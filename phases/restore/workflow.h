@@ -21,7 +21,7 @@ struct RestoreOptions {
 
 /// The restore of that backup as the one member that this node is.
 RestoreSpec begin_restore(const RestoreOptions& options, const BackupFile& backup,
-                          const SeenRestore& seen, const Clock& clock);
+                          const Advance& pace, const SeenRestore& seen, const Clock& clock);
 /// By how much the revision rises: as wanted, else default_bump().
 std::int64_t bump_of(std::optional<std::int64_t> wanted, const SnapshotReport& snapshot, Time now);
 /// Of a new etcd cluster: nobody who holds an old one can join it by chance.

@@ -59,3 +59,15 @@ TEST_CASE("API clients in kube-system are restarted once, and the user's own are
   cluster.restart("second");
   CHECK_THAT(cluster.said, Catch::Contains("restarting kube-proxy,"));
 }
+
+TEST_CASE("a role given to all service accounts of a namespace makes its workloads API clients") {
+  ClusterWithWorkloads cluster;
+  cluster.add("shop", "deployments", "web");
+  cluster.add("blog", "deployments", "pages");
+  const Json group{{"kind", "Group"}, {"name", "system:serviceaccounts:shop"}};
+  cluster.http->put("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/shop",
+                    {{"metadata", {{"name", "shop"}}}, {"subjects", Json::array({group})}});
+
+  cluster.restart("first");
+  CHECK_THAT(cluster.said, Catch::Contains("deployment/web") && !Catch::Contains("pages"));
+}
