@@ -3,6 +3,7 @@
 #include "base/attempt.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "observe/etcd.h"
 #include "observe/stored_configuration.h"
 #include "phases/init/prepare.h"
@@ -36,7 +37,7 @@ ClusterConfiguration by_manifests(const Files& files) {
   ClusterConfiguration cluster;
   const auto command = attempt([&] { return component_command("kube-apiserver", files); });
   if (!command) return cluster;
-  const Path authority = flag_value(*command, "client-ca-file").value_or("");
+  const Path authority = flag_value(*command, flags::client_ca_file).value_or("");
   if (authority.has_parent_path()) cluster.certificates_dir = authority.parent_path();
   if (!manifest_place(files, "etcd")) cluster.external_etcd.emplace();
   return cluster;

@@ -9,6 +9,7 @@
 #include "host/rfc3339.h"
 #include "kube/cluster_info.h"
 #include "kube/objects.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "observe/stored_configuration.h"
@@ -41,7 +42,7 @@ Rotation rotation_in(const Json& map) {
 /// the old ones.
 void drop_from_aggregation(const Rotation& rotation, Client& api) {
   api.change(system_config_map("extension-apiserver-authentication"), [&](Json& map) {
-    for (const auto& [part, key] : {std::pair{"cluster", "client-ca-file"},
+    for (const auto& [part, key] : {std::pair{"cluster", flags::client_ca_file},
                                     std::pair{"front-proxy", "requestheader-client-ca-file"}})
       if (rotation.parts.contains(part) && map["data"].contains(key))
         map["data"][key] = trust_bundle(rotation, part, map["data"][key]);

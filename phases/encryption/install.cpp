@@ -2,6 +2,7 @@
 #include "base/error.h"
 #include "base/yaml.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
@@ -17,7 +18,6 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kApiServer = "kube-apiserver";
-constexpr const char* kFlag = "encryption-provider-config";
 constexpr Millis kLookAgain{2000};  // its metrics are long
 
 Json pod_here(const Files& files) {
@@ -80,7 +80,7 @@ void prove_same_etcd(const std::string& before, const EncryptionPlan& plan,
 }  // namespace
 
 EncryptionProviders present_encryption(const Files& files) {
-  const auto named = flag_value(component_command(kApiServer, files), kFlag);
+  const auto named = flag_value(component_command(kApiServer, files), flags::encryption_config);
   if (!named) return {};
   if (*named != paths::encryption_config)
     throw Error("the API server reads " + *named + ", which kcluster did not create",

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "pki/digest.h"
@@ -39,7 +40,7 @@ void retire_unless_kept(const EncryptionProviders& kept, Files& files) {
 
 std::string encryption_file_of(const Json& pod) {
   const auto command = pod_command(pod, kApiServer).value_or(std::vector<std::string>{});
-  const auto named = flag_value(command, "encryption-provider-config").value_or("");
+  const auto named = flag_value(command, flags::encryption_config).value_or("");
   const auto on_host = named.empty() ? "" : host_path(pod, kApiServer, named);
   return on_host.empty() ? named : on_host;
 }

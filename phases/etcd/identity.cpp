@@ -9,6 +9,7 @@
 #include "base/yaml.h"
 #include "etcd/refusal.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "manifest/static_pod.h"
 #include "plan/pods/mounts.h"
 
@@ -109,7 +110,7 @@ void forget_etcd_identity(Files& files) {
 std::string etcd_data_folder(const std::string& manifest) {
   const auto pod = pod_of(manifest);
   const auto command = pod_command(pod, "etcd");
-  const auto inside = command ? flag_value(*command, "data-dir") : std::nullopt;
+  const auto inside = command ? flag_value(*command, flags::data_dir) : std::nullopt;
   if (!inside) return {};
   const auto host = host_path(pod, "etcd", *inside);
   return host.empty() ? *inside : host;

@@ -3,6 +3,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "kubernetes/control_plane.h"
 #include "manifest/pod_items.h"
 #include "manifest/static_pod.h"
 #include "phases/init/control_plane.h"
@@ -15,7 +16,7 @@ constexpr const char* kEtcd = "etcd";
 
 std::string data_of(const Json& pod, const std::string& planned) {
   const auto items = pod_items(pod, kEtcd);
-  const auto& given = item_value(items, ManualChange::Kind::flag, "data-dir");
+  const auto& given = item_value(items, ManualChange::Kind::flag, flags::data_dir);
   const auto inside = given.empty() ? planned : given.back().get<std::string>();
   const auto host = host_path(pod, kEtcd, inside);
   return host.empty() ? planned : host;

@@ -14,6 +14,7 @@
 #include "kube/objects.h"
 #include "kube/pod_command.h"
 #include "kube/readiness.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/template.h"
@@ -174,7 +175,7 @@ void sync_virtual_ip(Client& api, Ports& ports) {
   const auto path = "/api/v1/nodes/" + name;
   if (!api.get(path)) return stop_keepalived(ports.files, ports.system);
   VirtualIp ip{shared_virtual_ip(api),
-               flag_value(component_command("kube-apiserver", ports.files), "advertise-address")
+               flag_value(component_command("kube-apiserver", ports.files), flags::advertise_address)
                    .value_or("")};
   if (ip.address.empty())
     return;  // as after the restore of an older backup: kubeconfigs still need it

@@ -18,22 +18,9 @@
 #include "status/health_probes.h"
 
 namespace kcluster {
-namespace {
-
-/// A certificate that names its node's address, by the flags of its component.
-struct ServingFlags {
-  const char *component, *certificate, *key, *ca;
-};
-constexpr ServingFlags kServing[] = {
-    {"kube-apiserver", "tls-cert-file", "tls-private-key-file", "client-ca-file"},
-    {"etcd", "cert-file", "key-file", "trusted-ca-file"},
-    {"etcd", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file"},
-};
-
-}  // namespace
 
 void move_control_plane(const std::string& from, const std::string& to, Files& files, Time now) {
-  for (const auto& row : kServing) {
+  for (const auto& row : kServingCertificates) {
     if (!files.look(manifest_path(row.component))) continue;
     const auto command = component_command(row.component, files);
     const auto path = [&](const char* flag) { return flag_value(command, flag).value_or(""); };

@@ -4,6 +4,7 @@
 #include "kube/manifest_folder.h"
 #include "kube/pod_command.h"
 #include "kube/renamed_host.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "plan/certs/renewal.h"
 #include "status/health_probes.h"
@@ -27,7 +28,7 @@ void compare_owners(const Files& files, Drifts& all) {
     return add_owner(paths::kubelet_conf,
                      misplaced("kubelet.conf", paths::kubelet_conf, CaKey::cluster, files), all);
   ClusterConfiguration cluster;
-  const Path authority = flag_value(*command, "client-ca-file").value_or("");
+  const Path authority = flag_value(*command, flags::client_ca_file).value_or("");
   if (authority.has_parent_path()) cluster.certificates_dir = authority.parent_path();
   const auto plan = plan_renewal(cluster);
   for (const auto& row : plan.rows) add_owner(row.certificate, misplaced(plan, row, files), all);

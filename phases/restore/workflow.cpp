@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "host/random.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd_restore.h"
 #include "phases/advance.h"
@@ -51,7 +52,7 @@ std::string question(const EtcdRestorePlan& plan) {
 /// Whether the archive's CA is this node's, or was before a rotation.
 bool has_known_ca(const Files& archived, const Files& files) {
   const auto named = attempt(
-      [&] { return flag_value(component_command("kube-apiserver", archived), "client-ca-file"); });
+      [&] { return flag_value(component_command("kube-apiserver", archived), flags::client_ca_file); });
   const auto path = named && *named ? **named : std::string(paths::pki) + "/ca.crt";
   const auto theirs = archived.read(path), ours = files.read(path);
   if (!theirs || !ours || trim(*theirs) == trim(*ours)) return true;

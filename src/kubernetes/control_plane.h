@@ -7,7 +7,7 @@
 namespace kcluster {
 
 // What a control plane consists of. Its certificates are in plan/certs/certificates.h, and whatever
-// else a node's flags name is found in its manifests (observe/backup.h).
+// other files a node's flags name are found in its manifests (observe/backup.h).
 
 /// In the order in which they start: each needs the one before it.
 inline constexpr const char* kControlPlanePods[] = {"etcd", "kube-apiserver",
@@ -29,5 +29,29 @@ inline constexpr const char* kControlPlaneKubeconfigs[] = {
 /// The files in the certificate directory that are the same on all control planes, without etcd's.
 inline constexpr const char* kSharedKeyFiles[] = {
     "ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "sa.key", "sa.pub"};
+
+/// The flags by which a control plane says where it serves, whom it trusts and where its data is.
+/// Backup, restore, upgrade and join read them from the manifests, since users may change them.
+namespace flags {
+// kube-apiserver
+inline constexpr const char* advertise_address = "advertise-address";
+inline constexpr const char* secure_port = "secure-port";
+inline constexpr const char* client_ca_file = "client-ca-file";
+inline constexpr const char* tls_cert_file = "tls-cert-file";
+inline constexpr const char* etcd_servers = "etcd-servers";
+inline constexpr const char* encryption_config = "encryption-provider-config";
+// etcd
+inline constexpr const char* data_dir = "data-dir";
+}  // namespace flags
+
+/// A certificate that names its node's address, by the flags of its component.
+struct ServingFlags {
+  const char *component, *certificate, *key, *ca;
+};
+inline constexpr ServingFlags kServingCertificates[] = {
+    {"kube-apiserver", flags::tls_cert_file, "tls-private-key-file", flags::client_ca_file},
+    {"etcd", "cert-file", "key-file", "trusted-ca-file"},
+    {"etcd", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file"},
+};
 
 }  // namespace kcluster

@@ -6,6 +6,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/versions.h"
 #include "manifest/merge_image.h"
 #include "manifest/pod_form.h"
@@ -20,7 +21,6 @@ using Kind = ManualChange::Kind;
 using Rule = ChangeRule;
 using Items = std::vector<PodItem>;
 
-constexpr const char* kEncryption = "encryption-provider-config";
 constexpr const char* kUnread = "kcluster cannot parse its flags, and some may affect stored data";
 constexpr const char* kPlugin =
     "the encryption configuration may need it, as a KMS plugin's socket";
@@ -94,8 +94,8 @@ class Merge {
     if (item.kind != Kind::volume) return row;
     if (const auto* held = holds_data(item.name))
       return {"", Kind::volume, "", held->rule, held->why};
-    const bool encrypts = !flag(kEncryption).is_null() && !item.value.is_null() &&
-                          flag(kEncryption) != item_value(configured_, Kind::flag, kEncryption);
+    const bool encrypts = !flag(flags::encryption_config).is_null() && !item.value.is_null() &&
+                          flag(flags::encryption_config) != item_value(configured_, Kind::flag, flags::encryption_config);
     return encrypts ? ChangeRow{"", Kind::volume, "", Rule::data, kPlugin} : row;
   }
 

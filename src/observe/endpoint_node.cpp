@@ -4,6 +4,7 @@
 #include "base/yaml.h"
 #include "config/syntax.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 
@@ -25,12 +26,12 @@ SeenEndpointNode control_plane(const std::string& text, const std::string& path)
   SeenEndpointNode node;
   node.control_plane = true;
   const HostPort local{
-      needed(*command, "advertise-address", path),
-      flag_value(*command, "secure-port").value_or(std::to_string(ports::apiserver))};
+      needed(*command, flags::advertise_address, path),
+      flag_value(*command, flags::secure_port).value_or(std::to_string(ports::apiserver))};
   node.local_url = "https://" + local.text();
-  node.certificate = needed(*command, "tls-cert-file", path);
+  node.certificate = needed(*command, flags::tls_cert_file, path);
   node.key = needed(*command, "tls-private-key-file", path);
-  node.authority = needed(*command, "client-ca-file", path);
+  node.authority = needed(*command, flags::client_ca_file, path);
   return node;
 }
 

@@ -9,6 +9,7 @@
 #include "base/yaml.h"
 #include "etcd/endpoint.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "plan/pods/mounts.h"
@@ -103,7 +104,7 @@ std::optional<EtcdSeen> observe_etcd(const Files& files) {
   if (const auto own = manifest_flags(files, "etcd")) return of_own(*own);
   const auto server = manifest_flags(files, "kube-apiserver");
   if (!server) return std::nullopt;
-  return EtcdSeen{urls(*server, "etcd-servers"), value(*server, "etcd-cafile"),
+  return EtcdSeen{urls(*server, flags::etcd_servers), value(*server, "etcd-cafile"),
                   value(*server, "etcd-certfile"), value(*server, "etcd-keyfile")};
 }
 

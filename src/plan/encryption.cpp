@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "plan/pods/args.h"
@@ -12,7 +13,6 @@ namespace {
 
 constexpr const char* kKinds[] = {"secretbox", "aescbc", "aesgcm"};
 constexpr const char* kIdentity = "identity";
-constexpr const char* kFlag = "encryption-provider-config";
 constexpr std::string_view kEncrypted = "k8s:enc:";
 constexpr int kColons = 5;  // "k8s:enc:secretbox:v1:key-1:"
 
@@ -105,7 +105,7 @@ EncryptionStep next_encryption_step(const std::string& own_node,
 }
 
 std::vector<Arg> encryption_args() {
-  return {{kFlag, paths::encryption_config}, {std::string(kFlag) + "-automatic-reload", "true"}};
+  return {{flags::encryption_config, paths::encryption_config}, {std::string(flags::encryption_config) + "-automatic-reload", "true"}};
 }
 
 HostPathMount encryption_volume() {
@@ -114,17 +114,17 @@ HostPathMount encryption_volume() {
 
 void encrypt_secrets(ClusterConfiguration& cluster) {
   if (secrets_are_encrypted(cluster)) return;
-  if (const auto other = last_value(cluster.api_server.extra_args, kFlag))
+  if (const auto other = last_value(cluster.api_server.extra_args, flags::encryption_config))
     throw Error(
         "the configuration already sets the API server's encryption with " + *other,
-        "remove --encrypt-secrets, or remove " + std::string(kFlag) + " from apiServer.extraArgs",
+        "remove --encrypt-secrets, or remove " + std::string(flags::encryption_config) + " from apiServer.extraArgs",
         Exit::usage);
   for (auto& arg : encryption_args()) cluster.api_server.extra_args.push_back(std::move(arg));
   cluster.api_server.extra_volumes.push_back(encryption_volume());
 }
 
 bool secrets_are_encrypted(const ClusterConfiguration& cluster) {
-  return last_value(cluster.api_server.extra_args, kFlag) == paths::encryption_config;
+  return last_value(cluster.api_server.extra_args, flags::encryption_config) == paths::encryption_config;
 }
 
 }  // namespace kcluster
