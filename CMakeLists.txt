@@ -37,7 +37,7 @@ room(observe    src/observe    base config kubernetes plan host http cri etcd ku
 room(report     src/report     base kubernetes plan host http kube etcd diagnosis audit status snapshot archive bundle)
 room(workflow   src/workflow   base kubernetes host http cri etcd kube pki status observe ports)
 room(preflight  preflight      base kubernetes config plan kube host http cri ports)
-room(phases     phases         base kubernetes config plan preflight diagnosis manifest pki kube host http cri etcd status snapshot archive bundle observe report workflow ports)
+room(phases     phases         base kubernetes config plan preflight diagnosis audit manifest pki kube host http cri etcd status snapshot archive bundle observe report workflow ports)
 room(machines   src/machines   base kubernetes config plan host http kube pki manifest archive observe report workflow phases ports)
 room(cli        src/cli        base kubernetes config observe plan preflight diagnosis audit phases workflow status report host http cri etcd kube pki manifest snapshot archive bundle machines ports)
 if(KCLUSTER_TESTS)

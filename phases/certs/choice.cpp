@@ -37,7 +37,7 @@ ClusterConfiguration by_manifests(const Files& files) {
   ClusterConfiguration cluster;
   const auto command = attempt([&] { return component_command("kube-apiserver", files); });
   if (!command) return cluster;
-  const Path authority = flag_value(*command, flags::client_ca_file).value_or("");
+  const Path authority = flag_value(*command, flag_names::client_ca_file).value_or("");
   if (authority.has_parent_path()) cluster.certificates_dir = authority.parent_path();
   if (!manifest_place(files, "etcd")) cluster.external_etcd.emplace();
   return cluster;

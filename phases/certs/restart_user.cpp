@@ -79,7 +79,7 @@ Reason api_server(const ReadPorts& ports) {
   Endpoint asking;
   if (ports.files.look(paths::admin_conf))
     asking = endpoint(read_kubeconfig(paths::admin_conf, ports.files));
-  const auto file = flag_value(command, flags::tls_cert_file).value_or("");
+  const auto file = flag_value(command, flag_names::tls_cert_file).value_or("");
   asking.authorities = pinned("", file, ports.files).authorities;
   return failed_probe(kApiServer, asking, ports);
 }

@@ -42,7 +42,7 @@ Rotation rotation_in(const Json& map) {
 /// the old ones.
 void drop_from_aggregation(const Rotation& rotation, Client& api) {
   api.change(system_config_map("extension-apiserver-authentication"), [&](Json& map) {
-    for (const auto& [part, key] : {std::pair{"cluster", flags::client_ca_file},
+    for (const auto& [part, key] : {std::pair{"cluster", flag_names::client_ca_file},
                                     std::pair{"front-proxy", "requestheader-client-ca-file"}})
       if (rotation.parts.contains(part) && map["data"].contains(key))
         map["data"][key] = trust_bundle(rotation, part, map["data"][key]);
@@ -87,7 +87,8 @@ NodeProgress progress_of(const Rotation& rotation, const std::string& folder, co
 void await_ca_bundles(const std::string& ca_pem, const Client& api, const Clock& clock) {
   clock.await("the CA bundle in every namespace", std::chrono::minutes(5),
               [&]() -> std::optional<std::string> {
-                for (const auto& map : api.list("/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt"))
+                for (const auto& map :
+                     api.list("/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt"))
                   if (string_in(map, "/data/ca.crt").find(ca_pem) == std::string::npos)
                     return "the controller manager has not updated " +
                            string_in(map, "/metadata/namespace");

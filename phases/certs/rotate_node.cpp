@@ -218,7 +218,8 @@ std::optional<std::string> lacks_serving_certificate(const Files& files, Time no
 }
 
 void remember_ca(Files& files) {
-  const auto path = flag_value(component_command("kube-apiserver", files), flags::client_ca_file);
+  const auto path =
+      flag_value(component_command("kube-apiserver", files), flag_names::client_ca_file);
   const auto present = path ? read_certificates(files, *path) : std::nullopt;
   if (!present) return;
   auto known = files.read(paths::previous_ca).value_or("");

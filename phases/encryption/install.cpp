@@ -80,7 +80,8 @@ void prove_same_etcd(const std::string& before, const EncryptionPlan& plan,
 }  // namespace
 
 EncryptionProviders present_encryption(const Files& files) {
-  const auto named = flag_value(component_command(kApiServer, files), flags::encryption_config);
+  const auto named =
+      flag_value(component_command(kApiServer, files), flag_names::encryption_config);
   if (!named) return {};
   if (*named != paths::encryption_config)
     throw Error("the API server reads " + *named + ", which kcluster did not create",

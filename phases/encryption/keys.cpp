@@ -40,7 +40,7 @@ void retire_unless_kept(const EncryptionProviders& kept, Files& files) {
 
 std::string encryption_file_of(const Json& pod) {
   const auto command = pod_command(pod, kApiServer).value_or(std::vector<std::string>{});
-  const auto named = flag_value(command, flags::encryption_config).value_or("");
+  const auto named = flag_value(command, flag_names::encryption_config).value_or("");
   const auto on_host = named.empty() ? "" : host_path(pod, kApiServer, named);
   return on_host.empty() ? named : on_host;
 }

@@ -51,4 +51,13 @@ DrilledBackup drill_backup(const DrillOptions& options, Runner& runner) {
   return {backup.name(), seen};
 }
 
+void require_drill_passed(const DrillSeen& seen, const std::string& name) {
+  if (seen.faults.empty()) return;
+  Error error(fmt::format("an etcd restored from {} does not contain the backup's data", name),
+              "take another backup from another member, and test that one");
+  for (const auto& fault : seen.faults)
+    error.findings.push_back({Finding::Weight::error, "drill", {}, fault, {}});
+  throw error;
+}
+
 }  // namespace kcluster

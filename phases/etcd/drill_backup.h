@@ -20,5 +20,7 @@ struct DrilledBackup {
 /// `kcluster etcd drill`: opens the backup and tries to restore it. A failed comparison is no
 /// Error.
 DrilledBackup drill_backup(const DrillOptions& options, Runner& runner);
+/// Throws Error with each difference between the backup and the restored etcd.
+void require_drill_passed(const DrillSeen& seen, const std::string& name);
 
 }  // namespace kcluster

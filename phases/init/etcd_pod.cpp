@@ -16,7 +16,7 @@ constexpr const char* kEtcd = "etcd";
 
 std::string data_of(const Json& pod, const std::string& planned) {
   const auto items = pod_items(pod, kEtcd);
-  const auto& given = item_value(items, ManualChange::Kind::flag, flags::data_dir);
+  const auto& given = item_value(items, ManualChange::Kind::flag, flag_names::data_dir);
   const auto inside = given.empty() ? planned : given.back().get<std::string>();
   const auto host = host_path(pod, kEtcd, inside);
   return host.empty() ? planned : host;

@@ -5,6 +5,8 @@
 #include "base/error.h"
 #include "config/node_range.h"
 #include "phases/init/table.h"
+#include "phases/network/virtual_ip_commands.h"
+#include "preflight/run.h"
 #include "workflow/journalled.h"
 
 namespace kcluster {
@@ -29,6 +31,20 @@ std::vector<Step> init_steps(const Prepared& prepared, const std::string& phase,
 
 // Errors are reported before anything is written, even the lock. With the lock the node is read
 // again, because another command may have changed it in between.
+PreflightReport check_before_init(const InitOptions& options, Ports& observed) {
+  const Prepared prepared = prepare_init(options, Scope::part, observed);
+  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, observed);
+  const auto& plan = prepared.plan.preflight;
+  PreflightReport report{"init", run_checks(init_checks(), plan.checks, read_only(observed))};
+  apply_ignores(report.checks, plan.ignored);
+  return report;
+}
+
+void require_preflight_passed(const PreflightReport& report) {
+  if (std::ranges::count(findings_of(report.checks), Finding::Weight::error, &Finding::weight) > 0)
+    throw Error("preflight failed", "fix the problems in the table", Exit::preflight);
+}
+
 Prepared begin_init(const InitOptions& options, const std::string& phase, Runner& runner) {
   const auto scope = phase.empty() ? Scope::whole : Scope::part;
   const auto input = read_init_input(options, runner.observed(), phase);

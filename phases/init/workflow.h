@@ -3,9 +3,15 @@
 #include <string>
 
 #include "phases/init/prepare.h"
+#include "report/preflight.h"
 #include "workflow/runner.h"
 
 namespace kcluster {
+
+/// `kcluster preflight`: runs init's checks and changes nothing.
+PreflightReport check_before_init(const InitOptions& options, Ports& observed);
+/// Throws Error (exit preflight) if the report has an error.
+void require_preflight_passed(const PreflightReport& report);
 
 /// Plans init, or one phase of it ("certs/ca"), and takes the node lock unless it is a dry run.
 Prepared begin_init(const InitOptions& options, const std::string& phase, Runner& runner);

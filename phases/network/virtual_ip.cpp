@@ -174,9 +174,9 @@ void sync_virtual_ip(Client& api, Ports& ports) {
   const auto name = kubelet_access(ports.files).node;
   const auto path = "/api/v1/nodes/" + name;
   if (!api.get(path)) return stop_keepalived(ports.files, ports.system);
-  VirtualIp ip{shared_virtual_ip(api),
-               flag_value(component_command("kube-apiserver", ports.files), flags::advertise_address)
-                   .value_or("")};
+  VirtualIp ip{shared_virtual_ip(api), flag_value(component_command("kube-apiserver", ports.files),
+                                                  flag_names::advertise_address)
+                                           .value_or("")};
   if (ip.address.empty())
     return;  // as after the restore of an older backup: kubeconfigs still need it
   const auto before = read_virtual_ip(ports.files);

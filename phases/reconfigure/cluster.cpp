@@ -153,8 +153,8 @@ void await_addons(const NodeChange& change, const Client& api, const Clock& cloc
 }
 
 void replace_proxy_pod(const std::string& node, Client& api) {
-  for (const auto& pod : api.list(fmt::format("{}?labelSelector=k8s-app%3Dkube-proxy&fieldSelector=spec.nodeName%3D{}",
-                          kPods, node)))
+  for (const auto& pod : api.list(fmt::format(
+           "{}?labelSelector=k8s-app%3Dkube-proxy&fieldSelector=spec.nodeName%3D{}", kPods, node)))
     api.remove(fmt::format("{}/{}", kPods, string_in(pod, "/metadata/name")));
 }
 

@@ -28,7 +28,7 @@ void compare_owners(const Files& files, Drifts& all) {
     return add_owner(paths::kubelet_conf,
                      misplaced("kubelet.conf", paths::kubelet_conf, CaKey::cluster, files), all);
   ClusterConfiguration cluster;
-  const Path authority = flag_value(*command, flags::client_ca_file).value_or("");
+  const Path authority = flag_value(*command, flag_names::client_ca_file).value_or("");
   if (authority.has_parent_path()) cluster.certificates_dir = authority.parent_path();
   const auto plan = plan_renewal(cluster);
   for (const auto& row : plan.rows) add_owner(row.certificate, misplaced(plan, row, files), all);

@@ -46,9 +46,9 @@ std::optional<HostPort> server_in(const char* kubeconfig, const Files& files) {
 /// The controller manager's kubeconfig points at its own node.
 void read_api_endpoint(const Files& files, ApiEndpoint& api) {
   const auto local = server_in(paths::controller_manager_conf, files).value_or(HostPort{});
-  const auto address = flag(kServer, flags::advertise_address, files).value_or(local.host);
+  const auto address = flag(kServer, flag_names::advertise_address, files).value_or(local.host);
   if (parse_ip(address)) api.advertise_address = address;
-  const auto port = flag(kServer, flags::secure_port, files).value_or(local.port);
+  const auto port = flag(kServer, flag_names::secure_port, files).value_or(local.port);
   std::from_chars(port.data(), port.data() + port.size(), api.bind_port);
 }
 
@@ -69,7 +69,7 @@ void read_etcd(const Files& files, ClusterConfiguration& cluster) {
   }
   // Only a stacked member has this; its manifest may be what is being recreated.
   if (files.look(Path(cluster.certificates_dir) / "etcd/server.crt")) return;
-  const auto servers = split(flag(kServer, flags::etcd_servers, files).value_or(""), ',');
+  const auto servers = split(flag(kServer, flag_names::etcd_servers, files).value_or(""), ',');
   if (servers.empty() || servers[0].empty() ||
       is_loopback_host(parse_etcd_endpoint(servers[0]).host))
     return;
@@ -95,7 +95,8 @@ void read_cluster_settings(const Files& files, Config& config) {
   auto& cluster = config.cluster;
   read_networks(files, cluster.networking);
   if (const auto name = flag(kManager, "cluster-name", files)) cluster.cluster_name = *name;
-  if (const auto ca = shared_flag(flags::client_ca_file, files); ca && ca->ends_with("/ca.crt"))
+  if (const auto ca = shared_flag(flag_names::client_ca_file, files);
+      ca && ca->ends_with("/ca.crt"))
     cluster.certificates_dir = Path(*ca).parent_path().string();
   read_etcd(files, cluster);
   const auto server = server_in(paths::admin_conf, files);

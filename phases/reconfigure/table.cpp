@@ -48,7 +48,7 @@ bool has_member(const Files& files) { return files.look(manifest_path("etcd")).h
 std::shared_ptr<Etcd> open_etcd(const Ports& ports) {
   const auto server = [&](const char* flag) { return flag_of(kServer, flag, ports.files); };
   const auto urls = has_member(ports.files) ? flag_of("etcd", "advertise-client-urls", ports.files)
-                                            : server(flags::etcd_servers);
+                                            : server(flag_names::etcd_servers);
   const auto access = etcd_access_of(
       {split(urls, ','), server("etcd-cafile"), server("etcd-certfile"), server("etcd-keyfile")},
       ports.files);
@@ -157,7 +157,7 @@ void await_health(const NodeChange& change, Ports& ports) {
   if (!change.restarts.pods.empty()) await_etcd(change, ports);
   if (change.control_plane) {
     auto server = own_endpoint(ports.files);
-    const auto certificate = flag_of(kServer, flags::tls_cert_file, ports.files);
+    const auto certificate = flag_of(kServer, flag_names::tls_cert_file, ports.files);
     if (change.writes(certificate))  // trust that one alone, to see that it is served
       server.authorities = read_certificates(ports.files, certificate)->front().pem();
     for (const auto* component : kKubernetesComponents) {

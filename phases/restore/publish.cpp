@@ -31,7 +31,7 @@ std::vector<Certificate> certificates_named_by(const char* flag, const Files& fi
 
 bool publishes_current_ca(const Files& files, const Client& api) {
   const auto published = Certificate::parse(read_cluster_info(api).authorities, "cluster-info");
-  const auto current = certificates_named_by(flags::client_ca_file, files).front().pem();
+  const auto current = certificates_named_by(flag_names::client_ca_file, files).front().pem();
   return std::ranges::count(published, current, &Certificate::pem) > 0;
 }
 
@@ -39,12 +39,13 @@ bool publishes_current_ca(const Files& files, const Client& api) {
 /// and most programs read it only once.
 void restart_with_current_ca(const std::string& restore_id, const Files& files, Client& api,
                              const Clock& clock, const Tell& sink) {
-  await_ca_bundles(certificates_named_by(flags::client_ca_file, files).front().pem(), api, clock);
+  await_ca_bundles(certificates_named_by(flag_names::client_ca_file, files).front().pem(), api,
+                   clock);
   restart_api_clients(restore_id, "their pods may have started with an earlier CA", api, sink);
 }
 
 void publish_ca(const Files& files, Client& api, const Tell& sink) {
-  const auto ca = certificates_named_by(flags::client_ca_file, files);
+  const auto ca = certificates_named_by(flag_names::client_ca_file, files);
   const auto info = read_cluster_info(api);
   std::string bundle;
   for (const auto& each : ca) bundle += each.pem();
@@ -60,7 +61,9 @@ EndpointPlan endpoint_at(const std::string& url) {
 bool serves(const std::string& host, const Files& files) {
   Sans wanted;
   (parse_ip(host) ? wanted.ips : wanted.dns).push_back(host);
-  return missing_sans(certificates_named_by(flags::tls_cert_file, files).front().sans(), wanted).empty();
+  return missing_sans(certificates_named_by(flag_names::tls_cert_file, files).front().sans(),
+                      wanted)
+      .empty();
 }
 
 /// People point admin.conf at the node itself when a load balancer is down; that is not published.

@@ -32,8 +32,8 @@ void refuse_others(const SeenRestore& seen, const EtcdRestorePlan& plan) {
 }
 
 /// The restore that was cut off, or a new one.
-BegunRestore chosen(const RestoreOptions& options, const BackupFile& backup,
-                    const Advance& pace, const SeenRestore& seen, const Ports& ports) {
+BegunRestore chosen(const RestoreOptions& options, const BackupFile& backup, const Advance& pace,
+                    const SeenRestore& seen, const Ports& ports) {
   const auto begun = read_begun_restore(ports.files);
   if (begun && begun->state == BegunRestore::State::open &&
       begun->spec.snapshot == snapshot_identity(backup.snapshot()))
@@ -51,8 +51,9 @@ std::string question(const EtcdRestorePlan& plan) {
 
 /// Whether the archive's CA is this node's, or was before a rotation.
 bool has_known_ca(const Files& archived, const Files& files) {
-  const auto named = attempt(
-      [&] { return flag_value(component_command("kube-apiserver", archived), flags::client_ca_file); });
+  const auto named = attempt([&] {
+    return flag_value(component_command("kube-apiserver", archived), flag_names::client_ca_file);
+  });
   const auto path = named && *named ? **named : std::string(paths::pki) + "/ca.crt";
   const auto theirs = archived.read(path), ours = files.read(path);
   if (!theirs || !ours || trim(*theirs) == trim(*ours)) return true;

@@ -44,7 +44,8 @@ void await_etcd(const UpgradePlan& plan, const OpenEtcd& open, const ReadPorts& 
 void prove_external_etcd(const UpgradePlan& plan, const OpenEtcd& open, const ReadPorts& ports) {
   auto access = etcd_access_of(plan.etcd_client, ports.files);
   if (!access || plan.etcd.local) return;
-  const auto named = flag_value(component_command("kube-apiserver", ports.files), flags::etcd_servers);
+  const auto named =
+      flag_value(component_command("kube-apiserver", ports.files), flag_names::etcd_servers);
   if (named) access->endpoints = split(*named, ',');
   await_etcd_identity(etcd_notes::upgrade, *open(*access), ports.files, ports.clock);
 }

@@ -3,32 +3,19 @@
 #include <CLI/App.hpp>
 #include <fmt/format.h>
 
-#include "base/attempt.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
-#include "observe/audit.h"
-#include "phases/reach.h"
+#include "phases/audit.h"
 #include "report/audit.h"
 
 namespace kcluster {
 namespace {
 
-using Mark = AuditPoint::Result;
-
 struct AuditOptions {
   std::string kubeconfig, fail_on;
   bool failed = false;
 };
-
-/// One that was named has to be there; a worker usually has none.
-Attempt<Kubeconfig> asker(const std::string& given, const Ports& ports) {
-  const auto path = kubeconfig_path(given, ports);
-  if (!given.empty() && !ports.files.look(path))
-    throw Error("there is no kubeconfig " + path.string(), "specify one with --kubeconfig",
-                Exit::usage);
-  return attempt([&] { return read_kubeconfig(path, ports.files); });
-}
 
 void show(const AuditReport& report, const AuditOptions& options, const std::string& output) {
   const auto shown = options.failed ? AuditShown::failed : AuditShown::all;
@@ -39,26 +26,11 @@ void show(const AuditReport& report, const AuditOptions& options, const std::str
   std::fflush(stdout);
 }
 
-/// What could not be seen may be anything: it counts as a warning does.
-void judge(const AuditReport& report, const std::string& fail_on) {
-  if (fail_on.empty()) return;
-  const auto failed = report.count(Mark::fail);
-  const auto rest =
-      fail_on == "fail" ? 0 : report.count(Mark::warning) + report.count(Mark::unseen);
-  if (failed + rest == 0) return;
-  throw Error(fmt::format("{} audit checks failed{}", failed,
-                          rest ? fmt::format(", {} have warnings or could not run", rest) : ""),
-              "see the remedy of each above");
-}
-
 void run_audit(const Globals& globals, const AuditOptions& options) {
   LocalRunner runner(globals);
-  const Ports& ports = runner.ports();
-  const auto cluster = asker(options.kubeconfig, ports);
-  const auto seen = observe_audit(read_only(ports), cluster);
-  const auto report = audit_report(seen, ports.clock.now());
+  const auto report = audit_node(options.kubeconfig, runner.ports());
   show(report, options, globals.output);
-  judge(report, options.fail_on);
+  if (!options.fail_on.empty()) require_audit_passed(report, options.fail_on == "warning");
 }
 
 }  // namespace

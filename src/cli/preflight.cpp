@@ -1,16 +1,11 @@
 #include <CLI/App.hpp>
 #include <fmt/format.h>
 
-#include <algorithm>
-
-#include "base/error.h"
 #include "cli/init/command.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
-#include "phases/network/virtual_ip_commands.h"
-#include "phases/preflight.h"
-#include "preflight/run.h"
+#include "phases/init/workflow.h"
 #include "report/preflight.h"
 
 namespace kcluster {
@@ -23,18 +18,9 @@ void print(const PreflightReport& report, const std::string& output) {
 
 void run_preflight(const Globals& globals, const InitOptions& options) {
   LocalRunner runner(globals);
-  Ports& ports = runner.observed();
-  const Prepared prepared = prepare_init(options, Scope::part, ports);
-  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, runner.observed());
-  const auto& plan = prepared.plan.preflight;
-  PreflightReport report{"init", run_checks(init_checks(), plan.checks, read_only(ports))};
-  apply_ignores(report.checks, plan.ignored);
+  const auto report = check_before_init(options, runner.observed());
   print(report, globals.output);
-  const auto findings = findings_of(report.checks);
-  const bool failed = std::any_of(findings.begin(), findings.end(), [](const Finding& finding) {
-    return finding.weight == Finding::Weight::error;
-  });
-  if (failed) throw Error("preflight failed", "fix the problems in the table", Exit::preflight);
+  require_preflight_passed(report);
 }
 
 }  // namespace

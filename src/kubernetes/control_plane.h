@@ -32,7 +32,7 @@ inline constexpr const char* kSharedKeyFiles[] = {
 
 /// The flags by which a control plane says where it serves, whom it trusts and where its data is.
 /// Backup, restore, upgrade and join read them from the manifests, since users may change them.
-namespace flags {
+namespace flag_names {
 // kube-apiserver
 inline constexpr const char* advertise_address = "advertise-address";
 inline constexpr const char* secure_port = "secure-port";
@@ -42,14 +42,15 @@ inline constexpr const char* etcd_servers = "etcd-servers";
 inline constexpr const char* encryption_config = "encryption-provider-config";
 // etcd
 inline constexpr const char* data_dir = "data-dir";
-}  // namespace flags
+}  // namespace flag_names
 
 /// A certificate that names its node's address, by the flags of its component.
 struct ServingFlags {
   const char *component, *certificate, *key, *ca;
 };
 inline constexpr ServingFlags kServingCertificates[] = {
-    {"kube-apiserver", flags::tls_cert_file, "tls-private-key-file", flags::client_ca_file},
+    {"kube-apiserver", flag_names::tls_cert_file, "tls-private-key-file",
+     flag_names::client_ca_file},
     {"etcd", "cert-file", "key-file", "trusted-ca-file"},
     {"etcd", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file"},
 };

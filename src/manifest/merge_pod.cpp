@@ -94,8 +94,9 @@ class Merge {
     if (item.kind != Kind::volume) return row;
     if (const auto* held = holds_data(item.name))
       return {"", Kind::volume, "", held->rule, held->why};
-    const bool encrypts = !flag(flags::encryption_config).is_null() && !item.value.is_null() &&
-                          flag(flags::encryption_config) != item_value(configured_, Kind::flag, flags::encryption_config);
+    const bool encrypts = !flag(flag_names::encryption_config).is_null() && !item.value.is_null() &&
+                          flag(flag_names::encryption_config) !=
+                              item_value(configured_, Kind::flag, flag_names::encryption_config);
     return encrypts ? ChangeRow{"", Kind::volume, "", Rule::data, kPlugin} : row;
   }
 

@@ -26,12 +26,12 @@ SeenEndpointNode control_plane(const std::string& text, const std::string& path)
   SeenEndpointNode node;
   node.control_plane = true;
   const HostPort local{
-      needed(*command, flags::advertise_address, path),
-      flag_value(*command, flags::secure_port).value_or(std::to_string(ports::apiserver))};
+      needed(*command, flag_names::advertise_address, path),
+      flag_value(*command, flag_names::secure_port).value_or(std::to_string(ports::apiserver))};
   node.local_url = "https://" + local.text();
-  node.certificate = needed(*command, flags::tls_cert_file, path);
+  node.certificate = needed(*command, flag_names::tls_cert_file, path);
   node.key = needed(*command, "tls-private-key-file", path);
-  node.authority = needed(*command, flags::client_ca_file, path);
+  node.authority = needed(*command, flag_names::client_ca_file, path);
   return node;
 }
 

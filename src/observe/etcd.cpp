@@ -104,7 +104,7 @@ std::optional<EtcdSeen> observe_etcd(const Files& files) {
   if (const auto own = manifest_flags(files, "etcd")) return of_own(*own);
   const auto server = manifest_flags(files, "kube-apiserver");
   if (!server) return std::nullopt;
-  return EtcdSeen{urls(*server, flags::etcd_servers), value(*server, "etcd-cafile"),
+  return EtcdSeen{urls(*server, flag_names::etcd_servers), value(*server, "etcd-cafile"),
                   value(*server, "etcd-certfile"), value(*server, "etcd-keyfile")};
 }
 

@@ -25,8 +25,8 @@ Json pod_of(const char* component, const Files& files) {
 void take_server(const Json& pod, SeenRestore& seen) {
   const auto command = pod_command(pod, "kube-apiserver");
   if (!command) return;
-  seen.advertise_address = flag_value(*command, flags::advertise_address).value_or("");
-  const auto port = flag_value(*command, flags::secure_port);
+  seen.advertise_address = flag_value(*command, flag_names::advertise_address).value_or("");
+  const auto port = flag_value(*command, flag_names::secure_port);
   if (port) seen.secure_port = static_cast<unsigned>(std::atoi(port->c_str()));
 }
 

@@ -80,7 +80,7 @@ Sans wanted_names(std::string_view certificate, const Files& files) {
   Sans wanted;
   if (certificate == "apiserver") {
     const auto command = command_here("kube-apiserver", files);
-    add_name(flag_value(command, flags::advertise_address).value_or(""), wanted);
+    add_name(flag_value(command, flag_names::advertise_address).value_or(""), wanted);
     if (const auto admin = attempt([&] { return read_kubeconfig(paths::admin_conf, files); }))
       add_name(host_of(admin->server), wanted);
     const auto ranges = parse_cidrs(flag_value(command, "service-cluster-ip-range").value_or(""));

@@ -75,7 +75,7 @@ std::vector<std::string> missing_files(const Command& command, const Files& file
 /// An address that this node is told to have; "": none is named.
 std::string address_in(const std::string& component, const Command& command) {
   if (component == kServer) {
-    const auto text = flag_value(command, flags::advertise_address).value_or("");
+    const auto text = flag_value(command, flag_names::advertise_address).value_or("");
     const auto ip = parse_ip(text);
     return ip && !ip->unspecified() ? text : "";
   }
@@ -135,7 +135,7 @@ bool uses_external_etcd(const Files& files) {
     return false;
   const auto command = attempt([&] { return command_of(kServer, files); });
   if (!command || !*command) return false;
-  const auto urls = split(flag_value(**command, flags::etcd_servers).value_or(""), ',');
+  const auto urls = split(flag_value(**command, flag_names::etcd_servers).value_or(""), ',');
   return std::none_of(urls.begin(), urls.end(), is_loopback);
 }
 

@@ -21,8 +21,8 @@ std::optional<std::vector<std::string>> server_command(const Files& files) {
 
 JoinControlPlane control_plane(const std::vector<std::string>& command) {
   JoinControlPlane out;
-  out.local_api.advertise_address = flag_value(command, flags::advertise_address).value_or("");
-  const auto port = flag_value(command, flags::secure_port).value_or("");
+  out.local_api.advertise_address = flag_value(command, flag_names::advertise_address).value_or("");
+  const auto port = flag_value(command, flag_names::secure_port).value_or("");
   std::from_chars(port.data(), port.data() + port.size(), out.local_api.bind_port);
   return out;
 }

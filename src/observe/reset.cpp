@@ -39,7 +39,7 @@ std::string flag(const Json& pod, const std::string& component, const char* name
 
 /// The host's folder behind etcd's own, whatever the volume is called and wherever it is mounted.
 std::string data_dir(const Json& pod) {
-  const auto inside = flag(pod, "etcd", flags::data_dir);
+  const auto inside = flag(pod, "etcd", flag_names::data_dir);
   if (const auto host = host_path(pod, "etcd", inside); !host.empty()) return host;
   for (const auto& volume : list_in(pod, "/spec/volumes"))
     if (string_in(volume, "/name") == "etcd-data") return string_in(volume, "/hostPath/path");
@@ -74,13 +74,15 @@ namespace {
 
 /// A stacked etcd whose manifest was taken away is none.
 std::string external_etcd(const Files& files) {
-  const auto servers = flag(manifest("kube-apiserver", files), "kube-apiserver", flags::etcd_servers);
+  const auto servers =
+      flag(manifest("kube-apiserver", files), "kube-apiserver", flag_names::etcd_servers);
   const bool stacked = servers == "https://127.0.0.1:2379" || servers == "https://[::1]:2379";
   return stacked ? "" : servers;
 }
 
 std::string ca_file(const Files& files) {
-  const auto trusted = flag(manifest("kube-apiserver", files), "kube-apiserver", flags::client_ca_file);
+  const auto trusted =
+      flag(manifest("kube-apiserver", files), "kube-apiserver", flag_names::client_ca_file);
   if (!trusted.empty()) return trusted;
   return string_in(document(paths::kubelet_config, files), "/authentication/x509/clientCAFile");
 }

@@ -105,7 +105,8 @@ EncryptionStep next_encryption_step(const std::string& own_node,
 }
 
 std::vector<Arg> encryption_args() {
-  return {{flags::encryption_config, paths::encryption_config}, {std::string(flags::encryption_config) + "-automatic-reload", "true"}};
+  return {{flag_names::encryption_config, paths::encryption_config},
+          {std::string(flag_names::encryption_config) + "-automatic-reload", "true"}};
 }
 
 HostPathMount encryption_volume() {
@@ -114,17 +115,18 @@ HostPathMount encryption_volume() {
 
 void encrypt_secrets(ClusterConfiguration& cluster) {
   if (secrets_are_encrypted(cluster)) return;
-  if (const auto other = last_value(cluster.api_server.extra_args, flags::encryption_config))
-    throw Error(
-        "the configuration already sets the API server's encryption with " + *other,
-        "remove --encrypt-secrets, or remove " + std::string(flags::encryption_config) + " from apiServer.extraArgs",
-        Exit::usage);
+  if (const auto other = last_value(cluster.api_server.extra_args, flag_names::encryption_config))
+    throw Error("the configuration already sets the API server's encryption with " + *other,
+                "remove --encrypt-secrets, or remove " +
+                    std::string(flag_names::encryption_config) + " from apiServer.extraArgs",
+                Exit::usage);
   for (auto& arg : encryption_args()) cluster.api_server.extra_args.push_back(std::move(arg));
   cluster.api_server.extra_volumes.push_back(encryption_volume());
 }
 
 bool secrets_are_encrypted(const ClusterConfiguration& cluster) {
-  return last_value(cluster.api_server.extra_args, flags::encryption_config) == paths::encryption_config;
+  return last_value(cluster.api_server.extra_args, flag_names::encryption_config) ==
+         paths::encryption_config;
 }
 
 }  // namespace kcluster

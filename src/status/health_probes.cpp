@@ -29,7 +29,7 @@ std::string flag(const std::vector<std::string>& command, const std::string& nam
 }
 
 unsigned port_flag(const std::vector<std::string>& command, unsigned otherwise) {
-  const auto text = flag(command, flags::secure_port, std::to_string(otherwise));
+  const auto text = flag(command, flag_names::secure_port, std::to_string(otherwise));
   unsigned port = 0;
   const auto [end, fault] = std::from_chars(text.data(), text.data() + text.size(), port);
   return fault == std::errc() && end == text.data() + text.size() ? port : otherwise;
@@ -64,7 +64,7 @@ HealthProbe local_probe(const LocalComponent& component, const Files& files) {
 
 HealthProbe api_probe(const WaitPlan& plan, Endpoint api, const Files& files) {
   const auto command = component_command(kApiServer, files);
-  const auto address = flag(command, flags::advertise_address, plan.advertise_address);
+  const auto address = flag(command, flag_names::advertise_address, plan.advertise_address);
   api.url = "https://" + host_port(address, port_flag(command, plan.bind_port));
   api.timeout = answer_limit;
   return {kApiServer, std::move(api), "/readyz"};

@@ -9,7 +9,6 @@
 #include "phases/reach.h"
 #include "config/join.h"
 #include "config/load.h"
-#include "config/machines.h"
 #include "config/migrate_file.h"
 #include "config/print.h"
 #include "config/reset.h"
@@ -22,10 +21,7 @@ namespace {
 
 void validate_file(const Globals& globals, const std::string& path) {
   LocalRunner runner(globals);
-  const auto& ports = runner.ports();
-  const auto text = read_configuration(path, ports.files);
-  tell_warnings(ports.tell, has_machines(text, path) ? load_machines(text, path).warnings
-                                                     : check_configuration(text, path));
+  validate_configuration(path, runner.ports());
   fmt::print("ok\n");
 }
 

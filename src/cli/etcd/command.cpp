@@ -1,15 +1,13 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
 
-#include "base/error.h"
 #include "cli/dry_run_text.h"
 #include "cli/etcd/snapshot.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "phases/etcd/commands.h"
 #include "phases/etcd/members.h"
-#include "phases/reach.h"
-#include "report/etcd.h"
 
 namespace kcluster {
 namespace {
@@ -22,13 +20,10 @@ struct EtcdOptions {
   bool allow_quorum_loss = false, corrupt = false;
 };
 
-/// pause: members do not answer meanwhile, so that the control planes take turns.
-enum class Does { look, change, pause };
-
 /// A row: `kcluster etcd NAME`, or `kcluster etcd GROUP NAME`.
 struct EtcdCommand {
   const char *group, *name, *summary;
-  Does does;
+  EtcdEffect effect;
   void (*add)(CLI::App&, EtcdOptions&);
   void (*run)(const EtcdOptions&, Etcd&, Ports&);
 };
@@ -55,49 +50,33 @@ void add_corrupt(CLI::App& command, EtcdOptions& options) {
   command.add_flag("--corrupt", options.corrupt, "also disarm CORRUPT");
 }
 
-void show_members(const EtcdOptions&, Etcd& etcd, Ports& ports) {
-  const auto health = look_at_health(etcd);
-  std::vector<EtcdMember> members;
-  for (const auto& each : health.members) members.push_back(each.member);
-  if (!health.list_fault.empty())
-    tell(ports.tell, {Event::Kind::warning, "",
-                      "etcd has no quorum: the list may be outdated: " + health.list_fault});
-  ports.report.results.push_back(members_result(members));
-}
-
-void show_status(const EtcdOptions&, Etcd& etcd, Ports& ports) {
-  ports.report.results.push_back(status_result(look_at_health(etcd)));
-}
-
-void show_alarms(const EtcdOptions&, Etcd& etcd, Ports& ports) {
-  ports.report.results.push_back(
-      alarms_result(etcd.alarms(), etcd.members(Etcd::Reading::linearizable)));
-}
-
 constexpr EtcdCommand kEtcdCommands[] = {
-    {"", "members", "list members", Does::look, nothing, show_members},
-    {"", "status", "show the health of each member, and the quorum", Does::look, nothing,
-     show_status},
+    {"", "members", "list members", EtcdEffect::reads, nothing,
+     [](const EtcdOptions&, Etcd& etcd, Ports& ports) { report_etcd_members(etcd, ports); }},
+    {"", "status", "show the health of each member, and the quorum", EtcdEffect::reads, nothing,
+     [](const EtcdOptions&, Etcd& etcd, Ports& ports) { report_etcd_status(etcd, ports); }},
     {"", "remove-member", "remove a member, unless the others would lose their quorum",
-     Does::change, add_removal,
+     EtcdEffect::changes, add_removal,
      [](const EtcdOptions& o, Etcd& etcd, Ports& ports) {
        remove_member(o.member, o.allow_quorum_loss ? QuorumLoss::allowed : QuorumLoss::refused,
                      etcd, ports.report);
      }},
-    {"", "move-leader", "transfer leadership to another member", Does::change, add_leader,
+    {"", "move-leader", "transfer leadership to another member", EtcdEffect::changes, add_leader,
      [](const EtcdOptions& o, Etcd& etcd, Ports& ports) {
        move_leader(o.member.empty() ? std::nullopt : std::optional(o.member), etcd, ports.report);
      }},
-    {"", "defrag", "defragment the members one by one, the leader last", Does::pause, nothing,
+    {"", "defrag", "defragment the members one by one, the leader last", EtcdEffect::pauses,
+     nothing,
      [](const EtcdOptions&, Etcd& etcd, Ports& ports) {
        defragment_members(etcd, ports.clock, ports.tell, ports.report);
      }},
-    {"", "compact", "delete the history before a revision", Does::change, add_revision,
+    {"", "compact", "delete the history before a revision", EtcdEffect::changes, add_revision,
      [](const EtcdOptions& o, Etcd& etcd, Ports& ports) {
        compact_history(o.revision, etcd, ports.report);
      }},
-    {"alarm", "list", "list alarms", Does::look, nothing, show_alarms},
-    {"alarm", "disarm", "disarm alarms", Does::change, add_corrupt,
+    {"alarm", "list", "list alarms", EtcdEffect::reads, nothing,
+     [](const EtcdOptions&, Etcd& etcd, Ports& ports) { report_etcd_alarms(etcd, ports); }},
+    {"alarm", "disarm", "disarm alarms", EtcdEffect::changes, add_corrupt,
      [](const EtcdOptions& o, Etcd& etcd, Ports& ports) {
        disarm_alarms(o.corrupt ? Corrupt::disarmed : Corrupt::kept, etcd, ports.report);
      }},
@@ -105,20 +84,17 @@ constexpr EtcdCommand kEtcdCommands[] = {
 
 void run_etcd_command(const Globals& globals, const EtcdCommand& row, const EtcdOptions& options) {
   LocalRunner runner(globals);
-  Ports& ports = runner.ports();
-  const auto etcd = ports.etcd(etcd_access(reach_etcd(options.access, ports.files), ports.files));
-  if (row.does != Does::look) runner.record_change();
-  const auto work = [&] { row.run(options, *etcd, ports); };
-  row.does == Does::pause ? runner.with_cluster_lock(work) : work();
+  run_on_etcd(options.access, row.effect, runner,
+              [&](Etcd& etcd) { row.run(options, etcd, runner.ports()); });
   if (runner.dry_run() && globals.output == "text")
     fmt::print("{}", would_change(runner));
   else
-    print_results(ports.report, globals.output);
+    print_results(runner.ports().report, globals.output);
 }
 
-void add_shared(CLI::App& command, EtcdOptions& options, Does does) {
+void add_shared(CLI::App& command, EtcdOptions& options, EtcdEffect effect) {
   add_etcd_access(command, options.access);
-  if (does != Does::look) add_dry_run(command);
+  if (effect != EtcdEffect::reads) add_dry_run(command);
 }
 
 CLI::App& group_of(CLI::App& etcd, const std::string& name) {
@@ -150,7 +126,7 @@ void add_etcd(CLI::App& command, Session& session) {
     auto* made = group_of(command, row.group).add_subcommand(row.name, row.summary);
     made->fallthrough();
     row.add(*made, *options);
-    add_shared(*made, *options, row.does);
+    add_shared(*made, *options, row.effect);
     add_output(*made, session.globals);
     runs(*made, session,
          [&session, &row, options] { run_etcd_command(session.globals, row, *options); });

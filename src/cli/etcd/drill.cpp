@@ -58,15 +58,6 @@ Result drill_result(const DrillSeen& seen, const std::string& file) {
   return {"drill", std::move(value), std::move(words)};
 }
 
-void require_passed(const DrillSeen& seen, const std::string& name) {
-  if (seen.faults.empty()) return;
-  Error error(fmt::format("an etcd restored from {} does not contain the backup's data", name),
-              "take another backup from another member, and test that one");
-  for (const auto& fault : seen.faults)
-    error.findings.push_back({Finding::Weight::error, "drill", {}, fault, {}});
-  throw error;
-}
-
 void run_etcd_drill(const Globals& globals, const DrillOptions& options) {
   if (globals.rootfs != "/")
     throw Error("a drill cannot run with --rootfs", "remove --rootfs", Exit::usage);
@@ -75,7 +66,7 @@ void run_etcd_drill(const Globals& globals, const DrillOptions& options) {
   const auto [name, seen] = drill_backup(options, runner);
   ports.report.results.push_back(drill_result(seen, name));
   print_results(ports.report, globals.output);
-  require_passed(seen, name);
+  require_drill_passed(seen, name);
 }
 
 }  // namespace

@@ -1,36 +1,17 @@
 #include <CLI/App.hpp>
 
-#include "base/json_in.h"
 #include "cli/etcd/seal_source.h"
-#include "cli/local_runner.h"
-#include "phases/advance.h"
-#include "phases/etcd/backup_file.h"
 #include "cli/etcd/snapshot.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
-#include "host/rfc3339.h"
-#include "report/snapshot.h"
+#include "phases/etcd/commands.h"
 
 namespace kcluster {
 namespace {
 
-std::optional<Seconds> age_of(const ArchiveSeen& seen, const Clock& clock) {
-  const auto made = parse_time(string_in(seen.manifest, "/created"));
-  if (!made) return std::nullopt;
-  return std::chrono::floor<Seconds>(clock.now() - *made);
-}
-
 void run_verify(const Globals& globals, const BackupChoice& choice) {
   LocalRunner runner(globals);
-  auto& ports = runner.ports();
-  const auto pace = told_advance("verify", ports.tell, runner.stop());
-  const BackupFile backup(choice, runner, pace);
-  backup.warn_of_gaps(ports.tell);
-  if (const auto& seen = backup.archive())
-    ports.report.results.push_back(archive_result(*seen, age_of(*seen, ports.clock)));
-  const auto seen = examine_snapshot(backup.snapshot(), backup.digest(), pace);
-  ports.report.results.push_back(snapshot_result(seen, backup.name()));
-  print_results(ports.report, globals.output);
-  require_sound(seen, backup.name());
+  verify_backup(choice, runner, [&] { print_results(runner.ports().report, globals.output); });
 }
 
 }  // namespace

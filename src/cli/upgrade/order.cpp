@@ -1,42 +1,17 @@
-#include "report/upgrade_order.h"
-
 #include <CLI/App.hpp>
-#include "base/attempt.h"
 #include "base/error.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
-#include "phases/reach.h"
 #include "cli/upgrade/command.h"
-#include "kubernetes/paths.h"
-#include "manifest/static_pod.h"
-#include "observe/membership.h"
+#include "phases/upgrade/order.h"
 
 namespace kcluster {
 namespace {
 
-/// Who asks. A worker keeps no administrator's credentials.
-Kubeconfig asker(const std::string& given, const Ports& here) {
-  const auto path = kubeconfig_path(given, here);
-  if (here.files.look(path)) return read_kubeconfig(path, here.files);
-  if (!given.empty())
-    throw Error("--kubeconfig: there is no " + path.string(),
-                "remove the flag on a control plane, which has its own", Exit::usage);
-  const bool worker =
-      here.files.look(paths::kubelet_conf) && !here.files.look(manifest_path("kube-apiserver"));
-  throw Error(worker ? "this node is a worker: it has no administrator's kubeconfig"
-                     : std::string("there is no ") + paths::admin_conf,
-              "run the command on a control plane, or specify a kubeconfig: kcluster upgrade "
-              "--kubeconfig FILE",
-              Exit::usage);
-}
-
 void run_upgrade_order(const Globals& globals, const std::string& kubeconfig) {
   LocalRunner runner(globals);
-  auto& ports = runner.ports();
-  const auto seen = look_before_upgrade(asker(kubeconfig, ports), ports);
-  const auto here = attempt([&] { return observe_membership(ports.files).node.name; });
-  ports.report.results = upgrade_course_results(seen, upgrade_course(seen, here ? *here : ""));
-  print_results(ports.report, globals.output);
+  report_upgrade_order(kubeconfig, runner.ports());
+  print_results(runner.ports().report, globals.output);
 }
 
 /// What a subcommand does not know, it leaves to its parent.

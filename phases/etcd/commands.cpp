@@ -1,0 +1,64 @@
+#include "phases/etcd/commands.h"
+
+#include "base/json_in.h"
+#include "etcd/health.h"
+#include "host/rfc3339.h"
+#include "phases/advance.h"
+#include "phases/reach.h"
+#include "report/etcd.h"
+#include "report/snapshot.h"
+
+namespace kcluster {
+namespace {
+
+std::optional<Seconds> age_of(const ArchiveSeen& seen, const Clock& clock) {
+  const auto made = parse_time(string_in(seen.manifest, "/created"));
+  if (!made) return std::nullopt;
+  return std::chrono::floor<Seconds>(clock.now() - *made);
+}
+
+}  // namespace
+
+void run_on_etcd(const EtcdSeen& named, EtcdEffect effect, Runner& runner,
+                 const std::function<void(Etcd&)>& work) {
+  Ports& ports = runner.ports();
+  const auto etcd = ports.etcd(etcd_access(reach_etcd(named, ports.files), ports.files));
+  if (effect != EtcdEffect::reads) runner.record_change();
+  const auto run = [&] { work(*etcd); };
+  effect == EtcdEffect::pauses ? runner.with_cluster_lock(run) : run();
+}
+
+void report_etcd_members(const Etcd& etcd, Ports& ports) {
+  const auto health = look_at_health(etcd);
+  std::vector<EtcdMember> members;
+  for (const auto& each : health.members) members.push_back(each.member);
+  if (!health.list_fault.empty())
+    tell(ports.tell, {Event::Kind::warning, "",
+                      "etcd has no quorum: the list may be outdated: " + health.list_fault});
+  ports.report.results.push_back(members_result(members));
+}
+
+void report_etcd_status(const Etcd& etcd, Ports& ports) {
+  ports.report.results.push_back(status_result(look_at_health(etcd)));
+}
+
+void report_etcd_alarms(const Etcd& etcd, Ports& ports) {
+  ports.report.results.push_back(
+      alarms_result(etcd.alarms(), etcd.members(Etcd::Reading::linearizable)));
+}
+
+void verify_backup(const BackupChoice& choice, Runner& runner,
+                   const std::function<void()>& show_result) {
+  auto& ports = runner.ports();
+  const auto pace = told_advance("verify", ports.tell, runner.stop());
+  const BackupFile backup(choice, runner, pace);
+  backup.warn_of_gaps(ports.tell);
+  if (const auto& seen = backup.archive())
+    ports.report.results.push_back(archive_result(*seen, age_of(*seen, ports.clock)));
+  const auto seen = examine_snapshot(backup.snapshot(), backup.digest(), pace);
+  ports.report.results.push_back(snapshot_result(seen, backup.name()));
+  show_result();
+  require_sound(seen, backup.name());
+}
+
+}  // namespace kcluster
