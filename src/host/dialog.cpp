@@ -68,6 +68,10 @@ void Dialog::send(std::string_view bytes) {
   }
 }
 
+void Dialog::limit_time(std::optional<Millis> span) {
+  deadline_ = span ? std::optional(std::chrono::steady_clock::now() + *span) : std::nullopt;
+}
+
 std::optional<std::string> Dialog::receive() {
   for (;;) {
     auto line = out_.next(kTick);
@@ -77,7 +81,7 @@ std::optional<std::string> Dialog::receive() {
       errors_.emplace_back(trim(*error));
     }
     if (stop_.stop_requested()) throw Interrupted();
-    if (line || out_.ended()) return line;
+    if (line || out_.ended() || timed_out()) return line;
   }
 }
 

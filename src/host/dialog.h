@@ -38,8 +38,11 @@ class Dialog {
 
   /// From any thread. What is sent to a program that has ended is lost: receive() shows that.
   void send(std::string_view bytes);
-  /// nullopt: it has ended. Throws Interrupted.
+  /// nullopt: it has ended, or the time limit has passed. Throws Interrupted.
   std::optional<std::string> receive();
+  /// Limits receive() to that long from now; nullopt removes the limit.
+  void limit_time(std::optional<Millis> span);
+  bool timed_out() const { return deadline_ && std::chrono::steady_clock::now() > *deadline_; }
   /// The last lines of its standard error.
   const std::vector<std::string>& errors() const { return errors_; }
   /// From now on receive() shows it each line of standard error, and drops those that it takes.
@@ -54,6 +57,7 @@ class Dialog {
   LineReader out_, err_;
   std::vector<std::string> errors_;
   std::function<bool(std::string_view)> takes_;
+  std::optional<std::chrono::steady_clock::time_point> deadline_;
   std::mutex sending_;
 };
 

@@ -1,5 +1,6 @@
 #include "host/fd.h"
 
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <array>
@@ -34,6 +35,13 @@ void write_all(int fd, std::string_view bytes) {
     if (count < 0 && errno != EINTR) fail_with(errno);
     if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
   }
+}
+
+void raise_open_file_limit() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 }  // namespace kcluster

@@ -25,6 +25,9 @@ class Fd {
   int number_ = -1;
 };
 
+/// Raises the soft limit on open files to the hard one; the usual 1024 serve about 250 machines.
+void raise_open_file_limit();
+
 /// The three throw std::system_error.
 std::string read_all(int fd);
 void write_all(int fd, std::string_view bytes);

@@ -8,6 +8,8 @@
 #include "base/platform.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "host/await.h"
+#include "host/pause.h"
 #include "machines/protocol.h"
 #include "manifest/template.h"
 #include "pki/digest.h"
@@ -20,6 +22,11 @@ constexpr const char *kConnected = "kcluster: connected", *kPassword = "kcluster
 constexpr std::string_view kMachine = "kcluster: machine ";
 /// ssh has heard the machine itself: unlike -v, LogLevel is not passed on to a jump host's ssh.
 constexpr std::string_view kGreeting = "debug1: Remote protocol version";
+
+/// By default sshd drops connections at random while ten have not logged in yet (MaxStartups).
+constexpr unsigned kLoginsAtOnce = 8;
+constexpr Millis kRetryPauses[] = {Millis(250), Millis(500), Seconds(1), Seconds(2), Seconds(4)};
+constexpr std::size_t kLinesKept = 100;
 
 /// What ssh, sudo or the shell say when they fail; the first match counts.
 struct Complaint {
@@ -37,6 +44,10 @@ constexpr Complaint kComplaints[] = {
     {"Too many authentication failures", "ssh login was refused",
      "name the right key in ssh.identityFile"},
     {"Could not resolve hostname", "its host name is unknown", "check ssh.host and ~/.ssh/config"},
+    {"Please login as the user", "this user may not log in",  // cloud-init
+     "set ssh.user to the user that the message names"},
+    {"Unmatched '", "the user's login shell is csh or tcsh",
+     "there: chsh -s /bin/bash; or set ssh.user to another user"},
     {"sudo: not found", "sudo is not installed", "install it, or log in as root"},
     {"sudoers", "the user may not use sudo", "allow it in /etc/sudoers.d, or log in as root"},
     {"I'm afraid I can't do that", "the user may not use sudo",  // sudo-rs
@@ -58,27 +69,25 @@ std::string last_line(const std::vector<std::string>& lines) {
 }
 
 void refuse_known(const std::vector<std::string>& lines) {
-  if (const auto* known = complaint_in(lines))
-    throw Error(fmt::format("{} ({})", known->what, last_line(lines)), known->remedy);
+  const auto* known = complaint_in(lines);
+  if (!known) return;
+  const auto line = std::ranges::find_if(
+      lines, [&](const std::string& each) { return each.find(known->says) != each.npos; });
+  throw Error(fmt::format("{} ({})", known->what, *line), known->remedy);
+}
+
+/// The connection was closed before sshd's greeting, by the machine or by a jump host.
+bool was_dropped(const std::vector<std::string>& lines) {
+  const auto text = join(lines, "\n");
+  const auto says = [&](const char* words) { return text.find(words) != text.npos; };
+  return says("_exchange_identification") && !says("open failed") && !says("connect to host") &&
+         !complaint_in(lines);
 }
 
 /// What ssh says only because of its LogLevel.
 bool is_debug_output(std::string_view line) {
   return line.starts_with("debug1: ") || line.starts_with("Authenticated to ") ||
          line.starts_with("Transferred: ") || line.starts_with("Bytes per second: ");
-}
-
-/// Skips what login scripts print. A shared connection (ControlMaster) shows no greeting.
-bool connects(Dialog& dialog, const std::function<void()>& responds) {
-  dialog.filter_errors([&](std::string_view line) {
-    if (line.starts_with(kGreeting)) responds();
-    return is_debug_output(line);
-  });
-  auto line = dialog.receive();
-  while (line && !line->ends_with(kConnected)) line = dialog.receive();
-  dialog.filter_errors(is_debug_output);
-  if (line) responds();
-  return line.has_value();
 }
 
 /// Whether the user's ssh configuration sets a ConnectTimeout, which an option would override.
@@ -99,6 +108,18 @@ std::string remote_command() {
          shell_quoted(find_template("start-agent.sh").text);
 }
 
+std::unique_ptr<Dialog> start_ssh(const std::vector<std::string>& argv,
+                                  const std::stop_token& stop) {
+  try {
+    return std::make_unique<Dialog>(argv, stop);
+  } catch (const std::system_error& fault) {
+    throw Error("cannot run ssh: " + fault.code().message(),
+                fault.code() == std::errc::too_many_files_open
+                    ? "raise the hard limit on open files (`ulimit -Hn`) to 4 for each machine"
+                    : "apt-get install -y openssh-client");
+  }
+}
+
 /// sudo-rs ends its prompt without a newline, so the next output follows on the same line.
 std::string after_prompt(const std::string& line) {
   constexpr std::string_view kPrompt = "Password: ";
@@ -108,27 +129,86 @@ std::string after_prompt(const std::string& line) {
 
 }  // namespace
 
-std::unique_ptr<Dialog> Login::dial(const SshTarget& target, const char* batch_mode) {
+struct Login::Session {
+  std::unique_ptr<Dialog> dialog;
+  bool connected = false;
+  std::vector<std::string> said = {};  ///< by ssh and the login scripts, if it is not connected
+};
+
+/// The right to log in now. A machine that has to wait for it does not count as silent.
+class Login::Slot {
+ public:
+  Slot(Login& login, const std::function<void()>& responds) : login_(login) {
+    std::unique_lock held(login.counting_);
+    const auto is_free = [&] { return login.logins_ < kLoginsAtOnce; };
+    if (!is_free()) responds();
+    if (!login.slot_freed_.wait(held, login.stop_, is_free)) throw Interrupted();
+    ++login.logins_;
+  }
+  Slot(const Slot&) = delete;
+  Slot& operator=(const Slot&) = delete;
+  ~Slot() {
+    const std::lock_guard held(login_.counting_);
+    --login_.logins_;
+    login_.slot_freed_.notify_one();
+  }
+
+ private:
+  Login& login_;
+};
+
+Login::Session Login::log_in(const SshTarget& target, bool prompt,
+                             const std::function<void()>& responds) {
   std::vector<std::string> argv{"ssh",
                                 "-T",
                                 "-oLogLevel=DEBUG1",
                                 "-oServerAliveInterval=5",
                                 "-oServerAliveCountMax=3",
-                                std::string("-oBatchMode=") + batch_mode};
+                                prompt ? "-oBatchMode=no" : "-oBatchMode=yes"};
   if (options_.accept_new_host_keys) argv.emplace_back("-oStrictHostKeyChecking=accept-new");
   if (!target.user.empty()) argv.insert(argv.end(), {"-l", target.user});
   if (target.port != 0) argv.insert(argv.end(), {"-p", std::to_string(target.port)});
   if (!target.identity_file.empty()) argv.insert(argv.end(), {"-i", target.identity_file});
-  if (!has_own_timeout(argv, target.host, ports_.system)) argv.emplace_back("-oConnectTimeout=5");
+  const bool own_timeout = has_own_timeout(argv, target.host, ports_.system);
+  if (!own_timeout) argv.emplace_back("-oConnectTimeout=5");
   argv.insert(argv.end(), {"--", target.host, remote_command()});
-  try {
-    return std::make_unique<Dialog>(argv, stop_);
-  } catch (const std::system_error& fault) {
-    throw Error("cannot run ssh: " + fault.code().message(),
-                fault.code() == std::errc::too_many_files_open
-                    ? "raise `ulimit -n`"
-                    : "apt-get install -y openssh-client");
+  Session session{start_ssh(argv, stop_)};
+  auto& dialog = *session.dialog;
+  const auto limit = prompt ? std::nullopt : std::optional(options_.timeout);
+  if (!own_timeout) dialog.limit_time(limit);  // a shared connection shows no greeting
+  dialog.filter_errors([&](std::string_view line) {
+    if (line.starts_with(kGreeting)) {
+      responds();
+      dialog.limit_time(limit);
+    }
+    return is_debug_output(line);
+  });
+  auto line = dialog.receive();
+  for (; line && !line->ends_with(kConnected); line = dialog.receive())
+    if (!line->empty() && session.said.size() < kLinesKept) session.said.push_back(*line);
+  dialog.filter_errors(is_debug_output);
+  session.connected = line.has_value();
+  std::ranges::copy(dialog.errors(), std::back_inserter(session.said));
+  if (session.connected) responds();
+  return session;
+}
+
+Login::Session Login::log_in_with_retries(const SshTarget& target,
+                                          const std::function<void()>& responds) {
+  const Slot slot(*this, responds);
+  auto session = log_in(target, false, responds);
+  for (const auto pause : kRetryPauses) {
+    if (session.connected || !was_dropped(session.said)) break;
+    responds();
+    if (!pause_for(pause, stop_)) throw Interrupted();
+    session = log_in(target, false, responds);
   }
+  if (const auto* known = complaint_in(session.said);
+      !session.connected && known && known->promptable && options_.terminal) {
+    const std::lock_guard held(prompting_);
+    session = log_in(target, true, responds);
+  }
+  return session;
 }
 
 const Login::Build& Login::build_for(const std::string& machine) {
@@ -162,8 +242,9 @@ void Login::start_agent(Dialog& dialog) {
   std::vector<std::string> said;
   const Build* build = nullptr;
   bool asked = false;
-  while (const auto line = dialog.receive()) {
-    if (*line == kAgentReady) return;
+  const auto next_line = [&] { return dialog.limit_time(options_.timeout), dialog.receive(); };
+  while (const auto line = next_line()) {
+    if (*line == kAgentReady) return dialog.limit_time(std::nullopt);
     if (line->ends_with(kPassword)) {
       if (std::exchange(asked, true))
         throw Error("sudo did not accept the password",
@@ -174,32 +255,36 @@ void Login::start_agent(Dialog& dialog) {
       dialog.send(fmt::format("{} {}\n", build->digest, build->bytes.size()));
     } else if (*line == kSend && build) {
       dialog.send(build->bytes);
-    } else if (!line->empty() && said.size() < 100) {
+    } else if (!line->empty() && said.size() < kLinesKept) {
       said.push_back(*line);
     }
   }
   refuse_known(said);
+  if (dialog.timed_out())
+    throw Error("sudo did not start kcluster within " + in_words(options_.timeout),
+                "check that `sudo true` works there over ssh, without a second factor");
   throw Error("kcluster did not start there: " + last_line(said.empty() ? dialog.errors() : said),
               "check that `sudo true` works there over ssh");
 }
 
 std::unique_ptr<Dialog> Login::open(const SshTarget& target,
                                     const std::function<void()>& responds) {
-  auto dialog = dial(target, "yes");
-  bool connected = connects(*dialog, responds);
-  if (const auto* known = complaint_in(dialog->errors());
-      !connected && known && known->promptable && options_.terminal) {
-    const std::lock_guard held(prompting_);
-    dialog = dial(target, "no");
-    connected = connects(*dialog, responds);
-  }
-  if (!connected) {
-    refuse_known(dialog->errors());
-    throw Unreachable("it is unreachable: " + last_line(dialog->errors()),
+  auto session = log_in_with_retries(target, responds);
+  if (!session.connected) {
+    refuse_known(session.said);
+    if (session.dialog->timed_out())
+      throw Unreachable("the ssh login did not finish within " + in_words(options_.timeout),
+                        "check that `ssh HOST true` works; a login script, PAM or a home "
+                        "directory on NFS may hang");
+    if (was_dropped(session.said))
+      throw Unreachable(
+          "its sshd or a jump host keeps closing the connection: " + last_line(session.said),
+          "check sshd's MaxStartups and its log there, and fail2ban if it runs");
+    throw Unreachable("it is unreachable: " + last_line(session.said),
                       "check the machine and its network, then run the same command again");
   }
-  start_agent(*dialog);
-  return dialog;
+  start_agent(*session.dialog);
+  return std::move(session.dialog);
 }
 
 }  // namespace kcluster

@@ -1,4 +1,5 @@
 #pragma once
+#include <condition_variable>
 #include <functional>
 #include <map>
 #include <memory>
@@ -6,6 +7,7 @@
 #include <optional>
 #include <stop_token>
 #include <string>
+#include <vector>
 
 #include "base/error.h"
 #include "config/machines.h"
@@ -24,10 +26,11 @@ struct LoginOptions {
   bool accept_new_host_keys = false;
   bool terminal = false;  ///< ssh may ask about host keys and for passphrases
   std::function<Secret()> sudo_password;
+  Millis timeout = Seconds(60);  ///< for the login after sshd has responded, and again for sudo
 };
 
 /// Gets from a machine's address to its running agent, through ssh and sudo. Shared by all threads:
-/// it prompts for one machine at a time, and for the sudo password once.
+/// it logs in to a few machines at a time, prompts for one, and asks for the sudo password once.
 class Login {
  public:
   Login(LoginOptions options, const Ports& ports, std::stop_token stop)
@@ -42,7 +45,11 @@ class Login {
     std::string bytes, digest;
   };
 
-  std::unique_ptr<Dialog> dial(const SshTarget& target, const char* batch_mode);
+  struct Session;
+  class Slot;
+
+  Session log_in(const SshTarget& target, bool prompt, const std::function<void()>& responds);
+  Session log_in_with_retries(const SshTarget& target, const std::function<void()>& responds);
   void start_agent(Dialog& dialog);
   const Build& build_for(const std::string& machine);
   const Secret& password();
@@ -50,7 +57,9 @@ class Login {
   LoginOptions options_;
   const Ports& ports_;
   std::stop_token stop_;
-  std::mutex prompting_, reading_;
+  std::mutex prompting_, reading_, counting_;
+  std::condition_variable_any slot_freed_;
+  unsigned logins_ = 0;  ///< under way
   std::optional<Secret> password_;
   std::map<std::string, Build> builds_;
 };

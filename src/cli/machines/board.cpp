@@ -28,7 +28,7 @@ winsize terminal_size() {
 
 }  // namespace
 
-Board::Board(Progress progress) : progress_(progress) {
+Board::Board(Progress progress, int verbosity) : progress_(progress), verbosity_(verbosity) {
   if (progress == Progress::live)
     ticker_ = std::jthread([this](const std::stop_token& stop) { tick(stop); });
 }
@@ -72,7 +72,7 @@ void Board::update(const std::string& machine, const Json& event) {
   auto& line = lines_[machine];
   if (!subject.empty()) {
     line.detail = "[" + subject + "]";
-    if (kind == "began") print(line.detail + " " + text);
+    if (kind == "began" && verbosity_ > 0) print(line.detail + " " + text);
   } else if (kind == "began") {
     line = {text, "", Steady::now(), true};
     print(text);

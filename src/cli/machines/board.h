@@ -16,7 +16,8 @@ namespace kcluster {
 /// with the machine's name in a pipe, or JSON. May be used from many threads.
 class Board {
  public:
-  explicit Board(Progress progress);
+  /// In a pipe, the phases of an action are shown from verbosity 1.
+  Board(Progress progress, int verbosity);
 
   void show(const std::string& machine, Json event);
   /// Leaves the live lines as they are, so that other output can follow.
@@ -36,6 +37,7 @@ class Board {
   void tick(const std::stop_token& stop);
 
   Progress progress_;
+  int verbosity_;
   std::mutex lock_;
   std::map<std::string, Line> lines_;
   std::size_t drawn_ = 0;

@@ -8,6 +8,7 @@
 #include "base/warnings.h"
 #include "cli/etcd/seal_source.h"
 #include "cli/local_runner.h"
+#include "host/fd.h"
 #include "machines/agent.h"
 #include "phases/read_configuration.h"
 
@@ -36,10 +37,11 @@ LoginOptions login_options(const MachinesOptions& options, const std::stop_token
 Driver::Driver(const Globals& globals, const MachinesOptions& options)
     : runner(without_progress(globals)),
       file(load_machines(read_configuration(options.file, runner.observed().files), options.file)),
-      board(choose_progress(globals.progress)),
+      board(choose_progress(globals.progress), globals.verbosity),
       login(login_options(options, runner.stop()), runner.observed(), runner.stop()),
       fleet(file, std::bind_front(&Login::open, &login),
             [this](const std::string& machine, const Json& event) { board.show(machine, event); }) {
+  raise_open_file_limit();
   tell_warnings(progress_renderer(choose_progress(globals.progress), 0), file.warnings);
 }
 

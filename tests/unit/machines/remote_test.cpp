@@ -49,3 +49,13 @@ TEST_CASE("clocks are compared with each other, not with the driver's") {
   REQUIRE(faults.size() == 1);
   CHECK(faults[0].name + ": " + faults[0].what == "c: its clock is 30s behind the others");
 }
+
+TEST_CASE("a dialog with a program that says nothing ends at its time limit") {
+  Dialog dialog({"cat"}, {});
+  dialog.limit_time(Millis(1));
+  CHECK_FALSE(dialog.receive());
+  CHECK(dialog.timed_out());
+  dialog.limit_time(std::nullopt);
+  dialog.send("still there\n");
+  CHECK(dialog.receive() == "still there");
+}

@@ -1,0 +1,51 @@
+"""Logins that go wrong, played by a stand-in for ssh. tests/live/check_test.py has a real jump host."""
+
+import json
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from cli.root import KCLUSTER
+
+MACHINES = {
+    "apiVersion": "kcluster.dev/v1alpha1",
+    "kind": "Machines",
+    "machines": [{"name": "c", "address": "192.0.2.1", "role": "control-plane"}],
+}
+CLUSTER = {"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "ClusterConfiguration", "kubernetesVersion": "v1.37.3"}
+DROPPED = "echo 'kex_exchange_identification: Connection closed by remote host' >&2; exit 255"
+
+
+class Login(unittest.TestCase):
+    def log_in(self, script):
+        """The error, and how often ssh was started. $n in the script counts that."""
+        directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        count = f'case "$*" in *" -G "*) exit;; esac; echo >>{directory}/n; n=$(wc -l <{directory}/n)'
+        (directory / "ssh").write_text(f"#!/bin/sh\n{count}\n{script}\n")
+        (directory / "ssh").chmod(0o755)
+        done = subprocess.run(
+            [KCLUSTER, "exec", "--file=-", "--", "true"],
+            input=f"{json.dumps(MACHINES)}\n---\n{json.dumps(CLUSTER)}",
+            env={"PATH": f"{directory}:{os.environ['PATH']}"},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        self.assertEqual(done.returncode, 1, done.stderr)
+        return done.stderr, len((directory / "n").read_text())
+
+    def test_a_dropped_connection_is_tried_again_and_a_refused_login_is_not(self):
+        said, tries = self.log_in(f"[ $n -gt 2 ] || {{ {DROPPED}; }}; echo 'Permission denied (publickey).' >&2")
+        self.assertEqual(("login was refused" in said, tries), (True, 3), said)
+
+    def test_a_server_that_keeps_dropping_connections_is_named(self):
+        self.assertIn("MaxStartups", self.log_in(DROPPED)[0])
+
+    def test_a_machine_that_the_jump_host_cannot_reach_is_not_tried_again(self):
+        said, tries = self.log_in(f"echo 'channel 0: open failed: connect failed: No route to host' >&2; {DROPPED}")
+        self.assertEqual(("unreachable" in said, tries), (True, 1), said)
+
+    def test_tcsh_is_named(self):
+        self.assertIn("tcsh", self.log_in("echo \"Unmatched '''.\" >&2")[0])
