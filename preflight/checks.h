@@ -33,6 +33,8 @@ Findings check_advertise_address(const CheckPlan& plan, const ReadPorts& look);
 Findings check_ranges(const CheckPlan& plan, const ReadPorts& look);
 // previous_network.cpp
 Findings check_previous_network(const CheckPlan& plan, const ReadPorts& look);
+// bridge_segment.cpp
+Findings check_bridge_segment(const CheckPlan& plan, const ReadPorts& look);
 // ports.cpp
 Findings check_ports(const CheckPlan& plan, const ReadPorts& look);
 // proxy.cpp

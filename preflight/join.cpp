@@ -37,6 +37,8 @@ constexpr Check kJoined[] = {
      check_sandbox_image},
     {"PreviousPodNetwork", "nothing of a previous pod network is in the way",
      check_previous_network},
+    {"BridgeSegment", "the node is on the network segment of the bridge network",
+     check_bridge_segment},
     {"KubeletVersion", "the kubelet's version fits the control plane's", check_kubelet_version},
 };
 

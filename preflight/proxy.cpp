@@ -19,11 +19,11 @@ Findings check_proxy(const CheckPlan& plan, const ReadPorts& look) {
   for (const auto& host : hosts) {
     const auto proxy = host.empty() ? std::nullopt : proxy_for(host, look.environment);
     if (proxy)
-      out.push_back(
-          warning("HTTPProxy",
-                  fmt::format("requests to the API server at {} would go through the proxy {}",
-                              host, *proxy),
-                  spare(host)));
+      out.push_back(warning(
+          "HTTPProxy",
+          fmt::format("kubectl's requests to the API server at {} would go through the proxy {}",
+                      host, *proxy),
+          spare(host)));
   }
   return out;
 }
@@ -34,11 +34,12 @@ Findings check_range_proxy(const CheckPlan& plan, const ReadPorts& look) {
     for (const auto& range : *ranges) {
       const auto proxy = proxy_for(nth_address(range, 1), look.environment);
       if (proxy)
-        out.push_back(warning("HTTPProxyCIDR",
-                              fmt::format("requests to {} would go through the proxy {}, which "
-                                          "cannot reach pods and Services",
-                                          range.text(), *proxy),
-                              spare(range.text())));
+        out.push_back(
+            warning("HTTPProxyCIDR",
+                    fmt::format("your requests to {} would go through the proxy {}, which "
+                                "cannot reach pods and Services",
+                                range.text(), *proxy),
+                    spare(range.text())));
     }
   return out;
 }

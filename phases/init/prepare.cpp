@@ -183,8 +183,9 @@ Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope 
   }
   complete_tokens(prepared.settled, journal);
   add_certificate_key(prepared.settled, journal);
-  const auto around =
+  auto around =
       observe_surroundings(prepared.settled, observed.files, observed.system, environment());
+  around.node_ip = node_ip_for(prepared.settled.init.local_api.advertise_address, seen);
   prepared.plan = plan_init(
       prepared.settled, seen, around,
       {prepared.beginning, network, options.flags.upload_certs, !options.flags.skip_token_print,

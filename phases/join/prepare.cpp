@@ -11,6 +11,7 @@
 #include "phases/network/bridge.h"
 #include "phases/reach.h"
 #include "phases/read_configuration.h"
+#include "plan/endpoint.h"
 #include "plan/images.h"
 #include "plan/join/settle.h"
 
@@ -31,14 +32,32 @@ LoadedJoin read_wishes(const JoinOptions& options, const Ports& ports) {
   return loaded;
 }
 
+std::string server_host(const SeenCluster& cluster) {
+  return endpoint_host(cluster.server.substr(cluster.server.rfind('/') + 1));
+}
+
+/// A control plane advertises its address on the way to the cluster, unless the user names one.
+void choose_advertise_address(JoinConfiguration& config, const Ports& observed) {
+  if (!config.control_plane || !config.discovery.token) return;
+  auto& address = config.control_plane->local_api.advertise_address;
+  if (address.empty())
+    address = address_towards(endpoint_host(config.discovery.token->api_server_endpoint),
+                              observed.files, observed.system);
+}
+
 /// The authority's key may be on its way still, so its absence here says nothing.
-Surroundings surroundings(const JoinConfiguration& settled, const SeenCluster& cluster,
-                          const Ports& observed) {
+Surroundings surroundings(const JoinConfiguration& settled, const Seen& seen,
+                          const SeenCluster& cluster, const Ports& observed) {
   const Config joined = joined_config(settled, cluster.configuration, cluster.kubelet);
   auto around = observe_surroundings(joined, observed.files, observed.system, environment());
   tell_warnings(observed.tell, parse_patches(around.patches).ignored);
   if (settled.control_plane && settled.control_plane->certificate_key)
     around.external_ca = lacks_ca_key(cluster.shared);
+  const auto server = cluster.bridge_peer.empty() ? server_host(cluster) : cluster.bridge_peer;
+  around.node_ip =
+      node_ip_for(settled.control_plane ? settled.control_plane->local_api.advertise_address
+                                        : address_towards(server, observed.files, observed.system),
+                  seen);
   return around;
 }
 
@@ -75,6 +94,7 @@ PreparedJoin prepare_join(const JoinOptions& options, Scope scope, Ports& observ
   prepared.bundle = options.bundle;
   prepared.seen =
       observe_node(observed.files, observed.system, observed.cri, wanted.config.node.cri_socket);
+  choose_advertise_address(wanted.config, observed);
   prepared.settled = settle_join(std::move(wanted.config), prepared.seen);
   const auto journal = read_journal(observed.files, Journaled::join);
   // it may have been reset by kubeadm, which knows nothing of our journal
@@ -98,11 +118,18 @@ void complete_join(PreparedJoin& prepared, Ports& observed) {
   if (settled.control_plane && settled.control_plane->certificate_key)
     cluster.shared = observe_shared_certificates(api);
   cluster.bridge = bridge_wanted(api);
+  if (cluster.bridge)
+    cluster.bridge_peer = bridge_peer(Client(observed.http(endpoint(found.bootstrap))));
   cluster.clock_ahead = found.clock_ahead;
   cluster.server = found.server;
   cluster.authorities = found.bootstrap.authorities;
-  prepared.plan = plan_join(settled, prepared.seen, cluster, access_of(found.bootstrap),
-                            surroundings(settled, cluster, observed), prepared.beginning);
+  // Without an endpoint, which may be a load balancer in another network, the server is a node.
+  if (cluster.bridge && cluster.bridge_peer.empty() &&
+      cluster.configuration.control_plane_endpoint.empty())
+    cluster.bridge_peer = server_host(cluster);
+  prepared.plan =
+      plan_join(settled, prepared.seen, cluster, access_of(found.bootstrap),
+                surroundings(settled, prepared.seen, cluster, observed), prepared.beginning);
   bring_bundle(prepared, cluster);
 }
 

@@ -23,6 +23,10 @@ std::optional<std::vector<Cidr>> bridge_ranges(const Client& api);
 /// Whether a node that joins takes part; for bootstrap tokens, nodes and administrators.
 bool bridge_wanted(const Client& api);
 
+/// The address of a ready control plane. "" also if a joining node may not ask, as in a cluster
+/// that was created before it could.
+std::string bridge_peer(const Client& api);
+
 /// This node's whole part, as the kubelet or an administrator: sync_bridge(), then keep_bridge().
 void bridge_network(const BridgePlan& plan, const Client& api, Files& files, System& system,
                     const Clock& clock, const Tell& tell);

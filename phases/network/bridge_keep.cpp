@@ -3,6 +3,7 @@
 #include "kubernetes/paths.h"
 #include "manifest/units.h"
 #include "phases/network/bridge.h"
+#include "phases/network/forward_rules.h"
 #include "phases/timer_unit.h"
 
 namespace kcluster {
@@ -26,6 +27,7 @@ void remove_bridge(Files& files, System& system, const Tell& sink) {
     tell(sink, {Event::Kind::did, route.pods.text(), "removed the route to"});
   }
   if (!system.masquerades().empty()) system.set_masquerades({});
+  remove_pod_traffic_rules(system);
 }
 
 }  // namespace kcluster

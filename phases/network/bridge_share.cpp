@@ -1,8 +1,11 @@
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "kube/objects.h"
+#include "kube/readiness.h"
 #include "kubernetes/names.h"
 #include "phases/network/bridge.h"
+#include "plan/machines/differences.h"
 
 namespace kcluster {
 namespace {
@@ -25,7 +28,11 @@ void share_bridge(const std::string& pod_subnet, Client& admin) {
   admin.create_or_update(
       role_binding(space, kRole, {{"Group", names::nodes}, {"Group", names::bootstrappers}}));
   admin.create_or_update(cluster_role_to_list(kRole, "nodes"));
-  admin.create_or_update(cluster_role_binding(kRole, kRole, {"Group", names::nodes}));
+  // A bootstrap token gives no more by this than it gets by joining.
+  auto binding = cluster_role_binding(kRole, kRole, {"Group", names::nodes});
+  binding["subjects"].push_back(binding["subjects"].front());
+  binding["subjects"].back()["name"] = names::bootstrappers;
+  admin.create_or_update(binding);
 }
 
 std::optional<std::vector<Cidr>> bridge_ranges(const Client& api) {
@@ -44,6 +51,15 @@ std::optional<std::vector<Cidr>> bridge_ranges(const Client& api) {
 // a cluster whose pods are not bridged does not let a kubelet ask
 bool bridge_wanted(const Client& api) {
   return api.look(shared_at()) == Presence::present && bridge_ranges(api).has_value();
+}
+
+std::string bridge_peer(const Client& api) {
+  const auto nodes = attempt([&] {
+    return api.list(std::string("/api/v1/nodes?labelSelector=") + names::control_plane_label);
+  });
+  for (const auto& node : nodes.value.value_or(std::vector<Json>{}))
+    if (readiness(node).ready) return internal_address(node);
+  return "";
 }
 
 }  // namespace kcluster

@@ -10,6 +10,7 @@
 #include "kubernetes/paths.h"
 #include "manifest/cni.h"
 #include "phases/network/bridge.h"
+#include "phases/network/forward_rules.h"
 
 namespace kcluster {
 namespace {
@@ -95,9 +96,11 @@ void route(const BridgeWork& work, System& system, const Tell& sink) {
 BridgeWork sync_bridge(const BridgePlan& plan, const Client& api, Files& files, System& system,
                        const Clock& clock, const Tell& sink) {
   await_range(plan, api, clock);
-  auto work = plan_bridge(look(plan, api, files, system));
+  const auto seen = look(plan, api, files, system);
+  auto work = plan_bridge(seen);
   files.write(paths::cni_config, cni_config(work.pods).dump(2) + "\n", {0644});
   route(work, system, sink);
+  accept_pod_traffic(seen.cluster, system, sink);
   if (system.masquerades() != work.masquerades) {
     system.set_masquerades(work.masquerades);
     tell(sink, {Event::Kind::did, work.pods.front().text(),

@@ -33,6 +33,15 @@ void move_control_plane(const std::string& from, const std::string& to, Files& f
   edit_file(files, paths::kubelet_config, moved);
 }
 
+void add_kubelet_flag(const std::string& flag, Files& files) {
+  edit_file(files, paths::kubelet_flags, [&](std::string text) {
+    constexpr std::string_view kVariable = "KUBELET_KUBEADM_ARGS=\"";
+    const auto at = text.find(kVariable);
+    if (at != text.npos) text.insert(at + kVariable.size(), flag + " ");
+    return text;
+  });
+}
+
 void move_kubelet(const std::string& from, const std::string& to, Files& files) {
   const auto flag = kubelet_flag(files, "--node-ip");
   for (const auto& old : split(flag.value, ',')) {
@@ -48,13 +57,7 @@ void move_kubelet(const std::string& from, const std::string& to, Files& files) 
 
 void keep_registered_name(const std::string& hostname, Files& files, const Tell& sink) {
   if (const auto renamed = renamed_host(files, hostname); renamed && !renamed->overridden) {
-    edit_file(files, paths::kubelet_flags, [&](std::string text) {
-      constexpr std::string_view kVariable = "KUBELET_KUBEADM_ARGS=\"";
-      const auto at = text.find(kVariable);
-      if (at != text.npos)
-        text.insert(at + kVariable.size(), "--hostname-override=" + renamed->registered + " ");
-      return text;
-    });
+    add_kubelet_flag("--hostname-override=" + renamed->registered, files);
     tell(sink, {Event::Kind::notice, "host name",
                 fmt::format("it is {} now; the node keeps its registered name {}", renamed->now,
                             renamed->registered)});

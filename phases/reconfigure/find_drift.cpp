@@ -6,6 +6,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "kube/kubelet_flag.h"
 #include "phases/reconfigure/found_changes.h"
 #include "phases/init/prepare.h"
 #include "phases/reach.h"
@@ -228,6 +229,9 @@ std::vector<EnvVar> proxies_here(const Files& files) {
 Drifts compare(const Wanted& wanted, const Ports& ports) {
   auto around = observe_surroundings(wanted.config, ports.files, ports.system, {});
   around.proxies = proxies_here(ports.files);
+  // No stored configuration has the node's address; init and join choose it.
+  if (const auto flag = kubelet_flag(ports.files, "--node-ip"); flag.path == paths::kubelet_flags)
+    around.node_ip = flag.value;
   Drifts all;
   if (wanted.control_plane) compare_pods(wanted, around, ports.files, all);
   compare_kubelet(wanted, around, ports.files, all);

@@ -22,6 +22,7 @@
 #include "observe/cluster_node.h"
 #include "observe/endpoint_node.h"
 #include "observe/membership.h"
+#include "observe/node.h"
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/endpoint.h"
@@ -70,10 +71,18 @@ void refuse_cluster_ranges(const std::string& address, const Files& files) {
                     "give the machine an address outside the pod and service ranges", Exit::usage);
 }
 
+/// Without --node-ip, the kubelet registers the address of the default route.
+void pin_node_address(const std::string& address, const Ports& ports, Files& draft) {
+  if (kubelet_flag(draft, "--node-ip").value.empty() &&
+      address != default_address(ports.files, ports.system.facts()))
+    add_kubelet_flag("--node-ip=" + address, draft);
+}
+
 void draft_control_plane(const AddressOptions& options, const Ports& ports, Files& draft,
                          NodeChange& change) {
   const auto from = observe_membership(ports.files).control_plane->local_api.advertise_address;
   const auto to = require_own(options.address.empty() ? from : options.address, ports.system);
+  if (!options.address.empty()) pin_node_address(to, ports, draft);
   if (to == from) return;
   if (const auto old = parse_ip(from); !old || old->family != parse_ip(to)->family)
     throw Error(fmt::format("{} is not of the same IP family as \"{}\"", to, from),
@@ -87,7 +96,11 @@ void draft_control_plane(const AddressOptions& options, const Ports& ports, File
 }
 
 void draft_worker(const AddressOptions& options, const Ports& ports, Files& draft) {
-  if (!options.address.empty()) move_kubelet("", require_own(options.address, ports.system), draft);
+  if (!options.address.empty()) {
+    const auto to = require_own(options.address, ports.system);
+    move_kubelet("", to, draft);
+    pin_node_address(to, ports, draft);
+  }
   for (const auto& address : split(kubelet_flag(draft, "--node-ip").value, ','))
     if (const auto ip = parse_ip(address); ip && !ip->unspecified())
       require_own(address, ports.system);

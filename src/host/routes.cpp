@@ -80,4 +80,13 @@ std::vector<Route> read_routes(const Files& files) {
   return routes;
 }
 
+std::optional<Route> route_to(const Ip& address, const std::vector<Route>& routes) {
+  std::optional<Route> best;
+  for (const auto& route : routes)
+    if (route.destination.contains(address) &&
+        (!best || route.destination.prefix > best->destination.prefix))
+      best = route;
+  return best;
+}
+
 }  // namespace kcluster

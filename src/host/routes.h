@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <vector>
 
 #include "base/net.h"
@@ -18,5 +19,8 @@ struct Route {
 
 /// From /proc/net/route and /proc/net/ipv6_route, IPv4 first; malformed lines are left out.
 std::vector<Route> read_routes(const Files& files);
+
+/// The route that the kernel would take to that address, by the longest prefix; nullopt: none.
+std::optional<Route> route_to(const Ip& address, const std::vector<Route>& routes);
 
 }  // namespace kcluster

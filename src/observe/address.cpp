@@ -2,6 +2,8 @@
 #include "host/routes.h"
 #include "observe/node.h"
 
+#include <algorithm>
+
 namespace kcluster {
 namespace {
 
@@ -51,6 +53,26 @@ std::string default_address(const Files& files, const Facts& facts) {
       if (auto ip = address_of(route, facts, family); !ip.empty()) return ip;
     }
   return "";
+}
+
+std::string node_ip_for(const std::string& address, const Seen& seen) {
+  const bool own = std::ranges::count(seen.addresses, address) > 0;
+  return own && address != seen.default_address ? address : "";
+}
+
+std::string address_towards(const std::string& host, const Files& files, const System& system) {
+  const auto resolved = parse_ip(host) ? std::vector{host} : system.resolve(host);
+  const auto peer = parse_ip(resolved.empty() ? "" : resolved.front());
+  const auto route = peer ? route_to(*peer, read_routes(files)) : std::nullopt;
+  if (!route || route->destination.prefix == 0) return "";
+  const auto next_hop = route->gateway.unspecified() ? *peer : route->gateway;
+  const auto facts = system.facts();
+  const auto on_route = [&](const auto& a) { return a.interface == route->interface; };
+  const auto beside_next_hop = first_global(facts, peer->family, [&](const auto& a) {
+    const auto network = parse_cidr(a.ip + "/" + std::to_string(a.prefix));
+    return on_route(a) && network && network->contains(next_hop);
+  });
+  return beside_next_hop.empty() ? first_global(facts, peer->family, on_route) : beside_next_hop;
 }
 
 }  // namespace kcluster

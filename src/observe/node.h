@@ -31,4 +31,10 @@ std::string kubelet_socket(const Files& files);
 /// IPv6) that has a global one, or else of the loopback interface. "" when there is none.
 std::string default_address(const Files& files, const Facts& facts);
 
+/// `address` if it is this machine's and the kubelet would register another one; else "".
+std::string node_ip_for(const std::string& address, const Seen& seen);
+
+/// This machine's address on the way to that host; "" if the default route leads there.
+std::string address_towards(const std::string& host, const Files& files, const System& system);
+
 }  // namespace kcluster

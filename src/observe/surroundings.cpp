@@ -2,6 +2,9 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/text.h"
+#include "kube/node_network.h"
+#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {
@@ -15,6 +18,21 @@ void collect(const Files& files, const Path& folder, std::vector<PatchFile>& out
     else if (auto text = files.read(path))
       out.push_back({path.string(), std::move(*text)});
   }
+}
+
+/// What the control plane and kube-proxy must reach without a proxy.
+std::vector<std::string> cluster_destinations(const Config& settled, const Facts& facts) {
+  const auto& networking = settled.cluster.networking;
+  auto direct = split(networking.service_subnet.text() + "," + networking.pod_subnet.text(), ',');
+  direct.insert(direct.end(),
+                {".svc", "." + networking.dns_domain, settled.init.local_api.advertise_address});
+  if (const auto& endpoint = settled.cluster.control_plane_endpoint; !endpoint.empty())
+    direct.push_back(endpoint_host(endpoint));
+  for (const auto& network : machine_networks(facts)) direct.push_back(network.text());
+  if (const auto& etcd = settled.cluster.external_etcd)
+    for (const auto& url : etcd->endpoints)
+      direct.push_back(endpoint_host(url.substr(url.find("//") + 2)));
+  return direct;
 }
 
 }  // namespace
@@ -35,8 +53,11 @@ Surroundings observe_surroundings(const Config& settled, const Files& files, con
   Surroundings out;
   for (const char* folder : trust_folder_candidates())
     if (files.look(folder)) out.trust_folders.push_back(folder);
+  const auto facts = system.facts();
   out.proxies = proxy_variables(environment);
-  out.hostname = system.facts().hostname;
+  if (!out.proxies.empty())
+    out.proxies = with_proxy_exceptions(out.proxies, cluster_destinations(settled, facts));
+  out.hostname = facts.hostname;
   const auto resolved = attempt([&] { return system.active("systemd-resolved"); });
   out.systemd_resolved = resolved && *resolved;
   const Path pki = settled.cluster.certificates_dir;

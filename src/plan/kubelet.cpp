@@ -40,6 +40,7 @@ KubeletPlan plan_kubelet(const Config& settled, const Surroundings& around, Tain
   const std::string name =
       last_value(node.kubelet_extra_args, "hostname-override").value_or(node.name);
   if (name != lower(trim(around.hostname))) defaults.push_back({"hostname-override", name});
+  if (!around.node_ip.empty()) defaults.push_back({"node-ip", around.node_ip});
   KubeletPlan plan;
   plan.socket_is_local = gate_enabled(settled.cluster.feature_gates, kLocalSocketGate,
                                       settled.cluster.kubernetes_version);

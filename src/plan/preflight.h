@@ -65,6 +65,7 @@ struct CheckPlan {
   std::optional<std::string> kubelet_version;  ///< of the installed kubelet; nullopt: none
   std::vector<Cidr> pod_ranges, service_ranges;
   std::string cni_file;                   ///< that the cluster's pod network writes; "": not known
+  std::string bridge_peer = {};           ///< a node that must be on this segment; "": none
   bool fail_swap_on = true;               ///< the kubelet's failSwapOn
   bool fail_cgroup_v1 = true;             ///< the kubelet's failCgroupV1, of 1.35 and newer
   bool follows_runtime = true;            ///< the kubelet takes the runtime's cgroup driver

@@ -34,6 +34,7 @@ struct SeenCluster {
   std::optional<SeenNode> same_name;   ///< a Node that has this node's name already
   std::optional<std::chrono::seconds> clock_ahead;  ///< see observe/discovery.h
   bool bridge = false;                              ///< its pod network is kcluster's bridge
+  std::string bridge_peer = {};  ///< a node's address in the bridge's segment; "": not known
 };
 
 }  // namespace kcluster

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/json_in.h"
 #include "base/text.h"
 
 namespace kcluster {
@@ -29,6 +30,24 @@ std::vector<EnvVar> proxy_variables(std::span<const std::string> environment) {
       out.push_back({name, {{"name", name}, {"value", line.substr(equals + 1)}}});
   }
   return out;
+}
+
+std::vector<EnvVar> with_proxy_exceptions(std::vector<EnvVar> variables,
+                                          const std::vector<std::string>& direct) {
+  const auto is_exceptions = [](const EnvVar& each) { return lower(each.name) == "no_proxy"; };
+  if (std::ranges::all_of(variables, is_exceptions)) return variables;
+  if (std::ranges::none_of(variables, is_exceptions))
+    variables.push_back({"NO_PROXY", {{"name", "NO_PROXY"}, {"value", ""}}});
+  for (auto& variable : variables) {
+    if (!is_exceptions(variable)) continue;
+    auto entries = split(string_in(variable.spec, "/value"), ',');
+    if (entries == std::vector<std::string>{"*"}) continue;
+    for (const auto& entry : direct)
+      if (std::ranges::count(entries, entry) == 0) entries.push_back(entry);
+    std::erase(entries, "");
+    variable.spec["value"] = join(entries, ",");
+  }
+  return variables;
 }
 
 std::vector<EnvVar> merged_env(std::span<const EnvVar> first, std::span<const EnvVar> second) {

@@ -23,6 +23,8 @@ struct Surroundings {
   bool external_ca = false;                ///< there is a ca.crt, but no ca.key
   bool external_front_proxy = false;       ///< likewise of front-proxy-ca
   std::vector<PatchFile> patches;          ///< of init.patches_directory, in lexical order
+  /// The address over which the cluster is reached, if the kubelet would choose another one.
+  std::string node_ip = {};
 };
 
 /// Folders that /etc/ssl/certs may link into; kubeadm mounts those that exist.
@@ -30,6 +32,10 @@ std::span<const char* const> trust_folder_candidates();
 
 /// Out of "NAME=value" lines those named *_proxy in any case, with a value; kubeadm hands them on.
 std::vector<EnvVar> proxy_variables(std::span<const std::string> environment);
+
+/// Adds `direct` to NO_PROXY and no_proxy, if the variables name a proxy.
+std::vector<EnvVar> with_proxy_exceptions(std::vector<EnvVar> variables,
+                                          const std::vector<std::string>& direct);
 
 /// A hostPath volume and where it is mounted, both under one name.
 struct HostVolume {

@@ -109,3 +109,17 @@ TEST_CASE("a component that listens everywhere is probed at the pod's address") 
   CHECK(plan_scheduler(c, {}).probe_host.empty());
   CHECK(plan_scheduler(config(), {}).probe_host == "127.0.0.1");
 }
+
+TEST_CASE("the cluster's destinations are added to the exceptions of a proxy, and only then") {
+  const auto exceptions = [](const std::vector<std::string>& environment) {
+    std::string text;
+    for (const auto& each : with_proxy_exceptions(proxy_variables(environment), {"a", "b"}))
+      if (each.name != "https_proxy")
+        text += each.name + "=" + each.spec.at("value").get<std::string>() + ";";
+    return text;
+  };
+  CHECK(exceptions({"https_proxy=p"}) == "NO_PROXY=a,b;");
+  CHECK(exceptions({"https_proxy=p", "no_proxy=b,c", "NO_PROXY=*"}) ==
+        "no_proxy=b,c,a;NO_PROXY=*;");
+  CHECK(exceptions({"no_proxy=c"}) == "no_proxy=c;");
+}
