@@ -49,6 +49,8 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, const
   query.patience = timeout;
   auto status = look_at_cluster(query, soon);
   status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
+  if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
+    status.virtual_ip_fault = conflict->what;
   status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
   ports.report.results = cluster_status_results(status, ports.clock.now());
   report_virtual_ip(ports, ports.report.results);

@@ -34,7 +34,6 @@ constexpr const char* kPeers = "/metadata/annotations/kcluster~1vrrp-peers";
 // A removed node that stopped hearing the holder before it noticed would claim the address.
 constexpr std::chrono::hours kFarewell{1};
 
-Path state_path() { return Path(paths::state) / "virtual-ip.json"; }
 Path config_path() { return Path(paths::state) / "keepalived.conf"; }
 Path unit_path() { return Path(paths::systemd_units) / kUnit; }
 
@@ -50,13 +49,16 @@ std::string config_text(const VirtualIp& ip, const System& system) {
   // Without a peer keepalived would use VRRP's multicast group, and disturb routers with the same
   // ID. These groups are reserved for experiments (RFC 4727), so nobody listens there.
   const auto* nobody = address.family == Ip::Family::v4 ? "224.0.0.254" : "ff02::114";
-  const auto peers = ip.peers.empty() ? nobody : join(addresses_of(ip), "\n    ");
+  auto peers = ip.peers.empty() ? std::vector<std::string>{nobody} : addresses_of(ip);
+  // VRRP has no authentication. With min_ttl keepalived checks the sender, and that no router or
+  // pod bridge lies between.
+  for (auto& peer : peers) peer += " min_ttl 255";
   return fill_plain("keepalived.conf",
                     {{"check", shell_quoted(system.facts().program) + " virtual-ip check"},
                      {"interface", interface},
                      {"router", std::to_string(address.bytes.at(address.bits() / 8 - 1) % 255 + 1)},
                      {"own", ip.own},
-                     {"peers", peers},
+                     {"peers", join(peers, "\n    ")},
                      {"address", ip.address}});
 }
 
@@ -65,11 +67,12 @@ void run_keepalived(const VirtualIp& ip, Files& files, System& system) {
       Json{{"address", ip.address}, {"own", ip.own}, {"peers", ip.peers}}.dump(2) + "\n";
   if (!files.look(paths::state)) files.make_dir(paths::state, 0700);
   const bool changed = files.write(config_path(), config_text(ip, system), {0600}) ||
-                       files.read(state_path()) != state;
+                       files.read(virtual_ip_state_path()) != state;
   files.write(unit_path(), fill_plain("virtual-ip.service", {{"config", config_path().string()}}),
               {0644});
   if (!system.active(kUnit)) {
-    files.write(state_path(), state, {0600});  // first: it shows a second run whose address it is
+    files.write(virtual_ip_state_path(), state,
+                {0600});  // first: it shows a second run whose address it is
     system.unit(kUnit, UnitAction::refresh);
     system.unit(kUnit, UnitAction::enable);
     system.unit(kUnit, UnitAction::start);
@@ -79,7 +82,7 @@ void run_keepalived(const VirtualIp& ip, Files& files, System& system) {
       throw Error("cannot reload keepalived: " + reload.err,
                   std::string("systemctl status ") + kUnit);
   }
-  files.write(state_path(), state, {0600});
+  files.write(virtual_ip_state_path(), state, {0600});
 }
 
 void stop_keepalived(Files& files, System& system) {
@@ -87,7 +90,7 @@ void stop_keepalived(Files& files, System& system) {
     system.unit(kUnit, UnitAction::stop);
     system.unit(kUnit, UnitAction::disable);
   }
-  for (const auto& path : {unit_path(), config_path(), state_path()}) files.remove(path);
+  for (const auto& path : {unit_path(), config_path(), virtual_ip_state_path()}) files.remove(path);
 }
 
 void keep_leaving_peers(const VirtualIp& before, Time now, VirtualIp& ip) {
@@ -98,14 +101,6 @@ void keep_leaving_peers(const VirtualIp& before, Time now, VirtualIp& ip) {
 }
 
 }  // namespace
-
-std::optional<VirtualIp> read_virtual_ip(const Files& files) {
-  const auto root = Json::parse(files.read(state_path()).value_or(""), nullptr, false);
-  VirtualIp ip{string_in(root, "/address"), string_in(root, "/own")};
-  for (const auto& [peer, left] : value_in(root, "/peers").items())
-    ip.peers[peer] = string_in(left, "");
-  return ip.address.empty() ? std::nullopt : std::optional(ip);
-}
 
 std::string shared_virtual_ip(const Client& api) {
   return string_in(api.get(system_config_map(kName)).value_or(Json()), "/data/address");
@@ -132,12 +127,6 @@ void require_keepalived(const Files& files) {
   if (!files.look(kKeepalived))
     throw Error("a virtual IP needs keepalived on every control plane",
                 "apt-get install -y keepalived", Exit::preflight);
-}
-
-bool has_address(const std::string& address, const System& system) {
-  return std::ranges::any_of(system.facts().addresses, [&](const auto& each) {
-    return parse_ip(each.ip) == parse_ip(address);
-  });
 }
 
 void start_virtual_ip(const std::string& address, const std::string& own, Ports& ports) {

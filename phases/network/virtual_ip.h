@@ -6,6 +6,7 @@
 #include "host/system.h"
 #include "kube/client.h"
 #include "ports/ports.h"
+#include "status/virtual_ip.h"
 
 /// An address that the control planes share by VRRP, through a keepalived of kcluster's own.
 /// ConfigMap kube-system/kcluster-virtual-ip names it; each control plane says in an annotation of
@@ -14,13 +15,6 @@ namespace kcluster {
 
 inline constexpr const char* kKeepalived = "/usr/sbin/keepalived";
 
-/// This node's part.
-struct VirtualIp {
-  std::string address, own;
-  /// The other control planes' addresses, each with the time at which it left the cluster, or "".
-  std::map<std::string, std::string> peers;
-};
-std::optional<VirtualIp> read_virtual_ip(const Files& files);
 /// "": the cluster has none.
 std::string shared_virtual_ip(const Client& api);
 
@@ -28,7 +22,6 @@ std::string shared_virtual_ip(const Client& api);
 std::string virtual_ip_interface(const std::string& address, const std::string& own,
                                  const System& system);
 void require_keepalived(const Files& files);
-bool has_address(const std::string& address, const System& system);
 
 /// On the first control plane, which needs no API server for it.
 void start_virtual_ip(const std::string& address, const std::string& own, Ports& ports);

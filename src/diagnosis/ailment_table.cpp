@@ -47,6 +47,8 @@ const AilmentRow kAilments[] = {
       "api-unready", "not-ready", "etcd-unreachable", "api-unreachable"}},
     {"ip-forward", "IP forwarding is disabled", prove_ip_forward, {"dns", "proxy"}},
     {"bridge-filter", "bridged traffic bypasses kube-proxy's rules", prove_bridge_filter, {"dns"}},
+    {"forward-policy", "the firewall drops the traffic of pods", prove_forward_policy, {"dns"}},
+    {"virtual-ip-conflict", "several machines hold the virtual IP", prove_virtual_ip_conflict},
 
     {"cri-disabled",
      "the container runtime's CRI plugin is disabled",
@@ -312,6 +314,7 @@ const AilmentRow kAilments[] = {
      {"unregistered"}},
     {"api-unready", "the API server is not ready", prove_api_unready, {"managers"}},
     {"webhook", "an admission webhook fails requests", prove_webhooks, {"unregistered", "pods"}},
+    {"shared-address", "several nodes have the same address", prove_shared_address},
     {"managers", "a control-plane component is unhealthy", prove_managers},
     {"unregistered",
      "this node is not registered in the cluster",
@@ -324,7 +327,8 @@ const AilmentRow kAilments[] = {
     {"not-ready", "the node is not ready", prove_not_ready, {"dns", "proxy", "pods"}},
     {"proxy", "kube-proxy is not running", prove_proxy, {"dns"}},
     {"dns", "CoreDNS is not ready", prove_dns},
-    {"pods", "a pod in kube-system is not ready", prove_other_pods},
+    {"pods", "a pod in kube-system is not ready", prove_other_pods, {"aggregated-api"}},
+    {"aggregated-api", "an aggregated API is not available", prove_unavailable_apis},
     {"backup-failing", "scheduled backups are failing", prove_backup_failing},
 };
 

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/finding.h"
 #include "diagnosis/evidence.h"
 #include "etcd/health.h"
 #include "host/clock.h"
@@ -49,6 +50,7 @@ struct Examination {
   struct Kernel {
     std::vector<std::string> swaps;
     std::optional<bool> ip_forward, bridge_filter;  ///< nullopt: no such setting
+    bool drops_forwarded = false;  ///< FORWARD's policy is DROP, and no rule accepts pod traffic
   };
   struct Disk {
     std::string path;
@@ -123,6 +125,8 @@ struct Examination {
     NodeObject node;
     std::vector<Pod> pods;
     std::vector<Webhook> dead_webhooks;  ///< fail whatever they are asked: nobody serves them
+    std::vector<Finding> shared_addresses = {}, unavailable_apis = {};  ///< status/cluster_faults.h
+    std::string pod_subnet = {};                                        ///< "": not seen
   };
 
   Time now{};
@@ -145,6 +149,7 @@ struct Examination {
   EtcdSide etcd;
   Api api;
   std::string backup_fault = {};    ///< why scheduled backups fail (status/backup_timer.h)
+  std::optional<Finding> virtual_ip_conflict = {};
   std::vector<std::string> unseen;  ///< what could not be looked at, and why
 
   const Manifest* manifest(std::string_view component) const;

@@ -18,6 +18,7 @@ MaybeProof prove_swap_risk(const Examination& seen);
 MaybeProof prove_address_gone(const Examination& seen);
 MaybeProof prove_ip_forward(const Examination& seen);
 MaybeProof prove_bridge_filter(const Examination& seen);
+MaybeProof prove_forward_policy(const Examination& seen);
 // prove_runtime.cpp
 MaybeProof prove_runtime_down(const Examination& seen);
 MaybeProof prove_cri_disabled(const Examination& seen);
@@ -75,6 +76,9 @@ MaybeProof prove_api_unready(const Examination& seen);
 MaybeProof prove_api_refuses(const Examination& seen);
 MaybeProof prove_managers(const Examination& seen);
 MaybeProof prove_webhooks(const Examination& seen);
+MaybeProof prove_unavailable_apis(const Examination& seen);
+MaybeProof prove_shared_address(const Examination& seen);
+MaybeProof prove_virtual_ip_conflict(const Examination& seen);
 MaybeProof prove_unregistered(const Examination& seen);
 MaybeProof prove_pressure(const Examination& seen);
 MaybeProof prove_not_ready(const Examination& seen);

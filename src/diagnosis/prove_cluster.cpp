@@ -44,6 +44,13 @@ MaybeProof exited_here(const Examination& seen, const std::string& name) {
   return proof;
 }
 
+MaybeProof proof_of(const std::vector<Finding>& findings) {
+  if (findings.empty()) return std::nullopt;
+  Proof proof{findings.front().name, findings.front().what, {}, findings.front().remedy};
+  for (const auto& further : std::span(findings).subspan(1)) proof.shown_by.push_back(further.what);
+  return proof;
+}
+
 }  // namespace
 
 MaybeProof prove_starting(const Examination& seen) {
@@ -133,6 +140,18 @@ MaybeProof prove_webhooks(const Examination& seen) {
     proof.remedy += (proof.remedy.empty() ? "" : "; ") + each.remedy;
   }
   return proof;
+}
+
+MaybeProof prove_unavailable_apis(const Examination& seen) {
+  return proof_of(seen.api.unavailable_apis);
+}
+
+MaybeProof prove_shared_address(const Examination& seen) {
+  return proof_of(seen.api.shared_addresses);
+}
+
+MaybeProof prove_virtual_ip_conflict(const Examination& seen) {
+  return seen.virtual_ip_conflict ? proof_of({*seen.virtual_ip_conflict}) : std::nullopt;
 }
 
 MaybeProof prove_unregistered(const Examination& seen) {

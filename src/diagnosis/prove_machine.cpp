@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "diagnosis/network_remedies.h"
 #include "diagnosis/proofs.h"
 #include "host/await.h"
 
@@ -169,6 +170,18 @@ MaybeProof prove_bridge_filter(const Examination& seen) {
                  "/etc/modules-load.d/br_netfilter.conf`"};
   return setting_off(seen.kernel.bridge_filter, "net.bridge.bridge-nf-call-iptables",
                      "pods on a Linux bridge cannot reach Services");
+}
+
+MaybeProof prove_forward_policy(const Examination& seen) {
+  if (seen.role == Examination::Role::none || !seen.kernel.drops_forwarded ||
+      seen.cni.configuration.empty())
+    return std::nullopt;
+  return Proof{
+      "iptables",
+      "the policy of the FORWARD chain is DROP, as Docker and ufw set it, and no rule "
+      "accepts the traffic of pods",
+      {"-P FORWARD DROP"},
+      accept_forwarded_remedy("-P FORWARD DROP", seen.api.pod_subnet, Ip::Family::v4, false)};
 }
 
 }  // namespace kcluster

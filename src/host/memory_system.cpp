@@ -84,6 +84,11 @@ bool MemorySystem::port_free(unsigned port, const std::string& address) const {
   return below_ ? below_->port_free(port, address) : !machine.busy_ports.contains(port);
 }
 
+std::vector<std::string> MemorySystem::other_holders(const std::string& interface,
+                                                     const std::string& address) const {
+  return below_ ? below_->other_holders(interface, address) : std::vector<std::string>{};
+}
+
 std::vector<PodRoute> MemorySystem::pod_routes() const {
   const std::scoped_lock hold(lock_);
   if (routes_) return *routes_;

@@ -58,6 +58,8 @@ class MemorySystem : public System {
   std::vector<std::string> resolve(const std::string& host) const override;
   std::vector<Mounted> mounts() const override;
   bool port_free(unsigned port, const std::string& address) const override;
+  std::vector<std::string> other_holders(const std::string& interface,
+                                         const std::string& address) const override;
   std::vector<PodRoute> pod_routes() const override;
   std::vector<Masquerade> masquerades() const override;
 

@@ -2,6 +2,7 @@
 
 #include <sys/mount.h>
 
+#include "host/arp.h"
 #include "host/facts.h"
 #include "host/fault.h"
 #include "host/lock.h"
@@ -63,6 +64,12 @@ std::vector<std::string> RealSystem::resolve(const std::string& host) const {
 
 bool RealSystem::port_free(unsigned port, const std::string& address) const {
   return can_listen(port, address);
+}
+
+std::vector<std::string> RealSystem::other_holders(const std::string& interface,
+                                                   const std::string& address) const {
+  const auto found = arp_probe(interface, address, Millis(200));
+  return {found.begin(), found.end()};
 }
 
 std::vector<PodRoute> RealSystem::pod_routes() const {

@@ -79,6 +79,9 @@ class System {
   virtual std::vector<Mounted> mounts() const = 0;
   /// Whether a TCP port is free to be listened on at that address; "": at all.
   virtual bool port_free(unsigned port, const std::string& address) const = 0;
+  /// The MAC addresses of the other machines on that interface's segment that hold an IPv4 address.
+  virtual std::vector<std::string> other_holders(const std::string& interface,
+                                                 const std::string& address) const = 0;
 
   /// The routes to other nodes' pods that were set here, sorted; never anybody else's.
   virtual std::vector<PodRoute> pod_routes() const = 0;

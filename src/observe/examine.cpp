@@ -9,6 +9,7 @@
 #include "observe/examine_parts.h"
 #include "status/backup_timer.h"
 #include "status/components.h"
+#include "status/virtual_ip.h"
 
 namespace kcluster {
 namespace {
@@ -44,6 +45,8 @@ void note(const Part& part, Examination& seen) {
 
 void look_at_machine(const ReadPorts& ports, Examination& seen) {
   seen.kernel = examine_kernel(ports.files);
+  seen.kernel.drops_forwarded = drops_forwarded_packets(ports.system);
+  seen.virtual_ip_conflict = virtual_ip_conflict(ports.files, ports.system);
   seen.disks = examine_disks(ports.files, ports.system, seen.unseen);
   if (ports.files.look(paths::rest)) seen.at_rest = paths::rest;
   if (seen.role == Examination::Role::control_plane)

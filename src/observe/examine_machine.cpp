@@ -4,6 +4,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "host/firewall.h"
 #include "host/swaps.h"
 #include "kube/node_network.h"
 #include "kubernetes/pod_networks.h"
@@ -78,6 +79,22 @@ Examination::Kernel examine_kernel(const Files& files) {
   kernel.ip_forward = setting(files, "/proc/sys/net/ipv4/ip_forward");
   kernel.bridge_filter = setting(files, "/proc/sys/net/bridge/bridge-nf-call-iptables");
   return kernel;
+}
+
+bool drops_forwarded_packets(const System& system) {
+  const auto rules = read_filter_rules("iptables", system);
+  // These accept only their own traffic, established connections and pings.
+  constexpr std::string_view kNotForPods[] = {"KUBE-FORWARD", "DOCKER",   "docker0",
+                                              "ufw-before",   "ufw-skip", "ufw-user-limit"};
+  const auto may_accept_pods = [&](const FilterRule& rule) {
+    const auto chain = lower(rule.chain);
+    return rule.target == "ACCEPT" && !rule.is_policy() && chain.find("input") == chain.npos &&
+           chain.find("output") == chain.npos && std::ranges::none_of(kNotForPods, [&](auto word) {
+             return rule.text.find(word) != rule.text.npos;
+           });
+  };
+  return std::ranges::count(rules, "-P FORWARD DROP", &FilterRule::text) > 0 &&
+         std::ranges::none_of(rules, may_accept_pods);
 }
 
 std::vector<Examination::Disk> examine_disks(const Files& files, const System& system,

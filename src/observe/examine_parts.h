@@ -14,6 +14,7 @@ using LateOnes = std::vector<Examination::Component>;
 
 // examine_machine.cpp
 Examination::Kernel examine_kernel(const Files& files);
+bool drops_forwarded_packets(const System& system);
 std::vector<Examination::Disk> examine_disks(const Files& files, const System& system,
                                              Unseen& unseen);
 /// `directories`: where the runtime looks for plugins; empty: it does not say.

@@ -54,6 +54,7 @@ struct ClusterStatus {
   std::optional<EtcdHealth> etcd;
   std::optional<LastBackup> backup;             ///< taken on this node
   std::string backup_fault = {};                ///< as backup_timer_fault() says it
+  std::string virtual_ip_fault = {};            ///< several machines hold it
   std::vector<CertificateStatus> certificates;  ///< of this node, the first to expire first
   std::vector<TokenSecret> tokens;              ///< without their secrets
   std::vector<std::string> unseen;              ///< what could not be seen, and why

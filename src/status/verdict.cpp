@@ -1,4 +1,5 @@
 #include "status/verdict.h"
+#include "status/cluster_faults.h"
 
 #include <algorithm>
 
@@ -44,6 +45,8 @@ Reasons degraded(const ClusterStatus& status, Time now) {
     if (!each.well && !each.late) why.push_back(each.name + " on " + each.node + ": " + each.why);
   for (const auto& each : status.nodes)
     if (!each.ready) why.push_back(each.name + " is not ready: " + each.why);
+  for (const auto& fault : shared_addresses(status.nodes)) why.push_back(fault.what);
+  if (!status.virtual_ip_fault.empty()) why.push_back(status.virtual_ip_fault);
   if (!status.etcd_fault.empty()) why.push_back("etcd: " + status.etcd_fault);
   if (status.etcd) add_members(*status.etcd, why);
   if (!status.backup_fault.empty()) why.push_back(status.backup_fault);

@@ -30,6 +30,10 @@ class MortalSystem : public System {
   bool port_free(unsigned port, const std::string& address) const override {
     return below_.port_free(port, address);
   }
+  std::vector<std::string> other_holders(const std::string& interface,
+                                         const std::string& address) const override {
+    return below_.other_holders(interface, address);
+  }
   std::vector<PodRoute> pod_routes() const override { return below_.pod_routes(); }
   std::vector<Masquerade> masquerades() const override { return below_.masquerades(); }
 

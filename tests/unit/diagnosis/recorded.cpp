@@ -103,6 +103,19 @@ const Recorded recorded[] = {
        s.cni.bridges = true;
        s.kernel.bridge_filter = false;
      }},
+    {"forward-policy", [](auto& s) { s.kernel.drops_forwarded = true; }},
+    {"virtual-ip-conflict",
+     [](auto& s) {
+       s.virtual_ip_conflict = {{}, "virtual IP", "", "2 machines hold it", "`fix`"};
+     }},
+    {"shared-address",
+     [](auto& s) {
+       s.api.shared_addresses = {{{}, "address", "", "a and b share one", "`fix`"}};
+     }},
+    {"aggregated-api",
+     [](auto& s) {
+       s.api.unavailable_apis = {{{}, "API", "", "metrics are away", "`fix`"}};
+     }},
     {"cri-disabled",
      [](auto& s) {
        s.runtime.silence = s.told.runtime_silence =
