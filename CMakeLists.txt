@@ -38,7 +38,7 @@ room(report     src/report     base kubernetes plan host http kube etcd diagnosi
 room(workflow   src/workflow   base kubernetes host http cri etcd kube pki status observe ports)
 room(preflight  preflight      base kubernetes config plan kube host http cri ports)
 room(phases     phases         base kubernetes config plan preflight diagnosis audit manifest pki kube host http cri etcd status snapshot archive bundle observe report workflow ports)
-room(machines   src/machines   base kubernetes config plan host http kube pki manifest archive observe report workflow phases ports)
+room(machines   src/machines   base kubernetes config plan host http kube pki manifest archive diagnosis observe report workflow phases ports)
 room(cli        src/cli        base kubernetes config observe plan preflight diagnosis audit phases workflow status report host http cri etcd kube pki manifest snapshot archive bundle machines ports)
 if(KCLUSTER_TESTS)
   compile_services(rpc_services rpc src/rpc)

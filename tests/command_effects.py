@@ -4,13 +4,14 @@ a node or the cluster then runs under the laws of tests/live/laws_test.py."""
 from kclab.parts.versions import CURRENT
 
 # They change neither a node's set-up nor the cluster; some fetch or write what they are asked for.
-ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, status, doctor, audit, etcd members, etcd status,
-etcd alarm list, etcd verify, etcd drill, etcd restore plan, virtual-ip check, token list, token generate,
-reconfigure plan, reconfigure status, certs check-expiration, certs generate-csr, certs certificate-key,
-encryption status, kubeconfig user, config validate, config migrate, config print machines-defaults,
-config print machines, config print reset-defaults, config print upgrade-defaults, config print init-defaults,
-config print join-defaults, config images list, config images pull, config diff, bundle verify, completion bash,
-completion zsh, completion fish, history, man, version""".replace("\n", " ").split(", ")
+ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, status, check, doctor, audit, etcd members,
+etcd status, etcd alarm list, etcd verify, etcd drill, etcd restore plan, virtual-ip check, token list,
+token generate, reconfigure plan, reconfigure status, certs check-expiration, certs generate-csr,
+certs certificate-key, encryption status, kubeconfig user, config validate, config migrate,
+config print machines-defaults, config print machines, config print reset-defaults, config print upgrade-defaults,
+config print init-defaults, config print join-defaults, config images list, config images pull, config diff,
+bundle verify, completion bash, completion zsh, completion fish, history, man,
+version""".replace("\n", " ").split(", ")
 
 # They need other machines, and the named class of tests/live checks the data there.
 ON_SEVERAL_MACHINES = {

@@ -57,7 +57,7 @@ def hold(words: Sequence[str], printed: str) -> None:
     if not asks_for_json(plain) or not printed.strip():
         return
     # one table over all machines has the same form for every command
-    table = "--file" in plain and plain[0] not in ("apply", "etcd")
+    table = "--file" in plain and plain[0] not in ("apply", "check", "etcd")
     schema = schema_of(["exec"] if table else plain)
     if schema is None:
         raise AssertionError(f"docs/schemas has nothing for kcluster {' '.join(plain)}")

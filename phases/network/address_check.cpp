@@ -4,56 +4,20 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "kube/pause_pod.h"
 #include "kube/refusal.h"
-#include "kubernetes/names.h"
 
 namespace kcluster {
 namespace {
 
 constexpr const char* kCheckPod = "kcluster-network-check";
 
-/// It suits the restricted Pod Security level. After an interruption its deadline ends it, so that
-/// it blocks no drain.
-Json check_pod(const PodNetworkPlan& plan) {
-  constexpr int kNobody = 65535;
-  const Json security{{"runAsNonRoot", true},
-                      {"runAsUser", kNobody},
-                      {"allowPrivilegeEscalation", false},
-                      {"capabilities", {{"drop", {"ALL"}}}},
-                      {"seccompProfile", {{"type", "RuntimeDefault"}}}};
-  const Json container{{"name", "pause"}, {"image", plan.image}, {"securityContext", security}};
-  return {{"apiVersion", "v1"},
-          {"kind", "Pod"},
-          {"metadata", {{"name", kCheckPod}, {"namespace", names::kube_system}}},
-          {"spec",
-           {{"nodeName", plan.node},
-            {"tolerations", Json::array({{{"operator", "Exists"}}})},
-            {"automountServiceAccountToken", false},
-            {"terminationGracePeriodSeconds", 0},
-            {"activeDeadlineSeconds", std::chrono::ceil<Seconds>(plan.limit).count() + 1},
-            {"containers", Json::array({container})}}}};
-}
-
-/// What the kubelet last said of the pod.
-std::string last_warning(const Json& pod, const Client& api) {
-  const auto events = api.get(std::string("/api/v1/namespaces/") + names::kube_system +
-                              "/events?fieldSelector=type%3DWarning,involvedObject.uid%3D" +
-                              string_in(pod, "/metadata/uid"))
-                          .value_or(Json());
-  std::string newest, message = "it has none yet";
-  for (const auto& event : list_in(events, "/items"))
-    if (const auto time = string_in(event, "/lastTimestamp"); time >= newest) {
-      newest = time;
-      message = string_in(event, "/message");
-    }
-  return message;
-}
-
 class AddressCheck {
  public:
   AddressCheck(const PodNetworkPlan& plan, Client& api)
       : api_(api),
-        pod_(check_pod(plan)),
+        pod_(pause_pod(kCheckPod, plan.node, plan.image,
+                       std::chrono::ceil<Seconds>(plan.limit) + Seconds(1))),
         path_(api.path_of(pod_)),
         ranges_(declared_ranges(plan.manifests)) {
     // further pools may have been added to a running cluster
@@ -67,7 +31,8 @@ class AddressCheck {
     const auto live = api_.get(path_);
     if (!live) return create_pod();
     const auto address = parse_ip(string_in(*live, "/status/podIP"));
-    if (!address) return foreign_.empty() ? last_warning(*live, api_) : foreign_;
+    if (!address)
+      return foreign_.empty() ? last_warning(*live, api_).value_or("it has none yet") : foreign_;
     if (is_from_this_network(*address)) return std::nullopt;
     foreign_ = "it got " + address->text() + " from another network's file in /etc/cni/net.d";
     remove_pod();

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "cli/audit.h"
 #include "cli/bundle.h"
+#include "cli/check.h"
 #include "cli/command_log.h"
 #include "cli/doctor.h"
 #include "cli/flag_rules.h"
@@ -31,6 +32,7 @@ constexpr Command kCommands[] = {
     {"reset", "undo init or join on this node", add_reset},
     {"preflight", "check whether this node meets the requirements; changes nothing", add_preflight},
     {"status", "show cluster status: nodes, components, etcd, certificates, tokens", add_status},
+    {"check", "try the cluster as its users will: pods, network, Services, DNS, logs", add_check},
     {"doctor", "diagnose this node: root causes first, each with a fix", add_doctor},
     {"audit", "check this node and its cluster against the CIS Kubernetes Benchmark", add_audit},
     {"etcd", "inspect and maintain the cluster's etcd", add_etcd},

@@ -1,4 +1,6 @@
+#include "base/error.h"
 #include "cli/session.h"
+#include "config/duration.h"
 
 #include <CLI/App.hpp>
 #include <utility>
@@ -41,6 +43,14 @@ void runs(CLI::App& command, Session& session, std::function<void()> run) {
     session.globals.command = words_of(command);
     read_dry_run(command, session.globals);
   });
+}
+
+std::chrono::milliseconds parse_timeout(const std::string& text) {
+  const auto timeout = parse_duration(text);
+  if (!timeout || *timeout < std::chrono::milliseconds(1))
+    throw Error("invalid duration \"" + text + "\" in --timeout", "use one such as 10s",
+                Exit::usage);
+  return std::chrono::duration_cast<std::chrono::milliseconds>(*timeout);
 }
 
 }  // namespace kcluster

@@ -1,4 +1,5 @@
 #pragma once
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
@@ -34,6 +35,9 @@ void runs(CLI::App& command, Session& session, std::function<void()> run);
 
 /// --kubeconfig, for commands that talk to a cluster.
 void add_kubeconfig(CLI::App& command, std::string& kubeconfig);
+
+/// The value of --timeout. Throws Error (exit usage).
+std::chrono::milliseconds parse_timeout(const std::string& text);
 
 /// Declares --dry-run. The command's runner gets its value; the command need not look at it.
 CLI::Option* add_dry_run(CLI::App& command,

@@ -11,7 +11,6 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "cli/watch.h"
-#include "config/duration.h"
 #include "phases/status.h"
 #include "report/cluster_status.h"
 #include "status/cluster_status.h"
@@ -65,16 +64,8 @@ struct StatusOptions {
   bool exit_code = false, watch = false;
 };
 
-Millis timeout_of(const std::string& text) {
-  const auto timeout = parse_duration(text);
-  if (!timeout || *timeout < std::chrono::milliseconds(1))
-    throw Error("invalid duration \"" + text + "\" in --timeout", "use one such as 10s",
-                Exit::usage);
-  return std::chrono::duration_cast<Millis>(*timeout);
-}
-
 void run_status(const Globals& globals, const StatusOptions& options) {
-  const auto timeout = timeout_of(options.timeout);
+  const auto timeout = parse_timeout(options.timeout);
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
   const auto look = [&](const ShowSoon& soon) {

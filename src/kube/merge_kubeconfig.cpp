@@ -1,6 +1,7 @@
 #include "kube/merge_kubeconfig.h"
 
 #include <algorithm>
+#include <set>
 
 #include "base/error.h"
 #include "base/json_in.h"
@@ -10,6 +11,7 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kLists[] = {"clusters", "contexts", "users"};
+constexpr const char* kMarkName = "kcluster.dev";
 
 Json* find_entry(Json& list, const std::string& name) {
   for (auto& entry : list)
@@ -22,13 +24,30 @@ Json& entry_of(Json& list, const std::string& name) {
   return found ? *found : list.emplace_back(Json{{"name", name}});
 }
 
-std::string name_for(Json& document, const std::string& wanted, const Json& mark) {
-  for (const auto& cluster : document["clusters"])
-    if (value_in(cluster, "/cluster/extensions/0") == mark) return string_in(cluster, "/name");
+/// "": there is none.
+std::string own_name(const Json& document, const Kubeconfig& added, const ClusterOrigin& origin) {
+  std::string rebuilt;
+  for (const auto& cluster : list_in(document, "/clusters")) {
+    const auto& mark = value_in(cluster, "/cluster/extensions/0");
+    if (string_in(mark, "/name") != kMarkName) continue;
+    if (string_in(mark, "/extension/uid") == origin.uid) return string_in(cluster, "/name");
+    if (!origin.file.empty() && string_in(mark, "/extension/file") == origin.file &&
+        string_in(cluster, "/cluster/server") == added.server)
+      rebuilt = string_in(cluster, "/name");
+  }
+  return rebuilt;
+}
+
+/// A name that a context refers to is taken even if nothing defines it.
+std::string free_name(const std::string& wanted, const std::vector<Json>& documents) {
+  std::set<std::string> taken;
+  for (const auto& document : documents)
+    for (const std::string list : kLists)
+      for (const auto& entry : list_in(document, "/" + list))
+        for (const auto* pointer : {"/name", "/context/cluster", "/context/user"})
+          taken.insert(string_in(entry, pointer));
   auto name = wanted;
-  const auto taken = [&](const char* list) { return find_entry(document[list], name) != nullptr; };
-  for (int number = 2; std::ranges::any_of(kLists, taken); ++number)
-    name = wanted + "-" + std::to_string(number);
+  for (int number = 2; taken.contains(name); ++number) name = wanted + "-" + std::to_string(number);
   return name;
 }
 
@@ -48,17 +67,30 @@ Json read_user_kubeconfig(const Path& path, const Files& files) {
               Exit::usage);
 }
 
-std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const std::string& uid) {
-  const Json mark{{"name", "kcluster.dev"}, {"extension", {{"uid", uid}}}};
-  auto name = name_for(document, added.cluster, mark);
+bool has_own_entry(const Json& document, const Kubeconfig& cluster, const ClusterOrigin& origin) {
+  return !own_name(document, cluster, origin).empty();
+}
+
+std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const ClusterOrigin& origin,
+                             const std::vector<Json>& others) {
+  auto all = others;
+  all.push_back(document);
+  auto name = own_name(document, added, origin);
+  if (name.empty()) name = free_name(added.cluster, all);
   const auto fresh = kubeconfig_json(added);
   auto& cluster = entry_of(document["clusters"], name)["cluster"];
   cluster.update(fresh["clusters"][0]["cluster"]);
-  cluster["extensions"][0] = mark;
+  auto& mark = cluster["extensions"][0];
+  mark["name"] = kMarkName;
+  mark["extension"]["uid"] = origin.uid;
+  if (!origin.file.empty()) mark["extension"]["file"] = origin.file;
   entry_of(document["users"], name)["user"] = fresh["users"][0]["user"];
   if (auto& context = entry_of(document["contexts"], name)["context"]; context.is_null())
     context = {{"cluster", name}, {"user", name}};
-  if (string_in(document, "/current-context").empty()) document["current-context"] = name;
+  const auto has_current = [](const Json& each) {
+    return !string_in(each, "/current-context").empty();
+  };
+  if (std::ranges::none_of(all, has_current)) document["current-context"] = name;
   return name;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 #include <string>
+#include <vector>
 
 #include "kube/kubeconfig.h"
 
@@ -9,9 +10,20 @@ namespace kcluster {
 /// for a file that is none, which a merge would destroy.
 Json read_user_kubeconfig(const Path& path, const Files& files);
 
+/// What makes an entry of a kubeconfig this cluster's.
+struct ClusterOrigin {
+  std::string uid;        ///< of its namespace kube-system
+  std::string file = {};  ///< that it was applied from; "": unknown
+};
+
+/// Whether kcluster added this cluster to the document, or one that was built from the same file at
+/// the same address.
+bool has_own_entry(const Json& document, const Kubeconfig& cluster, const ClusterOrigin& origin);
+
 /// Adds the cluster, its user and a context under one name, and returns it: the cluster's, with a
-/// number if that is taken. Only entries that were made for the same `uid` are ever replaced. It
-/// becomes the current context if there is none.
-std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const std::string& uid);
+/// number if that is taken. Only its own entries are ever replaced. It becomes the current context
+/// if there is none. `others` are the documents that kubectl merges with this one.
+std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const ClusterOrigin& origin,
+                             const std::vector<Json>& others = {});
 
 }  // namespace kcluster

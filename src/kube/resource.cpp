@@ -19,6 +19,7 @@ const Resource table[] = {
     {"v1", "Namespace", "namespaces", all},
     {"apps/v1", "Deployment", "deployments", in_namespace},
     {"apps/v1", "DaemonSet", "daemonsets", in_namespace},
+    {"batch/v1", "Job", "jobs", in_namespace},
     {rbac, "Role", "roles", in_namespace},
     {rbac, "RoleBinding", "rolebindings", in_namespace},
     {rbac, "ClusterRole", "clusterroles", all},

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -94,6 +95,26 @@ bool has_endpoints(const Client& api, const std::string& service) {
       if (!ready.is_boolean() || ready.get<bool>()) return true;
     }
   return false;
+}
+
+/// Through the API server's proxy. Any reply of the server itself will do, even a refused
+/// handshake.
+std::string connection_error(const Json& service, const Client& api, const Http& quick) {
+  const auto space = string_in(service, "/namespace"), name = string_in(service, "/name");
+  const auto object = api.get(fmt::format("/api/v1/namespaces/{}/services/{}", space, name));
+  if (!object) return "its Service does not exist";
+  if (string_in(*object, "/spec/type") == "ExternalName") return "";
+  if (!has_endpoints(api, space + "/" + name)) return "its Service has no endpoints";
+  std::string port;  // the proxy knows a port by its name
+  for (const auto& each : list_in(*object, "/spec/ports"))
+    if (value_in(each, "/port") == value_in(service, "/port")) port = string_in(each, "/name");
+  const auto answer = attempt([&] {
+    return quick.get(
+        fmt::format("/api/v1/namespaces/{}/services/https:{}:{}/proxy/", space, name, port));
+  });
+  if (!answer) return "its pods do not respond";
+  const auto message = string_in(Json::parse(answer->body, nullptr, false), "/message");
+  return message.find("dial tcp") != message.npos ? message : "";
 }
 
 template <class Look>
@@ -188,6 +209,21 @@ std::vector<BlockingWebhook> blocking_webhooks(Client& api) {
                      });
   if (blamed && !known) all.push_back(*blamed);
   return all;
+}
+
+std::vector<BlockingWebhook> unreachable_webhooks(const Client& api, const Http& quick) {
+  std::vector<BlockingWebhook> found;
+  std::set<std::string> tried;
+  each_webhook(api, [&](const char* kind, const std::string& name, const Json& hook) {
+    const auto& service = value_in(hook, "/clientConfig/service");
+    const bool blocks = string_in(hook, "/failurePolicy") != "Ignore";
+    if (!service.is_object() ||
+        !tried.insert(fmt::format("{} {} {} {}", kind, name, service_of(hook), blocks)).second)
+      return;
+    if (const auto why = connection_error(service, api, quick); !why.empty())
+      found.push_back({kind, name, service_of(hook), why, blocks});
+  });
+  return found;
 }
 
 void await_written(const Client& api, const Clock& clock, const std::string& what, Millis limit,

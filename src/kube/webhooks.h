@@ -36,6 +36,10 @@ std::vector<BlockingWebhook> dead_webhooks(const Client& api);
 /// say to a new ConfigMap in kube-system, which is not made (dryRun).
 std::vector<BlockingWebhook> blocking_webhooks(Client& api);
 
+/// Those behind a Service to which the API server cannot connect, whatever their rules. `quick` is
+/// the API server with a short timeout. `concerns_cluster` is false if its failures are ignored.
+std::vector<BlockingWebhook> unreachable_webhooks(const Client& api, const Http& quick);
+
 /// Clock::await for what others write to the cluster. When that was in vain, the Error names a
 /// webhook that kept them from it.
 void await_written(const Client& api, const Clock& clock, const std::string& what, Millis limit,

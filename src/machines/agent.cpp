@@ -6,6 +6,7 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/parallel.h"
 #include "base/text.h"
 #include "host/dialog.h"
 #include "host/fd.h"
@@ -21,6 +22,8 @@
 #include "machines/protocol.h"
 #include "machines/step.h"
 #include "manifest/template.h"
+#include "phases/check/objects.h"
+#include "phases/check/on_node.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/table.h"
@@ -30,6 +33,7 @@ namespace {
 
 constexpr const char* kLock = "/run/kcluster/apply.lock";
 constexpr Seconds kProbe{3};
+constexpr std::size_t kProbesAtOnce = 64;
 
 Json outcome_json(const Outcome& outcome) {
   return {{"exit", outcome.exit}, {"out", outcome.out}, {"err", outcome.err}};
@@ -47,6 +51,16 @@ class Agent {
         ports_(ports),
         scratch_(ports.files, "/run/kcluster/agent-" + hex(random_bytes(4))) {}
 
+  Agent(const Agent&) = delete;
+  Agent& operator=(const Agent&) = delete;
+  ~Agent() {
+    try {
+      end_check({});  // of a driver that was interrupted
+    } catch (...) {
+      return;  // their deadline removes its objects
+    }
+  }
+
   void serve() {
     write_all(output_, std::string(kAgentReady) + "\n");
     while (const auto line = requests_.next(kDriverGone))
@@ -58,11 +72,23 @@ class Agent {
 
   Json answer(const Json& request) {
     static const std::map<std::string, Json (Agent::*)(const Json&)> operations{
-        {"lock", &Agent::lock},   {"facts", &Agent::facts},           {"time", &Agent::time},
-        {"probe", &Agent::probe}, {"virtual-ip", &Agent::virtual_ip}, {"run", &Agent::run},
-        {"step", &Agent::step},   {"attach", &Agent::attach},         {"api", &Agent::api},
-        {"read", &Agent::read},   {"write", &Agent::write},           {"install", &Agent::install},
-        {"spool", &Agent::spool}};
+        {"lock", &Agent::lock},
+        {"facts", &Agent::facts},
+        {"time", &Agent::time},
+        {"probe", &Agent::probe},
+        {"virtual-ip", &Agent::virtual_ip},
+        {"run", &Agent::run},
+        {"step", &Agent::step},
+        {"attach", &Agent::attach},
+        {"api", &Agent::api},
+        {"read", &Agent::read},
+        {"write", &Agent::write},
+        {"install", &Agent::install},
+        {"spool", &Agent::spool},
+        {"check-begin", &Agent::begin_check},
+        {"check-probe", &Agent::probe_from_pod},
+        {"check-network", &Agent::network},
+        {"check-end", &Agent::end_check}};
     try {
       return {{"result", (this->*operations.at(request.at("op")))(request)}};
     } catch (const Interrupted&) {
@@ -99,20 +125,38 @@ class Agent {
   /// Those of the targets that do not answer.
   Json probe(const Json& request) {
     const auto& targets = request.at("targets");
-    std::vector<std::future<bool>> answers;
-    for (const auto& target : targets)
-      answers.push_back(std::async(std::launch::async, [&target] {
-        return answers_tcp(target.at("address"), target.at("port"), kProbe);
-      }));
+    std::vector<char> answered(targets.size());
+    in_parallel(targets.size(), kProbesAtOnce, [&](std::size_t i) {
+      answered[i] = answers_tcp(targets[i].at("address"), targets[i].at("port"), kProbe) ? 1 : 0;
+    });
     Json silent = Json::array();
-    for (std::size_t i = 0; i < answers.size(); ++i)
-      if (!answers[i].get()) silent.push_back(targets[i]);
+    for (std::size_t i = 0; i < targets.size(); ++i)
+      if (answered[i] == 0) silent.push_back(targets[i]);
     return silent;
   }
 
   Json virtual_ip(const Json& request) {
     if (request.at("new")) check_virtual_ip(request.at("address"), request.at("own"), ports_);
     return virtual_ip_interface(request.at("address"), request.at("own"), ports_.system);
+  }
+
+  Json begin_check(const Json& request) {
+    check_.emplace(string_in(request, "/run"));
+    return {};
+  }
+
+  Json probe_from_pod(const Json& request) { return run_probes(request.at("task"), ports_); }
+
+  Json network(const Json& request) {
+    return describe_network(request.at("address"), request.at("destinations"), ports_);
+  }
+
+  Json end_check(const Json&) {
+    if (const auto objects = std::exchange(check_, std::nullopt)) {
+      auto api = own_client(ports_);
+      objects->remove(api);
+    }
+    return {};
   }
 
   /// "kcluster" is this program, with admin.conf whatever root's own kubeconfig is.
@@ -161,7 +205,9 @@ class Agent {
   }
 
   Json api(const Json& request) {
-    const auto peer = ports_.http(own_endpoint(ports_.files));
+    auto server = own_endpoint(ports_.files);
+    server.timeout = Millis(request.at("timeout").get<Millis::rep>());
+    const auto peer = ports_.http(server);
     const auto response =
         request.at("method") == "GET"
             ? peer->get(request.at("path"))
@@ -217,6 +263,7 @@ class Agent {
   std::optional<ScratchFolder> spool_;
   std::unique_ptr<HeldLock> lock_;
   std::unique_ptr<NewFile> upload_;
+  std::optional<CheckObjects> check_;
 };
 
 }  // namespace

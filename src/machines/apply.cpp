@@ -108,6 +108,9 @@ class Applier {
         return load_bundle(action);
       case Do::init:
         return init(action);
+      case Do::move:
+        return command(action,
+                       {"reconfigure", "address", seen(action.machine).spec.address, "--yes"});
       case Do::reconfigure:
         return command(action, {"reconfigure", "apply", "--yes", "--config=-"},
                        settings_documents(file_));

@@ -9,6 +9,7 @@
 #include "kube/kubeconfig.h"
 #include "kube/node_network.h"
 #include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "kubernetes/versions.h"
@@ -46,6 +47,8 @@ void observe_member(const Files& files, MachineFacts& facts) {
   const auto version = Version::parse(image_tag(image.substr(0, image.find('@'))));
   facts.control_plane = version ? version->text() : image;
   facts.server = read_kubeconfig(paths::admin_conf, files).server;
+  const auto command = pod_command(server, "kube-apiserver").value_or(std::vector<std::string>{});
+  facts.advertise_address = flag_value(command, flag_names::advertise_address).value_or("");
 }
 
 }  // namespace

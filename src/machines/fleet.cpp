@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "base/json_in.h"
 #include "base/text.h"
 #include "machines/queues.h"
 
@@ -44,7 +45,7 @@ Remote& Fleet::open(const MachineSpec& machine, const std::function<void()>& res
   held.unlock();
   auto remote = std::make_unique<Remote>(
       open_agent_(machine.ssh, responds),
-      [this, name = machine.name](const Json& event) { events_(name, event); });
+      [this, name = machine.name](const Json& event) { publish(name, event); });
   held.lock();
   return *remotes_.try_emplace(machine.name, std::move(remote)).first->second;
 }
@@ -104,8 +105,24 @@ bool Fleet::perform(const std::string& machine, const std::string& summary,
   return done;
 }
 
+/// A step repeats the warnings that its plan has shown.
+void Fleet::publish(const std::string& machine, const Json& event) const {
+  if (string_in(event, "/event") == "warning") {
+    const auto subject = string_in(event, "/subject");
+    const auto text = subject + (subject.empty() ? "" : ": ") + string_in(event, "/text");
+    const std::lock_guard held(lock_);
+    if (!warnings_[text].insert(machine).second) return;
+  }
+  events_(machine, event);
+}
+
+std::map<std::string, std::set<std::string>> Fleet::warnings() const {
+  const std::lock_guard held(lock_);
+  return warnings_;
+}
+
 void Fleet::warn(const std::string& machine, const std::string& text) const {
-  events_(machine, {{"event", "warning"}, {"subject", ""}, {"text", text}});
+  publish(machine, {{"event", "warning"}, {"subject", ""}, {"text", text}});
 }
 
 void Fleet::notify(const std::string& machine, const std::string& text) const {

@@ -50,6 +50,9 @@ class Fleet {
   void warn(const std::string& machine, const std::string& text) const;
   void notify(const std::string& machine, const std::string& text) const;
 
+  /// Each warning so far, once, with the machines that it was for.
+  std::map<std::string, std::set<std::string>> warnings() const;
+
   /// Locks every machine in that user's name, and waits for steps of an earlier run.
   void lock(const std::string& who);
 
@@ -64,6 +67,7 @@ class Fleet {
 
  private:
   Remote& open(const MachineSpec& machine, const std::function<void()>& responds);
+  void publish(const std::string& machine, const Json& event) const;
   bool record_failure(const std::string& machine, const std::function<void()>& job);
   /// Whether it has failed in a way that keeps a run from starting.
   bool is_unfit(const MachineSpec& machine) const;
@@ -76,6 +80,7 @@ class Fleet {
   std::map<std::string, std::unique_ptr<Remote>> remotes_;
   std::map<std::string, Finding> failures_;
   std::set<std::string> unreachable_;
+  mutable std::map<std::string, std::set<std::string>> warnings_;
   std::string who_;
   bool latecomers_ = false;
   std::optional<Connector> connector_;  ///< last, so that it ends first

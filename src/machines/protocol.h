@@ -2,6 +2,7 @@
 #include <string>
 
 #include "base/json.h"
+#include "diagnosis/check_evidence.h"
 #include "host/clock.h"
 #include "plan/machines/plan.h"
 
@@ -27,6 +28,12 @@ inline std::string message_line(const Json& message) {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
                                    cri_sockets, keepalived, node, cas, server, control_plane,
-                                   unfinished, backup_units, networks, cni_file)
+                                   unfinished, backup_units, networks, cni_file, advertise_address)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,
+                                   addresses)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropRule, text, forward, packets)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeNetwork, forwards_ipv4, forwards_ipv6, bypasses_iptables,
+                                   ufw, drop_rules, unrouted, interface, mtu)
 
 }  // namespace kcluster

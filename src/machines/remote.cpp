@@ -22,7 +22,7 @@ Outcome outcome_of(const Json& result) {
 
 class RemoteApi : public Http {
  public:
-  explicit RemoteApi(Remote& remote) : remote_(remote) {}
+  RemoteApi(Remote& remote, Millis timeout) : remote_(remote), timeout_(timeout) {}
   Response get(const std::string& path) const override { return forward({"GET", path}); }
   Response send(const Request& request) override { return forward(request); }
 
@@ -31,11 +31,13 @@ class RemoteApi : public Http {
     const auto result = remote_.call("api", {{"method", request.method},
                                              {"path", request.path},
                                              {"body", request.body},
-                                             {"type", request.content_type}});
+                                             {"type", request.content_type},
+                                             {"timeout", timeout_.count()}});
     return {result.at("status"), result.at("body")};
   }
 
   Remote& remote_;
+  Millis timeout_;
 };
 
 void beat(const std::stop_token& stop, Dialog* dialog) {
@@ -118,6 +120,8 @@ void Remote::download(const std::string& path, const std::function<void(std::str
   }
 }
 
-std::shared_ptr<Http> Remote::api() { return std::make_shared<RemoteApi>(*this); }
+std::shared_ptr<Http> Remote::api(Millis timeout) {
+  return std::make_shared<RemoteApi>(*this, timeout);
+}
 
 }  // namespace kcluster

@@ -37,7 +37,7 @@ class Remote {
   void upload(const FileBytes& file, const std::string& path);
   void download(const std::string& path, const std::function<void(std::string_view)>& take);
   /// The machine's own API server, as its administrator.
-  std::shared_ptr<Http> api();
+  std::shared_ptr<Http> api(Millis timeout = Endpoint().timeout);
 
  private:
   std::unique_ptr<Dialog> dialog_;

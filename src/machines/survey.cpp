@@ -29,7 +29,8 @@ constexpr Seconds kClockSkew{5};
 /// Whoever was interrupted in a cluster-wide command goes on with it.
 int claim_to_lead(const SeenMachine& machine) {
   if (!machine.spec.control_plane) return -1;
-  if (machine.facts->unfinished == "upgrade apply") return 3;
+  if (machine.facts->unfinished == "upgrade apply") return 4;
+  if (machine.is_member() && !has_lost_address(machine)) return 3;
   return machine.is_member() ? 2 : machine.facts->unfinished == "init" ? 1 : 0;
 }
 
@@ -122,23 +123,40 @@ bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
           (check == "NumCPU" || check == "Mem" || check == "Port" || check == "NetworkRanges"));
 }
 
-void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote& remote) {
+void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote& remote,
+                   const Fleet& fleet) {
   auto missing = missing_packages(file, machine);
   std::erase(missing, "keepalived");
   const auto assumed = with_runtime_set_up(file, machine);
-  if (missing.empty() && !machine.spec.control_plane)
-    return require_success(
-        remote.run({"kcluster", "join", "phase", "preflight", "node", "--config=-"},
-                   join_document(assumed, machine.spec, nullptr)));
+  const auto warn = [&](const std::string& check, const std::string& text) {
+    const auto is_fixed = [&](const char* each) { return check == each; };
+    const bool sets_up = assumed.documents != file.documents;
+    if (!sets_up || std::ranges::none_of(kFixedBySetup, is_fixed))
+      fleet.warn(machine.spec.name, check + ": " + text);
+  };
+  if (missing.empty() && !machine.spec.control_plane) {
+    const auto outcome = remote.run(
+        {"kcluster", "--progress=json", "join", "phase", "preflight", "node", "--config=-"},
+        join_document(assumed, machine.spec, nullptr));
+    for (const auto& line : split(outcome.err, '\n'))
+      if (const auto event = Json::parse(line, nullptr, false);
+          string_in(event, "/event") == "warning")
+        warn(string_in(event, "/subject"), string_in(event, "/text"));
+    return require_success(outcome);
+  }
   const auto report =
       remote.query({"preflight", "--config=-"}, init_documents(assumed, machine.spec));
   std::string faults;
   for (const auto& check : list_in(report, "/checks"))
-    for (const auto& finding : list_in(check, "/findings"))
-      if (finding.at("weight") == "error" &&
-          (missing.empty() || is_about_hardware(check.at("name"), machine.spec)))
-        faults += fmt::format("\n  {}: {}; {}", string_in(finding, "/name"),
-                              string_in(finding, "/what"), string_in(finding, "/remedy"));
+    for (const auto& finding : list_in(check, "/findings")) {
+      if (!missing.empty() && !is_about_hardware(check.at("name"), machine.spec)) continue;
+      const auto name = string_in(finding, "/name"), remedy = string_in(finding, "/remedy");
+      const auto text = string_in(finding, "/what") + (remedy.empty() ? "" : "; " + remedy);
+      if (finding.at("weight") == "error")
+        faults += fmt::format("\n  {}: {}", name, text);
+      else
+        warn(name, text);
+    }
   if (!faults.empty()) throw Error("preflight failed" + faults, kIgnoreInFile);
 }
 
@@ -175,13 +193,13 @@ Millis clock_offset(Remote& remote, const Clock& clock) {
 }
 
 void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
-                   Remote& remote) {
+                   Remote& remote, const Fleet& fleet) {
   if (file.install_packages && !machine.unsupported_system.empty() &&
       (!missing_packages(file, machine).empty() || needs_new_kubelet(file, survey, machine)))
     throw Error(machine.unsupported_system,
                 "install its packages yourself, and set `install: nothing`");
   if (!machine.is_member() && machine.facts->unfinished.empty())
-    run_preflight(file, machine, remote);
+    run_preflight(file, machine, remote, fleet);
   check_ports(file, survey, machine, remote);
   if (machine.spec.control_plane && !file.virtual_ip.empty())
     remote.call("virtual-ip",
@@ -240,7 +258,15 @@ Survey survey_machines(const MachinesFile& file, Fleet& fleet) {
 
 void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
                     const Ports& here, Survey& survey) {
-  fleet.refuse_if_unfit(identity_faults(survey));
+  fleet.refuse_if_unfit(identity_faults(survey, file.endpoint()));
+  if (const auto& leader = survey.machine(survey.leader);
+      survey.exists && has_lost_address(leader) &&
+      !attempt([&] { return fleet.at(leader.spec).api()->get("/readyz"); }))
+    fleet.refuse_if_unfit({{Finding::Weight::error, survey.leader, "",
+                            "its control plane still uses " + leader.facts->advertise_address +
+                                ", which the machine no longer has",
+                            "there: kcluster reconfigure address " + leader.spec.address +
+                                "; it prints what the other nodes have to run"}});
   survey.network_due = file.has_network_manifest();
   if (survey.exists)
     fleet.attempt_on(survey.leader,
@@ -253,7 +279,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   std::map<std::string, Millis> offsets;
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     const auto& machine = survey.machine(spec.name);
-    check_machine(file, survey, machine, remote);
+    check_machine(file, survey, machine, remote, fleet);
     // settings come before an upgrade, so an unfinished one has them already
     if (survey.exists && spec.name == survey.leader &&
         !machine.facts->unfinished.starts_with("upgrade"))

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
@@ -9,8 +10,10 @@
 #include "kube/client.h"
 #include "kube/kubeconfig.h"
 #include "kube/merge_kubeconfig.h"
+#include "kube/readiness.h"
 #include "kubernetes/paths.h"
 #include "machines/apply.h"
+#include "machines/check.h"
 #include "machines/remote.h"
 #include "machines/survey.h"
 #include "phases/images/bundle.h"
@@ -23,15 +26,30 @@
 #include "report/printable.h"
 #include "report/reconfigure.h"
 
+#include <algorithm>
+
 namespace kcluster {
 namespace {
 
-/// Where kubectl looks first.
-Path user_kubeconfig(const ApplyRequest& options, const Ports& ports) {
-  auto path = options.kubeconfig;
-  if (path.empty()) path = split(ports.environment("KUBECONFIG").value_or(""), ':').front();
-  if (path.empty()) path = ports.environment("HOME").value_or(".") + "/.kube/config";
-  return ports.files.resolved(absolute(path));
+/// A new pod network may have to pull its images and find its peers.
+constexpr Millis kCheckAfterChanges = std::chrono::minutes(2), kCheckUnchanged = Seconds(30);
+
+/// The files that kubectl merges, in its order.
+std::vector<Path> user_kubeconfigs(const ApplyRequest& options, const Ports& ports) {
+  std::vector<Path> paths;
+  const auto add = [&](const std::string& name) {
+    const auto path = ports.files.resolved(absolute(name));
+    if (std::ranges::count(paths, path) == 0) paths.push_back(path);
+  };
+  for (const auto& name : split(ports.environment("KUBECONFIG").value_or(""), ':'))
+    if (!name.empty()) add(name);
+  if (!options.kubeconfig.empty()) {
+    const auto named = ports.files.resolved(absolute(options.kubeconfig));
+    if (std::erase(paths, named) == 0) paths.clear();
+    paths.insert(paths.begin(), named);
+  }
+  if (paths.empty()) add(ports.environment("HOME").value_or(".") + "/.kube/config");
+  return paths;
 }
 
 std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
@@ -64,22 +82,74 @@ std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
 }
 
 /// Takes only certificates and keys from the machine: a kubeconfig can name files and programs.
-Result save_kubeconfig(const Path& path, Remote& leader, Files& files) {
+Result save_kubeconfig(const ApplyRequest& request, Remote& leader, Ports& ports) {
   std::string text;
   leader.download(paths::admin_conf, [&](std::string_view piece) { text += piece; });
   const auto admin = parse_kubeconfig(one_mapping(text, paths::admin_conf).value_or(Json()),
                                       paths::admin_conf, MemoryFiles());
   const auto uid = string_in(
       Client(leader.api()).get("/api/v1/namespaces/kube-system").value_or(Json()), "/metadata/uid");
-  const auto before = read_user_kubeconfig(path, files);
+  const ClusterOrigin origin{uid, request.file_path};
+  const auto paths = user_kubeconfigs(request, ports);
+  std::vector<Json> documents;
+  for (const auto& path : paths)  // the first was checked before the run; the others are only read
+    documents.push_back(
+        attempt([&] { return read_user_kubeconfig(path, ports.files); }).value.value_or(Json()));
+  const auto own = std::ranges::find_if(
+      documents, [&](const Json& each) { return has_own_entry(each, admin, origin); });
+  const auto& path = own == documents.end() || !request.kubeconfig.empty()
+                         ? paths.front()
+                         : *(paths.begin() + (own - documents.begin()));
+  const auto before = read_user_kubeconfig(path, ports.files);
   auto merged = before;
-  const auto context = merge_kubeconfig(merged, admin, uid);
+  const auto context = merge_kubeconfig(merged, admin, origin, documents);
   Result result{"kubeconfig", {{"file", path.string()}, {"context", context}}, ""};
   if (merged == before) return result;
-  files.write(path, write_yaml(merged), {0600, Secrecy::secret});
+  ports.files.write(path, write_yaml(merged), {0600, Secrecy::secret});
+  const bool selected =
+      string_in(merged, "/current-context") != string_in(before, "/current-context");
   result.words =
-      printable(fmt::format("the cluster is context {0} in {1}: kubectl --context {0} get nodes\n",
-                            context, path.string()));
+      printable(fmt::format("the cluster is context {} in {}{}\n", context, path.string(),
+                            selected ? ", which is now your current context" : ""));
+  return result;
+}
+
+/// Without a pod network no node becomes ready, and there is nothing to try yet.
+bool has_pod_network(const MachinesFile& file, Remote& leader) {
+  return file.pod_network.kind != PodNetworkChoice::Kind::none ||
+         std::ranges::any_of(Client(leader.api()).list("/api/v1/nodes"),
+                             [](const Json& node) { return readiness(node).ready; });
+}
+
+std::string few_names(const std::vector<std::string>& names) {
+  constexpr std::size_t kShown = 4;
+  if (names.size() <= kShown) return join(names, ", ");
+  return fmt::format("{} and {} more", join(std::span(names).first(kShown - 1), ", "),
+                     names.size() - kShown + 1);
+}
+
+/// What was done, by action.
+std::string changes_text(const ApplyPlan& plan, const Fleet& fleet) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> done;
+  for (const auto& action : plan.actions()) {
+    if (fleet.failure(action.machine)) continue;
+    auto entry = std::ranges::find(done, action.summary, &decltype(done)::value_type::first);
+    if (entry == done.end()) entry = done.insert(entry, {action.summary, {}});
+    entry->second.push_back(action.machine);
+  }
+  std::string text;
+  for (const auto& [summary, machines] : done)
+    text += fmt::format("changed: {}: {}\n", few_names(machines), summary);
+  return printable(text);
+}
+
+Result warnings_result(const Fleet& fleet) {
+  Result result{"warnings", Json::array(), ""};
+  for (const auto& [text, machines] : fleet.warnings()) {
+    const std::vector<std::string> names(machines.begin(), machines.end());
+    result.value.push_back({{"machines", names}, {"warning", text}});
+    result.words += printable(fmt::format("warning: {}: {}\n", few_names(names), text));
+  }
   return result;
 }
 
@@ -118,7 +188,7 @@ void add_round(Round& first, const Round& second, std::vector<Result>& results) 
 
 void check_local_files(const ApplyRequest& options, const MachinesFile& file, const Ports& ports) {
   batch_size(options.choices.batch, 1);
-  read_user_kubeconfig(user_kubeconfig(options, ports), ports.files);
+  read_user_kubeconfig(user_kubeconfigs(options, ports).front(), ports.files);
   if (!file.bundle.empty()) {
     const auto opened = open_bundle_file({file.bundle}, ports.files, {});
     const auto server = kubernetes_image(file.config.cluster, "kube-apiserver");
@@ -130,19 +200,41 @@ void check_local_files(const ApplyRequest& options, const MachinesFile& file, co
   }
 }
 
-void plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
-                    Fleet& fleet, Runner& runner) {
+std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,
+                                    MachinesFile& file, Fleet& fleet, Runner& runner) {
   auto& ports = runner.observed();  // a dry run ends at the prompt
   auto& results = ports.report.results;
   auto round = run_round(request, hooks, file, fleet, ports);
+  const auto leader = round.survey.leader;
   std::optional<Result> kubeconfig;
   if (round.complete && !runner.dry_run())
-    kubeconfig = save_kubeconfig(user_kubeconfig(request, ports), fleet.at(round.survey.leader),
-                                 ports.files);
+    kubeconfig = save_kubeconfig(request, fleet.at(leader), ports);
   if (round.complete && fleet.admit_latecomers())
     add_round(round, run_round(request, hooks, file, fleet, ports), results);
+  const bool finished = round.complete && round.applied;
   results.push_back({"applied", round.applied, ""});
+  auto summary = finished ? changes_text(round.plan, fleet) : "";
+
+  CheckReport check;
+  if (kubeconfig && !request.skip_check && !fleet.failure(leader) &&
+      has_pod_network(file, fleet.at(leader))) {
+    check =
+        check_machines(file, leader, CheckScope::reached_machines,
+                       round.applied ? kCheckAfterChanges : kCheckUnchanged, fleet, ports.clock);
+    results.push_back(check.result);
+    if (!check.error) results.back().words.clear();
+    if (!check.error && finished) summary += "check: the cluster works\n";
+  }
+  auto warnings = warnings_result(fleet);
+  if (round.applied) summary += warnings.words;
+  if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
+  if (kubeconfig && !check.error && !summary.empty())
+    summary += printable(fmt::format("next: kubectl --context {} get nodes\n",
+                                     string_in(kubeconfig->value, "/context")));
+  warnings.words = summary;  // as one paragraph
+  results.push_back(warnings);
   if (kubeconfig) results.push_back(*kubeconfig);
+  return check.error;
 }
 
 }  // namespace kcluster

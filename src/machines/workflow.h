@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "machines/fleet.h"
@@ -12,6 +13,8 @@ namespace kcluster {
 struct ApplyRequest {
   ApplyChoices choices;
   std::string kubeconfig;  ///< to add the cluster to; empty: the one that kubectl uses
+  std::string file_path;   ///< absolute; empty: the file came from standard input
+  bool skip_check = false;
   PodNetwork network;
 };
 
@@ -24,9 +27,10 @@ struct ApplyHooks {
 /// Throws Error for what is wrong on the machine that runs `apply`, before any other is asked.
 void check_local_files(const ApplyRequest& options, const MachinesFile& file, const Ports& ports);
 
-/// Checks the machines, reports the plan, carries it out and saves the kubeconfig. Workers that
-/// respond late get a second round.
-void plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
-                    Fleet& fleet, Runner& runner);
+/// Checks the machines, reports the plan, carries it out, saves the kubeconfig and checks the
+/// cluster. Workers that respond late get a second round. Returns the failure of that check, to be
+/// thrown once the results are shown.
+std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,
+                                    MachinesFile& file, Fleet& fleet, Runner& runner);
 
 }  // namespace kcluster

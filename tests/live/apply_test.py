@@ -34,6 +34,11 @@ UNAME = "/usr/local/bin/uname"
 # What is done to a worker, how it is undone, and what the error says.
 FAULTS = (
     (f"mv {KEYS} /root", f"mv /root/authorized_keys {KEYS}", "ssh login was refused"),
+    (
+        f"sed -i '1s/^/command=\"echo Please login as the user admin\" /' {KEYS}",
+        f"sed -i 's/^command.*\" ssh/ssh/' {KEYS}",
+        "set ssh.user to the user",
+    ),
     ("mv /usr/bin/sudo /root", "mv /root/sudo /usr/bin", "sudo is not installed"),
     (f"mv {SUDOERS} /root", f"mv /root/ubuntu {SUDOERS}", "sudo asks for a password"),
     (f"echo 'echo aarch64' >{UNAME}; chmod +x {UNAME}", f"rm {UNAME}", "it is arm64"),
@@ -144,6 +149,7 @@ class Apply(Applying):
         code, shown = on_terminal(self.laptop, ["kcluster", "apply", "-f", FILE], answers)
         self.assertEqual(code, 0, shown[-3000:])
         self.assertEqual([shown.count(each) for each in (*answers, password)], [3, 1, 1, 0])
+        self.assertRegex(shown, r"(?s)warning: SystemVerification.*\[y/N\].*changed: .*\nwarning: .*current context")
         self.assertRegex(shown, r"cka-control +\d+ s +create the cluster.*\[wait-control-plane\]")
         self.assert_ready()
         logs = sh(self.control, "journalctl; cat /var/log/kcluster/*") + sh(

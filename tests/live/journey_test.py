@@ -51,6 +51,7 @@ class Journey:
         kcluster(self.control, "upgrade", "rollback", "--yes").check()
         self.assertEqual(self.served_version(), self.old)
         self.assertIn("before", self.config_maps())
+        kcluster(self.control, "check", "--timeout=2m").check()
 
     def test_6_reset(self):
         for node in (self.worker, self.control):

@@ -42,6 +42,7 @@ class OldestLibraries(Life):
         self.cluster.wait_settled()
         for node in nodes:  # the timers run it, too
             sh(node, "systemctl start kcluster-pod-network.service")
+        kcluster(self.control, "check", "--timeout=2m").check()
         self.assertIn("authentication", kcluster(self.control, "token", "list").check().out)
         self.back_up_and_restore()
         provide(CURRENT)

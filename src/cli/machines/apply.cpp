@@ -16,6 +16,7 @@
 #include "machines/workflow.h"
 #include "manifest/template.h"
 #include "phases/network/read_manifests.h"
+#include "phases/reach.h"
 #include "plan/machines/plan.h"
 #include "ports/ports.h"
 
@@ -28,14 +29,16 @@ struct ApplyOptions : ApplyRequest {
 
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
   Driver driver(globals, machines);
+  if (machines.file != "-") options.file_path = absolute(machines.file);
   check_local_files(options, driver.file, driver.runner.observed());
   options.network = read_pod_network(driver.file.pod_network, driver.runner.observed());
   // a plan that is only shown, or that someone is asked about, must be complete
   if (options.yes && !driver.runner.dry_run()) driver.fleet.connect();
   const ApplyHooks hooks{plan_approval(options.yes, globals, driver.runner),
                          [&] { driver.board.close(); }};
+  std::optional<Error> failed_check;
   const auto work = [&] {
-    plan_and_apply(options, hooks, driver.file, driver.fleet, driver.runner);
+    failed_check = plan_and_apply(options, hooks, driver.file, driver.fleet, driver.runner);
   };
   driver.runner.dry_run() ? work() : driver.locked(work);
   Json failed = Json::array();
@@ -45,7 +48,9 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
   report.results.push_back({"failed", failed, ""});
   print_results(report, globals.output);
   std::fflush(stdout);
-  driver.fleet.require_no_failure();
+  if (!failed_check) return driver.fleet.require_no_failure();
+  std::ranges::copy(driver.fleet.failures(), std::back_inserter(failed_check->findings));
+  throw Error(*failed_check);
 }
 
 void print_machines(const Globals& globals) {
@@ -65,6 +70,7 @@ void add_apply(CLI::App& command, Session& session) {
                    "drain, remove and reset nodes that are not in the file");
   command.add_flag("--force", options->choices.force,
                    "let drains also evict pods without a controller");
+  command.add_flag("--skip-check", options->skip_check, "do not end with kcluster check");
   command.add_option("--batch", options->choices.batch,
                      "how many workers restart at once: a number or a share (default 10%)");
   command.add_option("--kubeconfig", options->kubeconfig,

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "kubernetes/names.h"
 #include "plan/endpoint.h"
+#include "plan/pods/args.h"
 
 namespace kcluster {
 namespace {
@@ -58,6 +59,37 @@ std::optional<Finding> identity_fault(const SeenMachine& machine,
   return std::nullopt;
 }
 
+/// No control plane has a cluster, but a worker still belongs to one at their address.
+std::optional<Finding> reinstalled_control_plane(const Survey& survey,
+                                                 const std::string& endpoint) {
+  if (!survey.machine(survey.leader).facts->cas.empty()) return std::nullopt;
+  for (const auto& worker : survey.machines) {
+    if (!worker.is_member()) continue;
+    const auto& server = worker.facts->server;
+    const auto host = endpoint_host(server.substr(server.rfind('/') + 1));
+    const auto is_there = [&](const SeenMachine& each) {
+      return each.spec.control_plane && (each.spec.address == host || each.spec.name == host);
+    };
+    if (host == endpoint_host(endpoint) || std::ranges::any_of(survey.machines, is_there))
+      return fault(survey.leader,
+                   fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
+                               worker.spec.name, server),
+                   "restore a backup there: `kcluster etcd restore BACKUP --pki`; without one, run "
+                   "`kcluster reset` on each worker to start a new cluster");
+  }
+  return std::nullopt;
+}
+
+bool is_on_segment_of(const SeenMachine& machine, const std::string& address) {
+  const auto ip = parse_ip(address);
+  return std::ranges::any_of(machine.facts->networks, [&](const std::string& text) {
+    const auto network = parse_cidr(text);
+    // With a single address on its interface, as in some clouds, only its routes could tell.
+    return !network || !ip || network->contains(*ip) ||
+           (network->host_bits() == 0 && network->network == parse_ip(machine.spec.address));
+  });
+}
+
 bool ignores(const MachinesFile& file, const std::string& check) {
   return std::ranges::any_of(
       file.config.init.node.ignore_preflight_errors,
@@ -81,6 +113,14 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
         name,
         "its runtime would use /etc/cni/net.d/" + first + " instead of this cluster's network",
         "run `kcluster reset --clean-network` there, or move that file away"));
+  if (const auto& leader = survey.machine(survey.leader).spec;
+      file.has_bridge() && !machine.is_member() && !machine.facts->networks.empty() &&
+      !is_on_segment_of(machine, leader.address) && !ignores(file, "BridgeSegment"))
+    faults.push_back(fault(name,
+                           fmt::format("the bridge network needs all nodes on one network segment, "
+                                       "but it is not on that of {} ({})",
+                                       leader.name, leader.address),
+                           "move it there, or use a podNetwork that works across routers"));
   if (file.install_packages) return;
   auto missing = missing_packages(file, machine);
   if (needs_new_kubelet(file, survey, machine)) missing.emplace_back("kubelet");
@@ -158,6 +198,35 @@ std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& 
   return unlisted;
 }
 
+std::vector<std::string> lost_control_planes(const MachinesFile& file, const Survey& survey) {
+  auto lost = unlisted_nodes(file, survey);
+  std::erase_if(lost, [&](const std::string& name) {
+    const auto& node = survey.nodes.at(name);
+    const auto* ready = of_type(list_in(node, "/status/conditions"), "Ready");
+    return !value_in(node, "/metadata/labels").contains(names::control_plane_label) || !ready ||
+           string_in(*ready, "/status") != "Unknown";
+  });
+  return lost;
+}
+
+bool has_lost_address(const SeenMachine& machine) {
+  const auto ip = parse_ip(machine.facts->advertise_address);
+  return ip && !ip->unspecified() &&
+         std::ranges::count(machine.facts->addresses, ip->text()) == 0 &&
+         machine.spec.address != ip->text();
+}
+
+bool needs_move(const MachinesFile& file, const Survey& survey, const SeenMachine& machine) {
+  if (last_value(file.config.init.node.kubelet_extra_args, "node-ip")) return false;
+  const auto& node = survey.nodes.at(machine.spec.name);
+  const auto& addresses = list_in(node, "/status/addresses");
+  const auto is_wanted = [&](const Json& each) {
+    return parse_ip(string_in(each, "/address")) == parse_ip(machine.spec.address);
+  };
+  return !internal_address(node).empty() &&
+         std::none_of(addresses.begin(), addresses.end(), is_wanted);
+}
+
 std::string internal_address(const Json& node) {
   const auto* internal = of_type(list_in(node, "/status/addresses"), "InternalIP");
   const auto ip = parse_ip(internal ? string_in(*internal, "/address") : "");
@@ -188,7 +257,8 @@ Json marked_node(Json node, const MachineSpec& spec) {
   return node;
 }
 
-std::vector<Finding> identity_faults(const Survey& survey) {
+std::vector<Finding> identity_faults(const Survey& survey, const std::string& endpoint) {
+  if (const auto empty = reinstalled_control_plane(survey, endpoint)) return {*empty};
   const auto& cas = survey.machine(survey.leader).facts->cas;
   std::vector<Finding> faults;
   for (const auto& machine : survey.machines)
@@ -204,6 +274,14 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
   if (!faults.empty()) return faults;
   for (const auto& machine : survey.machines)
     if (machine.facts) check_machine(file, survey, machine, faults);
+  const auto joins = [](const SeenMachine& each) {
+    return each.spec.control_plane && !each.is_member();
+  };
+  if (!choices.prune && !file.config.cluster.external_etcd &&
+      std::ranges::any_of(survey.machines, joins))
+    for (const auto& name : lost_control_planes(file, survey))
+      faults.push_back(fault(name, "no control plane can join while this one is down",
+                             "if it is gone for good, add --prune, which removes it first"));
   for (const auto& name : unlisted_nodes(file, survey)) {
     const auto& node = survey.nodes.at(name);
     if (choices.prune && !survey.endpoint.empty() &&

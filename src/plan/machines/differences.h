@@ -20,6 +20,13 @@ bool needs_new_kubelet(const MachinesFile& file, const Survey& survey, const See
 /// The version that the machine's Node reports.
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine);
 std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey);
+/// Those of them that are control planes and have stopped reporting. etcd takes no new member
+/// beside them.
+std::vector<std::string> lost_control_planes(const MachinesFile& file, const Survey& survey);
+/// Whether its API server advertises an address that the machine lacks: an old one, or a NAT's.
+bool has_lost_address(const SeenMachine& machine);
+/// Whether the cluster knows this member by another address than the file's.
+bool needs_move(const MachinesFile& file, const Survey& survey, const SeenMachine& machine);
 /// "" unless the Node has a valid one.
 std::string internal_address(const Json& node);
 
@@ -30,7 +37,8 @@ Json marked_node(Json node, const MachineSpec& spec);
 Json applied_marks(const Json& node);
 
 /// Machines that are not what the file calls them, or are of another cluster than the leader.
-std::vector<Finding> identity_faults(const Survey& survey);
+/// `endpoint` is the file's; "": it has none.
+std::vector<Finding> identity_faults(const Survey& survey, const std::string& endpoint = {});
 /// What else the file asks for that cannot be done.
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
                                   const ApplyChoices& choices);

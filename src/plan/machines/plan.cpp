@@ -34,13 +34,18 @@ class Planner {
   ApplyPlan plan() {
     side_by_side(&Planner::prepare);
     if (!survey_.exists) add({{{{Do::init, survey_.leader, "create the cluster, " + version_}}}});
+    const auto lost = lost_control_planes(file_, survey_);
+    remove(lost);
+    rolling(&Planner::move);
     rolling(&Planner::reconfigure);
     rolling(&Planner::endpoint);
     rolling(&Planner::upgrade_control_plane);
     rolling(&Planner::upgrade_kubelet);
     joins();
     side_by_side(&Planner::complete);
-    removals();
+    auto unlisted = unlisted_nodes(file_, survey_);
+    std::erase_if(unlisted, [&](const auto& name) { return std::ranges::count(lost, name) > 0; });
+    remove(unlisted);
     plan_.force = choices_.force;
     return plan_;
   }
@@ -83,6 +88,12 @@ class Planner {
     if (!file_.bundle.empty() && (!machine.is_member() || !upgrade_kubelet(machine).empty()))
       lane.push_back({Do::load_bundle, name, "load the bundle's images"});
     return lane;
+  }
+
+  Lane move(const SeenMachine& machine) const {
+    if (!needs_move(file_, survey_, machine)) return {};
+    return {{Do::move, machine.spec.name, "move the node to " + machine.spec.address,
+             machine.spec.control_plane ? "etcd, control plane, kubelet" : "kubelet"}};
   }
 
   Lane reconfigure(const SeenMachine& machine) const {
@@ -147,8 +158,8 @@ class Planner {
     return lane;
   }
 
-  void removals() {
-    for (const auto& name : unlisted_nodes(file_, survey_)) {
+  void remove(const std::vector<std::string>& nodes) {
+    for (const auto& name : nodes) {
       if (choices_.prune)
         add({{{{Do::remove, name, "drain, remove from the cluster, reset", "pods"}}}, true});
       else

@@ -25,6 +25,7 @@ struct MachineFacts {
   std::string backup_units;      ///< the text of the backup's service and timer
   std::vector<std::string> networks = {};  ///< that it has an address in, as CIDRs
   std::string cni_file = {};               ///< the first in /etc/cni/net.d; "": none
+  std::string advertise_address = {};      ///< of its API server; "": it has none
 };
 
 struct SeenMachine {
@@ -62,6 +63,7 @@ struct MachineAction {
     install,
     load_bundle,
     init,
+    move,
     reconfigure,
     follow,
     endpoint,

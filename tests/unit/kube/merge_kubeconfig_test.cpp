@@ -10,11 +10,11 @@ TEST_CASE("a merged cluster replaces only its own entries") {
   const auto theirs = kubeconfig_json({"kubernetes", "me", "https://same:6443", "their CA"});
   auto document = theirs;
   CHECK(merge_kubeconfig(document, {"kubernetes", "admin", "https://same:6443", "CA", "old"},
-                         "one") == "kubernetes-2");
+                         {"one"}) == "kubernetes-2");
   document["contexts"][1]["context"]["namespace"] = "mine";
   CHECK(merge_kubeconfig(document, {"kubernetes", "admin", "https://moved:6443", "CA", "new"},
-                         "one") == "kubernetes-2");
-  CHECK(merge_kubeconfig(document, {"kubernetes", "admin", "https://moved:6443"}, "two") ==
+                         {"one"}) == "kubernetes-2");
+  CHECK(merge_kubeconfig(document, {"kubernetes", "admin", "https://moved:6443"}, {"two"}) ==
         "kubernetes-3");
   CHECK(document["clusters"][0] == theirs["clusters"][0]);
   CHECK(document["current-context"] == theirs["current-context"]);
@@ -27,4 +27,24 @@ TEST_CASE("a file that is no kubeconfig is not merged into") {
   MemoryFiles files;
   files.write("/notes", "kind: Pod\n", {});
   CHECK_THROWS_WITH(read_user_kubeconfig("/notes", files), "/notes is not a kubeconfig");
+}
+
+TEST_CASE("a merged cluster changes the meaning of nothing in the other files of $KUBECONFIG") {
+  const auto production = kubeconfig_json({"kubernetes", "me", "https://prod:6443", "their CA"});
+  Json first{{"kind", "Config"}};
+  CHECK(merge_kubeconfig(first, {"kubernetes", "admin", "https://new:6443", "CA"}, {"one"},
+                         {production}) == "kubernetes-2");
+  CHECK_FALSE(first.contains("current-context"));
+}
+
+TEST_CASE("a cluster that is rebuilt from the same file takes its old context again") {
+  const Kubeconfig old{"kubernetes", "admin", "https://a:6443", "CA", "old"};
+  const Kubeconfig rebuilt{"kubernetes", "admin", "https://a:6443", "new CA", "new"};
+  Json document{{"kind", "Config"}};
+  merge_kubeconfig(document, old, {"one", "/lab.yaml"});
+  CHECK(merge_kubeconfig(document, rebuilt, {"two", "/lab.yaml"}) == "kubernetes");
+  CHECK(parse_kubeconfig(document, "/config", MemoryFiles()).certificate == "new");
+  CHECK(merge_kubeconfig(document, rebuilt, {"three", "/other.yaml"}) == "kubernetes-2");
+  CHECK(merge_kubeconfig(document, {"kubernetes", "admin", "https://b:6443"},
+                         {"four", "/lab.yaml"}) == "kubernetes-3");
 }

@@ -140,3 +140,42 @@ TEST_CASE("labels and taints of others stay") {
   back["metadata"].erase("annotations");
   CHECK(back == node);
 }
+
+TEST_CASE("a member that the cluster knows by another address is moved") {
+  Site site(1, 2);
+  const auto register_as = [&](const char* node, const char* address) {
+    site.survey.nodes[node]["status"]["addresses"] = {
+        {{"type", "InternalIP"}, {"address", address}}};
+  };
+  register_as("w0", "10.0.0.2");
+  CHECK(site.order().empty());
+  register_as("w1", "10.0.0.99");
+  CHECK(site.order() == "w1");
+}
+
+TEST_CASE("a dead control plane that left the file is removed before its replacement joins") {
+  Site site(3, 0);
+  site.file.install_packages = false;
+  site.survey.machines[2].facts->node.clear();
+  site.survey.nodes.erase("c2");
+  auto& dead = site.survey.nodes["dead"];
+  dead["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] = "";
+  dead["status"]["conditions"] = {{{"type", "Ready"}, {"status", "Unknown"}}};
+  CHECK(site.order({.prune = true}) == "dead c2");
+  CHECK_THAT(apply_faults(site.file, site.survey, {}).at(0).remedy, Catch::Contains("--prune"));
+
+  dead["status"]["conditions"][0]["status"] = "True";
+  CHECK(site.order({.prune = true}) == "c2 dead");
+}
+
+TEST_CASE("the bridge network refuses a new machine on another segment") {
+  Site site(1, 1);
+  site.file.pod_network.kind = PodNetworkChoice::Kind::bridge;
+  auto& facts = *site.survey.machines[1].facts;
+  facts.node.clear();
+  site.survey.nodes.erase("w0");
+  facts.networks = {"10.0.0.0/24"};
+  CHECK(apply_faults(site.file, site.survey, {}).empty());
+  facts.networks = {"10.0.1.0/24"};
+  CHECK_THAT(apply_faults(site.file, site.survey, {}).at(0).what, Catch::Contains("segment"));
+}

@@ -1,0 +1,384 @@
+#include "phases/check/check.h"
+
+#include <algorithm>
+#include <map>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/parallel.h"
+#include "base/text.h"
+#include "host/random.h"
+#include "kube/pause_pod.h"
+#include "kube/readiness.h"
+#include "kube/renamed_host.h"
+#include "kube/webhooks.h"
+#include "kubernetes/paths.h"
+#include "observe/stored_configuration.h"
+#include "phases/check/objects.h"
+#include "phases/check/on_node.h"
+#include "phases/network/bridge.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/reach.h"
+#include "plan/images.h"
+#include "status/cluster_faults.h"
+#include "status/nodes.h"
+
+namespace kcluster {
+namespace {
+
+using Role = CheckObjects::Role;
+using Kind = Probe::Kind;
+using Reason = std::optional<std::string>;
+
+constexpr Seconds kApiTimeout{10}, kQuickTimeout{3};
+constexpr Millis kShortestPodStart = std::chrono::minutes(1);
+constexpr std::size_t kNodesAtOnce = 64;
+/// A node tries its share of the others, and at least that many, so the work grows linearly.
+constexpr std::size_t kPeersOfEach = 3;
+
+bool is_done(const CheckedNode& node) {
+  return !node.probing || (!node.tried.addresses.empty() && node.probe_error.empty() &&
+                           std::ranges::all_of(node.tried.probes, &Probe::passed));
+}
+
+/// Leaves those rules of `after` that have counted packets since `before`.
+void keep_active_rules(const NodeNetwork& before, NodeNetwork& after) {
+  for (std::size_t i = 0; i < std::min(before.drop_rules.size(), after.drop_rules.size()); ++i)
+    if (auto& rule = after.drop_rules[i]; rule.text == before.drop_rules[i].text)
+      rule.packets -= std::min(rule.packets, before.drop_rules[i].packets);
+  std::erase_if(after.drop_rules, [](const DropRule& rule) { return rule.packets == 0; });
+}
+
+class ClusterCheck {
+ public:
+  ClusterCheck(const std::string& run, const CheckAccess& access, Millis timeout,
+               const Clock& clock)
+      : access_(access),
+        timeout_(timeout),
+        clock_(clock),
+        api_(access.api(kApiTimeout), {&clock, timeout}),
+        quick_(access.api(kQuickTimeout)),
+        objects_(run) {}
+
+  CheckEvidence run() && {
+    read_cluster();
+    repeat("the test pods to start", pod_timeout(), [&] { return start_pods(); });
+    explain_pending_pods();
+    plan_probes();
+    if (!repeat("the cluster to pass the checks", timeout_, [&] { return try_all(); })) diagnose();
+    for (const auto& faults : {shared_, virtual_ip_, extensions_})
+      std::ranges::copy(faults, std::back_inserter(seen_.cluster_faults));
+    return std::move(seen_);
+  }
+
+ private:
+  Millis pod_timeout() const { return std::max(timeout_, kShortestPodStart); }
+
+  /// Whether nothing was missing any more within the limit. Errors of `missing` itself pass.
+  bool repeat(const std::string& what, Millis limit, const Missing& missing) const {
+    bool in_step = false;
+    try {
+      clock_.await(what, limit, [&] {
+        in_step = true;
+        auto reason = missing();
+        in_step = false;
+        return reason;
+      });
+      return true;
+    } catch (const Interrupted&) {
+      throw;
+    } catch (const Error&) {
+      if (in_step) throw;
+      return false;
+    }
+  }
+
+  void read_cluster() {
+    const auto stored = stored_configuration(api_);
+    const auto image = pause_image(stored);
+    seen_.pod_subnet = stored.networking.pod_subnet.text();
+    seen_.bridge = bridge_wanted(api_);
+    seen_.virtual_ip = shared_virtual_ip(api_);
+    const auto api = api_.get("/api/v1/namespaces/default/services/kubernetes").value_or(Json());
+    api_service_ = string_in(api, "/spec/clusterIP");
+    if (const auto& port = value_in(api, "/spec/ports/0/targetPort"); port.is_number())
+      seen_.api_port = port;
+    seen_.dns_service =
+        string_in(api_.get("/api/v1/namespaces/kube-system/services/kube-dns").value_or(Json()),
+                  "/spec/clusterIP");
+
+    const auto list = api_.get("/api/v1/nodes").value_or(Json());
+    const auto statuses = node_statuses(list);
+    shared_ = shared_addresses(statuses);
+    for (std::size_t i = 0; i < statuses.size(); ++i) {
+      const auto& node = statuses[i];
+      const auto& object = list.at("items").at(i);
+      if ((!access_.only.empty() && !access_.only.contains(node.name)) ||
+          string_in(object, "/status/nodeInfo/operatingSystem") == "windows")
+        continue;
+      seen_.nodes.push_back({node.name, node.address,
+                             std::ranges::count(node.roles, "control-plane") > 0,
+                             access_.probing.contains(node.name), node.ready ? "" : node.why});
+      images_.push_back(pause_image_of(object, image));
+    }
+    if (seen_.nodes.empty()) throw Error("the cluster has no nodes", "kcluster doctor");
+    const auto deadline =
+        pod_timeout() + timeout_ + Seconds(20) + kQuickTimeout * std::ssize(seen_.nodes);
+    objects_.create_owner(image, std::chrono::ceil<Seconds>(deadline), api_);
+    const auto service = attempt([&] { return objects_.create_service(api_); });
+    service_ = service.value.value_or("");
+    if (!service)
+      seen_.cluster_faults.push_back({Finding::Weight::error, "Service", "",
+                                      "a Service cannot be created: " + service.why,
+                                      "`kcluster doctor`"});
+  }
+
+  /// "" once it runs. Creates it if it is not there.
+  std::string pod_problem(Role role, std::size_t index) {
+    const auto pod = pods_.find(objects_.pod_name(role, index));
+    if (pod == pods_.end()) {
+      const auto created = attempt([&] {
+        return objects_.create_pod(role, index, seen_.nodes[index].name, images_[index], api_),
+               true;
+      });
+      return created ? "it was only just created" : created.why;
+    }
+    if (readiness(pod->second).ready) return "";
+    const auto message = string_in(pod->second, "/status/message");
+    return message.empty() ? "it is " + string_in(pod->second, "/status/phase") : message;
+  }
+
+  Reason start_pods() {
+    pods_ = objects_.pods(api_);
+    Reason waiting;
+    for (std::size_t i = 0; auto& node : seen_.nodes) {
+      const auto server = pod_problem(Role::server, i);
+      const auto client = node.probing ? pod_problem(Role::client, i) : "";
+      node.pod_error = server.empty() ? client : server;
+      if (!node.pod_error.empty() && !waiting) waiting = node.name + ": " + node.pod_error;
+      ++i;
+    }
+    return waiting;
+  }
+
+  void explain_pending_pods() {
+    for (std::size_t i = 0; i < seen_.nodes.size(); ++i)
+      for (const auto role : {Role::client, Role::server})
+        if (const auto pod = pods_.find(objects_.pod_name(role, i));
+            pod != pods_.end() && !readiness(pod->second).ready)
+          seen_.nodes[i].pod_error =
+              last_warning(pod->second, api_).value_or(seen_.nodes[i].pod_error);
+  }
+
+  void plan_probes() {
+    std::vector<CheckedNode*> started;
+    for (std::size_t i = 0; auto& node : seen_.nodes) {
+      const auto index = i++;
+      if (node.control_plane) node.tried.virtual_ip = seen_.virtual_ip;
+      if (!node.pod_error.empty()) continue;
+      for (const auto& each :
+           list_in(pods_.at(objects_.pod_name(Role::server, index)), "/status/podIPs"))
+        node.pod_addresses.push_back(string_in(each, "/ip"));
+      node.tried.pod = objects_.pod_name(Role::client, index);
+      started.push_back(&node);
+    }
+    const auto share = started.size() / std::max<std::size_t>(access_.probing.size(), 1);
+    const auto count = std::min(started.size(), std::max(share, kPeersOfEach) + 1);
+    for (std::size_t i = 0; i < started.size(); ++i) {
+      if (!started[i]->probing) continue;
+      auto& probes = started[i]->tried.probes;
+      for (std::size_t step = 0; step < count; ++step) {
+        const auto& peer = *started[(i + step) % started.size()];
+        for (const auto& address : peer.pod_addresses)
+          probes.push_back({Kind::pod, address, peer.name});
+      }
+      if (!service_.empty()) probes.push_back({Kind::service, service_});
+      probes.push_back({Kind::api, api_service_});
+      if (!seen_.dns_service.empty()) probes.push_back({Kind::dns, seen_.dns_service});
+    }
+  }
+
+  void each_node(const std::function<void(CheckedNode&, std::size_t)>& job) {
+    in_parallel(seen_.nodes.size(), kNodesAtOnce,
+                [&](std::size_t index) { job(seen_.nodes[index], index); });
+  }
+
+  void try_probes(CheckedNode& node) const {
+    const bool counts_holders = node.probing && node.control_plane && !virtual_ip_.empty();
+    if (is_done(node) && !counts_holders) return;
+    const auto answer = attempt([&] { return access_.probe(node.name, node.tried); });
+    node.probe_error = answer.why;
+    if (answer) node.tried = *answer;
+  }
+
+  /// Only the kubelet that runs the pod has its log, so this also proves the Node's address.
+  void try_kubelet(CheckedNode& node, std::size_t index) const {
+    if (node.kubelet_responded || !node.pod_error.empty()) return;
+    const auto answer = attempt([&] {
+      return quick_->get("/api/v1/namespaces/kube-system/pods/" +
+                         objects_.pod_name(Role::server, index) + "/log");
+    });
+    node.kubelet_responded = answer && answer->ok();
+    if (node.kubelet_responded) return node.kubelet_error.clear();
+    if (answer)
+      node.kubelet_error = string_in(Json::parse(answer->body, nullptr, false), "/message");
+    if (node.kubelet_error.empty()) node.kubelet_error = "the request timed out";
+  }
+
+  std::vector<Finding> virtual_ip_faults() const {
+    std::vector<std::string> holders, named;
+    bool complete = !seen_.virtual_ip.empty(), asked = false;
+    for (const auto& node : seen_.nodes) {
+      if (!node.control_plane) continue;
+      const bool answered = !node.tried.addresses.empty();
+      asked |= answered;
+      complete &= answered || seen_.virtual_ip.find(':') == std::string::npos;  // ARP sees all
+      if (node.tried.holders.size() > holders.size()) holders = node.tried.holders;
+      if (std::ranges::count(node.tried.addresses, seen_.virtual_ip) > 0)
+        named.push_back(node.name);
+    }
+    if (named.size() >= holders.size()) holders = named;
+    if (holders.size() > 1) return {held_several_times(seen_.virtual_ip, holders)};
+    if (!holders.empty() || !asked || !complete) return {};
+    return {{Finding::Weight::error, "virtual IP", "",
+             "no machine holds the virtual IP " + seen_.virtual_ip,
+             "on each control plane: `systemctl restart kcluster-virtual-ip`"}};
+  }
+
+  std::vector<Finding> extension_faults() {
+    auto faults = unavailable_apis(api_);
+    auto webhooks = unreachable_webhooks(api_, *quick_);
+    for (const auto& blocking : blocking_webhooks(api_))
+      if (std::ranges::count(webhooks, blocking.name, &BlockingWebhook::name) == 0)
+        webhooks.push_back(blocking);
+    for (const auto& each : webhooks)
+      faults.push_back({each.concerns_cluster ? Finding::Weight::error : Finding::Weight::warning,
+                        "webhook", "", each.what(), each.remedy()});
+    return faults;
+  }
+
+  bool has_extension_errors() const {
+    return std::ranges::count(extensions_, Finding::Weight::error, &Finding::weight) > 0;
+  }
+
+  /// Whatever has passed once is not tried again.
+  Reason try_all() {
+    each_node([&](CheckedNode& node, std::size_t) { try_probes(node); });
+    each_node([&](CheckedNode& node, std::size_t index) { try_kubelet(node, index); });
+    virtual_ip_ = virtual_ip_faults();
+    if (std::exchange(first_round_, false) || has_extension_errors())
+      extensions_ = extension_faults();
+    for (const auto& node : seen_.nodes)
+      if (!is_done(node) || !node.kubelet_error.empty()) return node.name + " has not passed yet";
+    if (!virtual_ip_.empty()) return virtual_ip_.front().what;
+    return has_extension_errors() ? Reason("a webhook or an aggregated API does not respond")
+                                  : std::nullopt;
+  }
+
+  /// The nodes that take part in a failure, each with the pods that it should have a route to.
+  std::map<std::string, std::vector<std::string>> suspects() const {
+    std::map<std::string, std::vector<std::string>> found;
+    for (const auto& node : seen_.nodes) {
+      if (node.control_plane || !is_done(node) || !node.kubelet_error.empty()) found[node.name];
+      for (const auto& probe : node.tried.probes) {
+        if (probe.kind != Kind::pod || probe.passed()) continue;
+        found[node.name].push_back(probe.address);
+        std::ranges::copy(node.pod_addresses, std::back_inserter(found[probe.node]));
+      }
+    }
+    return found;
+  }
+
+  /// Tries once more between two readings of the firewalls' counters.
+  void diagnose() {
+    const auto asked = suspects();
+    const auto describe = [&](CheckedNode& node, std::size_t) {
+      if (!node.probing || !asked.contains(node.name)) return;
+      auto now = attempt([&] {
+                   return access_.describe(node.name, node.address, asked.at(node.name));
+                 }).value;
+      if (now && node.network) keep_active_rules(*node.network, *now);
+      node.network = std::move(now);
+      node.tried.limit_ms *= 2;
+    };
+    each_node(describe);
+    try_all();
+    each_node(describe);
+    const auto dns =
+        api_.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns").value_or(Json());
+    seen_.dns_scaled_to_zero = value_in(dns, "/spec/replicas") == 0;
+    seen_.dns_has_pods = dns.is_null() || value_in(dns, "/status/readyReplicas").is_number();
+  }
+
+  const CheckAccess& access_;
+  Millis timeout_;
+  const Clock& clock_;
+  Client api_;
+  std::shared_ptr<const Http> quick_;
+  CheckObjects objects_;
+  CheckEvidence seen_;
+  std::vector<std::string> images_;  ///< of each node
+  std::map<std::string, Json> pods_;
+  std::string service_, api_service_;
+  std::vector<Finding> shared_, virtual_ip_, extensions_;
+  bool first_round_ = true;
+};
+
+Endpoint administrator(const std::string& kubeconfig, const Ports& ports) {
+  const auto path = kubeconfig_path(kubeconfig, ports);
+  if (kubeconfig.empty() && !ports.files.look(path))
+    throw Error("this machine has no administrator's kubeconfig",
+                "run it as root on a control plane, or add --kubeconfig FILE or -f FILE",
+                Exit::usage);
+  return endpoint(read_kubeconfig(path, ports.files));
+}
+
+}  // namespace
+
+std::string new_check_run() { return hex(random_bytes(4)); }
+
+CheckEvidence check_cluster(const std::string& run, const CheckAccess& access, Millis timeout,
+                            const Clock& clock) {
+  return ClusterCheck(run, access, timeout, clock).run();
+}
+
+CheckEvidence check_from_this_node(const std::string& kubeconfig, Millis timeout, Runner& runner) {
+  auto& ports = runner.ports();
+  const auto server = administrator(kubeconfig, ports);
+  const auto node = registered_name(ports.files);
+  if (!node)
+    throw Error("this machine is no node of a cluster, or you are not root",
+                "run it as root on a node, or from anywhere with -f FILE", Exit::usage);
+  const CheckAccess access{
+      .api =
+          [&](Millis limit) {
+            auto limited = server;
+            limited.timeout = limit;
+            return ports.http(limited);
+          },
+      .probing = {*node},
+      .probe = [&](auto&, const NodeProbes& task) { return run_probes(task, ports); },
+      .describe =
+          [&](auto&, auto& address, auto& destinations) {
+            return describe_network(address, destinations, ports);
+          }};
+  const auto run = new_check_run();
+  const auto clean_up = [&] {  // if this fails, their deadline removes them
+    Client api(access.api(kQuickTimeout));
+    attempt([&] { return CheckObjects(run).remove(api), true; });
+  };
+  CheckEvidence seen;
+  const Step step{.name = "check",
+                  .summary = "start test pods and try the cluster from " + *node,
+                  .run = [&] { seen = check_cluster(run, access, timeout, ports.clock); },
+                  .read_only = true};
+  runner.run_transaction({&step, 1},
+                         {.commit = clean_up, .roll_back = [&] { return clean_up(), false; }});
+  if (std::ranges::none_of(seen.nodes, &CheckedNode::probing))
+    throw Error("the kubeconfig's cluster has no node " + *node,
+                "use this node's cluster: --kubeconfig " + std::string(paths::admin_conf),
+                Exit::usage);
+  return seen;
+}
+
+}  // namespace kcluster

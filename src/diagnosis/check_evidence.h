@@ -1,0 +1,88 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/finding.h"
+#include "host/probe.h"
+
+namespace kcluster {
+
+/// One thing that `kcluster check` tries from inside a pod.
+struct Probe {
+  enum class Kind { pod, service, api, dns };
+  Kind kind = Kind::pod;
+  std::string address;    ///< dns: the pod's name server, which the node fills in
+  std::string node = {};  ///< pod: where the other pod runs
+  ProbeResult result = ProbeResult::not_tried;
+
+  /// A pause pod listens on no port, so its refusal proves the path.
+  bool passed() const {
+    return result == ProbeResult::accepted ||
+           (result == ProbeResult::closed && (kind == Kind::pod || kind == Kind::service));
+  }
+};
+
+/// What a node is asked to try, and comes back with its answers.
+struct NodeProbes {
+  std::string pod;  ///< from whose network namespace; "": it did not start
+  std::vector<Probe> probes;
+  unsigned limit_ms = 1000;            ///< for each
+  std::string virtual_ip;              ///< whose holders it looks for; "": none
+  std::vector<std::string> holders;    ///< as status/virtual_ip.h names them
+  std::vector<std::string> addresses;  ///< of the machine
+};
+
+/// A firewall rule that drops or rejects.
+struct DropRule {
+  std::string text;
+  bool forward = false;  ///< else it is for packets to the node itself
+  std::uint64_t packets = 0;
+};
+
+/// A node's settings, which are read only after a probe has failed.
+struct NodeNetwork {
+  bool forwards_ipv4 = true, forwards_ipv6 = true;
+  bool bypasses_iptables = false;  ///< its pods are on a bridge, and br_netfilter is off
+  bool ufw = false;
+  std::vector<DropRule> drop_rules;
+  std::vector<std::string> unrouted;  ///< pod addresses to which only the default route leads
+  std::string interface;              ///< that has the Node's address
+  unsigned mtu = 0;
+};
+
+struct CheckedNode {
+  std::string name, address;
+  bool control_plane = false;
+  bool probing = false;        ///< kcluster runs there, so it is checked from there, too
+  std::string not_ready = {};  ///< why; "": it is Ready
+  /// Each is "" unless that has failed.
+  std::string pod_error = {}, probe_error = {}, kubelet_error = {};
+  bool kubelet_responded = false;
+  std::vector<std::string> pod_addresses = {};  ///< of the pod that the others try
+  NodeProbes tried = {};
+  /// Its drop_rules are those that counted packets while the failed probes were repeated.
+  std::optional<NodeNetwork> network = {};
+
+  bool failed(Probe::Kind kind) const;
+  /// False only if the machine was asked and lacks it.
+  bool has_own_address() const;
+};
+
+/// What `kcluster check` saw; diagnosis/check_causes.h explains it.
+struct CheckEvidence {
+  std::vector<CheckedNode> nodes;
+  std::string pod_subnet, virtual_ip;
+  bool bridge = false;  ///< the pod network is kcluster's
+  unsigned api_port = 0;
+  std::string dns_service;   ///< its address; "": the cluster has none
+  bool dns_has_pods = true;  ///< that are ready
+  bool dns_scaled_to_zero = false;
+  /// Findings that need no further explanation: shared addresses, the virtual IP, webhooks, APIs.
+  std::vector<Finding> cluster_faults;
+
+  const CheckedNode& node(const std::string& name) const;
+};
+
+}  // namespace kcluster

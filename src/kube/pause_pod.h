@@ -1,0 +1,17 @@
+#pragma once
+#include <optional>
+#include <string>
+
+#include "kube/client.h"
+
+namespace kcluster {
+
+/// A pod in kube-system that only holds an address. It suits the restricted Pod Security level.
+/// After an interruption its deadline ends it, so that it blocks no drain.
+Json pause_pod(const std::string& name, const std::string& node, const std::string& image,
+               Seconds deadline);
+
+/// The newest warning event of a pod in kube-system.
+std::optional<std::string> last_warning(const Json& pod, const Client& api);
+
+}  // namespace kcluster
