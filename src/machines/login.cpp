@@ -142,7 +142,9 @@ class Login::Slot {
     std::unique_lock held(login.counting_);
     const auto is_free = [&] { return login.logins_ < kLoginsAtOnce; };
     if (!is_free()) responds();
-    if (!login.slot_freed_.wait(held, login.stop_, is_free)) throw Interrupted();
+    // wait() without a limit would need libstdc++ 12
+    while (!login.slot_freed_.wait_for(held, login.stop_, std::chrono::hours(1), is_free))
+      if (login.stop_.stop_requested()) throw Interrupted();
     ++login.logins_;
   }
   Slot(const Slot&) = delete;
