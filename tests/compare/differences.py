@@ -29,7 +29,7 @@ ROWS = [
     Difference("all", "Commands that change a node take turns, and those that restart etcd or an API server take turns "
                "in the whole cluster."),
     Difference("all", "Commands of kcluster's own: apply, exec, agent, virtual-ip, "
-               "preflight, status, doctor, audit, etcd, encryption, pod-network, "
+               "preflight, status, check, doctor, audit, etcd, encryption, pod-network, "
                "join-command, node remove, reconfigure, bundle, recover, upgrade status and rollback, certs recover, "
                "rotate-ca and approve-serving, config diff."),
     Difference("all", "-o go-template has no define, template, break, continue, slice or escaping functions. Templates "
@@ -57,6 +57,13 @@ ROWS = [
                "the same since 1.38."),
     Difference("init, join", "The binding kubeadm:apiserver-kubelet-client is created for every version, also by a "
                "control-plane join."),
+    Difference("init, join", "A joining node takes its address on the way to the cluster, also as its default "
+               "advertise address. If that, or init's advertise address, is not the address of the "
+               "default route, the kubelet gets it as --node-ip. With kubeadm all nodes behind a NAT "
+               "interface, as in VirtualBox, register the same address."),
+    Difference("init, join", "If the environment names a proxy, the pod and Service ranges, the cluster's DNS "
+               "suffixes, the endpoint, an external etcd and the machine's own networks are added to "
+               "NO_PROXY of the control plane and kube-proxy. Add nodes in other networks yourself."),
     Difference("init, join", "--node-name is converted to lower case, as the kubelet does; kubeadm creates certificates "
                "for a name that the node then does not have."),
     Difference("init, join", "Preflight also checks disk, clock, kernel modules, the advertise address, overlapping "

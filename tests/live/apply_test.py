@@ -477,18 +477,19 @@ class ApplyAfterKubeadm(Applying):
         self.site.document["install"] = "nothing"
         self.assert_refused("it lacks containerd, kubelet")
         self.site.document["install"] = "packages"
-        self.assertIn("cka-worker2: install containerd, kubelet", self.site.apply())
+        # The lab gives this machine no pod network, so the check would fail.
+        self.assertIn("cka-worker2: install containerd, kubelet", self.site.apply("--skip-check"))
         self.node(bare.name)
         sh(bare, "kcluster reset --force; /usr/local/lib/lab-runtime")
         self.assert_refused("kcluster node remove cka-worker2")
         sh(self.control, "kcluster node remove cka-worker2; kcluster bundle create --output images.tar")
         self.site.laptop.push(self.control.read("images.tar"), "images.tar")
         self.site.document["install"] = "bundle images.tar"
-        self.site.apply()
+        self.site.apply("--skip-check")
         self.assertIn("kube-proxy", sh(bare, "ctr -n k8s.io images ls -q"))
 
     def test_4_a_machine_of_another_cluster_is_refused(self):
-        sh(self.worker, "kcluster reset --force")
+        sh(self.worker, "kcluster reset --force --clean-network")
         self.assertEqual(Cluster(self.site.lab, self.worker).init(), 0)
         self.assert_refused("of another cluster")
         self.assert_refused("of another cluster", ["reset", "--file", FILE, "--yes"])
