@@ -64,8 +64,8 @@ int finish_handshake(const Connection& connection, Millis limit) {
 
 /// A firewall's "port unreachable" and a host's reset both end in ECONNREFUSED.
 bool got_icmp_error(const Connection& connection) {
-  msghdr message{};
-  return ::recvmsg(connection.socket.get(), &message, MSG_ERRQUEUE | MSG_DONTWAIT) >= 0;
+  char ignored = 0;
+  return ::recv(connection.socket.get(), &ignored, 1, MSG_ERRQUEUE | MSG_DONTWAIT) >= 0;
 }
 
 /// The largest UDP payload that needs no fragments.
