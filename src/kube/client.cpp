@@ -34,11 +34,16 @@ void persist(const Http& http, const Patience& patience, const std::string& what
       call();
       return std::nullopt;
     } catch (const Refusal& refusal) {
-      if (refusal.status != forbidden || !is_starting(http)) throw;
-      if (!give_up) give_up = patience.clock->now() + kStartupLimit;
-      if (patience.clock->now() >= *give_up) throw;
-      return "the API server is starting";
+      if (refusal.status != forbidden) throw;
+      if (is_starting(http)) {
+        if (!give_up) give_up = patience.clock->now() + kStartupLimit;
+        if (patience.clock->now() >= *give_up) throw;
+        return "the API server is starting";
+      }
     }
+    call();  // It may have finished starting after it denied the request, so only this answer
+             // counts.
+    return std::nullopt;
   });
 }
 
@@ -82,12 +87,13 @@ std::vector<Json> Client::list(const std::string& path) const {
 
 Presence Client::look(const std::string& path) const {
   auto found = Presence::absent;
-  persist(*http_, patience_, "reading " + path + " from the API server", [&] {
-    const auto response = http_->get(path);
-    if (response.status == forbidden) return void(found = Presence::forbidden);
-    if (!response.ok() && response.status != not_found) refuse(response, "read " + path);
-    found = response.ok() ? Presence::present : Presence::absent;
-  });
+  try {
+    persist(*http_, patience_, "reading " + path + " from the API server",
+            [&] { found = get_once(path).ok() ? Presence::present : Presence::absent; });
+  } catch (const Refusal& refusal) {
+    if (refusal.status != forbidden) throw;
+    return Presence::forbidden;
+  }
   return found;
 }
 

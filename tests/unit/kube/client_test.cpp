@@ -105,9 +105,10 @@ TEST_CASE("what may pass is silence, and a patient client tries it again") {
 }
 
 TEST_CASE(
-    "a refusal carries status, reason, the server's words and a remedy, and is not tried again") {
+    "a refusal carries status, reason, the server's words and a remedy, and is not waited out") {
   Fixture f;
-  f.api->scripted = {FakeApi::status(403, "Forbidden", "user may not")};
+  const auto denied = FakeApi::status(403, "Forbidden", "user may not");
+  f.api->scripted = {denied, {200, "ok", {}}, denied};  // the second is the answer of /readyz
   try {
     f.patient.create_or_update(map_a("1"));
     FAIL("no refusal");
@@ -130,6 +131,16 @@ TEST_CASE("a request that a starting API server denies is tried again") {
   CHECK(f.patient.get(path));
   f.api->refused = {{path, 403}, {"/readyz", 403}};
   CHECK_THROWS_AS(f.patient.get(path), Refusal);
+}
+
+TEST_CASE("a request is tried again if the API server became ready just after it denied it") {
+  Fixture f;
+  const auto denied = FakeApi::status(403, "Forbidden", "no relationship found");
+  f.client.create_or_update(map_a("1"));
+  f.api->scripted = {denied, {200, "ok", {}}};  // the request, then /readyz
+  CHECK(f.patient.get(path));
+  f.api->scripted = {denied, {200, "ok", {}}};
+  CHECK(f.patient.look(path) == Presence::present);
 }
 
 TEST_CASE("a forbidden look is an answer") {

@@ -60,7 +60,8 @@ TEST_CASE("an administrator who may already works alone, at this node's own serv
 TEST_CASE("an administrator without rights is given them by super-admin.conf, and waited for") {
   Doors d;
   const auto no = FakeApi::status(403, "Forbidden", "may not");
-  d.admin->scripted = {no, no, no, {200, "{}", {}}};
+  const Response ok{200, "{}", {}};
+  d.admin->scripted = {no, ok, no, no, ok, no, ok};  // a denial is confirmed after /readyz
   d.enter();
   CHECK(d.super->changes() ==
         Strings{"POST /apis/rbac.authorization.k8s.io/v1/clusterrolebindings"});
@@ -70,7 +71,7 @@ TEST_CASE("an administrator without rights is given them by super-admin.conf, an
 TEST_CASE("without super-admin.conf an administrator without rights is an error") {
   Doors d;
   d.files.remove("/etc/kubernetes/super-admin.conf");
-  d.admin->scripted = {FakeApi::status(403, "Forbidden", "may not")};
+  d.admin->refused[kBinding] = 403;
   CHECK_THROWS_WITH(d.enter(), Catch::Contains("super-admin.conf"));
 }
 
