@@ -49,13 +49,6 @@ std::vector<Container> running(const CertificateUser& user, const Cri& cri) {
   return all;
 }
 
-/// A member that does not respond counts for no quorum, whether it is stopped or not.
-void prepare_member_stop(QuorumLoss loss, const RestartPlan& plan, Ports& ports) {
-  const auto etcd = plan.etcd();
-  if (attempt([&] { return etcd->status(etcd->endpoints().front()); }))
-    spare_member(look_at_health(*etcd), *etcd, ports.tell, loss);
-}
-
 /// An API server that is alone drains in vain: nobody else would answer what it refuses meanwhile.
 unsigned grace_of(const CertificateUser& user, const RestartPlan& plan) {
   if (user.component != kApiServer) return user.grace_seconds;
@@ -157,7 +150,8 @@ bool stop_older(const CertificateUser& user, std::int64_t since, const RestartPl
                 Ports& ports, QuorumLoss loss = QuorumLoss::refused) {
   auto old = running(user, *ports.cri(plan.cri_socket));
   std::erase_if(old, [&](const Container& one) { return one.created >= since; });
-  if (!old.empty() && user.component == kEtcd) prepare_member_stop(loss, plan, ports);
+  if (!old.empty() && user.component == kEtcd)
+    spare_member_if_running(*plan.etcd(), ports.tell, loss);
   if (!old.empty() && is_needed_for_api(user.component))
     hand_over_virtual_ip(ports.files, ports.system, ports.tell);
   const auto grace = old.empty() ? 0 : grace_of(user, plan);

@@ -26,4 +26,9 @@ void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink, Quorum
   }
 }
 
+void spare_member_if_running(Etcd& etcd, const Tell& sink, QuorumLoss loss) {
+  if (attempt([&] { return etcd.status(etcd.endpoints().front()); }))
+    spare_member(look_at_health(etcd), etcd, sink, loss);
+}
+
 }  // namespace kcluster

@@ -12,4 +12,7 @@ namespace kcluster {
 void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& tell,
                   QuorumLoss loss = QuorumLoss::refused);
 
+/// The same, unless that member does not respond: then it counts for no quorum anyway.
+void spare_member_if_running(Etcd& etcd, const Tell& tell, QuorumLoss loss = QuorumLoss::refused);
+
 }  // namespace kcluster

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "kube/kubeconfig.h"
@@ -10,7 +11,11 @@
 #include "kube/refusal.h"
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
+#include "manifest/static_pod.h"
+#include "observe/etcd.h"
 #include "phases/drain.h"
+#include "phases/etcd/spare.h"
+#include "phases/network/virtual_ip.h"
 
 namespace kcluster {
 namespace {
@@ -19,6 +24,8 @@ using Row = Phase<UpgradeDrainPlan>;
 
 constexpr const char* kKubelet = "kubelet.service";
 constexpr Millis kPatience = std::chrono::minutes(1);
+/// By then a new kubelet has stopped the static pods that it is going to recreate.
+constexpr Millis kRecreationLimit = std::chrono::seconds(30);
 
 Path drain_note() { return Path(paths::upgrade) / "drain.json"; }
 
@@ -61,6 +68,40 @@ Client client(const UpgradeDrainPlan& plan, Ports& ports) {
   return Client(ports.http(drain_access(plan, ports.files)), {&ports.clock, kPatience});
 }
 
+/// By the kubelet's own list: the mirror pods still describe the pods that it is about to replace.
+std::optional<std::string> unready_static_pod(const Json& pods) {
+  bool has_server = false;
+  for (const auto& pod : list_in(pods, "/items")) {
+    if (string_in(pod, "/metadata/labels/tier") != "control-plane") continue;
+    const auto component = string_in(pod, "/metadata/labels/component");
+    if (!readiness(pod).ready) return component + " is not ready";
+    has_server |= component == "kube-apiserver";
+  }
+  if (has_server) return std::nullopt;
+  return "the kubelet has not read the manifests yet";
+}
+
+void restart_kubelet(const UpgradeDrainPlan& plan, Ports& ports) {
+  if (plan.control_plane) {
+    const auto etcd = observe_etcd(ports.files);
+    if (etcd && ports.files.look(manifest_path("etcd")))
+      spare_member_if_running(*ports.etcd(etcd_access(*etcd, ports.files)), ports.tell);
+    hand_over_virtual_ip(ports.files, ports.system, ports.tell);
+  }
+  restart_drained_kubelet(plan, ports.system, read_only(ports, plan.cri_socket));
+}
+
+void await_node(const UpgradeDrainPlan& plan, Ports& ports) {
+  if (plan.control_plane) {
+    const auto access = drain_access(plan, ports.files);
+    await_static_pods(plan, Client(ports.http(access)), ports.clock);
+    wait_components(plan.wait, access, read_only(ports, plan.cri_socket));
+  }
+  await_upgraded_node(plan, client(plan, ports), ports.clock);
+}
+
+bool is_control_plane(const UpgradeDrainPlan& plan) { return plan.control_plane; }
+
 constexpr Row kDrain[] = {
     {"drain", "cordon the node and evict its pods",
      [](auto& p, auto& w) {
@@ -70,11 +111,14 @@ constexpr Row kDrain[] = {
 };
 
 constexpr Row kReturn[] = {
-    {"kubelet", "restart the kubelet",
-     [](auto& p, auto& w) { restart_drained_kubelet(p, w.system, read_only(w, p.cri_socket)); }},
+    {.name = "kubelet",
+     .summary = "restart the kubelet",
+     .run = restart_kubelet,
+     .needs_cluster_lock = is_control_plane},
     {.name = "ready",
      .summary = "wait until the node is ready",
-     .run = [](auto& p, auto& w) { await_upgraded_node(p, client(p, w), w.clock); },
+     .run = await_node,
+     .needs_cluster_lock = is_control_plane,
      .skip_in_dry_run = true},
     {"uncordon", "uncordon the node",
      [](auto& p, auto& w) {
@@ -118,6 +162,19 @@ void restart_drained_kubelet(const UpgradeDrainPlan& plan, System& system, const
   system.unit(kKubelet, UnitAction::refresh);  // a package may have brought another unit
   system.unit(kKubelet, UnitAction::restart);
   wait_kubelet(plan.wait, ports);
+}
+
+void await_static_pods(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock) {
+  const auto give_up = clock.now() + kRecreationLimit;
+  clock.await(
+      "the new kubelet to run the control plane", 2 * kRecreationLimit,
+      [&]() -> std::optional<std::string> {
+        const auto pods = attempt([&] {
+          return api.get("/api/v1/nodes/" + plan.drain.node + "/proxy/pods").value_or(Json());
+        });
+        const auto reason = pods ? unready_static_pod(*pods) : pods.why;
+        return clock.now() < give_up ? reason : std::nullopt;
+      });
 }
 
 void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock) {

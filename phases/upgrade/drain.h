@@ -24,6 +24,10 @@ void drain_for_upgrade(const UpgradeDrainPlan& plan, Files& files, Client& api, 
 /// Starts the kubelet that is installed now, with its configuration as it is now.
 void restart_drained_kubelet(const UpgradeDrainPlan& plan, System& system, const ReadPorts& ports);
 
+/// Until the restarted kubelet reports its control-plane pods as ready, but at most until it must
+/// have stopped the old ones. After that, a healthy component is one that stays.
+void await_static_pods(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock);
+
 /// Until the cluster says that the node is ready with that kubelet.
 void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock);
 

@@ -19,6 +19,7 @@ UpgradeDrainPlan plan_of(const UpgradeRequest& wanted, const NodeUpgrade& upgrad
   plan.drain = {kubelet_access(here.files).node, drain_limit(wanted.drain)};
   if (wanted.drain.force) plan.drain.unmanaged = DrainPlan::Unmanaged::evicted;
   plan.version = upgrade.version;
+  plan.control_plane = upgrade.control_plane;
   plan.installed = kubelet_version(here.system).value_or("");
   if (upgrade.control_plane || !wanted.kubeconfig.empty())
     plan.kubeconfig = kubeconfig_path(wanted.kubeconfig, here);

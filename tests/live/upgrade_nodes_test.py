@@ -232,8 +232,13 @@ class UpgradeNodes(Looks):
         before = self.second.exec(["cat", "/var/lib/kcluster/upgrade/upgrade.json"]).check().out
         self.cluster.kubectl("cordon", self.second.name).check()
         seed(self.second, CURRENT)
+        old_server = self.second.exec(["pgrep", "-x", "kube-apiserver"]).check().out
         done = self.upgrade(self.second, "node", "--drain", "-o", "json")
         self.back(done, "returned")
+        # The new kubelet recreates the static pods, and the next control plane may follow at once.
+        self.assertNotIn(old_server, self.second.exec(["pgrep", "-x", "kube-apiserver"]).check().out)
+        own = ["--kubeconfig=/etc/kubernetes/admin.conf", f"--server=https://{self.second.address}:6443"]
+        self.second.exec(["kubectl", *own, "get", "--raw=/readyz"]).check()
         self.assertIn("is still cordoned", done.err)
         self.assertEqual((self.cordoned(self.second), self.kubelet(self.second)), (True, CURRENT))
         self.assertEqual(self.held_on(), [self.worker.name] * 2)

@@ -22,6 +22,8 @@ struct UpgradeDrainPlan {
   std::string kubeconfig;  ///< path; "": the kubelet's own credentials, which suffice for its node
   std::string cri_socket;
   WaitPlan wait;
+  /// A kubelet of another minor version recreates the static pods, etcd included.
+  bool control_plane = false;
 };
 
 /// Whether the cordon of a node is this upgrade's: it was open, or was noted so by an earlier run.

@@ -145,6 +145,32 @@ TEST_CASE("a node is not back before its kubelet is the installed one, and ready
   await_upgraded_node(w.plan, api, w.clock);
 }
 
+TEST_CASE("a control plane is not back before its new kubelet has recreated the static pods") {
+  World w;
+  const auto pods = [](std::vector<std::pair<const char*, const char*>> components) {
+    Json items = Json::array();
+    for (const auto& [name, ready] : components)
+      items.push_back({{"metadata", {{"labels", {{"tier", "control-plane"}, {"component", name}}}}},
+                       {"status", {{"conditions", {{{"type", "Ready"}, {"status", ready}}}}}}});
+    return Response{200, Json{{"items", items}}.dump(), {}};
+  };
+  const Client api(w.http);
+  const auto unreachable = FakeApi::status(503, "ServiceUnavailable", "connection refused");
+  const auto ready = pods({{"etcd", "True"}, {"kube-apiserver", "True"}});
+  w.http->scripted = {pods({}), unreachable, pods({{"etcd", "False"}, {"kube-apiserver", "True"}}),
+                      ready, ready};
+  await_static_pods(w.plan, api, w.clock);
+  CHECK(w.http->scripted.size() == 1);
+
+  SECTION("a kubelet that the API server cannot reach only delays the upgrade") {
+    w.http->scripted.clear();
+    w.http->refused[kNode + "/proxy/pods"] = 503;
+    const auto begun = w.clock.now();
+    await_static_pods(w.plan, api, w.clock);
+    CHECK(w.clock.now() - begun >= std::chrono::seconds(30));
+  }
+}
+
 TEST_CASE("a kubelet that may not evict asks for an administrator, who is told as he is refused") {
   World w;
   w.plan.kubeconfig.clear();
