@@ -32,10 +32,6 @@ LoadedJoin read_wishes(const JoinOptions& options, const Ports& ports) {
   return loaded;
 }
 
-std::string server_host(const SeenCluster& cluster) {
-  return endpoint_host(cluster.server.substr(cluster.server.rfind('/') + 1));
-}
-
 /// A control plane advertises its address on the way to the cluster, unless the user names one.
 void choose_advertise_address(JoinConfiguration& config, const Ports& observed) {
   if (!config.control_plane || !config.discovery.token) return;
@@ -53,7 +49,7 @@ Surroundings surroundings(const JoinConfiguration& settled, const Seen& seen,
   tell_warnings(observed.tell, parse_patches(around.patches).ignored);
   if (settled.control_plane && settled.control_plane->certificate_key)
     around.external_ca = lacks_ca_key(cluster.shared);
-  const auto server = cluster.bridge_peer.empty() ? server_host(cluster) : cluster.bridge_peer;
+  const auto server = cluster.bridge_peer.empty() ? url_host(cluster.server) : cluster.bridge_peer;
   around.node_ip =
       node_ip_for(settled.control_plane ? settled.control_plane->local_api.advertise_address
                                         : address_towards(server, observed.files, observed.system),
@@ -126,7 +122,7 @@ void complete_join(PreparedJoin& prepared, Ports& observed) {
   // Without an endpoint, which may be a load balancer in another network, the server is a node.
   if (cluster.bridge && cluster.bridge_peer.empty() &&
       cluster.configuration.control_plane_endpoint.empty())
-    cluster.bridge_peer = server_host(cluster);
+    cluster.bridge_peer = url_host(cluster.server);
   prepared.plan =
       plan_join(settled, prepared.seen, cluster, access_of(found.bootstrap),
                 surroundings(settled, prepared.seen, cluster, observed), prepared.beginning);

@@ -10,6 +10,7 @@
 #include "observe/examine_parts.h"
 #include "pki/certificate.h"
 #include "pki/table.h"
+#include "plan/endpoint.h"
 #include "status/misplaced.h"
 
 namespace kcluster {
@@ -82,7 +83,7 @@ Sans wanted_names(std::string_view certificate, const Files& files) {
     const auto command = command_here("kube-apiserver", files);
     add_name(flag_value(command, flag_names::advertise_address).value_or(""), wanted);
     if (const auto admin = attempt([&] { return read_kubeconfig(paths::admin_conf, files); }))
-      add_name(host_of(admin->server), wanted);
+      add_name(url_host(admin->server), wanted);
     const auto ranges = parse_cidrs(flag_value(command, "service-cluster-ip-range").value_or(""));
     if (ranges && !ranges->empty()) add_name(nth_address(ranges->front(), 1), wanted);
     if (!command.empty()) add_name("kubernetes.default.svc", wanted);

@@ -4,12 +4,12 @@
 #include "base/net.h"
 #include "base/text.h"
 #include "base/yaml.h"
-#include "etcd/endpoint.h"
 #include "kube/manifest_folder.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
+#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {
@@ -100,7 +100,7 @@ Manifest look_at(const std::string& component, const Files& files) {
   return seen;
 }
 
-bool is_loopback(const std::string& url) { return is_loopback_host(host_of(url)); }
+bool is_loopback(const std::string& url) { return is_loopback_host(url_host(url)); }
 
 }  // namespace
 
@@ -109,13 +109,9 @@ Command command_here(const std::string& component, const Files& files) {
   return command ? command->value_or(Command{}) : Command{};
 }
 
-std::string host_of(const std::string& url) {
-  return attempt([&] { return parse_etcd_endpoint(url).host; }).value.value_or("");
-}
-
 std::string peer_host(const Command& command) {
   const auto urls = flag_value(command, "initial-advertise-peer-urls").value_or("");
-  return urls.empty() ? "" : host_of(split(urls, ',').front());
+  return urls.empty() ? "" : url_host(split(urls, ',').front());
 }
 
 Role examine_role(const Files& files) {

@@ -36,8 +36,6 @@ Examination::Kubelet examine_kubelet(const ReadPorts& ports, Unseen& unseen);
 // examine_manifests.cpp
 /// As its manifest here says; empty: there is none, or none that can be read.
 std::vector<std::string> command_here(const std::string& component, const Files& files);
-/// Of a URL; "": it is none.
-std::string host_of(const std::string& url);
 /// Where etcd's command says that its peers reach it; "": it does not say.
 std::string peer_host(const std::vector<std::string>& command);
 Examination::Role examine_role(const Files& files);

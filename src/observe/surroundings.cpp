@@ -30,8 +30,7 @@ std::vector<std::string> cluster_destinations(const Config& settled, const Facts
     direct.push_back(endpoint_host(endpoint));
   for (const auto& network : machine_networks(facts)) direct.push_back(network.text());
   if (const auto& etcd = settled.cluster.external_etcd)
-    for (const auto& url : etcd->endpoints)
-      direct.push_back(endpoint_host(url.substr(url.find("//") + 2)));
+    for (const auto& url : etcd->endpoints) direct.push_back(url_host(url));
   return direct;
 }
 

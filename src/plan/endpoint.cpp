@@ -4,6 +4,8 @@
 #include "base/net.h"
 #include "plan/pods/static_pod.h"
 
+#include <charconv>
+
 namespace kcluster {
 namespace {
 
@@ -20,6 +22,22 @@ std::string endpoint_host(std::string_view endpoint) {
   if (parse_ip(endpoint)) return std::string(endpoint);
   if (endpoint.starts_with('[')) return std::string(endpoint.substr(1, endpoint.find(']') - 1));
   return std::string(endpoint.substr(0, endpoint.rfind(':')));
+}
+
+std::string_view url_endpoint(std::string_view url) {
+  constexpr std::string_view kAfterScheme = "://";
+  if (const auto scheme = url.find(kAfterScheme); scheme != url.npos)
+    url.remove_prefix(scheme + kAfterScheme.size());
+  return url.substr(0, url.find('/'));
+}
+
+std::string url_host(std::string_view url) { return endpoint_host(url_endpoint(url)); }
+
+unsigned url_port(std::string_view url) {
+  unsigned port = 443;
+  if (const auto text = endpoint_port(url_endpoint(url)); !text.empty())
+    std::from_chars(text.data(), text.data() + text.size(), port);
+  return port;
 }
 
 std::string control_plane_url(const Config& settled) {

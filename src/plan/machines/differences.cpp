@@ -66,7 +66,7 @@ std::optional<Finding> reinstalled_control_plane(const Survey& survey,
   for (const auto& worker : survey.machines) {
     if (!worker.is_member()) continue;
     const auto& server = worker.facts->server;
-    const auto host = endpoint_host(server.substr(server.rfind('/') + 1));
+    const auto host = url_host(server);
     const auto is_there = [&](const SeenMachine& each) {
       return each.spec.control_plane && (each.spec.address == host || each.spec.name == host);
     };

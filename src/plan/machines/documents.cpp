@@ -7,6 +7,7 @@
 #include "config/settings.h"
 #include "kubernetes/names.h"
 #include "plan/components.h"
+#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/pods/args.h"
 #include "plan/pods/static_pod.h"
@@ -73,7 +74,7 @@ std::string join_document(const MachinesFile& file, const MachineSpec& machine,
     return write_yaml(document);
   }
   const auto server = string_in(invitation, "/server");
-  discovery = {{"apiServerEndpoint", server.substr(server.rfind('/') + 1)},
+  discovery = {{"apiServerEndpoint", url_endpoint(server)},
                {"token", string_in(invitation, "/token")},
                {"caCertHashes", list_in(invitation, "/caCertHashes")}};
   if (machine.control_plane)
