@@ -8,6 +8,7 @@
 #include "base/warnings.h"
 #include "config/load.h"
 #include "config/machines.h"
+#include "config/migrate_file.h"
 #include "phases/reach.h"
 
 namespace kcluster {
@@ -60,6 +61,15 @@ void validate_configuration(const std::string& path, const Ports& ports) {
   const auto text = read_configuration(path, ports.files);
   tell_warnings(ports.tell, has_machines(text, path) ? load_machines(text, path).warnings
                                                      : check_configuration(text, path));
+}
+
+std::string migrate_configuration(const std::string& path, const std::string& new_path,
+                                  Ports& ports) {
+  const auto migrated = migrate_file(read_configuration(path, ports.files), path);
+  tell_warnings(ports.tell, migrated.warnings);
+  if (new_path.empty()) return migrated.text;
+  ports.files.write(absolute(new_path), migrated.text, {0600});
+  return "";
 }
 
 }  // namespace kcluster

@@ -3,13 +3,10 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
 
-#include "base/warnings.h"
 #include "cli/machines/commands.h"
 #include "cli/local_runner.h"
-#include "phases/reach.h"
 #include "config/join.h"
 #include "config/load.h"
-#include "config/migrate_file.h"
 #include "config/print.h"
 #include "config/reset.h"
 #include "config/upgrade.h"
@@ -31,14 +28,7 @@ struct MigrateOptions {
 
 void migrate_config(const Globals& globals, const MigrateOptions& options) {
   LocalRunner runner(globals);
-  auto& ports = runner.ports();
-  const auto& path = options.old_config;
-  const auto migrated = migrate_file(read_configuration(path, ports.files), path);
-  tell_warnings(ports.tell, migrated.warnings);
-  if (options.new_config.empty())
-    fmt::print("{}", migrated.text);
-  else
-    ports.files.write(absolute(options.new_config), migrated.text, {0600});
+  fmt::print("{}", migrate_configuration(options.old_config, options.new_config, runner.ports()));
 }
 
 void print_defaults(const std::vector<std::string>& kinds) {

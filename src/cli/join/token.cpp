@@ -1,17 +1,12 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
 
-#include <algorithm>
-
-#include "base/error.h"
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
-#include "phases/join/create_tokens.h"
-#include "phases/reach.h"
 #include "cli/session.h"
-#include "kube/tokens.h"
 #include "phases/init/bootstrap_token.h"
+#include "phases/join/token_commands.h"
 #include "report/tokens.h"
 
 namespace kcluster {
@@ -38,30 +33,14 @@ void print_all(const std::vector<TokenSecret>& tokens, const Globals& globals, T
 
 void list(const Globals& globals, const TokenOptions& common) {
   LocalRunner runner(globals);
-  const auto found = list_tokens(reach(common.kubeconfig, runner).api);
-  for (const auto& fault : found.faults)
-    tell(runner.ports().tell, {Event::Kind::warning, "token list", fault});
-  print_all(found.tokens, globals, runner.ports().clock.now());
-}
-
-std::string id_of(const std::string& word) {
-  if (const auto token = Token::parse(word)) return token->id;
-  if (is_token_id(word)) return word;
-  // the word is not repeated: it may be a token with one wrong letter
-  throw Error("the argument is neither a token ([a-z0-9]{6}.[a-z0-9]{16}) nor a token ID",
-              "kcluster token list", Exit::usage);
+  print_all(find_tokens(common.kubeconfig, runner), globals, runner.ports().clock.now());
 }
 
 void remove(const Globals& globals, const TokenOptions& common,
             const std::vector<std::string>& words) {
-  std::vector<std::string> ids;
-  std::transform(words.begin(), words.end(), std::back_inserter(ids), id_of);
   LocalRunner runner(globals);
-  auto cluster = reach(common.kubeconfig, runner);
-  for (const auto& id : ids) {
-    delete_token(id, cluster.api);
-    if (!runner.dry_run()) fmt::print("bootstrap token \"{}\" deleted\n", id);
-  }
+  delete_tokens(words, common.kubeconfig, runner,
+                [](const std::string& id) { fmt::print("bootstrap token \"{}\" deleted\n", id); });
   fmt::print("{}", would_change(runner));
 }
 

@@ -1,4 +1,6 @@
-#include "phases/join/create_tokens.h"
+#include "phases/join/token_commands.h"
+
+#include <algorithm>
 
 #include "base/error.h"
 #include "kube/join_command.h"
@@ -36,6 +38,14 @@ std::string words_for(const TokenSecret& token, const TokenRequest& options,
   return join_command_line(key->empty() ? words : words.for_control_plane(key));
 }
 
+std::string id_of(const std::string& word) {
+  if (const auto token = Token::parse(word)) return token->id;
+  if (is_token_id(word)) return word;
+  // the word is not repeated: it may be a token with one wrong letter
+  throw Error("the argument is neither a token ([a-z0-9]{6}.[a-z0-9]{16}) nor a token ID",
+              "kcluster token list", Exit::usage);
+}
+
 }  // namespace
 
 std::string create_tokens(const TokenRequest& request, const std::string& kubeconfig,
@@ -51,6 +61,24 @@ std::string create_tokens(const TokenRequest& request, const std::string& kubeco
   auto shown = words_for(made.front(), request, cluster);
   for (const auto& token : made) create_token(token, cluster.api);
   return shown;
+}
+
+std::vector<TokenSecret> find_tokens(const std::string& kubeconfig, Runner& runner) {
+  auto found = list_tokens(reach(kubeconfig, runner).api);
+  for (const auto& fault : found.faults)
+    tell(runner.ports().tell, {Event::Kind::warning, "token list", fault});
+  return std::move(found.tokens);
+}
+
+void delete_tokens(const std::vector<std::string>& words, const std::string& kubeconfig,
+                   Runner& runner, const std::function<void(const std::string&)>& deleted) {
+  std::vector<std::string> ids;
+  std::ranges::transform(words, std::back_inserter(ids), id_of);
+  auto cluster = reach(kubeconfig, runner);
+  for (const auto& id : ids) {
+    delete_token(id, cluster.api);
+    if (!runner.dry_run()) deleted(id);
+  }
 }
 
 }  // namespace kcluster
