@@ -42,9 +42,10 @@ bool has_address(const std::string& address, const System& system) {
 std::vector<std::string> holders_of(const std::string& address, const System& system) {
   const auto facts = system.facts();
   const auto ip = parse_ip(address);
+  // An address without a subnet may be on a dummy link, as in kube-proxy's IPVS mode.
   const auto beside = std::ranges::find_if(facts.addresses, [&](const Facts::Address& each) {
     const auto subnet = parse_cidr(fmt::format("{}/{}", each.ip, each.prefix));
-    return ip && subnet && subnet->contains(*ip);
+    return ip && subnet && subnet->host_bits() > 0 && subnet->contains(*ip);
   });
   if (beside == facts.addresses.end()) return {};
   auto holders = system.other_holders(beside->interface, address);
