@@ -47,6 +47,7 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, const
   const auto cluster = asker(kubeconfig, ports, unseen);
   StatusQuery query{read_only(ports), cluster, etcd_here(ports, unseen)};
   query.patience = timeout;
+  query.try_requests = true;
   auto status = look_at_cluster(query, soon);
   status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
   if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))

@@ -41,6 +41,10 @@ bool is_done(const CheckedNode& node) {
                            std::ranges::all_of(node.tried.probes, &Probe::passed));
 }
 
+bool has_passed(const CheckedNode& node) {
+  return is_done(node) && node.kubelet_error.empty() && node.exec_error.empty();
+}
+
 /// Leaves those rules of `after` that have counted packets since `before`.
 void keep_active_rules(const NodeNetwork& before, NodeNetwork& after) {
   for (std::size_t i = 0; i < std::min(before.drop_rules.size(), after.drop_rules.size()); ++i)
@@ -56,7 +60,8 @@ class ClusterCheck {
       : access_(access),
         timeout_(timeout),
         clock_(clock),
-        api_(access.api(kApiTimeout), {&clock, timeout}),
+        http_(access.api(kApiTimeout)),
+        api_(http_, {&clock, timeout}),
         quick_(access.api(kQuickTimeout)),
         objects_(run) {}
 
@@ -99,6 +104,7 @@ class ClusterCheck {
     seen_.pod_subnet = stored.networking.pod_subnet.text();
     seen_.bridge = bridge_wanted(api_);
     seen_.virtual_ip = shared_virtual_ip(api_);
+    at_urls_ = webhooks_at_urls(api_);
     const auto api = api_.get("/api/v1/namespaces/default/services/kubernetes").value_or(Json());
     api_service_ = string_in(api, "/spec/clusterIP");
     if (const auto& port = value_in(api, "/spec/ports/0/targetPort"); port.is_number())
@@ -174,7 +180,10 @@ class ClusterCheck {
     std::vector<CheckedNode*> started;
     for (std::size_t i = 0; auto& node : seen_.nodes) {
       const auto index = i++;
-      if (node.control_plane) node.tried.virtual_ip = seen_.virtual_ip;
+      if (node.control_plane) {
+        node.tried.virtual_ip = seen_.virtual_ip;
+        for (const auto& webhook : at_urls_) node.tried.urls.push_back(webhook.service);
+      }
       if (!node.pod_error.empty()) continue;
       for (const auto& each :
            list_in(pods_.at(objects_.pod_name(Role::server, index)), "/status/podIPs"))
@@ -205,7 +214,8 @@ class ClusterCheck {
 
   void try_probes(CheckedNode& node) const {
     const bool counts_holders = node.probing && node.control_plane && !virtual_ip_.empty();
-    if (is_done(node) && !counts_holders) return;
+    const bool tries_urls = node.probing && !node.tried.urls.empty() && has_extension_errors();
+    if (is_done(node) && !counts_holders && !tries_urls) return;
     const auto answer = attempt([&] { return access_.probe(node.name, node.tried); });
     node.probe_error = answer.why;
     if (answer) node.tried = *answer;
@@ -223,6 +233,15 @@ class ClusterCheck {
     if (answer)
       node.kubelet_error = string_in(Json::parse(answer->body, nullptr, false), "/message");
     if (node.kubelet_error.empty()) node.kubelet_error = "the request timed out";
+  }
+
+  /// Beyond the kubelet, exec needs the runtime's streaming server and a connection that upgrades.
+  void try_exec(CheckedNode& node, std::size_t index) const {
+    if (node.exec_worked || !node.kubelet_responded) return;
+    const auto error =
+        attempt([&] { return exec_error(objects_.pod_name(Role::server, index), *http_); });
+    node.exec_error = error.value.value_or(error.why);
+    node.exec_worked = node.exec_error.empty();
   }
 
   std::vector<Finding> virtual_ip_faults() const {
@@ -247,10 +266,18 @@ class ClusterCheck {
 
   std::vector<Finding> extension_faults() {
     auto faults = unavailable_apis(api_);
-    auto webhooks = unreachable_webhooks(api_, *quick_);
-    for (const auto& blocking : blocking_webhooks(api_))
-      if (std::ranges::count(webhooks, blocking.name, &BlockingWebhook::name) == 0)
-        webhooks.push_back(blocking);
+    auto webhooks = failing_webhooks(api_, *quick_);
+    for (auto webhook : at_urls_) {
+      const auto node = std::ranges::find_if(seen_.nodes, [&](const CheckedNode& each) {
+        return !each.tried.addresses.empty() &&
+               std::ranges::count(each.tried.urls, webhook.service) > 0;
+      });
+      if (node == seen_.nodes.end() ||
+          std::ranges::count(webhooks, webhook.name, &BlockingWebhook::name) > 0)
+        continue;
+      webhook.why = node->name + " cannot connect to it";
+      webhooks.push_back(webhook);
+    }
     for (const auto& each : webhooks)
       faults.push_back({each.concerns_cluster ? Finding::Weight::error : Finding::Weight::warning,
                         "webhook", "", each.what(), each.remedy()});
@@ -264,12 +291,15 @@ class ClusterCheck {
   /// Whatever has passed once is not tried again.
   Reason try_all() {
     each_node([&](CheckedNode& node, std::size_t) { try_probes(node); });
-    each_node([&](CheckedNode& node, std::size_t index) { try_kubelet(node, index); });
+    each_node([&](CheckedNode& node, std::size_t index) {
+      try_kubelet(node, index);
+      try_exec(node, index);
+    });
     virtual_ip_ = virtual_ip_faults();
     if (std::exchange(first_round_, false) || has_extension_errors())
       extensions_ = extension_faults();
     for (const auto& node : seen_.nodes)
-      if (!is_done(node) || !node.kubelet_error.empty()) return node.name + " has not passed yet";
+      if (!has_passed(node)) return node.name + " has not passed yet";
     if (!virtual_ip_.empty()) return virtual_ip_.front().what;
     return has_extension_errors() ? Reason("a webhook or an aggregated API does not respond")
                                   : std::nullopt;
@@ -279,7 +309,7 @@ class ClusterCheck {
   std::map<std::string, std::vector<std::string>> suspects() const {
     std::map<std::string, std::vector<std::string>> found;
     for (const auto& node : seen_.nodes) {
-      if (node.control_plane || !is_done(node) || !node.kubelet_error.empty()) found[node.name];
+      if (node.control_plane || !has_passed(node)) found[node.name];
       for (const auto& probe : node.tried.probes) {
         if (probe.kind != Kind::pod || probe.passed()) continue;
         found[node.name].push_back(probe.address);
@@ -313,6 +343,7 @@ class ClusterCheck {
   const CheckAccess& access_;
   Millis timeout_;
   const Clock& clock_;
+  std::shared_ptr<Http> http_;
   Client api_;
   std::shared_ptr<const Http> quick_;
   CheckObjects objects_;
@@ -320,6 +351,7 @@ class ClusterCheck {
   std::vector<std::string> images_;  ///< of each node
   std::map<std::string, Json> pods_;
   std::string service_, api_service_;
+  std::vector<BlockingWebhook> at_urls_;
   std::vector<Finding> shared_, virtual_ip_, extensions_;
   bool first_round_ = true;
 };

@@ -4,13 +4,18 @@
 #include <charconv>
 
 #include "base/attempt.h"
+#include "base/json_in.h"
 #include "base/parallel.h"
 #include "base/text.h"
+#include "base/yaml.h"
 #include "host/firewall.h"
 #include "host/routes.h"
 #include "kubernetes/names.h"
+#include "manifest/static_pod.h"
 #include "observe/examine_parts.h"
 #include "observe/node.h"
+#include "plan/endpoint.h"
+#include "preflight/proxy_rules.h"
 #include "status/virtual_ip.h"
 
 namespace kcluster {
@@ -60,6 +65,30 @@ void run_probe(Probe& probe, const Resolver& resolver, bool ipv6, Millis limit) 
     probe.result = ProbeResult::too_large;
 }
 
+Environment api_server_environment(const Files& files) {
+  const auto path = manifest_path("kube-apiserver");
+  const auto pod = one_mapping(files.read(path).value_or(""), path).value_or(Json());
+  return [pod](const std::string& name) -> std::optional<std::string> {
+    for (const auto& variable : list_in(pod, "/spec/containers/0/env"))
+      if (string_in(variable, "/name") == name) return string_in(variable, "/value");
+    return std::nullopt;
+  };
+}
+
+/// Those that the API server calls through a proxy are not tried.
+void keep_unreachable(std::vector<std::string>& urls, Millis limit, const Ports& ports) {
+  const auto variables = api_server_environment(ports.files);
+  std::erase_if(urls, [&](const std::string& url) {
+    const auto host = url_host(url);
+    if (proxy_for(host, variables)) return true;
+    return std::ranges::any_of(parse_ip(host) ? std::vector{host} : ports.system.resolve(host),
+                               [&](const std::string& address) {
+                                 return probe_tcp(address, url_port(url), limit) ==
+                                        ProbeResult::accepted;
+                               });
+  });
+}
+
 void add_drop_rules(const std::string& tool, const System& system, NodeNetwork& network) {
   for (const auto& rule : read_filter_rules(tool, system)) {
     const auto chain = lower(rule.chain);
@@ -90,6 +119,7 @@ NodeProbes run_probes(NodeProbes task, const Ports& ports) {
   for (const auto& address : ports.system.facts().addresses)
     if (!parse_ip(address.ip).value_or(Ip()).loopback()) task.addresses.push_back(address.ip);
   if (!task.virtual_ip.empty()) task.holders = holders_of(task.virtual_ip, ports.system);
+  if (!task.urls.empty()) keep_unreachable(task.urls, Millis(task.limit_ms), ports);
   if (task.pod.empty() || std::ranges::all_of(task.probes, &Probe::passed)) return task;
 
   const auto pid = process_of(task.pod, ports);

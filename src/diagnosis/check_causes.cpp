@@ -85,6 +85,24 @@ class Explainer {
     if (!node.kubelet_error.empty() && node.has_own_address() &&
         !(shared && std::ranges::count(found_, "address", &Finding::name) > 0))
       add(explain_kubelet(node));
+    if (!node.exec_error.empty()) add(explain_exec(node));
+  }
+
+  static Finding explain_exec(const CheckedNode& node) {
+    const auto what = fmt::format("exec into the pods of {} fails: {}", node.name, node.exec_error);
+    if (node.exec_error.find("Upgrade request required") != npos)
+      return cause("exec", "", what,
+                   "let the load balancer in front of the API servers forward TCP instead of HTTP");
+    if (const auto* rule = busiest_drop_rule(node, false))
+      return cause("firewall", node.name,
+                   fmt::format("the firewall drops the kubelet's connections to the container "
+                               "runtime, so exec fails ({})",
+                               rule->text),
+                   "`iptables -I INPUT -i lo -j ACCEPT`, and the same in your firewall's "
+                   "configuration");
+    return cause("exec", node.name, what,
+                 "check that the runtime's streaming server listens on 127.0.0.1 "
+                 "(stream_server_address in containerd, stream_address in CRI-O)");
   }
 
   Finding explain_kubelet(const CheckedNode& node) const {

@@ -32,6 +32,9 @@ struct NodeProbes {
   std::string virtual_ip;              ///< whose holders it looks for; "": none
   std::vector<std::string> holders;    ///< as status/virtual_ip.h names them
   std::vector<std::string> addresses;  ///< of the machine
+  /// Of webhooks, to which a control plane connects from its own network. It leaves those that
+  /// fail.
+  std::vector<std::string> urls = {};
 };
 
 /// A firewall rule that drops or rejects.
@@ -58,8 +61,8 @@ struct CheckedNode {
   bool probing = false;        ///< kcluster runs there, so it is checked from there, too
   std::string not_ready = {};  ///< why; "": it is Ready
   /// Each is "" unless that has failed.
-  std::string pod_error = {}, probe_error = {}, kubelet_error = {};
-  bool kubelet_responded = false;
+  std::string pod_error = {}, probe_error = {}, kubelet_error = {}, exec_error = {};
+  bool kubelet_responded = false, exec_worked = false;
   std::vector<std::string> pod_addresses = {};  ///< of the pod that the others try
   NodeProbes tried = {};
   /// Its drop_rules are those that counted packets while the failed probes were repeated.

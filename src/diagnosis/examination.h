@@ -126,6 +126,7 @@ struct Examination {
     std::vector<Pod> pods;
     std::vector<Webhook> dead_webhooks;  ///< fail whatever they are asked: nobody serves them
     std::vector<Finding> shared_addresses = {}, unavailable_apis = {};  ///< status/cluster_faults.h
+    std::vector<Finding> unreachable_kubelets = {};
     std::string pod_subnet = {};                                        ///< "": not seen
   };
 

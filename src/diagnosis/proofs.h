@@ -77,6 +77,7 @@ MaybeProof prove_api_refuses(const Examination& seen);
 MaybeProof prove_managers(const Examination& seen);
 MaybeProof prove_webhooks(const Examination& seen);
 MaybeProof prove_unavailable_apis(const Examination& seen);
+MaybeProof prove_kubelet_access(const Examination& seen);
 MaybeProof prove_shared_address(const Examination& seen);
 MaybeProof prove_virtual_ip_conflict(const Examination& seen);
 MaybeProof prove_unregistered(const Examination& seen);

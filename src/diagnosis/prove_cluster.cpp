@@ -146,6 +146,10 @@ MaybeProof prove_unavailable_apis(const Examination& seen) {
   return proof_of(seen.api.unavailable_apis);
 }
 
+MaybeProof prove_kubelet_access(const Examination& seen) {
+  return proof_of(seen.api.unreachable_kubelets);
+}
+
 MaybeProof prove_shared_address(const Examination& seen) {
   return proof_of(seen.api.shared_addresses);
 }

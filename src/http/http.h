@@ -32,6 +32,9 @@ struct Request {
   std::string body;
   std::string content_type = "application/json";
   Secrecy secrecy = Secrecy::open; ///< of the body
+  /// Asks for a WebSocket of this subprotocol and only listens: the response's body is the frames
+  /// that the server sent until it closed the connection.
+  std::string websocket = {};
 };
 
 struct Response {

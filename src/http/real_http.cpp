@@ -89,6 +89,13 @@ class CurlHttp : public Http {
     const std::string type = "Content-Type: " + request.content_type;
     curl_slist_append(lines.get(), request.body.empty() ? "Content-Type:" : type.c_str());
     curl_slist_append(lines.get(), "Expect:");  // no second round trip before large bodies
+    if (request.websocket.empty()) return lines;
+    // libcurl has a WebSocket API only from 7.86 on. The key is no secret, and we send no frame.
+    for (const auto* line :
+         {"Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13",
+          "Sec-WebSocket-Key: a2NsdXN0ZXIgY2hlY2sgMQ=="})
+      curl_slist_append(lines.get(), line);
+    curl_slist_append(lines.get(), ("Sec-WebSocket-Protocol: " + request.websocket).c_str());
     return lines;
   }
 

@@ -43,4 +43,28 @@ std::optional<std::string> last_warning(const Json& pod, const Client& api) {
   return message;
 }
 
+std::string exec_error(const std::string& pod, Http& api) {
+  constexpr int kSwitchingProtocols = 101, kBadRequest = 400, kForbidden = 403;
+  const auto response =
+      api.send({.path = std::string("/api/v1/namespaces/") + names::kube_system + "/pods/" + pod +
+                        "/exec?stdout=1&command=/pause&command=-v",
+                .body = "",
+                .websocket = "v5.channel.k8s.io"});
+  // The stream ends with a Status, like a refusal. Servers do not mask their frames.
+  const auto& body = response.body;
+  const auto begin = body.find(response.status == kSwitchingProtocols ? "{\"" : "{");
+  const auto text = begin == body.npos ? "" : body.substr(begin, body.rfind('}') + 1 - begin);
+  const auto status = Json::parse(text, nullptr, false);
+  const auto message = string_in(status, "/message");
+  const auto says = [&](const char* words) { return message.find(words) != message.npos; };
+  if (response.status == kSwitchingProtocols) {
+    const bool reached = says("executing command in container") || says("exit code");
+    return reached ? "" : message;  // another pause image may have no such command
+  }
+  if (response.status == kForbidden || (response.status == kBadRequest && says("denied")))
+    return "";
+  return message.empty() ? "the response has the status " + std::to_string(response.status)
+                         : message;
+}
+
 }  // namespace kcluster

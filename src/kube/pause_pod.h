@@ -14,4 +14,9 @@ Json pause_pod(const std::string& name, const std::string& node, const std::stri
 /// The newest warning event of a pod in kube-system.
 std::optional<std::string> last_warning(const Json& pod, const Client& api);
 
+/// Runs `/pause -v` in that pod as `kubectl exec` would. Returns why no stream reached its
+/// container;
+/// "" if one did, or if the cluster's policy forbids exec. Throws as Http does.
+std::string exec_error(const std::string& pod, Http& api);
+
 }  // namespace kcluster

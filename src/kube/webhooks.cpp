@@ -23,7 +23,8 @@ constexpr Configurations kConfigurations[] = {
      "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"},
 };
 /// What the API server says before a webhook's name, in quotes.
-constexpr std::string_view kBlames[] = {"failed calling webhook \"", "admission webhook \""};
+constexpr std::string_view kFailedCall = "failed calling webhook \"";
+constexpr std::string_view kBlames[] = {kFailedCall, "admission webhook \""};
 constexpr std::string_view kNoDryRun = "does not support dry run";
 /// What init, join, an upgrade and the kubelet write.
 constexpr std::string_view kGroups[] = {
@@ -127,6 +128,23 @@ void each_webhook(const Client& api, const Look& look) {
   }
 }
 
+/// The webhook that the API server blames when it is asked about a new ConfigMap in kube-system,
+/// unless that is among the `known` ones.
+std::optional<BlockingWebhook> blamed_in_dry_run(Client& api,
+                                                 const std::vector<BlockingWebhook>& known) {
+  const Json probe{{"apiVersion", "v1"},
+                   {"kind", "ConfigMap"},
+                   {"metadata", {{"name", "kcluster-dry-run"}, {"namespace", names::kube_system}}}};
+  const auto answer = attempt(
+      [&] { return api.post("/api/v1/namespaces/kube-system/configmaps?dryRun=All", probe); });
+  if (!answer || answer->ok()) return std::nullopt;
+  const auto blamed = find_blamed_webhook(api, *answer);
+  const auto same = [&](const auto& each) {
+    return each.kind == blamed->kind && each.name == blamed->name;
+  };
+  return blamed && std::ranges::none_of(known, same) ? blamed : std::nullopt;
+}
+
 }  // namespace
 
 std::string BlockingWebhook::what() const {
@@ -197,17 +215,7 @@ std::vector<BlockingWebhook> dead_webhooks(const Client& api) {
 
 std::vector<BlockingWebhook> blocking_webhooks(Client& api) {
   auto all = dead_webhooks(api);
-  const Json probe{{"apiVersion", "v1"},
-                   {"kind", "ConfigMap"},
-                   {"metadata", {{"name", "kcluster-dry-run"}, {"namespace", names::kube_system}}}};
-  const auto answer = attempt(
-      [&] { return api.post("/api/v1/namespaces/kube-system/configmaps?dryRun=All", probe); });
-  if (!answer || answer->ok()) return all;
-  const auto blamed = find_blamed_webhook(api, *answer);
-  const bool known = blamed && std::any_of(all.begin(), all.end(), [&](const auto& each) {
-                       return each.kind == blamed->kind && each.name == blamed->name;
-                     });
-  if (blamed && !known) all.push_back(*blamed);
+  if (const auto blamed = blamed_in_dry_run(api, all)) all.push_back(*blamed);
   return all;
 }
 
@@ -222,6 +230,22 @@ std::vector<BlockingWebhook> unreachable_webhooks(const Client& api, const Http&
       return;
     if (const auto why = connection_error(service, api, quick); !why.empty())
       found.push_back({kind, name, service_of(hook), why, blocks});
+  });
+  return found;
+}
+
+std::vector<BlockingWebhook> failing_webhooks(Client& api, const Http& quick) {
+  auto all = unreachable_webhooks(api, quick);
+  const auto blamed = blamed_in_dry_run(api, all);
+  if (blamed && blamed->why.find(kFailedCall) != std::string::npos) all.push_back(*blamed);
+  return all;
+}
+
+std::vector<BlockingWebhook> webhooks_at_urls(const Client& api) {
+  std::vector<BlockingWebhook> found;
+  each_webhook(api, [&](const char* kind, const std::string& name, const Json& hook) {
+    if (const auto url = string_in(hook, "/clientConfig/url"); !url.empty())
+      found.push_back({kind, name, url, "", string_in(hook, "/failurePolicy") != "Ignore"});
   });
   return found;
 }

@@ -40,6 +40,13 @@ std::vector<BlockingWebhook> blocking_webhooks(Client& api);
 /// the API server with a short timeout. `concerns_cluster` is false if its failures are ignored.
 std::vector<BlockingWebhook> unreachable_webhooks(const Client& api, const Http& quick);
 
+/// The same, and one that the API server fails to call in a dry run. One that denies it has
+/// responded.
+std::vector<BlockingWebhook> failing_webhooks(Client& api, const Http& quick);
+
+/// Those that are not behind a Service, which the API server's proxy cannot try; `why` is empty.
+std::vector<BlockingWebhook> webhooks_at_urls(const Client& api);
+
 /// Clock::await for what others write to the cluster. When that was in vain, the Error names a
 /// webhook that kept them from it.
 void await_written(const Client& api, const Clock& clock, const std::string& what, Millis limit,

@@ -208,11 +208,12 @@ class Agent {
     auto server = own_endpoint(ports_.files);
     server.timeout = Millis(request.at("timeout").get<Millis::rep>());
     const auto peer = ports_.http(server);
+    const auto websocket = string_in(request, "/websocket");
     const auto response =
-        request.at("method") == "GET"
+        request.at("method") == "GET" && websocket.empty()
             ? peer->get(request.at("path"))
             : peer->send({request.at("method"), request.at("path"), request.at("body"),
-                          request.at("type"), Secrecy::secret});
+                          request.at("type"), Secrecy::secret, websocket});
     return {{"status", response.status}, {"body", response.body}};
   }
 

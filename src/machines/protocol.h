@@ -31,7 +31,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    unfinished, backup_units, networks, cni_file, advertise_address)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,
-                                   addresses)
+                                   addresses, urls)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropRule, text, forward, packets)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeNetwork, forwards_ipv4, forwards_ipv6, bypasses_iptables,
                                    ufw, drop_rules, unrouted, interface, mtu)

@@ -32,6 +32,7 @@ class RemoteApi : public Http {
                                              {"path", request.path},
                                              {"body", request.body},
                                              {"type", request.content_type},
+                                             {"websocket", request.websocket},
                                              {"timeout", timeout_.count()}});
     return {result.at("status"), result.at("body")};
   }

@@ -12,7 +12,9 @@
 #include "kubernetes/ports.h"
 #include "observe/examine_parts.h"
 #include "plan/pods/static_pod.h"
+#include "status/cluster_faults.h"
 #include "status/health_probes.h"
+#include "status/nodes.h"
 #include "status/time_left.h"
 
 namespace kcluster {
@@ -122,6 +124,18 @@ void compare_clocks(const ReadPorts& ports, const Endpoint& own,
     if (const auto answer = asked[i].get()) take_date(*answer, others[i], ports.clock.now(), api);
 }
 
+struct NodeFaults {
+  std::vector<Finding> shared_addresses;
+  TriedKubelets kubelets;
+};
+
+/// What cannot be read is left out: the other requests say why.
+NodeFaults find_node_faults(const std::shared_ptr<Http>& http, const ReadPorts& ports) {
+  const auto list = attempt([&] { return Client(http).get("/api/v1/nodes").value_or(Json()); });
+  const auto nodes = node_statuses(list.value.value_or(Json()));
+  return {shared_addresses(nodes), try_kubelets(nodes, *http, {ports.clock, ports.patience})};
+}
+
 }  // namespace
 
 ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& node) {
@@ -133,11 +147,20 @@ ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& no
   if (!server || !found.api.refusal.empty()) return found;
   auto limited = *server;
   limited.timeout = ports.patience;
-  Client api(ports.http(limited));
+  const auto http = ports.http(limited);
+  Client api(http);
+  auto node_faults = std::async(std::launch::async, [&] {
+    return role == Role::control_plane ? find_node_faults(http, ports) : NodeFaults{};
+  });
   if (role == Role::control_plane)
     if (const auto others = attempt([&] { return other_servers(api, node); }))
       compare_clocks(ports, *server, *others, found.api);
   examine_objects(api, role, node, ports.clock.now(), found);
+  const auto faults = node_faults.get();
+  found.api.shared_addresses = faults.shared_addresses;
+  found.api.unreachable_kubelets = faults.kubelets.faults;
+  for (const auto& name : faults.kubelets.late)
+    found.late.push_back({"the kubelet of " + name, not_answered_in(ports.patience)});
   return found;
 }
 

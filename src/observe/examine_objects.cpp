@@ -7,7 +7,6 @@
 #include "observe/examine_parts.h"
 #include "observe/stored_configuration.h"
 #include "status/cluster_faults.h"
-#include "status/nodes.h"
 
 namespace kcluster {
 namespace {
@@ -96,12 +95,6 @@ Looked<std::vector<Examination::Webhook>> look_at_webhooks(Client& api) {
   return seen;
 }
 
-/// What cannot be read is left out: the other looks say why.
-std::vector<Finding> find_shared_addresses(const Client& api) {
-  const auto nodes = attempt([&] { return api.get("/api/v1/nodes").value_or(Json()); });
-  return shared_addresses(node_statuses(nodes.value.value_or(Json())));
-}
-
 template <class Part>
 Part taken(Looked<Part>&& seen, Unseen& unseen) {
   unseen.insert(unseen.end(), seen.unseen.begin(), seen.unseen.end());
@@ -120,11 +113,9 @@ void examine_objects(Client& api, Role role, const std::string& node, Time now,
     return attempt([&] { return stored_configuration(api).networking.pod_subnet.text(); });
   });
   if (role == Role::control_plane) {
-    auto shared = std::async(in_thread, [&] { return find_shared_addresses(api); });
     auto apis =
         std::async(in_thread, [&] { return attempt([&] { return unavailable_apis(api); }); });
     found.api.dead_webhooks = taken(look_at_webhooks(api), found.unseen);
-    found.api.shared_addresses = shared.get();
     found.api.unavailable_apis = apis.get().value.value_or(std::vector<Finding>{});
   }
   found.api.pod_subnet = stored.get().value.value_or("");

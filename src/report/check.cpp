@@ -38,15 +38,17 @@ struct Column {
 std::vector<Column> columns_of(const CheckedNode& node, const CheckEvidence& seen) {
   const bool shared = std::ranges::count(seen.cluster_faults, "address", &Finding::name) > 0 &&
                       std::ranges::count(seen.nodes, node.address, &CheckedNode::address) > 1;
-  return {{"POD", "pod", mark_of(true, !node.pod_error.empty() || !node.probe_error.empty())},
-          {"POD-TO-POD", "podToPod", probes_mark(node, Kind::pod)},
-          {"SERVICE", "service", probes_mark(node, Kind::service)},
-          {"API", "api", probes_mark(node, Kind::api)},
-          {"DNS", "dns", probes_mark(node, Kind::dns)},
-          {"KUBELET", "kubelet", mark_of(node.kubelet_responded, !node.kubelet_error.empty())},
-          {"ADDRESS", "address",
-           mark_of(node.kubelet_responded || !node.tried.addresses.empty(),
-                   shared || !node.has_own_address())}};
+  return {
+      {"POD", "pod", mark_of(true, !node.pod_error.empty() || !node.probe_error.empty())},
+      {"POD-TO-POD", "podToPod", probes_mark(node, Kind::pod)},
+      {"SERVICE", "service", probes_mark(node, Kind::service)},
+      {"API", "api", probes_mark(node, Kind::api)},
+      {"DNS", "dns", probes_mark(node, Kind::dns)},
+      {"KUBELET", "kubelet",
+       mark_of(node.kubelet_responded, !node.kubelet_error.empty() || !node.exec_error.empty())},
+      {"ADDRESS", "address",
+       mark_of(node.kubelet_responded || !node.tried.addresses.empty(),
+               shared || !node.has_own_address())}};
 }
 
 const char* path_result(const Probe& probe) {

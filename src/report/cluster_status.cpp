@@ -8,7 +8,9 @@
 #include "host/rfc3339.h"
 #include "report/columns.h"
 #include "report/etcd.h"
+#include "report/printable.h"
 #include "report/tokens.h"
+#include "status/cluster_faults.h"
 #include "status/verdict.h"
 
 namespace kcluster {
@@ -27,9 +29,16 @@ Result cluster_result(const ClusterStatus& status) {
   return {"cluster", {{"version", status.version}, {"endpoint", status.endpoint}}, words};
 }
 
+/// Its text has the faults that no table shows.
 Result health_result(const ClusterStatus& status, Time now) {
   const auto verdict = judge(status, now);
-  return {"health", {{"state", health_name(verdict.health)}, {"reasons", verdict.why}}, ""};
+  auto faults = status.request_faults;
+  for (const auto& each : shared_addresses(status.nodes)) faults.push_back(each.what);
+  for (const auto& each : {status.virtual_ip_fault, status.backup_fault})
+    if (!each.empty()) faults.push_back(each);
+  std::string words;
+  for (const auto& fault : faults) words += "problem: " + printable(fault) + "\n";
+  return {"health", {{"state", health_name(verdict.health)}, {"reasons", verdict.why}}, words};
 }
 
 std::string condition(const NodeStatus& node) {

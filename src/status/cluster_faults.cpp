@@ -4,10 +4,26 @@
 #include <map>
 
 #include "base/json_in.h"
+#include "base/parallel.h"
 #include "base/shell.h"
 #include "base/text.h"
 
 namespace kcluster {
+namespace {
+
+constexpr std::size_t kKubeletsTried = 16;
+
+/// The API server's own refusals are a Status; those of the kubelet are plain text.
+std::string proxy_error(const Response& response) {
+  constexpr int kUnauthorized = 401, kForbidden = 403;
+  const auto body = Json::parse(response.body, nullptr, false);
+  const auto message = string_in(body, "/message");
+  if (message.find("error trying to reach service") != message.npos) return message;
+  const bool denied = response.status == kUnauthorized || response.status == kForbidden;
+  return denied && !body.is_object() ? std::string(trim(response.body.substr(0, 200))) : "";
+}
+
+}  // namespace
 
 std::vector<Finding> shared_addresses(const std::vector<NodeStatus>& nodes) {
   std::map<std::string, std::vector<std::string>> by_address;
@@ -42,6 +58,39 @@ std::vector<Finding> unavailable_apis(const Client& api) {
                      string_in(each, "/spec/service/name"), shell_quoted(name))});
   }
   return faults;
+}
+
+TriedKubelets try_kubelets(std::vector<NodeStatus> nodes, const Http& api, const TimeLeft& time) {
+  std::erase_if(nodes, [](const NodeStatus& node) { return !node.ready; });
+  const auto count = std::min(nodes.size(), kKubeletsTried);
+  const auto name = [&](std::size_t i) { return nodes[i * nodes.size() / count].name; };
+  std::vector<TimedAttempt<std::string>> errors(count);
+  const auto has_failed = [](const auto& error) { return error && !error->empty(); };
+  bool first = true;
+  ask_again(
+      time,
+      [&] {
+        in_parallel(count, count, [&](std::size_t i) {
+          if (first || has_failed(errors[i]))
+            errors[i] = attempt_in_time([&] {
+              return proxy_error(api.get("/api/v1/nodes/" + name(i) + "/proxy/healthz"));
+            });
+        });
+        first = false;
+        return std::ranges::none_of(errors, has_failed);
+      },
+      std::identity());
+  TriedKubelets tried;
+  for (std::size_t i = 0; i < count; ++i) {
+    if (errors[i].late) tried.late.push_back(name(i));
+    if (has_failed(errors[i]))
+      tried.faults.push_back(
+          {Finding::Weight::error, "kubelet", name(i),
+           fmt::format("the API server cannot reach the kubelet of {}, so logs and exec fail: {}",
+                       name(i), *errors[i]),
+           "`kcluster check` names the cause"});
+  }
+  return tried;
 }
 
 }  // namespace kcluster

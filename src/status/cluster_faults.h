@@ -4,6 +4,7 @@
 #include "base/finding.h"
 #include "kube/client.h"
 #include "status/cluster_status.h"
+#include "status/time_left.h"
 
 namespace kcluster {
 
@@ -12,5 +13,14 @@ std::vector<Finding> shared_addresses(const std::vector<NodeStatus>& nodes);
 
 /// The aggregated APIs, such as metrics-server's, that the API server cannot reach.
 std::vector<Finding> unavailable_apis(const Client& api);
+
+struct TriedKubelets {
+  std::vector<Finding> faults;    ///< a finding's place is the node
+  std::vector<std::string> late;  ///< the nodes that have not responded in time
+};
+
+/// Whether the API server reaches the kubelets of the ready nodes, of a sample if there are many.
+/// Nothing is found if the user may not ask that.
+TriedKubelets try_kubelets(std::vector<NodeStatus> nodes, const Http& api, const TimeLeft& time);
 
 }  // namespace kcluster

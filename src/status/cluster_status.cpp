@@ -5,8 +5,10 @@
 
 #include "base/timed_out.h"
 #include "kube/kubelet_access.h"
+#include "kube/webhooks.h"
 #include "status/api_status.h"
 #include "status/certificates.h"
+#include "status/cluster_faults.h"
 #include "status/components.h"
 #include "status/time_left.h"
 
@@ -108,11 +110,49 @@ void take(const ApiSide& side, ClusterStatus& status) {
   status.tokens = api.tokens;
 }
 
+struct RequestSide {
+  std::vector<std::string> faults, late;
+};
+
+/// What the user may not read is left out.
+RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const TimeLeft& time) {
+  if (!query.try_requests || !seen.all_nodes) return {};
+  auto server = endpoint(*query.cluster);
+  server.url = seen.endpoint;
+  server.timeout = time.left();
+  const auto http = query.http(server);
+  const Client api(http);
+  auto asked =
+      std::async(std::launch::async, [&] { return try_kubelets(seen.nodes, *http, time); });
+  auto hooks = std::async(std::launch::async, [&] {
+    return attempt([&] { return unreachable_webhooks(api, *http); });
+  });
+  const auto apis = attempt([&] { return unavailable_apis(api); });
+  const auto kubelets = asked.get();
+  RequestSide side;
+  for (const auto& fault : kubelets.faults) side.faults.push_back(fault.what);
+  for (const auto& node : kubelets.late)
+    side.late.push_back("the kubelet of " + node +
+                        ", through the API server: " + not_answered_in(server.timeout));
+  for (const auto& hook : hooks.get().value.value_or(std::vector<BlockingWebhook>{}))
+    if (hook.concerns_cluster) side.faults.push_back(hook.what());
+  for (const auto& fault : apis.value.value_or(std::vector<Finding>{}))
+    side.faults.push_back(fault.what);
+  return side;
+}
+
+void take(const RequestSide& side, ClusterStatus& status) {
+  status.request_faults = side.faults;
+  for (auto* list : {&status.unseen, &status.late})
+    list->insert(list->end(), side.late.begin(), side.late.end());
+}
+
 /// What is asked beside each other. Of what has not come yet only the name is told.
 struct Asked {
   std::shared_future<std::vector<ComponentStatus>> own;
   std::shared_future<ApiSide> cluster;
   std::shared_future<EtcdSide> etcd;
+  std::shared_future<RequestSide> requests = {};  ///< begin when `cluster` has come
 
   template <class Part>
   static bool came(const std::shared_future<Part>& part) {
@@ -132,6 +172,10 @@ struct Asked {
       take(cluster.get(), status);
       if (cluster.get().api.all_nodes) doubt_old_words(status.nodes, status.components);
       arrange(status, cluster.get().api);
+      if (came(requests))
+        take(requests.get(), status);
+      else
+        status.pending.emplace_back("the kubelets and webhooks");
     } else {
       status.pending.emplace_back("the API server");
     }
@@ -142,7 +186,7 @@ struct Asked {
   bool wait_until(std::chrono::steady_clock::time_point end) const {
     const auto ready = std::future_status::ready;
     return own.wait_until(end) == ready && cluster.wait_until(end) == ready &&
-           etcd.wait_until(end) == ready;
+           etcd.wait_until(end) == ready && requests.wait_until(end) == ready;
   }
 };
 
@@ -153,9 +197,13 @@ ClusterStatus look_at_cluster(const StatusQuery& query, const ShowSoon& soon) {
   const auto named = own_name(query.files);
   const auto node = named.value_or("this node");
   const auto in_thread = std::launch::async;
-  const Asked asked{std::async(in_thread, [&] { return own_components(query, node); }).share(),
-                    std::async(in_thread, [&] { return look_at_api(query, named, node); }).share(),
-                    std::async(in_thread, [&] { return look_at_etcd(query); }).share()};
+  const TimeLeft time(query.clock, query.patience);
+  Asked asked{std::async(in_thread, [&] { return own_components(query, node); }).share(),
+              std::async(in_thread, [&] { return look_at_api(query, named, node); }).share(),
+              std::async(in_thread, [&] { return look_at_etcd(query); }).share()};
+  asked.requests = std::async(in_thread, [&, cluster = asked.cluster] {
+                     return try_requests(query, cluster.get().api, time);
+                   }).share();
   ClusterStatus here;
   look_at_backup(query.files, here);
   here.certificates = node_certificates(query.files, here.unseen);
@@ -163,6 +211,7 @@ ClusterStatus look_at_cluster(const StatusQuery& query, const ShowSoon& soon) {
   asked.own.wait();
   asked.cluster.wait();
   asked.etcd.wait();
+  asked.requests.wait();
   return asked.with(std::move(here));
 }
 

@@ -55,6 +55,7 @@ struct ClusterStatus {
   std::optional<LastBackup> backup;             ///< taken on this node
   std::string backup_fault = {};                ///< as backup_timer_fault() says it
   std::string virtual_ip_fault = {};            ///< several machines hold it
+  std::vector<std::string> request_faults = {};  ///< of kubelets, webhooks and aggregated APIs
   std::vector<CertificateStatus> certificates;  ///< of this node, the first to expire first
   std::vector<TokenSecret> tokens;              ///< without their secrets
   std::vector<std::string> unseen;              ///< what could not be seen, and why
@@ -72,6 +73,9 @@ struct StatusQuery : ReadPorts {
   std::optional<Kubeconfig> cluster = {};  ///< who asks; none: only the node is checked
   /// Opens etcd with a timeout for each call; empty: etcd is not checked.
   std::function<std::shared_ptr<const Etcd>(std::chrono::milliseconds)> open_etcd = {};
+  /// Whether to try what the API server calls on users' behalf: kubelets, webhooks, aggregated
+  /// APIs.
+  bool try_requests = false;
 };
 
 /// Whom to show what is there, once, when not everything has come by then.

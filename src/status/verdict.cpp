@@ -46,6 +46,7 @@ Reasons degraded(const ClusterStatus& status, Time now) {
   for (const auto& each : status.nodes)
     if (!each.ready) why.push_back(each.name + " is not ready: " + each.why);
   for (const auto& fault : shared_addresses(status.nodes)) why.push_back(fault.what);
+  why.insert(why.end(), status.request_faults.begin(), status.request_faults.end());
   if (!status.virtual_ip_fault.empty()) why.push_back(status.virtual_ip_fault);
   if (!status.etcd_fault.empty()) why.push_back("etcd: " + status.etcd_fault);
   if (status.etcd) add_members(*status.etcd, why);

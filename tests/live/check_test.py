@@ -33,6 +33,7 @@ SERVER = ["pgrep", "-ax", "kube-apiserver"]
 STOP_SYNC = "systemctl stop kcluster-pod-network.timer kcluster-pod-network.service; "
 ACCEPT = "iptables -D FORWARD -s 10.244.0.0/16 -j ACCEPT; iptables -D FORWARD -d 10.244.0.0/16 -j ACCEPT; "
 START_SYNC = "systemctl start kcluster-pod-network.timer"
+TO_STREAMING_SERVER = "-i lo -p tcp --syn --dport 32768:60999 -j REJECT"
 ABSENT_SERVICE = {"namespace": "default", "name": "gone"}
 WEBHOOK = {
     "apiVersion": "admissionregistration.k8s.io/v1",
@@ -69,10 +70,15 @@ class Fault:
     script: str
     says: str
     clean_up: str = "true"  # after the remedy has worked
+    cause: str = ""  # of doctor on the control plane, if it needs no pod to be found; status then fails, too
 
 
 def create(item):
     return f"{KUBECTL}echo '{json.dumps(item)}' | kubectl create -f -"
+
+
+def webhook_at(url):
+    return {**WEBHOOK, "webhooks": [{**WEBHOOK["webhooks"][0], "clientConfig": {"url": url}}]}
 
 
 FAULTS = {
@@ -103,6 +109,13 @@ FAULTS = {
         "systemctl restart kubelet",
         "drops the API server's requests to the kubelet",
         "iptables -D INPUT -p tcp --dport 10250 -j REJECT --reject-with tcp-reset",
+        "kubelet-access",
+    ),
+    "streaming_server": Fault(
+        OTHER,
+        f"iptables -A INPUT {TO_STREAMING_SERVER}",
+        "drops the kubelet's connections to the container runtime",
+        f"iptables -D INPUT {TO_STREAMING_SERVER}; iptables -D INPUT -i lo -j ACCEPT",
     ),
     "api_port_for_pods": Fault(
         CONTROL,
@@ -116,8 +129,9 @@ FAULTS = {
         "kubectl -n kube-system delete pod -l k8s-app=kube-dns --now",
         "CoreDNS is scaled to zero",
     ),
-    "webhook": Fault(CONTROL, create(WEBHOOK), "policy, served by default/gone, .* does not exist"),
-    "aggregated_api": Fault(CONTROL, create(AGGREGATED_API), "v1.example.org is not available"),
+    "webhook": Fault(CONTROL, create(WEBHOOK), "policy, served by default/gone, .* does not exist", cause="webhook"),
+    "webhook_at_a_url": Fault(CONTROL, create(webhook_at("https://127.0.0.1:9/")), f"{CONTROL} cannot connect to it"),
+    "aggregated_api": Fault(CONTROL, create(AGGREGATED_API), "v1.example.org is not available", cause="aggregated-api"),
 }
 
 
@@ -232,6 +246,10 @@ class DayOne(Checking):
                         self.assertRegex(
                             kcluster(self.control, "check", "--timeout=1s").out, rf"{CONTROL} +ok +timeout +ok\n"
                         )
+                    if fault.cause:
+                        self.assertIn(fault.cause, self.causes(self.control))
+                        status = kcluster(self.control, "status", "--exit-code")
+                        self.assertEqual((status.code, "\nproblem: " in status.out), (5, True), status.out)
                     self.paste(finding)
                     self.assert_passes()
                 finally:
@@ -240,6 +258,10 @@ class DayOne(Checking):
     def test_5b_a_webhook_passes_if_its_server_responds(self):
         self.addCleanup(self.cluster.kubectl, "delete", "validatingwebhookconfiguration", "policy")
         web.apply(self.cluster, json.loads(json.dumps(WEBHOOK).replace('"gone"', '"kubernetes"')))
+        self.assert_passes()
+        wait("status", 60, lambda: result(self.control, "status")["health"]["state"] == "healthy")
+        self.cluster.kubectl("delete", "validatingwebhookconfiguration", "policy").check()
+        web.apply(self.cluster, webhook_at("https://localhost:6443/hook"))
         self.assert_passes()
 
     @long

@@ -112,6 +112,10 @@ const Recorded recorded[] = {
      [](auto& s) {
        s.api.shared_addresses = {{{}, "address", "", "a and b share one", "`fix`"}};
      }},
+    {"kubelet-access",
+     [](auto& s) {
+       s.api.unreachable_kubelets = {{{}, "kubelet", "a", "logs and exec fail", "`fix`"}};
+     }},
     {"aggregated-api",
      [](auto& s) {
        s.api.unavailable_apis = {{{}, "API", "", "metrics are away", "`fix`"}};

@@ -77,6 +77,19 @@ TEST_CASE("one that is asked about other things, or not in kube-system, keeps no
   CHECK_FALSE(found[0].concerns_cluster);
 }
 
+TEST_CASE("a policy that denies the dry run has responded, and one that cannot be called has not") {
+  struct Answering : FakeApi {
+    std::string message;
+    Response send(const Request&) override { return status(400, "BadRequest", message); }
+  };
+  const auto http = std::make_shared<Answering>();
+  Client api(http);
+  http->message = "admission webhook \"labels.example.com\" denied the request: no owner label";
+  CHECK(failing_webhooks(api, *http).empty());
+  http->message = "failed calling webhook \"labels.example.com\": EOF";
+  CHECK(failing_webhooks(api, *http).size() == 1);
+}
+
 TEST_CASE("one that is served and fails all the same shows in a dry run") {
   Cluster cluster;
   cluster.put();

@@ -91,6 +91,24 @@ TEST_CASE("nodes are told with what kubectl shows of them, and why one is not re
   CHECK(status.unseen.empty());
 }
 
+TEST_CASE(
+    "a kubelet that the API server cannot reach is a fault, but a user without the right is not") {
+  ClusterWorld w;
+  auto& api = w.peer(kBalancer);
+  put_node(api, "cka-control2", "True");
+  auto query = w.ports();
+  query.try_requests = true;
+  const auto faults = [&](int status, const std::string& body) {
+    api.answer("/api/v1/nodes/cka-control2/proxy/healthz", {status, body, {}});
+    return join(look_at_cluster(query).request_faults, "\n");
+  };
+  CHECK(faults(200, "ok").empty());
+  CHECK(faults(403, R"({"kind": "Status", "message": "nodes is forbidden"})").empty());
+  CHECK_THAT(faults(503, R"({"message": "error trying to reach service: connection refused"})"),
+             Catch::Contains("kubelet of cka-control2") && Catch::Contains("connection refused"));
+  CHECK_THAT(faults(401, "Unauthorized\n"), Catch::EndsWith("logs and exec fail: Unauthorized"));
+}
+
 TEST_CASE("components of other nodes: API servers are asked, the rest judged by their pods") {
   ClusterWorld w;
   put_cluster(w.peer(kBalancer));
