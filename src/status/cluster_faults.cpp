@@ -17,7 +17,7 @@ constexpr std::size_t kKubeletsTried = 16;
 std::string proxy_error(const Response& response) {
   constexpr int kUnauthorized = 401, kForbidden = 403;
   const auto body = Json::parse(response.body, nullptr, false);
-  const auto message = string_in(body, "/message");
+  auto message = string_in(body, "/message");
   if (message.find("error trying to reach service") != message.npos) return message;
   const bool denied = response.status == kUnauthorized || response.status == kForbidden;
   return denied && !body.is_object() ? std::string(trim(response.body.substr(0, 200))) : "";
