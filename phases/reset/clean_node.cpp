@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <future>
+#include <set>
 
 #include "base/attempt.h"
 #include "kubernetes/paths.h"
@@ -20,6 +21,7 @@ namespace {
 constexpr const char* kUnit = "kubelet.service";
 constexpr const char* kOfKubelet = "io.kubernetes.pod.uid";  // a label on every pod of a kubelet
 constexpr std::size_t kAtOnce = 16;
+constexpr int kRounds = 3;      // a kubelet that no unit runs would go on creating pods
 constexpr unsigned kGrace = 2;  // seconds: an API server without its etcd never ends by itself
 
 void warn(const Tell& sink, const std::string& subject, const std::string& what) {
@@ -52,6 +54,22 @@ void remove_some(std::span<const Sandbox> pods, const Containers& containers, Cr
     else
       warn(sink, title(pods[i]), "the pod cannot be removed: " + why);
   }
+}
+
+/// Whether the runtime listed any pod of a kubelet that had not been `tried` yet.
+bool remove_new_pods(Cri& cri, std::set<std::string>& tried, const Tell& sink) {
+  auto pods = cri.pods();
+  std::erase_if(pods, [&](const Sandbox& pod) {
+    return !pod.labels.contains(kOfKubelet) || tried.contains(pod.id);
+  });
+  if (pods.empty()) return false;
+  for (const auto& pod : pods) tried.insert(pod.id);
+  // without them the pods are removed all the same
+  const auto containers = attempt([&] { return cri.containers(); }).value.value_or(Containers{});
+  const std::span<const Sandbox> all(pods);
+  for (std::size_t from = 0; from < all.size(); from += kAtOnce)
+    remove_some(all.subspan(from, std::min(kAtOnce, all.size() - from)), containers, cri, sink);
+  return true;
 }
 
 UnmountFlags flags_of(const std::vector<std::string>& names) {
@@ -91,13 +109,10 @@ void stop_kubelet(System& system, const Tell& sink) {
 void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, const Tell& sink) {
   const auto answered = attempt([&] {
     const auto cri = open();
-    auto pods = cri->pods();
-    std::erase_if(pods, [](const Sandbox& pod) { return !pod.labels.contains(kOfKubelet); });
-    // without them the pods are removed all the same
-    const auto containers = attempt([&] { return cri->containers(); }).value.value_or(Containers{});
-    const std::span<const Sandbox> all(pods);
-    for (std::size_t from = 0; from < all.size(); from += kAtOnce)
-      remove_some(all.subspan(from, std::min(kAtOnce, all.size() - from)), containers, *cri, sink);
+    // The runtime may still be creating a pod that the kubelet asked for before it stopped.
+    std::set<std::string> tried;
+    for (int round = 0; round < kRounds; ++round)
+      if (!remove_new_pods(*cri, tried, sink)) break;
     return true;
   });
   if (!answered) warn(sink, "pods", "they cannot be stopped: " + answered.why);

@@ -64,6 +64,8 @@ std::string why_left(const Path& path) {
   if (path == paths::retired_keys) return ", encryption keys that the cluster's snapshots need";
   if (path.parent_path() == paths::upgrade && path.filename().string().starts_with("before-"))
     return ", the backup taken before an upgrade, which may contain private keys";
+  if (path == Path(paths::upgrade) / "changed")
+    return ", copies of the files that you edited between an upgrade and its rollback";
   return ", which kcluster did not create";
 }
 
