@@ -28,7 +28,7 @@ TEST_CASE("reset also removes a pod that was being created when the kubelet stop
   for (const auto* name : {"etcd", "kube-proxy"})
     cri->runtime.pods.push_back(
         {name, name, "kube-system", name, true, 0, {}, {{"io.kubernetes.pod.uid", name}}});
-  remove_pods([&] { return cri; }, {});
+  remove_pods([&] { return std::shared_ptr<Cri>(cri); }, {});
   CHECK(cri->pods().empty());
 }
 
