@@ -119,6 +119,17 @@ std::set<std::string> forms_set_aside(const EtcdRestorePlan& plan, const Files& 
   return data_set_aside(plan, files).value.value_or(StoredData{}).forms;
 }
 
+void require_readable_old_data(const EtcdRestorePlan& plan, const Files& files) {
+  const auto old =
+      attempt([&] { return examine_database(*database_of(plan.old, files)).contents; });
+  if (!old || etcd_can_read(plan.etcd_version, old->storage_version)) return;
+  throw Error(
+      fmt::format("the restore cannot be undone: the data that it replaced are from etcd "
+                  "{}, which this node's etcd {} cannot read",
+                  old->storage_version, plan.etcd_version),
+      "upgrade the control plane again, then undo the restore; the data are kept in " + plan.old);
+}
+
 // bbolt holds flock(2) on its file as long as it has it open
 void require_unused(const EtcdRestorePlan& plan, const Files& files, System& system) {
   const auto database = Path(plan.member) / "snap" / "db";

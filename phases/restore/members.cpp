@@ -49,7 +49,9 @@ class Part {
                          options.choices);
     plan_.file = begun_.file;
     plan_.limit = kQuorum;
-    if (options.undo) begun_.state = BegunRestore::State::undoing;
+    if (!options.undo) return;
+    require_readable_old_data(plan_, ports.files);
+    begun_.state = BegunRestore::State::undoing;
   }
 
   EtcdRestorePlan& plan() { return plan_; }

@@ -65,6 +65,10 @@ ObjectChanges object_changes(const EtcdRestorePlan& plan, const Files& files);
 /// How the data that were set aside are encrypted; empty when they cannot be read.
 std::set<std::string> forms_set_aside(const EtcdRestorePlan& plan, const Files& files);
 
+/// Throws Error if the data that were set aside are from a newer etcd, as after an upgrade's
+/// rollback.
+void require_readable_old_data(const EtcdRestorePlan& plan, const Files& files);
+
 /// Throws Error when an etcd still has the data open, one that is no static pod.
 void require_unused(const EtcdRestorePlan& plan, const Files& files, System& system);
 /// With the static pods off this node: the data in use get another name, the new ones theirs.

@@ -126,6 +126,7 @@ void undo_restore(const RestoreOptions& options, Runner& runner) {
   const auto seen = observe_restore(runner.observed().files, ports.system, runner.observed().etcd);
   auto plan = plan_restore(begun->spec, seen, options.choices);
   plan.file = begun->file;
+  require_readable_old_data(plan, ports.files);
   require_discard(plan, ports.files, ports.etcd);
   begun->state = BegunRestore::State::undoing;
   write_begun_restore(*begun, ports.files);

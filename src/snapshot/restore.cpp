@@ -79,8 +79,7 @@ std::int64_t minor_of(const std::string& version) {
 }
 
 void refuse_newer(const RestorePlan& plan, const std::string& storage_version) {
-  const auto ours = minor_of(plan.etcd_version);
-  if (ours == 0 || minor_of(storage_version) <= ours) return;
+  if (etcd_can_read(plan.etcd_version, storage_version)) return;
   throw Error(fmt::format("the snapshot {} is from etcd {}, which {} cannot read", plan.snapshot,
                           storage_version, plan.etcd_version),
               "restore it with that etcd version or newer");
@@ -119,6 +118,11 @@ void need_space(const RestorePlan& plan, std::uint64_t size, const Files& files)
 }
 
 }  // namespace
+
+bool etcd_can_read(const std::string& etcd_version, const std::string& data_version) {
+  const auto ours = minor_of(etcd_version);
+  return ours == 0 || minor_of(data_version) <= ours;
+}
 
 Restored restore_data_folder(const RestorePlan& plan, const FileBytes& snapshot, Files& files,
                              const Advance& pace) {

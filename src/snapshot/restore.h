@@ -31,6 +31,9 @@ struct Restored {
   std::int64_t revision = 0;  ///< of the new member
 };
 
+/// False for data of a later minor version. A version that is not known passes.
+bool etcd_can_read(const std::string& etcd_version, const std::string& data_version);
+
 /// Verifies the snapshot while it is copied, then edits the copy, adds log and snap and puts all in
 /// place by one rename: `member` is whole or not there, whenever it is cut off. What a cut left
 /// behind is removed. Needs the space of the database and the log; memory does not grow with it.

@@ -195,6 +195,12 @@ class RestoresAcrossCaRotations(Living):
 
 
 @long
+class UndoAfterRollback(Living):
+    def test_data_of_the_newer_etcd_are_not_put_back(self):
+        self.assert_lives(parse("restore:oldest@10 upgrade rollback undo"), "the fixed sequence")
+
+
+@long
 class LongLife(Living):
     def test_on_one_control_plane(self):
         self.assert_long_lives(["1"])

@@ -131,6 +131,18 @@ TEST_CASE("a second run changes nothing, and --undo goes back") {
   CHECK(changes > 0);
 }
 
+TEST_CASE("an undo is refused while the node's etcd is older than the data that were replaced") {
+  EtcdRestoreNode n;
+  n.files.write(kDatabase,
+                make_database(etcd_buckets({put_entry("/registry/a", "1", 5)}), {1024, 7}), {});
+  n.restore(n.files, n.system);
+  CHECK_NOTHROW(require_readable_old_data(n.plan, n.files));
+  n.plan.etcd_version = "3.5.24-0";
+  CHECK_THROWS_WITH(
+      require_readable_old_data(n.plan, n.files),
+      Catch::Contains("from etcd 3.6.0, which this node's etcd 3.5.24-0 cannot read"));
+}
+
 TEST_CASE("a restore that failed leaves the way back of the one before it") {
   EtcdRestoreNode n;
   const BegunRestore first{n.plan.spec, "/backup.db", BegunRestore::State::finished};
