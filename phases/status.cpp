@@ -6,7 +6,6 @@
 #include "kubernetes/paths.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reach.h"
-#include "report/cluster_status.h"
 #include "status/backup_timer.h"
 
 namespace kcluster {
@@ -41,8 +40,8 @@ void report_virtual_ip(const Ports& ports, std::vector<Result>& results) {
 
 }  // namespace
 
-ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, const ShowSoon& soon,
-                            Ports& ports) {
+ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeRows rows,
+                            const ShowSoon& soon, Ports& ports) {
   std::vector<std::string> unseen;
   const auto cluster = asker(kubeconfig, ports, unseen);
   StatusQuery query{read_only(ports), cluster, etcd_here(ports, unseen)};
@@ -53,7 +52,7 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, const
   if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
     status.virtual_ip_fault = conflict->what;
   status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
-  ports.report.results = cluster_status_results(status, ports.clock.now());
+  ports.report.results = cluster_status_results(status, ports.clock.now(), rows);
   report_virtual_ip(ports, ports.report.results);
   return status;
 }

@@ -61,21 +61,22 @@ class Parts {
 
 struct StatusOptions {
   std::string kubeconfig, timeout = "10s";
-  bool exit_code = false, watch = false;
+  bool exit_code = false, watch = false, all = false;
 };
 
 void run_status(const Globals& globals, const StatusOptions& options) {
   const auto timeout = parse_timeout(options.timeout);
+  const auto rows = options.all ? NodeRows::all : NodeRows::summarized;
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
   const auto look = [&](const ShowSoon& soon) {
-    return report_status(options.kubeconfig, timeout, soon, ports);
+    return report_status(options.kubeconfig, timeout, rows, soon, ports);
   };
   if (options.watch)
     return watch_report([&] { return look({}), ports.report; }, globals.output, runner.stop());
   Parts parts;
   const auto show = [&](const ClusterStatus& status) {
-    parts.print(cluster_status_results(status, ports.clock.now()));
+    parts.print(cluster_status_results(status, ports.clock.now(), rows));
     fmt::print(stderr, "waiting for {} (up to {})\n", join(status.pending, ", "), options.timeout);
   };
   const bool text = globals.output == "text";
@@ -99,6 +100,7 @@ void add_status(CLI::App& command, Session& session) {
   command.add_flag("--exit-code", options->exit_code,
                    "exit with 0 if healthy, 4 if not everything answered in time, 5 if degraded, 6 "
                    "if down (default: 1 if no API server answers, else 0)");
+  command.add_flag("--all", options->all, "list every node, also if there are more than 50");
   command.add_flag("-w,--watch", options->watch, "keep the view up to date until Ctrl-C")
       ->excludes("--exit-code");
   const auto machines = add_machines_file(command, {"--watch"});

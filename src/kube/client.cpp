@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
+#include "http/api_path.h"
 #include "kube/refusal.h"
 #include "kube/webhooks.h"
 
@@ -41,8 +42,8 @@ void persist(const Http& http, const Patience& patience, const std::string& what
         return "the API server is starting";
       }
     }
-    call();  // It may have finished starting after it denied the request, so only this answer
-             // counts.
+    // It may have finished starting after it denied the request, so only this answer counts.
+    call();
     return std::nullopt;
   });
 }
@@ -83,6 +84,21 @@ std::optional<Json> Client::get(const std::string& path) const {
 
 std::vector<Json> Client::list(const std::string& path) const {
   return list_in(get(path).value_or(Json()), "/items");
+}
+
+std::optional<std::string> Client::for_each(const std::string& path,
+                                            const std::function<void(const Json&)>& take) const {
+  constexpr int kMostPages = 1000;
+  auto list = ApiPath::parse(path).value();
+  list.query["limit"] = "100";
+  for (int number = 0; number < kMostPages; ++number) {
+    const auto page = get(list.listing());
+    if (!page) return std::nullopt;
+    for (const auto& item : list_in(*page, "/items")) take(item);
+    list.query["continue"] = string_in(*page, "/metadata/continue");
+    if (list.query["continue"].empty()) return string_in(*page, "/metadata/resourceVersion");
+  }
+  throw Error("the list " + path + " is too large", "check what created so many objects");
 }
 
 Presence Client::look(const std::string& path) const {

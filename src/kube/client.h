@@ -33,6 +33,10 @@ class Client {
   std::optional<Json> get(const std::string& path) const;
   /// The items of a list; none if the server does not know the path.
   std::vector<Json> list(const std::string& path) const;
+  /// For a list that may be long: passes on its items, and holds only one page at a time. Returns
+  /// its resourceVersion; nullopt if the server does not know the path.
+  std::optional<std::string> for_each(const std::string& path,
+                                      const std::function<void(const Json& item)>& take) const;
 
   /// Whether it exists, where a 403 is an answer as well.
   Presence look(const std::string& path) const;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "base/text.h"
 #include "host/rfc3339.h"
@@ -10,13 +11,13 @@
 #include "report/etcd.h"
 #include "report/printable.h"
 #include "report/tokens.h"
-#include "status/cluster_faults.h"
 #include "status/verdict.h"
 
 namespace kcluster {
 namespace {
 
 constexpr std::chrono::days kSoon{30};  // a certificate is worth a word this long before its end
+constexpr std::size_t kMostNodeRows = 50;
 
 bool is_pending(const ClusterStatus& status, const char* part) {
   return std::count(status.pending.begin(), status.pending.end(), part) > 0;
@@ -32,12 +33,9 @@ Result cluster_result(const ClusterStatus& status) {
 /// Its text has the faults that no table shows.
 Result health_result(const ClusterStatus& status, Time now) {
   const auto verdict = judge(status, now);
-  auto faults = status.request_faults;
-  for (const auto& each : shared_addresses(status.nodes)) faults.push_back(each.what);
-  for (const auto& each : {status.virtual_ip_fault, status.backup_fault})
-    if (!each.empty()) faults.push_back(each);
   std::string words;
-  for (const auto& fault : faults) words += "problem: " + printable(fault) + "\n";
+  for (const auto& fault : cluster_wide_faults(status))
+    words += "problem: " + printable(fault) + "\n";
   return {"health", {{"state", health_name(verdict.health)}, {"reasons", verdict.why}}, words};
 }
 
@@ -46,15 +44,45 @@ std::string condition(const NodeStatus& node) {
          (node.cordoned ? ",SchedulingDisabled" : "");
 }
 
-Result nodes_result(const std::vector<NodeStatus>& nodes) {
+std::string nodes_table(const std::vector<NodeStatus>& nodes) {
   Rows rows{{"NODE", "STATUS", "ROLES", "VERSION", "RUNTIME", "ADDRESS"}};
-  Json list = Json::array();
   std::string faults;
   for (const auto& node : nodes) {
     const auto roles = join(node.roles, ",");
     rows.push_back({node.name, condition(node), roles.empty() ? "<none>" : roles,
                     or_dash(node.version), or_dash(node.runtime), or_dash(node.address)});
     if (!node.ready) faults += fmt::format("{}: {}\n", node.name, node.why);
+  }
+  return nodes.empty() ? "" : columns(rows) + faults;
+}
+
+/// "997 Ready, 3 NotReady": the most frequent first.
+std::string tally(const std::vector<NodeStatus>& nodes, std::string (*kind_of)(const NodeStatus&)) {
+  std::map<std::string, std::size_t> counts;
+  for (const auto& node : nodes) ++counts[kind_of(node)];
+  std::vector<std::pair<std::string, std::size_t>> kinds(counts.begin(), counts.end());
+  std::ranges::stable_sort(kinds, std::greater(), [](const auto& kind) { return kind.second; });
+  std::vector<std::string> parts;
+  for (const auto& [kind, count] : kinds) parts.push_back(fmt::format("{} {}", count, kind));
+  return printable(join(parts, ", "));
+}
+
+/// Lists the nodes that take no pods, those that are not ready first.
+std::string nodes_summary(std::vector<NodeStatus> nodes) {
+  auto words = fmt::format("{} nodes: {}\nkubelets: {}\n", nodes.size(), tally(nodes, condition),
+                           tally(nodes, [](const auto& node) { return or_dash(node.version); }));
+  std::erase_if(nodes, [](const NodeStatus& node) { return node.ready && !node.cordoned; });
+  std::ranges::stable_sort(nodes, {}, &NodeStatus::ready);
+  const auto shown = std::min(nodes.size(), kMostNodeRows), more = nodes.size() - shown;
+  nodes.resize(shown);
+  words += nodes_table(nodes);
+  if (more > 0) words += fmt::format("{} more need attention; ", more);
+  return words + "`kcluster status --all` lists every node\n";
+}
+
+Result nodes_result(const std::vector<NodeStatus>& nodes, NodeRows rows) {
+  Json list = Json::array();
+  for (const auto& node : nodes)
     list.push_back({{"name", node.name},
                     {"roles", node.roles},
                     {"ready", node.ready},
@@ -63,8 +91,8 @@ Result nodes_result(const std::vector<NodeStatus>& nodes) {
                     {"version", node.version},
                     {"runtime", node.runtime},
                     {"address", node.address}});
-  }
-  return {"nodes", std::move(list), nodes.empty() ? "" : columns(rows) + faults};
+  const bool whole = rows == NodeRows::all || nodes.size() <= kMostNodeRows;
+  return {"nodes", std::move(list), whole ? nodes_table(nodes) : nodes_summary(nodes)};
 }
 
 std::string health(const ComponentStatus& component) {
@@ -160,9 +188,9 @@ Result unseen_result(const std::vector<std::string>& unseen) {
 
 }  // namespace
 
-std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now) {
+std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now, NodeRows rows) {
   return {cluster_result(status),
-          nodes_result(status.nodes),
+          nodes_result(status.nodes, rows),
           components_result(status.components),
           etcd_result(status.etcd),
           backup_result(status, now),

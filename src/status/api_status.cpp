@@ -74,7 +74,14 @@ std::vector<NodeStatus> own_node_alone(const Client& api, const std::optional<st
   const auto node =
       attempt([&] { return own ? api.get(std::string(kNodes) + "/" + *own) : std::nullopt; });
   if (!node || !*node) return {};
-  return node_statuses({{"items", Json::array({**node})}});
+  return {node_status(**node)};
+}
+
+std::optional<std::vector<NodeStatus>> list_nodes(const Client& api) {
+  std::vector<NodeStatus> nodes;
+  if (!api.for_each(kNodes, [&](const Json& node) { nodes.push_back(node_status(node)); }))
+    return std::nullopt;
+  return nodes;
 }
 
 }  // namespace
@@ -90,7 +97,7 @@ ApiStatus ask_api(const StatusQuery& query, const std::optional<std::string>& ow
         its,
         [&] {
           const Client asked(http_within(its, server, query.http));
-          return attempt_in_time([&] { return asked.get(kNodes); });
+          return attempt_in_time([&] { return list_nodes(asked); });
         },
         [](const auto& answer) { return answer || answer.late || !answer.silence; });
     if (!nodes) {
@@ -101,8 +108,7 @@ ApiStatus ask_api(const StatusQuery& query, const std::optional<std::string>& ow
     const Client api(http_within(time, server, query.http));
     seen.endpoint = server.url;
     seen.fault.clear();
-    seen.nodes =
-        nodes ? node_statuses(nodes->value_or(Json::object())) : own_node_alone(api, own_node);
+    seen.nodes = nodes ? nodes->value_or(std::vector<NodeStatus>{}) : own_node_alone(api, own_node);
     seen.all_nodes = nodes && nodes->has_value();
     look_around(api, query.clock.now(), seen);
     return seen;

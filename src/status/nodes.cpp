@@ -19,6 +19,8 @@ std::vector<std::string> roles_of(const Json& node) {
   return roles;
 }
 
+}  // namespace
+
 NodeStatus node_status(const Json& node) {
   NodeStatus status;
   status.name = string_in(node, "/metadata/name");
@@ -36,8 +38,6 @@ NodeStatus node_status(const Json& node) {
   if (!said.ready && said.why.empty()) status.why = "its kubelet has not reported that it is ready";
   return status;
 }
-
-}  // namespace
 
 std::vector<NodeStatus> node_statuses(const Json& list) {
   std::vector<NodeStatus> nodes;

@@ -6,6 +6,7 @@
 
 namespace kcluster {
 
+NodeStatus node_status(const Json& node);
 /// Of a NodeList, by name; what the API server left out is empty.
 std::vector<NodeStatus> node_statuses(const Json& list);
 

@@ -45,12 +45,9 @@ Reasons degraded(const ClusterStatus& status, Time now) {
     if (!each.well && !each.late) why.push_back(each.name + " on " + each.node + ": " + each.why);
   for (const auto& each : status.nodes)
     if (!each.ready) why.push_back(each.name + " is not ready: " + each.why);
-  for (const auto& fault : shared_addresses(status.nodes)) why.push_back(fault.what);
-  why.insert(why.end(), status.request_faults.begin(), status.request_faults.end());
-  if (!status.virtual_ip_fault.empty()) why.push_back(status.virtual_ip_fault);
+  std::ranges::move(cluster_wide_faults(status), std::back_inserter(why));
   if (!status.etcd_fault.empty()) why.push_back("etcd: " + status.etcd_fault);
   if (status.etcd) add_members(*status.etcd, why);
-  if (!status.backup_fault.empty()) why.push_back(status.backup_fault);
   for (const auto& each : status.certificates)
     if (Time(each.expires) <= now) why.push_back(each.file + " has expired");
   return why;
@@ -68,6 +65,15 @@ Reasons unknown(const ClusterStatus& status) {
 }
 
 }  // namespace
+
+std::vector<std::string> cluster_wide_faults(const ClusterStatus& status) {
+  Reasons why;
+  for (const auto& fault : shared_addresses(status.nodes)) why.push_back(fault.what);
+  why.insert(why.end(), status.request_faults.begin(), status.request_faults.end());
+  for (const auto& fault : {status.virtual_ip_fault, status.backup_fault})
+    if (!fault.empty()) why.push_back(fault);
+  return why;
+}
 
 ClusterVerdict judge(const ClusterStatus& status, Time now) {
   if (auto why = down(status); !why.empty()) return {ClusterHealth::down, std::move(why)};

@@ -19,4 +19,7 @@ ClusterVerdict judge(const ClusterStatus& status, Time now);
 
 std::string health_name(ClusterHealth health);  ///< "healthy", "unknown", "degraded", "down"
 
+/// Those that belong to no single node, component or etcd member.
+std::vector<std::string> cluster_wide_faults(const ClusterStatus& status);
+
 }  // namespace kcluster

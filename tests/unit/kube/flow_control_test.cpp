@@ -71,4 +71,18 @@ TEST_CASE("a caller that keeps asking reaches a busy server only as often as tha
   CHECK(server->asked.size() <= 15);
 }
 
+TEST_CASE("a long list can be passed on page by page") {
+  const auto server = std::make_shared<Server>();
+  server->answers = {page(1, "next"),
+                     {200, R"({"items": [2], "metadata": {"resourceVersion": "7"}})", {}},
+                     page(3, "for ever")};
+  const Client api(paged(server));
+  Json items;
+  const auto take = [&](const Json& item) { items.push_back({item, server->asked.size()}); };
+  CHECK(api.for_each("/api/v1/nodes", take) == "7");
+  CHECK(items == Json::parse("[[1, 1], [2, 2]]"));
+  CHECK(server->asked.at(1) == "/api/v1/nodes?continue=next&limit=100");
+  CHECK_THROWS_WITH(api.for_each("/api/v1/nodes", take), Catch::Contains("too large"));
+}
+
 }  // namespace kcluster

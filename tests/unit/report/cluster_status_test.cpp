@@ -134,4 +134,29 @@ TEST_CASE("while the API server is waited for nothing is said of it") {
         "no API server responded\n");
 }
 
+TEST_CASE("of many nodes, only those that need attention are listed") {
+  auto status = healthy();
+  status.nodes.resize(1000, status.nodes.front());
+  for (std::size_t i = 0; i < 1000; ++i) status.nodes[i].name = "n" + std::to_string(i);
+  const auto nodes = [&](NodeRows rows = NodeRows::summarized) {
+    return result(cluster_status_results(status, kNow, rows), "nodes");
+  };
+  const auto lines = [](const Result& shown) { return std::ranges::count(shown.words, '\n'); };
+  CHECK(
+      nodes().words ==
+      "1000 nodes: 1000 Ready\nkubelets: 1000 v1.36.3\n`kcluster status --all` lists every node\n");
+  status.nodes[3].cordoned = true;
+  status.nodes[7].ready = false;
+  status.nodes[7].why = "its disk is full";
+  status.nodes[9].version = "v1.35.1";
+  CHECK_THAT(nodes().words,
+             Catch::Matches("1000 nodes: 998 Ready, 1 NotReady, 1 Ready,SchedulingDisabled\n"
+                            "kubelets: 999 v1.36.3, 1 v1.35.1\n"
+                            "NODE.*\nn7 .*\nn3 .*\nn7: its disk is full\n.*--all.*\n"));
+  CHECK(nodes().value.size() == 1000);
+  CHECK(lines(nodes(NodeRows::all)) == 1002);
+  for (auto& node : status.nodes) node.ready = false;
+  CHECK_THAT(nodes().words, Catch::Contains("950 more need attention"));
+}
+
 }  // namespace kcluster
