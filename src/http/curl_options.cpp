@@ -30,7 +30,7 @@ void set_identity(CURL* easy, const Endpoint& endpoint) {
 }  // namespace
 
 void set_manners(CURL* easy, Endpoint::Location location) {
-  constexpr long kRedirects = 10;
+  constexpr long kRedirects = 10, kKeepaliveSeconds = 10;
   set(easy, CURLOPT_PROTOCOLS, static_cast<long>(CURLPROTO_HTTP | CURLPROTO_HTTPS));
   set(easy, CURLOPT_NOSIGNAL, 1L);
   if (location == Endpoint::Location::internet) {
@@ -43,6 +43,9 @@ void set_manners(CURL* easy, Endpoint::Location location) {
   }
   set(easy, CURLOPT_USERAGENT, "kcluster/" KCLUSTER_VERSION);
   set(easy, CURLOPT_TCP_KEEPALIVE, 1L);
+  // Only a probe tells a quiet watch that its server is gone, or that the virtual IP has moved.
+  set(easy, CURLOPT_TCP_KEEPIDLE, kKeepaliveSeconds);
+  set(easy, CURLOPT_TCP_KEEPINTVL, kKeepaliveSeconds);
 }
 
 void set_peer(CURL* easy, const Endpoint& endpoint) {

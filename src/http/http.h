@@ -1,9 +1,11 @@
 #pragma once
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/secret.h"
 
@@ -35,6 +37,11 @@ struct Request {
   /// Asks for a WebSocket of this subprotocol and only listens: the response's body is the frames
   /// that the server sent until it closed the connection.
   std::string websocket = {};
+  std::string accept = {};  ///< media types; "": JSON
+  /// For a response that keeps coming: if its status is 200, its body goes here piece by piece
+  /// instead of into the Response. An empty piece comes about once a second. What it throws ends
+  /// the request and is passed on.
+  std::function<void(std::string_view piece)> stream = {};
 };
 
 struct Response {

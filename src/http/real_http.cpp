@@ -26,10 +26,24 @@ struct Transfer {
   std::size_t largest = 0;
   bool too_large = false;
   std::array<char, CURL_ERROR_SIZE> text{};
+  std::function<void(std::string_view)> stream;
+  bool streaming = false;     ///< the response is one for `stream`
+  std::exception_ptr thrown;  ///< by `stream`; it must not pass through libcurl
+
+  bool pass_on(std::string_view piece) {
+    try {
+      stream(piece);
+      return true;
+    } catch (...) {
+      thrown = std::current_exception();
+      return false;
+    }
+  }
 };
 
 std::size_t on_body(char* data, std::size_t, std::size_t size, void* user) {
   auto& transfer = *static_cast<Transfer*>(user);
+  if (transfer.streaming) return transfer.pass_on({data, size}) ? size : 0;
   transfer.too_large = transfer.response.body.size() + size > transfer.largest;
   if (transfer.too_large) return 0;
   transfer.response.body.append(data, size);
@@ -37,9 +51,13 @@ std::size_t on_body(char* data, std::size_t, std::size_t size, void* user) {
 }
 
 std::size_t on_header(char* data, std::size_t, std::size_t size, void* user) {
-  auto& headers = static_cast<Transfer*>(user)->response.headers;
+  auto& transfer = *static_cast<Transfer*>(user);
+  auto& headers = transfer.response.headers;
   const std::string_view line(data, size);
-  if (line.starts_with("HTTP/")) headers.clear();  // an interim answer came before
+  if (line.starts_with("HTTP/")) {
+    headers.clear();  // an interim answer came before
+    transfer.streaming = transfer.stream && line.find(" 200") == line.find(' ');
+  }
   const auto colon = line.find(':');
   if (colon == std::string_view::npos) return size;
   auto& value = headers[lower(trim(line.substr(0, colon)))];
@@ -48,7 +66,9 @@ std::size_t on_header(char* data, std::size_t, std::size_t size, void* user) {
 }
 
 int on_progress(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-  return static_cast<Transfer*>(user)->stop.stop_requested() ? 1 : 0;
+  auto& transfer = *static_cast<Transfer*>(user);
+  if (transfer.stop.stop_requested() || transfer.thrown) return 1;
+  return transfer.streaming && !transfer.pass_on({}) ? 1 : 0;
 }
 
 class CurlHttp : public Http {
@@ -69,12 +89,14 @@ class CurlHttp : public Http {
     Transfer transfer;
     transfer.stop = stop_;
     transfer.largest = endpoint_.largest_body;
+    transfer.stream = request.stream;
     Easy easy = take();
     const Lines lines = header_lines(request);
     configure(easy.get(), transfer);
     set(easy.get(), CURLOPT_HTTPHEADER, lines.get());
     set_request(easy.get(), request);
     const CURLcode code = curl_easy_perform(easy.get());
+    if (transfer.thrown) std::rethrow_exception(transfer.thrown);
     if (code != CURLE_OK) fail(easy.get(), code, transfer);
     long status = 0;
     curl_easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
@@ -84,8 +106,9 @@ class CurlHttp : public Http {
   }
 
   static Lines header_lines(const Request& request) {
-    Lines lines(curl_slist_append(nullptr, "Accept: application/json, */*"),
-                curl_slist_free_all);
+    const auto accept =
+        "Accept: " + (request.accept.empty() ? "application/json, */*" : request.accept);
+    Lines lines(curl_slist_append(nullptr, accept.c_str()), curl_slist_free_all);
     const std::string type = "Content-Type: " + request.content_type;
     curl_slist_append(lines.get(), request.body.empty() ? "Content-Type:" : type.c_str());
     curl_slist_append(lines.get(), "Expect:");  // no second round trip before large bodies

@@ -161,4 +161,29 @@ TEST_CASE("a stop ends a waiting request, and every later one at once") {
   later.join();
 }
 
+TEST_CASE("a stream's body is passed on while the response is still open") {
+  const Peer peer([](Peer::Talk& talk) {
+    talk.request();
+    talk.say("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\n");
+    talk.request();  // until the client hangs up
+  });
+  auto watch = request("GET", "/watch");
+  std::string seen;
+  watch.stream = [&](std::string_view piece) {
+    seen += piece;
+    if (piece.empty() && !seen.empty()) throw Error("enough of " + seen);
+  };
+  CHECK_THROWS_WITH(client(peer)->send(watch), "enough of first");
+}
+
+TEST_CASE("the refusal of a stream is an ordinary response") {
+  const Peer peer([](Peer::Talk& talk) { talk.answer(403, talk.request()); });
+  auto watch = request("GET", "/watch");
+  watch.accept = "text/x-mine";
+  watch.stream = [](std::string_view) { throw Error("streamed"); };
+  const auto response = client(peer)->send(watch);
+  CHECK(response.status == 403);
+  CHECK_THAT(response.body, Catch::Contains("\r\nAccept: text/x-mine\r\n"));
+}
+
 }  // namespace kcluster
