@@ -1,0 +1,141 @@
+"""A registry for a lab's nodes: Debian's docker-registry in the switch's namespace, behind a limited link.
+
+It serves the lab's images, compressed, under the names that kubeadm asks for. A node finds it through /etc/hosts and
+trusts its certificate, so the node's runtime needs no configuration.
+"""
+
+import gzip
+import hashlib
+import json
+import shutil
+import subprocess
+import tarfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from kclab import host, network, warm
+from kclab.lab import Lab
+from kclab.locks import turn
+from kclab.node import Node
+from kclab.seed import bring_programs, tags
+from kclab.settings import CACHE, GATEWAY
+from kclab.shell import LabError, Result, Source, run, wait
+from kclab.systems import BUILT
+
+_MEDIA = "application/vnd.oci.image."
+
+
+class Registry:
+    """A registry that is running; see serving()."""
+
+    def __init__(self, lab: Lab, version: str, certificate: Path) -> None:
+        self._lab, self._version, self._certificate = lab, version, certificate
+
+    def node(self, name: str) -> Node:
+        """Boots a node that has the version's programs and none of its images."""
+        node = self._lab.node(name).up()
+        self.introduce(node)
+        bring_programs(node, self._version)
+        return node
+
+    def introduce(self, node: Node) -> None:
+        """Lets the node pull from here. Its runtime restarts, to read the certificate."""
+        node.exec(["tee", "-a", "/etc/hosts"], f"{GATEWAY} {_host(self._version)}\n".encode()).check()
+        node.exec(["tee", "-a", "/etc/ssl/certs/ca-certificates.crt"], self._certificate).check()
+        node.exec(["systemctl", "restart", "containerd"]).check()
+
+    def limit(self, megabits: int) -> None:
+        """All nodes share this rate, as they would an office's line. Traffic between nodes is not limited."""
+        shaping = ["tbf", "rate", f"{megabits}mbit", "burst", "256kb", "latency", "50ms"]
+        run(["tc", "-netns", self._lab.switch, "qdisc", "replace", "dev", "br0", "root", *shaping]).check()
+
+    def size(self, name: str) -> int:
+        """The bytes that a pull of that image, such as "etcd", transfers."""
+        repository, tag = _place(CACHE / "images" / self._version / f"{name}.tar")
+        manifest = self._request(f"/v2/{repository}/manifests/{tag}", "-H", f"Accept: {_MEDIA}manifest.v1+json")
+        return sum(layer["size"] for layer in json.loads(manifest.check().out)["layers"])
+
+    def answers(self) -> bool:
+        return self._request("/v2/").ok
+
+    def push(self, archive: Path) -> None:
+        repository, tag = _place(archive)
+        with tarfile.open(archive) as tar:
+            (image,) = json.loads(_member(tar, "manifest.json"))
+            config = self._upload(repository, _member(tar, image["Config"]), "config.v1+json")
+            layers = [
+                self._upload(repository, gzip.compress(_member(tar, name), 4, mtime=0), "layer.v1.tar+gzip")
+                for name in image["Layers"]
+            ]
+        kind = f"{_MEDIA}manifest.v1+json"
+        manifest = {"schemaVersion": 2, "mediaType": kind, "config": config, "layers": layers}
+        self._put(f"/v2/{repository}/manifests/{tag}", kind, json.dumps(manifest).encode())
+
+    def _upload(self, repository: str, blob: bytes, kind: str) -> dict[str, Any]:
+        digest = f"sha256:{hashlib.sha256(blob).hexdigest()}"
+        begun = self._request(f"/v2/{repository}/blobs/uploads/", "-X", "POST", "-w", "%header{location}")
+        self._put(f"{begun.check().out}&digest={digest}", "application/octet-stream", blob)
+        return {"mediaType": _MEDIA + kind, "digest": digest, "size": len(blob)}
+
+    def _put(self, path: str, kind: str, body: bytes) -> None:
+        self._request(path, "-X", "PUT", "-H", f"Content-Type: {kind}", "--data-binary", "@-", body=body).check()
+
+    def _request(self, path: str, *options: str, body: Source = None) -> Result:
+        curl = ["curl", "-fsS", "--noproxy", "*", "--cacert", str(self._certificate)]
+        return run(["ip", "netns", "exec", self._lab.switch, *curl, *options, f"https://{GATEWAY}{path}"], body)
+
+
+@contextmanager
+def serving(lab: Lab, version: str) -> Iterator[Registry]:
+    """A registry with that version's images. They are compressed once, and kept in the cache."""
+    host.provide(("docker-registry",))
+    with turn():
+        network.switch_up(lab.switch)
+    lab.folder.mkdir(parents=True, exist_ok=True)
+    store = CACHE / "registry" / warm.key(version, BUILT)
+    certificate, config = _configure(lab.folder, _host(version), store)
+    command = ["ip", "netns", "exec", lab.switch, "docker-registry", "serve", str(config)]
+    with (lab.folder / "registry.log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as server:
+        try:
+            registry = Registry(lab, version, certificate)
+            wait("the registry", 10, registry.answers)
+            if not (store / "complete").exists():
+                shutil.rmtree(store, ignore_errors=True)
+                for archive in warm.images(version):
+                    registry.push(archive)
+                (store / "complete").touch()
+            yield registry
+        finally:
+            server.kill()
+
+
+def _configure(folder: Path, name: str, store: Path) -> tuple[Path, Path]:
+    """Returns the paths of its certificate and its configuration."""
+    certificate, key, config = (folder / f"registry.{kind}" for kind in ("crt", "key", "json"))
+    request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=lab".split()
+    names = f"subjectAltName=DNS:{name},IP:{GATEWAY}"
+    run([*request, "-addext", names, "-keyout", str(key), "-out", str(certificate)]).check()
+    http = {"addr": f"{GATEWAY}:443", "relativeurls": True, "tls": {"certificate": str(certificate), "key": str(key)}}
+    config.write_text(
+        json.dumps({"version": "0.1", "storage": {"filesystem": {"rootdirectory": str(store)}}, "http": http})
+    )
+    return certificate, config
+
+
+def _host(version: str) -> str:
+    return tags(warm.images(version)[0])[0].partition("/")[0]
+
+
+def _place(archive: Path) -> tuple[str, str]:
+    """The image's repository and tag."""
+    repository, _, tag = tags(archive)[0].partition("/")[2].rpartition(":")
+    return repository, tag
+
+
+def _member(tar: tarfile.TarFile, name: str) -> bytes:
+    file = tar.extractfile(name)
+    if file is None:
+        raise LabError(f"{tar.name!r} is not an image archive")
+    return file.read()
