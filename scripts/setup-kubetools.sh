@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--dry-run]
+usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--download-only] [--dry-run]
 
 Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that apt's sources already name (Ubuntu 22.04,
 24.04 and 26.04, Debian 12 and 13; as root):
@@ -8,6 +8,7 @@ Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that a
   hold             kubelet and kubectl stay at their version until a cluster's upgrade moves them
 
   --keep-swap      leave swap on, for a kubelet with failSwapOn: false
+  --download-only  only fetch the packages into apt's cache, so that a drained node need not wait for them
   --dry-run        say what would be done, change nothing
 
 On a node of a cluster it changes only the version of the kubelet, and of kubectl if that is installed; swap and apt's
@@ -17,6 +18,7 @@ sources stay as they are. It can be run again at any time. kcluster comes as its
 
 version=
 keep_swap=
+download_only=
 tools=(kubelet kubectl)
 
 read_words() {
@@ -25,6 +27,7 @@ read_words() {
     case $word in
       --dry-run) dry_run=1 ;;
       --keep-swap) keep_swap=1 ;;
+      --download-only) download_only=1 ;;
       -h | --help) echo "$usage" && exit 0 ;;
       -*) fail "unknown flag $word" "setup-kubetools.sh --help" 3 ;;
       *) [ -z "$version" ] || fail "one VERSION, not also $word" "setup-kubetools.sh --help" 3
@@ -72,12 +75,22 @@ add_kubernetes_repository() {
   add_repository kubernetes "$(cut -d . -f 1-2 <<<"$version")"
 }
 
+# Without `apt-get update`, and without the network.
+install_downloaded() { # PACKAGE...
+  local updated=1
+  compgen -G "/var/cache/apt/archives/kubelet_${version#v}-*.deb" >/dev/null && try_install --no-download "$@"
+}
+
 install_tools() {
   local packages
   if ! up_to_date; then
     add_kubernetes_repository
     mapfile -t packages < <(wanted)
-    apt_install "${packages[@]}"
+    if [ -n "$download_only" ]; then
+      apt_install "${packages[@]}" --download-only
+    else
+      install_downloaded "${packages[@]}" || apt_install "${packages[@]}"
+    fi
   fi
 }
 
@@ -100,10 +113,11 @@ hold() {
 
 read_words "$@"
 require_system
-if [ -e /etc/kubernetes/kubelet.conf ]; then
-  installed kubectl || tools=(kubelet)
+if [ -e /etc/kubernetes/kubelet.conf ] || [ -n "$download_only" ]; then
+  [ ! -e /etc/kubernetes/kubelet.conf ] || installed kubectl || tools=(kubelet)
   use_private_sources
   install_tools
+  [ -z "$download_only" ] || exit 0
 else
   [ -n "$keep_swap" ] || swap_off
   install_tools

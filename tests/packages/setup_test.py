@@ -105,6 +105,17 @@ again setup-kubetools.sh v1.36.3 --keep-swap""")
 done""")
         self.assertEqual(said.split()[1::3], ["1.36.3-1.1", "1.36.10-1.1", "1.35.4-1.1", "1.36.3-1.1"])
 
+    def test_packages_that_were_downloaded_before_are_installed_without_the_network(self):
+        said = self.run_there("""quietly setup-kubetools.sh v1.35.4
+join_cluster
+rm -f /etc/apt/apt.conf.d/*clean*
+quietly setup-kubetools.sh v1.36.3 --download-only
+versions kubelet
+echo 'Acquire::https::Proxy "http://127.0.0.1:9";' >/etc/apt/apt.conf.d/offline
+quietly setup-kubetools.sh v1.36.3
+versions kubelet; grep -c 'apt-get update' /tmp/said || true""")
+        self.assertEqual(said, "kubelet 1.35.4-1.1 hold\nkubelet 1.36.3-1.1 hold\n0\n")
+
     def test_a_prepared_configuration_file_and_swap_can_stay(self):
         said = self.run_there("""echo KUBELET_EXTRA_ARGS=--node-ip=10.0.0.1 >/etc/default/kubelet
 echo '/swap none swap sw 0 0' >/etc/fstab
