@@ -32,6 +32,25 @@ void install_timer(const TimerUnit& unit, Files& files, System& system, const Te
   if (timer || !system.active(timer_name)) system.unit(timer_name, UnitAction::restart);
 }
 
+void install_service(const std::string& name, const std::string& text, const std::string& without,
+                     Files& files, System& system, const Tell& sink) {
+  const auto service = name + ".service", timer = name + ".timer";
+  const bool had_timer = files.look(unit_path(timer)).has_value();
+  const bool changed = files.write(unit_path(service), text, {0644}) || had_timer;
+  if (!system.unit_file_state(kKubelet))
+    return tell(sink,
+                {Event::Kind::warning, service, "this node does not run systemd; " + without});
+  if (had_timer) stop(system, timer);
+  if (had_timer && system.unit_file_state(timer) == "enabled")
+    system.unit(timer, UnitAction::disable);
+  if (changed) system.unit(service, UnitAction::reload);
+  if (system.unit_file_state(service) != "enabled") system.unit(service, UnitAction::enable);
+  if (changed || !system.active(service)) system.unit(service, UnitAction::restart);
+  if (!had_timer) return;
+  files.remove(unit_path(timer));  // last: it shows that the move is not finished
+  system.unit(timer, UnitAction::reload);
+}
+
 Result timer_result(const std::string& name, const std::string& schedule,
                     const std::vector<std::string>& command) {
   return {"timer",

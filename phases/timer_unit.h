@@ -24,6 +24,10 @@ struct TimerUnit {
 /// Writes both units, enables and starts the timer, and enables a service that wants it ([Install]);
 /// warns where systemd does not drive the node.
 void install_timer(const TimerUnit& unit, Files& files, System& system, const Tell& sink);
+/// The same for a service that keeps running. It is restarted if its text has changed. A timer of
+/// its name is removed.
+void install_service(const std::string& name, const std::string& text, const std::string& without,
+                     Files& files, System& system, const Tell& sink);
 /// "timer", for one that runs this command line on that schedule.
 Result timer_result(const std::string& name, const std::string& schedule,
                     const std::vector<std::string>& command);

@@ -63,6 +63,10 @@ void check_signed(std::span<const Certificate> chain, std::span<const Certificat
               renew);
 }
 
+Key new_key(const std::shared_ptr<KeyPool>& pool, Algorithm algorithm) {
+  return pool ? pool->take() : Key::make(algorithm);
+}
+
 void write_key(Files& files, const Path& path, const Key& key) {
   const auto pem = key.pem();
   files.write(path, pem.reveal(), {0600, Secrecy::secret});

@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -9,6 +10,7 @@
 #include "host/files.h"
 #include "pki/certificate.h"
 #include "pki/key.h"
+#include "pki/key_pool.h"
 
 /// What the certificate and kubeconfig phases share: certificates and keys that lie on the node.
 namespace kcluster {
@@ -36,6 +38,9 @@ std::optional<Authority> read_authority(const Files& files, const Path& certific
 /// of the roots.
 void check_signed(std::span<const Certificate> chain, std::span<const Certificate> roots,
                   const std::string& place, const Path& authority, Time now);
+
+/// From the pool, if there is one.
+Key new_key(const std::shared_ptr<KeyPool>& pool, Algorithm algorithm);
 
 void write_key(Files& files, const Path& path, const Key& key);
 

@@ -56,7 +56,7 @@ void write_certificate(Files& files, const CertificatePlan& row, const Certifica
 /// The key that lies there, perhaps without its certificate after a crash, else a new one.
 Key take_key(const CertificatesPlan& plan, const CertificatePlan& row, Files& files) {
   if (auto key = read_key(files, row.key)) return std::move(*key);
-  auto key = Key::make(plan.algorithm);
+  auto key = new_key(plan.keys, plan.algorithm);
   write_key(files, row.key, key);
   return key;
 }

@@ -10,11 +10,9 @@
 
 namespace kcluster {
 
-/// Makes the keys of the due rows (certificates by name, and "sa") that are missing, several at a
-/// time, and writes them. A row that runs later finds its key and goes on from there. Keys that
-/// could not become certificates here (external authority) are not made.
-void make_keys_ahead(const CertificatesPlan& plan, std::span<const std::string_view> due,
-                     Files& files);
+/// Has the plan's pool start on the missing keys of the due rows (certificates by name, and "sa").
+void order_keys(const CertificatesPlan& plan, std::span<const std::string_view> due,
+                const Files& files);
 
 /// One authority or certificate with its key. What exists and fits is kept; a key without a
 /// certificate is gone on with. Throws Error naming the file for what does not fit: unreadable,

@@ -95,16 +95,6 @@ void write(const KubeconfigsPlan& plan, const KubeconfigPlan& row, const Authori
   files.write(row.path, text.reveal(), {0600, Secrecy::secret});
 }
 
-std::vector<const KubeconfigPlan*> missing(const KubeconfigsPlan& plan,
-                                           std::span<const std::string_view> due,
-                                           const Files& files) {
-  std::vector<const KubeconfigPlan*> rows;
-  for (const auto& row : plan.rows)
-    if (std::find(due.begin(), due.end(), row.name) != due.end() && !files.look(row.path))
-      rows.push_back(&row);
-  return rows;
-}
-
 /// A kubelet that was registered by another name would be a stranger to its cluster.
 void refuse_other_node(const KubeconfigPlan& row, const Files& files) {
   const auto known = registered_name(files);
@@ -152,7 +142,7 @@ void kubeconfig(const KubeconfigsPlan& plan, std::string_view name, Files& files
       throw Error(row.path + ": " + fault,
                   kubeconfig_identity_remedy(name, row.path, CaKey::elsewhere, ""));
     const auto aside = keep_aside(row.path, files);
-    write(plan, row, authority, Key::make(plan.algorithm), files, now);
+    write(plan, row, authority, new_key(plan.keys, plan.algorithm), files, now);
     return tell(sink, {Event::Kind::warning, row.path,
                        fault + "; it was recreated, and the previous file is kept as " + aside});
   }
@@ -161,7 +151,7 @@ void kubeconfig(const KubeconfigsPlan& plan, std::string_view name, Files& files
         row.path + " does not exist, and without " + plan.ca_key + " it cannot be created here",
         "the CA " + plan.ca_certificate + " is external: provide " + row.path +
             " with a client certificate that it signed");
-  write(plan, row, authority, Key::make(plan.algorithm), files, now);
+  write(plan, row, authority, new_key(plan.keys, plan.algorithm), files, now);
 }
 
 Secret kubeconfig_for(const KubeconfigsPlan& plan, const KubeconfigPlan& row,
@@ -179,15 +169,10 @@ Secret kubeconfig_for(const KubeconfigsPlan& plan, const KubeconfigPlan& row,
   return Secret(kubeconfig_text(client(plan, row, authority, Key::make(plan.algorithm), now)));
 }
 
-void make_kubeconfigs_ahead(const KubeconfigsPlan& plan, std::span<const std::string_view> due,
-                            Files& files, Time now) {
-  const auto rows = missing(plan, due, files);
-  if (rows.empty() || !files.look(plan.ca_certificate) || !files.look(plan.ca_key)) return;
-  const auto authority = authority_of(plan, files, now);
-  std::vector<std::optional<Key>> keys(rows.size());
-  in_parallel(rows.size(), [&](std::size_t i) { keys[i] = Key::make(plan.algorithm); });
-  for (std::size_t i = 0; i < rows.size(); ++i)
-    write(plan, *rows[i], authority, *keys[i], files, now);
+void order_keys(const KubeconfigsPlan& plan, std::span<const std::string_view> due,
+                const Files& files) {
+  const auto is_missing = [&](std::string_view name) { return !files.look(plan.row(name).path); };
+  if (plan.keys) plan.keys->order(static_cast<std::size_t>(std::ranges::count_if(due, is_missing)));
 }
 
 }  // namespace kcluster

@@ -17,10 +17,9 @@ namespace kcluster {
 void kubeconfig(const KubeconfigsPlan& plan, std::string_view name, Files& files, Time now,
                 const Tell& sink = {});
 
-/// The same for all due rows that are missing, their keys made several at a time. Does nothing
-/// where the authority cannot sign: the rows themselves say why.
-void make_kubeconfigs_ahead(const KubeconfigsPlan& plan, std::span<const std::string_view> due,
-                            Files& files, Time now);
+/// Has the plan's pool start on the keys of the due rows that are missing.
+void order_keys(const KubeconfigsPlan& plan, std::span<const std::string_view> due,
+                const Files& files);
 
 /// The text of a kubeconfig for somebody: with a new client key and certificate, or with that token
 /// (not null). Nothing is written; the text is a secret. Throws Error without the authority, or

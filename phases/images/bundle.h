@@ -48,4 +48,7 @@ std::vector<std::string> load_bundle(const OpenBundle& from, ImageStore& store, 
 /// Throws Error (exit preflight) for a bundle that lacks an image which the runtime lacks, too.
 void provide_images(const PullPlan& plan, const std::string& socket, Ports& ports);
 
+/// Pulls those of the plan's deferrable images that provide_images() left out.
+void pull_deferred_images(const PullPlan& plan, const std::string& socket, Ports& ports);
+
 }  // namespace kcluster

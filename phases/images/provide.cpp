@@ -1,11 +1,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <future>
+#include <map>
+#include <set>
 
 #include "base/error.h"
 #include "bundle/oci.h"
 #include "cri/sandbox_image.h"
 #include "phases/images/bundle.h"
+#include "phases/images/registry.h"
 #include "phases/images/skopeo.h"
 #include "phases/preflight.h"
 #include "preflight/checks.h"
@@ -58,9 +62,34 @@ void need_sandbox(const SandboxNeed& need, ImageNames& wanted, const Bundle& bun
   std::erase(wanted, name);
 }
 
+/// An image is left for later only if it is certain to come: its registry says that it has it, and
+/// the runtime has just pulled another one from there.
+Findings pull_what_cannot_wait(const PullPlan& plan, Cri& cri, const Ports& ports) {
+  auto first = plan, rest = plan;
+  first.images.clear();
+  rest.images.clear();
+  const auto is_deferrable = [&](const auto& image) {
+    return std::ranges::count(plan.deferrable, image) > 0;
+  };
+  std::set<std::string> registries;
+  for (const auto& image : plan.deferrable.empty() ? ImageNames() : plan.images)
+    if (!is_deferrable(image) && !cri.has_image(image)) registries.insert(registry_of(image));
+  std::map<std::string, std::future<bool>> lookups;
+  for (const auto& image : plan.images)
+    if (is_deferrable(image) && registries.contains(registry_of(image)) && !cri.has_image(image))
+      lookups[image] = std::async(std::launch::async, registry_confirms, image, ports.http);
+    else
+      first.images.push_back(image);
+  auto findings = try_pulls(first, cri, ports.clock, ports.tell);
+  for (auto& [image, confirmed] : lookups)
+    if (!confirmed.get()) rest.images.push_back(image);
+  std::ranges::move(try_pulls(rest, cri, ports.clock, ports.tell), std::back_inserter(findings));
+  return findings;
+}
+
 /// Where there is no registry, the runtime can do with the image that was brought along.
 void pull_images(const PullPlan& plan, const SandboxNeed& need, Cri& cri, const Ports& ports) {
-  auto findings = try_pulls(plan, cri, ports.clock, ports.tell);
+  auto findings = pull_what_cannot_wait(plan, cri, ports);
   for (auto& finding : findings)
     if (!need.remedy.empty() && finding.what.starts_with(need.image + " "))
       finding.remedy += "; or configure the runtime to use another one: " + need.remedy;
@@ -94,6 +123,13 @@ void provide_images(const PullPlan& wished, const std::string& socket, Ports& po
   need_all(wanted, from.bundle);
   if (!wanted.empty()) refuse_to_load(plan.bundle.file, wanted, *cri);
   import_images(from, wanted, *ports.images(socket), *cri, ports.clock, ports.tell);
+}
+
+void pull_deferred_images(const PullPlan& plan, const std::string& socket, Ports& ports) {
+  auto rest = plan;
+  rest.images = plan.deferrable;
+  settle_findings(try_pulls(rest, *ports.cri(socket), ports.clock, ports.tell), plan.ignored,
+                  ports.tell);
 }
 
 }  // namespace kcluster

@@ -5,6 +5,7 @@
 
 #include "base/attempt.h"
 #include "cri/runtime_facts.h"
+#include "host/await.h"
 #include "phases/preflight.h"
 #include "preflight/words.h"
 
@@ -18,16 +19,6 @@ constexpr unsigned kTries = 5;  // as kubeadm's PullImageRetry
 constexpr Millis kPause{500};
 constexpr Millis kRest{100};  // between looks at those that run side by side
 constexpr seconds kWord{5};   // a pull that takes long is told of that often
-
-/// A wait for nothing, which ends at its limit: by the clock's pace, not by the time of day, which
-/// may be set meanwhile.
-void pause(const Clock& clock, Millis how_long) {
-  attempt([&] {
-    clock.await("the next attempt", how_long,
-                [] { return std::optional<std::string>("retrying in a moment"); });
-    return true;
-  });
-}
 
 Findings failed(const std::string& image, const std::string& why) {
   return {error(

@@ -22,7 +22,8 @@ std::vector<std::string> required_images(const InitFlags& flags, const Ports& po
   return images(wanted);
 }
 
-std::vector<std::string> pull_required_images(const InitFlags& flags, Ports& ports) {
+std::vector<std::string> pull_required_images(const InitFlags& flags,
+                                              const std::vector<std::string>& only, Ports& ports) {
   Config wanted = read_wishes(flags, ports);
   const Seen seen = seen_by(ports, wanted);
   settle_version(wanted.cluster, seen);
@@ -31,6 +32,7 @@ std::vector<std::string> pull_required_images(const InitFlags& flags, Ports& por
   cri->version();  // one Silence, not one for each image
   auto plan = plan_pull(wanted, with_sandbox(images(wanted), sandbox_image(*cri, ports.system)));
   plan.policy = PullPlan::Policy::always;
+  if (!only.empty()) plan.images = only;
   Error failure("not every image could be pulled");
   failure.findings = try_pulls(plan, *cri, ports.clock, ports.tell);
   if (!failure.findings.empty()) throw failure;

@@ -10,7 +10,9 @@ namespace kcluster {
 std::vector<std::string> required_images(const InitFlags& flags, const Ports& ports);
 
 /// Pulls them and the runtime's sandbox image, also those that are present: a tag may have moved.
-/// Returns their names. Throws Error with a finding for each one that failed.
-std::vector<std::string> pull_required_images(const InitFlags& flags, Ports& ports);
+/// If `only` names images, it pulls those instead. Returns their names. Throws Error with a finding
+/// for each one that failed.
+std::vector<std::string> pull_required_images(const InitFlags& flags,
+                                              const std::vector<std::string>& only, Ports& ports);
 
 }  // namespace kcluster

@@ -24,6 +24,7 @@
 #include "plan/certs/kubeconfigs.h"
 #include "plan/encryption.h"
 #include "plan/hardening.h"
+#include "plan/images.h"
 #include "plan/settle.h"
 #include "workflow/journal.h"
 
@@ -97,7 +98,38 @@ void redirect(const PhaseOptions& options, const Config& settled, const Ports& p
   plan.api.local_url = read_kubeconfig(plan.api.admin_conf, ports.files).server;
 }
 
+/// Throws Error (exit usage) if the whole command was begun with other wishes.
+void resume(Journal& journal, const InitOptions& options, const PodNetworkChoice& network,
+            Scope scope, Prepared& prepared) {
+  allow_other_manifests(journal, network);
+  auto& together = prepared.initial_control_planes;
+  if (scope == Scope::whole && together.empty()) together = initial_control_planes(journal);
+  if (scope == Scope::whole)
+    require_same_wishes(journal, wishes_of(prepared.settled, options, network, together));
+  prepared.finished = journal.finished;
+  prepared.beginning = Beginning::resumed;
+}
+
+void plan_pulls(const InitOptions& options, const std::string& phase, Prepared& prepared) {
+  auto& pull = prepared.plan.pull;
+  pull.bundle = options.bundle;
+  const auto due = prepared.selection(phase);
+  if (!pull.bundle && pull.policy == PullPlan::Policy::if_not_present &&
+      selected(due, "addon-images") && (selected(due, "preflight") || !phase.empty()))
+    pull.deferrable = addon_images(prepared.settled);
+}
+
 }  // namespace
+
+bool Prepared::joins_later() const {
+  return kcluster::joins_later(initial_control_planes, settled.init.node.name);
+}
+
+Selection Prepared::selection(const std::string& phase) const {
+  Selection selection{phase, settled.init.skip_phases};
+  if (joins_later()) std::ranges::move(phases_left_to_first(), std::back_inserter(selection.skip));
+  return selection;
+}
 
 void check_phase_names(const std::string& phase, const std::vector<std::string>& skipped) {
   check_names({phase, skipped}, row_names<InitPlan>(init_table()));
@@ -124,16 +156,19 @@ Json node_wishes(const NodeRegistration& node, const std::string& patches) {
           {"patches", patches}};
 }
 
-Json wishes_of(const Config& settled, const InitOptions& options, const PodNetworkChoice& network) {
+Json wishes_of(const Config& settled, const InitOptions& options, const PodNetworkChoice& network,
+               const InitialControlPlanes& together) {
   Json node = node_wishes(settled.init.node, settled.init.patches_directory);
   node["advertiseAddress"] = settled.init.local_api.advertise_address;
   node["bindPort"] = settled.init.local_api.bind_port;
-  return {{"cluster", cluster_configuration_json(settled.cluster)},
-          {"node", node},
-          {"kubelet", settled.kubelet},
-          {"proxy", settled.proxy},
-          {"podNetwork", journaled_pod_network(network)},
-          {"uploadCerts", options.flags.upload_certs}};
+  Json wishes{{"cluster", cluster_configuration_json(settled.cluster)},
+              {"node", node},
+              {"kubelet", settled.kubelet},
+              {"proxy", settled.proxy},
+              {"podNetwork", journaled_pod_network(network)},
+              {"uploadCerts", options.flags.upload_certs}};
+  if (!together.empty()) wishes[kInitialControlPlanesWish] = together;
+  return wishes;
 }
 
 Prepared prepare_init(const InitOptions& options, Scope scope, Ports& observed,
@@ -174,13 +209,8 @@ Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope 
   const auto network =
       finished ? input.pod_network : fit_pod_network(input.pod_network, wanted, phase, observed);
   prepared.settled = settle_valid(wanted, seen, observed.tell);
-  if (resumed) {
-    allow_other_manifests(*journal, network.choice);
-    if (scope == Scope::whole)
-      require_same_wishes(*journal, wishes_of(prepared.settled, options, network.choice));
-    prepared.finished = journal->finished;
-    prepared.beginning = Beginning::resumed;
-  }
+  prepared.initial_control_planes = options.initial_control_planes;
+  if (resumed) resume(*journal, options, network.choice, scope, prepared);
   complete_tokens(prepared.settled, journal);
   add_certificate_key(prepared.settled, journal);
   auto around =
@@ -192,7 +222,11 @@ Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope 
        !options.flags.skip_certificate_key_print, options.encrypt_secrets});
   prepared.plan.upload_config.keep_kubelet_configuration = input.inherited;
   prepared.plan.virtual_ip = options.virtual_ip;
-  prepared.plan.pull.bundle = options.bundle;
+  plan_pulls(options, phase, prepared);
+  if (const auto& together = prepared.initial_control_planes; !together.empty())
+    prepared.plan.etcd =
+        plan_etcd(prepared.settled, around, initial_members(together, prepared.settled),
+                  InitialState::created);
   redirect(options.phase, prepared.settled, observed, prepared.plan);
   tell_warnings(observed.tell, parse_patches(around.patches).ignored);
   return prepared;

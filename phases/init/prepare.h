@@ -5,8 +5,10 @@
 #include <vector>
 
 #include "config/flags.h"
+#include "phases/init/together.h"
 #include "plan/init.h"
 #include "ports/ports.h"
+#include "workflow/steps.h"
 
 namespace kcluster {
 
@@ -26,6 +28,7 @@ struct InitOptions {
   std::string encrypt_secrets;           ///< "secretbox", …; empty: as the configuration has it
   BundleChoice bundle;
   std::string virtual_ip;
+  InitialControlPlanes initial_control_planes = {};
 };
 
 /// Everything settled, nothing changed yet.
@@ -35,6 +38,10 @@ struct Prepared {
   PodNetworkChoice pod_network;
   Beginning beginning = Beginning::fresh;
   bool finished = false;  ///< this very cluster stands already
+  InitialControlPlanes initial_control_planes = {};
+
+  bool joins_later() const;
+  Selection selection(const std::string& phase) const;
 };
 
 /// The whole command, or a phase or look of its own, which may be about other wishes.
@@ -68,6 +75,7 @@ Config read_wishes(const InitFlags& flags, const Ports& ports);
 Json node_wishes(const NodeRegistration& node, const std::string& patches);
 
 /// What the journal keeps to recognise the same init by: the settled configuration, no secrets.
-Json wishes_of(const Config& settled, const InitOptions& options, const PodNetworkChoice& network);
+Json wishes_of(const Config& settled, const InitOptions& options, const PodNetworkChoice& network,
+               const InitialControlPlanes& together = {});
 
 }  // namespace kcluster

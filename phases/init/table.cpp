@@ -51,8 +51,13 @@ void make_certificate(const InitPlan& plan, Ports& ports, std::string_view name)
   certificate(plan.certificates, name, ports.files, ports.clock.now());
 }
 
-constexpr Row etcd_certificate(std::string_view name, std::string_view summary) {
-  return {.name = name, .summary = summary, .run = make_certificate, .wanted = etcd_is_local};
+constexpr Row etcd_certificate(std::string_view name, std::string_view summary,
+                               std::string_view needs = {}) {
+  return {.name = name,
+          .summary = summary,
+          .run = make_certificate,
+          .wanted = etcd_is_local,
+          .needs = needs};
 }
 
 constexpr Row kCerts[] = {
@@ -62,9 +67,10 @@ constexpr Row kCerts[] = {
      make_certificate},
     {"front-proxy-ca", "generate the front proxy CA", make_certificate},
     {"front-proxy-client", "generate the front proxy's client certificate", make_certificate},
-    etcd_certificate("etcd-ca", "generate the etcd CA"),
-    etcd_certificate("etcd-server", "generate etcd's serving certificate"),
-    etcd_certificate("etcd-peer", "generate the etcd peer certificate"),
+    etcd_certificate("etcd-ca", "generate the etcd CA", "preflight certs/ca"),
+    etcd_certificate("etcd-server", "generate etcd's serving certificate",
+                     "preflight certs/etcd-ca"),
+    etcd_certificate("etcd-peer", "generate the etcd peer certificate", "preflight certs/etcd-ca"),
     etcd_certificate("etcd-healthcheck-client",
                      "generate the client certificate for etcd health checks"),
     etcd_certificate("apiserver-etcd-client",
@@ -80,23 +86,27 @@ void make_kubeconfig(const InitPlan& plan, Ports& ports, std::string_view name) 
 constexpr Row kKubeconfigs[] = {
     {"admin", "generate admin.conf", make_kubeconfig},
     {"super-admin", "generate super-admin.conf (bypasses RBAC)", make_kubeconfig},
-    {"kubelet", "generate the kubelet's kubeconfig", make_kubeconfig},
+    {.name = "kubelet",
+     .summary = "generate the kubelet's kubeconfig",
+     .run = make_kubeconfig,
+     .needs = "preflight certs/ca"},
     {"controller-manager", "generate the controller manager's kubeconfig", make_kubeconfig},
     {"scheduler", "generate the scheduler's kubeconfig", make_kubeconfig},
 };
 
 constexpr Row kEtcdPod[] = {
-    {"local",
-     "generate the static pod manifest for etcd",
-     [](auto& p, auto& w) { etcd_pod(p.etcd, w.files); },
-     {},
-     nullptr,
-     etcd_is_local},
+    {.name = "local",
+     .summary = "generate the static pod manifest for etcd",
+     .run = [](auto& p, auto& w) { etcd_pod(p.etcd, w.files); },
+     .wanted = etcd_is_local,
+     .needs = "preflight certs/ca certs/etcd-ca certs/etcd-server certs/etcd-peer"},
 };
 
 constexpr Row kControlPlane[] = {
-    {"apiserver", "generate the static pod manifest for the API server",
-     [](auto& p, auto& w) { apiserver_pod(p.control_plane, w.files); }},
+    {.name = "apiserver",
+     .summary = "generate the static pod manifest for the API server",
+     .run = [](auto& p, auto& w) { apiserver_pod(p.control_plane, w.files); },
+     .needs = "preflight certs hardening etcd encryption"},
     {"controller-manager", "generate the static pod manifest for the controller manager",
      [](auto& p, auto& w) { controller_manager_pod(p.control_plane, w.files); }},
     {"scheduler", "generate the static pod manifest for the scheduler",
@@ -169,17 +179,13 @@ constexpr Row kInit[] = {
      .run = [](auto& p, auto& w) { start_virtual_ip(p.virtual_ip, p.wait.advertise_address, w); },
      .wanted = [](auto& p) { return !p.virtual_ip.empty(); }},
     {"certs", "generate the CAs and certificates", nullptr, kCerts,
-     [](auto& p, auto& w, auto due) { make_keys_ahead(p.certificates, due, w.files); }},
+     [](auto& p, auto& w, auto due) { order_keys(p.certificates, due, w.files); }},
     {"kubeconfig", "generate the kubeconfig files", nullptr, kKubeconfigs,
-     [](auto& p, auto& w, auto due) {
-       make_kubeconfigs_ahead(p.kubeconfigs, due, w.files, w.clock.now());
-     }},
-    {"hardening",
-     "write the audit policy and the anonymous-access rules",
-     [](auto& p, auto& w) { lay_hardening(p.hardening, w.files); },
-     {},
-     nullptr,
-     [](auto& p) { return !p.hardening.files.empty(); }},
+     [](auto& p, auto& w, auto due) { order_keys(p.kubeconfigs, due, w.files); }},
+    {.name = "hardening",
+     .summary = "write the audit policy and the anonymous-access rules",
+     .run = [](auto& p, auto& w) { lay_hardening(p.hardening, w.files); },
+     .wanted = [](auto& p) { return !p.hardening.files.empty(); }},
     {"etcd", "generate the static pod manifest for etcd", nullptr, kEtcdPod},
     {"encryption",
      "generate the key that encrypts Secrets",
@@ -189,8 +195,10 @@ constexpr Row kInit[] = {
      [](auto& p) { return !p.encryption.empty(); }},
     {"control-plane", "generate the static pod manifests for the control plane", nullptr,
      kControlPlane},
-    {"kubelet-start", "write the kubelet configuration and start the kubelet",
-     [](auto& p, auto& w) { kubelet_start(p.kubelet, w.files, w.system, w.tell); }},
+    {.name = "kubelet-start",
+     .summary = "write the kubelet configuration and start the kubelet",
+     .run = [](auto& p, auto& w) { kubelet_start(p.kubelet, w.files, w.system, w.tell); },
+     .needs = "preflight virtual-ip certs/ca kubeconfig/kubelet etcd"},
     {"wait-control-plane", "wait until the control plane is healthy", wait},
     {"controller-accounts",
      "create the controllers' service accounts",
@@ -221,12 +229,19 @@ constexpr Row kInit[] = {
      }},
     {"kubelet-finalize", "update the kubelet's settings after its TLS bootstrap", nullptr,
      kFinalize},
+    {.name = "addon-images",
+     .summary = "pull the images of CoreDNS and kube-proxy",
+     .run = [](auto& p, auto& w) { pull_deferred_images(p.pull, p.cri_socket, w); },
+     .wanted = [](auto& p) { return !p.pull.deferrable.empty(); },
+     .read_only = true,
+     .needs = "preflight",
+     .background = true},
     {"addon", "install CoreDNS and kube-proxy", nullptr, kAddons},
     {"pod-network",
      "install the pod network",
      [](auto& p, auto& w) {
        auto api = admin(p, w);
-       pod_network(p.pod_network, w.files, w.system, api, w.clock, w.tell);
+       pod_network(p.pod_network, api, w);
      },
      {},
      nullptr,

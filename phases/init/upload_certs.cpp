@@ -112,6 +112,11 @@ Json owner_reference(Client& api, Time now) {
 
 Secret make_certificate_key() { return Secret(hex(random_bytes(32))); }
 
+Json seal_shared_files(const UploadCertsPlan& plan, const Secret& certificate_key,
+                       const Files& files) {
+  return sealed_data(read_files(plan, files), certificate_key_bytes(certificate_key));
+}
+
 UploadedCerts upload_certs(const UploadCertsPlan& plan, const Secret& certificate_key,
                            const Files& files, Client& api, const Clock& clock) {
   const auto key = certificate_key_bytes(certificate_key);

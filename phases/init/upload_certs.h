@@ -12,6 +12,10 @@ namespace kcluster {
 /// 64 hex digits: an AES-256 key that opens the Secret kubeadm-certs. The caller keeps it.
 Secret make_certificate_key();
 
+/// The shared files as kubeadm-certs holds them, for download_certs().
+Json seal_shared_files(const UploadCertsPlan& plan, const Secret& certificate_key,
+                       const Files& files);
+
 /// What lies in the cluster now.
 struct UploadedCerts {
   std::string until;      ///< "2026-11-21T16:30:24Z": when it goes

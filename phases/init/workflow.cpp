@@ -14,7 +14,8 @@ namespace {
 
 Journal journal_of(const Prepared& prepared, const InitOptions& options) {
   Journal journal;
-  journal.wishes = wishes_of(prepared.settled, options, prepared.pod_network);
+  journal.wishes =
+      wishes_of(prepared.settled, options, prepared.pod_network, prepared.initial_control_planes);
   const auto& token = prepared.settled.init.bootstrap_tokens.front();
   journal.token = token.bearer()->clone();
   journal.certificate_key = prepared.settled.init.certificate_key->clone();
@@ -24,7 +25,7 @@ Journal journal_of(const Prepared& prepared, const InitOptions& options) {
 std::vector<Step> init_steps(const Prepared& prepared, const std::string& phase, Runner& runner) {
   const auto& settled = prepared.settled;
   runner.expect(settled.init.node.name, first_node_ranges(settled.cluster));
-  return due_steps(init_table(), prepared.plan, runner.ports(), {phase, settled.init.skip_phases});
+  return due_steps(init_table(), prepared.plan, runner.ports(), prepared.selection(phase));
 }
 
 }  // namespace
@@ -65,7 +66,8 @@ void run_whole_init(const Prepared& prepared, const InitOptions& options, Runner
                     const std::function<void()>& show_result) {
   const auto steps = init_steps(prepared, "", runner);
   try {
-    run_journalled(steps, journal_of(prepared, options), runner, show_result);
+    run_journalled(steps, journal_of(prepared, options), runner, show_result,
+                   prepared.joins_later() ? JournalEnd::left_open : JournalEnd::finished);
   } catch (Error& error) {
     // Only a whole init may advise this: the wait also runs on nodes that have data.
     if (error.exit != Exit::interrupted &&

@@ -4,6 +4,8 @@
 #include "phases/certs/generate.h"
 #include "phases/certs/kubeconfig.h"
 
+#include <algorithm>
+
 namespace kcluster {
 namespace {
 
@@ -17,20 +19,24 @@ void require(const Files& files, const std::string& path) {
 
 }  // namespace
 
+void order_joined_keys(const CertificatesPlan& certificates, const KubeconfigsPlan& kubeconfigs,
+                       std::span<const std::string_view> due, const Files& files) {
+  std::vector<std::string_view> leaves;
+  for (const auto& row : certificates.rows)
+    if (!row.authority.empty()) leaves.push_back(row.name);
+  if (std::ranges::count(due, "certs") > 0) order_keys(certificates, leaves, files);
+  if (std::ranges::count(due, "kubeconfig") > 0) order_keys(kubeconfigs, kKubeconfigs, files);
+}
+
 void joined_certificates(const CertificatesPlan& plan, Files& files, Time now) {
-  std::vector<std::string_view> due;
-  for (const auto& row : plan.rows) {
+  for (const auto& row : plan.rows)
     if (row.authority.empty()) require(files, row.certificate);
-    due.push_back(row.name);
-  }
   require(files, plan.service_account_key);
-  make_keys_ahead(plan, due, files);
   for (const auto& row : plan.rows) certificate(plan, row.name, files, now);
   service_account(plan, files);
 }
 
 void joined_kubeconfigs(const KubeconfigsPlan& plan, Files& files, Time now) {
-  make_kubeconfigs_ahead(plan, kKubeconfigs, files, now);
   for (const auto name : kKubeconfigs) kubeconfig(plan, name, files, now);
 }
 

@@ -8,6 +8,7 @@
 #include "observe/discovery.h"
 #include "observe/node.h"
 #include "observe/surroundings.h"
+#include "phases/init/together.h"
 #include "phases/network/bridge.h"
 #include "phases/reach.h"
 #include "phases/read_configuration.h"
@@ -100,6 +101,8 @@ PreparedJoin prepare_join(const JoinOptions& options, Scope scope, Ports& observ
     prepared.finished = journal->finished;
     prepared.beginning = Beginning::resumed;
   }
+  if (prepared.settled.control_plane && awaits_join(observed.files))
+    prepared.beginning = Beginning::resumed;
   prepared.plan = plan_join_beginning(prepared.settled, prepared.seen, prepared.beginning);
   return prepared;
 }

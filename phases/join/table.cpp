@@ -173,7 +173,10 @@ constexpr Row kJoin[] = {
      .summary = "run preflight checks and pull images",
      .rows = kPreflight,
      .read_only = true},
-    {"control-plane-prepare", "prepare this node as a control plane", nullptr, kPrepare, nullptr,
+    {"control-plane-prepare", "prepare this node as a control plane", nullptr, kPrepare,
+     [](auto& p, auto& w, auto due) {
+       order_joined_keys(p.certificates, p.kubeconfigs, due, w.files);
+     },
      is_control_plane},
     {"check-etcd",
      "check that etcd can accept this node as a member",

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/program.h"
+#include "phases/init/together.h"
 #include "workflow/journalled.h"
 
 namespace kcluster {
@@ -65,7 +66,10 @@ void run_join_phases(PreparedJoin& prepared, const std::string& phase, Runner& r
   const auto rest = stage_steps(selection, prepared, runner.ports(), Stage::second);
   if (!phase.empty()) return runner.run(rest), show_result();
   tell_joined(prepared, runner.ports().report);
-  run_journalled(rest, journal_of(prepared), runner, show_result);
+  run_journalled(rest, journal_of(prepared), runner, [&] {
+    if (awaits_join(runner.ports().files)) remove_journal(Journaled::init, runner.ports().files);
+    show_result();
+  });
 }
 
 }  // namespace kcluster

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,8 +16,10 @@ namespace kcluster {
 
 /// Stores in the cluster that its pods are bridged and in which ranges (ConfigMap
 /// kube-system/kcluster-pod-network, for nodes and those who join by token), and lets nodes list
-/// nodes: since v1.32 the node authorizer shows a kubelet its own Node alone.
+/// and watch nodes: since v1.32 the node authorizer shows a kubelet its own Node alone.
 void share_bridge(const std::string& pod_subnet, Client& admin);
+/// That right alone. The clusters of earlier releases only let nodes list.
+void let_nodes_watch_nodes(Client& admin);
 
 /// The ranges of all pods as shared; nullopt: this cluster's pods are not bridged by kcluster.
 std::optional<std::vector<Cidr>> bridge_ranges(const Client& api);
@@ -37,14 +40,28 @@ void bridge_network(const BridgePlan& plan, const Client& api, Files& files, Sys
 BridgeWork sync_bridge(const BridgePlan& plan, const Client& api, Files& files, System& system,
                        const Clock& clock, const Tell& tell);
 
-/// Installs and starts the systemd timer that runs sync_bridge() again and again. Where systemd
-/// drives no kubelet a warning is told.
+/// What of the cluster decides a node's part.
+struct BridgeCluster {
+  std::vector<Cidr> ranges;
+  std::map<std::string, BridgeNode> nodes;
+  std::string version;  ///< the resourceVersion of the nodes' list
+};
+BridgeNode bridge_node(const Json& object);
+/// Error when the cluster's pods are not bridged.
+BridgeCluster read_bridge_cluster(const Client& api);
+/// The part of sync_bridge() that needs no API server. It tells no warnings.
+BridgeWork apply_bridge(const std::string& node, const BridgeCluster& cluster, Files& files,
+                        System& system, const Tell& tell);
+
+/// Installs and starts the systemd service that runs watch_bridge(), in place of the timer of
+/// earlier releases. Where systemd drives no kubelet a warning is told.
 void keep_bridge(const BridgePlan& plan, Files& files, System& system, const Tell& tell);
+bool has_bridge_timer(const Files& files);
 
 /// What came of it, for people and programs: "podNetwork".
 Result bridge_result(const BridgePlan& plan, const BridgeWork& work);
 
-/// Takes away what the others laid down on this node: timer, service, CNI configuration, routes,
+/// Takes away what the others laid down on this node: service, CNI configuration, routes,
 /// masquerading. The bridge kcluster0 and the pods on it stay.
 void remove_bridge(Files& files, System& system, const Tell& tell);
 

@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "kube/kubelet_access.h"
+#include "manifest/static_pod.h"
 #include "phases/network/bridge.h"
+#include "phases/reconfigure/table.h"
 
 namespace kcluster {
 namespace {
@@ -48,6 +51,22 @@ void remove_own_bridge(Runner& runner, const ShowResult& show) {
   remove_bridge(ports.files, ports.system, ports.tell);
   ports.report.results.push_back(left_of_bridge(ports.system.facts()));
   show();
+}
+
+void replace_bridge_timer(Runner& runner) {
+  auto& ports = runner.ports();
+  if (!has_bridge_timer(ports.files)) return;
+  const auto replaced = attempt([&] {
+    if (ports.files.look(manifest_path("kube-apiserver"))) {
+      auto admin = own_client(ports);
+      let_nodes_watch_nodes(admin);
+    }
+    keep_bridge({"", ports.system.facts().program}, ports.files, ports.system, ports.tell);
+    return true;
+  });
+  if (!replaced)
+    tell(ports.tell, {Event::Kind::warning, "pod network",
+                      "its timer was not replaced with the service that watches: " + replaced.why});
 }
 
 }  // namespace kcluster

@@ -16,4 +16,8 @@ void sync_own_bridge(Runner& runner, const ShowResult& show);
 void install_own_bridge(Runner& runner, const ShowResult& show);
 void remove_own_bridge(Runner& runner, const ShowResult& show);
 
+/// On a node that still has the timer of an earlier release, replaces it with the service; on a
+/// control plane it also grants the right to watch. A failure is only a warning.
+void replace_bridge_timer(Runner& runner);
+
 }  // namespace kcluster

@@ -10,13 +10,17 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kUnits = "kcluster-pod-network";
+constexpr const char* kOldTimer = "kcluster-pod-network.timer";
 
 }  // namespace
 
 void keep_bridge(const BridgePlan& plan, Files& files, System& system, const Tell& sink) {
-  install_timer({kUnits, keeper_service(plan.program), keeper_timer(),
-                 "run `kcluster pod-network sync` after a node joins or leaves"},
-                files, system, sink);
+  install_service(kUnits, keeper_service(plan.program),
+                  "keep `kcluster pod-network sync --watch` running", files, system, sink);
+}
+
+bool has_bridge_timer(const Files& files) {
+  return files.look(Path(paths::systemd_units) / kOldTimer).has_value();
 }
 
 void remove_bridge(Files& files, System& system, const Tell& sink) {

@@ -20,6 +20,10 @@ constexpr const char *kKind = "kind", *kBridge = "bridge", *kRanges = "podSubnet
 
 }  // namespace
 
+void let_nodes_watch_nodes(Client& admin) {
+  admin.create_or_update(cluster_role_to_watch(kRole, "nodes"));
+}
+
 void share_bridge(const std::string& pod_subnet, Client& admin) {
   const auto* space = names::kube_system;
   admin.create_or_update(
@@ -27,7 +31,7 @@ void share_bridge(const std::string& pod_subnet, Client& admin) {
   admin.create_or_update(role_to_get(space, kRole, "configmaps", names::pod_network));
   admin.create_or_update(
       role_binding(space, kRole, {{"Group", names::nodes}, {"Group", names::bootstrappers}}));
-  admin.create_or_update(cluster_role_to_list(kRole, "nodes"));
+  let_nodes_watch_nodes(admin);
   // A bootstrap token gives no more by this than it gets by joining.
   auto binding = cluster_role_binding(kRole, kRole, {"Group", names::nodes});
   binding["subjects"].push_back(binding["subjects"].front());

@@ -15,28 +15,6 @@
 namespace kcluster {
 namespace {
 
-BridgeNode node_of(const Json& object) {
-  BridgeNode node{string_in(object, "/metadata/name"), {}, {}};
-  for (const auto& range : list_in(object, "/spec/podCIDRs"))
-    if (const auto cidr = parse_cidr(string_in(range, ""))) node.pods.push_back(*cidr);
-  for (const auto& address : list_in(object, "/status/addresses"))
-    if (string_in(address, "/type") == "InternalIP")
-      if (const auto ip = parse_ip(string_in(address, "/address"))) node.addresses.push_back(*ip);
-  return node;
-}
-
-// Times of RFC 3339 in UTC sort as text.
-std::vector<BridgeNode> nodes_by_age(const Json& list) {
-  std::vector<std::pair<std::string, BridgeNode>> aged;
-  for (const auto& object : list_in(list, "/items"))
-    aged.emplace_back(string_in(object, "/metadata/creationTimestamp"), node_of(object));
-  std::stable_sort(aged.begin(), aged.end(),
-                   [](const auto& a, const auto& b) { return a.first < b.first; });
-  std::vector<BridgeNode> nodes;
-  for (auto& each : aged) nodes.push_back(std::move(each.second));
-  return nodes;
-}
-
 /// The interfaces that have one of this node's own InternalIPs.
 std::set<std::string> own_interfaces(const BridgeSeen& seen, const Facts& facts) {
   std::set<std::string> interfaces;
@@ -59,14 +37,11 @@ void await_range(const BridgePlan& plan, const Client& api, const Clock& clock) 
                 });
 }
 
-BridgeSeen look(const BridgePlan& plan, const Client& api, const Files& files,
+BridgeSeen look(const std::string& node, const BridgeCluster& cluster, const Files& files,
                 const System& system) {
-  const auto ranges = bridge_ranges(api);
-  if (!ranges)
-    throw Error("this cluster does not use kcluster's bridge network",
-                "`kcluster pod-network remove` removes what is left of one on this node");
-  BridgeSeen seen{plan.node, *ranges, {}, {}, system.pod_routes()};
-  seen.nodes = nodes_by_age(api.get("/api/v1/nodes").value_or(Json::object()));
+  BridgeSeen seen{node, cluster.ranges, {}, {}, system.pod_routes()};
+  for (const auto& each : cluster.nodes) seen.nodes.push_back(each.second);
+  std::ranges::stable_sort(seen.nodes, {}, &BridgeNode::created);
   const auto interfaces = own_interfaces(seen, system.facts());
   for (const auto& route : read_routes(files))
     seen.table.push_back({route.destination, route.gateway, interfaces.count(route.interface) > 0});
@@ -93,10 +68,33 @@ void route(const BridgeWork& work, System& system, const Tell& sink) {
 
 }  // namespace
 
-BridgeWork sync_bridge(const BridgePlan& plan, const Client& api, Files& files, System& system,
-                       const Clock& clock, const Tell& sink) {
-  await_range(plan, api, clock);
-  const auto seen = look(plan, api, files, system);
+BridgeNode bridge_node(const Json& object) {
+  BridgeNode node{string_in(object, "/metadata/name"), {}, {}};
+  node.created = string_in(object, "/metadata/creationTimestamp");
+  for (const auto& range : list_in(object, "/spec/podCIDRs"))
+    if (const auto cidr = parse_cidr(string_in(range, ""))) node.pods.push_back(*cidr);
+  for (const auto& address : list_in(object, "/status/addresses"))
+    if (string_in(address, "/type") == "InternalIP")
+      if (const auto ip = parse_ip(string_in(address, "/address"))) node.addresses.push_back(*ip);
+  return node;
+}
+
+BridgeCluster read_bridge_cluster(const Client& api) {
+  const auto ranges = bridge_ranges(api);
+  if (!ranges)
+    throw Error("this cluster does not use kcluster's bridge network",
+                "`kcluster pod-network remove` removes what is left of one on this node");
+  BridgeCluster cluster{*ranges, {}, {}};
+  const auto add = [&](const Json& object) {
+    cluster.nodes[string_in(object, "/metadata/name")] = bridge_node(object);
+  };
+  cluster.version = api.for_each("/api/v1/nodes", add).value_or("");
+  return cluster;
+}
+
+BridgeWork apply_bridge(const std::string& node, const BridgeCluster& cluster, Files& files,
+                        System& system, const Tell& sink) {
+  const auto seen = look(node, cluster, files, system);
   auto work = plan_bridge(seen);
   files.write(paths::cni_config, cni_config(work.pods).dump(2) + "\n", {0644});
   route(work, system, sink);
@@ -106,6 +104,13 @@ BridgeWork sync_bridge(const BridgePlan& plan, const Client& api, Files& files, 
     tell(sink, {Event::Kind::did, work.pods.front().text(),
                 "masquerade traffic that leaves the cluster from"});
   }
+  return work;
+}
+
+BridgeWork sync_bridge(const BridgePlan& plan, const Client& api, Files& files, System& system,
+                       const Clock& clock, const Tell& sink) {
+  await_range(plan, api, clock);
+  auto work = apply_bridge(plan.node, read_bridge_cluster(api), files, system, sink);
   for (const auto& finding : work.findings)
     tell(sink, {Event::Kind::warning, finding.name, finding.what + "; " + finding.remedy});
   return work;

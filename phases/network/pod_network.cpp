@@ -5,8 +5,10 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "kube/webhooks.h"
+#include "kubernetes/paths.h"
 #include "phases/network/address_check.h"
 #include "phases/network/bridge.h"
+#include "phases/network/first_dns.h"
 
 namespace kcluster {
 namespace {
@@ -99,13 +101,16 @@ void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clo
 
 }  // namespace
 
-void pod_network(const PodNetworkPlan& plan, Files& files, System& system, Client& api,
-                 const Clock& clock, const Tell& tell) {
+void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports) {
+  const auto& clock = ports.clock;
   if (plan.kind == PodNetworkPlan::Kind::bridge) {
+    const bool first = !ports.files.look(paths::cni_config);
     share_bridge(plan.pod_subnet, api);
-    bridge_network(plan.bridge, api, files, system, clock, tell);
+    if (first) let_proxy_start_first(api, ports.http, clock);
+    bridge_network(plan.bridge, api, ports.files, ports.system, clock, ports.tell);
+    if (first) hasten_dns(api, clock);
   }
-  if (plan.kind == PodNetworkPlan::Kind::manifest) install_manifests(plan, api, clock, tell);
+  if (plan.kind == PodNetworkPlan::Kind::manifest) install_manifests(plan, api, clock, ports.tell);
 }
 
 }  // namespace kcluster

@@ -1,17 +1,13 @@
 #pragma once
-#include "base/event.h"
-#include "host/clock.h"
-#include "host/files.h"
-#include "host/system.h"
 #include "kube/client.h"
 #include "plan/cluster.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 
 /// none: nothing. bridge: shares in the cluster that its pods are bridged and does this node's part
 /// (phases/network/bridge.h); waits for the node's range. manifest: applies the objects
 /// server-side, each once the cluster serves its kind, and waits until a pod gets an address.
-void pod_network(const PodNetworkPlan& plan, Files& files, System& system, Client& api,
-                 const Clock& clock, const Tell& tell);
+void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports);
 
 }  // namespace kcluster

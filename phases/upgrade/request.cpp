@@ -37,7 +37,7 @@ UpgradeRequest settle_request(UpgradeRequest request, const Ports& ports) {
   settings.patches = absolute(apply.patches_directory);
   settings.ignored = apply.ignore_preflight_errors;
   settings.pull_policy = apply.image_pull_policy;
-  settings.pull_serial = apply.image_pull_serial;
+  settings.pull_serial = apply.image_pull_serial.value_or(false);
   settings.limit = config.timeouts.upgrade_manifests;
   return request;
 }

@@ -8,6 +8,7 @@
 #include "phases/advance.h"
 #include "phases/images/bundle.h"
 #include "phases/kubelet.h"
+#include "phases/network/bridge_commands.h"
 #include "phases/preflight.h"
 #include "phases/upgrade/control_plane.h"
 #include "phases/upgrade/drained.h"
@@ -103,6 +104,8 @@ void upgrade_this_node(const UpgradeRequest& request, const Confirm& confirm, Ru
     upgrade_drained(wanted, node_upgrade(wanted, runner), runner);
   else
     node_upgrade(wanted, runner).run();
+  // Outside the transaction: the service works with every version, so no rollback takes it back.
+  if (wanted.phase.empty()) replace_bridge_timer(runner);
 }
 
 }  // namespace kcluster

@@ -1,4 +1,5 @@
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -13,6 +14,8 @@ struct Event {
   std::string text;        ///< one sentence, never with a secret in it
   std::uint64_t done = 0;  ///< amount: how much of …
   std::uint64_t total = 0; ///< … how much (bytes or items), 0 when unknown
+  /// ended: when the phase really ran, which may have been before its turn.
+  std::chrono::steady_clock::time_point from = {}, to = {};
 };
 
 /// Where events go; set once by cli. An empty function drops them.

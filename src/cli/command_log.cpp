@@ -108,6 +108,7 @@ struct CommandLog::State {
 
   std::mutex lock;
   Conceal conceal;
+  std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{nullptr, std::fclose};
   std::shared_ptr<Early> early = std::make_shared<Early>(kLinesBeforeFile);  ///< null after keep()
   spdlog::logger log{"", early};
@@ -148,8 +149,13 @@ void CommandLog::event(const Event& event) {
       std::exchange(state_->waiting[event.subject], event.text) == event.text)
     return;
   const bool bad = event.kind == Kind::warning || event.kind == Kind::failed;
-  state_->write(state_->log, bad ? Level::warn : Level::info,
-                fmt::format("{} [{}] {}", event_name(event.kind), event.subject, event.text));
+  auto line = fmt::format("{} [{}] {}", event_name(event.kind), event.subject, event.text);
+  if (event.kind == Kind::ended) {
+    const auto seconds = [&](auto at) { return std::chrono::duration<double>(at - state_->began); };
+    line += fmt::format(" (ran from {:.2f} s to {:.2f} s)", seconds(event.from).count(),
+                        seconds(event.to).count());
+  }
+  state_->write(state_->log, bad ? Level::warn : Level::info, line);
 }
 
 void CommandLog::request(const std::string& method, const std::string& url,

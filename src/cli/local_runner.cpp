@@ -117,8 +117,8 @@ Platform LocalMachine::platform() {
     if (parts->log && parts->may_log)
       parts->log->keep(paths::logs, parts->command, parts->clock.now());
   };
-  return {parts->ports(), node_journals(), [parts] { return parts->interrupt.token(); },
-          clear_interrupt, keep_log};
+  return {parts->ports(),  node_journals(), [parts] { return parts->interrupt.token(); },
+          clear_interrupt, keep_log,        [parts] { parts->interrupt.stop(); }};
 }
 
 LocalRunner::LocalRunner(const Globals& globals)

@@ -6,6 +6,7 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "phases/network/bridge_commands.h"
+#include "phases/network/bridge_watch.h"
 
 namespace kcluster {
 namespace {
@@ -17,8 +18,8 @@ struct Action {
 };
 
 constexpr Action kActions[] = {
-    {"sync", "update this node's routes to other nodes' pods once", sync_own_bridge},
-    {"install", "add this node to the cluster's bridge network, and install its timer",
+    {"sync", "update this node's routes to other nodes' pods", sync_own_bridge},
+    {"install", "add this node to the cluster's bridge network, and install its service",
      install_own_bridge},
     {"remove", "remove the bridge network from this node", remove_own_bridge},
 };
@@ -35,7 +36,15 @@ void add_action(CLI::App& command, Session& session, const Action& action) {
   auto* made = command.add_subcommand(action.name, action.summary);
   add_dry_run(*made);
   add_output(*made, session.globals);
-  runs(*made, session, [&session, &action] { run_action(action, session.globals); });
+  const auto watch = std::make_shared<bool>(false);
+  if (action.run == sync_own_bridge)
+    made->add_flag("--watch", *watch, "keep them up to date until Ctrl-C, as the service does")
+        ->excludes("--dry-run");
+  runs(*made, session, [&session, &action, watch] {
+    if (!*watch) return run_action(action, session.globals);
+    LocalRunner runner(session.globals);
+    watch_bridge(runner.ports());
+  });
 }
 
 }  // namespace

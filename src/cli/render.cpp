@@ -101,7 +101,7 @@ struct Screen {
         return line(fmt::format(
             "[{}] {} ({:.2f} s)",
             called_as_kubeadm() ? event.subject.substr(0, event.subject.find('/')) : event.subject,
-            event.text, took()));
+            event.text, std::chrono::duration<double>(event.to - event.from).count()));
       case Event::Kind::skipped:
         return line(fmt::format("[{}] skipped", event.subject));
       case Event::Kind::failed:

@@ -46,7 +46,7 @@ Json work_defaults(const Part& part) {
   return {{"certificateRenewal", part.certificate_renewal},
           {"etcdUpgrade", part.etcd_upgrade},
           {"imagePullPolicy", part.image_pull_policy},
-          {"imagePullSerial", part.image_pull_serial}};
+          {"imagePullSerial", part.image_pull_serial.value_or(true)}};
 }
 
 }  // namespace

@@ -80,7 +80,7 @@ Json example_init(const InitConfiguration& init) {
            {{"name", init.node.name},
             {"criSocket", init.node.cri_socket},
             {"imagePullPolicy", init.node.image_pull_policy},
-            {"imagePullSerial", init.node.image_pull_serial},
+            {"imagePullSerial", init.node.image_pull_serial.value_or(true)},
             {"taints", nullptr}}},
           {"timeouts", put::timeouts(init.timeouts)}};
 }

@@ -25,7 +25,7 @@ std::string print_join_defaults() {
                       {{"name", "node"},
                        {"criSocket", "unix:///var/run/containerd/containerd.sock"},
                        {"imagePullPolicy", usual.node.image_pull_policy},
-                       {"imagePullSerial", usual.node.image_pull_serial},
+                       {"imagePullSerial", usual.node.image_pull_serial.value_or(true)},
                        {"taints", nullptr}}},
                      {"timeouts", put::timeouts(usual.timeouts)}});
 }

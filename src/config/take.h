@@ -45,6 +45,11 @@ inline void boolean(const Json& object, const char* key, bool& target) {
   if (value.is_boolean()) target = value.get<bool>();
 }
 
+inline void boolean(const Json& object, const char* key, std::optional<bool>& target) {
+  const Json& value = child(object, key);
+  if (value.is_boolean()) target = value.get<bool>();
+}
+
 inline void duration(const Json& object, const char* key, Duration& target) {
   const Json& value = child(object, key);
   if (!value.is_string()) return;

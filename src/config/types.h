@@ -93,7 +93,7 @@ struct NodeRegistration {
   std::vector<Arg> kubelet_extra_args;
   std::vector<std::string> ignore_preflight_errors;
   std::string image_pull_policy = "IfNotPresent";
-  bool image_pull_serial = true;
+  std::optional<bool> image_pull_serial;  ///< not set: side by side, unlike kubeadm
 };
 struct ApiEndpoint {
   std::string advertise_address;

@@ -34,7 +34,7 @@ struct UpgradeWork {
   std::vector<std::string> skip_phases;
   std::string patches_directory;
   std::string image_pull_policy = "IfNotPresent";
-  bool image_pull_serial = true;
+  std::optional<bool> image_pull_serial;  ///< as in NodeRegistration
 };
 
 struct UpgradePlanConfig : UpgradeRun, UpgradeTarget {};

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 
 namespace kcluster {
@@ -35,6 +36,14 @@ std::string in_words(Millis span) {
   if (ms >= 60000) return fmt::format("{}m{}s", ms / 60000, ms % 60000 / 1000);
   if (ms >= 1000) return fmt::format("{}s", static_cast<double>(ms / 100) / 10);
   return fmt::format("{}ms", ms);
+}
+
+void pause(const Clock& clock, Millis how_long) {
+  attempt([&] {
+    clock.await("the next attempt", how_long,
+                [] { return std::optional<std::string>("retrying in a moment"); });
+    return true;
+  });
 }
 
 void await_at(const Pace& pace, const Tell& sink, const std::string& what, Millis limit,

@@ -15,6 +15,9 @@ struct Pace {
 void await_at(const Pace& pace, const Tell& tell, const std::string& what, Millis limit,
               const Missing& missing);
 
+/// Lets that much time pass before another attempt. Throws only Interrupted.
+void pause(const Clock& clock, Millis how_long);
+
 std::string in_words(Millis span);  ///< "4m0s", "1.5s", "200ms"
 
 }  // namespace kcluster

@@ -60,9 +60,10 @@ Json cluster_role_to_get(const std::string& name, const std::string& resource) {
   return made;
 }
 
-Json cluster_role_to_list(const std::string& name, const std::string& resource) {
+Json cluster_role_to_watch(const std::string& name, const std::string& resource) {
   auto made = object(rbac_version, "ClusterRole", "", name);
   made["rules"] = Json::array({rule("list", resource)});
+  made["rules"][0]["verbs"].push_back("watch");
   return made;
 }
 

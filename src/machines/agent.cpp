@@ -24,6 +24,8 @@
 #include "manifest/template.h"
 #include "phases/check/objects.h"
 #include "phases/check/on_node.h"
+#include "phases/init/upload_certs.h"
+#include "phases/join/download_certs.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/table.h"
@@ -74,6 +76,8 @@ class Agent {
     static const std::map<std::string, Json (Agent::*)(const Json&)> operations{
         {"lock", &Agent::lock},
         {"facts", &Agent::facts},
+        {"export-cas", &Agent::export_cas},
+        {"import-cas", &Agent::import_cas},
         {"time", &Agent::time},
         {"probe", &Agent::probe},
         {"virtual-ip", &Agent::virtual_ip},
@@ -116,7 +120,27 @@ class Agent {
                             kDriverGone.count()));
   }
 
-  Json facts(const Json&) { return observe_machine(ports_.files, ports_.system); }
+  Json facts(const Json&) {
+    auto facts = observe_machine(ports_.files, ports_.system);
+    for (const auto& socket : facts.cri_sockets)
+      if (const auto images = attempt([&] { return ports_.cri(socket)->images(); }))
+        facts.images.insert(facts.images.end(), images->begin(), images->end());
+    return facts;
+  }
+
+  Json export_cas(const Json& request) {
+    return seal_shared_files({request.at("files").get<std::vector<SharedFile>>()},
+                             Secret(string_in(request, "/key")), ports_.files);
+  }
+
+  Json import_cas(const Json& request) {
+    DownloadCertsPlan plan;
+    request.at("files").get_to(plan.files);
+    plan.key = std::make_shared<const Secret>(string_in(request, "/key"));
+    plan.sealed.data = request.at("sealed");
+    download_certs(plan, ports_.files);
+    return {};
+  }
 
   Json time(const Json&) {
     return std::chrono::duration_cast<Millis>(ports_.clock.now().time_since_epoch()).count();

@@ -6,12 +6,16 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/text.h"
 #include "kube/bootstrap_token.h"
 #include "kube/client.h"
 #include "kube/readiness.h"
+#include "machines/login.h"
 #include "machines/protocol.h"
 #include "machines/queues.h"
 #include "machines/survey.h"
+#include "phases/init/upload_certs.h"
+#include "phases/network/bridge.h"
 #include "phases/network/pod_network.h"
 #include "plan/cluster.h"
 #include "plan/machines/differences.h"
@@ -106,8 +110,25 @@ class Applier {
         return install(action, packages_to_set_up(file_, seen(action.machine)));
       case Do::load_bundle:
         return load_bundle(action);
+      case Do::pull:
+        return pull(action);
+      case Do::download_kubelet:
+        return download_kubelet(action);
+      case Do::create_cas:
+        return create_cas();
+      case Do::receive_cas:
+        return receive_cas(action);
       case Do::init:
         return init(action);
+      case Do::remove_member:
+        return command(action, {"etcd", "remove-member", action.member});
+      default:
+        return change_cluster(action);
+    }
+  }
+
+  void change_cluster(const MachineAction& action) {
+    switch (action.kind) {
       case Do::move:
         return command(action,
                        {"reconfigure", "address", seen(action.machine).spec.address, "--yes"});
@@ -128,11 +149,13 @@ class Applier {
         return join_cluster(action);
       case Do::pod_network:
         return apply_network();
+      case Do::watch_nodes:
+        return replace_bridge_timer(action);
       case Do::mark:
         return mark(seen(action.machine).spec);
       case Do::backup_timer:
         return schedule_backups(action);
-      case Do::remove:
+      default:
         return remove(action);
     }
   }
@@ -163,10 +186,57 @@ class Applier {
     remote.run({"rm", cached("bundle.tar")});
   }
 
+  /// Only saves time. What needs an image pulls it again, and decides whether it can do without.
+  void pull(const MachineAction& action) {
+    const auto& machine = seen(action.machine);
+    Words words{"config", "images", "pull", "--config=-"};
+    for (const auto& image : images_to_pull(file_, survey_, machine))
+      words.push_back("--image=" + image);
+    try {
+      command(action, words, init_documents(file_, machine.spec));
+    } catch (const Unreachable&) {
+      throw;
+    } catch (const Interrupted&) {
+      throw;
+    } catch (const Error& error) {
+      fleet_.warn(action.machine, error.what());
+    }
+  }
+
+  void download_kubelet(const MachineAction& action) {
+    send_program(action);  // with the scripts
+    auto words = setup_command(file_, "kubelet", kAgentCache);
+    words.emplace_back("--download-only");
+    fleet_.at(action.machine).step(action.summary, words);
+  }
+
+  void create_cas() {
+    for (const auto* phase :
+         {"certs ca", "certs front-proxy-ca", "certs etcd-ca", "certs sa", "encryption"}) {
+      const auto words = split(fmt::format("kcluster init phase {} --config=-", phase), ' ');
+      require_success(leader().run(words, init_documents(file_, seen(survey_.leader).spec)));
+    }
+  }
+
+  void receive_cas(const MachineAction& action) {
+    Json request{{"files", plan_upload_certs(file_.config).files},
+                 {"key", make_certificate_key().reveal()}};
+    request["sealed"] = leader().call("export-cas", request);
+    fleet_.at(action.machine).call("import-cas", request);
+  }
+
+  void replace_bridge_timer(const MachineAction& action) {
+    auto client = api();
+    let_nodes_watch_nodes(client);
+    command(action, {"pod-network", "install"});
+  }
+
   void init(const MachineAction& action) {
     Words words{"init", "--config=-", "--skip-token-print"};
     if (file_.has_bridge()) words.emplace_back("--pod-network=bridge");
     if (!file_.virtual_ip.empty()) words.push_back("--virtual-ip=" + file_.virtual_ip);
+    if (const auto& together = survey_.initial_control_planes; !together.empty())
+      words.push_back("--initial-control-planes=" + join(together, ","));
     command(action, words, init_documents(file_, seen(action.machine).spec));
   }
 
@@ -218,8 +288,9 @@ class Applier {
     auto client = api();
     auto config = file_.config;
     config.init.node.name = survey_.leader;
-    pod_network(plan_pod_network(config, survey_.network, ""), here_.files, here_.system, client,
-                here_.clock, {});
+    Ports quiet = here_;
+    quiet.tell = {};
+    pod_network(plan_pod_network(config, survey_.network, ""), client, quiet);
     client.create_or_update(network_receipt(survey_.network));
   }
 

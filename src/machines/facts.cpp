@@ -15,6 +15,8 @@
 #include "kubernetes/versions.h"
 #include "observe/node.h"
 #include "phases/certs/recover_kubelet.h"
+#include "phases/init/together.h"
+#include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/draft.h"
 #include "phases/timer_unit.h"
@@ -72,6 +74,10 @@ MachineFacts observe_machine(const Files& files, const System& system) {
     facts.backup_units +=
         files.read(fmt::format("{}/{}.{}", paths::systemd_units, etcd_backup_timer, kind))
             .value_or("");
+  facts.bridge_timer = has_bridge_timer(files);
+  if (const auto init = read_journal(files);
+      init && (!init->finished || files.look(paths::kubelet_conf)))
+    facts.initial_control_planes = initial_control_planes(*init);
   if (files.look(paths::kubelet_conf)) observe_member(files, facts);
   return facts;
 }

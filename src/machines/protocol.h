@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "diagnosis/check_evidence.h"
 #include "host/clock.h"
+#include "plan/cluster.h"
 #include "plan/machines/plan.h"
 
 /// `kcluster apply` keeps one ssh connection to each machine, with `kcluster agent` at its other
@@ -28,7 +29,9 @@ inline std::string message_line(const Json& message) {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
                                    cri_sockets, keepalived, node, cas, server, control_plane,
-                                   unfinished, backup_units, networks, cni_file, advertise_address)
+                                   unfinished, backup_units, networks, cni_file, advertise_address,
+                                   images, bridge_timer, initial_control_planes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SharedFile, key, path)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,
                                    addresses, urls)

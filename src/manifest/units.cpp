@@ -76,6 +76,4 @@ std::string keeper_service(const std::string& program) {
                     {{"condition", paths::kubelet_conf}, {"program", unit_word(program)}});
 }
 
-std::string keeper_timer() { return fill_plain("pod-network.timer", {}); }
-
 }  // namespace kcluster

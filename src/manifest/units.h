@@ -33,13 +33,8 @@ std::string recover_timer();
 /// The service that keeps the virtual IP's peers up to date: it runs those words.
 std::string virtual_ip_sync_service(const std::vector<std::string>& command);
 
-/// The systemd service that brings this node's part of the bridge network up to date once: it runs
-/// `PROGRAM pod-network sync`, allowed to change the network and its own files, and says something
-/// in the journal only when something changed or failed.
+/// The systemd service that keeps this node's part of the bridge network up to date: it runs
+/// `PROGRAM pod-network sync --watch`, allowed to change the network and its own files.
 std::string keeper_service(const std::string& program);
-
-/// The timer that starts it, at boot and every ten seconds: so long at the most the nodes do not
-/// know a new one.
-std::string keeper_timer();
 
 }  // namespace kcluster

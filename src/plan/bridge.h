@@ -21,6 +21,9 @@ struct BridgeNode {
   std::string name;
   std::vector<Cidr> pods;     ///< its ranges, one a family
   std::vector<Ip> addresses;  ///< its InternalIPs
+  std::string created = {};   ///< RFC 3339 in UTC, which sorts as text
+
+  bool operator==(const BridgeNode&) const = default;
 };
 
 /// A row of this node's routing tables.

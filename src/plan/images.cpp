@@ -62,12 +62,17 @@ std::string pause_image(const ClusterConfiguration& cluster) {
          "/pause:" + std::string(companions(cluster.kubernetes_version).pause);
 }
 
-std::vector<std::string> worker_images(const Config& settled) {
+std::vector<std::string> addon_images(const Config& settled) {
   const auto& cluster = settled.cluster;
   std::vector<std::string> out;
   if (!cluster.proxy.disabled) out.push_back(kubernetes_image(cluster, "kube-proxy"));
   if (!cluster.dns.disabled) out.push_back(coredns_image(cluster));
-  out.push_back(pause_image(cluster));
+  return out;
+}
+
+std::vector<std::string> worker_images(const Config& settled) {
+  auto out = addon_images(settled);
+  out.push_back(pause_image(settled.cluster));
   return out;
 }
 

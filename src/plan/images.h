@@ -22,4 +22,7 @@ std::vector<std::string> images(const Config& settled);
 /// Those of them that a worker's pods are made from.
 std::vector<std::string> worker_images(const Config& settled);
 
+/// Those of kube-proxy and CoreDNS, without which the control plane can start.
+std::vector<std::string> addon_images(const Config& settled);
+
 }  // namespace kcluster

@@ -1,6 +1,7 @@
 #include "plan/init.h"
 
 #include "base/error.h"
+#include "pki/key_pool.h"
 #include "plan/controller_accounts.h"
 #include "plan/encryption.h"
 #include "plan/endpoint.h"
@@ -12,6 +13,8 @@ namespace {
 void plan_node(InitPlan& plan, const Config& settled, const Surroundings& around) {
   plan.certificates = plan_certificates(settled);
   plan.kubeconfigs = plan_kubeconfigs(settled);
+  plan.certificates.keys = plan.kubeconfigs.keys =
+      std::make_shared<KeyPool>(plan.certificates.algorithm);
   plan.etcd = plan_etcd(settled, around);
   plan.control_plane = plan_control_plane(settled, around);
   plan.kubelet = plan_kubelet(settled, around);

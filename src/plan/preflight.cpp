@@ -177,7 +177,8 @@ PullPlan plan_pull(const Config& settled, std::vector<std::string> images) {
   const auto& node = settled.init.node;
   PullPlan plan;
   plan.images = std::move(images);
-  plan.order = node.image_pull_serial ? PullPlan::Order::serial : PullPlan::Order::parallel;
+  plan.order =
+      node.image_pull_serial.value_or(false) ? PullPlan::Order::serial : PullPlan::Order::parallel;
   plan.ignored = node.ignore_preflight_errors;
   if (node.image_pull_policy == "Always")
     plan.policy = PullPlan::Policy::always;

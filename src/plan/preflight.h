@@ -100,6 +100,8 @@ struct PullPlan {
   Order order = Order::serial;
   std::vector<std::string> ignored;  ///< ImagePull here: a failed pull is a warning
   BundleChoice bundle;               ///< with one, nothing is pulled
+  /// Those of `images` that a later phase pulls if they are still missing then.
+  std::vector<std::string> deferrable = {};
 };
 
 CheckPlan plan_checks(const Config& settled, const Seen& seen, Beginning beginning);

@@ -77,6 +77,8 @@ void write_journal(const Journal& journal, Files& files) {
   files.write(journal_path(journal.command), root.dump(2) + "\n", {0600, Secrecy::secret});
 }
 
+void remove_journal(Journaled command, Files& files) { files.remove(journal_path(command)); }
+
 bool still_there(const Journal& journal, const Files& files, const Path& certificates) {
   if (files.look(Path(paths::manifests) / "kube-apiserver.yaml")) return true;
   return !journal.finished &&

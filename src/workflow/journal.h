@@ -27,6 +27,7 @@ struct Journal {
 /// nullopt: this node was never begun. Throws Error for a journal that cannot be read.
 std::optional<Journal> read_journal(const Files& files, Journaled command = Journaled::init);
 void write_journal(const Journal& journal, Files& files);
+void remove_journal(Journaled command, Files& files);
 
 /// Whether anything of that init still lies on the node; `kubeadm reset` knows nothing of the
 /// journal and leaves it. Of a finished one the control plane counts, of a cut off one already its

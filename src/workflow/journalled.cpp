@@ -7,7 +7,7 @@
 namespace kcluster {
 
 void run_journalled(std::span<const Step> steps, Journal journal, Runner& runner,
-                    const std::function<void()>& show_result) {
+                    const std::function<void()>& show_result, JournalEnd end) {
   auto& files = runner.ports().files;
   bool begun = false;
   const auto begin = [&](const std::string&) {
@@ -17,7 +17,7 @@ void run_journalled(std::span<const Step> steps, Journal journal, Runner& runner
   };
   const auto finish = [&] {
     show_result();
-    journal.finished = true;
+    journal.finished = end == JournalEnd::finished;
     write_journal(journal, files);
   };
   runner.run_transaction(steps, {.record = begin, .commit = finish});

@@ -34,7 +34,8 @@ struct Phase {
   std::string_view name, summary;              ///< "certs", "generate the CAs and certificates"
   PhaseWork<Plan> run = nullptr;               ///< a leaf …
   std::span<const Phase> rows = {};            ///< … or a group, two levels at the most
-  /// What the due rows share, before them: keys, made in parallel.
+  /// Starts what the due rows will need, such as their keys, and returns at once. It is called
+  /// before the table's first phase, so it must change nothing.
   void (*ahead)(const Plan&, Ports&, std::span<const std::string_view> due) = nullptr;
   bool (*wanted)(const Plan&) = [](const Plan&) { return true; };
   bool hidden = false;  ///< not listed by --help, as in kubeadm
@@ -46,6 +47,12 @@ struct Phase {
   bool (*needs_cluster_lock)(const Plan&) = [](const Plan&) { return false; };
   /// It needs the real effects of earlier phases, so a dry run leaves it out.
   bool skip_in_dry_run = false;
+
+  /// Earlier phases or groups, separated by spaces. It starts as soon as those of them that are due
+  /// have ended, but is reported in its turn. Without any, it needs all earlier phases.
+  std::string_view needs = {};
+  /// Once its needs are met, it runs on a thread of its own until its turn. It must write no file.
+  bool background = false;
 };
 
 /// For the conditions of a phase that do not depend on its plan.

@@ -14,6 +14,7 @@
 #include "workflow/node_lock_policy.h"
 #include "workflow/own_control_plane.h"
 #include "workflow/read_only_ports.h"
+#include "workflow/schedule.h"
 #include "workflow/transact.h"
 #include "workflow/undo_ports.h"
 
@@ -147,18 +148,24 @@ void Runner::record_change() { state_->record_change(); }
 
 void Runner::run_phases(std::span<const Step> steps, const Transaction& transaction) {
   const auto& options = transaction.options;
-  for (const auto& step : steps) {
-    if (step.wanted ? step.skip_in_dry_run && dry_run() : !options.show_skipped) continue;
-    if (stop().stop_requested()) throw Interrupted();
-    if (step.wanted)
-      step.needs_cluster_lock ? state_->lock_cluster(options) : state_->unlock_cluster(options);
-    if (step.wanted && !step.read_only) {
-      state_->history.set_phase(step.name);
-      record_change();
-      transaction.record(step.name);
-    }
-    run_steps({&step, 1}, ports().tell, stop());
-  }
+  std::vector<Step> shown;
+  std::ranges::copy_if(steps, std::back_inserter(shown), [&](const Step& step) {
+    return step.wanted ? !(step.skip_in_dry_run && dry_run()) : options.show_skipped;
+  });
+  const auto before = [&](const Step& step) {
+    step.needs_cluster_lock ? state_->lock_cluster(options) : state_->unlock_cluster(options);
+    if (step.read_only) return;
+    state_->history.set_phase(step.name);
+    record_change();
+    transaction.record(step.name);
+  };
+  const auto cancel = [this](const std::function<void()>& join) {
+    const bool by_user = stop().stop_requested();
+    state_->platform.interrupt();
+    join();
+    if (!by_user) state_->platform.clear_interrupt();
+  };
+  run_steps(shown, ports().tell, stop(), {before, cancel});
   state_->unlock_cluster(options);
 }
 

@@ -31,6 +31,8 @@ struct Platform {
   std::function<void()> clear_interrupt = [] {};
   /// Gives the command a log file.
   std::function<void()> keep_log = [] {};
+  /// Stops whatever is waiting, as Ctrl-C does.
+  std::function<void()> interrupt = [] {};
 };
 
 struct Invocation {

@@ -1,11 +1,9 @@
 #pragma once
 #include <functional>
 #include <span>
-#include <stop_token>
 #include <string>
 #include <vector>
 
-#include "base/event.h"
 #include "workflow/phase.h"
 
 namespace kcluster {
@@ -22,6 +20,9 @@ struct Step {
   std::function<void()> run;
   bool wanted = true;  ///< false: told as skipped, not run
   bool read_only = false, needs_cluster_lock = false, skip_in_dry_run = false;  ///< as in Phase
+  std::string needs = {};
+  bool background = false;
+  std::function<void()> ahead = {};
 };
 
 /// A leaf of a table by its path, before anything is bound.
@@ -30,9 +31,8 @@ struct RowName {
   bool group = false, hidden = false;
 };
 
-/// Runs the steps in order, asking for a stop between them, telling began, ended, skipped, failed.
-/// A passing Error gains "phase NAME"; a foreign exception becomes an Error.
-void run_steps(std::span<const Step> steps, const Tell& tell, std::stop_token stop);
+/// Whether "certs", "certs/all" or "certs/ca" stands for the leaf at that path.
+bool names_phase(const std::string& name, const std::string& path);
 
 /// Whether the leaf at path is selected; skipping wins.
 bool selected(const Selection& selection, const std::string& path);
@@ -62,10 +62,12 @@ Step bind_phase(const Phase<Plan>& phase, std::string path, const Plan& plan, Po
           .wanted = phase.wanted(plan),
           .read_only = phase.read_only,
           .needs_cluster_lock = phase.needs_cluster_lock(plan),
-          .skip_in_dry_run = phase.skip_in_dry_run};
+          .skip_in_dry_run = phase.skip_in_dry_run,
+          .needs = std::string(phase.needs),
+          .background = phase.background};
 }
 
-/// The due leaves below one row of the top level; what they share goes ahead of the first.
+/// The due leaves below one row of the top level; the first has the group's `ahead`.
 template <class Plan>
 std::vector<Step> group_steps(const Phase<Plan>& row, const Plan& plan, Ports& ports,
                               const Selection& selection) {
@@ -81,10 +83,7 @@ std::vector<Step> group_steps(const Phase<Plan>& row, const Plan& plan, Ports& p
     steps.back().read_only |= row.read_only;
   }
   if (row.ahead && wanted && !steps.empty())
-    steps.front().run = [&plan, &ports, ahead = row.ahead, due, first = steps.front().run] {
-      ahead(plan, ports, due);
-      first();
-    };
+    steps.front().ahead = [&plan, &ports, ahead = row.ahead, due] { ahead(plan, ports, due); };
   return steps;
 }
 

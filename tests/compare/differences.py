@@ -71,14 +71,15 @@ ROWS = [
                "that an external CA has signed everything."),
     Difference("init, join", "cgroup v1 is a warning where failCgroupV1 is false; kubeadm 1.35 and later refuse it."),
     Difference("init, join", "Swap is an error if the kubelet would not start with it (failSwapOn); kubeadm warns."),
-    Difference("init, join", "Preflight pulls images over CRI and shows their progress."),
+    Difference("init, join", "Preflight pulls images over CRI and shows their progress. They are pulled side by side "
+               "unless the configuration says imagePullSerial: true."),
     Difference("init", "Existing certificates are refused if they have expired, were signed by another CA, do not match "
                "their key, or lack a name or usage; kubeadm warns about some of these and continues."),
     Difference("init", "etcd's data directory gets mode 0700 even if it existed, and may contain a lost+found."),
     Difference("init", "An object in the cluster that already says what would be written is not touched, nor are the "
                "labels, annotations and fields that users added to it; kubeadm's update removes them."),
     Difference("init", "Phases of kcluster's own: controller-accounts (creates the controllers' service accounts, for "
-               "which the controller manager needs five seconds), pod-network, leaders, "
+               "which the controller manager needs five seconds), addon-images, pod-network, leaders, "
                "virtual-ip (with --virtual-ip), encryption (with "
                "--encrypt-secrets), hardening and approve-serving (with --profile hardened)."),
     Difference("init", "Clusters created with `--profile hardened` or `--encrypt-secrets` need files in "

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import unittest
@@ -342,8 +343,9 @@ class ApplyFive(Applying):
 
     def test_1_the_driver_is_killed_in_each_step_and_run_again(self):
         self.site.write()
-        installing = lambda event: event.get("text") == "install keepalived"  # noqa: E731
-        for moment in (installing, *map(at_phase, ("certs/ca", "discovery", "etcd-join"))):
+        installing = lambda event: event.get("text", "").endswith("install keepalived")  # noqa: E731
+        sharing = lambda event: event.get("text") == "receive the CAs"  # noqa: E731
+        for moment in (installing, sharing, *map(at_phase, ("certs/ca", "discovery", "etcd-join"))):
             struck = strike(self.site.laptop, EVENTS, moment)
             self.assertTrue(struck.killed, struck.words)
         self.site.apply()
@@ -352,18 +354,23 @@ class ApplyFive(Applying):
 
     def test_2_a_raised_version_upgrades_them_in_order(self):
         self.site.version = CURRENT
-        for node in self.site.nodes:
-            bring_images(node, CURRENT)
         for node in self.site.nodes[:-1]:
+            bring_images(node, CURRENT)
             bring_programs(node, CURRENT)
-        Internet(type(self), self.site.lab, self.site.nodes[-1:]).publish_packages(CURRENT)
+        last = self.site.nodes[-1]
+        internet = Internet(type(self), self.site.lab, [last])
+        internet.publish_packages(CURRENT)
+        internet.publish_images(CURRENT)
+        sh(last, "systemctl restart containerd")  # to read the certificate
         order = [line.partition(":")[0] for line in self.site.apply("--dry-run")]
-        self.assertEqual(order, [*CONTROL_PLANES, *CONTROL_PLANES, *WORKERS])
+        self.assertEqual(order, [last.name, last.name, *CONTROL_PLANES, *CONTROL_PLANES, *WORKERS])
         with self.client("upgrade"):
             for phase in ("control-plane/swap", "drain"):
                 struck = strike(self.site.laptop, EVENTS, at_phase(phase))
                 self.assertTrue(struck.killed, struck.words)
+            shutil.rmtree(internet.served)  # all was fetched before the first node changed
             self.site.apply()
+        self.site.cluster.kubectl("rollout", "status", "-n", "kube-system", "daemonset/kube-proxy").check()
         self.assert_ready()
         self.assertEqual(self.site.apply(), [])
         logs = "".join(sh(node, "cat /var/log/kcluster/*upgrade*") for node in self.site.nodes[:3])

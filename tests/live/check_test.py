@@ -30,9 +30,9 @@ KUBECTL = "export KUBECONFIG=/etc/kubernetes/admin.conf; "
 FLAGS = "/var/lib/kubelet/kubeadm-flags.env"
 MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 SERVER = ["pgrep", "-ax", "kube-apiserver"]
-STOP_SYNC = "systemctl stop kcluster-pod-network.timer kcluster-pod-network.service; "
+STOP_SYNC = "systemctl stop kcluster-pod-network.service; "
 ACCEPT = "iptables -D FORWARD -s 10.244.0.0/16 -j ACCEPT; iptables -D FORWARD -d 10.244.0.0/16 -j ACCEPT; "
-START_SYNC = "systemctl start kcluster-pod-network.timer"
+START_SYNC = "systemctl start kcluster-pod-network.service"
 TO_STREAMING_SERVER = "-i lo -p tcp --syn --dport 32768:60999 -j REJECT"
 ABSENT_SERVICE = {"namespace": "default", "name": "gone"}
 WEBHOOK = {

@@ -69,9 +69,9 @@ IN_TIME = (
      f"cp /root/kube-scheduler.yaml {SCHEDULER}"),
     ("manifest-unreadable", f"cp {SCHEDULER} /root/; echo 'spec: [' > {SCHEDULER}",
      f"cp /root/kube-scheduler.yaml {SCHEDULER}"),
-    ("cni-unconfigured", "systemctl stop kcluster-pod-network.timer kcluster-pod-network.service; "
+    ("cni-unconfigured", "systemctl stop kcluster-pod-network.service; "
      "mv /etc/cni/net.d/10-kcluster.conflist /root/; systemctl restart containerd",
-     "mv /root/10-kcluster.conflist /etc/cni/net.d/; systemctl restart containerd kcluster-pod-network.timer"),
+     "mv /root/10-kcluster.conflist /etc/cni/net.d/; systemctl restart containerd kcluster-pod-network.service"),
     ("kubelet-down", "systemctl stop kubelet", "systemctl start kubelet"),
     ("kubelet-masked", "systemctl mask --now kubelet", "systemctl unmask kubelet; systemctl start kubelet"),
     ("kubelet-flag", "cp /var/lib/kubelet/kubeadm-flags.env /root/; "

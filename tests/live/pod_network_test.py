@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import unittest
 from typing import Any
@@ -17,8 +18,13 @@ from live.clusters import booted, own_lab
 CONFIG = "/root/cluster.yaml"
 SYNC = ["kcluster", "pod-network", "sync", "-o", "json"]
 UNIT = "kcluster-pod-network"
-# Longer than the timer's period by far: nothing here measures it.
+# Longer than the service's period by far: nothing here measures it.
 SOON = 120
+
+BACK_TO_TIMER = f"""cd /etc/systemd/system; systemctl disable --now {UNIT}.service
+printf '[Service]\\nType=oneshot\\nExecStart=/usr/bin/kcluster pod-network sync\\n' >{UNIT}.service
+printf '[Timer]\\nOnActiveSec=1s\\nOnUnitInactiveSec=10s\\n[Install]\\nWantedBy=timers.target\\n' >{UNIT}.timer
+systemctl daemon-reload; systemctl enable --now {UNIT}.timer"""
 
 KINDS = """
 apiVersion: net.example.org/v1
@@ -99,11 +105,11 @@ class PodNetwork(unittest.TestCase):
         return json.loads(node.exec(SYNC).check().out)["podNetwork"]
 
     def shown(self, node, name: str) -> str:
-        """A property of the timer's service."""
+        """A property of the service."""
         argv = ["systemctl", "show", "--value", "-p", name, f"{UNIT}.service"]
         return node.exec(argv).check().out.strip()
 
-    def said_by_timer(self, node) -> str:
+    def said_by_service(self, node) -> str:
         return node.exec(["journalctl", "-u", f"{UNIT}.service", "-n", "20", "-o", "cat"]).check().out
 
     def ghost(self, name: str, address: str) -> str:
@@ -159,24 +165,57 @@ class PodNetwork(unittest.TestCase):
         self.assertIn("node faraway: its pod subnet", done.err)
         self.assertIn("--pod-network FILE", done.err)
         self.assertEqual(len(json.loads(done.out)["podNetwork"]["warnings"]), 1)
-        wait("the timer's next run", SOON, lambda: "faraway" in self.said_by_timer(self.worker))
-        self.assertEqual(self.shown(self.worker, "Result"), "success")
+        wait("the service's warning", SOON, lambda: "faraway" in self.said_by_service(self.worker))
+        self.assertEqual(self.shown(self.worker, "NRestarts"), "0")
         whole = self.worker.exec(["kcluster", "pod-network", "install"])
         self.assertEqual(whole.code, 1, whole.err)
         self.assertNotIn(pods, self.routes(self.worker))
         self.assertEqual(list(self.routes(self.worker).values()), [self.control.address])
 
-    def test_a_second_run_changes_nothing_and_the_timers_runs_succeed(self) -> None:
+    def test_a_second_run_changes_nothing_and_the_service_starts_at_boot(self) -> None:
         for node in (self.control, self.worker):
             self.sync(node)
             again = self.sync(node)
             self.assertEqual((again["set"], again["removed"], again["warnings"]), ([], [], []))
             self.assertEqual(len(again["routes"]), 1)
-            # The last run may have been of a moment when another test's node was out of reach.
-            wait("a good run", SOON, lambda n=node: self.shown(n, "Result") == "success")
-            self.assertNotEqual(self.shown(node, "ExecMainStartTimestamp"), "")
-            enabled = node.exec(["systemctl", "is-enabled", f"{UNIT}.timer"]).check().out
+            self.assertEqual(self.shown(node, "SubState"), "running")
+            enabled = node.exec(["systemctl", "is-enabled", f"{UNIT}.service"]).check().out
             self.assertEqual(enabled.strip(), "enabled")
+
+    def node_lists(self) -> int:
+        """How often the API server has listed the nodes, for anybody."""
+        metrics = self.cluster.kubectl("get", "--raw=/metrics").check().out
+        counters = re.findall(r'(?m)^apiserver_request_total.*resource="nodes".*verb="LIST".* (\d+)$', metrics)
+        return sum(map(int, counters))
+
+    def assert_watching(self) -> None:
+        """A lost route comes back and a new node gets one, without a list of the nodes."""
+        def repaired() -> None:
+            self.worker.exec(["ip", "route", "flush", "proto", "107"]).check()
+            wait("the repair of a route", SOON, lambda: self.control.address in self.routes(self.worker).values())
+
+        repaired()  # a service that has just started has listed them by now
+        lists = self.node_lists()
+        repaired()
+        pods = self.ghost("watched", "192.168.1.98")
+        wait("a route to the new node", SOON, lambda: pods in self.routes(self.worker))
+        self.assertEqual(self.node_lists(), lists)
+
+    def test_the_service_watches_also_after_the_api_server_restarted(self) -> None:
+        self.control.exec(["kcluster", "certs", "renew", "apiserver"]).check()
+        self.cluster.wait_settled()
+        self.assert_watching()
+
+    def test_the_timer_of_an_earlier_release_is_replaced_at_the_next_upgrade(self) -> None:
+        verbs = '[{"op": "replace", "path": "/rules/0/verbs", "value": ["list"]}]'
+        self.cluster.kubectl("patch", "clusterrole", "kcluster:pod-network", "--type=json", "-p", verbs).check()
+        for node in (self.control, self.worker):
+            node.exec(["sh", "-ec", BACK_TO_TIMER]).check()
+        for node in (self.control, self.worker):
+            node.exec(["kcluster", "upgrade", "node", "--ignore-preflight-errors=SystemVerification"]).check()
+            self.assertEqual(node.exec(["sh", "-c", f"find /etc/systemd -name {UNIT}.timer"]).out, "")
+            self.assertEqual(self.shown(node, "SubState"), "running")
+        self.assert_watching()
 
     def test_routes_by_another_hand_stay(self) -> None:
         route = ["10.250.0.0/24", "via", self.control.address]

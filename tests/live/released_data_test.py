@@ -91,10 +91,17 @@ class Released:
         self.assert_readable("old", "meanwhile")
 
     def test_5_its_upgrade_is_continued_and_rolled_back(self):
+        self.run_("pod-network remove")
+        with self.released():
+            self.run_("pod-network install")  # with its timer
         self.leave_unfinished(self.upgrade, "control-plane/health")
         self.assert_refused(self.control, ["encryption", "rotate"], "an upgrade of this node is unfinished")
         self.run_(self.upgrade)
         self.assert_runs(self.new)
+        sh(
+            self.control,
+            "test ! -e /etc/systemd/system/kcluster-pod-network.timer; systemctl is-active kcluster-pod-network",
+        )
         self.run_("upgrade rollback --yes")
         self.assert_runs(self.old)
 

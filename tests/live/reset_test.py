@@ -17,7 +17,7 @@ CONFIG = "/root/cluster.yaml"
 OURS = ["/etc/kubernetes/manifests", "/etc/kubernetes/pki", "/etc/kubernetes/admin.conf",
         "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/pki", "/var/lib/etcd/member",
         "/var/lib/kcluster", "/etc/cni/net.d/10-kcluster.conflist",
-        "/etc/systemd/system/kcluster-pod-network.timer"]
+        "/etc/systemd/system/kcluster-pod-network.service"]
 # but for the last, which only looks
 PHASES = ["preflight", "journal", "remove-etcd-member",
           *(f"cleanup-node/{part}" for part in ("kubelet", "pods", "pod-network", "timers", "mounts", "files"))]

@@ -40,8 +40,8 @@ class OldestLibraries(Life):
         oldest_libraries.install(worker)
         kcluster(worker, *self.cluster.join_words()).check()
         self.cluster.wait_settled()
-        for node in nodes:  # the timers run it, too
-            sh(node, "systemctl start kcluster-pod-network.service")
+        for node in nodes:  # its service runs it, too
+            sh(node, "systemctl is-active kcluster-pod-network.service")
         kcluster(self.control, "check", "--timeout=2m").check()
         self.assertIn("authentication", kcluster(self.control, "token", "list").check().out)
         self.back_up_and_restore()

@@ -21,14 +21,18 @@ void print_images(const std::vector<std::string>& names, const Globals& globals,
   for (const auto& name : names) fmt::print("{}{}\n", prefix, name);
 }
 
-void list_images(const Globals& globals, const InitFlags& flags) {
+struct ImageOptions : InitFlags {
+  std::vector<std::string> only;
+};
+
+void list_images(const Globals& globals, const ImageOptions& flags) {
   LocalRunner runner(globals);
   print_images(required_images(flags, runner.ports()), globals);
 }
 
-void fetch_images(const Globals& globals, const InitFlags& flags) {
+void fetch_images(const Globals& globals, const ImageOptions& flags) {
   LocalRunner runner(globals);
-  print_images(pull_required_images(flags, runner.ports()), globals,
+  print_images(pull_required_images(flags, flags.only, runner.ports()), globals,
                called_as_kubeadm() ? "[config/images] Pulled " : "");
 }
 
@@ -41,16 +45,18 @@ void add_image_flags(CLI::App& command, InitFlags& flags) {
                      "kubeadm's feature gates, Name=true,…");
 }
 
-using Run = void (*)(const Globals&, const InitFlags&);
+using Run = void (*)(const Globals&, const ImageOptions&);
 
 void add_command(CLI::App& images, Session& session, const char* name, const char* summary,
                  Run run) {
   auto* command = images.add_subcommand(name, summary);
-  auto flags = std::make_shared<InitFlags>();
+  auto flags = std::make_shared<ImageOptions>();
   add_image_flags(*command, *flags);
   add_object_output(*command, session.globals);
-  if (run == fetch_images)
+  if (run == fetch_images) {
     command->add_option("--cri-socket", flags->cri_socket, "socket of the container runtime");
+    command->add_option("--image", flags->only, "pull only this image; repeat it for several");
+  }
   runs(*command, session, [&session, flags, run] { run(session.globals, *flags); });
 }
 

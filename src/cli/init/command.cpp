@@ -26,7 +26,8 @@ void run_init(const Globals& globals, const InitOptions& options, const std::str
   const Prepared prepared = begin_init(options, phase, runner);
   if (prepared.finished && phase.empty()) return print_standing(globals.output);
   if (options.phase.print_manifest) return print_addons(prepared.plan, phase);
-  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, runner.observed());
+  if (!prepared.joins_later())  // the first control plane may have it already
+    require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, runner.observed());
   const auto show = [&] {
     print_outcome(runner.ports().report, would_change(runner), globals.output);
   };

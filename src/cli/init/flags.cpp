@@ -61,6 +61,9 @@ void add_init_flags(CLI::App& command, InitOptions& options) {
   command.add_option("--virtual-ip", options.virtual_ip,
                      "free address of this subnet that the control planes share as their endpoint; "
                      "needs keepalived");
+  command.add_option("--initial-control-planes", options.initial_control_planes)
+      ->delimiter(',')
+      ->group("");  // for `kcluster apply`
   add_bundle_choice(command, options.bundle);
   command
       .add_option(

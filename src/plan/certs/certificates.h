@@ -1,4 +1,5 @@
 #pragma once
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -7,6 +8,8 @@
 #include "pki/subject.h"
 
 namespace kcluster {
+
+class KeyPool;
 
 /// One certificate with its key, as it shall lie on the node.
 struct CertificatePlan {
@@ -25,6 +28,7 @@ struct CertificatesPlan {
   Algorithm algorithm = Algorithm::rsa_2048;
   std::vector<CertificatePlan> rows;                        ///< authorities before those they sign
   std::string service_account_key, service_account_public;  ///< paths
+  std::shared_ptr<KeyPool> keys = {};                       ///< null: each is generated when needed
 
   /// Throws Error for a name that is not in the plan (etcd's with external etcd).
   const CertificatePlan& row(std::string_view name) const;

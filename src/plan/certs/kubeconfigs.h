@@ -1,4 +1,5 @@
 #pragma once
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -9,6 +10,8 @@
 #include "pki/subject.h"
 
 namespace kcluster {
+
+class KeyPool;
 
 /// One kubeconfig as it shall lie on the node: who speaks to which server.
 struct KubeconfigPlan {
@@ -27,6 +30,7 @@ struct KubeconfigsPlan {
   Algorithm algorithm = Algorithm::rsa_2048;
   Duration validity = {};  ///< of the client certificates
   std::vector<KubeconfigPlan> rows;
+  std::shared_ptr<KeyPool> keys = {};  ///< null: each is generated when needed
 
   const KubeconfigPlan& row(std::string_view name) const;  ///< throws Error for an unknown name
 };

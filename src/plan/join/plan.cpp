@@ -1,5 +1,6 @@
 #include "plan/join/plan.h"
 
+#include "pki/key_pool.h"
 #include "plan/endpoint.h"
 #include "plan/images.h"
 #include "plan/join/settle.h"
@@ -25,6 +26,8 @@ void plan_control_plane_node(JoinPlan& plan, const JoinConfiguration& settled, c
   plan.download = {plan_upload_certs(joined).files, settled.control_plane->certificate_key, shared};
   plan.certificates = plan_certificates(joined);
   plan.kubeconfigs = plan_kubeconfigs(joined);
+  plan.certificates.keys = plan.kubeconfigs.keys =
+      std::make_shared<KeyPool>(plan.certificates.algorithm);
   plan.control_plane = plan_control_plane(joined, around);
   plan.etcd = plan_etcd_join(joined, around);
   plan.etcd_checks = plan.cluster_checks;

@@ -7,6 +7,8 @@
 #include "base/text.h"
 #include "kubernetes/names.h"
 #include "plan/endpoint.h"
+#include "plan/images.h"
+#include "plan/machines/together.h"
 #include "plan/pods/args.h"
 
 namespace kcluster {
@@ -158,6 +160,21 @@ std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machi
   return present.empty() ? "containerd" : present.size() == 1 ? runtime_of_socket(present[0]) : "";
 }
 
+std::vector<std::string> images_to_pull(const MachinesFile& file, const Survey& survey,
+                                        const SeenMachine& machine) {
+  const bool pulls_in_init =
+      !survey.exists && machine.spec.name == survey.leader && survey.initial_control_planes.empty();
+  const bool current = machine.is_member() && running_kubelet(survey, machine) == file.version();
+  if (pulls_in_init || current || !file.bundle.empty() ||
+      file.config.init.node.image_pull_policy == "Never")
+    return {};
+  auto wanted = machine.spec.control_plane ? images(file.config) : worker_images(file.config);
+  std::erase_if(wanted, [&](const std::string& image) {
+    return std::ranges::count(machine.facts->images, image) > 0;
+  });
+  return wanted;
+}
+
 std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine) {
   std::vector<std::string> missing;
   const auto runtime = runtime_to_set_up(file, machine);
@@ -261,9 +278,14 @@ std::vector<Finding> identity_faults(const Survey& survey, const std::string& en
   if (const auto empty = reinstalled_control_plane(survey, endpoint)) return {*empty};
   const auto& cas = survey.machine(survey.leader).facts->cas;
   std::vector<Finding> faults;
-  for (const auto& machine : survey.machines)
-    if (const auto found = machine.facts ? identity_fault(machine, cas) : std::nullopt)
+  for (const auto& machine : survey.machines) {
+    if (!machine.facts) continue;
+    // It may have got further than the first. A different CA is noticed when it receives the CAs.
+    const bool ahead =
+        cas.empty() && !machine.facts->initial_control_planes.empty() && !machine.is_member();
+    if (const auto found = identity_fault(machine, ahead ? machine.facts->cas : cas))
       faults.push_back(*found);
+  }
   return faults;
 }
 
@@ -274,6 +296,7 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
   if (!faults.empty()) return faults;
   for (const auto& machine : survey.machines)
     if (machine.facts) check_machine(file, survey, machine, faults);
+  std::ranges::move(abandoned_member_faults(file, survey, choices), std::back_inserter(faults));
   const auto joins = [](const SeenMachine& each) {
     return each.spec.control_plane && !each.is_member();
   };

@@ -43,4 +43,8 @@ std::vector<Finding> identity_faults(const Survey& survey, const std::string& en
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
                                   const ApplyChoices& choices);
 
+/// Those that the machine lacks for its join or upgrade, and can pull beforehand.
+std::vector<std::string> images_to_pull(const MachinesFile& file, const Survey& survey,
+                                        const SeenMachine& machine);
+
 }  // namespace kcluster

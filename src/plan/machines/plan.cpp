@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/together.h"
 
 namespace kcluster {
 namespace {
@@ -33,7 +34,7 @@ class Planner {
 
   ApplyPlan plan() {
     side_by_side(&Planner::prepare);
-    if (!survey_.exists) add({{{{Do::init, survey_.leader, "create the cluster, " + version_}}}});
+    create_cluster();
     const auto lost = lost_control_planes(file_, survey_);
     remove(lost);
     rolling(&Planner::move);
@@ -87,7 +88,34 @@ class Planner {
           {Do::install, name, set_up_summary(packages, missing_packages(file_, machine))});
     if (!file_.bundle.empty() && (!machine.is_member() || !upgrade_kubelet(machine).empty()))
       lane.push_back({Do::load_bundle, name, "load the bundle's images"});
+    if (file_.install_packages && needs_new_kubelet(file_, survey_, machine))
+      lane.push_back({Do::download_kubelet, name, "download the kubelet " + version_});
+    if (!images_to_pull(file_, survey_, machine).empty())
+      lane.push_back({Do::pull, name, "pull the images of " + version_});
     return lane;
+  }
+
+  /// The CAs share a lane, so that no control plane starts before all are prepared: an API server
+  /// that waits long for etcd's quorum exits, and sits out a back-off.
+  void create_cluster() {
+    Lane cas{{Do::create_cas, survey_.leader, "create the CAs"}};
+    ApplyStage start;
+    if (!survey_.exists)
+      start.lanes.push_back({{Do::init, survey_.leader, "create the cluster, " + version_}});
+    for (const auto& machine : reached_) {
+      if (!starts_with_the_first(survey_, machine)) continue;
+      cas.push_back({Do::receive_cas, machine.spec.name, "receive the CAs"});
+      start.lanes.push_back({{Do::init, machine.spec.name, "start the control plane"}});
+    }
+    if (cas.size() == 1) cas.clear();
+    if (!cas.empty() && survey_.exists) cas.erase(cas.begin());
+    add({{cas}});
+    add(start);
+    Lane removals;
+    for (const auto& name : abandoned_members(file_, survey_))
+      removals.push_back(
+          {Do::remove_member, survey_.leader, "remove the etcd member " + name, "", name});
+    add({{removals}});
   }
 
   Lane move(const SeenMachine& machine) const {
@@ -150,6 +178,8 @@ class Planner {
     if (spec.name == survey_.leader && survey_.network_due)
       lane.push_back(
           {Do::pod_network, spec.name, "apply " + join(file_.pod_network.names(), ", ")});
+    if (machine.is_member() && machine.facts->bridge_timer)
+      lane.push_back({Do::watch_nodes, spec.name, "replace the bridge network's timer"});
     const auto node = machine.is_member() ? survey_.nodes.at(spec.name) : Json::object();
     if (marked_node(node, spec) != node)
       lane.push_back({Do::mark, spec.name, "set labels and taints"});

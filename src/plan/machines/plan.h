@@ -26,6 +26,10 @@ struct MachineFacts {
   std::vector<std::string> networks = {};  ///< that it has an address in, as CIDRs
   std::string cni_file = {};               ///< the first in /etc/cni/net.d; "": none
   std::string advertise_address = {};      ///< of its API server; "": it has none
+  std::vector<std::string> images = {};    ///< that its runtime has
+  bool bridge_timer = false;  ///< it polls for the bridge network, as earlier releases did
+  /// "NAME=ADDRESS" of those that its init started with (phases/init/together.h).
+  std::vector<std::string> initial_control_planes = {};
 };
 
 struct SeenMachine {
@@ -52,6 +56,10 @@ struct Survey {
   /// Of `kcluster reconfigure plan`: the settings that change, and what restarts on which node.
   Json settings = Json::array();
   std::map<std::string, std::string> reconfigured;
+  /// As in MachineFacts: those that start together, or did. The first creates the cluster.
+  std::vector<std::string> initial_control_planes = {};
+  /// Whether each has ever run, by name. Only read while some of those may not have joined yet.
+  std::map<std::string, bool> etcd_members = {};
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
@@ -62,7 +70,12 @@ struct MachineAction {
     send_program,
     install,
     load_bundle,
+    pull,
+    download_kubelet,
+    create_cas,
+    receive_cas,
     init,
+    remove_member,
     move,
     reconfigure,
     follow,
@@ -72,12 +85,14 @@ struct MachineAction {
     upgrade_kubelet,
     join,
     pod_network,
+    watch_nodes,
     mark,
     backup_timer,
     remove
   };
   Kind kind;
   std::string machine, summary, restarts;
+  std::string member = {};  ///< remove_member: its name
 };
 
 /// Lanes run side by side, the actions of a lane in order. Unless a stage is disruptive, its lanes

@@ -84,19 +84,22 @@ std::vector<Arg> watchful_args(const ClusterConfiguration& cluster) {
   return {{"feature-gates", "InitialCorruptCheck=true"}, {"watch-progress-notify-interval", "5s"}};
 }
 
-std::vector<Arg> cluster_args(const Config& c, std::span<const InitialMember> members) {
+std::vector<Arg> cluster_args(const Config& c, std::span<const InitialMember> members,
+                              InitialState state) {
   if (members.empty())
     return {{"initial-cluster",
              c.init.node.name + "=" + etcd_peer_url(c.init.local_api.advertise_address)}};
   std::vector<std::string> peers;
   for (const auto& member : members) peers.push_back(member.name + "=" + member.peer_url);
+  if (state == InitialState::created) return {{"initial-cluster", join(peers, ",")}};
   return {{"initial-cluster", join(peers, ",")}, {"initial-cluster-state", "existing"}};
 }
 
-std::vector<std::string> command(const Config& c, std::span<const InitialMember> members) {
+std::vector<std::string> command(const Config& c, std::span<const InitialMember> members,
+                                 InitialState state) {
   std::vector<Arg> defaults = listening_args(c);
   for (const auto& more :
-       {trust_args(c.cluster), watchful_args(c.cluster), cluster_args(c, members)})
+       {trust_args(c.cluster), watchful_args(c.cluster), cluster_args(c, members, state)})
     defaults.insert(defaults.end(), more.begin(), more.end());
   return command_line("etcd", std::move(defaults), c.cluster.local_etcd.extra_args);
 }
@@ -112,7 +115,7 @@ std::string etcd_peer_url(const std::string& address) {
 }
 
 EtcdPlan plan_etcd(const Config& c, const Surroundings& around,
-                   std::span<const InitialMember> members) {
+                   std::span<const InitialMember> members, InitialState state) {
   if (c.cluster.external_etcd) return {.local = false};
   const auto& etcd = c.cluster.local_etcd;
   const std::string certs = c.cluster.certificates_dir + "/etcd";
@@ -121,7 +124,7 @@ EtcdPlan plan_etcd(const Config& c, const Surroundings& around,
   StaticPodPlan& pod = out.pod;
   pod.name = "etcd";
   pod.image = etcd_image(c.cluster);
-  pod.command = command(c, members);
+  pod.command = command(c, members, state);
   pod.volumes = {{"etcd-data", etcd.data_dir, etcd.data_dir, "DirectoryOrCreate", false},
                  {"etcd-certs", certs, certs, "DirectoryOrCreate", false}};
   pod.env = merged_env({}, etcd.extra_envs);

@@ -19,10 +19,14 @@ struct EtcdPlan {
   std::vector<PatchFile> patches;
 };
 
-/// Members empty: the first of a new cluster. Else those of the running cluster with this node
-/// among them, in the cluster's order.
+/// etcd's --initial-cluster-state.
+enum class InitialState { existing, created };
+
+/// Members empty: the only one of a new cluster. Else all of them, this node included, in the
+/// cluster's order.
 EtcdPlan plan_etcd(const Config& settled, const Surroundings& around,
-                   std::span<const InitialMember> members = {});
+                   std::span<const InitialMember> members = {},
+                   InitialState state = InitialState::existing);
 
 /// "https://192.168.1.20:2379", where clients reach the etcd of that address.
 std::string etcd_client_url(const std::string& address);

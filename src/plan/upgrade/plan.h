@@ -60,7 +60,7 @@ struct UpgradeSettings {
   std::string patches;
   std::vector<std::string> ignored;  ///< checks whose errors are warnings
   std::string pull_policy = "IfNotPresent";
-  bool pull_serial = true;
+  bool pull_serial = false;
   Duration limit = std::chrono::minutes(5);  ///< timeouts.upgradeManifests
   bool reset_manual_changes = false;  ///< of manifests, as far as plan/pods/manual_changes.h allows
 };

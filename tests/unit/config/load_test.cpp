@@ -70,7 +70,7 @@ TEST_CASE("every field of the configuration arrives") {
   CHECK(init.node.taints->empty());
   CHECK(init.node.kubelet_extra_args[1].value == "5");
   CHECK(init.node.image_pull_policy == "Never");
-  CHECK_FALSE(init.node.image_pull_serial);
+  CHECK(init.node.image_pull_serial == false);
   CHECK(init.local_api.bind_port == 6444);
   CHECK(init.certificate_key->reveal().back() == '1');
   CHECK(init.skip_phases == std::vector<std::string>{"addon"});

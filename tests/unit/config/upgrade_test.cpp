@@ -57,7 +57,7 @@ TEST_CASE("an UpgradeConfiguration is read part by part") {
   CHECK(apply.kubernetes_version == "v1.36.3");
   CHECK((apply.allow_experimental_upgrades && apply.allow_rc_upgrades && apply.dry_run));
   CHECK((apply.force_upgrade && apply.print_config));
-  CHECK_FALSE((apply.certificate_renewal || apply.etcd_upgrade || apply.image_pull_serial));
+  CHECK_FALSE((apply.certificate_renewal || apply.etcd_upgrade || apply.image_pull_serial.value()));
   CHECK(apply.ignore_preflight_errors == Names{"Swap"});
   CHECK(apply.skip_phases == Names{"addon/coredns"});
   CHECK(apply.patches_directory == "/patches");

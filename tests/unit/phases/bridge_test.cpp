@@ -7,7 +7,12 @@
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "kube/kubeconfig.h"
+#include "kube/watch.h"
+#include "kubernetes/paths.h"
 #include "manifest/units.h"
+#include "phases/network/bridge_watch.h"
+#include "pki/certificate.h"
 #include "tests/support/fake_api.h"
 #include "tests/support/mortal_files.h"
 
@@ -64,6 +69,44 @@ struct Bridge {
   }
 };
 
+std::string node_event(const char* type, const char* name, const char* pods, const char* ip) {
+  const Json node{{"metadata", {{"name", name}, {"resourceVersion", "77"}}},
+                  {"spec", {{"podCIDRs", {pods}}}},
+                  {"status", {{"addresses", {{{"type", "InternalIP"}, {"address", ip}}}}}}};
+  return Json{{"type", type}, {"object", node}}.dump() + "\n";
+}
+
+/// Its API server serves one scripted watch after the other; then the watcher is interrupted.
+struct WatchedBridge : Bridge, Http {
+  std::deque<std::function<Response(const Request&)>> watches;
+  mutable int lists = 0;
+
+  Response get(const std::string& path) const override {
+    lists += path.starts_with("/api/v1/nodes") ? 1 : 0;
+    return http->get(path);
+  }
+  Response send(const Request& request) override {
+    if (watches.empty()) throw Interrupted();
+    const auto next = watches.front();
+    watches.pop_front();
+    return next(request);
+  }
+
+  void watch() {
+    const auto key = Key::make(Algorithm::ecdsa_p256);
+    CertificateSpec spec;
+    spec.subject.common_name = "system:node:n1";
+    Kubeconfig kubelet{"kubernetes", "n1", "https://192.168.1.20:6443", "pem"};
+    kubelet.certificate = Certificate::authority(spec, key).pem();
+    kubelet.key = std::make_shared<const Secret>(key.pem());
+    files.write(paths::kubelet_conf, kubeconfig_text(kubelet), {0600});
+    Report report;
+    const Dial dial = [this](const Endpoint&) { return std::shared_ptr<Http>(http, this); };
+    Ports ports{files, system, clock, report, dial, {}, {}, tell, {}};
+    CHECK_THROWS_AS(watch_bridge(ports), Interrupted);
+  }
+};
+
 }  // namespace
 
 TEST_CASE("the cluster says that its pods are bridged, to nodes and to those who join") {
@@ -76,8 +119,9 @@ TEST_CASE("the cluster says that its pods are bridged, to nodes and to those who
   CHECK(binding["subjects"].size() == 2);
   const auto role =
       *b.http->object("/apis/rbac.authorization.k8s.io/v1/clusterroles/kcluster:pod-network");
-  CHECK(role["rules"] ==
-        Json::parse(R"([{"apiGroups": [""], "resources": ["nodes"], "verbs": ["list"]}])"));
+  CHECK(
+      role["rules"] ==
+      Json::parse(R"([{"apiGroups": [""], "resources": ["nodes"], "verbs": ["list", "watch"]}])"));
   const auto before = b.http->changes().size();
   share_bridge("10.244.0.0/16", b.api);
   CHECK(b.http->changes().size() == before);
@@ -98,7 +142,7 @@ TEST_CASE("a word that holds no ranges is an error") {
   CHECK_THROWS_WITH(bridge_wanted(b.api), Catch::Contains("everything"));
 }
 
-TEST_CASE("a node gets its CNI configuration, its routes and its timer; a second run nothing") {
+TEST_CASE("a node gets its CNI configuration, its routes and its service; a second run nothing") {
   Bridge b;
   b.whole();
   const auto config = Json::parse(*b.files.read(kConflist));
@@ -109,8 +153,8 @@ TEST_CASE("a node gets its CNI configuration, its routes and its timer; a second
   CHECK(b.system.pod_routes() == std::vector<PodRoute>{route("10.244.1.0/24", "192.168.1.21")});
   REQUIRE(b.system.masquerades().size() == 1);
   CHECK(*b.files.read(kService) == keeper_service("/usr/bin/kcluster"));
-  CHECK(b.system.active("kcluster-pod-network.timer"));
-  CHECK(b.system.unit_file_state("kcluster-pod-network.timer") == "enabled");
+  CHECK(b.system.active("kcluster-pod-network.service"));
+  CHECK(b.system.unit_file_state("kcluster-pod-network.service") == "enabled");
   const auto files = b.files.changes().size(), rest = b.system.changes().size();
   b.whole();
   CHECK(b.files.changes().size() == files);
@@ -172,8 +216,8 @@ TEST_CASE("where systemd drives no kubelet the files are written and a warning i
   b.system.machine.unit_files.clear();
   b.whole();
   CHECK(b.warnings() == 1);
-  CHECK(b.files.look(kTimer));
-  CHECK_FALSE(b.system.active("kcluster-pod-network.timer"));
+  CHECK(b.files.look(kService));
+  CHECK_FALSE(b.system.active("kcluster-pod-network.service"));
 }
 
 TEST_CASE("a kcluster that moved is found again by its service") {
@@ -183,7 +227,82 @@ TEST_CASE("a kcluster that moved is found again by its service") {
   b.whole();
   CHECK(b.files.read(kService)->find("ExecStart=\"/opt/new kcluster/100%%\" pod-network sync") !=
         std::string::npos);
-  CHECK(b.system.changes().back().action == UnitAction::reload);
+  CHECK(b.system.changes().back().action == UnitAction::restart);
+}
+
+TEST_CASE("the timer of an earlier release gives way to the service, wherever that is cut off") {
+  const auto last = GENERATE(1U, 2U, 3U);
+  Bridge b;
+  b.files.write(kService, "[Service]\nType=oneshot\n", {0644});
+  b.files.write(kTimer, "[Timer]\n", {0644});
+  b.system.machine.unit_files["kcluster-pod-network.timer"] = "enabled";
+  b.system.machine.active.insert("kcluster-pod-network.timer");
+  MortalFiles mortal(b.files, last);
+  try {
+    keep_bridge(b.plan, mortal, b.system, b.tell);
+  } catch (const Crash&) {
+    REQUIRE(has_bridge_timer(b.files));
+    keep_bridge(b.plan, b.files, b.system, b.tell);
+  }
+  CHECK_FALSE(has_bridge_timer(b.files));
+  CHECK_FALSE(b.system.active("kcluster-pod-network.timer"));
+  CHECK(b.system.active("kcluster-pod-network.service"));
+}
+
+TEST_CASE("the watcher follows the nodes, and lists them only once") {
+  WatchedBridge b;
+  b.watches = {
+      [&](const Request& watch) {
+        CHECK(b.system.pod_routes().size() == 1);
+        const auto added = node_event("ADDED", "n3", "10.244.2.0/24", "192.168.1.22");
+        watch.stream(added.substr(0, 20));
+        watch.stream(added.substr(20) + node_event("DELETED", "n2", "", ""));
+        CHECK(b.system.pod_routes() == std::vector{route("10.244.2.0/24", "192.168.1.22")});
+        b.clock.advance(kWatchTime);
+        return Response{200};
+      },
+      [&](const Request& watch) {
+        CHECK_THAT(watch.path, Catch::Contains("resourceVersion=77"));
+        b.clock.advance(kWatchTime);
+        return Response{200};
+      }};
+  b.watch();
+  CHECK(b.lists == 1);
+}
+
+TEST_CASE("the watcher repairs its node without asking the API server, and warns once") {
+  WatchedBridge b;
+  b.node("n3", {"10.244.2.0/24"}, "198.51.100.7", "2026-01-01T00:02:00Z");
+  b.watches = {[&](const Request& watch) {
+    b.system.remove_pod_route(b.system.pod_routes().at(0));
+    b.clock.advance(Seconds(10));
+    watch.stream("");
+    CHECK(b.system.pod_routes().size() == 1);
+    CHECK(b.lists == 1);
+    return Response{200};
+  }};
+  b.watch();
+  CHECK(b.warnings() == 1);
+}
+
+TEST_CASE("the watcher lists again after a watch that failed or ended early") {
+  const std::string sent = GENERATE("", "not JSON\n",
+                                    R"({"type":"ERROR","object":{"code":410}})"
+                                    "\n");
+  WatchedBridge b;
+  b.watches = {[&](const Request& watch) { return watch.stream(sent), Response{200}; }};
+  b.watch();
+  CHECK(b.lists == 2);
+}
+
+TEST_CASE("without the right to watch, the watcher lists every ten seconds and says so once") {
+  WatchedBridge b;
+  const auto began = b.clock.now();
+  b.watches.assign(3, [](const Request&) { return FakeApi::status(403, "Forbidden", "no watch"); });
+  b.watch();
+  CHECK(b.lists == 4);
+  CHECK(b.clock.now() - began == Seconds(30));
+  CHECK(b.warnings() == 1);
 }
 
 TEST_CASE("what was laid down is taken away, and nothing else") {
@@ -195,7 +314,7 @@ TEST_CASE("what was laid down is taken away, and nothing else") {
   CHECK(b.files.look("/etc/cni/net.d/99-other.conf"));
   CHECK(b.system.pod_routes().empty());
   CHECK(b.system.masquerades().empty());
-  CHECK_FALSE(b.system.active("kcluster-pod-network.timer"));
+  CHECK_FALSE(b.system.active("kcluster-pod-network.service"));
   const auto files = b.files.changes().size(), rest = b.system.changes().size();
   remove_bridge(b.files, b.system, b.tell);
   CHECK(b.files.changes().size() == files);
@@ -214,7 +333,7 @@ TEST_CASE("what came of it is shown with every route's node") {
 }
 
 TEST_CASE("killed at any write and run again, the node ends the same") {
-  for (unsigned last = 1; last <= 3; ++last) {
+  for (unsigned last = 1; last <= 2; ++last) {
     Bridge b;
     MortalFiles mortal(b.files, last);
     try {
@@ -224,8 +343,8 @@ TEST_CASE("killed at any write and run again, the node ends the same") {
     }
     b.whole();
     CHECK(b.files.look(kConflist));
-    CHECK(b.system.active("kcluster-pod-network.timer"));
-    CHECK(b.system.unit_file_state("kcluster-pod-network.timer") == "enabled");
+    CHECK(b.system.active("kcluster-pod-network.service"));
+    CHECK(b.system.unit_file_state("kcluster-pod-network.service") == "enabled");
     CHECK(b.system.pod_routes().size() == 1);
   }
 }

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "host/memory_files.h"
 #include "pki/certificate.h"
+#include "pki/key_pool.h"
 
 using namespace kcluster;
 using namespace std::chrono_literals;
@@ -29,7 +30,8 @@ struct CertsNode {
   void all(Time when = now) {
     std::vector<std::string_view> due{"sa"};
     for (const auto& row : plan.rows) due.push_back(row.name);
-    make_keys_ahead(plan, due, files);
+    plan.keys = std::make_shared<KeyPool>(plan.algorithm);
+    order_keys(plan, due, files);
     for (const auto& row : plan.rows) certificate(plan, row.name, files, when);
     service_account(plan, files);
   }
@@ -67,21 +69,18 @@ TEST_CASE("all certificates are made as planned, and a second run changes nothin
 
 TEST_CASE("a key made before a crash gets its certificate in the next run") {
   CertsNode node;
-  const std::string_view due[] = {"ca", "apiserver"};
-  make_keys_ahead(node.plan, due, node.files);
+  for (const auto* name : {"ca.key", "apiserver.key"})
+    node.put(name, Key::make(node.plan.algorithm).pem().reveal());
   const auto ca = node.text("ca.key"), server = node.text("apiserver.key");
-  make_keys_ahead(node.plan, due, node.files);
   node.all();
   CHECK(node.text("ca.key") == ca);
   CHECK(node.text("apiserver.key") == server);
 }
 
-TEST_CASE("keys that nobody could sign for are not made ahead") {
+TEST_CASE("no key is written that nobody could sign for") {
   CertsNode node;
-  const std::string_view due[] = {"apiserver"};
-  make_keys_ahead(node.plan, due, node.files);
-  CHECK(node.files.changes().empty());
   CHECK_THROWS_WITH(node.make("apiserver"), Catch::Contains(pki + "ca.crt does not exist"));
+  CHECK(node.files.changes().empty());
 }
 
 TEST_CASE("what exists but does not fit is an error that names the file") {
@@ -152,11 +151,9 @@ TEST_CASE("an external authority must bring all it signed") {
   CHECK(node.files.changes().size() == changes);
   node.files.remove(pki + "apiserver.crt");
   node.files.remove(pki + "apiserver.key");
-  const std::string_view due[] = {"ca", "apiserver"};
-  make_keys_ahead(node.plan, due, node.files);
-  CHECK_FALSE(node.files.look(pki + "apiserver.key"));
   CHECK_THROWS_WITH(node.make("apiserver"),
                     Catch::Contains("apiserver.crt does not exist") && Catch::Contains("ca.key"));
+  CHECK_FALSE(node.files.look(pki + "apiserver.key"));
 }
 
 TEST_CASE("the service account's public key follows its private key") {

@@ -1,5 +1,6 @@
 #include <catch2/catch.hpp>
 
+#include "base/text.h"
 #include "host/memory_files.h"
 #include "phases/init/table.h"
 #include "tests/unit/phases/init_node.h"
@@ -67,6 +68,23 @@ TEST_CASE("a finished init is known as such, and one of its phases alone changes
       step.run();
       CHECK(made(files, node) == before);
     }
+}
+
+TEST_CASE("a phase that may start early needs preflight, and otherwise only earlier phases") {
+  MemoryFiles files;
+  InitNode node(files);
+  Ports ports = node.ports(files, node.system, std::make_shared<Life>(~0U));
+  const Prepared prepared = prepare_init(node.options, Scope::whole, ports);
+  const auto steps = due_steps(init_table(), prepared.plan, ports, {});
+  for (auto step = steps.begin(); step != steps.end(); ++step) {
+    if (step->needs.empty()) continue;
+    INFO(step->name);
+    // Whatever else is skipped, nothing may change before the checks have passed.
+    CHECK(split(step->needs, ' ').front() == "preflight");
+    for (const auto& need : split(step->needs, ' '))
+      CHECK(std::any_of(steps.begin(), step,
+                        [&](const Step& s) { return names_phase(need, s.name); }));
+  }
 }
 
 }  // namespace kcluster

@@ -8,6 +8,7 @@
 #include "plan/join/settle.h"
 #include "tests/support/joinable.h"
 #include "tests/support/spoken_cri.h"
+#include "workflow/schedule.h"
 #include "workflow/steps.h"
 
 using namespace kcluster;

@@ -7,6 +7,7 @@
 #include "kube/kubeconfig.h"
 #include "phases/certs/generate.h"
 #include "pki/certificate.h"
+#include "pki/key_pool.h"
 
 using namespace kcluster;
 using namespace std::chrono_literals;
@@ -32,7 +33,8 @@ struct KubeconfigNode {
 
   KubeconfigNode() { certificate(plan_certificates(settled()), "ca", files, now - 1h); }
   void all(Time when = now) {
-    make_kubeconfigs_ahead(plan, names, files, when);
+    plan.keys = std::make_shared<KeyPool>(plan.algorithm);
+    order_keys(plan, names, files);
     for (const auto name : names) kubeconfig(plan, name, files, when);
   }
   Kubeconfig read(std::string_view name) const {
@@ -180,7 +182,6 @@ TEST_CASE("without an authority's key the kubeconfigs must be there") {
   KubeconfigNode node;
   kubeconfig(node.plan, "admin", node.files, now);
   node.files.remove(node.plan.ca_key);
-  make_kubeconfigs_ahead(node.plan, names, node.files, now);
   CHECK_NOTHROW(kubeconfig(node.plan, "admin", node.files, now));
   node.fault("kubelet", "without /etc/kubernetes/pki/ca.key it cannot be created");
   node.files.remove(node.plan.ca_certificate);

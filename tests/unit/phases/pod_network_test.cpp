@@ -52,7 +52,11 @@ struct Network {
     plan.manifests = read_pod_network(choice, {files, system, clock, report}).manifests;
     run();
   }
-  void run() { pod_network(plan, files, system, api, clock, {}); }
+  void run() {
+    Report report;
+    Ports ports{files, system, clock, report, [this](const Endpoint&) { return http; }};
+    pod_network(plan, api, ports);
+  }
 
   std::vector<std::string> applied() const {
     std::vector<std::string> kinds;
@@ -117,7 +121,7 @@ TEST_CASE("a bridge is shared in the cluster and laid down on the node") {
   n.run();
   CHECK(n.http->object("/api/v1/namespaces/kube-system/configmaps/kcluster-pod-network"));
   CHECK(n.files.look("/etc/cni/net.d/10-kcluster.conflist"));
-  CHECK(n.files.look("/etc/systemd/system/kcluster-pod-network.timer"));
+  CHECK(n.files.look("/etc/systemd/system/kcluster-pod-network.service"));
 }
 
 TEST_CASE("a manifest is applied kinds first, namespaces next") {

@@ -11,6 +11,7 @@
 #include "phases/etcd/identity.h"
 #include "phases/reset/left_behind.h"
 #include "tests/support/mortal_files.h"
+#include "workflow/schedule.h"
 #include "workflow/steps.h"
 
 namespace kcluster {

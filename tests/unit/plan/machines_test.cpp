@@ -3,10 +3,12 @@
 
 #include "base/text.h"
 #include "config/machines.h"
+#include "plan/images.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/plan.h"
 #include "plan/machines/setup.h"
+#include "plan/machines/together.h"
 
 using namespace kcluster;
 
@@ -36,6 +38,22 @@ struct Site {
                                                     control_plane ? survey.version : ""}});
       survey.nodes[spec.name]["status"]["nodeInfo"]["kubeletVersion"] = survey.version;
     }
+    file.config.init.node.image_pull_policy = "Never";
+  }
+
+  /// No machine is in a cluster.
+  void reset() {
+    for (auto& machine : survey.machines) machine.facts->node.clear();
+    survey.exists = false;
+    survey.nodes.clear();
+  }
+
+  std::vector<std::string> actions_of(const std::string& name,
+                                      const ApplyChoices& choices = {}) const {
+    std::vector<std::string> summaries;
+    for (const auto& action : plan_apply(file, survey, choices).actions())
+      if (action.machine == name) summaries.push_back(action.summary);
+    return summaries;
   }
 
   /// Stages apart by blanks, lanes by "|", a lane's actions by ">".
@@ -57,20 +75,85 @@ struct Site {
 
 }  // namespace
 
-TEST_CASE("new control planes join one by one, new workers side by side") {
+TEST_CASE("new control planes join a cluster one by one, new workers side by side") {
   Site site(3, 2);
   CHECK(site.order().empty());
-  for (auto& machine : site.survey.machines) machine.facts->node.clear();
-  site.survey.exists = false;
-  site.survey.nodes.clear();
-  CHECK(site.order() == "c0|c1|c2|w0|w1 c0 c1>c2|w0|w1");
+  for (auto& machine : std::span(site.survey.machines).subspan(1)) machine.facts->node.clear();
+  choose_initial_control_planes(site.file, site.survey);
+  CHECK(site.order() == "c1|c2|w0|w1 c1>c2|w0|w1");
+}
+
+TEST_CASE("a new cluster's control planes start together, once all have the CAs") {
+  Site site(3, 2);
+  site.reset();
+  choose_initial_control_planes(site.file, site.survey);
+  CHECK(join(site.survey.initial_control_planes, ",") == "c0=10.0.0.1,c1=10.0.0.2,c2=10.0.0.3");
+  CHECK(site.order() == "c0|c1|c2|w0|w1 c0>c1>c2 c0|c1|c2 c1>c2|w0|w1");
+}
+
+TEST_CASE("they start one by one where they would not form a quorum that can lose one") {
+  Site two(2, 0), external(3, 0), begun(3, 0);
+  external.file.config.cluster.external_etcd.emplace();
+  begun.survey.machines[0].facts->unfinished = "init";  // by a release that knew no other way
+  for (auto* site : {&two, &external, &begun}) {
+    site->reset();
+    choose_initial_control_planes(site->file, site->survey);
+    CHECK(site->survey.initial_control_planes.empty());
+  }
+}
+
+TEST_CASE("a start that was interrupted goes on with the same control planes and the same first") {
+  Site site(4, 0);
+  site.reset();
+  site.survey.leader = "c2";
+  site.survey.machines[2].facts->unfinished = "init";
+  site.survey.machines[2].facts->initial_control_planes = {"c1=10.0.0.2", "c2=10.0.0.3",
+                                                           "c0=10.0.0.1"};
+  choose_initial_control_planes(site.file, site.survey);
+  CHECK(site.survey.leader == "c1");
+  CHECK(site.actions_of("c0").at(2) == "start the control plane");
+  CHECK(site.actions_of("c3").at(1) == "join as a control plane");
+}
+
+TEST_CASE("an initial control plane that was lost is started later, or removed with --prune") {
+  Site site(3, 0);
+  site.survey.initial_control_planes = {"c0=10.0.0.1", "c1=10.0.0.2", "c2=10.0.0.3"};
+  site.survey.etcd_members = {{"c0", true}, {"c1", true}, {"c2", false}};
+  site.survey.machines[2].facts->node.clear();
+  site.survey.nodes.erase("c2");
+  SECTION("it is back") { CHECK(site.actions_of("c2").at(2) == "start the control plane"); }
+  SECTION("it had joined, and was reset") {
+    site.survey.etcd_members.erase("c2");
+    CHECK(site.actions_of("c2").at(1) == "join as a control plane");
+  }
+  SECTION("it is gone") {
+    site.file.machines.pop_back();
+    site.survey.machines.pop_back();
+    CHECK_THAT(apply_faults(site.file, site.survey, {}).at(0).remedy, Catch::Contains("--prune"));
+    CHECK(apply_faults(site.file, site.survey, {.prune = true}).empty());
+    CHECK(site.actions_of("c0", {.prune = true}).at(0) == "remove the etcd member c2");
+  }
+}
+
+TEST_CASE("before an upgrade, all machines fetch what they lack side by side") {
+  Site site(1, 2);
+  site.file.config.init.node.image_pull_policy.clear();
+  CHECK(site.order().empty());
+  site.file.config.cluster.kubernetes_version = "v1.37.3";
+  site.survey.machines[2].facts->images = worker_images(site.file.config);
+  CHECK(site.order() == "c0>c0|w0>w0|w1 c0 c0 w0 w1");
+  CHECK(site.actions_of("w0") == std::vector<std::string>{"download the kubelet v1.37.3",
+                                                          "pull the images of v1.37.3",
+                                                          "drain, upgrade the kubelet to v1.37.3"});
+  CHECK(images_to_pull(site.file, site.survey, site.survey.machines[0]).size() == 7);
+  CHECK(images_to_pull(site.file, site.survey, site.survey.machines[1]).size() == 3);
 }
 
 TEST_CASE("an upgrade takes control planes one by one, then the reachable workers in batches") {
   Site site(2, 6);
   site.file.config.cluster.kubernetes_version = "v1.37.3";
   site.survey.machines[3].facts.reset();
-  CHECK(site.order({"40%"}) == "c0 c1 c0 c1 w0|w2 w3|w4 w5");
+  CHECK(site.order({"40%"}) == "c0|c1|w0|w2|w3|w4|w5 c0 c1 c0 c1 w0|w2 w3|w4 w5");
   CHECK(batch_size("10%", 3) == 1);
   for (const auto* bad : {"0", "", "101%", "2x", "-1"})
     CHECK_THROWS_WITH(batch_size(bad, 3), Catch::Contains("invalid --batch"));

@@ -82,11 +82,12 @@ TEST_CASE("kube-proxy's mode counts only where kube-proxy is wanted") {
 TEST_CASE("the pull takes policy and order from the node's registration") {
   Config config;
   config.init.node.image_pull_policy = "Always";
-  config.init.node.image_pull_serial = false;
   const auto plan = plan_pull(config, {"a", "b"});
   CHECK((plan.policy == PullPlan::Policy::always));
   CHECK((plan.order == PullPlan::Order::parallel));
   CHECK(plan.images == std::vector<std::string>{"a", "b"});
+  config.init.node.image_pull_serial = true;
+  CHECK((plan_pull(config, {}).order == PullPlan::Order::serial));
   config.init.node.image_pull_policy = "Sometimes";
   CHECK_THROWS_AS(plan_pull(config, {}), Error);
 }

@@ -14,6 +14,8 @@
 #include "workflow/dry_run.h"
 #include "workflow/history.h"
 
+#include <future>
+
 using namespace kcluster;
 using Catch::Contains;
 
@@ -235,4 +237,25 @@ TEST_CASE("a damaged history entry hides no other, and stops no command") {
   node.run({"second"});
   CHECK(read_history(node.files).size() == 2);
   CHECK(node.banners() == "second/second");
+}
+
+TEST_CASE("a failure stops a background phase, and the history calls it a failure") {
+  RunnerNode node;
+  auto platform = node.platform(node.files, node.api);
+  platform.interrupt = [&] { node.stop.request_stop(); };
+  const auto until_stopped = [stop = node.stop.get_token()] {
+    std::promise<void> stopped;
+    const std::stop_callback wake(stop, [&] { stopped.set_value(); });
+    stopped.get_future().wait();
+  };
+  const Step steps[] = {
+      {.name = "write", .run = [] { throw Error("no room"); }},
+      {.name = "pull", .run = until_stopped, .needs = "preflight", .background = true}};
+  const auto run = [&] {
+    Runner runner(platform, {"kcluster banner"});
+    runner.lock_node();
+    runner.run(steps);
+  };
+  CHECK_THROWS_WITH(run(), "no room");
+  CHECK(read_history(node.files).at(0).state == Ending::failed);
 }

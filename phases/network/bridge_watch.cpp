@@ -1,0 +1,98 @@
+#include "phases/network/bridge_watch.h"
+
+#include <set>
+#include <utility>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "host/await.h"
+#include "kube/kubelet_access.h"
+#include "kube/watch.h"
+#include "phases/network/bridge.h"
+
+namespace kcluster {
+namespace {
+
+/// Between two repairs; also between two lists where the right to watch is missing.
+constexpr Seconds kPeriod{10};
+constexpr Seconds kAfterSilence{2};
+
+class BridgeWatcher {
+ public:
+  explicit BridgeWatcher(Ports& ports) : ports_(ports) {}
+
+  /// Returns when the nodes have to be listed again.
+  void follow() {
+    const auto access = kubelet_access(ports_.files);
+    node_ = access.node;
+    cluster_ = read_bridge_cluster(Client(ports_.http(access.endpoint)));
+    apply();
+    while (watch_once()) failure_.clear();
+  }
+
+  void report(const std::string& failure) {
+    if (std::exchange(failure_, failure) != failure)
+      tell(ports_.tell, {Event::Kind::warning, "", failure + "; trying again"});
+  }
+
+ private:
+  /// False if it ended early, as when the API server shuts down. etcd may come back with an earlier
+  /// revision then, and a watch from ours would stay silent for good.
+  bool watch_once() {
+    auto endpoint = kubelet_access(ports_.files).endpoint;  // the kubelet rotates its certificate
+    endpoint.timeout = kWatchTime + kPeriod * 3;
+    const auto began = ports_.clock.now();
+    cluster_.version =
+        watch_collection(*ports_.http(endpoint), "/api/v1/nodes", cluster_.version,
+                         {[this](const Json& node) { update(node); },
+                          [this](const Json& node) { forget(node); }, [this] { apply_if_due(); }});
+    return ports_.clock.now() - began >= kWatchTime;
+  }
+
+  void update(const Json& object) {
+    const auto node = bridge_node(object);
+    changed_ |= std::exchange(cluster_.nodes[node.name], node) != node;
+  }
+
+  void forget(const Json& object) {
+    changed_ |= cluster_.nodes.erase(string_in(object, "/metadata/name")) > 0;
+  }
+
+  void apply_if_due() {
+    if (changed_ || std::chrono::abs(ports_.clock.now() - applied_) >= kPeriod) apply();
+  }
+
+  void apply() {
+    const auto work = apply_bridge(node_, cluster_, ports_.files, ports_.system, ports_.tell);
+    std::set<std::string> warned;
+    for (const auto& finding : work.findings) {
+      warned.insert(finding.name + finding.what);
+      if (!warned_.contains(finding.name + finding.what))
+        tell(ports_.tell,
+             {Event::Kind::warning, finding.name, finding.what + "; " + finding.remedy});
+    }
+    warned_ = std::move(warned);
+    changed_ = false;
+    applied_ = ports_.clock.now();
+  }
+
+  Ports& ports_;
+  std::string node_, failure_;
+  BridgeCluster cluster_;
+  bool changed_ = false;
+  Time applied_;
+  std::set<std::string> warned_;
+};
+
+}  // namespace
+
+void watch_bridge(Ports& ports) {
+  BridgeWatcher watcher(ports);
+  for (;;) {
+    const auto followed = attempt([&] { return watcher.follow(), true; });
+    if (!followed) watcher.report(followed.why);
+    pause(ports.clock, followed || followed.silence ? kAfterSilence : kPeriod);
+  }
+}
+
+}  // namespace kcluster

@@ -1,0 +1,85 @@
+#include "plan/machines/together.h"
+
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "kubernetes/names.h"
+
+namespace kcluster {
+namespace {
+
+constexpr std::size_t kFewestTogether = 3;
+
+std::vector<std::string> initial_names(const Survey& survey) {
+  std::vector<std::string> names;
+  for (const auto& each : survey.initial_control_planes)
+    names.push_back(each.substr(0, each.find('=')));
+  return names;
+}
+
+bool is_listed_control_plane(const MachinesFile& file, const std::string& name) {
+  const auto machine = std::ranges::find(file.machines, name, &MachineSpec::name);
+  return machine != file.machines.end() && machine->control_plane;
+}
+
+}  // namespace
+
+void choose_initial_control_planes(const MachinesFile& file, Survey& survey) {
+  auto& all = survey.initial_control_planes;
+  for (const auto& machine : survey.machines)
+    if (machine.facts && all.empty()) all = machine.facts->initial_control_planes;
+  if (survey.exists) return;
+  const auto begun = [](const SeenMachine& each) {
+    return each.spec.control_plane && !each.facts->unfinished.empty();
+  };
+  if (all.empty() && !file.config.cluster.external_etcd &&
+      std::ranges::none_of(survey.machines, begun)) {
+    for (const auto& machine : file.machines)
+      if (machine.control_plane) all.push_back(machine.name + "=" + machine.address);
+    if (all.size() < kFewestTogether) all.clear();
+  }
+  if (!all.empty() && is_listed_control_plane(file, initial_names(survey).front()))
+    survey.leader = initial_names(survey).front();
+}
+
+bool starts_with_the_first(const Survey& survey, const SeenMachine& machine) {
+  const auto& name = machine.spec.name;
+  if (!machine.facts || !machine.spec.control_plane || machine.is_member() ||
+      name == survey.leader || std::ranges::count(initial_names(survey), name) == 0)
+    return false;
+  if (!survey.exists) return true;
+  const auto member = survey.etcd_members.find(name);
+  return member != survey.etcd_members.end() &&
+         (!member->second || machine.facts->unfinished == "init");
+}
+
+std::vector<std::string> abandoned_members(const MachinesFile& file, const Survey& survey) {
+  auto abandoned = initial_names(survey);
+  std::erase_if(abandoned, [&](const std::string& name) {
+    const auto node = survey.nodes.find(name);
+    const bool joined =
+        node != survey.nodes.end() &&
+        value_in(node->second, "/metadata/labels").contains(names::control_plane_label);
+    return is_listed_control_plane(file, name) || joined ||
+           (survey.exists && !survey.etcd_members.contains(name));
+  });
+  return abandoned;
+}
+
+std::vector<Finding> abandoned_member_faults(const MachinesFile& file, const Survey& survey,
+                                             const ApplyChoices& choices) {
+  const auto abandoned = abandoned_members(file, survey), all = initial_names(survey);
+  const bool hopeless = !survey.exists && !abandoned.empty() &&
+                        (abandoned.front() == all.front() || 2 * abandoned.size() >= all.size());
+  if (choices.prune && !hopeless) return {};
+  std::vector<Finding> faults;
+  for (const auto& name : abandoned)
+    faults.push_back(
+        {Finding::Weight::error, name, "",
+         "the cluster was begun with this control plane, which is no longer in the file",
+         hopeless ? "put it back, or start over: kcluster reset -f FILE"
+                  : "put it back; if it is gone for good, add --prune"});
+  return faults;
+}
+
+}  // namespace kcluster
