@@ -1,19 +1,21 @@
 """`kcluster reconfigure` against its bound, and `kcluster apply` against a script."""
 
+import os
 import re
 import shlex
 import time
 from contextlib import contextmanager
 from statistics import median
 
+from bench.measure import Case, line
 from bench.upgrade import SERVER, Watched, stop_and_start
 from kclab import Lab
+from kclab.balancer import ADDRESS as BALANCER
 from kclab.cluster import Cluster, configured
 from kclab.settings import CONTROL, CONTROL_PLANES, KUBERNETES
-from kclab.shell import wait
 from live.changes import kcluster, sh
 from live.clusters import booted
-from live.ssh_site import APPLY, VIRTUAL_IP, Site
+from live.ssh_site import APPLY, Site
 
 GRACE = 2  # seconds: what reconfigure gives the only API server
 
@@ -47,44 +49,64 @@ def reconfigure(rounds):
 
 
 def _typed(site):
-    """The same cluster by one ssh command after the other."""
+    """The same cluster by kubeadm's commands, one after the other over ssh."""
 
-    def ssh(node, line):
-        return sh(site.laptop, f"ssh -oStrictHostKeyChecking=accept-new ubuntu@{node.address} sudo {shlex.quote(line)}")
+    def ssh(node, command):
+        return sh(
+            site.laptop, f"ssh -oStrictHostKeyChecking=accept-new ubuntu@{node.address} sudo {shlex.quote(command)}"
+        )
 
     first, *others = site.nodes
-    shared = f"--virtual-ip {VIRTUAL_IP}" if "endpoint" in site.document else ""
-    ssh(first, f"kcluster init --config /root/cluster.yaml --pod-network bridge {shared}")
+    said = ssh(first, "kubeadm init --config /root/cluster.yaml --upload-certs")
+    token, pin, key = (
+        re.search(rf"--{flag} \S+", said) for flag in ("token", "discovery-token-ca-cert-hash", "certificate-key")
+    )
+    join = f"kubeadm join {BALANCER} {token[0]} {pin[0]} --ignore-preflight-errors=SystemVerification"
     for node in others:
-        ssh(node, ssh(first, "kcluster join-command" + " --control-plane" * (node.name in CONTROL_PLANES)))
-    ready = ["wait", "--for=condition=Ready", "nodes", "--all"]
-    wait("ready nodes", 120, lambda: site.cluster.kubectl(*ready).ok)
+        ssh(node, join + f" --control-plane {key[0]}" * (node.name in CONTROL_PLANES))
+    Cluster(site.lab, first, "kubeadm").connect()
+
+
+def _applied(site):
+    site.run(*APPLY, "--skip-check").check()
 
 
 def _create(control_planes, way):
+    """Seconds until every node is Ready and DNS answers, and the CPU seconds of all machines. Both have haproxy."""
     with fresh_lab() as lab:
         site = Site(lab, (*CONTROL_PLANES[:control_planes], "cka-worker1", "cka-worker2"))
-        if control_planes > 1:
-            site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
-            for node in site.nodes[:control_planes]:
-                sh(node, "apt-get install -y --no-install-recommends keepalived")
+        lab.balancer().up(site.nodes[:control_planes])
+        site.settings = f"controlPlaneEndpoint: {BALANCER}"
         for node in site.nodes:
             site.cluster.equip(node)
-        site.nodes[0].push(configured(site.nodes[0], KUBERNETES), "/root/cluster.yaml")
-        began = time.monotonic()
+        site.nodes[0].push(configured(site.nodes[0], KUBERNETES, endpoint=BALANCER), "/root/cluster.yaml")
+        began, before = time.monotonic(), _cpu_seconds(site.nodes)
         way(site)
-        return time.monotonic() - began
+        site.cluster.wait_ready()
+        return time.monotonic() - began, [
+            now - then for now, then in zip(_cpu_seconds(site.nodes), before, strict=True)
+        ]
+
+
+def _cpu_seconds(nodes):
+    files = (next(folder for folder in node.groups.folders if (folder / "cpuacct.usage").exists()) for node in nodes)
+    return [int((folder / "cpuacct.usage").read_text()) / 1e9 for folder in files]
 
 
 def apply(rounds):
+    """All machines share this one's cores, so their CPU time together is a bound. On separate machines it would be
+    that of the busiest."""
     lines = []
-    for count, goal in ((1, 0.6), (3, 0.5)):
-        pairs = [
-            (_create(count, lambda site: site.run(*APPLY, "--skip-check").check()), _create(count, _typed))
-            for _ in range(rounds)
-        ]
-        ours, typed = map(median, zip(*pairs, strict=True))
-        lines.append(f"apply {count} + 2: {ours:.1f} s, typed {typed:.1f} s, ratio {ours / typed:.2f}, goal {goal}")
+    for count in (1, 3):
+        runs = [(*_create(count, _applied), _create(count, _typed)[0]) for _ in range(rounds)]
+        ours, cpu, theirs = zip(*runs, strict=True)
+        shown = line(
+            Case(f"apply {count}+2", "s", lambda _: 0, 0.35), {"kcluster": list(ours), "kubeadm": list(theirs)}
+        )
+        lines.append(
+            f"{shown}  bounds: {median(map(sum, cpu)) / os.cpu_count():.1f} s of CPU on each core here, "
+            f"{median(map(max, cpu)):.1f} CPU seconds on the busiest machine"
+        )
     return "\n".join(lines)
 
 

@@ -1,45 +1,88 @@
-"""A whole init on a fresh node, and the bound that etcd and the API server set."""
+"""A first control plane on a fresh node, with and without its images, and the bound that etcd and the API server set."""
 
 from __future__ import annotations
 
 import time
-from pathlib import Path
+from contextlib import ExitStack
+from functools import cache
 from statistics import median
 
-from kclab import Lab, Node
+from bench.measure import Case, line
+from kclab import Lab, Node, cni
 from kclab.cluster import Cluster, configured
+from kclab.registry import serving
 from kclab.seed import seed
-from kclab.settings import KUBERNETES
-from kclab.shell import run
+from kclab.settings import CONTROL, KUBERNETES
+from kclab.shell import run, wait
 
 LAB = "bench"
 CONFIG = "/root/cluster.yaml"
+MEGABITS = 100  # of the link to the registry
 ASK_SECONDS = 0.02  # between two questions for readiness
 
 
 def _fresh_node(tool: str) -> tuple[Lab, Node]:
     lab = Lab(LAB)
     lab.down()
-    node = lab.node("cka-control").up(KUBERNETES)
+    node = lab.node(CONTROL).up(KUBERNETES)
     seed(node, KUBERNETES)
-    Cluster(lab, node, tool).equip(node)
+    return lab, _equipped(node, tool)
+
+
+def _equipped(node: Node, tool: str) -> Node:
+    Cluster(Lab(LAB), node, tool).equip(node)
     node.push(configured(node, KUBERNETES), CONFIG)
-    return lab, node
+    return node
 
 
-def _init(node: Node, tool: str) -> float:
-    began = time.perf_counter()
-    node.exec([tool, "init", "--config", CONFIG]).check()
-    return time.perf_counter() - began
+def _first_cluster(tool: str, network: bool, pulls: bool) -> tuple[float, float]:
+    """Seconds until init returns, and until the cluster's DNS answers; without a network the latter is 0."""
+    with ExitStack() as stack:
+        stack.callback(Lab(LAB).down)
+        if pulls:
+            Lab(LAB).down()
+            registry = stack.enter_context(serving(Lab(LAB), KUBERNETES))
+            registry.limit(MEGABITS)
+            node = _equipped(registry.node(CONTROL), tool)
+        else:
+            node = _fresh_node(tool)[1]
+        cluster = Cluster(Lab(LAB), node, tool)
+        if network and tool == "kubeadm":
+            cni.write(node, "10.244.0.0/24")
+        began = time.perf_counter()
+        node.exec(cluster.init_command() if network else [tool, "init", "--config", CONFIG]).check()
+        returned = time.perf_counter() - began
+        if not network:
+            return returned, 0
+        wait("an answer from CoreDNS", 120, lambda: bool(cluster.resolve()))
+        return returned, time.perf_counter() - began
 
 
-def init(tool: Path) -> float:
-    """Seconds of the whole command; both stop at the same point: no pod network, addons applied."""
-    lab, node = _fresh_node(tool.name)
-    try:
-        return _init(node, tool.name)
-    finally:
-        lab.down()
+def _table(rounds: int, pulls: bool, goals: tuple[float, float], least: float) -> str:
+    """kubeadm's init does not wait for the network, so one run serves for both comparisons."""
+    ways = (("kcluster", False), ("kcluster", True), ("kubeadm", True))
+    runs = [[_first_cluster(tool, network, pulls) for tool, network in ways] for _ in range(rounds)]
+    plain, bridged, theirs = zip(*runs, strict=True)
+    name = "pull" if pulls else "init"
+    rows = ((name, plain, 0, goals[0]), (f"{name}-net", bridged, 0, None), (f"{name}-dns", bridged, 1, goals[1]))
+    return "\n".join(
+        line(Case(title, "s", lambda _: 0, goal), {"kcluster": [t[i] for t in ours], "kubeadm": [t[i] for t in theirs]})
+        + f"  bound {least:.2f}"
+        for title, ours, i, goal in rows
+    )
+
+
+def init(rounds: int) -> str:
+    """With the images present. The bound is the time from the kubelet's start to /readyz."""
+    return _table(rounds, False, (1.0, 0.3), start_time(rounds))
+
+
+def pull(rounds: int) -> str:
+    """From a registry. The bound adds the transfer of the images without which no API server starts."""
+    lab = Lab(LAB)
+    with serving(lab, KUBERNETES) as registry:
+        transfer = sum(map(registry.size, ("pause", "etcd", "kube-apiserver"))) * 8 / (MEGABITS * 1e6)
+    return _table(rounds, True, (0.85, 0.35), transfer + start_time(rounds))
 
 
 def _stop_everything(node: Node) -> None:
@@ -65,16 +108,26 @@ def _until_ready(node: Node) -> float:
     return time.perf_counter() - began
 
 
-def bound(rounds: int) -> str:
+@cache
+def _start_times(rounds: int) -> list[float]:
     """From the kubelet's start to /readyz with every file already there: no init can be faster."""
     lab, node = _fresh_node("kcluster")
     try:
-        _init(node, "kcluster")
+        node.exec(["kcluster", "init", "--config", CONFIG]).check()
         taken = []
         for _ in range(rounds):
             _stop_everything(node)
             taken.append(_until_ready(node))
+        return taken
     finally:
         lab.down()
+
+
+def start_time(rounds: int) -> float:
+    return median(_start_times(rounds))
+
+
+def bound(rounds: int) -> str:
+    taken = _start_times(rounds)
     return f"bound     {median(taken):>10.2f} s   kubelet's start to /readyz, all files there " \
            f"({min(taken):.2f} to {max(taken):.2f})"
