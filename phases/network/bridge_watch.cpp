@@ -1,5 +1,6 @@
 #include "phases/network/bridge_watch.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -26,6 +27,7 @@ class BridgeWatcher {
     const auto access = kubelet_access(ports_.files);
     node_ = access.node;
     cluster_ = read_bridge_cluster(Client(ports_.http(access.endpoint)));
+    place_ = place();
     apply();
     while (watch_once()) failure_.clear();
   }
@@ -58,8 +60,23 @@ class BridgeWatcher {
     changed_ |= cluster_.nodes.erase(string_in(object, "/metadata/name")) > 0;
   }
 
+  /// What the open watch depends on: the kubelet's cluster, and the node's own addresses. Throws
+  /// Error once the node has left its cluster, as after `kubeadm reset`.
+  std::vector<std::string> place() const {
+    const auto access = kubelet_access(ports_.files);
+    std::vector<std::string> parts{access.node, access.endpoint.url, access.endpoint.authorities};
+    const auto own = cluster_.nodes.find(node_);
+    for (const auto& address : ports_.system.facts().addresses)
+      if (own != cluster_.nodes.end() &&
+          std::ranges::count(own->second.addresses, parse_ip(address.ip)) > 0)
+        parts.push_back(address.ip);
+    return parts;
+  }
+
   void apply_if_due() {
-    if (changed_ || std::chrono::abs(ports_.clock.now() - applied_) >= kPeriod) apply();
+    if (!changed_ && std::chrono::abs(ports_.clock.now() - applied_) < kPeriod) return;
+    if (place() != place_) throw Silence("the node's address or its cluster has changed");
+    apply();
   }
 
   void apply() {
@@ -79,6 +96,7 @@ class BridgeWatcher {
   Ports& ports_;
   std::string node_, failure_;
   BridgeCluster cluster_;
+  std::vector<std::string> place_;
   bool changed_ = false;
   Time applied_;
   std::set<std::string> warned_;
@@ -88,10 +106,14 @@ class BridgeWatcher {
 
 void watch_bridge(Ports& ports) {
   BridgeWatcher watcher(ports);
-  for (;;) {
-    const auto followed = attempt([&] { return watcher.follow(), true; });
-    if (!followed) watcher.report(followed.why);
-    pause(ports.clock, followed || followed.silence ? kAfterSilence : kPeriod);
+  try {
+    for (;;) {
+      const auto followed = attempt([&] { return watcher.follow(), true; });
+      if (!followed) watcher.report(followed.why);
+      pause(ports.clock, followed || followed.silence ? kAfterSilence : kPeriod);
+    }
+  } catch (const Interrupted&) {
+    return;  // that is how a service is stopped
   }
 }
 

@@ -7,6 +7,6 @@ namespace kcluster {
 /// it is interrupted. It follows the nodes through a watch, and repairs the node's routes, rules
 /// and CNI configuration every ten seconds without asking the API server. A failure is told as a
 /// warning, once, and it tries again.
-[[noreturn]] void watch_bridge(Ports& ports);
+void watch_bridge(Ports& ports);
 
 }  // namespace kcluster

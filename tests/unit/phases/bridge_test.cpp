@@ -103,7 +103,8 @@ struct WatchedBridge : Bridge, Http {
     Report report;
     const Dial dial = [this](const Endpoint&) { return std::shared_ptr<Http>(http, this); };
     Ports ports{files, system, clock, report, dial, {}, {}, tell, {}};
-    CHECK_THROWS_AS(watch_bridge(ports), Interrupted);
+    watch_bridge(ports);
+    CHECK(watches.empty());
   }
 };
 
@@ -283,6 +284,33 @@ TEST_CASE("the watcher repairs its node without asking the API server, and warns
   }};
   b.watch();
   CHECK(b.warnings() == 1);
+}
+
+TEST_CASE("the watcher leaves a node alone once kubeadm has reset it") {
+  WatchedBridge b;
+  b.watches = {[&](const Request& watch) {
+    const auto kubeconfig = *b.files.read(paths::kubelet_conf);
+    for (const auto* path : {paths::kubelet_conf, kConflist}) b.files.remove(path);
+    b.clock.advance(Seconds(10));
+    CHECK_THROWS_WITH(watch.stream(""), Catch::Contains("not in a cluster"));
+    CHECK_FALSE(b.files.look(kConflist));
+    b.files.write(paths::kubelet_conf, kubeconfig, {0600});
+    return Response{200};
+  }};
+  b.watch();
+}
+
+TEST_CASE("the watcher gives up a connection from an address that the node has lost") {
+  WatchedBridge b;
+  b.watches = {[&](const Request& watch) {
+    b.system.machine.facts.addresses.clear();
+    b.clock.advance(Seconds(10));
+    watch.stream("");
+    FAIL("it went on");
+    return Response{200};
+  }};
+  b.watch();
+  CHECK(b.lists == 2);
 }
 
 TEST_CASE("the watcher lists again after a watch that failed or ended early") {

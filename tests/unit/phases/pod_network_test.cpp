@@ -53,7 +53,6 @@ struct Network {
     run();
   }
   void run() {
-    Report report;
     Ports ports{files, system, clock, report, [this](const Endpoint&) { return http; }};
     pod_network(plan, api, ports);
   }
