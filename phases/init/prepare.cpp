@@ -119,6 +119,18 @@ void plan_pulls(const InitOptions& options, const std::string& phase, Prepared& 
     pull.deferrable = addon_images(prepared.settled);
 }
 
+/// What the command line adds to the plan of the configuration.
+void apply_options(const InitOptions& options, const std::string& phase, const Surroundings& around,
+                   const Ports& observed, Prepared& prepared) {
+  prepared.plan.virtual_ip = options.virtual_ip;
+  plan_pulls(options, phase, prepared);
+  if (const auto& together = prepared.initial_control_planes; !together.empty())
+    prepared.plan.etcd =
+        plan_etcd(prepared.settled, around, initial_members(together, prepared.settled),
+                  InitialState::created);
+  redirect(options.phase, prepared.settled, observed, prepared.plan);
+}
+
 }  // namespace
 
 bool Prepared::joins_later() const {
@@ -221,13 +233,7 @@ Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope 
       {prepared.beginning, network, options.flags.upload_certs, !options.flags.skip_token_print,
        !options.flags.skip_certificate_key_print, options.encrypt_secrets});
   prepared.plan.upload_config.keep_kubelet_configuration = input.inherited;
-  prepared.plan.virtual_ip = options.virtual_ip;
-  plan_pulls(options, phase, prepared);
-  if (const auto& together = prepared.initial_control_planes; !together.empty())
-    prepared.plan.etcd =
-        plan_etcd(prepared.settled, around, initial_members(together, prepared.settled),
-                  InitialState::created);
-  redirect(options.phase, prepared.settled, observed, prepared.plan);
+  apply_options(options, phase, around, observed, prepared);
   tell_warnings(observed.tell, parse_patches(around.patches).ignored);
   return prepared;
 }

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 import subprocess
 import unittest
 from typing import Any
@@ -182,24 +181,23 @@ class PodNetwork(unittest.TestCase):
             enabled = node.exec(["systemctl", "is-enabled", f"{UNIT}.service"]).check().out
             self.assertEqual(enabled.strip(), "enabled")
 
-    def node_lists(self) -> int:
-        """How often the API server has listed the nodes, for anybody."""
-        metrics = self.cluster.kubectl("get", "--raw=/metrics").check().out
-        counters = re.findall(r'(?m)^apiserver_request_total.*resource="nodes".*verb="LIST".* (\d+)$', metrics)
-        return sum(map(int, counters))
+    def allow(self, *verbs: str) -> None:
+        """What the nodes may do with Nodes."""
+        patch = json.dumps([{"op": "replace", "path": "/rules/0/verbs", "value": verbs}])
+        self.cluster.kubectl("patch", "clusterrole", "kcluster:pod-network", "--type=json", "-p", patch).check()
 
     def assert_watching(self) -> None:
-        """A lost route comes back and a new node gets one, without a list of the nodes."""
+        """A lost route comes back and a new node gets one, without the right to list the nodes."""
         def repaired() -> None:
             self.worker.exec(["ip", "route", "flush", "proto", "107"]).check()
             wait("the repair of a route", SOON, lambda: self.control.address in self.routes(self.worker).values())
 
         repaired()  # a service that has just started has listed them by now
-        lists = self.node_lists()
+        self.addCleanup(self.allow, "list", "watch")
+        self.allow("watch")
         repaired()
         pods = self.ghost("watched", "192.168.1.98")
         wait("a route to the new node", SOON, lambda: pods in self.routes(self.worker))
-        self.assertEqual(self.node_lists(), lists)
 
     def test_the_service_watches_also_after_the_api_server_restarted(self) -> None:
         self.control.exec(["kcluster", "certs", "renew", "apiserver"]).check()
@@ -207,14 +205,15 @@ class PodNetwork(unittest.TestCase):
         self.assert_watching()
 
     def test_the_timer_of_an_earlier_release_is_replaced_at_the_next_upgrade(self) -> None:
-        verbs = '[{"op": "replace", "path": "/rules/0/verbs", "value": ["list"]}]'
-        self.cluster.kubectl("patch", "clusterrole", "kcluster:pod-network", "--type=json", "-p", verbs).check()
+        self.allow("list")
         for node in (self.control, self.worker):
             node.exec(["sh", "-ec", BACK_TO_TIMER]).check()
         for node in (self.control, self.worker):
             node.exec(["kcluster", "upgrade", "node", "--ignore-preflight-errors=SystemVerification"]).check()
             self.assertEqual(node.exec(["sh", "-c", f"find /etc/systemd -name {UNIT}.timer"]).out, "")
             self.assertEqual(self.shown(node, "SubState"), "running")
+        verbs = self.cluster.kubectl("get", "clusterrole", "kcluster:pod-network", "-o", "jsonpath={.rules[0].verbs}")
+        self.assertEqual(json.loads(verbs.out), ["list", "watch"])
         self.assert_watching()
 
     def test_routes_by_another_hand_stay(self) -> None:

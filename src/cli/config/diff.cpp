@@ -1,3 +1,4 @@
+#include <fmt/format.h>
 #include <CLI/App.hpp>
 
 #include "base/error.h"
