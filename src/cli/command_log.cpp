@@ -150,7 +150,7 @@ void CommandLog::event(const Event& event) {
     return;
   const bool bad = event.kind == Kind::warning || event.kind == Kind::failed;
   auto line = fmt::format("{} [{}] {}", event_name(event.kind), event.subject, event.text);
-  if (event.kind == Kind::ended) {
+  if (event.to != std::chrono::steady_clock::time_point()) {
     const auto seconds = [&](auto at) { return std::chrono::duration<double>(at - state_->began); };
     line += fmt::format(" (ran from {:.2f} s to {:.2f} s)", seconds(event.from).count(),
                         seconds(event.to).count());

@@ -36,6 +36,12 @@ struct Screen {
 
   double took() const { return std::chrono::duration<double>(Steady::now() - began).count(); }
 
+  /// Work outside a table of phases brings no times of its own.
+  double took(const Event& ended) const {
+    if (ended.to == Steady::time_point()) return took();
+    return std::chrono::duration<double>(ended.to - ended.from).count();
+  }
+
   /// A pipe gets a phase's line at its end, so a slow phase is named in the meantime.
   void watch(const std::stop_token& stop) {
     std::condition_variable_any pause;
@@ -101,7 +107,7 @@ struct Screen {
         return line(fmt::format(
             "[{}] {} ({:.2f} s)",
             called_as_kubeadm() ? event.subject.substr(0, event.subject.find('/')) : event.subject,
-            event.text, std::chrono::duration<double>(event.to - event.from).count()));
+            event.text, took(event)));
       case Event::Kind::skipped:
         return line(fmt::format("[{}] skipped", event.subject));
       case Event::Kind::failed:

@@ -30,6 +30,15 @@ struct Logs {
   Time now = Time(Seconds(1800000000));
 };
 
+TEST_CASE("the log says when a phase ran, and makes up no times for other work") {
+  Logs logs;
+  const auto log = logs.kept("kcluster etcd backup");
+  const auto now = std::chrono::steady_clock::now();
+  log->event({.kind = Event::Kind::ended, .subject = "phase", .text = "a", .from = now, .to = now});
+  log->event({Event::Kind::ended, "backup", "saved and verified"});
+  CHECK_THAT(logs.text(), Contains("[phase] a (ran from ") && Contains("saved and verified\n"));
+}
+
 TEST_CASE("a log file is private, and has what happened before the first change") {
   Logs logs;
   const auto log = logs.start("kcluster init");
