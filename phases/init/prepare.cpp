@@ -102,10 +102,11 @@ void redirect(const PhaseOptions& options, const Config& settled, const Ports& p
 void resume(Journal& journal, const InitOptions& options, const PodNetworkChoice& network,
             Scope scope, Prepared& prepared) {
   allow_other_manifests(journal, network);
-  auto& together = prepared.initial_control_planes;
-  if (scope == Scope::whole && together.empty()) together = initial_control_planes(journal);
-  if (scope == Scope::whole)
+  if (scope == Scope::whole) {
+    auto& together = prepared.initial_control_planes;
+    if (together.empty()) together = initial_control_planes(journal);
     require_same_wishes(journal, wishes_of(prepared.settled, options, network, together));
+  }
   prepared.finished = journal.finished;
   prepared.beginning = Beginning::resumed;
 }

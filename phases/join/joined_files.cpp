@@ -1,10 +1,10 @@
 #include "phases/join/joined_files.h"
 
+#include <algorithm>
+
 #include "base/error.h"
 #include "phases/certs/generate.h"
 #include "phases/certs/kubeconfig.h"
-
-#include <algorithm>
 
 namespace kcluster {
 namespace {

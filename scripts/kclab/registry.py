@@ -90,7 +90,7 @@ class Registry:
 @contextmanager
 def serving(lab: Lab, version: str) -> Iterator[Registry]:
     """A registry with that version's images. They are compressed once, and kept in the cache."""
-    host.provide(("docker-registry",))
+    host.provide(("docker-registry", "curl", "openssl"))
     with turn():
         network.switch_up(lab.switch)
     lab.folder.mkdir(parents=True, exist_ok=True)

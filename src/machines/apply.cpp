@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <atomic>
+#include <functional>
+#include <map>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -103,61 +105,47 @@ class Applier {
   }
 
   void dispatch(const MachineAction& action) {
-    switch (action.kind) {
-      case Do::send_program:
-        return send_program(action);
-      case Do::install:
-        return install(action, packages_to_set_up(file_, seen(action.machine)));
-      case Do::load_bundle:
-        return load_bundle(action);
-      case Do::pull:
-        return pull(action);
-      case Do::download_kubelet:
-        return download_kubelet(action);
-      case Do::create_cas:
-        return create_cas();
-      case Do::receive_cas:
-        return receive_cas(action);
-      case Do::init:
-        return init(action);
-      case Do::remove_member:
-        return command(action, {"etcd", "remove-member", action.member});
-      default:
-        return change_cluster(action);
-    }
-  }
-
-  void change_cluster(const MachineAction& action) {
-    switch (action.kind) {
-      case Do::move:
-        return command(action,
-                       {"reconfigure", "address", seen(action.machine).spec.address, "--yes"});
-      case Do::reconfigure:
-        return command(action, {"reconfigure", "apply", "--yes", "--config=-"},
-                       settings_documents(file_));
-      case Do::follow:
-        return command(action, {"reconfigure", "node"});
-      case Do::endpoint:
-        return set_endpoint(action);
-      case Do::upgrade:
-        return upgrade(action, {"apply", file_.version(), "--yes"});
-      case Do::upgrade_node:
-        return upgrade(action, {"node"});
-      case Do::upgrade_kubelet:
-        return upgrade_kubelet(action);
-      case Do::join:
-        return join_cluster(action);
-      case Do::pod_network:
-        return apply_network();
-      case Do::watch_nodes:
-        return replace_bridge_timer(action);
-      case Do::mark:
-        return mark(seen(action.machine).spec);
-      case Do::backup_timer:
-        return schedule_backups(action);
-      default:
-        return remove(action);
-    }
+    const auto& name = action.machine;
+    const std::map<Do, std::function<void()>> work{
+        {Do::send_program, [&] { send_program(action); }},
+        {Do::install, [&] { install(action, packages_to_set_up(file_, seen(name))); }},
+        {Do::load_bundle, [&] { load_bundle(action); }},
+        {Do::pull, [&] { pull(action); }},
+        {Do::download_kubelet, [&] { download_kubelet(action); }},
+        {Do::create_cas, [&] { create_cas(); }},
+        {Do::receive_cas, [&] { receive_cas(action); }},
+        {Do::init, [&] { init(action); }},
+        {Do::remove_member,
+         [&] {
+           command(action, {"etcd", "remove-member", action.member});
+         }},
+        {Do::move,
+         [&] {
+           command(action, {"reconfigure", "address", seen(name).spec.address, "--yes"});
+         }},
+        {Do::reconfigure,
+         [&] {
+           command(action, {"reconfigure", "apply", "--yes", "--config=-"},
+                   settings_documents(file_));
+         }},
+        {Do::follow,
+         [&] {
+           command(action, {"reconfigure", "node"});
+         }},
+        {Do::endpoint, [&] { set_endpoint(action); }},
+        {Do::upgrade,
+         [&] {
+           upgrade(action, {"apply", file_.version(), "--yes"});
+         }},
+        {Do::upgrade_node, [&] { upgrade(action, {"node"}); }},
+        {Do::upgrade_kubelet, [&] { upgrade_kubelet(action); }},
+        {Do::join, [&] { join_cluster(action); }},
+        {Do::pod_network, [&] { apply_network(); }},
+        {Do::watch_nodes, [&] { replace_bridge_timer(action); }},
+        {Do::mark, [&] { mark(seen(name).spec); }},
+        {Do::backup_timer, [&] { schedule_backups(action); }},
+        {Do::remove, [&] { remove(action); }}};
+    work.at(action.kind)();
   }
 
   void command(const MachineAction& action, Words words, std::string_view input = {}) {

@@ -56,18 +56,6 @@ void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
 }
 
 void read_etcd_members(Remote& leader, Survey& survey) {
-  const auto has_joined = [&](const std::string& initial) {
-    const auto node = survey.nodes.find(initial.substr(0, initial.find('=')));
-    return node != survey.nodes.end() &&
-           value_in(node->second, "/metadata/labels").contains(names::control_plane_label);
-  };
-  const auto is_new = [](const SeenMachine& each) {
-    return each.spec.control_plane && !each.is_member();
-  };
-  if (survey.initial_control_planes.empty() ||
-      (std::ranges::all_of(survey.initial_control_planes, has_joined) &&
-       std::ranges::none_of(survey.machines, is_new)))
-    return;
   const auto listed = leader.query({"etcd", "members"});
   for (const auto& member : list_in(listed, "/members"))
     survey.etcd_members[string_in(member, "/name")] = !list_in(member, "/clientURLs").empty();
@@ -84,7 +72,7 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
   survey.virtual_ip = shared_virtual_ip(api);
   for (const auto& node : cluster_nodes(api))
     survey.nodes[string_in(node, "/metadata/name")] = node;
-  read_etcd_members(leader, survey);
+  if (needs_etcd_members(survey)) read_etcd_members(leader, survey);
   if (file.pod_network.kind != PodNetworkChoice::Kind::none &&
       file.has_bridge() != bridge_wanted(api))
     throw Error("a running cluster cannot change to or from the bridge network",

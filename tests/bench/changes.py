@@ -7,7 +7,7 @@ import time
 from contextlib import contextmanager
 from statistics import median
 
-from bench.measure import Case, line
+from bench.measure import line
 from bench.upgrade import SERVER, Watched, stop_and_start
 from kclab import Lab
 from kclab.balancer import ADDRESS as BALANCER
@@ -100,9 +100,7 @@ def apply(rounds):
     for count in (1, 3):
         runs = [(*_create(count, _applied), _create(count, _typed)[0]) for _ in range(rounds)]
         ours, cpu, theirs = zip(*runs, strict=True)
-        shown = line(
-            Case(f"apply {count}+2", "s", lambda _: 0, 0.35), {"kcluster": list(ours), "kubeadm": list(theirs)}
-        )
+        shown = line(f"apply {count}+2", "s", 0.35, {"kcluster": list(ours), "kubeadm": list(theirs)})
         lines.append(
             f"{shown}  bounds: {median(map(sum, cpu)) / os.cpu_count():.1f} s of CPU on each core here, "
             f"{median(map(max, cpu)):.1f} CPU seconds on the busiest machine"

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 from functools import cache
 from statistics import median
 
-from bench.measure import Case, line
+from bench.measure import line
 from kclab import Lab, Node, cni
 from kclab.cluster import Cluster, configured
 from kclab.registry import serving
@@ -66,7 +66,7 @@ def _table(rounds: int, pulls: bool, goals: tuple[float, float], least: float) -
     name = "pull" if pulls else "init"
     rows = ((name, plain, 0, goals[0]), (f"{name}-net", bridged, 0, None), (f"{name}-dns", bridged, 1, goals[1]))
     return "\n".join(
-        line(Case(title, "s", lambda _: 0, goal), {"kcluster": [t[i] for t in ours], "kubeadm": [t[i] for t in theirs]})
+        line(title, "s", goal, {"kcluster": [t[i] for t in ours], "kubeadm": [t[i] for t in theirs]})
         + f"  bound {least:.2f}"
         for title, ours, i, goal in rows
     )

@@ -35,12 +35,12 @@ def compare(case: Case, rounds: int) -> str:
             value = case.once(path)
             if number:
                 taken[name].append(value)
-    return line(case, taken)
+    return line(case.name, case.unit, case.goal, taken)
 
 
-def line(case: Case, taken: dict[str, list[float]]) -> str:
+def line(name: str, unit: str, goal: Optional[float], taken: dict[str, list[float]]) -> str:
     ours, theirs = median(taken["kcluster"]), median(taken["kubeadm"])
-    spread = "  ".join(f"{name} {min(v):.2f} to {max(v):.2f}" for name, v in taken.items())
-    goal = f"{case.goal:.2f}" if case.goal else "-"
-    shown = [f"{value:.2f} {case.unit}" for value in (ours, theirs)]
-    return f"{case.name:<10}{shown[0]:>12}{shown[1]:>12}{ours / theirs:>8.2f}{goal:>10}   {spread}"
+    spread = "  ".join(f"{tool} {min(v):.2f} to {max(v):.2f}" for tool, v in taken.items())
+    wanted = f"{goal:.2f}" if goal else "-"
+    shown = [f"{value:.2f} {unit}" for value in (ours, theirs)]
+    return f"{name:<10}{shown[0]:>12}{shown[1]:>12}{ours / theirs:>8.2f}{wanted:>10}   {spread}"

@@ -98,7 +98,7 @@ class Planner {
   /// The CAs share a lane, so that no control plane starts before all are prepared: an API server
   /// that waits long for etcd's quorum exits, and sits out a back-off.
   void create_cluster() {
-    Lane cas{{Do::create_cas, survey_.leader, "create the CAs"}};
+    Lane cas;
     ApplyStage start;
     if (!survey_.exists)
       start.lanes.push_back({{Do::init, survey_.leader, "create the cluster, " + version_}});
@@ -107,8 +107,8 @@ class Planner {
       cas.push_back({Do::receive_cas, machine.spec.name, "receive the CAs"});
       start.lanes.push_back({{Do::init, machine.spec.name, "start the control plane"}});
     }
-    if (cas.size() == 1) cas.clear();
-    if (!cas.empty() && survey_.exists) cas.erase(cas.begin());
+    if (!cas.empty() && !survey_.exists)
+      cas.insert(cas.begin(), {Do::create_cas, survey_.leader, "create the CAs"});
     add({{cas}});
     add(start);
     Lane removals;

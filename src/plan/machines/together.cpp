@@ -22,6 +22,12 @@ bool is_listed_control_plane(const MachinesFile& file, const std::string& name) 
   return machine != file.machines.end() && machine->control_plane;
 }
 
+bool has_joined(const Survey& survey, const std::string& name) {
+  const auto node = survey.nodes.find(name);
+  return node != survey.nodes.end() &&
+         value_in(node->second, "/metadata/labels").contains(names::control_plane_label);
+}
+
 }  // namespace
 
 void choose_initial_control_planes(const MachinesFile& file, Survey& survey) {
@@ -42,6 +48,16 @@ void choose_initial_control_planes(const MachinesFile& file, Survey& survey) {
     survey.leader = initial_names(survey).front();
 }
 
+bool needs_etcd_members(const Survey& survey) {
+  const auto initial = initial_names(survey);
+  const auto is_missing = [&](const std::string& name) { return !has_joined(survey, name); };
+  const auto is_new = [](const SeenMachine& each) {
+    return each.spec.control_plane && !each.is_member();
+  };
+  return !initial.empty() &&
+         (std::ranges::any_of(initial, is_missing) || std::ranges::any_of(survey.machines, is_new));
+}
+
 bool starts_with_the_first(const Survey& survey, const SeenMachine& machine) {
   const auto& name = machine.spec.name;
   if (!machine.facts || !machine.spec.control_plane || machine.is_member() ||
@@ -56,11 +72,7 @@ bool starts_with_the_first(const Survey& survey, const SeenMachine& machine) {
 std::vector<std::string> abandoned_members(const MachinesFile& file, const Survey& survey) {
   auto abandoned = initial_names(survey);
   std::erase_if(abandoned, [&](const std::string& name) {
-    const auto node = survey.nodes.find(name);
-    const bool joined =
-        node != survey.nodes.end() &&
-        value_in(node->second, "/metadata/labels").contains(names::control_plane_label);
-    return is_listed_control_plane(file, name) || joined ||
+    return is_listed_control_plane(file, name) || has_joined(survey, name) ||
            (survey.exists && !survey.etcd_members.contains(name));
   });
   return abandoned;

@@ -13,6 +13,9 @@ namespace kcluster {
 /// would leave the other without a quorum. Until the cluster exists, the first is the leader.
 void choose_initial_control_planes(const MachinesFile& file, Survey& survey);
 
+/// Whether the two functions below depend on Survey::etcd_members, which costs a query.
+bool needs_etcd_members(const Survey& survey);
+
 /// Whether the machine's control plane has yet to be started as one of them, before it joins.
 bool starts_with_the_first(const Survey& survey, const SeenMachine& machine);
 
