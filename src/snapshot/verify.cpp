@@ -149,7 +149,11 @@ std::uint64_t digest_bytes(std::uint64_t file_size) {
 SnapshotReport examine_snapshot(const FileBytes& bytes, Digest digest, const Advance& pace) {
   auto report = begin_report(bytes);
   if (!report.damages.none()) return report;
-  check_digest(bytes, digest, digest_of(bytes, report.size, {}, half(pace, 0)), report);
+  // the sum of a member's own file ends with its last page, as that of a copy does
+  Damages told_later;
+  const auto own = report.has_digest ? std::nullopt : open_bolt(bytes, report.size, told_later);
+  const auto summed = own ? own->meta.pages * own->meta.page_size : report.size;
+  check_digest(bytes, digest, digest_of(bytes, summed, {}, half(pace, 0)), report);
   check_database(bytes, pace, report);
   return report;
 }

@@ -200,6 +200,13 @@ TEST_CASE("a member's own file is taken when no digest is asked for, with room b
   CHECK_THAT(words(examine(with_digest(bytes))), Catch::Contains("bytes follow the last page"));
 }
 
+TEST_CASE("a member's own file has the same SHA-256 when it is verified and when it is restored") {
+  const MemoryBytes file(make_database(etcd_buckets(some_keys())) + std::string(16384, '\0'));
+  MemoryNewFile copy([](const std::string&) {});
+  CHECK(examine_snapshot(file, Digest::optional).sha256 ==
+        copy_snapshot(file, Digest::optional, copy).sha256);
+}
+
 TEST_CASE("one damaged meta page is noted, two are the end") {
   const auto database = make_database(etcd_buckets(some_keys()));
   const auto first = examine(resigned(database, 40, "x"));
