@@ -52,15 +52,18 @@ void hasten_dns(Client& api, const Clock& clock) {
   constexpr Millis kBetweenProbes{250};
   std::set<std::string> annotated;
   int round = 0;
+  Time next{};
   await_for_a_while(clock, "CoreDNS", Seconds(8), [&]() -> Reason {
     const auto pods = api.list(std::string(kDnsPods) + "?labelSelector=k8s-app%3Dkube-dns");
     if (pods.empty() || std::ranges::any_of(pods, [](auto& pod) { return readiness(pod).ready; }))
       return std::nullopt;
-    for (const auto& pod : pods)
-      if (string_in(pod, "/status/phase") == "Running")
-        annotate(*annotated.insert(string_in(pod, "/metadata/name")).first, std::to_string(++round),
-                 api);
-    if (!annotated.empty()) pause(clock, kBetweenProbes);
+    if (const auto now = clock.now(); now >= next) {
+      next = now + kBetweenProbes;
+      for (const auto& pod : pods)
+        if (string_in(pod, "/status/phase") == "Running")
+          annotate(*annotated.insert(string_in(pod, "/metadata/name")).first,
+                   std::to_string(++round), api);
+    }
     return "none of its pods is ready yet";
   });
   for (const auto& pod : annotated) annotate(pod, nullptr, api);
