@@ -13,8 +13,9 @@ HEALTHY = 2.0  # seconds that doctor may take where nothing is wrong
 
 
 def renew(tool: Path) -> float:
-    """Seconds of `certs renew all`: every certificate and kubeconfig with a new key."""
-    return seconds(settled.cluster().control, [tool.name, "certs", "renew", "all"])
+    """Seconds of `certs renew all`: every certificate and kubeconfig with a new key. kubeadm restarts nothing."""
+    alike = ["--no-restart"] if tool.name == "kcluster" else []
+    return seconds(settled.cluster().control, [tool.name, "certs", "renew", "all", *alike])
 
 
 def images(tool: Path) -> float:
