@@ -7,6 +7,7 @@ if(KCLUSTER_STATIC)
   find_library(YAML_ARCHIVE libyaml-cpp.a REQUIRED)
   find_library(PROTOBUF_LITE_ARCHIVE libprotobuf-lite.a REQUIRED)
   set(PACKAGE_libarchive -l:libarchive.a -l:libz.a)  # only its readers of tar and gzip get linked
+  set(PACKAGE_expat -l:libexpat.a)
   set(PACKAGE_yaml ${YAML_ARCHIVE})
   set(PACKAGE_protobuf ${PROTOBUF_LITE_ARCHIVE})
 

@@ -8,6 +8,7 @@ Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  cmake >= 3.22, ninja-build, gcc-c++ >= 11, pkgconf, protobuf-compiler
 BuildRequires:  cli11-devel, libcurl-devel, openssl-devel >= 3.0, yaml-cpp-devel, json-devel, fmt-devel
 BuildRequires:  spdlog-devel, systemd-devel, systemd-rpm-macros, protobuf-lite-devel, grpc-devel, libarchive-devel, dtl-devel
+BuildRequires:  expat-devel
 Recommends:     iproute, nftables
 Suggests:       containerd, kubelet
 

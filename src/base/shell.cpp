@@ -12,4 +12,11 @@ std::string shell_quoted(std::string_view word) {
   return quoted + "'";
 }
 
+std::string shell_word(std::string_view word) {
+  constexpr std::string_view kPlain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:";
+  const bool plain = !word.empty() && word.find_first_not_of(kPlain) == word.npos;
+  return plain ? std::string(word) : shell_quoted(word);
+}
+
 }  // namespace kcluster

@@ -33,6 +33,9 @@ void set_manners(CURL* easy, Endpoint::Location location);
 /// The endpoint's authorities and our identity; the endpoint must outlive the transfer.
 void set_peer(CURL* easy, const Endpoint& endpoint);
 
+/// The headers of a request to an endpoint with an AwsIdentity, as this libcurl can sign them.
+Lines signed_headers(const Endpoint& endpoint, const Request& request);
+
 /// What a transfer's end was; text is curl's error buffer.
 TransferFault::Kind kind_of(CURLcode code, const std::string& text);
 

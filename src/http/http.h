@@ -6,10 +6,18 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/secret.h"
 
 namespace kcluster {
+
+/// Who signs requests to an S3-compatible store, with AWS Signature Version 4.
+struct AwsIdentity {
+  std::string region, key_id;
+  Secret secret_key;
+  Secret session_token = {};  ///< only of temporary credentials
+};
 
 /// One TLS peer and who we are to it.
 struct Endpoint {
@@ -26,6 +34,8 @@ struct Endpoint {
   std::chrono::milliseconds timeout{10000};
   std::size_t largest_body = 64u << 20;  ///< bytes; a longer answer is an Error
   Location location = Location::cluster;
+  std::shared_ptr<const AwsIdentity> aws = {};  ///< with it, no redirect is followed
+  std::chrono::seconds stall{0};  ///< a request times out once no byte moves for so long; 0: never
 };
 
 struct Request {
@@ -42,6 +52,7 @@ struct Request {
   /// instead of into the Response. An empty piece comes about once a second. What it throws ends
   /// the request and is passed on.
   std::function<void(std::string_view piece)> stream = {};
+  std::vector<std::string> headers = {};  ///< further ones, as "Name: value"
 };
 
 struct Response {

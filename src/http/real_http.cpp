@@ -91,7 +91,9 @@ class CurlHttp : public Http {
     transfer.largest = endpoint_.largest_body;
     transfer.stream = request.stream;
     Easy easy = take();
-    const Lines lines = header_lines(request);
+    const Lines lines =
+        endpoint_.aws ? curl_options::signed_headers(endpoint_, request) : header_lines(request);
+    for (const auto& line : request.headers) curl_slist_append(lines.get(), line.c_str());
     configure(easy.get(), transfer);
     set(easy.get(), CURLOPT_HTTPHEADER, lines.get());
     set_request(easy.get(), request);
@@ -139,6 +141,8 @@ class CurlHttp : public Http {
     set(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(endpoint_.timeout.count()));
     set(easy, CURLOPT_CONNECTTIMEOUT_MS,
         static_cast<long>(std::min(endpoint_.timeout, kLongestConnect).count()));
+    set(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    set(easy, CURLOPT_LOW_SPEED_TIME, static_cast<long>(endpoint_.stall.count()));
     set_callbacks(easy, transfer);
     curl_options::set_peer(easy, endpoint_);
     if (connect_to_) set(easy, CURLOPT_CONNECT_TO, connect_to_.get());

@@ -17,7 +17,8 @@ bool equal(const Endpoint& left, const Endpoint& right) {
          left.verify == right.verify && left.timeout == right.timeout &&
          left.location == right.location && left.authorities == right.authorities &&
          left.client_certificate == right.client_certificate &&
-         equal(left.client_key, right.client_key) && equal(left.token, right.token);
+         equal(left.client_key, right.client_key) && equal(left.token, right.token) &&
+         left.aws == right.aws && left.stall == right.stall;
 }
 
 }  // namespace

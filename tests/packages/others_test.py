@@ -31,7 +31,8 @@ class Others(unittest.TestCase):
         self.assertEqual(linkage, {
             **dict.fromkeys(["libprotobuf-dev", "libyaml-cpp-dev", "libfmt-dev", "nlohmann-json3-dev",
                              "libcli11-dev", "libgrpc-dev", "libabsl-dev", "libre2-dev", "libc-ares-dev",
-                             "zlib1g-dev", "libarchive-dev", "libdtl-dev", "libspdlog-dev"], "static"),
+                             "zlib1g-dev", "libarchive-dev", "libexpat1-dev", "libdtl-dev",
+                             "libspdlog-dev"], "static"),
             **dict.fromkeys(["libc6", "libcurl4", "libgcc-s1", "libssl3", "libstdc++6", "libsystemd0"], "dynamic")})
         for part in bill["components"]:
             self.assertEqual(part["version"], ask("dpkg-query", "-W", "-f", "${Version}", part["name"]))

@@ -1,0 +1,13 @@
+#pragma once
+
+#include "base/json.h"
+
+#include <string_view>
+
+namespace kcluster {
+
+/// An XML response as {"Root": [{"Child": ["text", …], …}]}: an element is its text, or an object
+/// with a list for each name of its children. Null for what is not XML, or declares a DTD.
+Json parse_xml(std::string_view text);
+
+}  // namespace kcluster
