@@ -13,6 +13,7 @@ namespace kcluster {
 /// The timers that users ask for with --install-timer.
 inline constexpr const char* certs_renew_timer = "kcluster-certs-renew";
 inline constexpr const char* certs_approve_serving_timer = "kcluster-certs-approve-serving";
+inline constexpr const char* metrics_timer = "kcluster-metrics";
 
 /// A systemd timer of kcluster's and the service that it starts.
 struct TimerUnit {

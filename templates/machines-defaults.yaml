@@ -17,6 +17,7 @@ install: packages   # or `bundle FILE` (images only), or nothing
 runtime: containerd # or cri-o
 podNetwork: bridge  # or none, or the paths or https URLs of manifests: [operator.yaml, resources.yaml]
 # backup: {schedule: daily, keep: 7, directory: /var/backups}
+# or off-site: {destination: s3://BUCKET/PREFIX, s3: {endpoint: https://minio.example.com}, keyFile: backup.key}
 ---
 # InitConfiguration, KubeletConfiguration and KubeProxyConfiguration may follow.
 apiVersion: kubeadm.k8s.io/v1beta4

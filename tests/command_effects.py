@@ -4,8 +4,8 @@ a node or the cluster then runs under the laws of tests/live/laws_test.py."""
 from kclab.parts.versions import CURRENT
 
 # They change neither a node's set-up nor the cluster; some fetch or write what they are asked for.
-ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, status, check, doctor, audit, etcd members,
-etcd status, etcd alarm list, etcd verify, etcd drill, etcd restore plan, virtual-ip check, token list,
+ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, check, doctor, audit, etcd members,
+etcd status, etcd alarm list, etcd verify, etcd backups, etcd drill, etcd restore plan, virtual-ip check, token list,
 token generate, reconfigure plan, reconfigure status, certs check-expiration, certs generate-csr,
 certs certificate-key, encryption status, kubeconfig user, config validate, config migrate,
 config print machines-defaults, config print machines, config print reset-defaults, config print upgrade-defaults,
@@ -18,6 +18,7 @@ ON_SEVERAL_MACHINES = {
     "apply": "apply_test.Apply",
     "exec": "apply_test.Apply",
     "agent": "apply_test.Apply",
+    "reboot": "upkeep_test.UpkeepOfTwo",
     "etcd restore stop": "etcd_restore_several_test.RestoreOfThree",
     "etcd restore build": "etcd_restore_several_test.RestoreOfThree",
     "etcd restore start": "etcd_restore_several_test.RestoreOfThree",
@@ -46,6 +47,7 @@ SEQUENCE = (
     "token create abcdef.0123456789abcdef",
     "token delete abcdef",
     "join-command",
+    "status --install-timer --textfile /root/kcluster.prom",
     "!init --config /root/cluster.yaml",
     "!join 192.168.1.20:6443 --token abcdef.0123456789abcdef --discovery-token-unsafe-skip-ca-verification",
     "etcd compact 5",

@@ -58,7 +58,9 @@ def hold(words: Sequence[str], printed: str) -> None:
         return
     # one table over all machines has the same form for every command
     table = "--file" in plain and plain[0] not in ("apply", "check", "etcd")
-    schema = schema_of(["exec"] if table else plain)
+    upkeep = plain[0] in ("certs", "encryption", "upgrade", "reboot") and "check-expiration" not in plain
+    passed_on = upkeep and not {"status", "--status"}.isdisjoint(plain)
+    schema = schema_of(["reboot" if upkeep else "exec"] if table and not passed_on else plain)
     if schema is None:
         raise AssertionError(f"docs/schemas has nothing for kcluster {' '.join(plain)}")
     for document in documents(printed):

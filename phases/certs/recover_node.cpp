@@ -6,6 +6,7 @@
 #include "observe/discovery.h"
 #include "observe/etcd.h"
 #include "phases/certs/recover.h"
+#include "phases/read_configuration.h"
 #include "workflow/steps.h"
 
 namespace kcluster {
@@ -14,7 +15,14 @@ namespace {
 constexpr Millis kAway{10000};  // no API server responds once all certificates have expired
 
 /// How the cluster is found and asked. Throws Error (exit usage) when nobody says.
-JoinConfiguration access_of(const RecoverOptions& options) {
+JoinConfiguration access_of(const RecoverOptions& options, const Files& files) {
+  if (const auto& name = options.join_config; !name.empty()) {
+    auto config = merge_join_flags(load_join(read_configuration(name, files), name), {}).config;
+    auto& discovery = config.discovery;
+    if (discovery.token && !discovery.tls_bootstrap)
+      discovery.tls_bootstrap = discovery.token->token;
+    return config;
+  }
   if (!options.access.endpoint)
     throw Error("a worker's certificate must be signed by the cluster",
                 "run `kcluster certs recover` on a control plane first; it prints the command for "
@@ -69,7 +77,8 @@ bool needs_recovery(const RecoverPlan& plan, const Files& files) {
 void begin(const RecoverOptions& options, Runner& runner, RecoverPlan& plan) {
   auto& ports = runner.ports();
   require_signers(plan.certificates, plan.names, ports.files, plan.started);
-  if (!plan.control_plane && plan.kubelet.fault) discover_cluster(access_of(options), runner, plan);
+  if (!plan.control_plane && plan.kubelet.fault)
+    discover_cluster(access_of(options, ports.files), runner, plan);
   runner.lock_node();
   plan.recovery = begin_recovery(ports.files, plan.started);
   plan.certificates.begun = plan.recovery.begun;
@@ -121,7 +130,7 @@ void tell_leaderless(Report& report) {
 }  // namespace
 
 void recover_node(const RecoverOptions& options, Runner& runner) {
-  if (options.access.endpoint) access_of(options);
+  if (options.access.endpoint) access_of(options, runner.observed().files);
   check_names(options.phases, row_names(recover_table()));
   auto& ports = runner.ports();
   const bool live = options.restarts && !runner.dry_run();

@@ -6,7 +6,8 @@ namespace kcluster {
 
 struct RecoverOptions {
   CertsChoice choice;
-  JoinFlags access;  ///< of a worker: where the cluster is, and a token
+  JoinFlags access;              ///< of a worker: where the cluster is, and a token
+  std::string join_config = {};  ///< the same from a JoinConfiguration; "-": standard input
   Selection phases;
   bool restarts = true;  ///< false with --rootfs: what runs here is not that node
 };

@@ -75,22 +75,6 @@ class Saving {
   ArchiveWriter writer_;
 };
 
-// "20261121T200000Z"
-bool is_stamp(std::string_view text) {
-  constexpr std::string_view form = "00000000T000000Z";
-  return std::equal(text.begin(), text.end(), form.begin(), form.end(), [](char c, char wanted) {
-    return wanted == '0' ? c >= '0' && c <= '9' : c == wanted;
-  });
-}
-
-bool is_temp_of_backup(std::string_view name) {
-  constexpr std::string_view kEnd = ".kcluster";
-  if (!name.starts_with('.') || !name.substr(1).ends_with(kEnd)) return false;
-  name = name.substr(1, name.size() - 1 - kEnd.size());
-  return std::ranges::any_of(std::array{archive_names, sealed_names, snapshot_names},
-                             [&](const BackupNames& names) { return is_backup_name(names, name); });
-}
-
 }  // namespace
 
 SnapshotReport save_archive(const BackupFrom& from, const ArchivePlan& plan, Files& files,
@@ -98,43 +82,6 @@ SnapshotReport save_archive(const BackupFrom& from, const ArchivePlan& plan, Fil
   for (int trial = 0; trial < backup_trials; ++trial)
     if (auto report = Saving(plan, files, clock.now()).run(from, pace, sink)) return *report;
   throw always_compacted(from.endpoint);
-}
-
-std::string time_stamp(Time now) {
-  auto stamp = rfc3339(now);  // 2026-11-21T20:00:00Z
-  std::erase_if(stamp, [](char c) { return c == '-' || c == ':'; });
-  return stamp;
-}
-
-std::string backup_name(const BackupNames& names, Time now) {
-  return names.begin + time_stamp(now) + names.end;
-}
-
-std::vector<Path> clear_left_backups(const Path& folder, Files& files) {
-  std::vector<Path> gone;
-  for (const auto& name : files.list(folder).value_or(std::vector<std::string>{}))
-    if (is_temp_of_backup(name) && files.remove_left(folder / name)) gone.push_back(folder / name);
-  return gone;
-}
-
-bool is_backup_name(const BackupNames& names, std::string_view name) {
-  const std::string_view begin = names.begin, end = names.end;
-  return name.size() > begin.size() + end.size() && name.starts_with(begin) &&
-         name.ends_with(end) &&
-         is_stamp(name.substr(begin.size(), name.size() - begin.size() - end.size()));
-}
-
-std::vector<Path> surplus_backups(const Path& newest, const BackupNames& names, std::size_t keep,
-                                  const Files& files) {
-  const auto folder = newest.parent_path();
-  std::vector<Path> others;
-  for (const auto& name : files.list(folder).value_or(std::vector<std::string>{})) {
-    if (!is_backup_name(names, name) || name == newest.filename()) continue;
-    const auto seen = files.look(folder / name);
-    if (seen && seen->kind == Stat::Kind::file) others.push_back(folder / name);
-  }
-  others.resize(others.size() >= keep ? others.size() + 1 - keep : 0);
-  return others;
 }
 
 }  // namespace kcluster

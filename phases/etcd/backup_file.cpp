@@ -4,6 +4,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "phases/etcd/archive.h"
+#include "phases/etcd/backup_store.h"
 #include "phases/etcd/open_backup.h"
 #include "phases/restore/files.h"
 #include "report/template.h"
@@ -11,16 +12,44 @@
 namespace kcluster {
 
 BackupFile::BackupFile(const BackupChoice& choice, Runner& runner, const Advance& pace)
-    : name_(std::filesystem::absolute(choice.file).string()),
-      file_(open_backup(name_, runner.observed(), runner.stop())),
-      digest_(choice.skip_hash_check ? Digest::optional : Digest::required) {
-  unseal(choice, runner);
-  snapshot_ = &bytes();
-  if (is_archive(bytes())) open_archive(pace);
+    : digest_(choice.skip_hash_check ? Digest::optional : Digest::required) {
+  if (choice.file != "-" && open_newest(choice, runner, pace)) return;
+  name_ = choice.file == "-" ? kStandardInput : std::filesystem::absolute(choice.file).string();
+  open(open_backup(name_, runner.observed(), runner.stop()), choice, runner, pace);
 }
 
-BackupFile::BackupFile(const Path& path, const SealSource* seal, const Files& files)
-    : name_(path.string()), file_(files.open(path)) {
+/// False: it is a local path that holds no backups. Only damage is a reason to take an older one.
+bool BackupFile::open_newest(const BackupChoice& choice, Runner& runner, const Advance& pace) {
+  const auto& ports = runner.observed();
+  const auto stat = ports.files.look(ports.files.resolved(std::filesystem::absolute(choice.file)));
+  if (!is_s3_url(choice.file) && (!stat || stat->kind != Stat::Kind::folder)) return false;
+  const BackupStore store(choice.file, choice.store, runner);
+  const auto candidates = store.candidates();
+  for (const auto& each : candidates) {
+    name_ = store.location(each.name);
+    if (!each.name.empty()) tell(ports.tell, {Event::Kind::notice, "backup", name_});
+    auto file = store.open(each);
+    try {
+      open(std::move(file), choice, runner, pace);
+      if (!archive_ && !each.name.empty())
+        require_sound(examine_snapshot(snapshot(), digest_, pace), name_);
+      return true;
+    } catch (const Error& error) {
+      if (error.exit != Exit::failed || dynamic_cast<const WrongKey*>(&error) ||
+          &each == &candidates.back())
+        throw;
+      tell(ports.tell, {Event::Kind::warning, name_,
+                        std::string(error.what()) + "; trying the backup before it"});
+    }
+  }
+  if (!store.is_remote()) return false;
+  throw Error("there is no backup at " + store.location(),
+              "check the location; `kcluster etcd backups s3://BUCKET/PREFIX` lists them",
+              Exit::usage);
+}
+
+BackupFile::BackupFile(const Path& path, const SealSource* seal, const Files& files, Digest digest)
+    : name_(path.string()), file_(files.open(path)), digest_(digest) {
   if (!file_) throw Error("there is no file " + name_);
   if (seal && sealed_kind(*file_)) unsealed_ = std::make_unique<SealedBytes>(*file_, *seal);
   snapshot_ = &bytes();
@@ -38,10 +67,17 @@ void BackupFile::warn_of_gaps(const Tell& sink) const {
     tell(sink, {Event::Kind::warning, name_, "when it was taken: " + json_text(warning)});
 }
 
-void BackupFile::unseal(const BackupChoice& choice, Runner& runner) {
-  const auto kind = sealed_kind(*file_);
-  if (!kind) return;
-  unsealed_ = std::make_unique<SealedBytes>(*file_, choice.read_key(name_, *kind, runner));
+void BackupFile::open(std::unique_ptr<FileBytes> file, const BackupChoice& choice, Runner& runner,
+                      const Advance& pace) {
+  archive_.reset();
+  unsealed_.reset();
+  file_ = std::move(file);
+  if (const auto kind = sealed_kind(*file_)) {
+    if (!key_) key_ = choice.read_key(name_, *kind, runner);
+    unsealed_ = std::make_unique<SealedBytes>(*file_, *key_);
+  }
+  snapshot_ = &bytes();
+  if (is_archive(bytes())) open_archive(pace);
 }
 
 void BackupFile::open_archive(const Advance& pace) {

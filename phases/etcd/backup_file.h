@@ -5,6 +5,7 @@
 
 #include "archive/archive.h"
 #include "archive/sealed_file.h"
+#include "base/s3_location.h"
 #include "phases/restore/table.h"
 #include "snapshot/verify.h"
 #include "workflow/runner.h"
@@ -13,11 +14,14 @@ namespace kcluster {
 
 /// How the user names a backup.
 struct BackupChoice {
+  /// A path, an s3:// URL, or "-" for standard input. A directory or a prefix stands for its newest
+  /// backup that is not damaged.
   std::string file;
   bool skip_hash_check = false;  ///< a plain snapshot need not end with its SHA-256
   /// Gets the key or passphrase of the named backup, if it turns out to be encrypted.
   std::function<SealSource(const std::string& name, SealSource::Kind kind, Runner& runner)>
       read_key;
+  S3Options store = {};
 };
 
 /// A backup, opened: unsealed if need be, an archive held against its sums. Throws Error (usage)
@@ -27,7 +31,8 @@ class BackupFile {
  public:
   BackupFile(const BackupChoice& choice, Runner& runner, const Advance& pace);
   /// One of those that `etcd backup` wrote, with the key that is at hand.
-  BackupFile(const Path& path, const SealSource* seal, const Files& files);
+  BackupFile(const Path& path, const SealSource* seal, const Files& files,
+             Digest digest = Digest::required);
 
   const std::string& name() const { return name_; }  ///< absolute
   const std::optional<ArchiveSeen>& archive() const { return archive_; }
@@ -40,10 +45,13 @@ class BackupFile {
   void warn_of_gaps(const Tell& tell) const;
 
  private:
-  void unseal(const BackupChoice& choice, Runner& runner);
+  void open(std::unique_ptr<FileBytes> file, const BackupChoice& choice, Runner& runner,
+            const Advance& pace);
+  bool open_newest(const BackupChoice& choice, Runner& runner, const Advance& pace);
   void open_archive(const Advance& pace);
 
   std::string name_;
+  std::optional<SealSource> key_;  ///< a passphrase can be read only once
   std::unique_ptr<FileBytes> file_, unsealed_, section_;
   std::optional<ArchiveSeen> archive_;
   const FileBytes* snapshot_ = nullptr;

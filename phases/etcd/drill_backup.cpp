@@ -6,6 +6,7 @@
 #include "kubernetes/paths.h"
 #include "observe/node.h"
 #include "phases/advance.h"
+#include "phases/etcd/take_backup.h"
 #include "phases/reach.h"
 
 namespace kcluster {
@@ -40,15 +41,23 @@ DrillPlan plan_of(const DrillOptions& options, const BackupFile& backup, Ports& 
 
 }  // namespace
 
-DrilledBackup drill_backup(const DrillOptions& options, Runner& runner) {
+DrillSeen drill_opened(const DrillOptions& options, const BackupFile& backup,
+                       const std::string& name, Runner& runner) {
   auto& ports = runner.ports();
-  const auto pace = told_advance("drill", ports.tell, runner.stop());
-  const BackupFile backup(options.backup, runner, pace);
-  const auto plan = plan_of(options, backup, ports);
-  const auto seen = drill(plan, backup.snapshot(), ports, pace);
+  auto seen = drill(plan_of(options, backup, ports), backup.snapshot(), ports,
+                    told_advance("drill", ports.tell, runner.stop()));
   for (const auto& warning : seen.warnings)
     tell(ports.tell, {Event::Kind::warning, "drill", warning});
-  return {backup.name(), seen};
+  if (seen.faults.empty() && ports.files.look(paths::kubelet_conf))
+    note_for_status({ports.clock.now(), name, seen.snapshot.contents.revision}, BackupEvent::drill,
+                    runner);
+  return seen;
+}
+
+DrilledBackup drill_backup(const DrillOptions& options, Runner& runner) {
+  const BackupFile backup(options.backup, runner,
+                          told_advance("drill", runner.ports().tell, runner.stop()));
+  return {backup.name(), drill_opened(options, backup, backup.name(), runner)};
 }
 
 void require_drill_passed(const DrillSeen& seen, const std::string& name) {

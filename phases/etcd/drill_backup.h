@@ -20,6 +20,10 @@ struct DrilledBackup {
 /// `kcluster etcd drill`: opens the backup and tries to restore it. A failed comparison is no
 /// Error.
 DrilledBackup drill_backup(const DrillOptions& options, Runner& runner);
+/// The same for one that is open, and known to the user by `name`.
+DrillSeen drill_opened(const DrillOptions& options, const BackupFile& backup,
+                       const std::string& name, Runner& runner);
+
 /// Throws Error with each difference between the backup and the restored etcd.
 void require_drill_passed(const DrillSeen& seen, const std::string& name);
 

@@ -1,7 +1,7 @@
 #include "phases/etcd/open_backup.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include "archive/archive.h"
@@ -10,7 +10,8 @@
 #include "base/error.h"
 #include "base/shell.h"
 #include "host/fault.h"
-#include "host/real_stream.h"
+#include "host/fd.h"
+#include "host/temporary_file.h"
 #include "phases/etcd/archive.h"
 #include "report/template.h"
 
@@ -18,8 +19,6 @@ namespace kcluster {
 namespace {
 
 using namespace std::string_view_literals;
-
-constexpr std::uint64_t kLeftFree = 1 << 30;  // bytes; etcd may run on the same disk
 
 struct Packing {
   std::string_view magic, name, command;
@@ -63,24 +62,29 @@ void refuse_directory(const Path& path, const Files& files) {
   throw Error(path.string() + " is a directory", "specify a backup file in it", Exit::usage);
 }
 
-/// A file without a name: it holds Secrets, and must not outlive a crash.
 std::unique_ptr<FileBytes> temporary(const std::function<void(const TakeBytes&)>& fill,
                                      const Ports& ports, const std::stop_token& stop) {
-  const auto chosen = ports.environment("TMPDIR").value_or("");
-  const Path folder = chosen.empty() ? "/var/tmp" : chosen;
-  return naming("unpack into", folder, [&] {
-    std::string name = folder / "kcluster-XXXXXX";
-    Fd file(checked(::mkostemp(name.data(), O_CLOEXEC)));
-    checked(::unlink(name.c_str()));
-    fill([&](std::string_view piece) {
-      if (stop.stop_requested()) throw Interrupted();
-      if (std::filesystem::space(folder).available < kLeftFree)
-        throw Error("not enough space to unpack the backup in " + folder.string(),
-                    "set TMPDIR to a directory with more free space");
-      write_all(file.get(), piece);
-    });
-    return std::make_unique<RealFileBytes>(std::move(file), name);
+  auto file = std::make_unique<TemporaryFile>(temporary_directory(ports));
+  fill([&](std::string_view piece) {
+    if (stop.stop_requested()) throw Interrupted();
+    file->append(piece);
   });
+  return file;
+}
+
+/// Signals come as a stop, which does not end a read: so an empty piece comes now and then.
+void read_standard_input(const TakeBytes& take) {
+  if (::isatty(STDIN_FILENO) != 0)
+    throw Error("standard input is a terminal", "pipe the backup into the command", Exit::usage);
+  std::string piece(1 << 20, '\0');
+  for (pollfd input{STDIN_FILENO, POLLIN, 0};; take({})) {
+    if (::poll(&input, 1, 100) <= 0) continue;
+    const auto count = naming("read", kStandardInput, [&] {
+      return checked(static_cast<int>(::read(STDIN_FILENO, piece.data(), piece.size())));
+    });
+    if (count == 0) return;
+    take({piece.data(), static_cast<std::size_t>(count)});
+  }
 }
 
 void extract_backup(const FileBytes& tar, const std::string& path, const TakeBytes& take) {
@@ -104,9 +108,21 @@ void extract_backup(const FileBytes& tar, const std::string& path, const TakeByt
 
 std::unique_ptr<FileBytes> open_backup(const std::string& path, const Ports& ports,
                                        const std::stop_token& stop) {
+  if (path == kStandardInput)
+    return unpack_backup(temporary(read_standard_input, ports, stop), path, ports, stop);
   refuse_directory(path, ports.files);
   auto file = ports.files.open(path);
   if (!file) throw Error("there is no file " + path, "specify a backup", Exit::usage);
+  return unpack_backup(std::move(file), path, ports, stop);
+}
+
+Path temporary_directory(const Ports& ports) {
+  const auto chosen = ports.environment("TMPDIR").value_or("");
+  return chosen.empty() ? "/var/tmp" : std::filesystem::absolute(chosen);
+}
+
+std::unique_ptr<FileBytes> unpack_backup(std::unique_ptr<FileBytes> file, const std::string& path,
+                                         const Ports& ports, const std::stop_token& stop) {
   if (head_of(*file).starts_with("\x1f\x8b")) {
     tell(ports.tell, {Event::Kind::notice, path, "compressed with gzip; unpacking it"});
     file = temporary([&](const TakeBytes& take) { gunzip(*file, path, take); }, ports, stop);

@@ -13,4 +13,14 @@ namespace kcluster {
 std::unique_ptr<FileBytes> open_backup(const std::string& path, const Ports& ports,
                                        const std::stop_token& stop);
 
+/// The same for bytes that came from elsewhere; `path` is for messages.
+std::unique_ptr<FileBytes> unpack_backup(std::unique_ptr<FileBytes> file, const std::string& path,
+                                         const Ports& ports, const std::stop_token& stop);
+
+/// The path that stands for "-".
+inline constexpr const char* kStandardInput = "/dev/stdin";
+
+/// $TMPDIR, else /var/tmp.
+Path temporary_directory(const Ports& ports);
+
 }  // namespace kcluster

@@ -12,24 +12,31 @@
 #include "observe/backup.h"
 #include "observe/stored_configuration.h"
 #include "phases/advance.h"
-#include "phases/reach.h"
 #include "phases/etcd/archive.h"
+#include "phases/etcd/backup_destination.h"
+#include "phases/etcd/drill_backup.h"
+#include "phases/etcd/stored_data.h"
+#include "phases/reach.h"
 #include "report/etcd.h"
 #include "report/snapshot.h"
+#include "snapshot/stored_object.h"
+#include "status/backup_timer.h"
 #include "status/last_backup.h"
+#include "workflow/cluster_lock.h"
+#include "workflow/own_control_plane.h"
 
 namespace kcluster {
 namespace {
 
-Result rehearsal(const MemberHealth& member, const Path& path) {
+Result rehearsal(const MemberHealth& member, const std::string& path) {
   const auto size = member.status->db_size;
   return {"wouldSave",
           {{"member", member.member.name},
            {"endpoint", member.endpoint},
            {"bytes", size},
-           {"file", path.string()}},
+           {"file", path}},
           fmt::format("would save the database of {} ({}, {} bytes) to {}\n",
-                      member_label(member.member), member.endpoint, size, path.string())};
+                      member_label(member.member), member.endpoint, size, path)};
 }
 
 std::string configuration_if_told(Ports& ports) {
@@ -61,70 +68,149 @@ ArchivePlan plan_archive(const Path& file, const EtcdHealth& health, Ports& port
   return plan;
 }
 
-SnapshotReport save(const BackupRequest& request, const Path& file, const BackupFrom& from,
+SnapshotReport save(const BackupRequest& request, BackupDestination& to, const BackupFrom& from,
                     const EtcdHealth& health, const SealSource* seal, Runner& runner) {
   auto& ports = runner.ports();
   const auto pace = told_advance("backup", ports.tell, runner.stop());
-  if (request.snapshot_only) return save_snapshot(from, file, ports.files, pace, ports.tell);
-  auto plan = plan_archive(file, health, ports);
+  if (request.snapshot_only) return save_snapshot(from, to.file(), to.files(), pace, ports.tell);
+  auto plan = plan_archive(to.file(), health, ports);
   plan.seal = seal;
-  const auto saved = save_archive(from, plan, ports.files, ports.clock, pace, ports.tell);
+  const auto saved = save_archive(from, plan, to.files(), ports.clock, pace, ports.tell);
   if (!seal)
-    tell(ports.tell, {Event::Kind::warning, file.string(),
+    tell(ports.tell, {Event::Kind::warning, to.name(),
                       "the backup contains the cluster's private keys: store it safely"});
   return saved;
 }
 
-/// For `kcluster status`. The backup is good without it.
-void note(const SnapshotReport& saved, const Path& file, Runner& runner) {
-  auto& ports = runner.ports();
-  const auto noted = attempt([&] {
-    runner.lock_node();
-    note_backup({ports.clock.now(), file.string(), saved.contents.revision}, ports.files);
+/// "" if etcd has no quorum, or stores the namespace kube-system encrypted or not at all.
+std::string live_cluster_id(const EtcdHealth& health, const Etcd& etcd) {
+  constexpr std::size_t kHead = 256;
+  const std::string key = "/registry/namespaces/kube-system";
+  if (health.quorum().margin() < 0) return "";
+  const auto page = attempt([&] { return etcd.heads({key, "", 1}, kHead).heads; });
+  if (!page || page->empty() || page->front().key != key) return "";
+  return short_cluster_id(stored_uid(page->front().value));
+}
+
+/// One backup of an etcd that has responded.
+class Backup {
+ public:
+  Backup(const BackupRequest& request, const Etcd& etcd, BackupDestination& destination,
+         Runner& runner)
+      : request_(request),
+        etcd_(etcd),
+        destination_(destination),
+        runner_(runner),
+        health_(look_at_health(etcd)),
+        member_(backup_member(health_)) {}
+
+  const MemberHealth& member() const { return member_; }
+
+  /// Whether another control plane has taken the backup of this round; it then counts here, too.
+  bool is_done_elsewhere() {
+    auto& ports = runner_.ports();
+    const auto live = live_cluster_id(health_, etcd_);
+    const auto newest = destination_.newest_of(live.empty() ? etcd_cluster_id() : live);
+    if (!newest || !is_next_run_ahead(request_.once_per, newest->taken, ports.system)) return false;
+    note({newest->taken, newest->name, newest->position.revision});
+    ports.report.results.push_back(
+        {"takenAlready", newest->name, "this round has its backup: " + newest->name + "\n"});
     return true;
-  });
-  if (!noted)
+  }
+
+  void take(const SealSource* seal) {
+    auto& ports = runner_.ports();
+    destination_.clear_leftovers();
     tell(ports.tell,
-         {Event::Kind::warning, "", "`kcluster status` will not show this backup: " + noted.why});
+         {Event::Kind::began, "backup", "the database of " + member_label(member_.member)});
+    const auto saved =
+        save(request_, destination_, {member_.endpoint, etcd_}, health_, seal, runner_);
+    tell(ports.tell, {Event::Kind::ended, "backup", "saved and verified"});
+    const BackupPosition position{cluster_id(seal),
+                                  std::max(saved.contents.revision, saved.contents.compacted)};
+    destination_.deliver(position, seal);
+    note({ports.clock.now(), destination_.name(), saved.contents.revision});
+    ports.report.results.push_back(snapshot_result(saved, destination_.name()));
+    ports.report.results.push_back({"cluster", position.cluster, ""});
+    if (request_.drill) {
+      const auto seen = drill_opened({}, written(seal), destination_.name(), runner_);
+      require_drill_passed(seen, destination_.name());
+      ports.report.results.push_back({"drilled", true, "the backup can be restored\n"});
+    }
+    destination_.prune(seal);
+  }
+
+ private:
+  BackupFile written(const SealSource* seal) const {
+    return {destination_.file(), seal, destination_.files()};
+  }
+
+  std::string etcd_cluster_id() const {
+    return short_cluster_id(member_id_text(member_.status->cluster_id));
+  }
+
+  /// The UID outlasts a restore, unlike etcd's own ID.
+  std::string cluster_id(const SealSource* seal) const {
+    auto id = live_cluster_id(health_, etcd_);
+    if (id.empty() && health_.quorum().margin() < 0)
+      id = short_cluster_id(read_stored_data(written(seal).snapshot()).cluster);
+    return id.empty() ? etcd_cluster_id() : id;
+  }
+
+  void note(const LastBackup& backup) {
+    note_for_status(backup, BackupEvent::backup, runner_);
+    if (is_s3_url(request_.place)) note_for_status(backup, BackupEvent::upload, runner_);
+  }
+
+  const BackupRequest& request_;
+  const Etcd& etcd_;
+  BackupDestination& destination_;
+  Runner& runner_;
+  EtcdHealth health_;
+  MemberHealth member_;
+};
+
+/// Without an API nobody waits: two backups are better than none.
+std::unique_ptr<ClusterLock> await_turn(Runner& runner) {
+  auto& ports = runner.ports();
+  auto plan = plan_cluster_lock(runner.command(), ports);
+  plan.lease = "kcluster-backup";
+  plan.patience = std::chrono::minutes(90);
+  plan.away = Seconds(10);
+  auto lock = std::make_unique<ClusterLock>(plan, ports.http, ports.clock, ports.tell);
+  lock->acquire();
+  return lock;
 }
 
 }  // namespace
 
+void note_for_status(const LastBackup& backup, BackupEvent event, Runner& runner) {
+  auto& ports = runner.ports();
+  const auto noted = attempt([&] {
+    if (event == BackupEvent::backup) runner.lock_node();
+    note_backup(backup, ports.files, event);
+    return true;
+  });
+  if (!noted && event == BackupEvent::backup)
+    tell(ports.tell,
+         {Event::Kind::warning, "", "`kcluster status` will not show this backup: " + noted.why});
+}
+
 void take_backup(const BackupRequest& request, const std::function<SealSource()>& read_key,
                  Runner& runner) {
   auto& ports = runner.observed();  // a dry run ends before anything is written
-  const auto target = backup_target(request, ports.files, ports.clock.now());
-  const auto reached = reach_etcd(request.access, ports.files);
-  const auto etcd = ports.etcd(etcd_access(reached, ports.files));
-  const auto health = look_at_health(*etcd);
-  const auto member = backup_member(health);
-  if (runner.dry_run()) {
-    ports.report.results.push_back(rehearsal(member, target.file));
-    return;
-  }
-  std::optional<SealSource> source;
-  if (request.encrypt) source = read_key();
-  const auto* seal = source ? &*source : nullptr;
+  const bool in_turn = !request.once_per.empty() && !runner.dry_run();
+  const auto turn = in_turn ? await_turn(runner) : nullptr;
+  BackupDestination destination(request, runner);
+  const auto etcd = ports.etcd(etcd_access(reach_etcd(request.access, ports.files), ports.files));
+  Backup backup(request, *etcd, destination, runner);
+  if (runner.dry_run())
+    return ports.report.results.push_back(rehearsal(backup.member(), destination.name()));
+  if (in_turn && backup.is_done_elsewhere()) return;
+  std::optional<SealSource> seal;
+  if (request.encrypt) seal = read_key();
   runner.record_change();
-  if (target.folder) clear_left_backups(*target.folder, ports.files);
-  tell(ports.tell,
-       {Event::Kind::began, "backup", "the database of " + member_label(member.member)});
-  const auto saved = save(request, target.file, {member.endpoint, *etcd}, health, seal, runner);
-  tell(ports.tell, {Event::Kind::ended, "backup", "saved and verified"});
-  note(saved, target.file, runner);
-  ports.report.results.push_back(snapshot_result(saved, target.file.string()));
-  prune_target(request, target, seal, ports);
-}
-
-BackupTarget backup_target(const BackupRequest& request, const Files& files, Time now) {
-  const Path path = absolute(request.place);
-  const auto seen = files.look(files.resolved(path));
-  const bool is_folder = !path.has_filename() || (seen && seen->kind == Stat::Kind::folder);
-  if (!is_folder && request.keep)
-    throw Error(fmt::format("{} is not a directory", path.string()), "--keep needs a directory",
-                Exit::usage);
-  if (!is_folder) return {path, std::nullopt};
-  return {path / backup_name(request.names(), now), path};
+  backup.take(seal ? &*seal : nullptr);
 }
 
 }  // namespace kcluster

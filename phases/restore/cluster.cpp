@@ -58,6 +58,10 @@ std::map<std::string, std::string> renewals(const Client& api) {
   return seen;
 }
 
+bool is_destroyed(const EtcdRestorePlan& plan, const std::string& node) {
+  return std::ranges::count(plan.without, node) > 0;
+}
+
 /// What the restore did to the cluster, and what is left to do on other nodes.
 struct Settled {
   Names silent, missing, revived;
@@ -84,6 +88,9 @@ Result result_of(const EtcdRestorePlan& plan, const BuiltNote& built, const Sett
   };
   kubelets(seen.missing, "joined after the backup was taken");
   kubelets(seen.silent, "has not reported since the restore");
+  for (const auto& node : plan.without)
+    words += fmt::format(
+        "{0} is no etcd member any more. To remove its node: kcluster node remove {0}\n", node);
   for (const auto& binding : seen.revived)
     words += fmt::format("The role binding {} was restored; it had been deleted after the backup\n",
                          binding);
@@ -144,7 +151,7 @@ void settle_nodes(const EtcdRestorePlan& plan, const Files& files, System& syste
   const auto silent = [&] {
     Names all;
     for (const auto& node : nodes_of(api))
-      if (still(node)) all.push_back(node);
+      if (still(node) && !is_destroyed(plan, node)) all.push_back(node);
     return all;
   };
   attempt([&] {

@@ -10,6 +10,8 @@ namespace kcluster {
 namespace {
 
 constexpr std::int64_t kPage = 5000;
+constexpr std::int64_t kRestoreBump =
+    1'000'000'000;  // the least by which a restore raises the revision
 
 using Counts = std::map<std::string, std::uint64_t>;
 
@@ -45,14 +47,17 @@ Json to_json(const ObjectChanges& changes) {
 
 }  // namespace
 
-LostWrites lost_writes(const FileBytes& snapshot, const SnapshotReport& seen, const Etcd& etcd) {
+LiveData read_live_data(const Etcd& etcd) {
+  LiveData now{attempt([&] { return etcd.revision(etcd.endpoints().front()); }).value};
+  if (now.revision) now.objects = attempt([&] { return objects_of(etcd); }).value;
+  return now;
+}
+
+LostWrites lost_writes(const FileBytes& snapshot, const SnapshotReport& seen, const LiveData& now) {
   LostWrites lost;
-  const auto now = attempt([&] { return etcd.revision(etcd.endpoints().front()); });
-  if (!now) return lost;
-  lost.writes = *now - seen.contents.revision;
-  const auto present = attempt([&] { return objects_of(etcd); });
-  if (!present) return lost;
-  for (const auto& [kind, count] : *present) lost.objects[kind].before = count;
+  if (now.revision) lost.writes = *now.revision - seen.contents.revision;
+  if (!now.objects) return lost;
+  for (const auto& [kind, count] : *now.objects) lost.objects[kind].before = count;
   for (const auto& [kind, count] : objects_in(snapshot, seen)) lost.objects[kind].now = count;
   std::erase_if(lost.objects,
                 [](const auto& each) { return each.second.before == each.second.now; });
@@ -65,6 +70,8 @@ Result lost_result(const LostWrites& lost) {
           ? fmt::format("{} writes since the backup are lost, node heartbeats included\n",
                         *lost.writes)
           : "etcd does not respond: the number of writes lost since the backup is unknown\n";
+  if (lost.writes && (*lost.writes < 0 || *lost.writes >= kRestoreBump))
+    words = "all writes since the backup are lost; an earlier restore hides their number\n";
   for (const auto& [kind, count] : lost.objects)
     words += fmt::format("  {}: {} now, {} in the backup\n", kind, count.before, count.now);
   Json value{{"writes", nullptr}, {"objects", to_json(lost.objects)}};

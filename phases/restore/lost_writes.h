@@ -14,8 +14,17 @@ struct LostWrites {
   ObjectChanges objects;               ///< kinds whose number differs: before = in etcd now
 };
 
-/// The snapshot has to be sound. Asks etcd for the keys of all objects, a page at a time.
-LostWrites lost_writes(const FileBytes& snapshot, const SnapshotReport& seen, const Etcd& etcd);
+/// What etcd has now.
+struct LiveData {
+  std::optional<std::int64_t> revision;                         ///< nullopt: it does not answer
+  std::optional<std::map<std::string, std::uint64_t>> objects;  ///< of each kind
+};
+
+/// Asks for the keys of all objects, a page at a time.
+LiveData read_live_data(const Etcd& etcd);
+
+/// The snapshot has to be sound.
+LostWrites lost_writes(const FileBytes& snapshot, const SnapshotReport& seen, const LiveData& now);
 
 /// "lostWrites", to be shown before anybody is asked.
 Result lost_result(const LostWrites& lost);

@@ -11,7 +11,11 @@
 #include "observe/etcd.h"
 #include "phases/advance.h"
 #include "phases/init/workflow.h"
+#include "phases/network/bridge.h"
+#include "phases/network/bridge_commands.h"
+#include "phases/network/virtual_ip_commands.h"
 #include "phases/read_configuration.h"
+#include "phases/reconfigure/table.h"
 #include "phases/restore/archived_cluster.h"
 #include "phases/restore/files.h"
 #include "phases/restore/notes.h"
@@ -37,12 +41,11 @@ void require_new_machine(const Files& files) {
 }
 
 /// The cluster's configuration from the archive, the node's part from the user.
-void write_configuration(const RestoreOptions& options, const std::string& cluster,
+void write_configuration(const std::string& node, const std::string& cluster,
                          const std::string& kubelet, Files& files) {
   std::string text = cluster;
   if (!kubelet.empty()) text += "---\n" + kubelet;
-  if (!options.node_config.empty())
-    text += "---\n" + read_configuration(options.node_config, files);
+  if (!node.empty()) text += "---\n" + node;
   files.make_dir(paths::etcd_restore, 0700);
   files.write(kRestoredConfiguration, text, {0600});
 }
@@ -52,8 +55,15 @@ InitOptions init_options(const RestoreOptions& options) {
   init.flags.config = kRestoredConfiguration;
   init.flags.skip_phases.assign(std::begin(kThere), std::end(kThere));
   init.flags.ignore_preflight_errors = options.ignore_preflight_errors;
+  init.virtual_ip = options.virtual_ip;
   if (!options.node_name.empty()) init.flags.node_name = options.node_name;
   return init;
+}
+
+Config with_endpoint(Config config, const RestoreOptions& options) {
+  if (const auto endpoint = options.endpoint + options.virtual_ip; !endpoint.empty())
+    config.cluster.control_plane_endpoint = endpoint;
+  return config;
 }
 
 SeenRestore as_planned(const Prepared& prepared) {
@@ -79,15 +89,17 @@ Prepared prepare_node(const RestoreOptions& options, const BackupFile& backup, c
                       const Files& archived, Ports& ports) {
   const auto cluster = write_yaml(cluster_configuration_json(old.cluster));
   const auto kubelet = archived.read(paths::kubelet_config).value_or("");
+  const auto node =
+      options.node_config.empty() ? "" : read_configuration(options.node_config, ports.files);
   put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
-  write_configuration(options, cluster, kubelet, ports.files);
+  write_configuration(node, cluster, kubelet, ports.files);
   Ports quiet = ports;
   quiet.tell = {};  // the second look tells the warnings
   const auto& from = old.init.local_api.advertise_address;
   const auto to = prepare_init(init_options(options), Scope::part, quiet)
                       .settled.init.local_api.advertise_address;
   if (!from.empty())
-    write_configuration(options, replace_address(cluster, from, to),
+    write_configuration(node, replace_address(cluster, from, to),
                         replace_address(kubelet, from, to), ports.files);
   auto prepared = prepare_init(init_options(options), Scope::whole, ports);
   // what lies there by then are the data that were just restored
@@ -104,7 +116,7 @@ void place_data(const BegunRestore& begun, const EtcdRestorePlan& plan, Files& f
 
 /// The burnt down nodes are still listed.
 Result what_is_left(const Prepared& prepared, const Ports& ports) {
-  const Client api(ports.http(endpoint(read_kubeconfig(paths::admin_conf, ports.files))));
+  const auto api = own_client(ports);
   std::string words = "The cluster is restored, with this node as its only control plane.\n";
   Json gone = Json::array();
   const auto nodes = api.get("/api/v1/nodes");
@@ -128,11 +140,13 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
   const auto pace = told_advance("verify", ports.tell, runner.stop());
   const BackupFile backup(options.backup, runner, pace);
   auto source = backup.source(pace);
-  const auto old = archived_configuration(backup, source.archived.get(), ports);
+  const auto old =
+      with_endpoint(archived_configuration(backup, source.archived.get(), ports), options);
   backup.warn_of_gaps(ports.tell);
   const auto snapshot = examine_for_restore(source, backup.name(), *source.archived);
   runner.lock_node();
   const auto prepared = prepare_node(options, backup, old, *source.archived, ports);
+  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, runner.observed());
   const auto seen = as_planned(prepared);
   const auto begun = begin(options, backup, pace, seen, ports);
   auto plan = plan_restore(begun.spec, seen, options.choices);
@@ -151,6 +165,7 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
     auto api = admin_client(prepared.plan.api, ports.files, ports.http, ports.clock);
     publish_control_plane(prepared.plan.api, begun.spec.id, ports.files, api, ports.clock,
                           ports.tell);
+    if (bridge_wanted(api)) install_own_bridge(runner, [] {});
     ports.report.results = {what_is_left(prepared, ports)};
     show_result();
   });

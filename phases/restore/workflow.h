@@ -17,6 +17,7 @@ struct RestoreOptions {
   std::string node_config;  ///< file with the node's own documents: InitConfiguration
   std::string node_name;
   std::vector<std::string> ignore_preflight_errors;
+  std::string endpoint = {}, virtual_ip = {};  ///< instead of the archive's endpoint
 };
 
 /// The restore of that backup as the one member that this node is.

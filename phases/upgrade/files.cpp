@@ -25,7 +25,9 @@ void localise_kubelet(const UpgradePlan& plan, Files& files) {
 
 void prune_backups(const UpgradePlan& plan, Files& files, const Tell& sink) {
   auto names = files.list(paths::upgrade).value_or(std::vector<std::string>{});
-  std::erase_if(names, [](const auto& name) { return !is_backup_name({"before-", ".tar"}, name); });
+  std::erase_if(names, [](const auto& name) {
+    return !parse_backup_name(name, {"before-", ".tar"});
+  });
   const auto begun = read_upgrade(files);
   std::sort(names.rbegin(), names.rend());  // they are named by when the upgrade began
   for (std::size_t i = kKept; i < names.size(); ++i) {

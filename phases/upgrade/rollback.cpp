@@ -42,12 +42,8 @@ void refuse_newer_kubelets(const BegunUpgrade& begun, const UpgradePlan& plan, P
   }
 }
 
-/// Released versions recorded this in a file of its own, not in the history.
 void refuse_if_invalidated(const std::string& id, Runner& runner) {
-  const auto text = runner.observed().files.read(Path(paths::upgrade) / "superseded.json");
-  const auto note = Json::parse(text.value_or(""), nullptr, false);
-  const auto command =
-      string_in(note, "/id") == id ? string_in(note, "/by") : runner.rollback_blocker(id);
+  const auto command = upgrade_rollback_blocker(id, runner);
   if (command.empty()) return;
   throw Error("`" + command +
                   "` has run since the upgrade, so the certificates saved before it no longer work",
@@ -81,6 +77,13 @@ void restore_saved_data(RollbackData& data, const Tell& sink) {
 }
 
 }  // namespace
+
+/// Released versions recorded this in a file of its own, not in the history.
+std::string upgrade_rollback_blocker(const std::string& id, Runner& runner) {
+  const auto text = runner.observed().files.read(Path(paths::upgrade) / "superseded.json");
+  const auto note = Json::parse(text.value_or(""), nullptr, false);
+  return string_in(note, "/id") == id ? string_in(note, "/by") : runner.rollback_blocker(id);
+}
 
 void roll_back_upgrade(bool restore_data, const Confirm& confirm, Runner& runner) {
   auto& ports = runner.ports();

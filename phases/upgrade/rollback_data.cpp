@@ -24,7 +24,7 @@ RestoreOptions options_of(const BegunUpgrade& begun) {
 LostWrites look_at_loss(const BegunUpgrade& begun, const FileBytes& snapshot,
                         const SnapshotReport& seen, const Ports& ports) {
   const auto access = etcd_access_of(begun.saved.seen.etcd, ports.files);
-  return access ? lost_writes(snapshot, seen, *ports.etcd(*access)) : LostWrites{};
+  return access ? lost_writes(snapshot, seen, read_live_data(*ports.etcd(*access))) : LostWrites{};
 }
 
 }  // namespace

@@ -19,7 +19,6 @@ using sealed::header_bytes;
 constexpr std::size_t kSealedChunk = chunk_bytes + gcm_tag_bytes;
 constexpr std::size_t kSaltAt = 22, kSaltBytes = 32;
 constexpr std::size_t kRecent = 64;  // chunks: 4 MiB
-constexpr std::size_t kLeastKey = 32;
 
 enum class Place { within, last };
 
@@ -49,8 +48,9 @@ std::string opened(const FileBytes& below, const Secret& key, std::uint64_t chun
   auto plain = gcm_open(bytes, key, nonce(chunk, place));
   if (plain) return std::move(*plain);
   if (chunk == 0)
-    throw Error("the encrypted file cannot be decrypted: the key is wrong or the file was changed",
-                "use the key file or passphrase it was encrypted with");
+    throw WrongKey(
+        "the encrypted file cannot be decrypted: the key is wrong or the file was changed",
+        "use the key file or passphrase it was encrypted with");
   throw Error(fmt::format("the encrypted file is damaged or truncated at bytes {} to {}", at,
                           at + bytes.size() - 1),
               "take another backup");
@@ -80,13 +80,26 @@ void need_within(std::uint64_t size, std::uint64_t offset, std::size_t count) {
   if (offset > size || count > size - offset) throw Error("the encrypted file is truncated");
 }
 
+Secret agreed_key(std::string_view header, const SealSource& source) {
+  const auto key_of = [&](const SharedSecret& shared) {
+    return Secret(hmac_sha256(shared.secret, std::string(header) + shared.recipient));
+  };
+  if (source.kind == SealSource::Kind::public_key) return key_of(source.agreed);
+  if (const auto shared = agree_as(source.secret, header.substr(kSaltAt, kSaltBytes)))
+    return key_of(*shared);
+  throw WrongKey("it was encrypted with a public key",
+                 "specify the private key of that pair with --key-file", Exit::usage);
+}
+
 }  // namespace
 
-std::string sealed::make_header(SealSource::Kind kind) {
+std::string sealed::make_header(const SealSource& source) {
+  const auto kind = source.kind;
   const ScryptCost cost;
   std::string made(magic);
   for (const auto value : {static_cast<unsigned>(kind), cost.log_cost, cost.block, cost.parallel})
     made.push_back(static_cast<char>(value));
+  if (kind == SealSource::Kind::public_key) made += source.agreed.sender;
   made += random_bytes(kSaltBytes);
   made.resize(header_bytes);
   return made;
@@ -95,16 +108,18 @@ std::string sealed::make_header(SealSource::Kind kind) {
 Secret sealed::file_key(std::string_view header, const SealSource& source) {
   if (header.size() != header_bytes || !header.starts_with(magic))
     throw Error("not an encrypted file");
+  if (byte_at(header, magic.size()) == static_cast<unsigned>(SealSource::Kind::public_key))
+    return agreed_key(header, source);
   if (byte_at(header, magic.size()) != static_cast<unsigned>(source.kind))
-    throw Error(source.kind == SealSource::Kind::key_file
-                    ? "it was encrypted with a passphrase, not with a key file"
-                    : "it was encrypted with a key file, not with a passphrase",
-                "use the one it was encrypted with", Exit::usage);
+    throw WrongKey(source.kind == SealSource::Kind::key_file
+                       ? "it was encrypted with a passphrase, not with a key file"
+                       : "it was encrypted with a key file, not with a passphrase",
+                   "use the one it was encrypted with", Exit::usage);
   if (source.kind == SealSource::Kind::passphrase)
     return Secret(hmac_sha256(
         scrypt(source.secret, header.substr(kSaltAt, kSaltBytes), cost_of(header)), header));
-  if (source.secret.size() < kLeastKey)
-    throw Error(fmt::format("a key file must have at least {} bytes", kLeastKey),
+  if (source.secret.size() < least_key_bytes)
+    throw Error(fmt::format("a key file must have at least {} bytes", least_key_bytes),
                 "create one: head -c 32 /dev/urandom > FILE", Exit::usage);
   return Secret(hmac_sha256(source.secret, header));
 }
@@ -114,12 +129,12 @@ std::optional<SealSource::Kind> sealed_kind(const FileBytes& bytes) {
   std::string header(header_bytes, '\0');
   bytes.read(0, header);
   if (!header.starts_with(sealed::magic)) return std::nullopt;
-  return byte_at(header, sealed::magic.size()) == 1 ? SealSource::Kind::passphrase
-                                                    : SealSource::Kind::key_file;
+  const auto kind = byte_at(header, sealed::magic.size());
+  return kind <= 2 ? static_cast<SealSource::Kind>(kind) : SealSource::Kind::key_file;
 }
 
 SealedNewFile::SealedNewFile(NewFile& below, const SealSource& source) : below_(below) {
-  const auto header = sealed::make_header(source.kind);
+  const auto header = sealed::make_header(source);
   key_ = sealed::file_key(header, source);
   below_.append(header);
 }

@@ -3,16 +3,27 @@
 #include <optional>
 #include <string>
 
+#include "base/error.h"
 #include "base/secret.h"
 #include "host/stream.h"
+#include "pki/key_agreement.h"
 
 namespace kcluster {
 
 /// What opens a sealed file.
 struct SealSource {
-  enum class Kind { key_file = 0, passphrase = 1 };
+  enum class Kind { key_file = 0, passphrase = 1, public_key = 2 };
   Kind kind = Kind::key_file;
-  Secret secret;  ///< the key file's bytes (at least 32), or the passphrase
+  /// The key file's bytes (at least 32), or the passphrase. A key file with an X25519 private key
+  /// also opens what was sealed for its public key.
+  Secret secret;
+  SharedSecret agreed = {};  ///< public_key: it opens only what this very source has sealed
+};
+
+/// The key or passphrase is not the one that the file was sealed with.
+class WrongKey : public Error {
+ public:
+  using Error::Error;
 };
 
 /// A sealed file: 64 bytes of header ("kcluster-sealed-1\n", u8 kind, u8 log2 of scrypt's cost, its
@@ -23,13 +34,17 @@ struct SealSource {
 /// never shares one with another and its header cannot be changed. A chunk's nonce is its number,
 /// 11 bytes big-endian, and 1 for the last one, else 0: none can be left out, moved or cut off (the
 /// STREAM construction, as in age).
+///
+/// With a public key, the sender's X25519 key stands in the place of the salt and random bytes in
+/// that of the zeros; the key is HMAC-SHA-256 of the header and the recipient's key under their
+/// shared secret.
 namespace sealed {
 
-inline constexpr std::size_t header_bytes = 64, chunk_bytes = 64 << 10;
+inline constexpr std::size_t header_bytes = 64, chunk_bytes = 64 << 10, least_key_bytes = 32;
 inline constexpr std::string_view magic = "kcluster-sealed-1\n";
 
-/// A new header for a kind, with a fresh salt.
-std::string make_header(SealSource::Kind kind);
+/// A new header, which no other file has.
+std::string make_header(const SealSource& source);
 /// The file's key. Throws Error for a header that is none, or that would cost too much memory.
 Secret file_key(std::string_view header, const SealSource& source);
 

@@ -41,6 +41,7 @@ constexpr Command kCommands[] = {
     {"virtual-ip", "maintain this control plane's part of the virtual IP (--virtual-ip)",
      add_virtual_ip},
     {"exec", "run a command as root on the machines of a file", add_exec},
+    {"reboot", "patch and reboot the machines of a file, without an outage", add_reboot},
     {"agent", "serve kcluster apply, which starts this over ssh", add_agent},
     {"node", "remove a node from the cluster", add_node},
     {"token", "manage bootstrap tokens", add_token},

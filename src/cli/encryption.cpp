@@ -2,7 +2,10 @@
 
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
+#include "machines/credentials.h"
+#include "machines/members.h"
 #include "manifest/encryption.h"
 #include "phases/encryption/workflow.h"
 
@@ -43,7 +46,13 @@ void add_change(CLI::App& command, Session& session, const EncryptionCommand& ro
   }
   add_dry_run(*c, "show the first step; change nothing");
   add_output(*c, session.globals);
-  runs(*c, session, [&session, &row, kind] { change(session.globals, row.wish, *kind); });
+  const auto machines = add_machines_file(*c, {"--provider"});
+  runs(*c, session, [&session, &row, kind, machines] {
+    if (machines->file.empty()) return change(session.globals, row.wish, *kind);
+    look_after(session.globals, *machines, {.control_planes_only = true}, [&](Members& members) {
+      change_cluster_encryption(name_of(row.wish), *kind, members);
+    });
+  });
 }
 
 }  // namespace
@@ -53,7 +62,11 @@ void add_encryption(CLI::App& command, Session& session) {
   auto* status = command.add_subcommand(
       "status", "show each API server's encryption key, and how Secrets are stored in etcd");
   add_output(*status, session.globals);
-  runs(*status, session, [&session] { show(session.globals); });
+  const auto machines = add_machines_file(*status);
+  runs(*status, session, [&session, machines] {
+    if (machines->file.empty()) return show(session.globals);
+    run_on_control_plane(session.globals, *machines, {"encryption", "status"});
+  });
   for (const auto& row : kCommands) add_change(command, session, row);
 }
 

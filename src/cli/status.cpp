@@ -6,12 +6,17 @@
 #include <utility>
 
 #include "base/text.h"
+#include "cli/dry_run_text.h"
 #include "cli/machines/commands.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
 #include "cli/watch.h"
+#include "host/real_files.h"
+#include "phases/metrics.h"
+#include "phases/reach.h"
 #include "phases/status.h"
+#include "phases/timer_unit.h"
 #include "report/cluster_status.h"
 #include "status/cluster_status.h"
 #include "status/verdict.h"
@@ -62,13 +67,54 @@ class Parts {
 struct StatusOptions {
   std::string kubeconfig, timeout = "10s";
   bool exit_code = false, watch = false, all = false;
+  std::string textfile;
+  bool install_timer = false, remove_timer = false;
 };
+
+void change_metrics_timer(const Globals& globals, const StatusOptions& options) {
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
+  if (options.install_timer)
+    install_metrics_timer(options.textfile.empty() ? kDefaultTextfile : absolute(options.textfile),
+                          ports);
+  else
+    remove_timer(metrics_timer, ports.files, ports.system);
+  print_outcome(ports.report, would_change(runner),
+                globals.output == "prometheus" ? "text" : globals.output);
+}
+
+/// A cluster that is down is a value here, not a failure. The file goes past the runner, which
+/// would keep a log for each minute's write.
+void write_metrics(const Globals& globals, const StatusOptions& options) {
+  LocalRunner runner(globals);
+  auto& ports = runner.observed();
+  const auto status = report_status(options.kubeconfig, parse_timeout(options.timeout),
+                                    NodeRows::summarized, {}, ports);
+  const auto text = metrics_text(status, observe_upkeep(runner), ports.clock.now());
+  if (options.textfile.empty() || runner.dry_run())
+    fmt::print("{}", text);
+  else
+    RealFiles(globals.rootfs).write(absolute(options.textfile), text, {0644});
+  if (options.exit_code) exit_by_health(judge(status, ports.clock.now()));
+}
+
+void add_metrics_flags(CLI::App& command, StatusOptions& options) {
+  command.add_option(
+      "--textfile", options.textfile,
+      std::string("write -o prometheus to this file; the timer's default: ") + kDefaultTextfile);
+  command.add_flag(
+      "--install-timer", options.install_timer,
+      "install a systemd timer that writes the metrics for node_exporter once a minute");
+  command.add_flag("--remove-timer", options.remove_timer, "remove the timer")
+      ->excludes("--install-timer");
+  add_dry_run(command, "show what the timer's flags would change; change nothing");
+}
 
 void run_status(const Globals& globals, const StatusOptions& options) {
   const auto timeout = parse_timeout(options.timeout);
   const auto rows = options.all ? NodeRows::all : NodeRows::summarized;
   LocalRunner runner(globals);
-  Ports& ports = runner.ports();
+  Ports& ports = runner.observed();
   const auto look = [&](const ShowSoon& soon) {
     return report_status(options.kubeconfig, timeout, rows, soon, ports);
   };
@@ -103,12 +149,21 @@ void add_status(CLI::App& command, Session& session) {
   command.add_flag("--all", options->all, "list every node, also if there are more than 50");
   command.add_flag("-w,--watch", options->watch, "keep the view up to date until Ctrl-C")
       ->excludes("--exit-code");
+  add_metrics_flags(command, *options);
   const auto machines = add_machines_file(command, {"--watch"});
-  add_output(command, session.globals);
-  runs(command, session, [&session, options, machines] {
-    if (!machines->file.empty())
-      return status_of_machines(session.globals, *machines, options->watch);
-    run_status(session.globals, *options);
+  command.add_option("-o,--output", session.globals.output, "text, json, yaml or prometheus")
+      ->check(CLI::IsMember({"text", "json", "yaml", "prometheus"}));
+  runs(command, session, [&globals = session.globals, options, machines] {
+    const bool metrics = globals.output == "prometheus";
+    if (options->install_timer || options->remove_timer)
+      return change_metrics_timer(globals, *options);
+    if (metrics ? options->watch || !machines->file.empty() : !options->textfile.empty())
+      throw Error(
+          "--textfile needs -o prometheus, which works neither with --watch nor with --file",
+          "on each node: kcluster status -o prometheus --textfile FILE", Exit::usage);
+    if (metrics) return write_metrics(globals, *options);
+    if (!machines->file.empty()) return status_of_machines(globals, *machines, options->watch);
+    run_status(globals, *options);
   });
 }
 

@@ -89,4 +89,14 @@ std::string duration_text(Duration duration) {
   return out + fraction(value % minute, 1'000'000'000) + "s";
 }
 
+std::optional<std::chrono::seconds> parse_retention(std::string_view text) {
+  const bool days = text.ends_with('d');
+  const auto span =
+      parse_duration(days ? std::string(text.substr(0, text.size() - 1)) + "h" : std::string(text));
+  if (!span || *span < std::chrono::seconds(1)) return std::nullopt;
+  const auto kept = std::chrono::duration_cast<std::chrono::seconds>(*span) * (days ? 24 : 1);
+  if (kept > std::chrono::years(100)) return std::nullopt;
+  return kept;
+}
+
 }  // namespace kcluster

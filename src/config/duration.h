@@ -14,4 +14,7 @@ std::optional<Duration> parse_duration(std::string_view text);
 /// Go's Duration.String: "8760h0m0s", "4m0s", "1.5s", "100ms", "0s".
 std::string duration_text(Duration duration);
 
+/// How long backups are kept: a positive duration, or days as in "30d"; nullopt for anything else.
+std::optional<std::chrono::seconds> parse_retention(std::string_view text);
+
 }  // namespace kcluster

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "base/yaml.h"
 #include "config/check.h"
@@ -32,7 +33,11 @@ constexpr Field kMachine[] = {{"name"},
                               {"labels", text_map},
                               {"taints", objects, kTaint}};
 constexpr Field kEndpoint[] = {{"virtualIP"}};
-constexpr Field kBackup[] = {{"schedule"}, {"keep", integer}, {"directory"}};
+constexpr Field kStore[] = {{"endpoint"}, {"region"}, {"caFile"}, {"credentialsFile"}, {"profile"}};
+constexpr Field kBackup[] = {{"schedule"},      {"keep", integer}, {"keepFor"},
+                             {"directory"},     {"destination"},   {"s3", object, kStore},
+                             {"keyFile"},       {"publicKey"},     {"encrypt", boolean},
+                             {"drill", boolean}};
 constexpr Field kFields[] = {{"ssh", object, Fields(kSsh).first(3)},
                              {"machines", objects, kMachine},
                              {"endpoint", object, kEndpoint},
@@ -203,6 +208,51 @@ class Decoder {
     if (!backup.directory.starts_with('/'))
       invalid("/backup/directory", "directory", "use an absolute path on the control planes");
     backup.directory = std::filesystem::path(backup.directory).lexically_normal();
+    if (const auto span = parse_retention(at("/backup/keepFor")))
+      backup.keep_for = *span;
+    else if (!at("/backup/keepFor").empty())
+      invalid("/backup/keepFor", "duration", "use one such as 30d or 72h");
+    backup.drill = value_in(yaml_.root, "/backup/drill") == true;
+    backup_keys(backup);
+    backup_destination(backup);
+  }
+
+  std::string local_file(const std::string& pointer) const {
+    return at(pointer).empty() ? "" : beside_file(at(pointer));
+  }
+
+  void backup_keys(BackupSchedule& backup) {
+    backup.key_file = local_file("/backup/keyFile");
+    backup.public_key = local_file("/backup/publicKey");
+    const auto& encrypt = value_in(yaml_.root, "/backup/encrypt");
+    if (encrypt == false && backup.encrypts())
+      faults_.error(yaml_, "/backup/encrypt", "is false although there is a key",
+                    "remove one of them");
+    if (encrypt == false || backup.encrypts() ||
+        (encrypt != true && at("/backup/destination").empty()))
+      return;
+    faults_.error(yaml_, "/backup", "has no key, and a backup contains the cluster's CA keys",
+                  "add keyFile or publicKey; to store backups unencrypted, add `encrypt: false`");
+  }
+
+  void backup_destination(BackupSchedule& backup) {
+    backup.store = {at("/backup/s3/endpoint"), at("/backup/s3/region"),
+                    local_file("/backup/s3/caFile"), local_file("/backup/s3/credentialsFile"),
+                    at("/backup/s3/profile")};
+    if (at("/backup/destination").empty()) {
+      if (value_in(yaml_.root, "/backup/s3").is_object())
+        invalid("/backup/destination", "", "add s3://BUCKET/PREFIX, or remove backup.s3");
+      return;
+    }
+    if (!at("/backup/directory").empty())
+      faults_.error(yaml_, "/backup/directory", "is not used beside a destination",
+                    "remove one of them");
+    try {
+      backup.destination = S3Location::parse(at("/backup/destination")).url();
+    } catch (const Error& error) {
+      faults_.error(yaml_, "/backup/destination", error.what(),
+                    "use s3://BUCKET/PREFIX; the host goes into backup.s3.endpoint");
+    }
   }
 
   const YamlDocument& yaml_;
@@ -288,6 +338,10 @@ void MachinesFile::set_pod_subnet(const std::string& ranges) {
   documents["ClusterConfiguration"]["networking"]["podSubnet"] = ranges;
 }
 
+std::string MachinesFile::command(const std::string& words) const {
+  return "kcluster " + words + " -f " + (source.empty() ? "FILE" : shell_word(source));
+}
+
 std::string MachinesFile::endpoint() const {
   auto parsed =
       parse_host_port(virtual_ip.empty() ? config.cluster.control_plane_endpoint : virtual_ip);
@@ -306,6 +360,7 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   if (documents.size() != 1)
     throw Error(source + " must contain exactly one Machines document", kExample, Exit::usage);
   MachinesFile file;
+  file.source = source;
   Faults faults(source);
   Decoder(documents.front(), file, faults).decode();
   take_kubeadm_documents(source_text, documents.front(), file, faults);

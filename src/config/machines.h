@@ -1,10 +1,12 @@
 #pragma once
+#include <chrono>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/finding.h"
+#include "base/s3_location.h"
 #include "config/pod_network.h"
 #include "config/types.h"
 
@@ -33,10 +35,18 @@ struct MachineSpec {
 struct BackupSchedule {
   std::string schedule = "daily", directory = "/var/backups";
   unsigned keep = 7;
+  std::chrono::seconds keep_for{0};
+  std::string destination = {};  ///< an s3:// URL, instead of the directory
+  S3Options store = {};
+  std::string key_file = {}, public_key = {};  ///< on the machine that reads the file
+  bool drill = false;
+
+  bool encrypts() const { return !key_file.empty() || !public_key.empty(); }
 };
 
 /// The file of `kcluster apply`: a Machines document beside kubeadm's.
 struct MachinesFile {
+  std::string source;                 ///< its name, as the user gave it
   std::vector<MachineSpec> machines;  ///< control planes first
   SshTarget ssh;                      ///< the defaults
   std::string virtual_ip;
@@ -56,6 +66,9 @@ struct MachinesFile {
   std::string endpoint() const;
   bool has_network_manifest() const { return !pod_network.sources.empty(); }
   bool has_bridge() const { return pod_network.kind == PodNetworkChoice::Kind::bridge; }
+  /// "kcluster apply -f cluster.yaml", for remedies.
+  std::string command(const std::string& words) const;
+
   /// In `config` and in `documents`.
   void set_pod_subnet(const std::string& ranges);
 };

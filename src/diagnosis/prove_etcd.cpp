@@ -119,8 +119,8 @@ MaybeProof prove_quorum_lost(const Examination& seen) {
     if (const auto fault = fault_of(each); !fault.empty())
       proof.shown_by.push_back(member_label(each.member) + " " + fault);
   proof.remedy =
-      "start the other members' nodes; if they are lost for good: `kcluster etcd restore FILE` "
-      "with a backup, or `kcluster etcd restore plan FILE` for several members";
+      "start the other members' nodes; if they are lost for good, go on with this member's data: "
+      "`kcluster etcd restore --from-member`";
   return proof;
 }
 

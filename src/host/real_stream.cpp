@@ -9,7 +9,6 @@
 #include "host/folder.h"
 
 namespace kcluster {
-namespace {
 
 void read_at(int file, std::uint64_t offset, std::span<char> into) {
   while (!into.empty()) {
@@ -31,8 +30,6 @@ void write_at(int file, std::uint64_t offset, std::string_view bytes) {
     offset += static_cast<std::uint64_t>(count);
   }
 }
-
-}  // namespace
 
 RealFileBytes::RealFileBytes(Fd file, Path path) : file_(std::move(file)), path_(std::move(path)) {
   struct stat seen {};

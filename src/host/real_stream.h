@@ -4,6 +4,10 @@
 
 namespace kcluster {
 
+/// All of the bytes, at an offset. Both throw std::system_error.
+void read_at(int file, std::uint64_t offset, std::span<char> into);
+void write_at(int file, std::uint64_t offset, std::string_view bytes);
+
 /// An open file of the kernel's.
 class RealFileBytes : public FileBytes {
  public:

@@ -21,14 +21,19 @@
 #include "machines/facts.h"
 #include "machines/protocol.h"
 #include "machines/step.h"
+#include "manifest/static_pod.h"
 #include "manifest/template.h"
 #include "phases/check/objects.h"
 #include "phases/check/on_node.h"
+#include "phases/etcd/spare.h"
 #include "phases/init/upload_certs.h"
 #include "phases/join/download_certs.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/table.h"
+#include "phases/restore/lost_writes.h"
+#include "phases/restore/survivor.h"
+#include "workflow/own_control_plane.h"
 
 namespace kcluster {
 namespace {
@@ -83,6 +88,13 @@ class Agent {
         {"virtual-ip", &Agent::virtual_ip},
         {"run", &Agent::run},
         {"step", &Agent::step},
+        {"step-begin", &Agent::begin_step},
+        {"step-running", &Agent::is_step_running},
+        {"step-end", &Agent::follow},
+        {"etcd-members", &Agent::etcd_members},
+        {"etcd-data", &Agent::etcd_data},
+        {"etcd-copy", &Agent::copy_etcd},
+        {"hand-over", &Agent::hand_over},
         {"attach", &Agent::attach},
         {"api", &Agent::api},
         {"read", &Agent::read},
@@ -204,7 +216,7 @@ class Agent {
     return outcome_json(outcome);
   }
 
-  Json follow() {
+  Json follow(const Json&) {
     auto heard = std::chrono::steady_clock::now();
     const auto pause = [&] {
       const auto now = std::chrono::steady_clock::now();
@@ -215,17 +227,49 @@ class Agent {
         ports_, [this](const Json& event) { say(event); }, pause));
   }
 
-  Json step(const Json& request) {
+  Json begin_step(const Json& request) {
     start_step({request.at("summary"), request.at("argv"), Secret(bytes_in(request, "/input"))},
                ports_);
-    return follow();
+    return {};
+  }
+
+  Json is_step_running(const Json&) { return running_step(ports_).has_value(); }
+
+  Json step(const Json& request) { return follow(begin_step(request)); }
+
+  Json etcd_members(const Json&) {
+    const auto known = known_members(ports_);
+    return {{"all", known.all}, {"responding", known.responding}, {"hasQuorum", known.has_quorum}};
+  }
+
+  Json etcd_data(const Json&) {
+    const auto now = read_live_data(*own_etcd(ports_)());
+    if (!now.revision || !now.objects) return {};
+    return {{"revision", *now.revision}, {"objects", *now.objects}};
+  }
+
+  Json copy_etcd(const Json& request) {
+    const auto path = spool(request).get<std::string>() + "/member.db";
+    return {{"path", path}, {"revision", copy_member_database(path, ports_)}};
+  }
+
+  /// Before a control plane stops. Throws if etcd would lose its quorum.
+  Json hand_over(const Json&) {
+    const Tell warn = [this](const Event& event) {
+      if (event.kind == Event::Kind::warning)
+        say({{"event", "warning"}, {"subject", event.subject}, {"text", event.text}});
+    };
+    if (ports_.files.look(manifest_path("etcd")))
+      spare_member_if_running(*own_etcd(ports_)(), warn);
+    hand_over_virtual_ip(ports_.files, ports_.system, warn);
+    return {};
   }
 
   Json attach(const Json&) {
     const auto summary = running_step(ports_);
     if (!summary) return {};
     say({{"event", "notice"}, {"subject", "still running from before"}, {"text", *summary}});
-    return follow();
+    return follow({});
   }
 
   Json api(const Json& request) {

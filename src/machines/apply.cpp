@@ -15,6 +15,7 @@
 #include "machines/login.h"
 #include "machines/protocol.h"
 #include "machines/queues.h"
+#include "machines/remote_backup.h"
 #include "machines/survey.h"
 #include "phases/init/upload_certs.h"
 #include "phases/network/bridge.h"
@@ -36,8 +37,7 @@ std::string cached(const char* name) { return Path(kAgentCache) / name; }
 
 /// Also on a machine that has no kcluster installed, or another one.
 void reset_machine(Remote& remote, const MachineFacts& facts, const ResetChoices& choices = {}) {
-  Words words{facts.same_program ? facts.program : cached("kcluster"), "--progress=json", "reset",
-              "--force", "--allow-quorum-loss"};
+  Words words{own_program(facts), "--progress=json", "reset", "--force", "--allow-quorum-loss"};
   if (choices.clean_network) words.emplace_back("--clean-network");
   remote.step("reset", words);
 }
@@ -50,14 +50,9 @@ class Applier {
 
   bool run() {
     for (const auto& stage : plan_.stages) start(stage);
-    await_newcomers();
+    if (plan_.awaits_nodes) await_newcomers();
     queues_.await_all();
-    if (const auto token =
-            Token::parse(string_in(invitation_, "/token")))  // it expires by itself otherwise
-      attempt([&] {
-        return Client(leader().api())
-            .remove("/api/v1/namespaces/kube-system/secrets/" + token_secret_name(token->id));
-      });
+    if (!invitation_.is_null()) withdraw_invitation(invitation_, leader());
     return !stopped_;
   }
 
@@ -92,7 +87,7 @@ class Applier {
       dispatch(action);
       if (stage.disruptive)
         here_.clock.await("the cluster to be healthy", kHealthy,
-                          [&] { return unhealthy(action.machine); });
+                          [&] { return unhealthy_component(file_, action.machine, leader()); });
     } catch (Error& error) {
       if (action.kind == Do::upgrade_node || action.kind == Do::upgrade_kubelet)
         error.remedy +=
@@ -115,19 +110,10 @@ class Applier {
         {Do::create_cas, [&] { create_cas(); }},
         {Do::receive_cas, [&] { receive_cas(action); }},
         {Do::init, [&] { init(action); }},
-        {Do::remove_member,
-         [&] {
-           command(action, {"etcd", "remove-member", action.member});
-         }},
-        {Do::move,
-         [&] {
-           command(action, {"reconfigure", "address", seen(name).spec.address, "--yes"});
-         }},
-        {Do::reconfigure,
-         [&] {
-           command(action, {"reconfigure", "apply", "--yes", "--config=-"},
-                   settings_documents(file_));
-         }},
+        {Do::remove_member, [&] { remove_member(action); }},
+        {Do::replace, [&] { remove_predecessor(action); }},
+        {Do::move, [&] { move(action); }},
+        {Do::reconfigure, [&] { reconfigure(action); }},
         {Do::follow,
          [&] {
            command(action, {"reconfigure", "node"});
@@ -143,7 +129,8 @@ class Applier {
         {Do::pod_network, [&] { apply_network(); }},
         {Do::watch_nodes, [&] { replace_bridge_timer(action); }},
         {Do::mark, [&] { mark(seen(name).spec); }},
-        {Do::backup_timer, [&] { schedule_backups(action); }},
+        {Do::backup_timer,
+         [&] { schedule_backups(file_, seen(name).facts->program, fleet_.at(name), here_); }},
         {Do::remove, [&] { remove(action); }}};
     work.at(action.kind)();
   }
@@ -211,6 +198,23 @@ class Applier {
                  {"key", make_certificate_key().reveal()}};
     request["sealed"] = leader().call("export-cas", request);
     fleet_.at(action.machine).call("import-cas", request);
+  }
+
+  void remove_member(const MachineAction& action) {
+    command(action, {"etcd", "remove-member", action.member});
+  }
+
+  /// Its pods went with the machine, also those without a controller.
+  void remove_predecessor(const MachineAction& action) {
+    command(action, {"node", "remove", action.member, "--force"});
+  }
+
+  void move(const MachineAction& action) {
+    command(action, {"reconfigure", "address", seen(action.machine).spec.address, "--yes"});
+  }
+
+  void reconfigure(const MachineAction& action) {
+    command(action, {"reconfigure", "apply", "--yes", "--config=-"}, settings_documents(file_));
   }
 
   void replace_bridge_timer(const MachineAction& action) {
@@ -286,42 +290,20 @@ class Applier {
     api().change("/api/v1/nodes/" + spec.name, [&](Json& node) { node = marked_node(node, spec); });
   }
 
-  void schedule_backups(const MachineAction& action) {
-    require_success(
-        fleet_.at(action.machine).run({"mkdir", "-p", "-m", "700", file_.backup->directory}));
-    auto words = backup_words(*file_.backup);
-    words.insert(words.end(), {"--install-timer", "--schedule=" + file_.backup->schedule});
-    command(action, words);
-  }
-
   /// A Node says its own address, so the machine there is reset only if it is that very node.
   void remove(const MachineAction& action) {
     MachineSpec spec{action.machine, internal_address(survey_.nodes.at(action.machine)), false,
                      file_.ssh};
     spec.ssh.host = spec.address;
+    const MachineAction removal{action.kind, survey_.leader, "remove " + spec.name, "", spec.name};
+    if (std::ranges::count(file_.machines, spec.address, &MachineSpec::address) > 0)
+      return remove_predecessor(removal);
     const auto facts = attempt([&] { return fleet_.at(spec).facts(); });
-    command({action.kind, survey_.leader, "remove " + spec.name},
-            draining({"node", "remove", spec.name}));
+    command(removal, draining({"node", "remove", spec.name}));
     if (facts && facts->node == spec.name && facts->cas == seen(survey_.leader).facts->cas)
       return reset_machine(fleet_.at(spec), *facts);
     fleet_.warn(spec.name, "not reset; run `kcluster reset` there: " +
                                (facts ? spec.address + " is not this node" : facts.why));
-  }
-
-  /// Of the control planes in the file and of that machine; other workers may be down.
-  Reason unhealthy(const std::string& machine) {
-    const auto status = leader().query({"status"});
-    if (list_in(status, "/components").empty() || string_in(status, "/cluster/endpoint").empty())
-      return "no API server responds";
-    for (const auto& component : status["components"]) {
-      const auto listed =
-          std::ranges::find(file_.machines, string_in(component, "/node"), &MachineSpec::name);
-      if (listed != file_.machines.end() && (listed->control_plane || listed->name == machine) &&
-          component.at("well") != true)
-        return fmt::format("{} on {}: {}", string_in(component, "/name"), listed->name,
-                           string_in(component, "/why"));
-    }
-    return std::nullopt;
   }
 
   /// Their timers would do it within seconds; twice, as a newcomer waits until the others know it.
@@ -388,6 +370,30 @@ void reset_machines(const Survey& survey, const ResetChoices& choices, Fleet& fl
   });
   for (auto machine = survey.machines.rbegin(); machine != survey.machines.rend(); ++machine)
     if (machine->spec.control_plane) reset(machine->spec);
+}
+
+std::optional<std::string> unhealthy_component(const MachinesFile& file, const std::string& machine,
+                                               Remote& control_plane) {
+  const auto status = control_plane.query({"status"});
+  if (list_in(status, "/components").empty() || string_in(status, "/cluster/endpoint").empty())
+    return "no API server responds";
+  for (const auto& component : status["components"]) {
+    const auto listed =
+        std::ranges::find(file.machines, string_in(component, "/node"), &MachineSpec::name);
+    if (listed != file.machines.end() && (listed->control_plane || listed->name == machine) &&
+        component.at("well") != true)
+      return fmt::format("{} on {}: {}", string_in(component, "/name"), listed->name,
+                         string_in(component, "/why"));
+  }
+  return std::nullopt;
+}
+
+void withdraw_invitation(const Json& invitation, Remote& control_plane) {
+  if (const auto token = Token::parse(string_in(invitation, "/token")))
+    attempt([&] {
+      return Client(control_plane.api())
+          .remove("/api/v1/namespaces/kube-system/secrets/" + token_secret_name(token->id));
+    });
 }
 
 }  // namespace kcluster

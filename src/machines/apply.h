@@ -15,4 +15,12 @@ bool apply_plan(const MachinesFile& file, const Survey& survey, const ApplyPlan&
 /// Resets the workers side by side, then the control planes one by one.
 void reset_machines(const Survey& survey, const ResetChoices& choices, Fleet& fleet);
 
+/// Of the control planes in the file and of that machine, as `control_plane` sees them; other
+/// workers may be down. nullopt: all are healthy.
+std::optional<std::string> unhealthy_component(const MachinesFile& file, const std::string& machine,
+                                               Remote& control_plane);
+
+/// Deletes the token of what `join-command -o json` printed. If that fails, it expires by itself.
+void withdraw_invitation(const Json& invitation, Remote& control_plane);
+
 }  // namespace kcluster

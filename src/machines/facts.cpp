@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "base/yaml.h"
 #include "kube/join_command.h"
 #include "kube/kubeconfig.h"
 #include "kube/node_network.h"
@@ -13,15 +15,21 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "kubernetes/versions.h"
+#include "observe/etcd.h"
 #include "observe/node.h"
+#include "observe/reset.h"
 #include "phases/certs/recover_kubelet.h"
+#include "phases/etcd/backup_timer.h"
 #include "phases/init/together.h"
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/draft.h"
+#include "phases/restore/table.h"
 #include "phases/timer_unit.h"
 #include "phases/upgrade/drain.h"
 #include "phases/upgrade/notes.h"
+#include "pki/digest.h"
+#include "plan/machines/recovery.h"
 #include "plan/pods/mounts.h"
 #include "workflow/journal.h"
 
@@ -43,7 +51,10 @@ void observe_member(const Files& files, MachineFacts& facts) {
   facts.node = kubelet.node;
   facts.cas = pins_of(kubelet.authorities, paths::kubelet_conf);
   facts.server = kubelet.server;
-  const auto server = read_pod(files, "kube-apiserver");
+  const auto place = manifest_place(files, "kube-apiserver");  // a restore sets it aside
+  const auto server =
+      place ? first_mapping(files.read(*place).value_or(""), place->string()).value_or(Json())
+            : Json();
   if (server.is_null()) return;
   const auto image = string_in(pod_container(server, "kube-apiserver"), "/image");
   const auto version = Version::parse(image_tag(image.substr(0, image.find('@'))));
@@ -51,6 +62,16 @@ void observe_member(const Files& files, MachineFacts& facts) {
   facts.server = read_kubeconfig(paths::admin_conf, files).server;
   const auto command = pod_command(server, "kube-apiserver").value_or(std::vector<std::string>{});
   facts.advertise_address = flag_value(command, flag_names::advertise_address).value_or("");
+}
+
+void observe_restores(const Files& files, MachineFacts& facts) {
+  if (const auto pod = attempt([&] { return observe_etcd_pod(files); }); pod && *pod)
+    facts.etcd_member = (*pod)->name + "=" + (*pod)->peer_url;
+  if (const auto begun = attempt([&] { return read_begun_restore(files); }); begun && *begun) {
+    facts.restore = (*begun)->spec.id;
+    facts.restore_finished = (*begun)->state == BegunRestore::State::finished;
+  }
+  facts.recovery = files.read(kRecoveryJournal).value_or("");
 }
 
 }  // namespace
@@ -74,10 +95,13 @@ MachineFacts observe_machine(const Files& files, const System& system) {
     facts.backup_units +=
         files.read(fmt::format("{}/{}.{}", paths::systemd_units, etcd_backup_timer, kind))
             .value_or("");
+  for (const auto& name : files.list(kBackupTimerFiles).value_or(std::vector<std::string>{}))
+    facts.backup_units += hex(sha256(files.read(kBackupTimerFiles / name).value_or("")));
   facts.bridge_timer = has_bridge_timer(files);
   if (const auto init = read_journal(files);
       init && (!init->finished || files.look(paths::kubelet_conf)))
     facts.initial_control_planes = initial_control_planes(*init);
+  observe_restores(files, facts);
   if (files.look(paths::kubelet_conf)) observe_member(files, facts);
   return facts;
 }

@@ -148,6 +148,17 @@ std::vector<Finding> Fleet::failures() const {
   return all;
 }
 
+bool Fleet::is_unreachable(const std::string& machine) const {
+  const std::lock_guard held(lock_);
+  return unreachable_.contains(machine);
+}
+
+bool Fleet::lacks_control_plane() const {
+  return std::ranges::any_of(file_.machines, [this](const MachineSpec& each) {
+    return each.control_plane && is_unreachable(each.name);
+  });
+}
+
 bool Fleet::is_unfit(const MachineSpec& machine) const {
   const std::lock_guard held(lock_);
   return failures_.contains(machine.name) &&
@@ -171,6 +182,16 @@ void Fleet::require_no_failure() const {
   Error error(all.size() == 1 ? "1 machine failed" : fmt::format("{} machines failed", all.size()));
   error.findings = all;
   throw error;
+}
+
+Remote& Fleet::reconnect(const std::string& name) {
+  std::unique_lock held(lock_);
+  auto old = remotes_.extract(name);
+  held.unlock();
+  old = {};
+  auto& remote = at(name);
+  remote.call("lock", {{"who", who_}});
+  return remote;
 }
 
 void Fleet::retry() {

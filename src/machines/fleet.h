@@ -58,10 +58,17 @@ class Fleet {
 
   std::optional<Finding> failure(const std::string& machine) const;
   std::vector<Finding> failures() const;
+  bool is_unreachable(const std::string& machine) const;
+  /// Whether one of them is unreachable.
+  bool lacks_control_plane() const;
   /// Throws Error (exit preflight) with these faults and all failures, but for unreachable workers.
   void refuse_if_unfit(std::vector<Finding> faults = {}) const;
   /// Throws Error that names every machine that failed.
   void require_no_failure() const;
+  /// After its reboot: opens a new connection, and locks the machine again. Nobody may be using the
+  /// old one.
+  Remote& reconnect(const std::string& name);
+
   /// Forgets the failures and their connections, to try again.
   void retry();
 

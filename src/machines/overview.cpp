@@ -7,6 +7,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "machines/apply.h"
+#include "machines/loss.h"
 #include "machines/survey.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/plan.h"
@@ -51,6 +52,10 @@ Report table_of(const MachinesFile& file, const Fleet& fleet, const Answers& ans
   return {{{"machines", list, printable(columns(rows))}}};
 }
 
+std::string loss_words(const Finding& loss) {
+  return fmt::format("problem: {}: {}\n  try: {}\n", loss.name, loss.what, loss.remedy);
+}
+
 Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluster) {
   Cells row{machine.address, machine.control_plane ? "control-plane" : "worker",
             cluster.is_null() ? "unknown" : "not joined", "-"},
@@ -90,6 +95,10 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
                                  : "cluster health: " + string_in(cluster, "/health/state") + "\n";
   for (const auto& reason : list_in(cluster, "/health/reasons"))
     words += "  " + string_in(reason, "") + "\n";
+  const auto loss = string_in(cluster, "/health/state") == "healthy" && fleet.failures().empty()
+                        ? std::nullopt
+                        : find_loss(file, gather_facts(file, fleet), fleet);
+  if (loss) words += loss_words(*loss);
   report.results.push_back({"health", value_in(cluster, "/health"), printable(words)});
   if (!report.results.back().value.is_null()) return {report};
   return {report, Error("the cluster did not respond", "kcluster doctor -f " + file_name)};
@@ -114,6 +123,10 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet) {
     return rows;
   };
   Overview overview{table_of(file, fleet, answers, {"STATE", "FINDING"}, rows_of)};
+  if (const auto loss = find_loss(file, gather_facts(file, fleet), fleet)) {
+    found.findings.insert(found.findings.begin(), *loss);
+    overview.report.results.front().words += "\n" + printable(loss_words(*loss));
+  }
   if (!found.findings.empty()) overview.error = found;
   return overview;
 }

@@ -30,7 +30,8 @@ inline std::string message_line(const Json& message) {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
                                    cri_sockets, keepalived, node, cas, server, control_plane,
                                    unfinished, backup_units, networks, cni_file, advertise_address,
-                                   images, bridge_timer, initial_control_planes)
+                                   images, bridge_timer, initial_control_planes, etcd_member,
+                                   restore, restore_finished, recovery)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SharedFile, key, path)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,
@@ -38,5 +39,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropRule, text, forward, packets)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeNetwork, forwards_ipv4, forwards_ipv6, bypasses_iptables,
                                    ufw, drop_rules, unrouted, interface, mtu)
+
+/// The kcluster to run there, also if the machine has none installed, or another one.
+inline std::string own_program(const MachineFacts& facts) {
+  return facts.same_program ? facts.program : std::string(kAgentCache) + "/kcluster";
+}
 
 }  // namespace kcluster

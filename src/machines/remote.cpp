@@ -98,11 +98,21 @@ Json Remote::query(std::vector<std::string> words, std::string_view input) {
   throw Error("`" + join(words, " ") + "` printed no result", "run it on that machine");
 }
 
-void Remote::step(const std::string& summary, const std::vector<std::string>& argv,
-                  std::string_view input) {
-  require_success(
-      outcome_of(call("step", {{"summary", summary}, {"argv", argv}, {"input", base64(input)}})));
+std::string Remote::step(const std::string& summary, const std::vector<std::string>& argv,
+                         std::string_view input) {
+  auto outcome =
+      outcome_of(call("step", {{"summary", summary}, {"argv", argv}, {"input", base64(input)}}));
+  require_success(outcome);
+  return std::move(outcome.out);
 }
+
+void Remote::begin_step(const std::string& summary, const std::vector<std::string>& argv) {
+  call("step-begin", {{"summary", summary}, {"argv", argv}});
+}
+
+void Remote::end_step() { require_success(outcome_of(call("step-end"))); }
+
+std::string Remote::read(const std::string& path) { return run({"cat", "--", path}).out; }
 
 void Remote::upload(const FileBytes& file, const std::string& path) {
   const auto write = [&](std::string_view piece) {

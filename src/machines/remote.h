@@ -30,9 +30,16 @@ class Remote {
   Outcome run(const std::vector<std::string>& argv, std::string_view input = {});
   /// What a command of kcluster prints with -o json, whatever its exit code.
   Json query(std::vector<std::string> words, std::string_view input = {});
-  /// As a systemd unit, which goes on without the connection. Throws Error if it fails.
-  void step(const std::string& summary, const std::vector<std::string>& argv,
-            std::string_view input = {});
+  /// As a systemd unit, which goes on without the connection. Returns its standard output; throws
+  /// Error if it fails.
+  std::string step(const std::string& summary, const std::vector<std::string>& argv,
+                   std::string_view input = {});
+  /// The same in two halves, with other calls between.
+  void begin_step(const std::string& summary, const std::vector<std::string>& argv);
+  void end_step();
+
+  /// A small file; "" if there is none.
+  std::string read(const std::string& path);
 
   void upload(const FileBytes& file, const std::string& path);
   void download(const std::string& path, const std::function<void(std::string_view)>& take);

@@ -1,9 +1,14 @@
 #include "machines/remote_backup.h"
 
+#include "base/error.h"
 #include "base/text.h"
+#include "host/memory_stream.h"
 #include "host/stream.h"
+#include "manifest/units.h"
 #include "pki/digest.h"
 #include "report/columns.h"
+
+#include <fmt/format.h>
 
 namespace kcluster {
 namespace {
@@ -24,31 +29,97 @@ Json fetch_backup(Remote& remote, std::vector<std::string> words, const Secret& 
 
 }  // namespace
 
+void use_store_of(const MachinesFile& file, std::string& location, S3Options& store) {
+  if (!file.backup) return;
+  if (location.empty()) location = file.backup->destination;
+  for (const auto setting : {&S3Options::endpoint, &S3Options::region, &S3Options::ca_file,
+                             &S3Options::credentials_file, &S3Options::profile})
+    if ((store.*setting).empty()) store.*setting = file.backup->store.*setting;
+}
+
+/// With a public key the nodes never get the private one.
+BackupTimerPlan plan_file_backups(const MachinesFile& file, const Ports& here) {
+  const auto& backup = file.backup.value();
+  const BackupRequest request{
+      .place = backup.destination.empty() ? backup.directory : backup.destination,
+      .encrypt = backup.encrypts(),
+      .retention = {backup.keep, backup.keep_for},
+      .store = backup.store,
+      .drill = backup.drill};
+  const BackupKeyFile key{kBackupTimerFiles / "key", !backup.public_key.empty()};
+  auto plan = plan_backup_timer(request, key, backup.schedule, here);
+  if (!request.encrypt) return plan;
+  const auto& path = key.is_public ? backup.public_key : backup.key_file;
+  Secret text(here.files.read(path).value_or(""));
+  if (key.is_public)
+    agree_with(text.reveal(), path);
+  else if (text.size() < sealed::least_key_bytes ||
+           text.reveal().find("BEGIN PUBLIC KEY") != std::string::npos)
+    throw Error(fmt::format("backup.keyFile {} is missing, shorter than {} bytes, or a public key",
+                            path, sealed::least_key_bytes),
+                "create one: (umask 077; head -c 32 /dev/urandom > FILE)", Exit::usage);
+  plan.files["key"] = std::move(text);
+  return plan;
+}
+
+std::string backup_units(const BackupTimerPlan& plan, const std::string& program,
+                         const std::string& schedule) {
+  auto command = plan.arguments;
+  command.insert(command.begin(), program);
+  auto text = backup_service(command) + backup_timer(schedule);
+  for (const auto& file : plan.files) text += hex(sha256(file.second.reveal()));
+  return text;
+}
+
+/// The files wait in a directory of their own until the store has accepted them, so that wrong
+/// credentials do not replace those that work.
+void schedule_backups(const MachinesFile& file, const std::string& program, Remote& remote,
+                      const Ports& here) {
+  const auto& backup = file.backup.value();
+  const auto plan = plan_file_backups(file, here);
+  const Path spool = remote.call("spool").get<std::string>();
+  auto words = plan.arguments;
+  if (backup.destination.empty())
+    require_success(remote.run({"mkdir", "-p", "-m", "700", backup.directory}));
+  require_success(remote.run({"mkdir", "-p", "-m", "700", kBackupTimerFiles}));
+  for (const auto& [name, text] : plan.files) {
+    const std::string home = kBackupTimerFiles / name;
+    const std::string place = name == "key" ? home : (spool / name).string();
+    remote.upload(MemoryBytes(text.reveal()), place);
+    std::ranges::replace(words, home, place);
+  }
+  words.insert(words.begin(), {program, "--progress=json"});
+  words.insert(words.end(), {"--install-timer", "--schedule=" + backup.schedule});
+  remote.step("schedule backups", words);
+}
+
 void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Fleet& fleet,
-                      Ports& ports) {
-  const auto& [request, target, seal, key_flag] = backup;
+                      Runner& runner) {
+  const auto& request = backup.request;
+  BackupDestination destination(request, runner);
   std::vector<std::string> words;
   if (request.snapshot_only) words = {"--snapshot-only"};
-  if (request.encrypt) words = {"--encrypt", key_flag};
+  if (request.encrypt) words = {"--encrypt", backup.key_flag};
   for (const auto& machine : file.machines) {
     if (!machine.control_plane) break;
-    const auto saved = ports.files.create(target.file, {0600, Secrecy::secret});
-    Json snapshot;
+    const auto saved = destination.files().create(destination.file(), {0600, Secrecy::secret});
+    Json taken;
     if (!fleet.attempt_on(machine.name, [&] {
-          snapshot =
-              fetch_backup(fleet.at(machine), words, backup.seal.secret, *saved).at("snapshot");
+          taken = fetch_backup(fleet.at(machine), words, backup.input, *saved);
         }))
       continue;
     for (const auto& skipped : fleet.failures()) fleet.warn(skipped.name, skipped.what);
     if (words.empty())
       fleet.warn(machine.name, "the backup contains the cluster's private keys: store it safely");
-    snapshot["file"] = target.file.string();
-    ports.report.results.push_back(
+    auto snapshot = taken.at("snapshot");
+    const auto revision = std::max(snapshot.at("revision"), snapshot.at("compactRevision"));
+    destination.deliver({short_cluster_id(taken.at("cluster")), revision}, &backup.seal);
+    snapshot["file"] = destination.name();
+    runner.ports().report.results.push_back(
         {"snapshot", snapshot,
          columns({{"MACHINE", "REVISION", "FILE"},
-                  {machine.name, snapshot["revision"].dump(), target.file.string()}})});
-    prune_target(request, target, &seal, ports);
-    return;
+                  {machine.name, snapshot["revision"].dump(), destination.name()}})});
+    return destination.prune(&backup.seal);
   }
   fleet.require_no_failure();
 }

@@ -1,21 +1,37 @@
 #pragma once
-#include <string>
 
-#include "archive/sealed_file.h"
+#include "config/machines.h"
 #include "machines/fleet.h"
-#include "phases/etcd/take_backup.h"
+#include "machines/remote.h"
+#include "phases/etcd/backup_destination.h"
+#include "phases/etcd/backup_timer.h"
 
 namespace kcluster {
 
+/// Fills in what the command line leaves out from the file's `backup`: the location with its
+/// destination, and the store's settings.
+void use_store_of(const MachinesFile& file, std::string& location, S3Options& store);
+
+/// What the file's `backup` asks of each control plane.
+BackupTimerPlan plan_file_backups(const MachinesFile& file, const Ports& here);
+
+/// As MachineFacts::backup_units would be with that timer.
+std::string backup_units(const BackupTimerPlan& plan, const std::string& program,
+                         const std::string& schedule);
+
+/// Sends the timer's files, and installs it.
+void schedule_backups(const MachinesFile& file, const std::string& program, Remote& remote,
+                      const Ports& here);
+
 struct RemoteBackup {
   const BackupRequest& request;
-  const BackupTarget& target;
   const SealSource& seal;
-  std::string key_flag;  ///< tells the machine whether its input is a key or a passphrase
+  std::string key_flag;  ///< tells the machine what its input is: a key or a passphrase
+  const Secret& input;
 };
 
-/// Takes the backup on the first control plane that can, and saves it on this machine.
+/// Takes the backup on the first control plane that can, and delivers it from this machine.
 void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Fleet& fleet,
-                      Ports& ports);
+                      Runner& runner);
 
 }  // namespace kcluster

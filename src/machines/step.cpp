@@ -65,6 +65,7 @@ Outcome follow_step(Ports& ports, const std::function<void(const Json&)>& event,
     }
     if (!running) break;
   }
+  outcome.out = read_step("out", ports);
   const auto code = Json::parse(read_step("exit", ports), nullptr, false);
   outcome.exit = code.is_number_integer() ? code.get<int>() : 1;
   if (!code.is_number_integer()) outcome.err += "error: the step was killed\n";

@@ -5,6 +5,7 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "config/syntax.h"
 #include "host/await.h"
@@ -12,6 +13,8 @@
 #include "kube/objects.h"
 #include "kubernetes/names.h"
 #include "kubernetes/ports.h"
+#include "machines/loss.h"
+#include "machines/remote_backup.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
 #include "observe/stored_configuration.h"
@@ -20,6 +23,7 @@
 #include "phases/reconfigure/cluster.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
+#include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
 
 namespace kcluster {
@@ -35,12 +39,13 @@ int claim_to_lead(const SeenMachine& machine) {
   return machine.is_member() ? 2 : machine.facts->unfinished == "init" ? 1 : 0;
 }
 
-bool is_backup_due(const MachinesFile& file, const SeenMachine& machine) {
-  if (!file.backup || !machine.spec.control_plane) return false;
-  auto command = backup_words(*file.backup);
-  command.insert(command.begin(), machine.facts->program);
-  return machine.facts->backup_units !=
-         backup_service(command) + backup_timer(file.backup->schedule);
+void find_backups_due(const MachinesFile& file, const Ports& here, Survey& survey) {
+  if (!file.backup) return;
+  const auto plan = plan_file_backups(file, here);
+  for (auto& machine : survey.machines)
+    machine.backup_due = machine.spec.control_plane &&
+                         machine.facts->backup_units !=
+                             backup_units(plan, machine.facts->program, file.backup->schedule);
 }
 
 void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
@@ -61,6 +66,18 @@ void read_etcd_members(Remote& leader, Survey& survey) {
     survey.etcd_members[string_in(member, "/name")] = !list_in(member, "/clientURLs").empty();
 }
 
+void find_silent_members(const MachinesFile& file, Remote& leader, Survey& survey) {
+  const auto is_new = [](const SeenMachine& each) {
+    return each.spec.control_plane && !each.is_member();
+  };
+  if (file.config.cluster.external_etcd || std::ranges::none_of(survey.machines, is_new)) return;
+  const auto silent = attempt([&] { return silent_members(leader.call("etcd-members")); });
+  for (const auto& name : silent.value.value_or(std::vector<std::string>{}))
+    if (!survey.etcd_members.contains(name) ||
+        survey.etcd_members.at(name))  // else it has never run
+      survey.silent_members.insert(name);
+}
+
 void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
   const Client api(leader.api(), {&here.clock, Seconds(30)});
   const auto stored = stored_configuration(api);
@@ -73,6 +90,7 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
   for (const auto& node : cluster_nodes(api))
     survey.nodes[string_in(node, "/metadata/name")] = node;
   if (needs_etcd_members(survey)) read_etcd_members(leader, survey);
+  find_silent_members(file, leader, survey);
   if (file.pod_network.kind != PodNetworkChoice::Kind::none &&
       file.has_bridge() != bridge_wanted(api))
     throw Error("a running cluster cannot change to or from the bridge network",
@@ -222,11 +240,6 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
 
 }  // namespace
 
-std::vector<std::string> backup_words(const BackupSchedule& backup) {
-  return {"etcd",  "backup", backup.directory,           "--progress",
-          "lines", "--keep", std::to_string(backup.keep)};
-}
-
 Json network_receipt(const PodNetwork& network) {
   std::vector<std::string> digests;
   for (const auto& manifest : network.manifests) digests.push_back("sha256:" + manifest.sha256);
@@ -248,25 +261,35 @@ std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) 
   return faults;
 }
 
-Survey survey_machines(const MachinesFile& file, Fleet& fleet) {
+Survey gather_facts(const MachinesFile& file, Fleet& fleet) {
   Survey survey;
+  survey.file_name = file.source.empty() ? "FILE" : shell_word(file.source);
   for (const auto& spec : file.machines) survey.machines.push_back({spec});
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
     machine.facts = remote.facts();
-    machine.backup_due = is_backup_due(file, machine);
     machine.unsupported_system = unsupported_system(remote);
   });
+  return survey;
+}
+
+void choose_leader(const MachinesFile& file, const Fleet& fleet, Survey& survey) {
   fleet.refuse_if_unfit();
   const auto& leader = *std::ranges::max_element(survey.machines, {}, claim_to_lead);
   survey.leader = leader.spec.name;
   survey.exists = leader.is_member();
   choose_initial_control_planes(file, survey);
+}
+
+Survey survey_machines(const MachinesFile& file, Fleet& fleet) {
+  auto survey = gather_facts(file, fleet);
+  choose_leader(file, fleet, survey);
   return survey;
 }
 
 void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
                     const Ports& here, Survey& survey) {
+  refuse_open_recovery(file, survey);
   fleet.refuse_if_unfit(identity_faults(survey, file.endpoint()));
   if (const auto& leader = survey.machine(survey.leader);
       survey.exists && has_lost_address(leader) &&
@@ -276,6 +299,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
                                 ", which the machine no longer has",
                             "there: kcluster reconfigure address " + leader.spec.address +
                                 "; it prints what the other nodes have to run"}});
+  find_backups_due(file, here, survey);
   survey.network_due = file.has_network_manifest();
   if (survey.exists)
     fleet.attempt_on(survey.leader,

@@ -12,7 +12,13 @@
 /// with all that it found wrong.
 namespace kcluster {
 
-/// Who the machines are, and which of them leads.
+/// What the machines say of themselves. Those that fail are left in the fleet; it throws nothing.
+Survey gather_facts(const MachinesFile& file, Fleet& fleet);
+
+/// Sets which control plane leads, and whether there is a cluster.
+void choose_leader(const MachinesFile& file, const Fleet& fleet, Survey& survey);
+
+/// Both.
 Survey survey_machines(const MachinesFile& file, Fleet& fleet);
 
 /// Adds their cluster, and checks that the file can be applied: preflight, versions, clocks, ports.
@@ -26,7 +32,4 @@ std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets);
 
 /// The ConfigMap that says which manifests of a pod network were applied.
 Json network_receipt(const PodNetwork& network);
-/// The arguments of the `kcluster` that the backup timer runs.
-std::vector<std::string> backup_words(const BackupSchedule& backup);
-
 }  // namespace kcluster

@@ -5,19 +5,16 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
-#include "base/yaml.h"
-#include "host/memory_files.h"
 #include "kube/client.h"
-#include "kube/kubeconfig.h"
-#include "kube/merge_kubeconfig.h"
 #include "kube/readiness.h"
-#include "kubernetes/paths.h"
 #include "machines/apply.h"
 #include "machines/check.h"
+#include "machines/loss.h"
 #include "machines/remote.h"
+#include "machines/remote_backup.h"
 #include "machines/survey.h"
+#include "machines/user_kubeconfig.h"
 #include "phases/images/bundle.h"
-#include "phases/reach.h"
 #include "plan/images.h"
 #include "plan/machines/plan.h"
 #include "plan/reconfigure/settings.h"
@@ -33,24 +30,6 @@ namespace {
 
 /// A new pod network may have to pull its images and find its peers.
 constexpr Millis kCheckAfterChanges = std::chrono::minutes(2), kCheckUnchanged = Seconds(30);
-
-/// The files that kubectl merges, in its order.
-std::vector<Path> user_kubeconfigs(const ApplyRequest& options, const Ports& ports) {
-  std::vector<Path> paths;
-  const auto add = [&](const std::string& name) {
-    const auto path = ports.files.resolved(absolute(name));
-    if (std::ranges::count(paths, path) == 0) paths.push_back(path);
-  };
-  for (const auto& name : split(ports.environment("KUBECONFIG").value_or(""), ':'))
-    if (!name.empty()) add(name);
-  if (!options.kubeconfig.empty()) {
-    const auto named = ports.files.resolved(absolute(options.kubeconfig));
-    if (std::erase(paths, named) == 0) paths.clear();
-    paths.insert(paths.begin(), named);
-  }
-  if (paths.empty()) add(ports.environment("HOME").value_or(".") + "/.kube/config");
-  return paths;
-}
 
 std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
   Json list = Json::array();
@@ -79,39 +58,6 @@ std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
                                    "; --prune removes them\n"}};
   for (auto& result : results) result.words = printable(result.words);
   return results;
-}
-
-/// Takes only certificates and keys from the machine: a kubeconfig can name files and programs.
-Result save_kubeconfig(const ApplyRequest& request, Remote& leader, Ports& ports) {
-  std::string text;
-  leader.download(paths::admin_conf, [&](std::string_view piece) { text += piece; });
-  const auto admin = parse_kubeconfig(one_mapping(text, paths::admin_conf).value_or(Json()),
-                                      paths::admin_conf, MemoryFiles());
-  const auto uid = string_in(
-      Client(leader.api()).get("/api/v1/namespaces/kube-system").value_or(Json()), "/metadata/uid");
-  const ClusterOrigin origin{uid, request.file_path};
-  const auto paths = user_kubeconfigs(request, ports);
-  std::vector<Json> documents;
-  for (const auto& path : paths)  // the first was checked before the run; the others are only read
-    documents.push_back(
-        attempt([&] { return read_user_kubeconfig(path, ports.files); }).value.value_or(Json()));
-  const auto own = std::ranges::find_if(
-      documents, [&](const Json& each) { return has_own_entry(each, admin, origin); });
-  const auto& path = own == documents.end() || !request.kubeconfig.empty()
-                         ? paths.front()
-                         : *(paths.begin() + (own - documents.begin()));
-  const auto before = read_user_kubeconfig(path, ports.files);
-  auto merged = before;
-  const auto context = merge_kubeconfig(merged, admin, origin, documents);
-  Result result{"kubeconfig", {{"file", path.string()}, {"context", context}}, ""};
-  if (merged == before) return result;
-  ports.files.write(path, write_yaml(merged), {0600, Secrecy::secret});
-  const bool selected =
-      string_in(merged, "/current-context") != string_in(before, "/current-context");
-  result.words =
-      printable(fmt::format("the cluster is context {} in {}{}\n", context, path.string(),
-                            selected ? ", which is now your current context" : ""));
-  return result;
 }
 
 /// Without a pod network no node becomes ready, and there is nothing to try yet.
@@ -159,13 +105,38 @@ struct Round {
   bool applied = false, complete = false;
 };
 
+/// After a restore kube-proxy may sit out a back-off of a minute before it watches again.
+Millis check_timeout(const Round& round) {
+  const auto recovery = last_recovery(round.survey);
+  const bool restored = recovery && recovery->stage == ClusterRecovery::Stage::join;
+  return round.applied || restored ? kCheckAfterChanges : kCheckUnchanged;
+}
+
+/// If the checks fail because machines were lost, the error names the way back.
+Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Fleet& fleet, Ports& ports) {
+  Survey survey = gather_facts(file, fleet);
+  try {
+    choose_leader(file, fleet, survey);
+    survey.network = request.network;
+    survey_cluster(file, request.choices, fleet, ports, survey);
+    return survey;
+  } catch (Error& error) {
+    const auto has_failed = [&](const MachineSpec& each) {
+      return each.control_plane && fleet.failure(each.name);
+    };
+    if (!survey.exists || std::ranges::any_of(file.machines, has_failed))
+      name_way_back(error, file, survey, fleet);
+    throw;
+  }
+}
+
 /// Checks the machines, shows the plan and carries it out.
 Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
-                Fleet& fleet, Ports& ports) {
-  Round round{survey_machines(file, fleet)};
-  round.survey.network = request.network;
-  survey_cluster(file, request.choices, fleet, ports, round.survey);
+                Fleet& fleet, Runner& runner) {
+  auto& ports = runner.observed();
+  Round round{checked_survey(request, file, fleet, ports)};
   round.plan = plan_apply(file, round.survey, request.choices);
+  if (!round.survey.exists) warn_of_backups(file, round.survey.leader, fleet, runner);
   for (const auto& skipped : fleet.failures())
     fleet.warn(skipped.name, "left out: " + skipped.what);
   ports.report.results = plan_results(round.survey, round.plan);
@@ -188,7 +159,8 @@ void add_round(Round& first, const Round& second, std::vector<Result>& results) 
 
 void check_local_files(const ApplyRequest& options, const MachinesFile& file, const Ports& ports) {
   batch_size(options.choices.batch, 1);
-  read_user_kubeconfig(user_kubeconfigs(options, ports).front(), ports.files);
+  check_user_kubeconfig(options.kubeconfig, ports);
+  if (file.backup) plan_file_backups(file, ports);
   if (!file.bundle.empty()) {
     const auto opened = open_bundle_file({file.bundle}, ports.files, {});
     const auto server = kubernetes_image(file.config.cluster, "kube-apiserver");
@@ -204,13 +176,13 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
                                     MachinesFile& file, Fleet& fleet, Runner& runner) {
   auto& ports = runner.observed();  // a dry run ends at the prompt
   auto& results = ports.report.results;
-  auto round = run_round(request, hooks, file, fleet, ports);
+  auto round = run_round(request, hooks, file, fleet, runner);
   const auto leader = round.survey.leader;
   std::optional<Result> kubeconfig;
   if (round.complete && !runner.dry_run())
-    kubeconfig = save_kubeconfig(request, fleet.at(leader), ports);
+    kubeconfig = save_kubeconfig(request.kubeconfig, file, fleet.at(leader), ports);
   if (round.complete && fleet.admit_latecomers())
-    add_round(round, run_round(request, hooks, file, fleet, ports), results);
+    add_round(round, run_round(request, hooks, file, fleet, runner), results);
   const bool finished = round.complete && round.applied;
   results.push_back({"applied", round.applied, ""});
   auto summary = finished ? changes_text(round.plan, fleet) : "";
@@ -218,13 +190,13 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   CheckReport check;
   if (kubeconfig && !request.skip_check && !fleet.failure(leader) &&
       has_pod_network(file, fleet.at(leader))) {
-    check =
-        check_machines(file, leader, CheckScope::reached_machines,
-                       round.applied ? kCheckAfterChanges : kCheckUnchanged, fleet, ports.clock);
+    check = check_machines(file, leader, CheckScope::reached_machines, check_timeout(round), fleet,
+                           ports.clock);
     results.push_back(check.result);
     if (!check.error) results.back().words.clear();
     if (!check.error && finished) summary += "check: the cluster works\n";
   }
+  if (kubeconfig) close_recovery(round.survey, fleet);
   auto warnings = warnings_result(fleet);
   if (round.applied) summary += warnings.words;
   if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
@@ -235,6 +207,13 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   results.push_back(warnings);
   if (kubeconfig) results.push_back(*kubeconfig);
   return check.error;
+}
+
+Result failures_result(const Fleet& fleet) {
+  Json failed = Json::array();
+  for (const auto& each : fleet.failures())
+    failed.push_back({{"machine", each.name}, {"error", each.what}, {"remedy", each.remedy}});
+  return {"failed", failed, ""};
 }
 
 }  // namespace kcluster

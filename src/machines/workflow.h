@@ -13,7 +13,6 @@ namespace kcluster {
 struct ApplyRequest {
   ApplyChoices choices;
   std::string kubeconfig;  ///< to add the cluster to; empty: the one that kubectl uses
-  std::string file_path;   ///< absolute; empty: the file came from standard input
   bool skip_check = false;
   PodNetwork network;
 };
@@ -32,5 +31,8 @@ void check_local_files(const ApplyRequest& options, const MachinesFile& file, co
 /// thrown once the results are shown.
 std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,
                                     MachinesFile& file, Fleet& fleet, Runner& runner);
+
+/// The machines that have failed, for -o json.
+Result failures_result(const Fleet& fleet);
 
 }  // namespace kcluster

@@ -76,4 +76,8 @@ std::string keeper_service(const std::string& program) {
                     {{"condition", paths::kubelet_conf}, {"program", unit_word(program)}});
 }
 
+std::string metrics_service(const std::vector<std::string>& command) {
+  return service("metrics.service", command);
+}
+
 }  // namespace kcluster

@@ -37,4 +37,7 @@ std::string virtual_ip_sync_service(const std::vector<std::string>& command);
 /// `PROGRAM pod-network sync --watch`, allowed to change the network and its own files.
 std::string keeper_service(const std::string& program);
 
+/// The service that writes the metrics for node_exporter: it runs those words.
+std::string metrics_service(const std::vector<std::string>& command);
+
 }  // namespace kcluster

@@ -36,6 +36,10 @@ Result health_result(const ClusterStatus& status, Time now) {
   std::string words;
   for (const auto& fault : cluster_wide_faults(status))
     words += "problem: " + printable(fault) + "\n";
+  if (status.etcd && status.etcd->quorum().margin() < 0)
+    words +=
+        "problem: etcd has no quorum; start the other members, or if they are lost for good: "
+        "kcluster etcd restore --from-member\n";
   return {"health", {{"state", health_name(verdict.health)}, {"reasons", verdict.why}}, words};
 }
 

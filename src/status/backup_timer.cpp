@@ -40,16 +40,28 @@ std::string schedule_in(const std::string& timer) {
   return {};
 }
 
-/// systemd prints how far each run is from now: "2 days ago", or "5h left".
-bool has_missed_two_runs(const std::string& schedule, Time since, const System& system) {
+/// systemd prints how far each run is from now: "2 days ago", and "5h left" or "in 5h".
+std::vector<std::string> runs_after(const std::string& schedule, Time since, int count,
+                                    const System& system) {
   const auto base = std::chrono::floor<Seconds>(since.time_since_epoch()).count();
-  const auto runs = system.ask({"systemd-analyze", "calendar", "--iterations=2",
-                                fmt::format("--base-time=@{}", base), "--", schedule});
-  return std::ranges::count_if(split(runs.out, '\n'),
+  const auto runs =
+      system.ask({"systemd-analyze", "calendar", fmt::format("--iterations={}", count),
+                  fmt::format("--base-time=@{}", base), "--", schedule});
+  return split(runs.out, '\n');
+}
+
+bool has_missed_two_runs(const std::string& schedule, Time since, const System& system) {
+  return std::ranges::count_if(runs_after(schedule, since, 2, system),
                                [](const std::string& line) { return line.ends_with(" ago"); }) == 2;
 }
 
 }  // namespace
+
+bool is_next_run_ahead(const std::string& schedule, Time since, const System& system) {
+  return std::ranges::any_of(runs_after(schedule, since, 1, system), [](const std::string& line) {
+    return line.ends_with(" left") || line.find(": in ") != line.npos;
+  });
+}
 
 std::string backup_timer_fault(const Files& files, const System& system, Time now) {
   const std::string name = etcd_backup_timer;

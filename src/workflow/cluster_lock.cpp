@@ -37,7 +37,7 @@ ClusterLock::ClusterLock(ClusterLockPlan plan, const Dial& dial, const Clock& cl
       clock_(clock),
       tell_(std::move(tell)),
       servers_(plan_.access, dial),
-      lease_({plan_.node, plan_.command, {}}, plan_.lifetime, clock) {}
+      lease_({plan_.node, plan_.command, {}}, plan_.lifetime, clock, plan_.lease) {}
 
 ClusterLock::~ClusterLock() { release_now(); }
 
@@ -47,6 +47,8 @@ std::optional<std::string> ClusterLock::try_once(Outcome& outcome) {
   if (!several_) return outcome = Outcome::alone, std::nullopt;
   std::optional<LockHolder> other;
   servers_.ask([&](const auto& api) { other = lease_.take(*api); });
+  if (other && plan_.lease != kRestartLease)
+    return other->command + " is running on " + other->node;
   return other ? std::optional(words_of(*other, clock_.now())) : std::nullopt;
 }
 
@@ -72,7 +74,7 @@ ClusterLock::Outcome ClusterLock::await_lock() {
     outcome = Outcome::unreachable;
     return std::nullopt;
   });
-  if (outcome == Outcome::unreachable)
+  if (outcome == Outcome::unreachable && plan_.lease == kRestartLease)
     tell(tell_, {Event::Kind::warning, "control plane",
                  "other control planes may restart at the same time, as the API cannot be reached "
                  "to take turns: " +

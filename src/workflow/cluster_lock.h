@@ -18,6 +18,7 @@ struct ClusterLockPlan {
   Millis away{30000};  ///< how long no API server may respond before the work goes on unlocked
   /// Why this node's control plane is not healthy yet; nullopt: it is.
   Missing unhealthy = [] { return std::nullopt; };
+  std::string lease = kRestartLease;  ///< another one makes them take turns at something else
 };
 
 /// "kcluster certs renew has been restarting the control plane of cp-2 since 14:02:11 UTC"

@@ -10,12 +10,11 @@
 namespace kcluster {
 namespace {
 
-constexpr const char* kName = "kcluster-control-plane";
 constexpr const char* kLeases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 constexpr int kNotFound = 404, kConflict = 409;
 constexpr Millis kLongestLook{5000};  // a clock that is set meanwhile makes no holder dead
 
-std::string path() { return std::string(kLeases) + "/" + kName; }
+std::string path(const std::string& name) { return kLeases + ("/" + name); }
 
 /// A MicroTime.
 std::string micro(Time time) {
@@ -37,10 +36,10 @@ std::optional<LockHolder> holder_in(const Json& lease) {
                     parse_time(string_in(lease, "/spec/acquireTime")).value_or(Time{})};
 }
 
-Json lease_of(const LockHolder& holder, Seconds lifetime, Time now) {
+Json lease_of(const std::string& name, const LockHolder& holder, Seconds lifetime, Time now) {
   return {{"apiVersion", "coordination.k8s.io/v1"},
           {"kind", "Lease"},
-          {"metadata", {{"name", kName}, {"namespace", "kube-system"}}},
+          {"metadata", {{"name", name}, {"namespace", "kube-system"}}},
           {"spec",
            {{"holderIdentity", identity(holder)},
             {"leaseDurationSeconds", lifetime.count()},
@@ -49,19 +48,20 @@ Json lease_of(const LockHolder& holder, Seconds lifetime, Time now) {
 }
 
 /// nullopt: there is none.
-std::optional<Json> read(const Http& api) {
-  const auto response = api.get(path());
+std::optional<Json> read(const Http& api, const std::string& name) {
+  const auto response = api.get(path(name));
   if (response.status == kNotFound) return std::nullopt;
-  if (!response.ok()) refuse(response, "read Lease kube-system/" + std::string(kName));
+  if (!response.ok()) refuse(response, "read Lease kube-system/" + name);
   return Json::parse(response.body, nullptr, false);
 }
 
 /// Whether it went through; false: another one was faster.
-bool send(Http& api, const char* method, const std::string& where, const Json& body) {
+bool send(Http& api, const std::string& method, const std::string& name, const Json& body) {
+  const auto where = method == "POST" ? kLeases : path(name);
   const auto response = api.send({method, where, body.dump(), "application/json", Secrecy::open});
   if (response.ok()) return true;
   if (response.status == kConflict || response.status == kNotFound) return false;
-  refuse(response, "write Lease kube-system/" + std::string(kName));
+  refuse(response, "write Lease kube-system/" + name);
 }
 
 }  // namespace
@@ -81,10 +81,10 @@ bool LockLease::is_dead(const std::string& version, Seconds theirs) {
 
 std::optional<LockHolder> LockLease::take(Http& api) {
   own_.since = clock_.now();
-  auto fresh = lease_of(own_, lifetime_, own_.since);
-  const auto live = read(api);
-  if (!live && send(api, "POST", kLeases, fresh)) return std::nullopt;
-  if (!live) return holder_in(read(api).value_or(Json())).value_or(LockHolder{});
+  auto fresh = lease_of(name_, own_, lifetime_, own_.since);
+  const auto live = read(api, name_);
+  if (!live && send(api, "POST", name_, fresh)) return std::nullopt;
+  if (!live) return holder_in(read(api, name_).value_or(Json())).value_or(LockHolder{});
   const auto version = string_in(*live, "/metadata/resourceVersion");
   const auto& lifetime = value_in(*live, "/spec/leaseDurationSeconds");
   const Seconds theirs = lifetime.is_number_integer() ? Seconds(lifetime.get<int>()) : lifetime_;
@@ -92,23 +92,23 @@ std::optional<LockHolder> LockLease::take(Http& api) {
   const bool dead = is_dead(version, theirs);
   if (holder && holder->node != own_.node && !dead) return holder;
   fresh["metadata"]["resourceVersion"] = version;
-  if (send(api, "PUT", path(), fresh)) return std::nullopt;
-  return holder_in(read(api).value_or(Json())).value_or(LockHolder{});
+  if (send(api, "PUT", name_, fresh)) return std::nullopt;
+  return holder_in(read(api, name_).value_or(Json())).value_or(LockHolder{});
 }
 
 bool LockLease::renew(Http& api) const {
-  const auto live = read(api);
+  const auto live = read(api, name_);
   if (!live || string_in(*live, "/spec/holderIdentity") != identity(own_)) return false;
-  auto next = lease_of(own_, lifetime_, clock_.now());
+  auto next = lease_of(name_, own_, lifetime_, clock_.now());
   next["metadata"]["resourceVersion"] = string_in(*live, "/metadata/resourceVersion");
-  return send(api, "PUT", path(), next);
+  return send(api, "PUT", name_, next);
 }
 
 void LockLease::release(Http& api) const {
-  const auto live = read(api);
+  const auto live = read(api, name_);
   if (!live || string_in(*live, "/spec/holderIdentity") != identity(own_)) return;
   const auto version = string_in(*live, "/metadata/resourceVersion");
-  send(api, "DELETE", path(), {{"preconditions", {{"resourceVersion", version}}}});
+  send(api, "DELETE", name_, {{"preconditions", {{"resourceVersion", version}}}});
 }
 
 }  // namespace kcluster

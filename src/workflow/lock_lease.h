@@ -13,13 +13,15 @@ struct LockHolder {
   Time since{};               ///< by that node's clock
 };
 
-/// The Lease kube-system/kcluster-control-plane, which is there only while somebody has it. It is
+inline constexpr const char* kRestartLease = "kcluster-control-plane";
+
+/// A Lease in kube-system, which is there only while somebody has it. It is
 /// somebody's as long as it is seen to change: clocks of different nodes are never compared.
 class LockLease {
  public:
   /// `lifetime`: without a change for so long its holder counts as dead.
-  LockLease(LockHolder own, Seconds lifetime, const Clock& clock)
-      : own_(std::move(own)), lifetime_(lifetime), clock_(clock) {}
+  LockLease(LockHolder own, Seconds lifetime, const Clock& clock, std::string name = kRestartLease)
+      : name_(std::move(name)), own_(std::move(own)), lifetime_(lifetime), clock_(clock) {}
 
   /// nullopt: it is ours now. Else who has it. One that this very node left is taken over at once.
   std::optional<LockHolder> take(Http& api);
@@ -33,6 +35,7 @@ class LockLease {
  private:
   bool is_dead(const std::string& version, Seconds theirs);
 
+  std::string name_;
   LockHolder own_;
   Seconds lifetime_;
   const Clock& clock_;

@@ -1,5 +1,7 @@
 """The command line of `kcluster apply` and `--file`, without machines."""
 
+import re
+
 from cli.root import CLUSTER, INIT, RootTest
 
 
@@ -37,3 +39,40 @@ class Machines(RootTest):
         ):
             with self.subTest(words):
                 self.assertEqual((self.run_here("reset", *words).returncode, self.snapshot()), (3, before))
+
+    def with_backup(self, keys):
+        example = self.run_here("config", "print", "machines-defaults").stdout
+        return re.sub(r"# backup: .*", f"backup: {{{keys}}}", example)
+
+    def test_an_off_site_backup_needs_a_key_or_the_word_that_it_has_none(self):
+        for keys, says in (
+            ("destination: s3://b/p, keyFile: k, keepFor: 30d, s3: {region: eu-west-1}, drill: true", ""),
+            ("destination: s3://b, encrypt: false", ""),
+            ("destination: s3://b", "add keyFile or publicKey"),
+            ("destination: https://minio/b, keyFile: k", "use s3://BUCKET/PREFIX"),
+            ("destination: s3://b, keyFile: k, encrypt: false", "although there is a key"),
+            ("destination: s3://b, keyFile: k, directory: /var/backups", "not used beside a destination"),
+            ("s3: {endpoint: minio}", "backup.destination"),
+            ("keepFor: a month", 'invalid duration "a month"'),
+        ):
+            with self.subTest(keys):
+                done = self.run_here("config", "validate", "--config=-", input=self.with_backup(keys))
+                self.assertIn(says, done.stderr)
+                self.assertEqual(done.returncode, 3 if says else 0, done.stderr)
+
+    def test_before_a_backup_f_is_force_and_with_a_machines_file_it_is_that_file(self):
+        (self.root / "cluster").write_text(self.with_backup("keep: 1"))
+        before = self.snapshot()
+        for words, says in (
+            (["-f", "/none.tar"], "there is no file /none.tar"),
+            (["-f", "/cluster"], "the file has no backup.destination"),
+            (["-f", "/typo.yaml", "/none.tar"], "no configuration file /typo.yaml"),
+            (["/none.tar", "-f", "/typo.yaml"], "no configuration file /typo.yaml"),
+            (["-f", "/one.tar", "/two.tar"], "more than one backup"),
+            (["-f", "/cluster", "--pki"], "--pki is for one machine"),
+            (["--from-member", "/none.tar"], "--from-member takes no file"),
+        ):
+            with self.subTest(words):
+                done = self.run_here("etcd", "restore", *words)
+                self.assertIn(says, done.stderr)
+                self.assertEqual((done.returncode, self.snapshot()), (3, before))

@@ -28,7 +28,7 @@ ROWS = [
                "nothing. What it needs for that is in /var/lib/kcluster (mode 0700)."),
     Difference("all", "Commands that change a node take turns, and those that restart etcd or an API server take turns "
                "in the whole cluster."),
-    Difference("all", "Commands of kcluster's own: apply, exec, agent, virtual-ip, "
+    Difference("all", "Commands of kcluster's own: apply, exec, reboot, agent, virtual-ip, "
                "preflight, status, check, doctor, audit, etcd, encryption, pod-network, "
                "join-command, node remove, reconfigure, bundle, recover, upgrade status and rollback, certs recover, "
                "rotate-ca and approve-serving, config diff."),

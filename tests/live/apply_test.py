@@ -488,11 +488,11 @@ class ApplyAfterKubeadm(Applying):
         self.assertIn("cka-worker2: install containerd, kubelet", self.site.apply("--skip-check"))
         self.node(bare.name)
         sh(bare, "kcluster reset --force; /usr/local/lib/lab-runtime")
-        self.assert_refused("kcluster node remove cka-worker2")
-        sh(self.control, "kcluster node remove cka-worker2; kcluster bundle create --output images.tar")
+        self.assert_refused("--replace cka-worker2")
+        sh(self.control, "kcluster bundle create --output images.tar")
         self.site.laptop.push(self.control.read("images.tar"), "images.tar")
         self.site.document["install"] = "bundle images.tar"
-        self.site.apply("--skip-check")
+        self.site.apply("--skip-check", "--replace", bare.name)
         self.assertIn("kube-proxy", sh(bare, "ctr -n k8s.io images ls -q"))
 
     def test_4_a_machine_of_another_cluster_is_refused(self):

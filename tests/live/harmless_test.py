@@ -20,6 +20,8 @@ MODES = {
     "join": [],  # on the other machine
     "join phase": [],
     "apply": [],  # in apply_test.py, which has machines to log in to
+    "reboot": [],  # likewise, in upkeep_test.py
+    "status": ["--install-timer --textfile /root/kcluster.prom", "--remove-timer"],
     "bundle load": [],  # in bundle_test.py, which has a bundle
     "preflight": ["--config /root/cluster.yaml"],
     "upgrade apply": [f"{KUBERNETES} --yes"],
@@ -34,7 +36,7 @@ MODES = {
     "etcd compact": ["5"],
     "etcd alarm disarm": [""],
     "etcd backup": ["/root/backups --keep 1", "/root/backups --install-timer", "--remove-timer"],
-    "etcd restore": ["/root/backup.tar", "!/root/backup.tar --pki", "!--undo"],
+    "etcd restore": ["/root/backup.tar", "!/root/backup.tar --pki", "!--undo", "!--from-member"],
     "pod-network sync": [""],
     "pod-network install": [""],
     "pod-network remove": [""],

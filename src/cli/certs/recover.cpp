@@ -4,8 +4,10 @@
 #include "cli/dry_run_text.h"
 #include "cli/join/command.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/tables.h"
+#include "machines/credentials.h"
 #include "phases/certs/recover.h"
 #include "phases/certs/recover_node.h"
 
@@ -35,13 +37,21 @@ void add_certs_recover(CLI::App& certs, Session& session) {
       "recover", "recover this node after its certificates have expired, the kubelet's included");
   auto options = std::make_shared<RecoverOptions>();
   add_access(*c, options->access);
+  c->add_option(
+       "--join-config", options->join_config,
+       "on a worker: JoinConfiguration with the endpoint and the token; - for standard input")
+      ->excludes("api-server-endpoint", "--token");
   add_certs_choice(*c, options->choice);
   c->add_option("--skip-phases", options->phases.skip, "phases to skip, comma-separated")
       ->delimiter(',');
   c->footer(phase_list(recover_table()));
   add_dry_run(*c);
   add_output(*c, session.globals);
-  runs(*c, session, [&session, options] { recover(session.globals, *options); });
+  const auto machines = add_machines_file(*c);
+  runs(*c, session, [&session, options, machines] {
+    if (machines->file.empty()) return recover(session.globals, *options);
+    look_after(session.globals, *machines, {}, recover_certificates);
+  });
 }
 
 }  // namespace kcluster

@@ -8,8 +8,11 @@
 #include "cli/certs/command.h"
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/tables.h"
+#include "machines/credentials.h"
+#include "machines/members.h"
 #include "phases/certs/renewal_timer.h"
 #include "phases/timer_unit.h"
 
@@ -82,7 +85,17 @@ void add_certs_renew(CLI::App& certs, Session& session) {
   c->footer(phase_list(renew_table()));
   add_dry_run(*c);
   add_output(*c, session.globals);
-  runs(*c, session, [&session, options] { renew(session.globals, *options); });
+  const auto machines = add_machines_file(*c, {"name", "--within-days"});
+  runs(*c, session, [&session, options, machines] {
+    if (machines->file.empty()) return renew(session.globals, *options);
+    auto words = options->names;
+    if (words.empty())
+      throw Error("no certificate specified", "kcluster certs renew all -f FILE", Exit::usage);
+    if (options->within_days)
+      words.push_back(fmt::format("--within-days={}", *options->within_days));
+    look_after(session.globals, *machines, {.control_planes_only = true},
+               [&](Members& members) { renew_cluster_certificates(words, members); });
+  });
 }
 
 }  // namespace kcluster

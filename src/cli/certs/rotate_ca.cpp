@@ -1,6 +1,9 @@
 #include <CLI/App.hpp>
 
+#include "cli/machines/commands.h"
 #include "cli/reconfigure/command.h"
+#include "machines/credentials.h"
+#include "machines/members.h"
 #include "phases/certs/rotate_ca.h"
 
 namespace kcluster {
@@ -32,7 +35,20 @@ void add_rotate_ca(CLI::App& certs, Session& session) {
   command.add_flag("--ignore-workloads", options->ignore_workloads,
                    "go on although such pods are running");
   add_change_options(command, *options, session.globals);
-  runs_change(command, session, options, rotate_ca);
+  const auto machines = add_machines_file(
+      command, {"ca", "--status", "--rollback", "--compromised", "--restart-workloads",
+                "--ignore-workloads", "--yes", "--timeout"});
+  runs(command, session, [&session, options, machines] {
+    if (machines->file.empty()) {
+      LocalRunner runner(session.globals);
+      rotate_ca(*options, plan_approval(options->yes, session.globals, runner), runner);
+      return print_results(runner.ports().report, session.globals.output);
+    }
+    if (options->status)
+      return run_on_control_plane(session.globals, *machines, {"certs", "rotate-ca", "--status"});
+    look_after(session.globals, *machines, {.yes = options->yes},
+               [&](Members& members) { rotate_cluster_cas(*options, members); });
+  });
 }
 
 }  // namespace kcluster

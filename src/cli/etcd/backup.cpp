@@ -1,81 +1,188 @@
 #include "cli/etcd/backup.h"
 
+#include <unistd.h>
+
 #include <CLI/App.hpp>
 
 #include "base/error.h"
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
 #include "cli/machines/commands.h"
+#include "cli/machines/driver.h"
 #include "cli/output.h"
+#include "config/duration.h"
+#include "host/fault.h"
+#include "host/fd.h"
+#include "machines/remote_backup.h"
 #include "phases/etcd/backup_timer.h"
 #include "phases/timer_unit.h"
+
+#include <fmt/format.h>
 
 namespace kcluster {
 namespace {
 
-void check(const BackupOptions& options) {
-  const bool has_source = !options.seal.key_file.empty() || options.seal.passphrase_fd >= 0;
+void settle_encryption(BackupOptions& options) {
+  const auto& seal = options.seal;
+  const bool has_source = !seal.key_file.empty() || seal.passphrase_fd >= 0;
+  options.encrypt |= !seal.public_key.empty() || (options.leaves_machine() && !options.no_encrypt);
   if (has_source && !options.encrypt)
     throw Error("a key file or passphrase was given without --encrypt", "add --encrypt",
                 Exit::usage);
   if (options.encrypt && options.snapshot_only)
-    throw Error("a plain snapshot cannot be encrypted", "remove --snapshot-only", Exit::usage);
+    throw Error("a plain snapshot cannot be encrypted",
+                options.leaves_machine() ? "remove --snapshot-only, or add --no-encrypt"
+                                         : "remove --snapshot-only",
+                Exit::usage);
+}
+
+void write_out(std::string_view piece) {
+  naming("write to", "standard output", [&] { write_all(STDOUT_FILENO, piece); });
 }
 
 void change_timer(const Globals& globals, const BackupOptions& options) {
   LocalRunner runner(globals);
   auto& ports = runner.ports();
+  const auto& seal = options.seal;
+  const BackupKeyFile key{seal.key_file + seal.public_key, !seal.public_key.empty()};
+  if (key.is_public) read_backup_key(options, runner);
   runner.lock_node();
   if (options.install_timer)
-    install_backup_timer(options, options.seal.key_file, options.schedule, ports);
+    install_backup_timer(options, key, options.schedule, runner);
   else
-    remove_timer(etcd_backup_timer, ports.files, ports.system);
+    remove_backup_timer(ports);
   print_outcome(ports.report, would_change(runner), globals.output);
 }
 
-void run_backup(const Globals& globals, const BackupOptions& options) {
+void run_backup(const Globals& globals, BackupOptions options) {
+  settle_backup_options(options, globals);
   if (options.install_timer || options.remove_timer) return change_timer(globals, options);
   LocalRunner runner(globals);
-  const auto read_key = [&] {
-    return read_seal_source(options.seal, Ask::twice, runner.ports().files, runner.stop());
-  };
-  take_backup(options, read_key, runner);
-  print_results(runner.ports().report, globals.output);
+  take_backup(
+      options, [&] { return read_backup_key(options, runner); }, runner);
+  print_backup_results(options, runner.ports().report, globals);
+}
+
+void add_encryption_flags(CLI::App& command, BackupOptions& options) {
+  command.add_flag("--encrypt", options.encrypt,
+                   "encrypt the backup with a passphrase or a key; the default for s3:// and -");
+  add_seal_options(command, options.seal);
+  command
+      .add_option(
+          "--public-key", options.seal.public_key,
+          "encrypt with this X25519 public key, so that only its private key opens the backup")
+      ->excludes("--key-file", "--passphrase-fd");
+  command
+      .add_flag("--no-encrypt", options.no_encrypt, "let the backup leave this machine unencrypted")
+      ->excludes("--encrypt", "--public-key");
+}
+
+void add_backup_timer_flags(CLI::App& command, BackupOptions& options) {
+  auto* install = command.add_flag("--install-timer", options.install_timer,
+                                   "install a systemd timer that takes such backups");
+  command
+      .add_option("--schedule", options.schedule,
+                  "timer schedule in systemd.time(7) format; default: daily")
+      ->needs(install);
+  command.add_flag("--remove-timer", options.remove_timer, "remove the timer")->excludes(install);
+  command.add_option(
+      "--once-per", options.once_per,
+      "take none if the bucket has one since this schedule's last time; the timer sets it");
 }
 
 }  // namespace
+
+void settle_backup_options(BackupOptions& options, const Globals& globals) {
+  settle_encryption(options);
+  if (const auto span = parse_retention(options.keep_for))
+    options.retention.keep_for = *span;
+  else if (!options.keep_for.empty())
+    throw Error("invalid duration \"" + options.keep_for + "\" in --keep-for",
+                "use one such as 30d or 72h", Exit::usage);
+  if (!options.once_per.empty() && !is_s3_url(options.place))
+    throw Error("--once-per is only for backups to a bucket", "remove it", Exit::usage);
+  if (options.place != "-") return;
+  if (::isatty(STDOUT_FILENO) != 0 || globals.output != "text")
+    throw Error("the backup needs standard output for itself",
+                "redirect it to a file or a pipe, and leave out --output", Exit::usage);
+  options.write_out = write_out;
+}
+
+SealSource read_backup_key(const BackupOptions& options, Runner& runner) {
+  try {
+    auto source =
+        read_seal_source(options.seal, Ask::twice, runner.observed().files, runner.stop());
+    if (source.secret.reveal().find("BEGIN PUBLIC KEY") == std::string::npos) return source;
+  } catch (Error& error) {
+    if (options.leaves_machine() && error.remedy.starts_with("use --key-file"))
+      error.remedy =
+          "a backup that leaves this machine is encrypted: use --key-file, --public-key "
+          "or --passphrase-fd, or add --no-encrypt";
+    throw;
+  }
+  throw Error(options.seal.key_file + " is a public key, which is no secret",
+              "specify it with --public-key", Exit::usage);
+}
+
+void print_backup_results(const BackupOptions& options, const Report& report,
+                          const Globals& globals) {
+  if (options.place != "-") return print_results(report, globals.output);
+  for (const auto& result : report.results) fmt::print(stderr, "{}", result.words);
+}
 
 void add_etcd_backup(CLI::App& etcd, Session& session) {
   auto options = std::make_shared<BackupOptions>();
   auto* command = etcd.add_subcommand(
       "backup", "back up etcd's data, keys and configuration to one verified file");
   command->fallthrough();
-  command->add_option(
-      "place", options->place,
-      "file, or directory for a file named after the time; default: the current directory");
+  const auto* place =
+      command->add_option("place", options->place,
+                          "file; directory or s3://BUCKET/PREFIX for a file named after the time; "
+                          "- for standard output; "
+                          "default: the current directory, with -f the file's backup.destination");
   command->add_flag("--snapshot-only", options->snapshot_only,
                     "save only a plain snapshot, as etcdutl does");
-  command->add_flag("--encrypt", options->encrypt,
-                    "encrypt the backup with a passphrase or a key file");
-  add_seal_options(*command, options->seal);
-  command->add_option("--keep", options->keep, "keep only the newest N backups")
-      ->check(CLI::PositiveNumber);
-  auto* install = command->add_flag("--install-timer", options->install_timer,
-                                    "install a systemd timer that takes such backups");
+  add_encryption_flags(*command, *options);
   command
-      ->add_option("--schedule", options->schedule,
-                   "timer schedule in systemd.time(7) format; default: daily")
-      ->needs(install);
-  command->add_flag("--remove-timer", options->remove_timer, "remove the timer")->excludes(install);
+      ->add_option("--keep", options->retention.keep,
+                   "keep the newest N backups, and remove older ones")
+      ->check(CLI::PositiveNumber);
+  command->add_option("--keep-for", options->keep_for,
+                      "keep backups for this long, such as 30d; with --keep, either keeps one");
+  command->add_flag("--drill", options->drill, "test the backup, as kcluster etcd drill does");
+  add_backup_timer_flags(*command, *options);
   add_etcd_access(*command, options->access);
   add_dry_run(*command, "show what would be saved; save nothing");
   add_output(*command, session.globals);
-  const auto machines = add_machines_file(*command, {"place", "--snapshot-only", "--encrypt",
-                                                     "--key-file", "--passphrase-fd", "--keep"});
-  runs(*command, session, [&session, options, machines] {
-    check(*options);
-    if (!machines->file.empty()) return back_up_from_machines(session.globals, *machines, *options);
-    run_backup(session.globals, *options);
+  const auto machines = add_machines_file(
+      *command, {"place", "--snapshot-only", "--encrypt", "--no-encrypt", "--key-file",
+                 "--public-key", "--passphrase-fd", "--keep", "--keep-for"});
+  add_store_options(*command, options->store);
+  runs(*command, session, [&session, options, machines, place] {
+    if (machines->file.empty()) return run_backup(session.globals, *options);
+    if (place->count() == 0) options->place.clear();
+    back_up_from_machines(session.globals, *machines, *options);
+  });
+}
+
+void add_etcd_backups(CLI::App& etcd, Session& session) {
+  const auto choice = std::make_shared<BackupChoice>();
+  auto& command = *etcd.add_subcommand("backups", "list the backups in a directory or a bucket");
+  command.fallthrough();
+  command.add_option(
+      "location", choice->file,
+      "directory or s3://BUCKET/PREFIX; default with -f: the file's backup.destination");
+  add_output(command, session.globals);
+  auto* machines =
+      command.add_option("-f,--file")->description("take the store's settings from this file");
+  add_store_options(command, choice->store);
+  runs_workflow(command, session, choice, [machines](BackupChoice chosen, Runner& runner) {
+    if (machines->count() > 0)
+      use_store_of(read_machines_file(machines->as<std::string>(), runner.observed()), chosen.file,
+                   chosen.store);
+    if (chosen.file.empty())
+      throw Error("no location specified", "kcluster etcd backups s3://BUCKET/PREFIX", Exit::usage);
+    report_backups(chosen.file, chosen.store, runner);
   });
 }
 

@@ -10,6 +10,18 @@ struct BackupOptions : BackupRequest {
   bool install_timer = false, remove_timer = false;
   std::string schedule = "daily";
   SealOptions seal;
+  bool no_encrypt = false;
+  std::string keep_for;
 };
+
+/// Completes the options from one another. Throws Error (exit usage) for those that conflict.
+void settle_backup_options(BackupOptions& options, const Globals& globals);
+
+/// Throws Error (exit usage) if there is none, or it is no secret.
+SealSource read_backup_key(const BackupOptions& options, Runner& runner);
+
+/// On standard error if the backup itself went to standard output.
+void print_backup_results(const BackupOptions& options, const Report& report,
+                          const Globals& globals);
 
 }  // namespace kcluster

@@ -4,6 +4,7 @@
 #include "cli/dry_run_text.h"
 #include "cli/etcd/snapshot.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/session.h"
 #include "phases/etcd/commands.h"
@@ -128,10 +129,15 @@ void add_etcd(CLI::App& command, Session& session) {
     row.add(*made, *options);
     add_shared(*made, *options, row.effect);
     add_output(*made, session.globals);
-    runs(*made, session,
-         [&session, &row, options] { run_etcd_command(session.globals, row, *options); });
+    const auto machines = row.effect == EtcdEffect::pauses ? add_machines_file(*made) : nullptr;
+    runs(*made, session, [&session, &row, options, machines] {
+      if (!machines || machines->file.empty())
+        return run_etcd_command(session.globals, row, *options);
+      run_on_control_plane(session.globals, *machines, {"etcd", row.name});
+    });
   }
   add_etcd_backup(command, session);
+  add_etcd_backups(command, session);
   add_etcd_verify(command, session);
   add_etcd_restore(command, session);
   add_etcd_drill(command, session);

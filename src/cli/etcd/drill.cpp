@@ -77,7 +77,7 @@ void add_etcd_drill(CLI::App& etcd, Session& session) {
       "drill",
       "test a backup: restore it to a temporary directory, start etcd on it and compare the data");
   command->fallthrough();
-  command->add_option("file", options->backup.file, "backup archive or snapshot")->required();
+  command->add_option("file", options->backup.file, kBackupHelp)->required();
   command->add_option("--etcd-binary", options->binary,
                       "etcd binary; default: that of the etcd running on this node");
   command->add_option("--work-dir", options->work_dir,

@@ -1,26 +1,70 @@
 #include <CLI/App.hpp>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "cli/confirm.h"
 #include "cli/dry_run_text.h"
 #include "cli/etcd/seal_source.h"
 #include "cli/etcd/snapshot.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/tables.h"
+#include "config/machines.h"
+#include "host/real_files.h"
+#include "machines/restore.h"
+#include "machines/workflow.h"
+#include "phases/reach.h"
+#include "phases/read_configuration.h"
+#include "phases/restore/survivor.h"
 #include "phases/restore/workflow.h"
 
 namespace kcluster {
 namespace {
 
 struct RestoreFlags : RestoreOptions {
-  bool force = false;
+  bool force = false, yes = false, from_member = false, prune = false, skip_check = false;
+  std::string after_file;  ///< the second argument
 };
 
+void check_source(const RestoreFlags& options) {
+  if ((options.undo || options.from_member) && !options.backup.file.empty())
+    throw Error(std::string(options.undo ? "--undo" : "--from-member") + " takes no file",
+                "remove one of them", Exit::usage);
+}
+
+bool is_machines_file(const std::string& name, const Files& files) {
+  if (name.ends_with(".yaml") || name.ends_with(".yml")) return true;  // also one with mistakes
+  const auto stat = files.look(files.resolved(absolute(name)));
+  return stat && stat->kind == Stat::Kind::file &&
+         has_machines(read_configuration(name, files), name);
+}
+
+/// -f alone is --force, as in every release. With a Machines file it is --file, and skips no
+/// prompt.
+void find_machines_file(RestoreFlags& options, MachinesOptions& machines, const Globals& globals) {
+  auto &first = options.backup.file, &second = options.after_file;
+  const auto has_machines_in = [&](const std::string& name) {
+    const auto seen =
+        attempt([&] { return !name.empty() && is_machines_file(name, RealFiles(globals.rootfs)); });
+    return options.force && machines.file.empty() && seen && *seen;
+  };
+  if (has_machines_in(second)) std::swap(first, second);
+  if (has_machines_in(first)) {
+    machines.file = std::exchange(first, std::exchange(second, ""));
+    options.force = false;
+  }
+  if (!options.after_file.empty())
+    throw Error("more than one backup specified", "kcluster etcd restore [-f MACHINES_FILE] BACKUP",
+                Exit::usage);
+  if (machines.file.empty() ? options.prune || options.skip_check : options.pki)
+    throw Error(options.pki ? "--pki is for one machine; with a file, new machines need no flag"
+                            : "--prune and --skip-check need -f MACHINES_FILE",
+                "remove it", Exit::usage);
+}
+
 void run_restore(const Globals& globals, const RestoreFlags& options) {
-  if (options.undo && !options.backup.file.empty())
-    throw Error("--undo takes no file", "remove one of them", Exit::usage);
-  if (!options.undo && options.backup.file.empty())
+  if (!options.undo && !options.from_member && options.backup.file.empty())
     throw Error("no backup specified", "kcluster etcd restore FILE", Exit::usage);
   LocalRunner runner(globals);
   const auto& report = runner.ports().report;
@@ -30,8 +74,28 @@ void run_restore(const Globals& globals, const RestoreFlags& options) {
   }
   const auto show = [&] { print_results(report, globals.output); };
   if (options.pki) return restore_with_pki(options, runner, show);
-  restore_here(options, prompt_unless(options.force, "--force", runner), runner);
+  const auto confirm = prompt_unless(options.force || options.yes, "--force", runner);
+  options.from_member ? restore_from_member(options, confirm, runner)
+                      : restore_here(options, confirm, runner);
   show();
+}
+
+void add_restore_choices(CLI::App& command, RestoreChoices& choices) {
+  command.add_flag("--discard-writes", choices.discard_writes,
+                   "with --undo: discard everything written since the restore");
+  command
+      .add_option("--destroyed", choices.without,
+                  "other members that are lost for good, comma-separated")
+      ->delimiter(',');
+  command
+      .add_option("--bump-revision", choices.bump,
+                  "added to etcd's revision so that watch caches notice the restore; 0: nothing; "
+                  "default: enough to exceed every earlier revision")
+      ->check(CLI::NonNegativeNumber);
+  command.add_flag("--another-cluster", choices.another_cluster,
+                   "accept a backup from another cluster");
+  command.add_flag("--keep-tokens", choices.keep_tokens,
+                   "keep bootstrap tokens restored from the backup");
 }
 
 void add_pki(CLI::App& command, RestoreFlags& options) {
@@ -48,6 +112,32 @@ void add_pki(CLI::App& command, RestoreFlags& options) {
                   "with --pki: checks whose errors become warnings, comma-separated")
       ->delimiter(',')
       ->needs(pki);
+  command
+      .add_option("--control-plane-endpoint", options.endpoint,
+                  "with --pki: the cluster's endpoint, if it has changed")
+      ->needs(pki);
+  command
+      .add_option("--virtual-ip", options.virtual_ip,
+                  "with --pki: the cluster's virtual IP, if it has one")
+      ->needs(pki)
+      ->excludes("--control-plane-endpoint");
+  command
+      .add_flag("--from-member", options.from_member,
+                "after etcd has lost its quorum: go on with the data of a member that is left")
+      ->excludes(pki)
+      ->excludes("--undo");
+}
+
+std::shared_ptr<MachinesOptions> add_restore_of_machines(CLI::App& command, RestoreFlags& options) {
+  command.add_flag("-y,--yes", options.yes, "do not prompt");
+  command.add_option("backup-after-file", options.after_file,
+                     "after -f MACHINES_FILE: the backup; default: the file's backup.destination");
+  command.add_flag("--prune", options.prune, "with a file: remove nodes that are not in it");
+  command.add_flag("--skip-check", options.skip_check,
+                   "with a file: do not end with kcluster check");
+  std::vector<std::string> all;
+  for (const auto* option : command.get_options()) all.push_back(option->get_name());
+  return add_machines_file(command, all);
 }
 
 }  // namespace
@@ -56,34 +146,31 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   auto options = std::make_shared<RestoreFlags>();
   auto* command = etcd.add_subcommand("restore", "restore the cluster from a backup");
   command->fallthrough();
-  command->add_option("file", options->backup.file, "backup archive or snapshot");
-  add_backup_choice(*command, options->backup);
-  auto& choices = options->choices;
+  command->add_option("backup", options->backup.file, kBackupHelp);
+  const auto seal = add_backup_choice(*command, options->backup);
   command->add_flag("--undo", options->undo, "revert to the data from before the restore");
-  command->add_flag("--discard-writes", choices.discard_writes,
-                    "with --undo: discard everything written since the restore");
-  command
-      ->add_option("--destroyed", choices.without,
-                   "other members that are lost for good, comma-separated")
-      ->delimiter(',');
-  command
-      ->add_option("--bump-revision", choices.bump,
-                   "added to etcd's revision so that watch caches notice the restore; 0: nothing; "
-                   "default: enough to exceed every earlier revision")
-      ->check(CLI::NonNegativeNumber);
-  command->add_flag("--another-cluster", choices.another_cluster,
-                    "accept a backup from another cluster");
-  command->add_flag("--keep-tokens", choices.keep_tokens,
-                    "keep bootstrap tokens restored from the backup");
+  add_restore_choices(*command, options->choices);
   add_pki(*command, *options);
-  command->add_flag("-f,--force", options->force, "do not prompt");
+  command->add_flag("-f,--force", options->force,
+                    "do not prompt; before a Machines file, -f means --file");
   auto* dry_run = add_dry_run(*command);
   command->footer(phase_list<EtcdRestorePlan>(restore_table()));
   add_output(*command, session.globals);
+  const auto machines = add_restore_of_machines(*command, *options);
   add_restore_plan(*command, session);
   add_restore_barriers(*command, session);
-  for (auto* step : command->get_subcommands({})) step->excludes(dry_run);  // they have no dry run
-  runs(*command, session, [&session, options] { run_restore(session.globals, *options); });
+  for (auto* step : command->get_subcommands({}))
+    step->excludes(dry_run)->excludes(command->get_option("--file"));
+  runs(*command, session, [&globals = session.globals, options, machines, seal] {
+    find_machines_file(*options, *machines, globals);
+    check_source(*options);
+    if (machines->file.empty()) return run_restore(globals, *options);
+    const ApplyRequest apply{.choices = {.prune = options->prune},
+                             .skip_check = options->skip_check};
+    restore_from_file(globals, *machines,
+                      {static_cast<const RestoreOptions&>(*options), options->from_member, apply},
+                      seal->key_file, options->yes || options->force);
+  });
 }
 
 }  // namespace kcluster

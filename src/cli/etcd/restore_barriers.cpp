@@ -54,6 +54,9 @@ void add_restore_barriers(CLI::App& restore, Session& session) {
                      "with --undo: discard everything written since the restore")
           ->needs(undo);
     }
+    if (row.run == start_member)
+      command->add_flag("--keep-tokens", options->choices.keep_tokens,
+                        "keep bootstrap tokens restored from the backup");
     add_output(*command, session.globals);
     runs(*command, session,
          [&session, &row, options] { run_step(row, *options, session.globals); });

@@ -110,8 +110,9 @@ Secret read_key_file(const std::string& path, const Files& files, const char* re
 }
 
 void add_seal_options(CLI::App& command, SealOptions& options) {
-  auto* file =
-      command.add_option("--key-file", options.key_file, "key file: at least 32 random bytes");
+  auto* file = command.add_option(
+      "--key-file", options.key_file,
+      "key file: at least 32 random bytes, or the private key of a --public-key");
   command
       .add_option("--passphrase-fd", options.passphrase_fd,
                   "read the passphrase from this file descriptor; default: prompt for it")
@@ -121,6 +122,10 @@ void add_seal_options(CLI::App& command, SealOptions& options) {
 
 SealSource read_seal_source(const SealOptions& options, Ask times, const Files& files,
                             const std::stop_token& stop) {
+  if (const auto& path = options.public_key; !path.empty())
+    return {SealSource::Kind::public_key,
+            {},
+            agree_with(files.read(std::filesystem::absolute(path)).value_or(""), path)};
   if (!options.key_file.empty())
     return {SealSource::Kind::key_file,
             read_key_file(std::filesystem::absolute(options.key_file), files,
@@ -133,18 +138,45 @@ SealSource read_seal_source(const SealOptions& options, Ask times, const Files& 
                       stop)};
 }
 
-void add_backup_choice(CLI::App& command, BackupChoice& choice) {
-  const auto seal = std::make_shared<SealOptions>();
+std::shared_ptr<SealOptions> add_backup_choice(CLI::App& command, BackupChoice& choice) {
+  auto seal = std::make_shared<SealOptions>();
   add_seal_options(command, *seal);
   choice.read_key = [seal](const std::string& name, SealSource::Kind kind, Runner& runner) {
     if (kind == SealSource::Kind::key_file && seal->key_file.empty())
       throw Error(name + " was encrypted with a key file", "specify it with --key-file",
                   Exit::usage);
-    return read_seal_source(*seal, Ask::once, runner.observed().files, runner.stop());
+    if (kind == SealSource::Kind::public_key && seal->key_file.empty())
+      throw Error(name + " was encrypted with a public key",
+                  "specify the private key with --key-file", Exit::usage);
+    return read_seal_source(kind == SealSource::Kind::passphrase && seal->passphrase_fd >= 0
+                                ? SealOptions{"", seal->passphrase_fd}
+                                : *seal,
+                            Ask::once, runner.observed().files, runner.stop());
   };
   command.add_flag(
       "--skip-hash-check", choice.skip_hash_check,
       "accept a file without a SHA-256 at its end, such as a copy of a member's own database");
+  add_store_options(command, choice.store);
+  return seal;
+}
+
+void add_store_options(CLI::App& command, S3Options& options) {
+  command.add_option("--s3-endpoint", options.endpoint,
+                     "URL of an S3-compatible store; default: $AWS_ENDPOINT_URL, else AWS");
+  command.add_option("--s3-region", options.region,
+                     "region of the bucket; default: $AWS_REGION, else us-east-1");
+  command.add_option("--s3-ca-file", options.ca_file,
+                     "the store's private CA; default: $AWS_CA_BUNDLE, else the system's CAs");
+  command.add_option(
+      "--s3-credentials-file", options.credentials_file,
+      "AWS credentials file; default: $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY, "
+      "else ~/.aws/credentials");
+  command.add_option("--s3-profile", options.profile,
+                     "profile in that file; default: $AWS_PROFILE");
+  command
+      .add_option("--s3-timeout", options.timeout,
+                  "seconds for which the store may stay silent (default 30)")
+      ->check(CLI::Range(1, 3600));
 }
 
 }  // namespace kcluster

@@ -9,10 +9,15 @@
 
 namespace kcluster {
 
+inline constexpr const char* kBackupHelp =
+    "backup archive or snapshot: a file, s3://BUCKET/KEY, or - for standard input; a directory or "
+    "prefix stands for its newest good backup";
+
 /// How a backup is sealed, as the command line says it.
 struct SealOptions {
   std::string key_file;
   int passphrase_fd = -1;
+  std::string public_key = {};  ///< only for writing
 };
 
 void add_seal_options(CLI::App& command, SealOptions& options);
@@ -39,7 +44,10 @@ Secret read_key_file(const std::string& path, const Files& files, const char* re
 SealSource read_seal_source(const SealOptions& options, Ask ask, const Files& files,
                             const std::stop_token& stop);
 
-/// The flags that say how a backup is opened.
-void add_backup_choice(CLI::App& command, BackupChoice& choice);
+/// The flags that say how a backup is opened. `choice` reads its key as the result then says.
+std::shared_ptr<SealOptions> add_backup_choice(CLI::App& command, BackupChoice& choice);
+
+/// The flags that say how a bucket is reached.
+void add_store_options(CLI::App& command, S3Options& options);
 
 }  // namespace kcluster

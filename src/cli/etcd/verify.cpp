@@ -20,7 +20,7 @@ void add_etcd_verify(CLI::App& etcd, Session& session) {
   auto choice = std::make_shared<BackupChoice>();
   auto* command = etcd.add_subcommand("verify", "verify a backup and show its contents");
   command->fallthrough();
-  command->add_option("file", choice->file, "backup archive or snapshot")->required();
+  command->add_option("file", choice->file, kBackupHelp)->required();
   add_backup_choice(*command, *choice);
   add_output(*command, session.globals);
   runs(*command, session, [&session, choice] { run_verify(session.globals, *choice); });

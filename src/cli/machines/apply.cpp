@@ -13,6 +13,8 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "machines/describe.h"
+#include "machines/loss.h"
+#include "machines/survey.h"
 #include "machines/workflow.h"
 #include "manifest/template.h"
 #include "phases/network/read_manifests.h"
@@ -29,7 +31,6 @@ struct ApplyOptions : ApplyRequest {
 
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
   Driver driver(globals, machines);
-  if (machines.file != "-") options.file_path = absolute(machines.file);
   check_local_files(options, driver.file, driver.runner.observed());
   options.network = read_pod_network(driver.file.pod_network, driver.runner.observed());
   // a plan that is only shown, or that someone is asked about, must be complete
@@ -40,12 +41,15 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
   const auto work = [&] {
     failed_check = plan_and_apply(options, hooks, driver.file, driver.fleet, driver.runner);
   };
-  driver.runner.dry_run() ? work() : driver.locked(work);
-  Json failed = Json::array();
-  for (const auto& each : driver.fleet.failures())
-    failed.push_back({{"machine", each.name}, {"error", each.what}, {"remedy", each.remedy}});
+  try {
+    driver.runner.dry_run() ? work() : driver.locked(work);
+  } catch (Error& error) {
+    if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
+      name_way_back(error, driver.file, gather_facts(driver.file, driver.fleet), driver.fleet);
+    throw;
+  }
   auto& report = driver.runner.observed().report;
-  report.results.push_back({"failed", failed, ""});
+  report.results.push_back(failures_result(driver.fleet));
   print_results(report, globals.output);
   std::fflush(stdout);
   if (!failed_check) return driver.fleet.require_no_failure();
@@ -68,6 +72,9 @@ void add_apply(CLI::App& command, Session& session) {
   add_dry_run(command, "check the machines and show the plan; change nothing");
   command.add_flag("--prune", options->choices.prune,
                    "drain, remove and reset nodes that are not in the file");
+  command.add_option("--replace", options->choices.replace,
+                     "node whose machine was reinstalled or is lost: remove it and its etcd member "
+                     "first; may be repeated");
   command.add_flag("--force", options->choices.force,
                    "let drains also evict pods without a controller");
   command.add_flag("--skip-check", options->skip_check, "do not end with kcluster check");

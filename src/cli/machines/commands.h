@@ -11,6 +11,9 @@ namespace kcluster {
 
 struct BackupOptions;
 struct ResetChoices;
+struct ClusterRestoreOptions;
+struct DrainChoices;
+class Members;
 
 struct MachinesOptions {
   std::string file;  ///< "": the command is about this node
@@ -25,6 +28,7 @@ std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
 
 void add_apply(CLI::App& command, Session& session);
 void add_exec(CLI::App& command, Session& session);
+void add_reboot(CLI::App& command, Session& session);
 void add_agent(CLI::App& command, Session& session);
 void add_print_machines(CLI::App& print, Session& session);
 
@@ -33,8 +37,29 @@ void doctor_on_machines(const Globals& globals, const MachinesOptions& options);
 void expiration_on_machines(const Globals& globals, const MachinesOptions& options,
                             std::optional<unsigned> warn_days);
 void back_up_from_machines(const Globals& globals, const MachinesOptions& options,
-                           const BackupOptions& backup);
+                           BackupOptions backup);
 void reset_all_machines(const Globals& globals, const MachinesOptions& options,
                         const ResetChoices& choices, bool yes);
+
+/// --batch, --force and --timeout.
+std::vector<CLI::Option*> add_drain_choices(CLI::App& command, DrainChoices& choices);
+
+struct UpkeepScope {
+  bool control_planes_only = false;  ///< the workers are not even connected to
+  bool yes = false;                  ///< --yes
+};
+
+/// Runs the work with the file's machines locked, if they are one cluster, and prints its results.
+void look_after(const Globals& globals, const MachinesOptions& options, const UpkeepScope& scope,
+                const std::function<void(Members&)>& work);
+
+/// For a command that covers the cluster from any control plane: runs it on one, and prints what it
+/// printed.
+void run_on_control_plane(const Globals& globals, const MachinesOptions& options,
+                          std::vector<std::string> words);
+
+/// `key_file` is that of `restore`'s backup; if it is empty, it becomes the file's.
+void restore_from_file(const Globals& globals, const MachinesOptions& options,
+                       ClusterRestoreOptions restore, std::string& key_file, bool yes);
 
 }  // namespace kcluster

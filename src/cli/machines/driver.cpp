@@ -34,15 +34,29 @@ LoginOptions login_options(const MachinesOptions& options, const std::stop_token
 
 }  // namespace
 
+/// ssh expands the ~ of its own files.
+MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
+  auto file = load_machines(read_configuration(name, ports.files), name);
+  if (auto& backup = file.backup)
+    for (auto* path : {&backup->key_file, &backup->public_key, &backup->store.ca_file,
+                       &backup->store.credentials_file})
+      if (path->starts_with("~/")) path->replace(0, 1, ports.environment("HOME").value_or("/root"));
+  return file;
+}
+
 Driver::Driver(const Globals& globals, const MachinesOptions& options)
     : runner(without_progress(globals)),
-      file(load_machines(read_configuration(options.file, runner.observed().files), options.file)),
+      file(read_machines_file(options.file, runner.observed())),
       board(choose_progress(globals.progress), globals.verbosity),
       login(login_options(options, runner.stop()), runner.observed(), runner.stop()),
       fleet(file, std::bind_front(&Login::open, &login),
             [this](const std::string& machine, const Json& event) { board.show(machine, event); }) {
   raise_open_file_limit();
-  tell_warnings(progress_renderer(choose_progress(globals.progress), 0), file.warnings);
+  runner.observed().tell =
+      [show = progress_renderer(choose_progress(globals.progress), 0)](const Event& event) {
+        if (event.kind == Event::Kind::warning || event.kind == Event::Kind::notice) show(event);
+      };
+  tell_warnings(runner.observed().tell, file.warnings);
 }
 
 void Driver::locked(const std::function<void()>& work) {

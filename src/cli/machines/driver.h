@@ -11,6 +11,8 @@
 
 namespace kcluster {
 
+MachinesFile read_machines_file(const std::string& name, const Ports& ports);
+
 /// This end of a command over several machines. Connections open at their first use.
 struct Driver {
   Driver(const Globals& globals, const MachinesOptions& options);

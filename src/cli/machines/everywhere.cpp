@@ -15,6 +15,7 @@
 #include "cli/watch.h"
 #include "machines/overview.h"
 #include "machines/remote_backup.h"
+#include "phases/reach.h"
 
 namespace kcluster {
 namespace {
@@ -58,16 +59,29 @@ void expiration_on_machines(const Globals& globals, const MachinesOptions& optio
 }
 
 void back_up_from_machines(const Globals& globals, const MachinesOptions& options,
-                           const BackupOptions& backup) {
+                           BackupOptions backup) {
   Driver driver(globals, options);
   auto& ports = driver.runner.ports();
-  const auto target = backup_target(backup, ports.files, ports.clock.now());
-  SealSource seal;
-  if (backup.encrypt)
-    seal = read_seal_source(backup.seal, Ask::twice, ports.files, driver.runner.stop());
-  const auto key_flag = backup.seal.key_file.empty() ? "--passphrase-fd=0" : "--key-file=input";
-  back_up_remotely({backup, target, seal, key_flag}, driver.file, driver.fleet, ports);
-  print_results(ports.report, globals.output);
+  auto& key = backup.seal;
+  use_store_of(driver.file, backup.place, backup.store);
+  if (backup.place.empty()) backup.place = ".";
+  if (const auto& own = driver.file.backup; own && backup.leaves_machine() && !backup.no_encrypt &&
+                                            key.key_file.empty() && key.public_key.empty() &&
+                                            key.passphrase_fd < 0) {
+    key = own->public_key.empty() ? SealOptions{own->key_file}
+                                  : SealOptions{.public_key = own->public_key};
+    backup.no_encrypt = !own->encrypts() && backup.place == own->destination && !backup.encrypt;
+  }
+  settle_backup_options(backup, globals);
+  const auto seal = backup.encrypt ? read_backup_key(backup, driver.runner) : SealSource();
+  const bool is_public = !key.public_key.empty();
+  const auto input =
+      is_public ? Secret(ports.files.read(absolute(key.public_key)).value()) : seal.secret.clone();
+  const auto* flag = is_public              ? "--public-key=input"
+                     : key.key_file.empty() ? "--passphrase-fd=0"
+                                            : "--key-file=input";
+  back_up_remotely({backup, seal, flag, input}, driver.file, driver.fleet, driver.runner);
+  print_backup_results(backup, ports.report, globals);
 }
 
 void reset_all_machines(const Globals& globals, const MachinesOptions& options,

@@ -2,9 +2,12 @@
 
 #include "cli/confirm.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/tables.h"
 #include "cli/upgrade/command.h"
+#include "machines/maintenance.h"
+#include "machines/rollback.h"
 #include "phases/upgrade/workflow.h"
 
 namespace kcluster {
@@ -30,7 +33,14 @@ void add_upgrade_rollback(CLI::App& command, Session& session) {
                    "lost; only with a single etcd member");
   command.footer(phase_list<UpgradePlan>(rollback_table()));
   add_output(command, session.globals);
-  runs(command, session, [&session, options] { run_rollback(session.globals, *options); });
+  const auto machines = add_machines_file(command, {"--yes"});
+  const auto drains = std::make_shared<DrainChoices>();
+  for (auto* flag : add_drain_choices(command, *drains)) flag->needs("--file");
+  runs(command, session, [&session, options, machines, drains] {
+    if (machines->file.empty()) return run_rollback(session.globals, *options);
+    look_after(session.globals, *machines, {.yes = options->yes},
+               [&](Members& members) { roll_back_cluster(*drains, members); });
+  });
 }
 
 }  // namespace kcluster

@@ -5,6 +5,7 @@
 #include "cli/upgrade/command.h"
 #include "host/rfc3339.h"
 #include "phases/upgrade/drain.h"
+#include "phases/upgrade/workflow.h"
 
 namespace kcluster {
 namespace {
@@ -61,7 +62,13 @@ void add_upgrade_status(CLI::App& command, Session& session) {
   runs(command, session, [&session] {
     LocalRunner runner(session.globals);
     auto& ports = runner.ports();
-    ports.report.results.push_back(result_of(read_upgrade(ports.files)));
+    const auto begun = read_upgrade(ports.files);
+    ports.report.results.push_back(result_of(begun));
+    if (const auto blocker = begun ? upgrade_rollback_blocker(begun->spec.id, runner) : "";
+        !blocker.empty())
+      ports.report.results.push_back(
+          {"rollbackBlockedBy", blocker,
+           "`" + blocker + "` has run since, so it can no longer be rolled back\n"});
     if (const auto drained = read_drained(ports.files))
       ports.report.results.push_back(drain_of(*drained));
     print_results(ports.report, session.globals.output);

@@ -76,8 +76,9 @@ std::optional<Finding> reinstalled_control_plane(const Survey& survey,
       return fault(survey.leader,
                    fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
                                worker.spec.name, server),
-                   "restore a backup there: `kcluster etcd restore BACKUP --pki`; without one, run "
-                   "`kcluster reset` on each worker to start a new cluster");
+                   "restore a backup: `kcluster etcd restore -f " + survey.file_name +
+                       " BACKUP`; without one, run "
+                       "`kcluster reset` on each worker to start a new cluster");
   }
   return std::nullopt;
 }
@@ -104,10 +105,6 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
   if (machine.is_member() && !survey.nodes.contains(name))
     return faults.push_back(fault(name, "its node was removed from the cluster",
                                   "run `kcluster reset` there, and it joins again"));
-  if (!machine.is_member() && machine.facts->unfinished.empty() && survey.nodes.contains(name))
-    faults.push_back(
-        fault(name, "the cluster has a node of this name, but this machine is in no cluster",
-              "if it was reinstalled, on a control plane: kcluster node remove " + name));
   if (const auto& first = machine.facts->cni_file;
       !machine.is_member() && !first.empty() && first < cni_file_of(survey.network) &&
       first.find("multus") == std::string::npos && !ignores(file, "PreviousPodNetwork"))
@@ -220,10 +217,21 @@ std::vector<std::string> lost_control_planes(const MachinesFile& file, const Sur
   std::erase_if(lost, [&](const std::string& name) {
     const auto& node = survey.nodes.at(name);
     const auto* ready = of_type(list_in(node, "/status/conditions"), "Ready");
+    if (survey.silent_members.contains(name)) return false;
     return !value_in(node, "/metadata/labels").contains(names::control_plane_label) || !ready ||
            string_in(*ready, "/status") != "Unknown";
   });
   return lost;
+}
+
+bool has_predecessor(const Survey& survey, const SeenMachine& machine) {
+  const auto& name = machine.spec.name;
+  return machine.facts && !machine.is_member() && machine.facts->unfinished.empty() &&
+         (survey.nodes.contains(name) || survey.silent_members.contains(name));
+}
+
+bool may_remove(const ApplyChoices& choices, const std::string& node) {
+  return choices.prune || std::ranges::count(choices.replace, node) > 0;
 }
 
 bool has_lost_address(const SeenMachine& machine) {
@@ -294,20 +302,27 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
   std::vector<Finding> faults;
   if (survey.exists) check_cluster(file, survey, faults);
   if (!faults.empty()) return faults;
-  for (const auto& machine : survey.machines)
+  for (const auto& machine : survey.machines) {
+    const auto& name = machine.spec.name;
     if (machine.facts) check_machine(file, survey, machine, faults);
+    if (has_predecessor(survey, machine) && std::ranges::count(choices.replace, name) == 0)
+      faults.push_back(fault(
+          name, "the cluster has a node of this name, but this machine is in no cluster",
+          "if it was reinstalled or replaced: " + file.command("apply") + " --replace " + name));
+  }
   std::ranges::move(abandoned_member_faults(file, survey, choices), std::back_inserter(faults));
   const auto joins = [](const SeenMachine& each) {
     return each.spec.control_plane && !each.is_member();
   };
-  if (!choices.prune && !file.config.cluster.external_etcd &&
-      std::ranges::any_of(survey.machines, joins))
+  if (!file.config.cluster.external_etcd && std::ranges::any_of(survey.machines, joins))
     for (const auto& name : lost_control_planes(file, survey))
-      faults.push_back(fault(name, "no control plane can join while this one is down",
-                             "if it is gone for good, add --prune, which removes it first"));
+      if (!may_remove(choices, name))
+        faults.push_back(fault(name, "no control plane can join while this one is down",
+                               "if it is gone for good, add --prune, which removes it first: " +
+                                   file.command("apply") + " --prune"));
   for (const auto& name : unlisted_nodes(file, survey)) {
     const auto& node = survey.nodes.at(name);
-    if (choices.prune && !survey.endpoint.empty() &&
+    if (may_remove(choices, name) && !survey.endpoint.empty() &&
         internal_address(node) == endpoint_host(survey.endpoint))
       faults.push_back(fault(name, "its address is the cluster's endpoint",
                              "keep it, or first run on every node: kcluster reconfigure endpoint"));

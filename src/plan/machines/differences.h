@@ -23,6 +23,13 @@ std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& 
 /// Those of them that are control planes and have stopped reporting. etcd takes no new member
 /// beside them.
 std::vector<std::string> lost_control_planes(const MachinesFile& file, const Survey& survey);
+/// Whether the cluster still has a node or an etcd member of its name, while the machine is in no
+/// cluster: it was reinstalled, or another one has taken its line in the file.
+bool has_predecessor(const Survey& survey, const SeenMachine& machine);
+
+/// Whether --prune or --replace allows the removal of a node that is not in the file.
+bool may_remove(const ApplyChoices& choices, const std::string& node);
+
 /// Whether its API server advertises an address that the machine lacks: an old one, or a NAT's.
 bool has_lost_address(const SeenMachine& machine);
 /// Whether the cluster knows this member by another address than the file's.

@@ -53,8 +53,12 @@ Json without_defaults(const Json& document, const Json& defaults) {
 
 }  // namespace
 
+std::string node_document(const MachinesFile& file, const MachineSpec& machine) {
+  return write_yaml(init_of(file, machine));
+}
+
 std::string init_documents(const MachinesFile& file, const MachineSpec& machine) {
-  return write_yaml(init_of(file, machine)) + "---\n" +
+  return node_document(file, machine) + "---\n" +
          with_components(document_of(file, "ClusterConfiguration"), file);
 }
 

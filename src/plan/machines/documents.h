@@ -9,6 +9,9 @@
 namespace kcluster {
 
 std::string init_documents(const MachinesFile& file, const MachineSpec& machine);
+/// Only the machine's own InitConfiguration.
+std::string node_document(const MachinesFile& file, const MachineSpec& machine);
+
 /// `invitation`: what `kcluster join-command -o json` printed; the text is a secret then. Null
 /// gives one that only serves the checks that need no cluster.
 std::string join_document(const MachinesFile& file, const MachineSpec& machine,

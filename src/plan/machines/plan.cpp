@@ -37,6 +37,7 @@ class Planner {
     create_cluster();
     const auto lost = lost_control_planes(file_, survey_);
     remove(lost);
+    replace();
     rolling(&Planner::move);
     rolling(&Planner::reconfigure);
     rolling(&Planner::endpoint);
@@ -48,6 +49,13 @@ class Planner {
     std::erase_if(unlisted, [&](const auto& name) { return std::ranges::count(lost, name) > 0; });
     remove(unlisted);
     plan_.force = choices_.force;
+    return plan_;
+  }
+
+  ApplyPlan preparation() {
+    std::erase_if(reached_, [](const SeenMachine& each) { return each.is_member(); });
+    side_by_side(&Planner::prepare);
+    plan_.awaits_nodes = false;
     return plan_;
   }
 
@@ -188,9 +196,20 @@ class Planner {
     return lane;
   }
 
+  void replace() {
+    Lane lane;
+    for (const auto& machine : reached_)
+      if (const auto& name = machine.spec.name; has_predecessor(survey_, machine))
+        lane.push_back({Do::replace, survey_.leader,
+                        "remove the old node " + name +
+                            (machine.spec.control_plane ? " and its etcd member" : ""),
+                        "", name});
+    add({{lane}});
+  }
+
   void remove(const std::vector<std::string>& nodes) {
     for (const auto& name : nodes) {
-      if (choices_.prune)
+      if (may_remove(choices_, name))
         add({{{{Do::remove, name, "drain, remove from the cluster, reset", "pods"}}}, true});
       else
         plan_.unlisted.push_back(name);
@@ -232,6 +251,10 @@ std::size_t batch_size(const std::string& batch, std::size_t workers) {
 
 ApplyPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices) {
   return Planner(file, survey, choices).plan();
+}
+
+ApplyPlan plan_preparation(const MachinesFile& file, const Survey& survey) {
+  return Planner(file, survey, {}).preparation();
 }
 
 }  // namespace kcluster

@@ -1,6 +1,7 @@
 #pragma once
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,7 +23,7 @@ struct MachineFacts {
   std::string server;            ///< at which it reaches its cluster
   std::string control_plane;     ///< the version of its API server; "": it has none
   std::string unfinished;        ///< "init", "join", "upgrade apply", "upgrade node", "drain" or ""
-  std::string backup_units;      ///< the text of the backup's service and timer
+  std::string backup_units;      ///< the backup's service and timer, and its files' checksums
   std::vector<std::string> networks = {};  ///< that it has an address in, as CIDRs
   std::string cni_file = {};               ///< the first in /etc/cni/net.d; "": none
   std::string advertise_address = {};      ///< of its API server; "": it has none
@@ -30,6 +31,10 @@ struct MachineFacts {
   bool bridge_timer = false;  ///< it polls for the bridge network, as earlier releases did
   /// "NAME=ADDRESS" of those that its init started with (phases/init/together.h).
   std::vector<std::string> initial_control_planes = {};
+  std::string etcd_member = {};  ///< "NAME=PEER_URL"; "": it has no etcd
+  std::string restore = {};      ///< the ID of its last restore; "": it has had none
+  bool restore_finished = false;
+  std::string recovery = {};  ///< the text of its ClusterRecovery (plan/machines/recovery.h)
 };
 
 struct SeenMachine {
@@ -61,6 +66,10 @@ struct Survey {
   /// Whether each has ever run, by name. Only read while some of those may not have joined yet.
   std::map<std::string, bool> etcd_members = {};
 
+  /// etcd's members that have run and do not respond now. Only read when a control plane is new.
+  std::set<std::string> silent_members = {};
+  std::string file_name = "FILE";  ///< for remedies
+
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
 };
@@ -76,6 +85,7 @@ struct MachineAction {
     receive_cas,
     init,
     remove_member,
+    replace,
     move,
     reconfigure,
     follow,
@@ -92,7 +102,7 @@ struct MachineAction {
   };
   Kind kind;
   std::string machine, summary, restarts;
-  std::string member = {};  ///< remove_member: its name
+  std::string member = {};  ///< remove_member, replace: its name
 };
 
 /// Lanes run side by side, the actions of a lane in order. Unless a stage is disruptive, its lanes
@@ -107,6 +117,7 @@ struct ApplyPlan {
   std::vector<ApplyStage> stages;
   std::vector<std::string> unlisted;  ///< nodes that are not in the file, and stay
   bool force = false;                 ///< drains also evict pods without a controller
+  bool awaits_nodes = true;           ///< at its end, until the new ones are ready
 
   std::vector<MachineAction> actions() const;
 };
@@ -114,11 +125,15 @@ struct ApplyPlan {
 struct ApplyChoices {
   std::string batch = "10%";  ///< of the workers, or a number
   bool prune = false, force = false;
+  std::vector<std::string> replace = {};  ///< nodes whose machines were reinstalled or are lost
 };
 
 /// At least 1. Throws Error (exit usage) for an invalid --batch.
 std::size_t batch_size(const std::string& batch, std::size_t workers);
 
 ApplyPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices);
+
+/// Only what the machines that are in no cluster need before they can join one.
+ApplyPlan plan_preparation(const MachinesFile& file, const Survey& survey);
 
 }  // namespace kcluster

@@ -170,25 +170,4 @@ TEST_CASE("the next backup into a folder clears what a killed one left there, an
   CHECK(clear_left_backups("/none", files).empty());
 }
 
-TEST_CASE("only backups with exactly such names are surplus, the oldest first") {
-  MemoryFiles files;
-  for (const char* name : {"kcluster-20261101T000000Z.tar", "kcluster-20261102T000000Z.tar",
-                           "kcluster-20261103T000000Z.tar", "kcluster-20261101T000000Z.tar.sealed",
-                           "kcluster-before-upgrade.tar", "kcluster-0.tar", "kcluster-.tar"})
-    files.write(Path("/backup") / name, "x", {0600});
-  files.make_dir("/backup/kcluster-20261001T000000Z.tar", 0700);
-  const Path newest = "/backup/kcluster-20261103T000000Z.tar";
-  CHECK(surplus_backups(newest, archive_names, 2, files) ==
-        std::vector<Path>{"/backup/kcluster-20261101T000000Z.tar"});
-  CHECK(surplus_backups(newest, archive_names, 3, files).empty());
-}
-
-TEST_CASE("the backup that was just taken stays, even if the clock has gone back") {
-  MemoryFiles files;
-  for (const char* name : {"etcd-19700101T000000Z.db", "etcd-20261102T000000Z.db"})
-    files.write(Path("/backup") / name, "x", {0600});
-  CHECK(surplus_backups("/backup/etcd-19700101T000000Z.db", snapshot_names, 1, files) ==
-        std::vector<Path>{"/backup/etcd-20261102T000000Z.db"});
-}
-
 }  // namespace kcluster

@@ -39,7 +39,7 @@ TEST_CASE("writes since a snapshot are counted, and the kinds whose number chang
   const Saved saved;
   const auto etcd = etcd_at(46, {"/registry/pods/a/b", "/registry/pods/a/c", "/registry/pods/a/d",
                                  "/registry/secrets/a/s"});
-  const auto lost = lost_writes(*saved.bytes, saved.seen, etcd);
+  const auto lost = lost_writes(*saved.bytes, saved.seen, read_live_data(etcd));
   CHECK(lost.writes == 40);
   REQUIRE(lost.objects.size() == 2);
   CHECK(lost.objects.at("/registry/pods/").before == 3);
@@ -54,7 +54,7 @@ TEST_CASE("writes since a snapshot are counted, and the kinds whose number chang
 TEST_CASE("a kind with as many objects as before is not told") {
   const Saved saved;
   const auto etcd = etcd_at(6, {"/registry/pods/a/b", "/registry/pods/a/c"});
-  const auto lost = lost_writes(*saved.bytes, saved.seen, etcd);
+  const auto lost = lost_writes(*saved.bytes, saved.seen, read_live_data(etcd));
   CHECK(lost.writes == 0);
   CHECK(lost.objects.empty());
 }
@@ -63,7 +63,7 @@ TEST_CASE("more keys than one page holds are all counted") {
   const Saved saved;
   std::set<std::string> keys;
   for (int i = 0; i < 12345; ++i) keys.insert("/registry/pods/many/" + std::to_string(i));
-  const auto lost = lost_writes(*saved.bytes, saved.seen, etcd_at(20000, keys));
+  const auto lost = lost_writes(*saved.bytes, saved.seen, read_live_data(etcd_at(20000, keys)));
   CHECK(lost.objects.at("/registry/pods/").before == 12345);
 }
 
@@ -71,7 +71,7 @@ TEST_CASE("of an etcd that does not answer nothing is claimed") {
   const Saved saved;
   auto etcd = etcd_at(46, {});
   etcd.cluster.silent = {0xa1};
-  const auto lost = lost_writes(*saved.bytes, saved.seen, etcd);
+  const auto lost = lost_writes(*saved.bytes, saved.seen, read_live_data(etcd));
   CHECK_FALSE(lost.writes);
   CHECK(lost.objects.empty());
   CHECK(lost_result(lost).words.find("unknown") != std::string::npos);

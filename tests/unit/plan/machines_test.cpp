@@ -7,6 +7,7 @@
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/plan.h"
+#include "plan/machines/recovery.h"
 #include "plan/machines/setup.h"
 #include "plan/machines/together.h"
 
@@ -261,4 +262,73 @@ TEST_CASE("the bridge network refuses a new machine on another segment") {
   CHECK(apply_faults(site.file, site.survey, {}).empty());
   facts.networks = {"10.0.1.0/24"};
   CHECK_THAT(apply_faults(site.file, site.survey, {}).at(0).what, Catch::Contains("segment"));
+}
+
+TEST_CASE("a reinstalled control plane loses its old member only on the user's word") {
+  Site site(3, 0);
+  site.survey.machines[1].facts->node.clear();
+  const auto faults = apply_faults(site.file, site.survey, {});
+  REQUIRE(faults.size() == 1);
+  CHECK_THAT(faults[0].remedy, Catch::EndsWith("kcluster apply -f FILE --replace c1"));
+  CHECK(apply_faults(site.file, site.survey, {.prune = true}).size() == 1);
+  const ApplyChoices word{.replace = {"c1"}};
+  CHECK(apply_faults(site.file, site.survey, word).empty());
+  CHECK(site.order(word) == "c1 c0 c1");  // set up, remove, join
+  CHECK(site.actions_of("c0", word) ==
+        std::vector<std::string>{"remove the old node c1 and its etcd member"});
+}
+
+TEST_CASE("an unlisted control plane whose member is silent is removed before another joins") {
+  Site site(2, 0);
+  site.survey.nodes["gone"] = site.survey.nodes["c1"];
+  site.survey.nodes.erase("c1");
+  site.survey.machines[1].facts->node.clear();
+  site.survey.silent_members = {"gone"};
+  CHECK(apply_faults(site.file, site.survey, {}).size() == 1);
+  CHECK(site.order({.prune = true}) == "c1 gone c1");
+  CHECK(site.order({.replace = {"gone"}}) == "c1 gone c1");
+}
+
+TEST_CASE("each loss is named with its one command") {
+  Site site(3, 1);
+  const auto remedy = [&](const std::vector<std::string>& silent, bool has_quorum) {
+    return diagnose_loss(site.file, site.survey, silent, has_quorum).value_or(Finding()).remedy;
+  };
+  CHECK(remedy({}, true).empty());
+  CHECK(remedy({"c1"}, true).empty());  // only its etcd is down
+  CHECK_THAT(remedy({"gone"}, true), Catch::EndsWith("apply -f FILE --prune"));
+  site.survey.machines[1].facts->node.clear();
+  CHECK_THAT(remedy({"c1"}, true), Catch::EndsWith("apply -f FILE --replace c1"));
+  site.survey.machines[2].facts.reset();
+  CHECK_THAT(remedy({"c1", "c2"}, false), Catch::EndsWith("-f FILE --from-member --destroyed c2"));
+  site.survey.machines[0].facts->node.clear();
+  CHECK_THAT(remedy({}, true), Catch::EndsWith("etcd restore -f FILE BACKUP"));
+}
+
+TEST_CASE("a restore can be undone only if its machines had a quorum") {
+  Site site(3, 0);
+  for (auto& machine : site.survey.machines)
+    machine.facts->etcd_member = machine.spec.name + "=url";
+  site.survey.machines[2].facts->node.clear();
+  const auto two = plan_recovery(site.survey, {"c0", "c1", "c2", "old"}, 3);
+  CHECK(two.spec.members == "c0=url,c1=url");
+  CHECK(two.left_out == std::vector<std::string>{"c2", "old"});
+  CHECK(two.undoable);
+  site.survey.machines[1].facts->node.clear();
+  CHECK_FALSE(plan_recovery(site.survey, {}, 3).undoable);
+  CHECK_FALSE(can_continue(two, site.survey));
+}
+
+TEST_CASE("the furthest stage of the newest restore counts, whichever machine has it") {
+  Site site(3, 0);
+  ClusterRecovery recovery{"/b.tar", "/b.tar", {"2", "sum", "c0=url", "token"}, {"c0"}};
+  site.survey.machines[0].facts->recovery = recovery_text(recovery);
+  recovery.stage = ClusterRecovery::Stage::build;
+  site.survey.machines[1].facts->recovery = recovery_text(recovery);
+  recovery.stage = ClusterRecovery::Stage::done;
+  recovery.spec.id = "1";
+  site.survey.machines[2].facts->recovery = recovery_text(recovery);
+  CHECK(last_recovery(site.survey)->stage == ClusterRecovery::Stage::build);
+  CHECK_THROWS_WITH(refuse_open_recovery(site.file, site.survey),
+                    "the restore of /b.tar was interrupted");
 }

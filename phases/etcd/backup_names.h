@@ -1,0 +1,70 @@
+#pragma once
+
+#include "host/clock.h"
+#include "host/files.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace kcluster {
+
+/// How backups of a kind are named, with a time like 20261121T200000Z between.
+struct BackupNames {
+  std::string_view begin, end;
+  bool operator==(const BackupNames&) const = default;
+};
+inline constexpr BackupNames archive_names{"kcluster-", ".tar"},
+    sealed_names{"kcluster-", ".tar.sealed"}, snapshot_names{"etcd-", ".db"};
+
+/// Where in which cluster's history a backup was taken.
+struct BackupPosition {
+  std::string cluster;  ///< twelve hex digits; "": unknown
+  std::int64_t revision = 0;
+};
+
+/// Of the UID of the namespace kube-system, or of another hexadecimal ID.
+std::string short_cluster_id(std::string id);
+
+/// As the names of backups and restores have a time: "20261121T200000Z".
+std::string time_stamp(Time now);
+
+/// The file of a backup that begins now. Where retention cannot read a backup, in a bucket or
+/// without the private key, its name has the position, too: "kcluster-TIME-CLUSTER-REVISION.tar".
+std::string backup_name(const BackupNames& names, Time now, const BackupPosition& position = {});
+
+/// A backup in a directory or a bucket, as its name describes it.
+struct StoredBackup {
+  std::string name;
+  BackupNames kind;
+  Time taken{};
+  BackupPosition position = {};
+  std::uint64_t size = 0;
+  bool verified = true;  ///< false: its upload was never read back
+};
+
+/// nullopt unless it is exactly a name that backup_name() gives.
+std::optional<StoredBackup> parse_backup_name(const std::string& name);
+std::optional<StoredBackup> parse_backup_name(const std::string& name, const BackupNames& kind);
+
+/// A backup stays if either rule keeps it. With neither, all stay.
+struct Retention {
+  std::size_t keep = 0;  ///< the newest so many
+  Seconds keep_for{0};
+
+  bool is_set() const { return keep > 0 || keep_for > Seconds(0); }
+};
+
+/// Those of `all`, oldest first, that may go now that `newest` is there: only backups of its kind
+/// and cluster, and never itself, whatever the clock said when the others were taken. Unverified
+/// ones take no place among the newest, and go after a day.
+std::vector<StoredBackup> surplus_backups(const std::vector<StoredBackup>& all,
+                                          const StoredBackup& newest, const Retention& retention);
+
+/// Removes what interrupted backups left in a directory: dot-temp files of exactly such names
+/// that nobody writes any more. Returns what is gone.
+std::vector<Path> clear_left_backups(const Path& folder, Files& files);
+
+}  // namespace kcluster

@@ -1,0 +1,54 @@
+#pragma once
+
+#include "base/s3_location.h"
+#include "phases/etcd/backup_names.h"
+#include "s3/bucket.h"
+#include "workflow/runner.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace kcluster {
+
+/// A place that holds backups: a directory, or a prefix in a bucket. In a bucket a backup counts as
+/// verified once NAME.sha256 lies beside it.
+class BackupStore {
+ public:
+  /// `location` is a path or an s3:// URL. Throws Error (exit usage) if there are no credentials.
+  BackupStore(const std::string& location, const S3Options& options, Runner& runner);
+
+  bool is_remote() const { return bucket_.has_value(); }
+  /// The path or URL of a backup in it; without a name, its own.
+  std::string location(const std::string& name = {}) const;
+
+  /// Oldest first.
+  std::vector<StoredBackup> list() const;
+
+  /// What a user means by the location, best first: the object that it names (with the name ""), or
+  /// the backups below it, newest first. Throws Error (exit usage) if they are of several clusters.
+  std::vector<StoredBackup> candidates() const;
+
+  /// A remote one is downloaded into a temporary file.
+  std::unique_ptr<FileBytes> open(const StoredBackup& backup) const;
+
+  /// Uploads it and reads it back. Throws Error if other bytes come back, and deletes those.
+  void upload(const StoredBackup& backup, const FileBytes& file);
+
+  void remove(const StoredBackup& backup);
+
+ private:
+  std::string key_of(const std::string& name) const;
+  void abort_old_uploads(const StoredBackup& newest);
+
+  Runner& runner_;
+  Path directory_;
+  S3Location prefix_;
+  std::optional<Bucket> bucket_;
+};
+
+/// `kcluster etcd backups`.
+void report_backups(const std::string& location, const S3Options& options, Runner& runner);
+
+}  // namespace kcluster

@@ -1,0 +1,134 @@
+#include "phases/restore/survivor.h"
+#include "base/attempt.h"
+#include "base/error.h"
+#include "base/secret.h"
+#include "base/text.h"
+#include "etcd/etcd.h"
+#include "etcd/quorum.h"
+#include "etcd/responding.h"
+#include "host/stream.h"
+#include "kubernetes/paths.h"
+#include "observe/etcd.h"
+#include "observe/reset.h"
+#include "phases/etcd/backup.h"
+#include "phases/restore/table.h"
+#include "snapshot/verify.h"
+#include "workflow/confirm.h"
+#include "workflow/runner.h"
+
+#include <algorithm>
+
+namespace kcluster {
+namespace {
+
+Path own_database(const Files& files) {
+  const auto pod = observe_etcd_pod(files);
+  if (!pod)
+    throw Error("this node runs no etcd", "run the command on a control plane", Exit::usage);
+  return Path(pod->data_dir) / "member/snap/db";
+}
+
+std::unique_ptr<FileBytes> open_database(const Path& path, const Files& files) {
+  auto database = files.open(path);
+  if (!database)
+    throw Error("this member has no data: there is no " + path.string(),
+                "use another member, or restore a backup: kcluster etcd restore BACKUP");
+  return database;
+}
+
+std::vector<EtcdMember> stored_members(const Files& files) {
+  const auto path = own_database(files);
+  const auto seen = examine_database(*open_database(path, files));
+  require_sound(seen, path);
+  std::vector<EtcdMember> members;
+  for (const auto& each : seen.contents.members)
+    members.push_back({each.id, each.name, each.peer_urls, each.client_urls, each.learner});
+  return members;
+}
+
+/// Only the user can say that a silent member is gone.
+void require_alone(const RestoreOptions& options, const Ports& ports) {
+  const auto own = observe_etcd_pod(ports.files).value().name;
+  auto [others, responding, has_quorum] = known_members(ports);
+  std::erase(others, own);
+  std::erase(responding, own);
+  if (has_quorum)
+    throw Error("etcd has its quorum, so there is nothing to recover",
+                "to remove a lost control plane: kcluster node remove NAME", Exit::usage);
+  if (!responding.empty())
+    throw Error("these members still respond: " + join(responding, ", "),
+                "recover them together: kcluster etcd restore -f FILE --from-member", Exit::usage);
+  const auto is_named = [&](const std::string& name) {
+    return std::ranges::count(options.choices.without, name) > 0;
+  };
+  if (!std::ranges::all_of(others, is_named))
+    throw Error("etcd has other members, which do not respond: " + join(others, ", "),
+                "start them; if they are lost for good: kcluster etcd restore --from-member "
+                "--destroyed " +
+                    join(others, ","),
+                Exit::usage);
+}
+
+}  // namespace
+
+KnownMembers known_members(const Ports& ports) {
+  auto access = etcd_access(observe_etcd(ports.files).value_or(EtcdSeen{}), ports.files);
+  access.timeout = Seconds(3);
+  const auto etcd = ports.etcd(access);
+  const auto live = attempt([&] { return etcd->members(Etcd::Reading::serializable); });
+  const auto members = live ? *live : stored_members(ports.files);
+  const auto silent = not_responding(*etcd, members);
+  KnownMembers known;
+  int voters = 0, alive = 0;
+  for (const auto& member : members) {
+    const bool responds = std::ranges::count(silent, member.name) == 0;
+    known.all.push_back(member.name.empty() ? member_id_text(member.id) : member.name);
+    if (responds) known.responding.push_back(known.all.back());
+    voters += member.learner ? 0 : 1;
+    alive += responds && !member.learner ? 1 : 0;
+  }
+  known.has_quorum = alive >= quorum_of(voters);
+  std::ranges::sort(known.all);
+  return known;
+}
+
+std::int64_t copy_member_database(const Path& copy, Ports& ports) {
+  const auto path = own_database(ports.files);
+  const auto database = open_database(path, ports.files);
+  need_backup_space(copy, database->size(), ports.files);
+  const auto file = ports.files.create(copy, {0600, Secrecy::secret});
+  read_pieces(*database, 0, database->size(), [&](std::string_view piece) { file->append(piece); });
+  const auto seen = examine_database(*file);
+  require_sound(seen, path);
+  file->keep();
+  return std::max(seen.contents.revision, seen.contents.compacted);
+}
+
+void restore_from_member(RestoreOptions options, const Confirm& confirm, Runner& runner) {
+  auto& ports = runner.observed();
+  const auto database = own_database(ports.files), copy = Path(paths::etcd_restore) / "member.db";
+  options.backup.file = runner.dry_run() ? database : copy;
+  options.backup.skip_hash_check = true;
+  runner.lock_node();
+  const auto begun = read_begun_restore(ports.files);
+  const bool resumed = begun && begun->state == BegunRestore::State::open && begun->file == copy;
+  if (resumed) {
+    options.backup.file = copy;
+  } else {
+    refuse_open_restore(ports.files);
+    require_alone(options, ports);
+  }
+  if (runner.dry_run()) return restore_here(options, confirm, runner);
+  confirm(
+      "etcd goes on with this member alone, and with the data that it has. The other members "
+      "must never start again.\nAre you sure you want to proceed?");
+  if (!resumed) {
+    ports.files.make_dir(paths::etcd_restore, 0700);
+    copy_member_database(copy, ports);
+  }
+  restore_here(
+      options, [](const std::string&) {}, runner);
+  ports.files.remove(copy);
+}
+
+}  // namespace kcluster

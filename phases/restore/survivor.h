@@ -1,0 +1,30 @@
+#pragma once
+
+#include "phases/restore/workflow.h"
+#include "ports/ports.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace kcluster {
+
+/// After etcd has lost its quorum, a member that is left has newer data than any backup.
+
+/// etcd's members, as this control plane knows them.
+struct KnownMembers {
+  std::vector<std::string> all, responding;  ///< names
+  bool has_quorum = false;
+};
+
+/// From the running etcd, else from the member's database. Throws Error if neither tells.
+KnownMembers known_members(const Ports& ports);
+
+/// Copies this member's database, and verifies the copy; its revision. Without a quorum nothing
+/// writes to it, whether etcd runs or not.
+std::int64_t copy_member_database(const Path& copy, Ports& ports);
+
+/// `etcd restore --from-member`: this member goes on alone, with its own data.
+void restore_from_member(RestoreOptions options, const Confirm& confirm, Runner& runner);
+
+}  // namespace kcluster

@@ -1,0 +1,164 @@
+#include "cli/machines/commands.h"
+
+#include "base/error.h"
+#include "cli/cli11.h"
+#include "cli/confirm.h"
+#include "cli/machines/driver.h"
+#include "cli/output.h"
+#include "cli/session.h"
+#include "config/machines.h"
+#include "machines/maintenance.h"
+#include "machines/members.h"
+#include "machines/reboot.h"
+#include "machines/remote.h"
+#include "machines/remote_backup.h"
+#include "machines/restore.h"
+#include "machines/user_kubeconfig.h"
+#include "machines/workflow.h"
+#include "phases/network/read_manifests.h"
+#include "report/printable.h"
+#include "workflow/confirm.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <utility>
+
+namespace kcluster {
+namespace {
+
+void drop_machines(MachinesFile& file, const std::function<bool(const MachineSpec&)>& dropped) {
+  std::erase_if(file.machines, dropped);
+  if (file.machines.empty() || !file.machines.front().control_plane)
+    throw Error("no control plane is left in the file", "add a new machine with that role",
+                Exit::usage);
+}
+
+/// The prompt comes after the board's last line.
+Approve approval(bool yes, const Globals& globals, Driver& driver) {
+  return
+      [approve = plan_approval(yes, globals, driver.runner), &driver](const std::string& question) {
+        driver.board.close();
+        return approve(question);
+      };
+}
+
+void run_locked(Driver& driver, const std::function<void()>& work) {
+  driver.runner.dry_run() ? work() : driver.locked(work);
+}
+
+void restore_and_apply(const Globals& globals, const ClusterRestoreOptions& options, bool yes,
+                       Driver& driver, std::optional<Error>& failed_check) {
+  auto& ports = driver.runner.observed();
+  Members members(driver.file, driver.fleet, ports, approval(yes, globals, driver));
+  if (!restore_machines(options, members, driver.runner)) return;
+  auto results = std::exchange(ports.report.results, {});
+  const ApplyHooks hooks{approval(true, globals, driver), [&] { driver.board.close(); }};
+  failed_check = plan_and_apply(options.apply, hooks, driver.file, driver.fleet, driver.runner);
+  ports.report.results.push_back(failures_result(driver.fleet));
+  Result applied{"apply", object_of(ports.report), ""};
+  for (const auto& result : ports.report.results) applied.words += result.words;
+  results.push_back(applied);
+  ports.report.results = results;
+}
+
+}  // namespace
+
+std::vector<CLI::Option*> add_drain_choices(CLI::App& command, DrainChoices& choices) {
+  return {
+      command.add_option("--batch", choices.batch,
+                         "how many workers are drained at once: a number or a share (default 10%)"),
+      command.add_flag("--force", choices.force, "let drains also evict pods without a controller"),
+      command.add_option("--timeout", choices.timeout,
+                         "for a node's drain, and again for its return (default 10m)")};
+}
+
+void look_after(const Globals& globals, const MachinesOptions& options, const UpkeepScope& scope,
+                const std::function<void(Members&)>& work) {
+  Driver driver(globals, options);
+  auto& ports = driver.runner.observed();
+  if (scope.control_planes_only)
+    drop_machines(driver.file, std::not_fn(&MachineSpec::control_plane));
+  check_user_kubeconfig("", ports);
+  run_locked(driver, [&] {
+    Members members(driver.file, driver.fleet, ports, approval(scope.yes, globals, driver));
+    members.require_cluster();
+    work(members);
+  });
+  print_results(ports.report, globals.output);
+  std::fflush(stdout);
+  driver.fleet.require_no_failure();
+}
+
+void run_on_control_plane(const Globals& globals, const MachinesOptions& options,
+                          std::vector<std::string> words) {
+  Driver driver(globals, options);
+  words.insert(words.begin(), "kcluster");
+  words.push_back("--output=" + globals.output);
+  for (const auto& machine : driver.file.machines) {
+    const auto is_member = [&] {
+      if (driver.fleet.at(machine).facts().control_plane.empty())
+        throw Error("it is no control plane of a cluster", driver.file.command("apply"));
+    };
+    if (!machine.control_plane || !driver.fleet.attempt_on(machine.name, is_member)) continue;
+    const auto outcome = driver.fleet.at(machine).run(words);
+    fmt::print("{}", printable(outcome.out));
+    require_success(outcome);
+    return fmt::print(stderr, "{}", printable(outcome.err));
+  }
+  driver.fleet.require_no_failure();
+}
+
+void restore_from_file(const Globals& globals, const MachinesOptions& options,
+                       ClusterRestoreOptions restore, std::string& key_file, bool yes) {
+  Driver driver(globals, options);
+  auto& ports = driver.runner.observed();
+  auto& backup = restore.restore.backup;
+  const auto& destroyed = restore.restore.choices.without;
+  drop_machines(driver.file, [&](const MachineSpec& each) {
+    return std::ranges::count(destroyed, each.name) > 0;
+  });
+  use_store_of(driver.file, backup.file, backup.store);
+  if (key_file.empty() && driver.file.backup) key_file = driver.file.backup->key_file;
+  if (!restore.restore.undo) {
+    if (backup.file.empty() && !restore.from_member)
+      throw Error("no backup specified, and the file has no backup.destination",
+                  driver.file.command("etcd restore") + " BACKUP", Exit::usage);
+    check_local_files(restore.apply, driver.file, ports);
+    restore.apply.network = read_pod_network(driver.file.pod_network, ports);
+  }
+  std::optional<Error> failed_check;
+  try {
+    run_locked(driver, [&] { restore_and_apply(globals, restore, yes, driver, failed_check); });
+  } catch (Error& error) {
+    if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
+      error.remedy =
+          "every control plane of the file takes part; name those that are gone for good with "
+          "--destroyed";
+    throw;
+  }
+  print_results(ports.report, globals.output);
+  std::fflush(stdout);
+  if (failed_check) throw Error(*failed_check);
+  driver.fleet.require_no_failure();
+}
+
+void add_reboot(CLI::App& command, Session& session) {
+  const auto machines = add_machines_file(command);
+  command.get_option("--file")->required();
+  const auto options = std::make_shared<RebootOptions>();
+  command.add_flag("--if-needed", options->if_needed,
+                   "reboot only machines that have /run/reboot-required");
+  command.add_option(
+      "--run", options->run,
+      "shell command for each drained machine before its reboot, such as \"apt-get -y upgrade\"");
+  add_drain_choices(command, options->drain);
+  const auto* yes = command.add_flag("-y,--yes")->description("do not prompt");
+  add_dry_run(command, "show the plan; change nothing");
+  add_output(command, session.globals);
+  runs(command, session, [&session, machines, options, yes] {
+    look_after(session.globals, *machines, {.yes = yes->count() > 0 && yes->as<bool>()},
+               [&](Members& members) { reboot_machines(*options, members); });
+  });
+}
+
+}  // namespace kcluster

@@ -1,0 +1,74 @@
+#include "machines/loss.h"
+#include "base/attempt.h"
+#include "base/error.h"
+#include "host/memory_stream.h"
+#include "host/rfc3339.h"
+#include "kubernetes/paths.h"
+#include "machines/remote.h"
+#include "phases/etcd/backup_store.h"
+#include "plan/machines/recovery.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace kcluster {
+
+std::vector<std::string> silent_members(const Json& known) {
+  auto names = known.at("all").get<std::vector<std::string>>();
+  for (const auto& name : known.at("responding")) std::erase(names, name.get<std::string>());
+  return names;
+}
+
+std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
+  for (const auto& machine : survey.machines)  // a refused login, say, is no loss
+    if (machine.spec.control_plane && !machine.facts && !fleet.is_unreachable(machine.spec.name))
+      return open_recovery_fault(file, survey);
+  for (const auto& name : surviving_control_planes(survey))
+    if (const auto known = attempt([&] { return fleet.at(name).call("etcd-members"); });
+        known && !file.config.cluster.external_etcd)
+      return diagnose_loss(file, survey, silent_members(*known), known->at("hasQuorum") == true);
+  return diagnose_loss(file, survey, {}, true);
+}
+
+void name_way_back(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet) {
+  const auto names_restore = [](const Finding& each) {
+    return each.remedy.find("etcd restore") != std::string::npos;
+  };
+  if (error.exit != Exit::preflight || !error.remedy.empty() ||
+      std::ranges::any_of(error.findings, names_restore))
+    return;
+  if (const auto loss = find_loss(file, survey, fleet))
+    error.remedy = loss->name + ": " + loss->what + "; " + loss->remedy;
+}
+
+void warn_of_backups(const MachinesFile& file, const std::string& leader, const Fleet& fleet,
+                     Runner& runner) {
+  if (!file.backup || file.backup->destination.empty()) return;
+  const auto all = BackupStore(file.backup->destination, file.backup->store, runner).list();
+  if (all.empty()) return;
+  fleet.warn(leader, fmt::format("this creates an empty cluster, but {} has backups, the newest "
+                                 "from {}; to bring that cluster back instead: {}",
+                                 file.backup->destination, rfc3339(all.back().taken),
+                                 file.command("etcd restore")));
+}
+
+void save_recovery(const ClusterRecovery& recovery, Fleet& fleet) {
+  for (const auto& name : recovery.machines) {
+    auto& remote = fleet.at(name);
+    remote.upload(MemoryBytes(recovery_text(recovery)), kRecoveryJournal);
+  }
+}
+
+void close_recovery(const Survey& survey, Fleet& fleet) {
+  auto recovery = last_recovery(survey);
+  if (!recovery || recovery->stage != ClusterRecovery::Stage::join) return;
+  recovery->stage = ClusterRecovery::Stage::done;
+  for (const auto& machine : survey.machines)
+    if (machine.facts && !machine.facts->recovery.empty())
+      fleet.attempt_on(machine.spec.name, [&] {
+        fleet.at(machine.spec).upload(MemoryBytes(recovery_text(*recovery)), kRecoveryJournal);
+      });
+}
+
+}  // namespace kcluster

@@ -1,0 +1,36 @@
+#pragma once
+
+#include "base/finding.h"
+#include "config/machines.h"
+#include "machines/fleet.h"
+#include "plan/machines/plan.h"
+#include "plan/machines/recovery.h"
+#include "workflow/runner.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace kcluster {
+
+/// As diagnose_loss() says it, after asking a surviving control plane about etcd.
+std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet);
+
+/// Makes that the remedy of failed checks, unless they have one.
+void name_way_back(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet);
+
+/// The members of a response to the agent's "etcd-members" that do not respond.
+std::vector<std::string> silent_members(const Json& known);
+
+/// Before a new cluster is created: warns if the file's destination has backups, since the user may
+/// have wanted that cluster back. Throws Error if the store refuses.
+void warn_of_backups(const MachinesFile& file, const std::string& leader, const Fleet& fleet,
+                     Runner& runner);
+
+/// Writes it to every machine that it restores.
+void save_recovery(const ClusterRecovery& recovery, Fleet& fleet);
+
+/// Once `apply` has joined the other machines, the last restore is complete.
+void close_recovery(const Survey& survey, Fleet& fleet);
+
+}  // namespace kcluster

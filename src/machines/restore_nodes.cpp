@@ -1,0 +1,111 @@
+#include "machines/restore_nodes.h"
+#include "base/json_in.h"
+#include "config/machines.h"
+#include "host/temporary_file.h"
+#include "kube/client.h"
+#include "kubernetes/names.h"
+#include "machines/remote.h"
+#include "observe/stored_configuration.h"
+#include "phases/etcd/open_backup.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/reset/remove_node.h"
+#include "plan/endpoint.h"
+#include "plan/machines/documents.h"
+#include "plan/reset/own_files.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+namespace kcluster {
+namespace {
+
+bool is_restored(const ClusterRecovery& recovery, const std::string& name) {
+  return std::ranges::count(recovery.machines, name) > 0;
+}
+
+/// The garbage collector would take a minute, and CoreDNS may be among them.
+void delete_managed_pods(const std::string& node, Client& api) {
+  for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
+    if (!list_in(pod, "/metadata/ownerReferences").empty())
+      api.remove(fmt::format("/api/v1/namespaces/{}/pods/{}?gracePeriodSeconds=0",
+                             string_in(pod, "/metadata/namespace"),
+                             string_in(pod, "/metadata/name")));
+}
+
+/// A node that joined after the backup registers again, without its role.
+void await_registration(const std::string& name, Members& members) {
+  Json node;
+  members.here.clock.await(
+      "its kubelet to register", std::chrono::minutes(2), [&]() -> std::optional<std::string> {
+        node = members.api().get("/api/v1/nodes/" + name).value_or(Json());
+        return node.is_null() ? std::optional<std::string>("the cluster has no such node")
+                              : std::nullopt;
+      });
+  const auto& spec = members.survey.machine(name).spec;
+  if (spec.control_plane &&
+      !value_in(node, "/metadata/labels").contains(names::control_plane_label))
+    members.command(name, {"init", "phase", "mark-control-plane", "--config=-"},
+                    init_documents(members.file, spec));
+}
+
+}  // namespace
+
+void remove_lost_nodes(const ClusterRecovery& recovery, bool prune, Members& members) {
+  auto api = members.api();
+  for (const auto& node : cluster_nodes(api)) {
+    const auto name = string_in(node, "/metadata/name");
+    const bool listed = std::ranges::count(members.file.machines, name, &MachineSpec::name) > 0;
+    const bool lost =
+        listed ? members.survey.machine(name).facts && !members.survey.machine(name).is_member()
+               : prune || value_in(node, "/metadata/labels").contains(names::control_plane_label);
+    if (!lost || is_restored(recovery, name)) continue;
+    members.perform(members.survey.leader, "remove the old node " + name, [&] {
+      delete_node(name, api);
+      delete_managed_pods(name, api);
+    });
+  }
+}
+
+void reconnect_nodes(const ClusterRecovery& recovery, Members& members) {
+  const auto server = members.control_plane().facts().server;
+  const auto reconnect = [&](const MachineSpec& spec, Remote& remote) {
+    if (recovery.onto_new_machine && members.facts(spec.name).server != server)
+      members.command(spec.name, {"reconfigure", "address", "--yes",
+                                  "--endpoint=" + std::string(url_endpoint(server))});
+    else
+      remote.step("restart the kubelet", {"systemctl", "restart", "kubelet"});
+    await_registration(spec.name, members);
+  };
+  members.fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    if (!spec.control_plane && members.survey.machine(spec.name).is_member())
+      members.fleet.perform(spec.name, "reconnect the kubelet", [&] { reconnect(spec, remote); });
+  });
+  for (const auto& name : recovery.machines) await_registration(name, members);
+}
+
+/// What a machine has already stays as it is.
+void copy_cluster_files(const ClusterRecovery& recovery, Members& members) {
+  auto joining = members.control_planes();
+  std::erase_if(joining, [&](const std::string& name) { return is_restored(recovery, name); });
+  Members::Names paths;
+  for (const auto& file : files_to_copy(stored_configuration(members.api())))
+    paths.push_back(file.path);
+  if (joining.empty() || paths.empty()) return;
+  auto& leader = members.control_plane();
+  const auto packed = leader.call("spool").get<std::string>() + "/files.tar";
+  paths.insert(paths.begin(), {"tar", "--create", "--dereference", "--ignore-failed-read", "--file",
+                               packed, "--"});
+  require_success(leader.run(paths));
+  TemporaryFile archive(temporary_directory(members.here));
+  leader.download(packed, [&](std::string_view piece) { archive.append(piece); });
+  members.perform_each(
+      joining, "receive the control plane's own files", [&](const std::string& name) {
+        auto& remote = members.fleet.at(name);
+        const auto path = remote.call("spool").get<std::string>() + "/files.tar";
+        remote.upload(archive, path);
+        require_success(
+            remote.run({"tar", "--extract", "--skip-old-files", "--directory=/", "--file", path}));
+      });
+}
+
+}  // namespace kcluster

@@ -1,0 +1,323 @@
+#include "machines/restore_start.h"
+#include "base/attempt.h"
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/s3_location.h"
+#include "base/text.h"
+#include "config/machines.h"
+#include "etcd/etcd.h"
+#include "host/rfc3339.h"
+#include "host/stream.h"
+#include "host/temporary_file.h"
+#include "kube/join_command.h"
+#include "kubernetes/paths.h"
+#include "machines/apply.h"
+#include "machines/members.h"
+#include "machines/remote.h"
+#include "phases/etcd/backup_file.h"
+#include "phases/etcd/backup_names.h"
+#include "phases/etcd/open_backup.h"
+#include "phases/reach.h"
+#include "phases/restore/archived_cluster.h"
+#include "phases/restore/lost_writes.h"
+#include "phases/restore/workflow.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/plan.h"
+#include "plan/machines/recovery.h"
+#include "plan/restore/plan.h"
+#include "report/columns.h"
+#include "report/printable.h"
+#include "report/tokens.h"
+#include "snapshot/contents.h"
+#include "snapshot/verify.h"
+#include "workflow/runner.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <map>
+#include <mutex>
+#include <set>
+#include <span>
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kFromMember = "--from-member";
+
+/// An encrypted file may be read by only one thread at a time.
+class LockedBytes : public FileBytes {
+ public:
+  LockedBytes(const FileBytes& below, std::mutex& lock) : below_(below), lock_(lock) {}
+
+  std::uint64_t size() const override { return below_.size(); }
+  void read(std::uint64_t offset, std::span<char> into) const override {
+    const std::lock_guard held(lock_);
+    below_.read(offset, into);
+  }
+
+ private:
+  const FileBytes& below_;
+  std::mutex& lock_;
+};
+
+class RecoveryStart {
+ public:
+  RecoveryStart(const ClusterRestoreOptions& options, Members& members, Runner& runner)
+      : options_(options),
+        members_(members),
+        runner_(runner),
+        file_(members.file),
+        survivors_(surviving_control_planes(members.survey)),
+        staged_(runner.observed().files),
+        pace_([stop = runner.stop()](std::uint64_t, std::uint64_t) {
+          if (stop.stop_requested()) throw Interrupted();
+        }) {}
+
+  std::optional<ClusterRecovery> run() {
+    look_at_etcd();
+    options_.from_member ? fetch_member() : open_named();
+    const auto seen = examine_snapshot(backup_->snapshot(), backup_->digest(), pace_);
+    require_sound(seen, name_);
+    auto recovery = plan(seen);
+    members_.fleet.refuse_if_unfit(recovery.onto_new_machine ? new_machine_faults()
+                                                             : survivor_faults(recovery));
+    report_loss(recovery, seen);
+    if (!members_.approve(actions(recovery), question(recovery))) return std::nullopt;
+    if (recovery.onto_new_machine) prepare_machines();
+    members_.perform_each(recovery.machines, "receive the data",
+                          [&](const std::string& name) { send(recovery, name); });
+    return recovery;
+  }
+
+ private:
+  static Finding fault(const std::string& name, const std::string& what,
+                       const std::string& remedy) {
+    return {Finding::Weight::error, name, "", what, remedy};
+  }
+
+  void look_at_etcd() {
+    if (file_.config.cluster.external_etcd)
+      throw Error("this cluster's etcd is external", "restore it on its own machines", Exit::usage);
+    if (survivors_.empty()) return;
+    members_.fleet.refuse_if_unfit(identity_faults(members_.survey));
+    for (const auto& name : survivors_)
+      if (auto known = attempt([&] { return members_.fleet.at(name).call("etcd-members"); })) {
+        known_ = *known;
+        return;
+      }
+  }
+
+  void open_named() {
+    backup_.emplace(options_.restore.backup, runner_, pace_);
+    backup_->warn_of_gaps(members_.here.tell);
+    name_ = backup_->name();
+    archived_ = backup_->source({}).archived;
+  }
+
+  /// Of several survivors, the one with the newest data.
+  void fetch_member() {
+    if (survivors_.empty())
+      throw Error("no control plane has the cluster's data any more",
+                  "restore a backup: " + file_.command("etcd restore") + " BACKUP", Exit::usage);
+    if (value_in(known_, "/hasQuorum") == true)
+      throw Error("etcd has its quorum, so there is nothing to recover",
+                  "to replace a lost control plane: " + file_.command("apply") + " --replace NAME",
+                  Exit::usage);
+    Json best;
+    std::string source, why;
+    for (const auto& name : survivors_) {
+      const auto copy = attempt([&] { return members_.fleet.at(name).call("etcd-copy"); });
+      if (!copy) members_.fleet.warn(name, "its data cannot be used: " + (why = copy.why));
+      if (!copy || (!source.empty() && copy->at("revision") <= best.at("revision"))) continue;
+      best = *copy;
+      source = name;
+    }
+    if (source.empty())
+      throw Error("no member's data can be used: " + why,
+                  "restore a backup: " + file_.command("etcd restore") + " BACKUP");
+    const auto path = temporary_directory(members_.here) / "member.db";
+    const auto file = staged_.create(path, {});
+    members_.fleet.at(source).download(best.at("path"),
+                                       [&](std::string_view piece) { file->append(piece); });
+    backup_.emplace(path, nullptr, staged_, Digest::optional);
+    name_ = "the data of " + source;
+  }
+
+  ClusterRecovery plan(const SnapshotReport& seen) const {
+    std::set<std::string> names;
+    for (const auto& each : list_in(known_, "/all")) names.insert(string_in(each, ""));
+    const auto previous = names.empty() ? members_.control_planes().size() : names.size();
+    for (const auto& each : seen.contents.members)
+      names.insert(each.name.empty() ? member_id_text(each.id) : each.name);
+    auto recovery = plan_recovery(members_.survey, names, previous);
+    const auto now = members_.here.clock.now();
+    recovery.asked = asked_backup(options_);
+    recovery.backup = name_;
+    recovery.spec = {time_stamp(now), seen.sha256, recovery.spec.members, fresh_cluster_token(),
+                     bump_of(options_.restore.choices.bump, seen, now)};
+    return recovery;
+  }
+
+  std::vector<Finding> survivor_faults(const ClusterRecovery& recovery) const {
+    std::vector<Finding> faults;
+    for (const auto& each : list_in(known_, "/responding"))
+      if (std::ranges::count(recovery.left_out, string_in(each, "")) > 0)
+        faults.push_back(fault(string_in(each, ""),
+                               "its etcd still runs, and would go on as a second cluster",
+                               "add it to the file, or shut it down"));
+    for (const auto& name : survivors_)
+      if (members_.facts(name).etcd_member.empty())
+        faults.push_back(
+            fault(name, "it has no manifest for etcd", "there: kcluster init phase etcd local"));
+    return faults;
+  }
+
+  std::vector<Finding> new_machine_faults() const {
+    const auto config = archived_configuration(*backup_, archived_.get(), members_.here);
+    std::vector<Finding> faults;
+    if (const auto version = config.cluster.kubernetes_version.text(); version != file_.version())
+      faults.push_back(fault("kubernetesVersion", "the backup is of " + version,
+                             "set that version; you can raise it after the restore"));
+    const auto ca = Path(config.cluster.certificates_dir) / "ca.crt";
+    const auto cas = pins_of(archived_->read(ca).value_or(""), ca);
+    for (const auto& machine : members_.survey.machines) {
+      const auto& name = machine.spec.name;
+      if (machine.spec.control_plane && !machine.facts->unfinished.empty())
+        faults.push_back(
+            fault(name, "it has begun another cluster or restore", "run `kcluster reset` there"));
+      if (!machine.is_member()) continue;
+      if (std::ranges::find_first_of(machine.facts->cas, cas) == machine.facts->cas.end())
+        faults.push_back(
+            fault(name,
+                  "it does not trust the backup's CA: the backup is of another cluster, or from "
+                  "before a CA rotation",
+                  "use another backup, or run `kcluster reset` there so that it joins again"));
+      else if (attempt([&] {
+                 return members_.fleet.at(name).api(Seconds(2))->get("/readyz").ok();
+               }).value.value_or(false))
+        faults.push_back(fault(name, "its cluster is still running, at " + machine.facts->server,
+                               "add its control planes to the file, or shut them down"));
+    }
+    return faults;
+  }
+
+  void report_loss(const ClusterRecovery& recovery, const SnapshotReport& seen) {
+    const auto taken =
+        parse_time(backup_->archive() ? string_in(backup_->archive()->manifest, "/created") : "");
+    Result result{"recovery",
+                  {{"backup", name_},
+                   {"revision", seen.contents.revision},
+                   {"leftOut", recovery.left_out},
+                   {"undoable", recovery.undoable}},
+                  fmt::format("restoring {}: {} keys, revision {}\n", name_, seen.contents.keys,
+                              seen.contents.revision)};
+    if (taken) {
+      result.value["taken"] = rfc3339(*taken);
+      result.words +=
+          fmt::format("everything written since {} is lost; that was {} ago\n", rfc3339(*taken),
+                      short_span(std::chrono::floor<Seconds>(members_.here.clock.now() - *taken)));
+    }
+    if (options_.from_member)
+      result.words += "only writes that had not reached this member are lost\n";
+    result.words = printable(result.words);
+    members_.here.report.results.push_back(result);
+    if (value_in(known_, "/hasQuorum") != true) return;
+    const auto data =
+        attempt([&] { return members_.fleet.at(survivors_.front()).call("etcd-data"); });
+    if (!data || data->is_null()) return;
+    const LiveData now{data->at("revision").get<std::int64_t>(),
+                       data->at("objects").get<std::map<std::string, std::uint64_t>>()};
+    auto lost = lost_result(lost_writes(backup_->snapshot(), seen, now));
+    lost.words = printable(lost.words);
+    members_.here.report.results.push_back(lost);
+  }
+
+  Rows actions(const ClusterRecovery& recovery) const {
+    Rows rows;
+    for (const auto& machine : members_.survey.machines) {
+      const bool restored = std::ranges::count(recovery.machines, machine.spec.name) > 0;
+      rows.push_back(
+          {machine.spec.name,
+           restored ? (recovery.onto_new_machine ? "become the first control plane, from the backup"
+                                                 : "stop the control plane, replace etcd's data")
+           : !machine.facts      ? "nothing: it cannot be reached"
+           : machine.is_member() ? "restart the kubelet; its pods keep running"
+                                 : "join the restored cluster"});
+    }
+    for (const auto& name : recovery.left_out)
+      if (std::ranges::count(file_.machines, name, &MachineSpec::name) == 0)
+        rows.push_back({name, "remove from the cluster; it must never start again"});
+    return rows;
+  }
+
+  std::string question(const ClusterRecovery& recovery) const {
+    const auto open = last_recovery(members_.survey);
+    return (open && open->stage != ClusterRecovery::Stage::done
+                ? "The unfinished restore of " + open->backup + " is given up.\n"
+                : "") +
+           (options_.apply.choices.prune ? "Nodes that are not in the file are removed.\n" : "") +
+           (recovery.undoable ? "The current data is kept, so --undo can bring it back.\n" : "") +
+           "Afterwards the file is applied. Restore the cluster?";
+  }
+
+  void prepare_machines() {
+    auto survey = members_.survey;
+    survey.initial_control_planes.clear();
+    if (!apply_plan(file_, survey, plan_preparation(file_, survey), members_.fleet, members_.here))
+      members_.fleet.require_no_failure();
+  }
+
+  /// A machine that could not use the data says so now, while all are running.
+  void send(const ClusterRecovery& recovery, const std::string& name) {
+    auto& remote = members_.fleet.at(name);
+    const auto& facts = members_.facts(name);
+    if (!facts.same_program) remote.call("install", {{"program", facts.program}});
+    require_success(remote.run({"mkdir", "-p", "-m", "700", paths::state, paths::etcd_restore}));
+    remote.upload(LockedBytes(backup_->bytes(), reading_), kSentBackup);
+    if (recovery.onto_new_machine) return;
+    if (!facts.restore.empty() && !facts.restore_finished)  // the data that it set aside stay
+      require_success(remote.run({"rm", Path(paths::etcd_restore) / "restore.json"}));
+    auto all = recovery;
+    std::ranges::copy(member_names(recovery.spec.members), std::back_inserter(all.left_out));
+    auto words = restore_arguments(all);
+    words.insert(words.begin(), {"kcluster", "etcd", "restore", "--dry-run", "--bump-revision=0"});
+    if (options_.restore.choices.another_cluster) words.emplace_back("--another-cluster");
+    const auto outcome = remote.run(words);
+    if (outcome.exit != 0) remote.run({"rm", kSentBackup});
+    require_success(outcome);
+  }
+
+  const ClusterRestoreOptions& options_;
+  Members& members_;
+  Runner& runner_;
+  const MachinesFile& file_;
+  Members::Names survivors_;
+  StagedFiles staged_;
+  Advance pace_;
+  Json known_;  ///< etcd's members, as a survivor knows them; null: none does
+  std::optional<BackupFile> backup_;
+  std::shared_ptr<const Files> archived_;
+  std::string name_;
+  std::mutex reading_;
+};
+
+}  // namespace
+
+std::string asked_backup(const ClusterRestoreOptions& options) {
+  const auto& name = options.restore.backup.file;
+  if (options.from_member) return kFromMember;
+  return is_s3_url(name) ? S3Location::parse(name).url() : name == "-" ? name : absolute(name);
+}
+
+std::vector<std::string> restore_arguments(const ClusterRecovery& recovery) {
+  std::vector<std::string> words{kSentBackup, "--skip-hash-check"};  // its SHA-256 is in the plan
+  if (!recovery.left_out.empty()) words.push_back("--destroyed=" + join(recovery.left_out, ","));
+  return words;
+}
+
+std::optional<ClusterRecovery> begin_cluster_recovery(const ClusterRestoreOptions& options,
+                                                      Members& members, Runner& runner) {
+  return RecoveryStart(options, members, runner).run();
+}
+
+}  // namespace kcluster

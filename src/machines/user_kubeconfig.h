@@ -1,0 +1,20 @@
+#pragma once
+
+#include "config/machines.h"
+#include "machines/remote.h"
+#include "ports/ports.h"
+
+#include <string>
+
+namespace kcluster {
+
+/// `chosen` is the file of --kubeconfig; "": those that kubectl uses.
+
+/// Throws Error (exit usage) if it is not a kubeconfig.
+void check_user_kubeconfig(const std::string& chosen, const Ports& ports);
+
+/// Adds the cluster of that control plane, or brings its entry up to date.
+Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,
+                       Ports& ports);
+
+}  // namespace kcluster

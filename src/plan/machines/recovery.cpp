@@ -1,0 +1,169 @@
+#include "plan/machines/recovery.h"
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/shell.h"
+#include "base/text.h"
+#include "config/machines.h"
+#include "plan/pods/etcd.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kStages[] = {"stop", "build",     "start",      "nodes",      "join",
+                                   "done", "undo-stop", "undo-build", "undo-start", "undo-nodes"};
+
+std::vector<std::string> texts_in(const Json& root, const char* pointer) {
+  std::vector<std::string> texts;
+  for (const auto& each : list_in(root, pointer)) texts.push_back(string_in(each, ""));
+  return texts;
+}
+
+std::optional<ClusterRecovery> parse_recovery(const std::string& text) {
+  const auto root = Json::parse(text, nullptr, false);
+  const auto* stage = std::ranges::find(kStages, string_in(root, "/stage"));
+  if (value_in(root, "/version") != 1 || stage == std::end(kStages) ||
+      list_in(root, "/machines").empty())
+    return std::nullopt;
+  return ClusterRecovery{string_in(root, "/asked"),
+                         string_in(root, "/backup"),
+                         parse_restore_spec(value_in(root, "/spec").dump(), kRecoveryJournal),
+                         texts_in(root, "/machines"),
+                         texts_in(root, "/leftOut"),
+                         value_in(root, "/ontoNewMachine") == true,
+                         value_in(root, "/undoable") == true,
+                         static_cast<ClusterRecovery::Stage>(stage - std::begin(kStages))};
+}
+
+Finding loss(const std::string& subject, const std::string& what, const std::string& remedy) {
+  return {Finding::Weight::error, subject, "", what, remedy};
+}
+
+std::string restore_command(const MachinesFile& file) {
+  return file.command("etcd restore") +
+         (file.backup && !file.backup->destination.empty() ? "" : " BACKUP");
+}
+
+std::optional<Finding> lost_member(const MachinesFile& file, const Survey& survey,
+                                   const std::string& name) {
+  const auto apply = file.command("apply");
+  if (std::ranges::count(file.machines, name, &MachineSpec::name) == 0)
+    return loss(name, "its etcd member does not respond, and it is not in the file",
+                "if it is gone for good: " + apply + " --prune");
+  const auto& machine = survey.machine(name);
+  if (machine.is_member()) return std::nullopt;  // it is there, and doctor can say more
+  if (machine.facts && !machine.facts->unfinished.empty()) return std::nullopt;
+  return loss(
+      name,
+      machine.facts ? "it was reinstalled or replaced, and etcd still lists its member"
+                    : "neither the machine nor its etcd member responds",
+      (machine.facts
+           ? ""
+           : "start it; if it is lost, reinstall it or give its line a new address, then: ") +
+          apply + " --replace " + name);
+}
+
+}  // namespace
+
+std::string recovery_text(const ClusterRecovery& recovery) {
+  const Json root{
+      {"kind", "kcluster-recovery"},    {"version", 1},
+      {"asked", recovery.asked},        {"backup", recovery.backup},
+      {"spec", to_json(recovery.spec)}, {"machines", recovery.machines},
+      {"leftOut", recovery.left_out},   {"ontoNewMachine", recovery.onto_new_machine},
+      {"undoable", recovery.undoable},  {"stage", kStages[static_cast<int>(recovery.stage)]}};
+  return root.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+std::optional<ClusterRecovery> last_recovery(const Survey& survey) {
+  std::optional<ClusterRecovery> last;
+  for (const auto& machine : survey.machines) {
+    const auto own = machine.facts ? parse_recovery(machine.facts->recovery) : std::nullopt;
+    if (own && (!last || std::tie(own->spec.id, own->stage) > std::tie(last->spec.id, last->stage)))
+      last = own;
+  }
+  return last;
+}
+
+std::optional<Finding> open_recovery_fault(const MachinesFile& file, const Survey& survey) {
+  const auto recovery = last_recovery(survey);
+  if (!recovery || !recovery->is_restoring()) return std::nullopt;
+  const auto again =
+      recovery->is_undoing() ? "--undo --discard-writes" : shell_word(recovery->asked);
+  return loss(
+      "restore",
+      fmt::format("{} of {} was interrupted",
+                  recovery->is_undoing() ? "undoing the restore" : "the restore", recovery->backup),
+      "to complete it: " + file.command("etcd restore") + " " + again);
+}
+
+void refuse_open_recovery(const MachinesFile& file, const Survey& survey) {
+  if (const auto fault = open_recovery_fault(file, survey))
+    throw Error(fault->what, fault->remedy, Exit::preflight);
+}
+
+std::vector<std::string> surviving_control_planes(const Survey& survey) {
+  std::vector<std::string> names;
+  for (const auto& machine : survey.machines)
+    if (machine.spec.control_plane && machine.is_member())
+      names.insert(machine.spec.name == survey.leader ? names.begin() : names.end(),
+                   machine.spec.name);
+  return names;
+}
+
+ClusterRecovery plan_recovery(const Survey& survey, const std::set<std::string>& members,
+                              std::size_t previous) {
+  ClusterRecovery recovery{.machines = surviving_control_planes(survey)};
+  recovery.undoable = 2 * recovery.machines.size() > previous;
+  std::vector<std::string> restored;
+  for (const auto& name : recovery.machines)
+    restored.push_back(survey.machine(name).facts->etcd_member);
+  if (restored.empty()) {
+    recovery.onto_new_machine = true;
+    recovery.machines = {survey.leader};
+    restored = {survey.leader + "=" + etcd_peer_url(survey.machine(survey.leader).spec.address)};
+  }
+  recovery.spec.members = join(restored, ",");
+  const auto staying = member_names(recovery.spec.members);
+  for (const auto& name : members)
+    if (std::ranges::count(staying, name) == 0) recovery.left_out.push_back(name);
+  return recovery;
+}
+
+bool can_continue(const ClusterRecovery& recovery, const Survey& survey) {
+  return std::ranges::all_of(recovery.machines, [&](const std::string& name) {
+    return std::ranges::any_of(survey.machines, [&](const SeenMachine& each) {
+      return each.spec.name == name && each.facts &&
+             (each.is_member() || (recovery.onto_new_machine && !each.facts->recovery.empty()));
+    });
+  });
+}
+
+std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& survey,
+                                     const std::vector<std::string>& silent_members,
+                                     bool has_quorum) {
+  if (auto fault = open_recovery_fault(file, survey)) return fault;
+  if (surviving_control_planes(survey).empty()) {
+    if (std::ranges::none_of(survey.machines, &SeenMachine::is_member)) return std::nullopt;
+    return loss("control planes", "none that can be reached has the cluster",
+                "if they are lost, reinstall them or give their lines new addresses, then: " +
+                    restore_command(file));
+  }
+  if (!has_quorum) {
+    std::vector<std::string> unreachable;
+    for (const auto& machine : survey.machines)
+      if (machine.spec.control_plane && !machine.facts) unreachable.push_back(machine.spec.name);
+    return loss("etcd",
+                "it has no quorum; these members do not respond: " + join(silent_members, ", "),
+                "start them; if they are lost for good: " + file.command("etcd restore") +
+                    " --from-member" +
+                    (unreachable.empty() ? "" : " --destroyed " + join(unreachable, ",")));
+  }
+  for (const auto& name : silent_members)
+    if (auto fault = lost_member(file, survey, name)) return fault;
+  return std::nullopt;
+}
+
+}  // namespace kcluster

@@ -1,0 +1,75 @@
+#pragma once
+
+#include "plan/machines/plan.h"
+#include "plan/restore/plan.h"
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace kcluster {
+
+inline constexpr const char* kRecoveryJournal = "/var/lib/kcluster/etcd-restore/recovery.json";
+
+/// A restore of a file's machines. Every control plane that takes part keeps a copy, so that the
+/// same command goes on from any machine, and needs neither the backup nor its key again.
+struct ClusterRecovery {
+  /// In their order. Each is written down before it begins.
+  enum class Stage {
+    stop,
+    build,
+    start,
+    nodes,
+    join,
+    done,
+    undo_stop,
+    undo_build,
+    undo_start,
+    undo_nodes
+  };
+
+  std::string asked;   ///< the backup or location, as the user named it
+  std::string backup;  ///< what that turned out to be
+  RestoreSpec spec;
+  std::vector<std::string> machines;  ///< that get the data
+  std::vector<std::string> left_out;  ///< etcd's members that are no part of the new cluster
+  bool onto_new_machine =
+      false;              ///< no control plane is left: the one machine starts from the archive
+  bool undoable = false;  ///< the machines would have a quorum with their old data
+  Stage stage = Stage::stop;
+
+  /// While it is, the cluster is not fit for any other command.
+  bool is_restoring() const { return stage != Stage::join && stage != Stage::done; }
+  bool is_undoing() const { return stage > Stage::done; }
+};
+
+std::string recovery_text(const ClusterRecovery& recovery);
+
+/// The newest that any machine knows, as far as it has got.
+std::optional<ClusterRecovery> last_recovery(const Survey& survey);
+
+/// The fault that names the command which finishes it; nullopt unless one is restoring.
+std::optional<Finding> open_recovery_fault(const MachinesFile& file, const Survey& survey);
+
+/// Throws Error (exit preflight) with that fault.
+void refuse_open_recovery(const MachinesFile& file, const Survey& survey);
+
+/// The control planes that still have a cluster, the leader first.
+std::vector<std::string> surviving_control_planes(const Survey& survey);
+
+/// Who takes part, without the backup's fields. `members`: etcd's, now and in the backup.
+/// `previous`: how many it has now.
+ClusterRecovery plan_recovery(const Survey& survey, const std::set<std::string>& members,
+                              std::size_t previous);
+
+/// Whether all machines that it restores are still there as they were.
+bool can_continue(const ClusterRecovery& recovery, const Survey& survey);
+
+/// What the cluster has lost, with the one command that brings it back; nullopt: nothing that the
+/// machines show. `has_quorum`: as a surviving control plane sees etcd.
+std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& survey,
+                                     const std::vector<std::string>& silent_members,
+                                     bool has_quorum);
+
+}  // namespace kcluster

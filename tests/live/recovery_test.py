@@ -1,0 +1,227 @@
+"""With the file, a bucket and a key, one command brings a cluster back from any loss."""
+
+import re
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+import real_servers
+from extent import long
+from kclab import web
+from kclab.settings import CONTROL, CONTROL_PLANES
+from live.apply_together_test import ENCRYPTED
+from live.changes import kcluster, result, sh
+from live.clusters import own_lab
+from live.protected_site import FROM_FILE, PREFIX, RESTORE, ProtectedSite
+from live.ssh_site import APPLY, FILE, VIRTUAL_IP
+from live.strike import strike
+
+WORKERS = ("cka-worker1", "cka-worker2")
+TIMER = "systemctl start kcluster-etcd-backup || { journalctl -u kcluster-etcd-backup -n 30 >&2; false; }"
+
+
+def at_action(text):
+    return lambda event: event["event"] == "began" and event["text"].startswith(text) and not event["subject"]
+
+
+class Recovering(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def begin(cls, lab, names):
+        cls.site = ProtectedSite(own_lab(cls, lab), names)
+        cls.site.protect(cls.enterClassContext)
+
+    def back_up(self, label):
+        """The data that the backup has."""
+        self.site.kubectl("create", "secret", "generic", label, f"--from-literal=a={label}")
+        data = self.site.data()
+        self.site.drive("etcd", "backup", *FROM_FILE)
+        self.site.kubectl("create", "configmap", f"after-{label}")
+        return data
+
+    def restore_killed_at(self, actions, *flags):
+        self.site.write()
+        for action in actions:
+            struck = strike(self.site.laptop, ["kcluster", *RESTORE, *flags, "--progress=json"], at_action(action))
+            self.assertTrue(struck.killed, (action, struck.words))
+
+    def assert_whole(self):
+        """Exactly the machines of the file, each with its role, and nothing left to do."""
+        self.site.await_health()
+        status = result(self.site.first.control, "status")
+        nodes = {node["name"]: (node["address"], "control-plane" in node["roles"]) for node in status["nodes"]}
+        wanted = {name: (line["address"], line["role"] != "worker") for name, line in self.site.machines.items()}
+        self.assertEqual(nodes, wanted)
+        members = [each["name"] for each in status["etcd"]["members"]]
+        self.assertCountEqual(members, [node.name for node in self.site.named("control-plane")])
+        self.assertEqual(self.site.apply("--dry-run"), [])
+
+    def assert_all_name(self, command):
+        for words in (APPLY, ["status", *FROM_FILE], ["doctor", *FROM_FILE]):
+            done = self.site.run(*words)
+            self.assertIn(command, done.out + done.err, words[0])
+
+    def assert_kept(self, acknowledged):
+        data = self.site.data()
+        self.assertEqual({name: data.get(name, (None, None))[1] for name in acknowledged}, acknowledged)
+
+
+@real_servers.required
+class RecoveryOfOne(Recovering):
+    @classmethod
+    def setUpClass(cls):
+        cls.begin("liverecover1", (CONTROL, WORKERS[0]))
+        cls.site.document["backup"]["drill"] = True
+        cls.site.apply()
+        cls.worker = cls.site.nodes[1]
+        cls.pod = cls.site.run_workload(cls.worker)
+
+    def test_1_the_timer_uploads_and_drills_with_a_key_that_cannot_read(self):
+        control = self.site.nodes[0]
+        sh(control, f"{TIMER}; {TIMER}")
+        self.assertEqual(len(self.site.store.backups(PREFIX)), 1)
+        self.assertEqual(len(self.site.drive("etcd", "backups", "--file", FILE)["backups"]), 1)
+        metrics = sh(control, "kcluster status -o prometheus")
+        self.assertEqual(re.findall(r"(?m)^kcluster_last_(\w+)_timestamp", metrics), ["backup", "drill", "upload"])
+        places = "/etc /var/lib/kcluster /var/log /var/cache/kcluster /run/kcluster"
+        holders = sh(control, f"grep -rlF '{real_servers.SECRET}' {places} || true")
+        self.assertEqual(holders, "/var/lib/kcluster/backup-timer/credentials\n")
+        self.assertEqual(
+            sh(control, "cd /var/lib/kcluster/backup-timer; stat -c %a *; grep -c PUBLIC key"), "600\n" * 3 + "2\n"
+        )
+        self.assertEqual(self.site.apply("--dry-run"), [])
+
+    def test_2_wrong_credentials_do_not_replace_those_that_work(self):
+        self.addCleanup(self.site.laptop.push, real_servers.CREDENTIALS.encode(), "/root/.aws/credentials", "0600")
+        sh(self.site.laptop, "sed -i s/not-a-real/wrong/ /root/.aws/credentials")
+        self.assertIn("check the credentials", self.site.run(*APPLY, "--skip-check").err)
+        sh(self.site.nodes[0], TIMER)
+
+    def test_3_a_restore_says_what_is_lost_goes_on_after_a_kill_and_is_undone(self):
+        backed_up = self.back_up("first")
+        latest = self.site.data()
+        asked = self.site.run("etcd", "restore", "-f", FILE)
+        self.assertRegex(asked.out, r"(?s)everything written since .*configmaps/: \d+ now, \d+ in the backup.*\[y/N\]")
+        self.assertEqual((asked.code, self.site.data()), (1, latest))
+        self.restore_killed_at(["build"])
+        self.assert_all_name(f"to complete it: kcluster etcd restore -f {FILE} s3://")
+        self.assertIn("check", self.site.drive(*RESTORE)["apply"])
+        self.assertEqual(self.site.data(), backed_up)
+        self.assertIn("--discard-writes", self.site.run(*RESTORE, "--undo").err)
+        self.site.drive(*RESTORE, "--undo", "--discard-writes")
+        self.assertEqual(self.site.data(), latest)
+        self.assert_whole()
+
+    def test_4_the_control_plane_comes_back_under_another_name_and_address(self):
+        backed_up = self.back_up("second")
+        self.site.destroy(CONTROL)
+        del self.site.machines[CONTROL]
+        self.site.reinstall("cka-control2", "192.168.1.30")
+        self.assert_all_name(f"kcluster etcd restore -f {FILE}")
+        self.site.drive(*RESTORE)
+        self.assertEqual(self.site.data(), backed_up)
+        self.assertEqual(sh(self.worker, "pgrep -x web"), self.pod)
+        self.assertIn(
+            "saw", web.ask_from(self.site.first.control, web.addresses(self.site.first, f"web-{self.worker.name}")[0])
+        )
+        self.assert_whole()
+        self.assertIn("had no data before", self.site.run(*RESTORE, "--undo", "--discard-writes").err)
+
+
+@long
+@real_servers.required
+class RecoveryOfFive(Recovering):
+    @classmethod
+    def setUpClass(cls):
+        cls.begin("liverecover5", (*CONTROL_PLANES, *WORKERS))
+        cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
+        cls.site.settings = ENCRYPTED
+        cls.site.apply()
+        cls.pods = [cls.site.run_workload(node) for node in cls.site.named("worker")]
+
+    def assert_pods_ran_on(self):
+        self.assertEqual([sh(node, "pgrep -x web") for node in self.site.named("worker")], self.pods)
+
+    def test_1_the_control_planes_take_one_backup_between_them(self):
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda node: sh(node, TIMER), self.site.named("control-plane")))
+        (name,) = self.site.store.backups(PREFIX)
+        for node in self.site.named("control-plane"):
+            self.assertIn(name, result(node, "status")["backup"]["file"])
+
+    def test_2_a_restore_that_is_killed_at_each_step_ends_and_is_undone(self):
+        backed_up = self.back_up("first")
+        latest = self.site.data()
+        self.restore_killed_at(["receive", "stop", "build", "start", "reconnect"])
+        self.site.drive(*RESTORE)
+        self.assertEqual(self.site.data(), backed_up)
+        self.restore_killed_at(["bring back", "start"], "--undo", "--discard-writes")
+        self.site.drive(*RESTORE, "--undo", "--discard-writes")
+        self.assertEqual(self.site.data(), latest)
+        self.assert_whole()
+        self.assert_pods_ran_on()
+
+    def test_3_one_control_plane_is_replaced_only_on_the_users_word(self):
+        with self.site.writing("one") as acknowledged:
+            self.site.destroy(CONTROL)
+            self.site.store.rclone("purge", f"store:{real_servers.BUCKET}/{PREFIX}").check()
+            sh(self.site.first.control, TIMER)
+            self.assertEqual(len(self.site.store.backups(PREFIX)), 1)
+            self.site.reinstall(CONTROL)
+            self.assert_all_name(f"kcluster apply -f {FILE} --replace {CONTROL}")
+            self.site.apply("--replace", CONTROL)
+        self.assert_kept(acknowledged)
+        self.assert_whole()
+
+    def test_4_two_are_lost_and_the_third_has_every_acknowledged_write(self):
+        with self.site.writing("two") as acknowledged:
+            pass
+        self.site.destroy(*CONTROL_PLANES[:2])
+        self.assert_all_name(f"-f {FILE} --from-member --destroyed cka-control,cka-control2")
+        for name in CONTROL_PLANES[:2]:
+            self.site.reinstall(name)
+        self.restore_killed_at(["build", "join"], "--from-member")
+        self.site.drive(*RESTORE, "--from-member")
+        self.assert_kept(acknowledged)
+        self.assert_whole()
+        self.assert_pods_ran_on()
+
+    def test_5_all_three_come_back_at_new_addresses_from_the_bucket_alone(self):
+        backed_up = self.back_up("third")
+        self.site.destroy(*CONTROL_PLANES)
+        for number, name in enumerate(CONTROL_PLANES):
+            self.site.reinstall(name, f"192.168.1.{31 + number}")
+        self.restore_killed_at(["restore the control plane", "remove the old node"])
+        self.site.drive(*RESTORE)
+        self.assertEqual(self.site.data(), backed_up)
+        self.assert_whole()
+        self.assert_pods_ran_on()
+
+    def test_6_all_five_come_back_with_another_virtual_ip(self):
+        backed_up = self.back_up("fourth")
+        self.site.destroy(*self.site.machines)
+        for name in list(self.site.machines):
+            self.site.reinstall(name)
+        self.site.document["endpoint"] = {"virtualIP": "192.168.1.11"}
+        self.assertIn("to bring that cluster back instead", self.site.run(*APPLY, "--dry-run").err)
+        self.site.drive(*RESTORE)
+        self.assertEqual(self.site.data(), backed_up)
+        self.assert_whole()
+
+    def test_7_a_survivor_recovers_without_the_file(self):
+        data = self.site.data()
+        survivor, *lost = self.site.named("control-plane")
+        self.assertIn("has its quorum", kcluster(survivor, "etcd", "restore", "--from-member", "--force").err)
+        self.site.destroy(*(node.name for node in lost))
+        survivor.kill()
+        survivor.up()
+        self.site.forget_neighbours()
+        remedy = re.search(
+            "kcluster (etcd restore --from-member .*)", kcluster(survivor, "etcd", "restore", "--from-member").err
+        )
+        kcluster(survivor, *remedy[1].split(), "--force").check()
+        for node in lost:
+            del self.site.machines[node.name]
+        self.site.apply("--prune")
+        self.assertEqual(self.site.data(), data)
+        self.assert_whole()
