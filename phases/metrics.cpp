@@ -1,4 +1,5 @@
 #include "phases/metrics.h"
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "kubernetes/paths.h"

@@ -1,5 +1,4 @@
 #pragma once
-
 #include "report/metrics.h"
 #include "workflow/runner.h"
 

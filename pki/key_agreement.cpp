@@ -2,6 +2,7 @@
 
 #include <openssl/evp.h>
 #include <openssl/pem.h>
+
 #include "base/error.h"
 #include "pki/openssl.h"
 

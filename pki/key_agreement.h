@@ -1,10 +1,9 @@
 #pragma once
-
-#include "base/secret.h"
-
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include "base/secret.h"
 
 namespace kcluster {
 

@@ -1,4 +1,10 @@
 #include "phases/etcd/backup_destination.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "host/files.h"
@@ -8,10 +14,6 @@
 #include "phases/etcd/stored_data.h"
 #include "phases/reach.h"
 #include "snapshot/verify.h"
-
-#include <fmt/format.h>
-#include <algorithm>
-#include <utility>
 
 namespace kcluster {
 namespace {

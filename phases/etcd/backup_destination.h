@@ -1,4 +1,9 @@
 #pragma once
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "archive/sealed_file.h"
 #include "base/s3_location.h"
@@ -7,12 +12,6 @@
 #include "phases/etcd/backup_names.h"
 #include "phases/etcd/backup_store.h"
 #include "workflow/runner.h"
-
-#include <functional>
-#include <optional>
-#include <string>
-#include <string_view>
-#include <vector>
 
 namespace kcluster {
 

@@ -1,9 +1,11 @@
 #include "phases/etcd/backup_names.h"
-#include "base/text.h"
-#include "host/rfc3339.h"
 
 #include <fmt/format.h>
+
 #include <charconv>
+
+#include "base/text.h"
+#include "host/rfc3339.h"
 
 namespace kcluster {
 namespace {

@@ -1,13 +1,12 @@
 #pragma once
-
-#include "host/clock.h"
-#include "host/files.h"
-
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "host/clock.h"
+#include "host/files.h"
 
 namespace kcluster {
 

@@ -1,4 +1,9 @@
 #include "phases/etcd/backup_store.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
@@ -10,14 +15,9 @@
 #include "phases/etcd/open_backup.h"
 #include "phases/reach.h"
 #include "pki/digest.h"
-#include "preflight/words.h"
 #include "report/columns.h"
 #include "report/tokens.h"
 #include "s3/access.h"
-
-#include <algorithm>
-#include <map>
-#include <utility>
 
 namespace kcluster {
 namespace {

@@ -1,14 +1,13 @@
 #pragma once
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "base/s3_location.h"
 #include "phases/etcd/backup_names.h"
 #include "s3/bucket.h"
 #include "workflow/runner.h"
-
-#include <memory>
-#include <optional>
-#include <string>
-#include <vector>
 
 namespace kcluster {
 

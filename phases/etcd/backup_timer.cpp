@@ -1,4 +1,5 @@
 #include "phases/etcd/backup_timer.h"
+
 #include "base/error.h"
 #include "config/duration.h"
 #include "manifest/units.h"

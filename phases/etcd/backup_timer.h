@@ -1,12 +1,11 @@
 #pragma once
+#include <map>
+#include <string>
+#include <vector>
 
 #include "host/files.h"
 #include "kubernetes/paths.h"
 #include "phases/etcd/backup_destination.h"
-
-#include <map>
-#include <string>
-#include <vector>
 
 namespace kcluster {
 

@@ -75,7 +75,7 @@ SnapshotReport save(const BackupRequest& request, BackupDestination& to, const B
   if (request.snapshot_only) return save_snapshot(from, to.file(), to.files(), pace, ports.tell);
   auto plan = plan_archive(to.file(), health, ports);
   plan.seal = seal;
-  const auto saved = save_archive(from, plan, to.files(), ports.clock, pace, ports.tell);
+  auto saved = save_archive(from, plan, to.files(), ports.clock, pace, ports.tell);
   if (!seal)
     tell(ports.tell, {Event::Kind::warning, to.name(),
                       "the backup contains the cluster's private keys: store it safely"});

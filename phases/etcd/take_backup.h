@@ -1,10 +1,9 @@
 #pragma once
+#include <functional>
 
 #include "phases/etcd/backup_destination.h"
 #include "status/last_backup.h"
 #include "workflow/runner.h"
-
-#include <functional>
 
 namespace kcluster {
 

@@ -1,4 +1,7 @@
 #include "phases/restore/survivor.h"
+
+#include <algorithm>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/secret.h"
@@ -15,8 +18,6 @@
 #include "snapshot/verify.h"
 #include "workflow/confirm.h"
 #include "workflow/runner.h"
-
-#include <algorithm>
 
 namespace kcluster {
 namespace {
@@ -104,7 +105,8 @@ std::int64_t copy_member_database(const Path& copy, Ports& ports) {
   return std::max(seen.contents.revision, seen.contents.compacted);
 }
 
-void restore_from_member(RestoreOptions options, const Confirm& confirm, Runner& runner) {
+void restore_from_member(const RestoreOptions& wanted, const Confirm& confirm, Runner& runner) {
+  auto options = wanted;
   auto& ports = runner.observed();
   const auto database = own_database(ports.files), copy = Path(paths::etcd_restore) / "member.db";
   options.backup.file = runner.dry_run() ? database : copy;

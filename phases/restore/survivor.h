@@ -1,11 +1,10 @@
 #pragma once
-
-#include "phases/restore/workflow.h"
-#include "ports/ports.h"
-
 #include <cstdint>
 #include <string>
 #include <vector>
+
+#include "phases/restore/workflow.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 
@@ -25,6 +24,6 @@ KnownMembers known_members(const Ports& ports);
 std::int64_t copy_member_database(const Path& copy, Ports& ports);
 
 /// `etcd restore --from-member`: this member goes on alone, with its own data.
-void restore_from_member(RestoreOptions options, const Confirm& confirm, Runner& runner);
+void restore_from_member(const RestoreOptions& wanted, const Confirm& confirm, Runner& runner);
 
 }  // namespace kcluster

@@ -1,10 +1,11 @@
 #include "base/s3_location.h"
-#include "base/error.h"
-#include "base/shell.h"
-#include "base/text.h"
 
 #include <algorithm>
 #include <span>
+
+#include "base/error.h"
+#include "base/shell.h"
+#include "base/text.h"
 
 namespace kcluster {
 

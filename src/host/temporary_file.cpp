@@ -2,12 +2,13 @@
 
 #include <fcntl.h>
 #include <unistd.h>
+
+#include <algorithm>
+
 #include "base/error.h"
 #include "host/fault.h"
 #include "host/fd.h"
 #include "host/real_stream.h"
-
-#include <algorithm>
 
 namespace kcluster {
 namespace {

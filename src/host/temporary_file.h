@@ -1,14 +1,13 @@
 #pragma once
-
-#include "host/files.h"
-#include "host/files_above.h"
-#include "host/stream.h"
-
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <span>
 #include <string_view>
+
+#include "host/files.h"
+#include "host/files_above.h"
+#include "host/stream.h"
 
 namespace kcluster {
 

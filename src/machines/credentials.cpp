@@ -1,4 +1,7 @@
 #include "machines/credentials.h"
+
+#include <algorithm>
+
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
@@ -14,8 +17,6 @@
 #include "plan/machines/documents.h"
 #include "report/columns.h"
 #include "report/printable.h"
-
-#include <algorithm>
 
 namespace kcluster {
 namespace {

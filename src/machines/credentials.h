@@ -1,11 +1,9 @@
 #pragma once
-
-#include "machines/members.h"
-#include "phases/certs/renew_certs.h"
-#include "phases/certs/rotate_ca.h"
-
 #include <string>
 #include <vector>
+
+#include "machines/members.h"
+#include "phases/certs/rotate_ca.h"
 
 namespace kcluster {
 

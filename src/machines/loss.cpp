@@ -1,4 +1,9 @@
 #include "machines/loss.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "host/memory_stream.h"
@@ -7,10 +12,6 @@
 #include "machines/remote.h"
 #include "phases/etcd/backup_store.h"
 #include "plan/machines/recovery.h"
-
-#include <fmt/format.h>
-
-#include <algorithm>
 
 namespace kcluster {
 

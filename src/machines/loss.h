@@ -1,4 +1,7 @@
 #pragma once
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "base/finding.h"
 #include "config/machines.h"
@@ -6,10 +9,6 @@
 #include "plan/machines/plan.h"
 #include "plan/machines/recovery.h"
 #include "workflow/runner.h"
-
-#include <optional>
-#include <string>
-#include <vector>
 
 namespace kcluster {
 

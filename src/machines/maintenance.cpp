@@ -1,4 +1,7 @@
 #include "machines/maintenance.h"
+
+#include <utility>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
@@ -11,8 +14,6 @@
 #include "plan/drain.h"
 #include "plan/machines/plan.h"
 #include "workflow/cluster_lock.h"
-
-#include <utility>
 
 namespace kcluster {
 namespace {

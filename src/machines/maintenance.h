@@ -1,14 +1,13 @@
 #pragma once
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
 
 #include "base/json.h"
 #include "host/clock.h"
 #include "kube/client.h"
 #include "machines/members.h"
-
-#include <functional>
-#include <optional>
-#include <set>
-#include <string>
 
 namespace kcluster {
 

@@ -1,4 +1,7 @@
 #include "machines/members.h"
+
+#include <atomic>
+
 #include "base/text.h"
 #include "machines/protocol.h"
 #include "machines/queues.h"
@@ -9,8 +12,6 @@
 #include "plan/machines/differences.h"
 #include "plan/machines/recovery.h"
 #include "report/printable.h"
-
-#include <atomic>
 
 namespace kcluster {
 

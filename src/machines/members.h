@@ -1,17 +1,16 @@
 #pragma once
-
-#include "config/machines.h"
-#include "kube/client.h"
-#include "machines/fleet.h"
-#include "report/columns.h"
-#include "workflow/confirm.h"
-
 #include <functional>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "config/machines.h"
+#include "kube/client.h"
+#include "machines/fleet.h"
+#include "report/columns.h"
+#include "workflow/confirm.h"
 
 namespace kcluster {
 

@@ -1,4 +1,10 @@
 #include "machines/reboot.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
@@ -12,10 +18,6 @@
 #include "phases/reconfigure/cluster.h"
 #include "pki/digest.h"
 #include "report/columns.h"
-
-#include <fmt/format.h>
-#include <algorithm>
-#include <atomic>
 
 namespace kcluster {
 namespace {

@@ -1,8 +1,7 @@
 #pragma once
+#include <string>
 
 #include "machines/maintenance.h"
-
-#include <string>
 
 namespace kcluster {
 

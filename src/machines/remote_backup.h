@@ -1,5 +1,4 @@
 #pragma once
-
 #include "config/machines.h"
 #include "machines/fleet.h"
 #include "machines/remote.h"

@@ -1,4 +1,9 @@
 #include "machines/restore.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "base/error.h"
 #include "host/memory_stream.h"
 #include "machines/loss.h"
@@ -11,9 +16,6 @@
 #include "plan/restore/receipt.h"
 #include "report/columns.h"
 #include "workflow/runner.h"
-
-#include <fmt/format.h>
-#include <algorithm>
 
 namespace kcluster {
 namespace {

@@ -1,5 +1,4 @@
 #pragma once
-
 #include "machines/members.h"
 #include "machines/workflow.h"
 #include "phases/restore/workflow.h"

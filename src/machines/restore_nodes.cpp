@@ -1,4 +1,9 @@
 #include "machines/restore_nodes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "base/json_in.h"
 #include "config/machines.h"
 #include "host/temporary_file.h"
@@ -12,9 +17,6 @@
 #include "plan/endpoint.h"
 #include "plan/machines/documents.h"
 #include "plan/reset/own_files.h"
-
-#include <fmt/format.h>
-#include <algorithm>
 
 namespace kcluster {
 namespace {

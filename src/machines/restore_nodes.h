@@ -1,5 +1,4 @@
 #pragma once
-
 #include "machines/members.h"
 #include "plan/machines/recovery.h"
 

@@ -1,4 +1,13 @@
 #include "machines/restore_start.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+#include <set>
+#include <span>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
@@ -31,13 +40,6 @@
 #include "snapshot/contents.h"
 #include "snapshot/verify.h"
 #include "workflow/runner.h"
-
-#include <fmt/format.h>
-#include <algorithm>
-#include <map>
-#include <mutex>
-#include <set>
-#include <span>
 
 namespace kcluster {
 namespace {

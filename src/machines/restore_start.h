@@ -1,11 +1,10 @@
 #pragma once
-
-#include "machines/restore.h"
-#include "plan/machines/recovery.h"
-
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "machines/restore.h"
+#include "plan/machines/recovery.h"
 
 namespace kcluster {
 

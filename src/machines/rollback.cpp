@@ -1,4 +1,10 @@
 #include "machines/rollback.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
 #include "base/error.h"
 #include "base/json_in.h"
 #include "config/machines.h"
@@ -12,10 +18,6 @@
 #include "phases/upgrade/notes.h"
 #include "plan/machines/setup.h"
 #include "report/columns.h"
-
-#include <fmt/format.h>
-#include <algorithm>
-#include <map>
 
 namespace kcluster {
 namespace {

@@ -1,5 +1,4 @@
 #pragma once
-
 #include "machines/maintenance.h"
 
 namespace kcluster {

@@ -1,4 +1,9 @@
 #include "machines/user_kubeconfig.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/secret.h"
@@ -10,9 +15,6 @@
 #include "kube/merge_kubeconfig.h"
 #include "phases/reach.h"
 #include "report/printable.h"
-
-#include <fmt/format.h>
-#include <algorithm>
 
 namespace kcluster {
 namespace {

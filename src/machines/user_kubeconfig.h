@@ -1,10 +1,9 @@
 #pragma once
+#include <string>
 
 #include "config/machines.h"
 #include "machines/remote.h"
 #include "ports/ports.h"
-
-#include <string>
 
 namespace kcluster {
 

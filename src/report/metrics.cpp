@@ -1,13 +1,15 @@
 #include "report/metrics.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
 #include "etcd/etcd.h"
 #include "etcd/health.h"
 #include "report/etcd.h"
 #include "report/printable.h"
 #include "status/verdict.h"
-
-#include <fmt/format.h>
-#include <algorithm>
-#include <map>
 
 namespace kcluster {
 namespace {

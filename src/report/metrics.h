@@ -1,10 +1,9 @@
 #pragma once
+#include <optional>
+#include <string>
 
 #include "status/cluster_status.h"
 #include "status/last_backup.h"
-
-#include <optional>
-#include <string>
 
 namespace kcluster {
 

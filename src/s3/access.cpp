@@ -1,11 +1,13 @@
 #include "s3/access.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
 #include "base/error.h"
 #include "base/shell.h"
 #include "base/text.h"
-
-#include <fmt/format.h>
-#include <algorithm>
-#include <map>
 
 namespace kcluster {
 namespace {

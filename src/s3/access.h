@@ -1,14 +1,13 @@
 #pragma once
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
 
 #include "base/s3_location.h"
 #include "host/clock.h"
 #include "host/files.h"
 #include "http/http.h"
-
-#include <functional>
-#include <memory>
-#include <optional>
-#include <string>
 
 namespace kcluster {
 

@@ -1,4 +1,13 @@
 #include "s3/bucket.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <deque>
+#include <future>
+#include <set>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
@@ -9,13 +18,6 @@
 #include "host/stream.h"
 #include "pki/digest.h"
 #include "s3/xml.h"
-
-#include <fmt/format.h>
-#include <algorithm>
-#include <charconv>
-#include <deque>
-#include <future>
-#include <set>
 
 namespace kcluster {
 namespace {

@@ -1,9 +1,4 @@
 #pragma once
-
-#include "base/error.h"
-#include "http/http.h"
-#include "s3/access.h"
-
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -11,6 +6,10 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "base/error.h"
+#include "http/http.h"
+#include "s3/access.h"
 
 namespace kcluster {
 

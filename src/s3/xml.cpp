@@ -1,7 +1,8 @@
 #include "s3/xml.h"
-#include "base/text.h"
 
 #include <expat.h>
+
+#include "base/text.h"
 
 namespace kcluster {
 namespace {

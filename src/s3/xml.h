@@ -1,8 +1,7 @@
 #pragma once
+#include <string_view>
 
 #include "base/json.h"
-
-#include <string_view>
 
 namespace kcluster {
 

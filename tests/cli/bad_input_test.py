@@ -157,7 +157,7 @@ UPGRADE_LINES = [
     (["upgrade", "node", "phase", "kubelet-config", "--drain"], ["--drain", "remove --drain"]),
     (["upgrade", "rollback"], ["no upgrade was started", "kcluster upgrade status"]),
     (["upgrade", "rollback", "v1.35.4"], ["v1.35.4"]),
-    (["upgrade", "rollback", "--force"], ["no flag --force"]),
+    (["upgrade", "rollback", "--force"], ["--force requires --file"]),
     (["upgrade", "status", "now"], ["now"]),
     (["upgrade", "status", "-o", "xml"], ["--output", "json"]),
     (["upgrade", "plan", "v1.36.3", "v1.36.2"], ["v1.36.2"]),

@@ -21,7 +21,7 @@ LINES = [
     ("kcluster completion ", ["bash", "fish", "zsh"]),
     ("kcluster init phase certs ca", ["ca"]),
     ("kcluster init phase kubeconfig ", ["admin", "controller-manager", "kubelet", "scheduler", "super-admin"]),
-    ("kcluster status -o ", ["json", "text", "yaml"]),
+    ("kcluster status -o ", ["json", "prometheus", "text", "yaml"]),
     ("kcluster version -o ", ["json", "short", "text", "yaml"]),
     ("kcluster status --output=j", ["json"]),
     ("kcluster -v 2 etcd al", ["alarm"]),

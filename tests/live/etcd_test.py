@@ -156,7 +156,7 @@ class Etcd(unittest.TestCase):
             for seconds in ("0.3", "0.8"):
                 self.node.exec(["timeout", "-s", cut, seconds, "kcluster", "etcd", "drill", file])
         self.assertIn("the backup can be restored", self.kcluster("drill", file).check().out)
-        left = self.node.exec(["sh", "-c", "ls -A /var/lib/kcluster | grep -c drill; pgrep -cx etcd"])
+        left = self.node.exec(["sh", "-c", "ls -A /var/lib/kcluster | grep -v last- | grep -c drill; pgrep -cx etcd"])
         self.assertEqual(left.out.split(), ["0", "1"])
         broken = self.kcluster("drill", file, "--etcd-binary", "/bin/true")
         self.assertEqual(broken.code, 1)

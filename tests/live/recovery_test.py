@@ -13,14 +13,10 @@ from live.changes import kcluster, result, sh
 from live.clusters import own_lab
 from live.protected_site import FROM_FILE, PREFIX, RESTORE, ProtectedSite
 from live.ssh_site import APPLY, FILE, VIRTUAL_IP
-from live.strike import strike
+from live.strike import at_action, strike
 
 WORKERS = ("cka-worker1", "cka-worker2")
 TIMER = "systemctl start kcluster-etcd-backup || { journalctl -u kcluster-etcd-backup -n 30 >&2; false; }"
-
-
-def at_action(text):
-    return lambda event: event["event"] == "began" and event["text"].startswith(text) and not event["subject"]
 
 
 class Recovering(unittest.TestCase):

@@ -41,6 +41,11 @@ def at_phase(name: str) -> Moment:
     return lambda event: event["event"] == "began" and event["subject"] == name
 
 
+def at_action(text: str) -> Moment:
+    """The beginning of a machine's action, in a command with a file."""
+    return lambda event: event["event"] == "began" and not event["subject"] and event["text"].startswith(text)
+
+
 def strike(node: Node, argv: Sequence[str], moment: Moment, how: int = signal.SIGKILL) -> Struck:
     """Runs to the first event that `moment` takes, then signals; to the end if it takes none.
 

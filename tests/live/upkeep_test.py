@@ -20,9 +20,8 @@ from live.clusters import own_lab
 from live.ended import count_of_ended, end_kubelet, kubelet_is_well, make_short_lived
 from live.internet import Internet
 from live.protected_site import FROM_FILE, ProtectedSite
-from live.recovery_test import at_action
 from live.ssh_site import VIRTUAL_IP
-from live.strike import strike
+from live.strike import at_action, strike
 
 WORKER = "cka-worker1"
 REBOOT = ["reboot", *FROM_FILE, "--yes"]
@@ -68,6 +67,9 @@ class UpkeepOfTwo(Upkeep):
 
     def test_2_a_rotation_goes_on_after_a_kill_and_the_users_kubeconfig_follows(self):
         before = self.everywhere("/etc/kubernetes/pki/ca.crt")
+        self.killed_at("take the stage trust", *ROTATE, "cluster")
+        self.site.drive(*ROTATE, "--rollback")
+        self.assertEqual(self.everywhere("/etc/kubernetes/pki/ca.crt"), before)
         self.killed_at("take the stage sign", *ROTATE, "cluster")
         self.assertEqual(self.site.data(), self.data)
         self.site.drive(*ROTATE, "cluster")
@@ -102,7 +104,7 @@ class UpkeepOfTwo(Upkeep):
         self.assertIn("default/unmanaged", self.site.run(*REBOOT, "--if-needed").err)
         sh(self.worker, "systemctl mask ssh")
         self.addCleanup(sh, self.worker, "systemctl unmask ssh; systemctl start ssh")
-        away = self.site.run(*REBOOT, "--if-needed", "--force", "--timeout=20s")
+        away = self.site.run(*REBOOT, "--if-needed", "--force", "--timeout=60s")
         self.assertRegex(away.err, f"(?s){WORKER} to boot: timed out.*check its console")
         self.assertEqual((away.code, self.cordoned()), (1, []))
 

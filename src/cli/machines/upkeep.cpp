@@ -1,5 +1,10 @@
 #include "cli/machines/commands.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
 #include "base/error.h"
 #include "cli/cli11.h"
 #include "cli/confirm.h"
@@ -18,10 +23,6 @@
 #include "phases/network/read_manifests.h"
 #include "report/printable.h"
 #include "workflow/confirm.h"
-
-#include <fmt/format.h>
-#include <algorithm>
-#include <utility>
 
 namespace kcluster {
 namespace {

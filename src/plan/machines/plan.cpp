@@ -199,7 +199,8 @@ class Planner {
   void replace() {
     Lane lane;
     for (const auto& machine : reached_)
-      if (const auto& name = machine.spec.name; has_predecessor(survey_, machine))
+      if (const auto& name = machine.spec.name;
+          has_predecessor(survey_, machine) && std::ranges::count(choices_.replace, name) > 0)
         lane.push_back({Do::replace, survey_.leader,
                         "remove the old node " + name +
                             (machine.spec.control_plane ? " and its etcd member" : ""),

@@ -1,13 +1,15 @@
 #include "plan/machines/recovery.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
 #include "config/machines.h"
 #include "plan/pods/etcd.h"
-
-#include <fmt/format.h>
-#include <algorithm>
 
 namespace kcluster {
 namespace {

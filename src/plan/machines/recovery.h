@@ -1,12 +1,11 @@
 #pragma once
-
-#include "plan/machines/plan.h"
-#include "plan/restore/plan.h"
-
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
+
+#include "plan/machines/plan.h"
+#include "plan/restore/plan.h"
 
 namespace kcluster {
 
