@@ -28,7 +28,7 @@ for n in $(seq {}); do kubectl create cm filler$n --from-file /root/filler; done
 def _seconds(*commands, variables=None):
     began = time.monotonic()
     for argv in commands:
-        subprocess.run(argv, env=os.environ | (variables or {}), check=True, capture_output=True)
+        subprocess.run(argv, env=variables, check=True, capture_output=True)
     return time.monotonic() - began
 
 

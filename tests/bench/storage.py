@@ -17,6 +17,7 @@ import subprocess
 import tempfile
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from statistics import median
 
@@ -42,7 +43,7 @@ def _free_port() -> int:
 class Etcd:
     """One member with that many MB, a snapshot of it, and room for what is made of it."""
 
-    def __init__(self, megabytes: int) -> None:
+    def __init__(self, megabytes: int, object_bytes: int = OBJECT) -> None:
         self.folder = Path(tempfile.mkdtemp(prefix="kcluster-bench-"))
         self._port = _free_port()
         self.url = f"http://127.0.0.1:{self._port}"
@@ -54,12 +55,16 @@ class Etcd:
              "--snapshot-catchup-entries=10"], stdin=subprocess.DEVNULL)
         try:
             wait("etcd", 30, self._listens)
-            self._fill(megabytes)
-            self.snapshot = self.folder / "snapshot.db"
-            subprocess.run([*self.ctl(), str(self.snapshot)], check=True, capture_output=True)
+            self._fill(megabytes, object_bytes)
         except BaseException:
             self.end()
             raise
+
+    @cached_property
+    def snapshot(self) -> Path:
+        path = self.folder / "snapshot.db"
+        subprocess.run([*self.ctl(), str(path)], check=True, capture_output=True)
+        return path
 
     def ctl(self) -> list[str]:
         return [str(TOOLS / "etcdctl"), f"--endpoints={self.url}", "snapshot", "save"]
@@ -73,21 +78,22 @@ class Etcd:
         with socket.socket() as line:
             return line.connect_ex(("127.0.0.1", self._port)) == 0
 
-    def _fill(self, megabytes: int) -> None:
+    def _fill(self, megabytes: int, object_bytes: int) -> None:
         connection = http.client.HTTPConnection("127.0.0.1", self._port)
-        objects = megabytes * 1_000_000 // (OBJECT + 100)
-        for first in range(0, objects, AT_ONCE):
-            puts = [_put(number) for number in range(first, min(objects, first + AT_ONCE))]
+        objects = megabytes * 1_000_000 // (object_bytes + 100)
+        at_once = min(AT_ONCE, 3_000_000 // object_bytes)
+        for first in range(0, objects, at_once):
+            puts = [_put(number, object_bytes) for number in range(first, min(objects, first + at_once))]
             connection.request("POST", "/v3/kv/txn", json.dumps({"success": puts}))
             answer = connection.getresponse()
             if b'"succeeded":true' not in answer.read():
                 raise RuntimeError(f"etcd refused a transaction: {answer.status}")
 
 
-def _put(number: int) -> dict:
+def _put(number: int, size: int) -> dict:
     name = f"/registry/configmaps/namespace-{number % 97}/object-{number * 4 // 5}"
     return {"requestPut": {"key": base64.b64encode(name.encode()).decode(),
-                           "value": base64.b64encode(os.urandom(OBJECT)).decode()}}
+                           "value": base64.b64encode(os.urandom(size)).decode()}}
 
 
 @dataclass(frozen=True)

@@ -64,13 +64,13 @@ def damaging(store):
 
 
 class Offsite(unittest.TestCase):
-    megabytes = 10  # two parts
+    megabytes, object_bytes = 10, 4096  # two parts
 
     @classmethod
     def begin(cls, store):
         provide("core")
         cls.store = cls.enterClassContext(store)
-        cls.etcd = Etcd(cls.megabytes)
+        cls.etcd = Etcd(cls.megabytes, cls.object_bytes)
         cls.addClassCleanup(cls.etcd.end)
 
     def setUp(self):
@@ -268,16 +268,15 @@ class OnMinio(AnyStore, Offsite):
 @long
 @real_servers.required
 class EightGigabytes(Offsite):
-    megabytes = 5400  # of values; the database is half as large again
+    megabytes, object_bytes = 8020, 1_000_000
 
     @classmethod
     def setUpClass(cls):
         cls.begin(real_servers.minio())
-        cls.etcd.snapshot.unlink()
 
     def test_memory_stays_flat(self):
         variables = [f"{name}={value}" for name, value in self.variables.items()]
-        command = ["/usr/bin/env", *variables, str(KCLUSTER), "--rootfs", str(self.root), "etcd"]
+        command = ["/usr/bin/env", "-i", *variables, str(KCLUSTER), "--rootfs", str(self.root), "etcd"]
         for words in (self.backup_words(), ["verify", self.location, "--key-file=/key"]):
             used = usage([*command, *words])
             print(f"{words[0]}: {used.seconds:.0f} s, {used.resident / 1e6:.0f} MB")
