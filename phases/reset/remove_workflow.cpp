@@ -17,14 +17,6 @@
 namespace kcluster {
 namespace {
 
-Duration timeout_of(const std::string& text) {
-  const auto timeout = parse_duration(text);
-  if (!timeout || *timeout <= Duration::zero())
-    throw Error("invalid duration \"" + text + "\" in --timeout", "use one such as 5m",
-                Exit::usage);
-  return *timeout;
-}
-
 bool has_member(const std::string& name, const EtcdFiles& client, const Ports& ports) {
   if (client.endpoints.empty()) return false;
   const EtcdSeen seen{client.endpoints, client.authority, client.certificate, client.key};
@@ -43,7 +35,7 @@ bool has_member(const std::string& name, const EtcdFiles& client, const Ports& p
 
 NodeRemovePlan prepare(const RemoveOptions& options, Runner& runner) {
   auto choices = options.choices;
-  choices.timeout = timeout_of(options.timeout);
+  choices.timeout = positive_timeout(options.timeout, "5m");
   const auto cluster = reach(options.kubeconfig, runner);
   const Ports& ports = runner.ports();
   const auto here = observe_reset(ports.files, ports.system, ports.etcd);

@@ -12,6 +12,10 @@ std::string join(std::span<const std::string> parts, std::string_view separator)
 std::string_view trim(std::string_view text);          ///< without blanks at both ends
 std::string lower(std::string_view text);              ///< ASCII only
 std::string hex(std::string_view bytes);               ///< lower case
+
+/// "%2F" for every byte but ASCII letters, digits and those of `kept`.
+std::string percent_encoded(std::string_view text, std::string_view kept = {});
+
 std::string base64(std::string_view bytes);            ///< RFC 4648, with padding
 std::string base64url(std::string_view bytes);         ///< RFC 4648 section 5, without padding
 std::optional<std::string> unbase64(std::string_view text);  ///< both alphabets, padding optional

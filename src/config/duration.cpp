@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <limits>
 
+#include "base/error.h"
+
 namespace kcluster {
 namespace {
 
@@ -71,6 +73,14 @@ std::optional<Duration> parse_duration(std::string_view text) {
   if (total > limit) return std::nullopt;
   const auto nanoseconds = static_cast<std::int64_t>(total);
   return Duration(minus ? -nanoseconds : nanoseconds);
+}
+
+Duration positive_timeout(const std::string& text, const std::string& example) {
+  const auto timeout = parse_duration(text);
+  if (!timeout || *timeout <= Duration::zero())
+    throw Error("invalid duration \"" + text + "\" in --timeout", "use one such as " + example,
+                Exit::usage);
+  return *timeout;
 }
 
 std::string duration_text(Duration duration) {

@@ -11,6 +11,9 @@ namespace kcluster {
 /// long.
 std::optional<Duration> parse_duration(std::string_view text);
 
+/// The value of --timeout. Throws Error (exit usage), whose remedy names the example.
+Duration positive_timeout(const std::string& text, const std::string& example);
+
 /// Go's Duration.String: "8760h0m0s", "4m0s", "1.5s", "100ms", "0s".
 std::string duration_text(Duration duration);
 

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <charconv>
 #include <utility>
 #include <vector>
@@ -11,14 +10,6 @@
 
 namespace kcluster {
 namespace {
-
-std::string escape(const std::string& text) {
-  std::string out;
-  for (const unsigned char byte : text)
-    out +=
-        std::isalnum(byte) ? std::string(1, static_cast<char>(byte)) : fmt::format("%{:02X}", byte);
-  return out;
-}
 
 std::string unescape(std::string_view text) {
   std::string out;
@@ -82,7 +73,7 @@ std::string ApiPath::listing() const {
   std::string path = collection();
   char before = '?';
   for (const auto& [key, value] : query)
-    path += fmt::format("{}{}={}", std::exchange(before, '&'), key, escape(value));
+    path += fmt::format("{}{}={}", std::exchange(before, '&'), key, percent_encoded(value));
   return path;
 }
 

@@ -124,11 +124,9 @@ class ClusterRotation {
 
   Members::Names leader_words() const {
     auto all = words(options_.parts);
-    all.emplace_back(options_.ignore_workloads && !options_.restart_workloads
-                         ? "--ignore-workloads"
-                         : "--restart-workloads");
-    if (options_.ignore_workloads && options_.restart_workloads)
-      all.emplace_back("--ignore-workloads");
+    if (options_.restart_workloads || !options_.ignore_workloads)
+      all.emplace_back("--restart-workloads");
+    if (options_.ignore_workloads) all.emplace_back("--ignore-workloads");
     if (options_.rollback) all.emplace_back("--rollback");
     return all;
   }

@@ -25,14 +25,6 @@ bool has_own_cordon(const Json& node) {
   return value_in(node, "/metadata/annotations").contains(kOwnCordon);
 }
 
-Millis timeout_of(const std::string& text) {
-  const auto timeout = parse_duration(text);
-  if (!timeout || *timeout <= Duration::zero())
-    throw Error("invalid duration \"" + text + "\" in --timeout", "use one such as 10m",
-                Exit::usage);
-  return std::chrono::duration_cast<Millis>(*timeout);
-}
-
 }  // namespace
 
 void adopt_cordon(const std::string& name, Client& api) {
@@ -44,7 +36,7 @@ Maintenance::Maintenance(const DrainChoices& choices, Members& members)
     : members_(members),
       force_(choices.force),
       batch_(batch_size(choices.batch, members.workers().size())),
-      timeout_(timeout_of(choices.timeout)) {
+      timeout_(std::chrono::duration_cast<Millis>(positive_timeout(choices.timeout, "10m"))) {
   members.fleet.require_no_failure();
   members.api().for_each("/api/v1/nodes", [&](const Json& node) {
     if (has_own_cordon(node)) unfinished_.insert(string_in(node, "/metadata/name"));

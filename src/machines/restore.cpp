@@ -68,9 +68,7 @@ class RecoveryRun {
 
   Members::Names joined_since() const {
     auto names = surviving_control_planes(members_.survey);
-    std::erase_if(names, [this](const std::string& name) {
-      return std::ranges::count(recovery_.machines, name) > 0;
-    });
+    std::erase_if(names, [this](const std::string& name) { return recovery_.restores(name); });
     return names;
   }
 

@@ -21,10 +21,6 @@
 namespace kcluster {
 namespace {
 
-bool is_restored(const ClusterRecovery& recovery, const std::string& name) {
-  return std::ranges::count(recovery.machines, name) > 0;
-}
-
 /// The garbage collector would take a minute, and CoreDNS may be among them.
 void delete_managed_pods(const std::string& node, Client& api) {
   for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
@@ -60,7 +56,7 @@ void remove_lost_nodes(const ClusterRecovery& recovery, bool prune, Members& mem
     const bool lost =
         listed ? members.survey.machine(name).facts && !members.survey.machine(name).is_member()
                : prune || value_in(node, "/metadata/labels").contains(names::control_plane_label);
-    if (!lost || is_restored(recovery, name)) continue;
+    if (!lost || recovery.restores(name)) continue;
     members.perform(members.survey.leader, "remove the old node " + name, [&] {
       delete_node(name, api);
       delete_managed_pods(name, api);
@@ -88,7 +84,7 @@ void reconnect_nodes(const ClusterRecovery& recovery, Members& members) {
 /// What a machine has already stays as it is.
 void copy_cluster_files(const ClusterRecovery& recovery, Members& members) {
   auto joining = members.control_planes();
-  std::erase_if(joining, [&](const std::string& name) { return is_restored(recovery, name); });
+  std::erase_if(joining, [&](const std::string& name) { return recovery.restores(name); });
   Members::Names paths;
   for (const auto& file : files_to_copy(stored_configuration(members.api())))
     paths.push_back(file.path);

@@ -237,7 +237,7 @@ class RecoveryStart {
   Rows actions(const ClusterRecovery& recovery) const {
     Rows rows;
     for (const auto& machine : members_.survey.machines) {
-      const bool restored = std::ranges::count(recovery.machines, machine.spec.name) > 0;
+      const bool restored = recovery.restores(machine.spec.name);
       rows.push_back(
           {machine.spec.name,
            restored ? (recovery.onto_new_machine ? "become the first control plane, from the backup"

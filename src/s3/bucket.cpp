@@ -28,14 +28,8 @@ constexpr int kAttempts = 3, kPartialContent = 206;
 
 /// RFC 3986, as signatures need it. libcurl before 8.3 signs a query as it is given, so the
 /// parameters below also stand in alphabetical order, each with its equals sign.
-std::string uri_encoded(std::string_view text, std::string_view kept = {}) {
-  std::string encoded;
-  for (const char c : text) {
-    const bool plain = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                       c == '-' || c == '.' || c == '_' || c == '~' || kept.find(c) != kept.npos;
-    encoded += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return encoded;
+std::string uri_encoded(std::string_view text, const std::string& kept = {}) {
+  return percent_encoded(text, "-._~" + kept);
 }
 
 std::string header_of(const Response& response, const char* name) {

@@ -42,7 +42,7 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
     failed_check = plan_and_apply(options, hooks, driver.file, driver.fleet, driver.runner);
   };
   try {
-    driver.runner.dry_run() ? work() : driver.locked(work);
+    driver.locked(work);
   } catch (Error& error) {
     if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
       name_way_back(error, driver.file, gather_facts(driver.file, driver.fleet), driver.fleet);

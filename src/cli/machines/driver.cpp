@@ -60,6 +60,7 @@ Driver::Driver(const Globals& globals, const MachinesOptions& options)
 }
 
 void Driver::locked(const std::function<void()>& work) {
+  if (runner.dry_run()) return work();
   const auto& ports = runner.ports();
   const auto host = ports.system.facts();
   const auto user = ports.environment("USER").value_or("user " + std::to_string(host.uid));

@@ -18,6 +18,7 @@ struct Driver {
   Driver(const Globals& globals, const MachinesOptions& options);
 
   /// Runs work that changes machines, with all of them locked. An interruption says what goes on.
+  /// A dry run takes no lock.
   void locked(const std::function<void()>& work);
 
   LocalRunner runner;

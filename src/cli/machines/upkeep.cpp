@@ -43,10 +43,6 @@ Approve approval(bool yes, const Globals& globals, Driver& driver) {
       };
 }
 
-void run_locked(Driver& driver, const std::function<void()>& work) {
-  driver.runner.dry_run() ? work() : driver.locked(work);
-}
-
 void restore_and_apply(const Globals& globals, const ClusterRestoreOptions& options, bool yes,
                        Driver& driver, std::optional<Error>& failed_check) {
   auto& ports = driver.runner.observed();
@@ -80,7 +76,7 @@ void look_after(const Globals& globals, const MachinesOptions& options, const Up
   if (scope.control_planes_only)
     drop_machines(driver.file, std::not_fn(&MachineSpec::control_plane));
   check_user_kubeconfig("", ports);
-  run_locked(driver, [&] {
+  driver.locked([&] {
     Members members(driver.file, driver.fleet, ports, approval(scope.yes, globals, driver));
     members.require_cluster();
     work(members);
@@ -129,7 +125,7 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
   }
   std::optional<Error> failed_check;
   try {
-    run_locked(driver, [&] { restore_and_apply(globals, restore, yes, driver, failed_check); });
+    driver.locked([&] { restore_and_apply(globals, restore, yes, driver, failed_check); });
   } catch (Error& error) {
     if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
       error.remedy =

@@ -69,6 +69,10 @@ std::optional<Finding> lost_member(const MachinesFile& file, const Survey& surve
 
 }  // namespace
 
+bool ClusterRecovery::restores(const std::string& machine) const {
+  return std::ranges::count(machines, machine) > 0;
+}
+
 std::string recovery_text(const ClusterRecovery& recovery) {
   const Json root{
       {"kind", "kcluster-recovery"},    {"version", 1},

@@ -41,6 +41,7 @@ struct ClusterRecovery {
   /// While it is, the cluster is not fit for any other command.
   bool is_restoring() const { return stage != Stage::join && stage != Stage::done; }
   bool is_undoing() const { return stage > Stage::done; }
+  bool restores(const std::string& machine) const;
 };
 
 std::string recovery_text(const ClusterRecovery& recovery);
