@@ -134,9 +134,8 @@ void BackupStore::upload(const StoredBackup& backup, const FileBytes& file) {
   bucket_->download({key, file.size()}, compare, told_advance("read back", sink, runner_.stop()));
   if (!same) {
     attempt([&] { return bucket_->remove(key), true; });
-    throw Error(
-        "the store returns other bytes for " + location(backup.name) + " than were uploaded",
-        "check the store and its disks; no older backup was removed");
+    throw Error("the stored copy of " + location(backup.name) + " differs from what was uploaded",
+                "check the store and its disks; no older backup was removed");
   }
   bucket_->put(key + kReceipt, hex(digest.finish()) + "  " + backup.name + "\n");
   abort_old_uploads(backup);

@@ -90,7 +90,7 @@ Result result_of(const EtcdRestorePlan& plan, const BuiltNote& built, const Sett
   kubelets(seen.silent, "has not reported since the restore");
   for (const auto& node : plan.without)
     words += fmt::format(
-        "{0} is no etcd member any more. To remove its node: kcluster node remove {0}\n", node);
+        "{0} is no longer an etcd member. To remove its node: kcluster node remove {0}\n", node);
   for (const auto& binding : seen.revived)
     words += fmt::format("The role binding {} was restored; it had been deleted after the backup\n",
                          binding);

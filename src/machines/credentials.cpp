@@ -25,7 +25,7 @@ namespace {
 constexpr std::size_t kMostRoundsEach = 12;
 
 [[noreturn]] void refuse_no_progress(const std::string& status) {
-  throw Error("the change does not come to its end", "see where it stands: " + status);
+  throw Error("the change is not making progress", "check its state: " + status);
 }
 
 void require_listed(const std::string& node, const Members& members) {
@@ -64,7 +64,7 @@ class ClusterRotation {
       members_.refresh_kubeconfig();
       if (rotation.is_null()) return members_.finish(closing_words());
       if (list_in(rotation, "/pending").empty())
-        advance("go on after the stage " + string_in(rotation, "/stage"));
+        advance("continue after stage " + string_in(rotation, "/stage"));
       else
         follow(rotation);
     }
@@ -147,7 +147,7 @@ class ClusterRotation {
 
   void follow(const Json& rotation) {
     const bool compromised = value_in(rotation, "/compromised") == true;
-    const auto summary = "take the stage " + string_in(rotation, "/stage");
+    const auto summary = "apply stage " + string_in(rotation, "/stage");
     const auto step = [&](const std::string& name) {
       if (!compromised || name == leader_) return void(members_.command(name, words({})));
       take_over(name,

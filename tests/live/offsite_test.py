@@ -196,7 +196,7 @@ class OnMinio(AnyStore, Offsite):
             self.assertEqual(len(self.result("backups", self.location)["backups"]), 1)
             self.assertIn(name, self.result("verify", self.location, "--key-file=/private")["snapshot"]["file"])
         self.assert_fails(["verify", self.location, "--key-file=/public"], "specify the private key", 3)
-        self.assert_fails(self.backup_words("--encrypt", "--key-file=/public"), "which is no secret", 3)
+        self.assert_fails(self.backup_words("--encrypt", "--key-file=/public"), "is a public key, not a secret key", 3)
         self.assert_fails(self.backup_words("--public-key=/private"), "not an X25519 public key", 3)
 
     def test_the_newest_good_backup_is_not_a_damaged_one(self):
@@ -232,7 +232,9 @@ class OnMinio(AnyStore, Offsite):
         down = f"--s3-endpoint=http://127.0.0.1:{real_servers.free_ports(1)[0]}"
         self.assert_fails([*words, down], "no response from.*that the store is running")
         with damaging(self.store) as url:
-            self.assert_fails([*words, f"--s3-endpoint={url}"], "other bytes.*no older backup was removed")
+            self.assert_fails(
+                [*words, f"--s3-endpoint={url}"], "differs from what was uploaded.*no older backup was removed"
+            )
         self.store.process.send_signal(signal.SIGSTOP)
         try:
             self.assert_fails([*words, "--s3-timeout=1"], "in time.*raise --s3-timeout")

@@ -67,10 +67,10 @@ class UpkeepOfTwo(Upkeep):
 
     def test_2_a_rotation_goes_on_after_a_kill_and_the_users_kubeconfig_follows(self):
         before = self.everywhere("/etc/kubernetes/pki/ca.crt")
-        self.killed_at("take the stage trust", *ROTATE, "cluster")
+        self.killed_at("apply stage trust", *ROTATE, "cluster")
         self.site.drive(*ROTATE, "--rollback")
         self.assertEqual(self.everywhere("/etc/kubernetes/pki/ca.crt"), before)
-        self.killed_at("take the stage sign", *ROTATE, "cluster")
+        self.killed_at("apply stage sign", *ROTATE, "cluster")
         self.assertEqual(self.site.data(), self.data)
         self.site.drive(*ROTATE, "cluster")
         self.assert_all_differ(before, self.everywhere("/etc/kubernetes/pki/ca.crt"))

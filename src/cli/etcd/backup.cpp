@@ -120,7 +120,7 @@ SealSource read_backup_key(const BackupOptions& options, Runner& runner) {
           "or --passphrase-fd, or add --no-encrypt";
     throw;
   }
-  throw Error(options.seal.key_file + " is a public key, which is no secret",
+  throw Error(options.seal.key_file + " is a public key, not a secret key",
               "specify it with --public-key", Exit::usage);
 }
 

@@ -17,7 +17,7 @@ struct BackupOptions : BackupRequest {
 /// Completes the options from one another. Throws Error (exit usage) for those that conflict.
 void settle_backup_options(BackupOptions& options, const Globals& globals);
 
-/// Throws Error (exit usage) if there is none, or it is no secret.
+/// Throws Error (exit usage) if there is none, or it is a public key.
 SealSource read_backup_key(const BackupOptions& options, Runner& runner);
 
 /// On standard error if the backup itself went to standard output.

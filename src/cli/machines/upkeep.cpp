@@ -94,7 +94,7 @@ void run_on_control_plane(const Globals& globals, const MachinesOptions& options
   for (const auto& machine : driver.file.machines) {
     const auto is_member = [&] {
       if (driver.fleet.at(machine).facts().control_plane.empty())
-        throw Error("it is no control plane of a cluster", driver.file.command("apply"));
+        throw Error("it is not a control plane of any cluster", driver.file.command("apply"));
     };
     if (!machine.control_plane || !driver.fleet.attempt_on(machine.name, is_member)) continue;
     const auto outcome = driver.fleet.at(machine).run(words);

@@ -38,7 +38,7 @@ struct ClusterRecovery {
   bool undoable = false;  ///< the machines would have a quorum with their old data
   Stage stage = Stage::stop;
 
-  /// While it is, the cluster is not fit for any other command.
+  /// While it is, other commands that change the cluster are refused.
   bool is_restoring() const { return stage != Stage::join && stage != Stage::done; }
   bool is_undoing() const { return stage > Stage::done; }
   bool restores(const std::string& machine) const;
