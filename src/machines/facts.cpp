@@ -6,7 +6,6 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
-#include "base/yaml.h"
 #include "kube/join_command.h"
 #include "kube/kubeconfig.h"
 #include "kube/node_network.h"
@@ -51,10 +50,7 @@ void observe_member(const Files& files, MachineFacts& facts) {
   facts.node = kubelet.node;
   facts.cas = pins_of(kubelet.authorities, paths::kubelet_conf);
   facts.server = kubelet.server;
-  const auto place = manifest_place(files, "kube-apiserver");  // a restore sets it aside
-  const auto server =
-      place ? first_mapping(files.read(*place).value_or(""), place->string()).value_or(Json())
-            : Json();
+  const auto server = manifest_pod(files, "kube-apiserver");
   if (server.is_null()) return;
   const auto image = string_in(pod_container(server, "kube-apiserver"), "/image");
   const auto version = Version::parse(image_tag(image.substr(0, image.find('@'))));

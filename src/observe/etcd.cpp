@@ -21,9 +21,7 @@ using Flags = std::map<std::string, std::string>;
 
 // nullopt: there is no such manifest
 std::optional<Flags> manifest_flags(const Files& files, const std::string& name) {
-  const auto path = manifest_place(files, name);
-  if (!path) return std::nullopt;
-  const auto pod = first_mapping(files.read(*path).value_or(""), path->string()).value_or(Json());
+  const auto pod = manifest_pod(files, name);
   const auto& container = pod_container(pod, name);
   if (container.is_null()) return std::nullopt;
   Flags flags;
@@ -98,6 +96,12 @@ std::optional<Path> manifest_place(const Files& files, const std::string& compon
   for (const char* folder : {paths::manifests, paths::aside})
     if (auto path = Path(folder) / (component + ".yaml"); files.look(path)) return path;
   return std::nullopt;
+}
+
+Json manifest_pod(const Files& files, const std::string& component) {
+  const auto place = manifest_place(files, component);
+  if (!place) return {};
+  return first_mapping(files.read(*place).value_or(""), place->string()).value_or(Json());
 }
 
 std::optional<EtcdSeen> observe_etcd(const Files& files) {

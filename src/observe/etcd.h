@@ -12,6 +12,8 @@ namespace kcluster {
 /// Where the manifest of a static pod of this control plane lies: with the others, or where a
 /// restore of etcd has set it aside.
 std::optional<Path> manifest_place(const Files& files, const std::string& component);
+/// The pod in that manifest; null if there is none.
+Json manifest_pod(const Files& files, const std::string& component);
 
 /// Where this node's cluster keeps its etcd, and the files of a client of it.
 struct EtcdSeen {

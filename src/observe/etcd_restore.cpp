@@ -2,7 +2,6 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
-#include "base/yaml.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
@@ -15,12 +14,6 @@ namespace kcluster {
 namespace {
 
 constexpr std::chrono::seconds kShort{2};  // the user waits to be asked
-
-Json pod_of(const char* component, const Files& files) {
-  const auto place = manifest_place(files, component);
-  if (!place) return {};
-  return first_mapping(files.read(*place).value_or(""), place->string()).value_or(Json());
-}
 
 void take_server(const Json& pod, SeenRestore& seen) {
   const auto command = pod_command(pod, "kube-apiserver");
@@ -48,11 +41,11 @@ std::optional<std::vector<std::string>> other_members(const std::string& own, co
 SeenRestore observe_restore(const Files& files, const System& system, const OpenEtcd& etcd) {
   SeenRestore seen;
   seen.etcd = observe_etcd_pod(files);
-  const auto pod = pod_of("etcd", files);
+  const auto pod = manifest_pod(files, "etcd");
   seen.etcd_version = image_tag(pod_image(pod, "etcd"));
   for (const char* component : kControlPlanePods)
     if (manifest_place(files, component)) seen.pods.push_back(component);
-  take_server(pod_of("kube-apiserver", files), seen);
+  take_server(manifest_pod(files, "kube-apiserver"), seen);
   seen.cri_socket = kubelet_socket(files);
   seen.program = system.facts().program;
   if (seen.etcd) seen.others = other_members(seen.etcd->name, files, etcd);

@@ -2,7 +2,6 @@
 
 #include <charconv>
 
-#include "base/yaml.h"
 #include "kube/kubelet_access.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
@@ -13,10 +12,7 @@ namespace kcluster {
 namespace {
 
 std::optional<std::vector<std::string>> server_command(const Files& files) {
-  const auto place = manifest_place(files, "kube-apiserver");
-  if (!place) return std::nullopt;
-  const auto pod = first_mapping(files.read(*place).value_or(""), place->string());
-  return pod ? pod_command(*pod, "kube-apiserver") : std::nullopt;
+  return pod_command(manifest_pod(files, "kube-apiserver"), "kube-apiserver");
 }
 
 JoinControlPlane control_plane(const std::vector<std::string>& command) {

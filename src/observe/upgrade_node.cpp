@@ -2,8 +2,8 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
-#include "base/text.h"
 #include "base/yaml.h"
+#include "base/text.h"
 #include "kube/kubelet_access.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
@@ -43,10 +43,8 @@ Stored stored_component(const Client& api, const std::string& map, const std::st
 }
 
 std::string version_here(const Files& files) {
-  const auto place = manifest_place(files, kServer);
-  const auto text = place ? files.read(*place) : std::nullopt;
-  const auto pod = text ? first_mapping(*text, place->string()) : std::nullopt;
-  return pod ? image_tag(pod_image(*pod, kServer)) : "";
+  const auto pod = manifest_pod(files, kServer);
+  return pod.is_null() ? "" : image_tag(pod_image(pod, kServer));
 }
 
 std::vector<std::string> other_control_planes(const Client& api, const std::string& own) {
