@@ -42,6 +42,22 @@ void withdraw_printed_token(const Json& recovered, Remote& control_plane) {
       if (Token::parse(word)) return withdraw_invitation({{"token", word}}, control_plane);
 }
 
+void recover_workers(Members& members) {
+  if (members.workers().empty()) return;
+  const auto invitation = members.control_plane().query({"join-command", "--ttl=1h"});
+  const auto recover = [&](const std::string& name) {
+    members.command(name, {"certs", "recover", "--join-config=-"},
+                    join_document(members.file, members.survey.machine(name).spec, invitation));
+  };
+  try {
+    members.perform_each(members.workers(), "recover the certificates", recover);
+  } catch (const Error&) {
+    withdraw_invitation(invitation, members.control_plane());
+    throw;
+  }
+  withdraw_invitation(invitation, members.control_plane());
+}
+
 class ClusterRotation {
  public:
   ClusterRotation(const RotateCaOptions& options, Members& members)
@@ -221,14 +237,7 @@ void recover_certificates(Members& members) {
       throw Error("etcd has no leader, although every control plane has new certificates",
                   members.file.command("doctor"));
   members.refresh_kubeconfig();
-  if (const auto workers = members.workers(); !workers.empty()) {
-    const auto invitation = members.control_plane().query({"join-command", "--ttl=1h"});
-    members.perform_each(workers, "recover the certificates", [&](const std::string& name) {
-      members.command(name, {"certs", "recover", "--join-config=-"},
-                      join_document(members.file, members.survey.machine(name).spec, invitation));
-    });
-    withdraw_invitation(invitation, members.control_plane());
-  }
+  recover_workers(members);
   members.finish("no certificate is expired any more");
 }
 

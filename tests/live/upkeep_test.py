@@ -80,6 +80,10 @@ class UpkeepOfTwo(Upkeep):
     def test_2b_a_worker_whose_certificate_has_expired_comes_back_and_no_token_is_left(self):
         tokens = sh(self.control, "kcluster token list -o jsonpath={.token}")
         end_kubelet(self.control, self.worker)
+        sh(self.worker, "mount --bind -o ro /etc/kubernetes /etc/kubernetes")
+        self.assertIn(WORKER, self.site.run("certs", "recover", *FROM_FILE).err)
+        self.assertEqual(sh(self.control, "kcluster token list -o jsonpath={.token}"), tokens)
+        sh(self.worker, "umount /etc/kubernetes")
         self.site.drive("certs", "recover", *FROM_FILE)
         self.assertTrue(kubelet_is_well(self.worker))
         self.assertEqual(sh(self.control, "kcluster token list -o jsonpath={.token}"), tokens)
@@ -235,6 +239,21 @@ class UpkeepOfFour(Upkeep):
         status = self.site.drive("encryption", "status", *FROM_FILE)["encryption"]
         self.assertEqual([each["state"] for each in status["controlPlanes"]], ["same"] * 3)
         self.assertEqual([each["provider"] for each in status["stored"]], ["secretbox"])
+
+    def test_2b_the_key_is_rotated_and_the_encryption_disabled(self):
+        def stored():
+            status = self.site.drive("encryption", "status", *FROM_FILE)["encryption"]
+            self.assertEqual([each["state"] for each in status["controlPlanes"]], ["same"] * 3)
+            (only,) = status["stored"]
+            return only["provider"], only.get("key")
+
+        self.site.drive("encryption", "enable", *FROM_FILE)
+        _, old_key = stored()
+        self.site.drive("encryption", "rotate", *FROM_FILE)
+        provider, key = stored()
+        self.assertEqual((provider, key == old_key), ("secretbox", False))
+        self.site.drive("encryption", "disable", *FROM_FILE)
+        self.assertEqual(stored()[0], "identity")
 
     def test_3_all_reboot_without_an_outage_and_a_cordon_of_the_users_stays(self):
         self.site.kubectl("cordon", CONTROL_PLANES[1])
