@@ -30,6 +30,7 @@ OBJECT = 4096  # bytes
 AT_ONCE = 200  # objects in one transaction
 TAKEN = 6  # times the size: its database, half as large again, the snapshot, what is made of it, logs
 SIZES = (10, 200, 1000, 4000)  # MB
+QUOTA = 16 << 30  # bytes: free pages count too, so 8 GB of objects do not fit into 8 GiB
 TOOLS = cache.root() / "bin" / f"etcd-{versions.ETCD}"
 RESTORE = oracle.ROOT / "build" / "release" / "restore_alone"
 
@@ -51,7 +52,7 @@ class Etcd:
             [TOOLS / "etcd", f"--data-dir={self.folder}/data", f"--listen-client-urls={self.url}",
              f"--advertise-client-urls={self.url}", f"--listen-peer-urls=unix://{self.folder}/peer.sock",
              "--unsafe-no-fsync", f"--log-outputs={self.folder}/log", "--max-txn-ops=1024",
-             "--max-request-bytes=8388608", "--quota-backend-bytes=8589934592", "--snapshot-count=40",
+             "--max-request-bytes=8388608", f"--quota-backend-bytes={QUOTA}", "--snapshot-count=40",
              "--snapshot-catchup-entries=10"], stdin=subprocess.DEVNULL)
         try:
             wait("etcd", 30, self._listens)
@@ -85,9 +86,9 @@ class Etcd:
         for first in range(0, objects, at_once):
             puts = [_put(number, object_bytes) for number in range(first, min(objects, first + at_once))]
             connection.request("POST", "/v3/kv/txn", json.dumps({"success": puts}))
-            answer = connection.getresponse()
-            if b'"succeeded":true' not in answer.read():
-                raise RuntimeError(f"etcd refused a transaction: {answer.status}")
+            answer = connection.getresponse().read()
+            if b'"succeeded":true' not in answer:
+                raise RuntimeError(f"etcd refused a transaction: {answer[:300]!r}")
 
 
 def _put(number: int, size: int) -> dict:
