@@ -49,7 +49,7 @@ void add_change(CLI::App& command, Session& session, const EncryptionCommand& ro
   const auto machines = add_machines_file(*c, {"--provider"});
   runs(*c, session, [&session, &row, kind, machines] {
     if (machines->file.empty()) return change(session.globals, row.wish, *kind);
-    look_after(session.globals, *machines, {.control_planes_only = true}, [&](Members& members) {
+    run_upkeep(session.globals, *machines, {.control_planes_only = true}, [&](Members& members) {
       change_cluster_encryption(name_of(row.wish), *kind, members);
     });
   });

@@ -76,9 +76,11 @@ class Applier {
   void run_lane(const std::vector<MachineAction>& lane, const ApplyStage& stage) {
     for (const auto& action : lane) {
       if (stopped_ || fleet_.failure(action.machine)) return;
-      if (!fleet_.perform(action.machine, action.summary, [&] { run_action(action, stage); }) &&
-          (stage.disruptive || seen(action.machine).spec.control_plane))
-        stopped_ = true;
+      if (fleet_.perform(action.machine, action.summary, [&] { run_action(action, stage); }))
+        continue;
+      // The store may be down for the same reason as the cluster was, and no other step needs it.
+      if (action.kind == Do::backup_timer) return;
+      if (stage.disruptive || seen(action.machine).spec.control_plane) stopped_ = true;
     }
   }
 

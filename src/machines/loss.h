@@ -16,10 +16,10 @@ namespace kcluster {
 std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet);
 
 /// Makes that the remedy of failed checks, unless they have one.
-void name_way_back(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet);
+void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet);
 
 /// The members of a response to the agent's "etcd-members" that do not respond.
-std::vector<std::string> silent_members(const Json& known);
+std::vector<std::string> unresponsive_members(const Json& known);
 
 /// Before a new cluster is created: warns if the file's destination has backups, since the user may
 /// have wanted that cluster back. Throws Error if the store refuses.

@@ -100,6 +100,7 @@ void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Flee
   std::vector<std::string> words;
   if (request.snapshot_only) words = {"--snapshot-only"};
   if (request.encrypt) words = {"--encrypt", backup.key_flag};
+  if (request.drill) words.emplace_back("--drill");
   for (const auto& machine : file.machines) {
     if (!machine.control_plane) break;
     const auto saved = destination.files().create(destination.file(), {0600, Secrecy::secret});
@@ -109,7 +110,7 @@ void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Flee
         }))
       continue;
     for (const auto& skipped : fleet.failures()) fleet.warn(skipped.name, skipped.what);
-    if (words.empty())
+    if (!request.snapshot_only && !request.encrypt)
       fleet.warn(machine.name, "the backup contains the cluster's private keys: store it safely");
     auto snapshot = taken.at("snapshot");
     const auto revision = std::max(snapshot.at("revision"), snapshot.at("compactRevision"));
@@ -119,6 +120,8 @@ void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Flee
         {"snapshot", snapshot,
          columns({{"MACHINE", "REVISION", "FILE"},
                   {machine.name, snapshot["revision"].dump(), destination.name()}})});
+    if (request.drill)
+      runner.ports().report.results.push_back({"drilled", true, "the backup can be restored\n"});
     return destination.prune(&backup.seal);
   }
   fleet.require_no_failure();

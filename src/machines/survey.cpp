@@ -66,16 +66,16 @@ void read_etcd_members(Remote& leader, Survey& survey) {
     survey.etcd_members[string_in(member, "/name")] = !list_in(member, "/clientURLs").empty();
 }
 
-void find_silent_members(const MachinesFile& file, Remote& leader, Survey& survey) {
+void find_unresponsive_members(const MachinesFile& file, Remote& leader, Survey& survey) {
   const auto is_new = [](const SeenMachine& each) {
     return each.spec.control_plane && !each.is_member();
   };
   if (file.config.cluster.external_etcd || std::ranges::none_of(survey.machines, is_new)) return;
-  const auto silent = attempt([&] { return silent_members(leader.call("etcd-members")); });
+  const auto silent = attempt([&] { return unresponsive_members(leader.call("etcd-members")); });
   for (const auto& name : silent.value.value_or(std::vector<std::string>{}))
     if (!survey.etcd_members.contains(name) ||
         survey.etcd_members.at(name))  // else it has never run
-      survey.silent_members.insert(name);
+      survey.unresponsive_members.insert(name);
 }
 
 void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
@@ -90,7 +90,7 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
   for (const auto& node : cluster_nodes(api))
     survey.nodes[string_in(node, "/metadata/name")] = node;
   if (needs_etcd_members(survey)) read_etcd_members(leader, survey);
-  find_silent_members(file, leader, survey);
+  find_unresponsive_members(file, leader, survey);
   if (file.pod_network.kind != PodNetworkChoice::Kind::none &&
       file.has_bridge() != bridge_wanted(api))
     throw Error("a running cluster cannot change to or from the bridge network",

@@ -11,7 +11,6 @@
 #include "machines/check.h"
 #include "machines/loss.h"
 #include "machines/remote.h"
-#include "machines/remote_backup.h"
 #include "machines/survey.h"
 #include "machines/user_kubeconfig.h"
 #include "phases/images/bundle.h"
@@ -125,7 +124,7 @@ Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Fleet& fl
       return each.control_plane && fleet.failure(each.name);
     };
     if (!survey.exists || std::ranges::any_of(file.machines, has_failed))
-      name_way_back(error, file, survey, fleet);
+      add_recovery_remedy(error, file, survey, fleet);
     throw;
   }
 }
@@ -160,7 +159,6 @@ void add_round(Round& first, const Round& second, std::vector<Result>& results) 
 void check_local_files(const ApplyRequest& options, const MachinesFile& file, const Ports& ports) {
   batch_size(options.choices.batch, 1);
   check_user_kubeconfig(options.kubeconfig, ports);
-  if (file.backup) plan_file_backups(file, ports);
   if (!file.bundle.empty()) {
     const auto opened = open_bundle_file({file.bundle}, ports.files, {});
     const auto server = kubernetes_image(file.config.cluster, "kube-apiserver");

@@ -86,6 +86,7 @@ class RecoveryOfOne(Recovering):
             sh(control, "cd /var/lib/kcluster/backup-timer; stat -c %a *; grep -c PUBLIC key"), "600\n" * 3 + "2\n"
         )
         self.assertEqual(self.site.apply("--dry-run"), [])
+        self.assertTrue(self.site.drive("etcd", "backup", *FROM_FILE)["drilled"])
 
     def test_2_wrong_credentials_do_not_replace_those_that_work(self):
         self.addCleanup(self.site.laptop.push, real_servers.CREDENTIALS.encode(), "/root/.aws/credentials", "0600")
@@ -99,6 +100,8 @@ class RecoveryOfOne(Recovering):
         asked = self.site.run("etcd", "restore", "-f", FILE)
         self.assertRegex(asked.out, r"(?s)everything written since .*configmaps/: \d+ now, \d+ in the backup.*\[y/N\]")
         self.assertEqual((asked.code, self.site.data()), (1, latest))
+        self.assertEqual(self.site.drive(*RESTORE, "--dry-run")["plan"][0]["machine"], CONTROL)
+        self.assertEqual(self.site.data(), latest)
         self.restore_killed_at(["build"])
         self.assert_all_name(f"to complete it: kcluster etcd restore -f {FILE} s3://")
         self.assertIn("check", self.site.drive(*RESTORE)["apply"])
@@ -122,6 +125,52 @@ class RecoveryOfOne(Recovering):
         )
         self.assert_whole()
         self.assertIn("had no data before", self.site.run(*RESTORE, "--undo", "--discard-writes").err)
+
+
+@long
+@real_servers.required
+class RecoveryAndTheStore(Recovering):
+    @classmethod
+    def setUpClass(cls):
+        cls.begin("liverecoverstore", (CONTROL,))
+        cls.site.apply()
+
+    def lose_the_control_plane(self):
+        """Returns the data of the backup that is left on the laptop."""
+        data = self.site.data()
+        sh(self.site.laptop, "rm -f /root/local.tar")
+        self.site.drive("etcd", "backup", *FROM_FILE, "/root/local.tar")
+        self.site.destroy(CONTROL)
+        self.site.reinstall(CONTROL)
+        return data
+
+    def test_1_a_node_restores_itself_from_the_bucket(self):
+        backed_up = self.back_up("first")
+        control, timer = self.site.nodes[0], "/var/lib/kcluster/backup-timer"
+        control.push(self.site.laptop.read("/root/backup.key"), "/root/backup.key", "0600")
+        control.push(self.site.store.ca, "/root/store.crt")
+        store = [f"--s3-endpoint={self.site.store.url}", "--s3-ca-file=/root/store.crt"]
+        store += [f"--s3-credentials-file={timer}/credentials", "--key-file=/root/backup.key"]
+        kcluster(control, "etcd", "restore", self.site.document["backup"]["destination"], *store, "--force").check()
+        self.assertEqual(self.site.data(), backed_up)
+
+    def test_2_a_local_backup_is_restored_without_the_stores_credentials(self):
+        backed_up = self.lose_the_control_plane()
+        sh(self.site.laptop, "mv /root/.aws /root/.aws-lost")
+        self.assertIn("no backup timer is installed", self.site.run(*RESTORE, "/root/local.tar").check().err)
+        self.assertEqual(self.site.data(), backed_up)
+        sh(self.site.laptop, "mv /root/.aws-lost /root/.aws")
+        self.site.apply("--skip-check")
+        sh(self.site.first.control, TIMER)
+
+    def test_3_a_local_backup_is_restored_while_the_store_is_down(self):
+        backed_up = self.lose_the_control_plane()
+        self.site.store.process.kill()
+        sh(self.site.laptop, "rm /root/.kube/config")
+        done = self.site.run(*RESTORE, "/root/local.tar")
+        self.assertIn("the cluster is restored", done.out)
+        self.assertIn(self.site.store.url.removeprefix("https://"), done.err)
+        self.assertEqual((done.code, self.site.data()), (1, backed_up))
 
 
 @long

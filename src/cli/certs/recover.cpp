@@ -50,7 +50,7 @@ void add_certs_recover(CLI::App& certs, Session& session) {
   const auto machines = add_machines_file(*c);
   runs(*c, session, [&session, options, machines] {
     if (machines->file.empty()) return recover(session.globals, *options);
-    look_after(session.globals, *machines, {}, recover_certificates);
+    run_upkeep(session.globals, *machines, {}, recover_certificates);
   });
 }
 

@@ -93,7 +93,7 @@ void add_certs_renew(CLI::App& certs, Session& session) {
       throw Error("no certificate specified", "kcluster certs renew all -f FILE", Exit::usage);
     if (options->within_days)
       words.push_back(fmt::format("--within-days={}", *options->within_days));
-    look_after(session.globals, *machines, {.control_planes_only = true},
+    run_upkeep(session.globals, *machines, {.control_planes_only = true},
                [&](Members& members) { renew_cluster_certificates(words, members); });
   });
 }

@@ -53,7 +53,7 @@ void add_rotate_ca(CLI::App& certs, Session& session) {
     }
     if (options->status)
       return run_on_control_plane(session.globals, *machines, {"certs", "rotate-ca", "--status"});
-    look_after(session.globals, *machines, {.yes = options->yes},
+    run_upkeep(session.globals, *machines, {.yes = options->yes},
                [&](Members& members) { rotate_cluster_cas(*options, members); });
   });
 }

@@ -14,6 +14,7 @@
 #include "cli/session.h"
 #include "machines/describe.h"
 #include "machines/loss.h"
+#include "machines/remote_backup.h"
 #include "machines/survey.h"
 #include "machines/workflow.h"
 #include "manifest/template.h"
@@ -32,6 +33,7 @@ struct ApplyOptions : ApplyRequest {
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
   Driver driver(globals, machines);
   check_local_files(options, driver.file, driver.runner.observed());
+  if (driver.file.backup) plan_file_backups(driver.file, driver.runner.observed());
   options.network = read_pod_network(driver.file.pod_network, driver.runner.observed());
   // a plan that is only shown, or that someone is asked about, must be complete
   if (options.yes && !driver.runner.dry_run()) driver.fleet.connect();
@@ -45,7 +47,7 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
     driver.locked(work);
   } catch (Error& error) {
     if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
-      name_way_back(error, driver.file, gather_facts(driver.file, driver.fleet), driver.fleet);
+      add_recovery_remedy(error, driver.file, gather_facts(driver.file, driver.fleet), driver.fleet);
     throw;
   }
   auto& report = driver.runner.observed().report;

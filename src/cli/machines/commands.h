@@ -50,7 +50,7 @@ struct UpkeepScope {
 };
 
 /// Runs the work with the file's machines locked, if they are one cluster, and prints its results.
-void look_after(const Globals& globals, const MachinesOptions& options, const UpkeepScope& scope,
+void run_upkeep(const Globals& globals, const MachinesOptions& options, const UpkeepScope& scope,
                 const std::function<void(Members&)>& work);
 
 /// For a command that covers the cluster from any control plane: runs it on one, and prints what it

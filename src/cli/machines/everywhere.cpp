@@ -72,6 +72,7 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
                                   : SealOptions{.public_key = own->public_key};
     backup.no_encrypt = !own->encrypts() && backup.place == own->destination && !backup.encrypt;
   }
+  backup.drill |= driver.file.backup && driver.file.backup->drill;
   settle_backup_options(backup, globals);
   const auto seal = backup.encrypt ? read_backup_key(backup, driver.runner) : SealSource();
   const bool is_public = !key.public_key.empty();

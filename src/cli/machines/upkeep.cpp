@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "cli/cli11.h"
 #include "cli/confirm.h"
@@ -43,11 +44,24 @@ Approve approval(bool yes, const Globals& globals, Driver& driver) {
       };
 }
 
+/// A recovery must not wait for the credentials or the key that only future backups need.
+void skip_backup_timers_if_unusable(Driver& driver) {
+  auto& file = driver.file;
+  if (!file.backup) return;
+  const auto plan = attempt([&] { return plan_file_backups(file, driver.runner.observed()); });
+  if (plan) return;
+  driver.fleet.warn(file.machines.front().name,
+                    fmt::format("no backup timer is installed or updated: {}; correct that, and run: {}",
+                                plan.why, file.command("apply")));
+  file.backup.reset();
+}
+
 void restore_and_apply(const Globals& globals, const ClusterRestoreOptions& options, bool yes,
                        Driver& driver, std::optional<Error>& failed_check) {
   auto& ports = driver.runner.observed();
   Members members(driver.file, driver.fleet, ports, approval(yes, globals, driver));
   if (!restore_machines(options, members, driver.runner)) return;
+  skip_backup_timers_if_unusable(driver);
   auto results = std::exchange(ports.report.results, {});
   const ApplyHooks hooks{approval(true, globals, driver), [&] { driver.board.close(); }};
   failed_check = plan_and_apply(options.apply, hooks, driver.file, driver.fleet, driver.runner);
@@ -69,7 +83,7 @@ std::vector<CLI::Option*> add_drain_choices(CLI::App& command, DrainChoices& cho
                          "for a node's drain, and again for its return (default 10m)")};
 }
 
-void look_after(const Globals& globals, const MachinesOptions& options, const UpkeepScope& scope,
+void run_upkeep(const Globals& globals, const MachinesOptions& options, const UpkeepScope& scope,
                 const std::function<void(Members&)>& work) {
   Driver driver(globals, options);
   auto& ports = driver.runner.observed();
@@ -153,7 +167,7 @@ void add_reboot(CLI::App& command, Session& session) {
   add_dry_run(command, "show the plan; change nothing");
   add_output(command, session.globals);
   runs(command, session, [&session, machines, options, yes] {
-    look_after(session.globals, *machines, {.yes = yes->count() > 0 && yes->as<bool>()},
+    run_upkeep(session.globals, *machines, {.yes = yes->count() > 0 && yes->as<bool>()},
                [&](Members& members) { reboot_machines(*options, members); });
   });
 }

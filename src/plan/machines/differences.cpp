@@ -217,7 +217,7 @@ std::vector<std::string> lost_control_planes(const MachinesFile& file, const Sur
   std::erase_if(lost, [&](const std::string& name) {
     const auto& node = survey.nodes.at(name);
     const auto* ready = of_type(list_in(node, "/status/conditions"), "Ready");
-    if (survey.silent_members.contains(name)) return false;
+    if (survey.unresponsive_members.contains(name)) return false;
     return !value_in(node, "/metadata/labels").contains(names::control_plane_label) || !ready ||
            string_in(*ready, "/status") != "Unknown";
   });
@@ -227,7 +227,7 @@ std::vector<std::string> lost_control_planes(const MachinesFile& file, const Sur
 bool has_predecessor(const Survey& survey, const SeenMachine& machine) {
   const auto& name = machine.spec.name;
   return machine.facts && !machine.is_member() && machine.facts->unfinished.empty() &&
-         (survey.nodes.contains(name) || survey.silent_members.contains(name));
+         (survey.nodes.contains(name) || survey.unresponsive_members.contains(name));
 }
 
 bool may_remove(const ApplyChoices& choices, const std::string& node) {

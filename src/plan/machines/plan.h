@@ -67,7 +67,7 @@ struct Survey {
   std::map<std::string, bool> etcd_members = {};
 
   /// etcd's members that have run and do not respond now. Only read when a control plane is new.
-  std::set<std::string> silent_members = {};
+  std::set<std::string> unresponsive_members = {};
   std::string file_name = "FILE";  ///< for remedies
 
   /// It must be in the file.

@@ -148,7 +148,7 @@ bool can_continue(const ClusterRecovery& recovery, const Survey& survey) {
 }
 
 std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& survey,
-                                     const std::vector<std::string>& silent_members,
+                                     const std::vector<std::string>& unresponsive_members,
                                      bool has_quorum) {
   if (auto fault = open_recovery_fault(file, survey)) return fault;
   if (surviving_control_planes(survey).empty()) {
@@ -162,12 +162,12 @@ std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& sur
     for (const auto& machine : survey.machines)
       if (machine.spec.control_plane && !machine.facts) unreachable.push_back(machine.spec.name);
     return loss("etcd",
-                "it has no quorum; these members do not respond: " + join(silent_members, ", "),
+                "it has no quorum; these members do not respond: " + join(unresponsive_members, ", "),
                 "start them; if they are lost for good: " + file.command("etcd restore") +
                     " --from-member" +
                     (unreachable.empty() ? "" : " --destroyed " + join(unreachable, ",")));
   }
-  for (const auto& name : silent_members)
+  for (const auto& name : unresponsive_members)
     if (auto fault = lost_member(file, survey, name)) return fault;
   return std::nullopt;
 }

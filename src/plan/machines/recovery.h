@@ -69,7 +69,7 @@ bool can_continue(const ClusterRecovery& recovery, const Survey& survey);
 /// What the cluster has lost, with the one command that brings it back; nullopt: nothing that the
 /// machines show. `has_quorum`: as a surviving control plane sees etcd.
 std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& survey,
-                                     const std::vector<std::string>& silent_members,
+                                     const std::vector<std::string>& unresponsive_members,
                                      bool has_quorum);
 
 }  // namespace kcluster

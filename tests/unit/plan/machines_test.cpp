@@ -283,7 +283,7 @@ TEST_CASE("an unlisted control plane whose member is silent is removed before an
   site.survey.nodes["gone"] = site.survey.nodes["c1"];
   site.survey.nodes.erase("c1");
   site.survey.machines[1].facts->node.clear();
-  site.survey.silent_members = {"gone"};
+  site.survey.unresponsive_members = {"gone"};
   CHECK(apply_faults(site.file, site.survey, {}).size() == 1);
   CHECK(site.order({.prune = true}) == "c1 gone c1");
   CHECK(site.order({.replace = {"gone"}}) == "c1 gone c1");
