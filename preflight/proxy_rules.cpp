@@ -2,6 +2,7 @@
 
 #include "base/net.h"
 #include "base/text.h"
+#include "plan/no_proxy.h"
 
 // The rules of Go's golang.org/x/net/http/httpproxy and of apimachinery's
 // NewProxierWithNoProxyCIDR.
@@ -12,30 +13,6 @@ std::string variable(const Environment& environment, const char* upper) {
   const auto value = environment(upper);
   if (value && !value->empty()) return *value;
   return environment(lower(upper)).value_or("");
-}
-
-std::string without_port(const std::string& entry) {
-  if (parse_ip(entry)) return entry;
-  if (entry.front() == '[') return entry.substr(1, entry.find(']') - 1);
-  return entry.substr(0, entry.find(':'));
-}
-
-bool names_domain(std::string entry, const std::string& host) {
-  if (entry.compare(0, 2, "*.") == 0) entry.erase(0, 1);
-  const auto suffix = entry.front() == '.' ? entry : "." + entry;
-  const bool below = host.size() > suffix.size() &&
-                     host.compare(host.size() - suffix.size(), suffix.size(), suffix) == 0;
-  return below || host == entry;
-}
-
-bool spares(const std::string& entry, const std::string& host) {
-  if (entry.empty()) return false;
-  if (entry == "*") return true;
-  const auto ip = parse_ip(host);
-  if (const auto range = parse_cidr(entry)) return ip && range->contains(*ip);
-  const auto name = without_port(entry);
-  if (const auto address = parse_ip(name)) return ip == address;
-  return !name.empty() && names_domain(name, host);
 }
 
 // What stands before the @ is a secret.
@@ -55,7 +32,7 @@ std::optional<std::string> proxy_for(const std::string& host, const Environment&
   const auto ip = parse_ip(wanted);
   if (proxy.empty() || wanted == "localhost" || (ip && ip->loopback())) return std::nullopt;
   for (const auto& entry : split(lower(variable(environment, "NO_PROXY")), ','))
-    if (spares(std::string(trim(entry)), wanted)) return std::nullopt;
+    if (matches_no_proxy(std::string(trim(entry)), wanted)) return std::nullopt;
   return open_part(proxy);
 }
 

@@ -10,6 +10,14 @@ apt_said=         # the output of the last apt command
 update_problems=  # the warnings and errors of the last `apt-get update`
 lock_limit=600    # seconds; cloud-init and unattended-upgrades keep apt busy on a new machine
 
+# The proxy that `kcluster apply` has set up, for apt and for downloading keys.
+if [ -r /etc/kcluster/proxy.env ]; then
+  set -a
+  # shellcheck source=/dev/null
+  . /etc/kcluster/proxy.env
+  set +a
+fi
+
 fail() { # ERROR REMEDY [STATUS]
   echo "error: $1" >&2
   echo "  try: $2" >&2
@@ -265,6 +273,26 @@ refresh_key() { # URL KEYRING any|same
   [ -n "$problem" ] || return 0
   [ -s "$keyring" ] || fail "$problem" "check that this machine can reach that server, and that the version exists"
   warn "$problem; $keyring stays as it is"
+}
+
+# Filters a TOML file: sets one key of one table, and leaves every other line as it is. With "keep", a value that is
+# there stays.
+set_key() { # TABLE KEY VALUE [keep]
+  awk -v table="$1" -v key="$2" -v value="$3" -v keep="${4:-}" '
+    function bare(text) { sub(/#.*/, "", text); gsub(/[][ \t\r"\047]/, "", text); return text }
+    /^[ \t]*\[/ { inside = bare($0) == bare(table); if (inside) header = NR }
+    inside && index(bare($0), key "=") == 1 {
+      found = 1
+      if (!keep && bare($0) != key "=" bare(value)) sub(/=.*/, "= " value)
+    }
+    { line[NR] = $0 }
+    END {
+      for (n = 1; n <= NR; n++) {
+        print line[n]
+        if (n == header && !found) { sub(/\[.*/, "", line[n]); print line[n] "  " key " = " value }
+      }
+      if (!header) printf "\n[%s]\n  %s = %s\n", table, key, value
+    }'
 }
 
 enable_unit() { # UNIT

@@ -148,26 +148,6 @@ enable_cri() {
     { print }'
 }
 
-# Filters a configuration: sets one key of one table, and leaves every other line as it is. With "keep", a value that is
-# there stays.
-set_key() { # TABLE KEY VALUE [keep]
-  awk -v table="$1" -v key="$2" -v value="$3" -v keep="${4:-}" '
-    function bare(text) { sub(/#.*/, "", text); gsub(/[][ \t\r"\047]/, "", text); return text }
-    /^[ \t]*\[/ { inside = bare($0) == bare(table); if (inside) header = NR }
-    inside && index(bare($0), key "=") == 1 {
-      found = 1
-      if (!keep && bare($0) != key "=" bare(value)) sub(/=.*/, "= " value)
-    }
-    { line[NR] = $0 }
-    END {
-      for (n = 1; n <= NR; n++) {
-        print line[n]
-        if (n == header && !found) { sub(/\[.*/, "", line[n]); print line[n] "  " key " = " value }
-      }
-      if (!header) printf "\n[%s]\n  %s = %s\n", table, key, value
-    }'
-}
-
 # What containerd would run with, defaults and imported files included.
 effective_config() { # TEXT
   local file status=0

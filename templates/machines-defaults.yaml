@@ -1,4 +1,6 @@
+# yaml-language-server: $schema=kcluster.schema.json
 # A cluster for `kcluster apply -f FILE`. Paths are relative to this file.
+# For your editor to check it: kcluster config print schema > kcluster.schema.json
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 # For all machines: user, port, identityFile. ~/.ssh/config, the agent and known_hosts apply as always.
@@ -10,7 +12,7 @@ machines:
   address: 192.168.1.22  # at which the other machines reach it
   role: worker
   # ssh: {host: worker2.example.com, port: 2222}
-  # taints: [{key: dedicated, value: batch, effect: NoSchedule}]
+  # taints: [dedicated=batch:NoSchedule]
 # Several control planes need this, or a controlPlaneEndpoint below.
 # endpoint: {virtualIP: 192.168.1.10}
 install: packages   # or `bundle FILE` (images only), or nothing
@@ -18,6 +20,11 @@ runtime: containerd # or cri-o
 podNetwork: bridge  # or none, or the paths or https URLs of manifests: [operator.yaml, resources.yaml]
 # backup: {schedule: daily, keep: 7, directory: /var/backups}
 # or off-site: {destination: s3://BUCKET/PREFIX, s3: {endpoint: https://minio.example.com}, keyFile: backup.key}
+# registries: [{name: docker.io, mirrors: [{url: "https://harbor.example.com/docker-hub"}]}]
+# proxy: {http: "http://proxy.example.com:3128", noProxy: [.example.com]}
+# files: [{path: /etc/kubernetes/audit-policy.yaml, source: audit-policy.yaml, role: control-plane}]
+# kubelet: [{role: worker, settings: {maxPods: 200}}]
+# addons: [{name: storage, manifests: addons/storage}]
 ---
 # InitConfiguration, KubeletConfiguration and KubeProxyConfiguration may follow.
 apiVersion: kubeadm.k8s.io/v1beta4

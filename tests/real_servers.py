@@ -122,3 +122,19 @@ def seaweedfs():
         argv += [f"-{kind}={port}" for kind, port in ports.items()]
         with running(argv, f"{name}/log", {"AWS_ACCESS_KEY_ID": KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET}) as server:
             yield Store(f"http://127.0.0.1:{ports['s3.port']}", server)
+
+
+@contextmanager
+def tinyproxy(lab, port, login, names):
+    """At the lab's gateway, which it also takes those names for. Yields its log."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        (folder / "hosts").write_text(f"{GATEWAY} {' '.join(names)}\n")
+        (folder / "config").write_text(
+            f"Listen {GATEWAY}\nPort {port}\nBasicAuth {' '.join(login)}\nLogLevel Connect\n"
+        )
+        start = 'mount --bind "$0/hosts" /etc/hosts && exec "$1" -d -c "$0/config"'
+        inside = ["ip", "netns", "exec", lab.switch]
+        with running([*inside, "sh", "-c", start, name, from_debian("tinyproxy-bin", "tinyproxy")], folder / "log"):
+            wait("the proxy", 10, lambda: f":{port} " in run([*inside, "ss", "-ltn"]).out)
+            yield folder / "log"

@@ -4,6 +4,7 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "kube/rollout.h"
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
 #include "phases/network/address_check.h"
@@ -28,51 +29,12 @@ bool must_wait(const Json& object, const Client& api) {
   return version.find('.') != version.npos && !api.knows(version, string_in(object, "/kind"));
 }
 
-/// In their order, except that an object waits for its kind: an operator may create it.
-void apply_objects(const PodNetworkPlan& plan, Client& api, const Clock& clock, const Tell& sink) {
-  std::vector<const Json*> objects, waiting;
-  for (const auto& manifest : plan.manifests)
-    for (const auto& object : manifest.objects) objects.push_back(&object);
-  std::ranges::stable_sort(objects, {}, [](const Json* object) { return rank(*object); });
-  for (const auto* object : objects)
-    must_wait(*object, api) ? waiting.push_back(object) : api.apply(*object, manager);
-  for (const auto* object : waiting) {
-    if (plan.limit == Duration::zero()) {
-      tell(sink, {Event::Kind::notice, object_title(*object),
-                  "would be applied once the cluster serves its kind"});
-      continue;
-    }
-    await_written(
-        api, clock,
-        "the kind " + string_in(*object, "/kind") + " of " + string_in(*object, "/apiVersion"),
-        std::chrono::duration_cast<Millis>(plan.limit), [&]() -> std::optional<std::string> {
-          if (!must_wait(*object, api)) return std::nullopt;
-          return "no CustomResourceDefinition provides it yet";
-        });
-    api.apply(*object, manager);
-  }
-}
-
-/// Why a pod does not run; "" if it does.
-std::string trouble_of(const Json& pod) {
-  const auto* scheduled = of_type(list_in(pod, "/status/conditions"), "PodScheduled");
-  if (scheduled && string_in(*scheduled, "/status") == "False")
-    return string_in(*scheduled, "/message");
-  for (const auto* list : {"/status/initContainerStatuses", "/status/containerStatuses"})
-    for (const auto& container : list_in(pod, list))
-      if (const auto reason = string_in(container, "/state/waiting/reason"); !reason.empty()) {
-        const auto message = string_in(container, "/state/waiting/message");
-        return message.empty() ? reason : reason + ": " + message;
-      }
-  return {};
-}
-
 /// A network's own pods use the host's network; the others only wait for them.
 std::vector<Finding> troubled_network_pods(const Client& api) {
   constexpr std::size_t kMost = 5;
   std::vector<Finding> found;
   for (const auto& pod : api.list("/api/v1/pods")) {
-    const auto trouble = trouble_of(pod);
+    const auto trouble = pod_trouble(pod);
     if (value_in(pod, "/spec/hostNetwork") != true || trouble.empty()) continue;
     const auto space = string_in(pod, "/metadata/namespace"),
                name = string_in(pod, "/metadata/name");
@@ -86,7 +48,7 @@ std::vector<Finding> troubled_network_pods(const Client& api) {
 void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clock,
                        const Tell& sink) {
   try {
-    apply_objects(plan, api, clock, sink);
+    apply_objects(plan.manifests, plan.limit, api, clock, sink);
     if (plan.limit != Duration::zero()) await_pod_address(plan, api, clock);
   } catch (Error& error) {
     if (!error.remedy.empty()) throw;
@@ -100,6 +62,31 @@ void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clo
 }
 
 }  // namespace
+
+void apply_objects(const std::vector<NetworkManifest>& manifests, Duration limit, Client& api,
+                   const Clock& clock, const Tell& sink) {
+  std::vector<const Json*> objects, waiting;
+  for (const auto& manifest : manifests)
+    for (const auto& object : manifest.objects) objects.push_back(&object);
+  std::ranges::stable_sort(objects, {}, [](const Json* object) { return rank(*object); });
+  for (const auto* object : objects)
+    must_wait(*object, api) ? waiting.push_back(object) : api.apply(*object, manager);
+  for (const auto* object : waiting) {
+    if (limit == Duration::zero()) {
+      tell(sink, {Event::Kind::notice, object_title(*object),
+                  "would be applied once the cluster serves its kind"});
+      continue;
+    }
+    await_written(
+        api, clock,
+        "the kind " + string_in(*object, "/kind") + " of " + string_in(*object, "/apiVersion"),
+        std::chrono::duration_cast<Millis>(limit), [&]() -> std::optional<std::string> {
+          if (!must_wait(*object, api)) return std::nullopt;
+          return "no CustomResourceDefinition provides it yet";
+        });
+    api.apply(*object, manager);
+  }
+}
 
 void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports) {
   const auto& clock = ports.clock;

@@ -5,6 +5,11 @@
 
 namespace kcluster {
 
+/// Server-side: definitions and namespaces first, the others in their order. An object waits up to
+/// `limit` for its kind, which an operator may create; with a limit of 0 it is only named.
+void apply_objects(const std::vector<NetworkManifest>& manifests, Duration limit, Client& api,
+                   const Clock& clock, const Tell& tell);
+
 /// none: nothing. bridge: shares in the cluster that its pods are bridged and does this node's part
 /// (phases/network/bridge.h); waits for the node's range. manifest: applies the objects
 /// server-side, each once the cluster serves its kind, and waits until a pod gets an address.

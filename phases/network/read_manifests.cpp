@@ -54,8 +54,9 @@ std::string text_of(const ManifestSource& source, const Ports& ports) {
                 "check the URL");
   }
   if (auto text = ports.files.read(source.location)) return std::move(*text);
-  throw Error("the pod network's manifest " + source.location + " does not exist",
-              "use none, bridge, or the path or https URL of a manifest", Exit::usage);
+  throw Error("the manifest " + source.location + " does not exist",
+              "use the path or https URL of a manifest; a pod network may also be none or bridge",
+              Exit::usage);
 }
 
 /// `place`: "FILE:LINE"
@@ -88,15 +89,20 @@ NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports) 
     throw Error(manifest.name + " is a web page, not a manifest",
                 "use the link to the raw file; on GitHub that is raw.githubusercontent.com",
                 Exit::usage);
-  for (auto& document : read_manifest_yaml(text, manifest.name))
-    add_object(std::move(document.root), fmt::format("{}:{}", manifest.name, document.line),
-               manifest.objects);
+  manifest.objects = parse_objects(text, manifest.name);
   if (manifest.objects.empty())
     throw Error(manifest.name + " contains no objects", "download it again", Exit::usage);
   return manifest;
 }
 
 }  // namespace
+
+std::vector<Json> parse_objects(std::string_view text, const std::string& name) {
+  std::vector<Json> objects;
+  for (auto& document : read_manifest_yaml(text, name))
+    add_object(std::move(document.root), fmt::format("{}:{}", name, document.line), objects);
+  return objects;
+}
 
 PodNetwork read_pod_network(const PodNetworkChoice& choice, const Ports& ports) {
   PodNetwork network{choice, {}};

@@ -73,7 +73,7 @@ void check_draft(const Files& draft, const Files& node, const RunComponent& run,
     std::vector<std::string> argv{component_command(component, node).front()};
     for (const auto& item : pod_items(after, component)) {
       if (item.value == item_value(running, item.kind, item.name)) continue;
-      if (item.kind == ManualChange::Kind::volume) check_volume(item, node);
+      if (item.kind == ManualChange::Kind::volume) check_volume(item, draft);
       if (item.kind != ManualChange::Kind::flag) continue;
       for (const std::string value : item.value)  // only the kubelet can expand $(VARIABLE)
         if (value.find("$(") == value.npos) argv.push_back("--" + item.name + "=" + value);

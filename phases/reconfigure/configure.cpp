@@ -11,6 +11,7 @@
 #include "manifest/pod_form.h"
 #include "manifest/pod_items.h"
 #include "manifest/static_pod.h"
+#include "observe/surroundings.h"
 #include "phases/reconfigure/draft.h"
 #include "pki/subject.h"
 #include "plan/certs/certificates.h"
@@ -163,8 +164,11 @@ bool configure_kubelet(const Config& before, const Config& after, const Surround
   edit_file(files, paths::kubelet_config, [&](const std::string& text) {
     const auto here = one_mapping(text, paths::kubelet_config).value_or(Json::object());
     auto next = here;
-    carry_over(applied_kubelet_settings(before, around, here), plan_kubelet(after, around).config,
+    auto later = around;
+    later.kubelet_overrides = read_kubelet_overrides(files);
+    carry_over(applied_kubelet_settings(before, around, here), plan_kubelet(after, later).config,
                next);
+    next.merge_patch(later.kubelet_overrides);  // an upgrade by kubeadm drops them
     changed = next != here;
     return changed ? write_yaml(next) : text;
   });

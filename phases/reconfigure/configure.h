@@ -17,7 +17,8 @@ namespace kcluster {
 /// people or patches changed in them stays.
 void configure_control_plane(const Config& before, const Config& after, const Surroundings& around,
                              Files& files, Time now);
-/// The same for the kubelet's configuration file. Returns whether it changed.
+/// The same for the kubelet's configuration file. Returns whether it changed. The machine's own
+/// settings are those of `around` before, and those in `files` after.
 bool configure_kubelet(const Config& before, const Config& after, const Surroundings& around,
                        Files& files);
 

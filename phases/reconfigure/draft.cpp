@@ -7,6 +7,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "manifest/pod_form.h"
 #include "manifest/static_pod.h"
@@ -14,16 +15,18 @@
 #include "phases/rest.h"
 #include "pki/certificate.h"
 #include "plan/pods/mounts.h"
-#include "status/health_probes.h"
 
 namespace kcluster {
 namespace {
 
-bool reads_changed_file(const std::vector<std::string>& command, const NodeChange& change) {
-  return std::ranges::any_of(command, [&](const std::string& word) {
-    const bool reloads = word.starts_with("--tls-cert-file=");
-    return !reloads && change.writes(word.substr(word.find('=') + 1));
-  });
+using Words = std::vector<std::string>;
+
+/// A configuration file may name further files.
+std::string configuration_text(const std::string& path, const Files& files) {
+  constexpr std::uint64_t kLargest = 1U << 20;
+  const auto stat = files.look(path);
+  const bool readable = stat && stat->kind == Stat::Kind::file && stat->size <= kLargest;
+  return readable ? files.read(path).value_or("") : "";
 }
 
 Sans sans_of(const std::vector<std::string>& list) {
@@ -40,7 +43,46 @@ FileState file_state(const Files& files, const std::string& path) {
   if (stat->kind == Stat::Kind::link)
     return {FileState::Kind::link, std::make_shared<const Secret>(files.resolved(path).string())};
   return {FileState::Kind::file, std::make_shared<const Secret>(files.read(path).value_or("")),
-          stat->mode};
+          stat->mode, stat->uid, stat->gid};
+}
+
+void write_edits(const std::vector<FileEdit>& edits, Files& files) {
+  for (const auto& [path, before, after] : edits) {
+    if (after.kind == FileState::Kind::absent)
+      files.remove(path);
+    else if (after.kind == FileState::Kind::link)
+      files.link(after.content->reveal(), path);
+    else
+      files.write(path, after.content->reveal(), {after.mode, Secrecy::secret});
+    if (after.kind == FileState::Kind::file && before.uid + before.gid + after.uid + after.gid > 0)
+      files.own(path, after.uid, after.gid);
+  }
+}
+
+std::vector<NamedFile> named_files(const std::string& component, const Files& files) {
+  const auto pod = read_pod(files, component);
+  std::vector<NamedFile> named;
+  for (const auto& flag : flags_of(pod_command(pod, component).value_or(Words()))) {
+    if (!flag.value.starts_with('/') || flag.name.ends_with("log-path")) continue;
+    const auto on_host = host_path(pod, component, flag.value);
+    // A file that is mounted alone does not show its replacement.
+    const bool in_directory = !host_path(pod, component, Path(flag.value).parent_path()).empty();
+    named.push_back({flag.name, on_host.empty() ? flag.value : on_host,
+                     flag.name == "tls-cert-file" || (in_directory && is_reread_flag(flag.name))});
+  }
+  return named;
+}
+
+bool reads_changed_file(const std::string& component, const std::vector<FileEdit>& edits,
+                        const Files& files) {
+  for (const auto& named : named_files(component, files)) {
+    const auto text = configuration_text(named.path, files);
+    for (const auto& edit : edits)
+      if (edit.before != edit.after &&
+          (edit.path == named.path ? !named.reread : text.find(edit.path) != std::string::npos))
+        return true;
+  }
+  return false;
 }
 
 void take_draft(const MemoryFiles& draft, const Files& node, NodeChange& change) {
@@ -53,7 +95,7 @@ void take_draft(const MemoryFiles& draft, const Files& node, NodeChange& change)
     const auto pod = read_pod(draft, component);
     if (pod.is_null()) continue;
     if (change.writes(manifest_path(component)) ||
-        reads_changed_file(component_command(component, draft), change))
+        reads_changed_file(component, change.files, draft))
       change.restarts.pods.push_back(component);
     const auto image = pod_image(pod, component);
     if (image != pod_image(read_pod(node, component), component)) change.images.push_back(image);

@@ -14,6 +14,19 @@ namespace kcluster {
 
 FileState file_state(const Files& files, const std::string& path);
 
+/// Puts each file into its later state, in order.
+void write_edits(const std::vector<FileEdit>& edits, Files& files);
+
+/// A path in a flag of a static pod.
+struct NamedFile {
+  std::string flag, path;  ///< as the node knows it
+  bool reread = false;     ///< the component notices a change without a restart
+};
+std::vector<NamedFile> named_files(const std::string& component, const Files& files);
+/// Whether the component has to restart for one of the edits.
+bool reads_changed_file(const std::string& component, const std::vector<FileEdit>& edits,
+                        const Files& files);
+
 /// Adds to the change every file in which the draft differs from the node, the static pods that
 /// read one of them when they start, and their new images.
 void take_draft(const MemoryFiles& draft, const Files& node, NodeChange& change);

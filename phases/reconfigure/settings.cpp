@@ -23,6 +23,7 @@
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/followers.h"
 #include "phases/reconfigure/journal.h"
+#include "phases/reconfigure/managed_files.h"
 #include "phases/reconfigure/table.h"
 #include "phases/reconfigure/transaction.h"
 #include "phases/static_pods.h"
@@ -104,9 +105,14 @@ NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions
   const auto before = view.config(settings_on(view.own_node(), view.stored, view.api));
   const auto after = view.config(wanted);
   MemoryFiles draft(&ports.files);
+  if (!options.files.empty())
+    change.files =
+        plan_managed_files(read_file_set(options.files, ports.files), read_only(ports), ports.tell);
+  write_edits(change.files, draft);
   change.kubelet = configure_kubelet(before, after, view.around, draft);
   if (change.control_plane) {
     configure_control_plane(before, after, view.around, draft, ports.clock.now());
+    refuse_removal_of_named_files(change.files, draft);
     check_draft(draft, ports.files, in_containers(change.restarts.cri_socket, runner), ports.tell);
     ports.report.results.push_back(manual_changes_result(manual_edits(after, view.around, draft)));
   }

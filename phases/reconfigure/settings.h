@@ -7,6 +7,7 @@ namespace kcluster {
 
 struct SettingsOptions : ChangeOptions {
   SettingsRequest request;
+  std::string files = {};  ///< path of a FileSet that `apply` sent; it changes with the settings
 };
 
 /// Changes the cluster's stored settings, and this control plane with them.

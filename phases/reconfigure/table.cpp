@@ -1,9 +1,11 @@
 #include "phases/reconfigure/table.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 
 #include "base/attempt.h"
 #include "base/text.h"
+#include "base/yaml.h"
 #include "etcd/health.h"
 #include "etcd/refusal.h"
 #include "kube/kubeconfig.h"
@@ -16,6 +18,7 @@
 #include "phases/images/bundle.h"
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/cluster.h"
+#include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/followers.h"
 #include "phases/reconfigure/full_etcd.h"
 #include "phases/reset/leave_etcd.h"
@@ -23,6 +26,7 @@
 #include "phases/restart.h"
 #include "phases/wait_control_plane.h"
 #include "phases/wait_doctor.h"
+#include "pki/digest.h"
 #include "plan/cluster.h"
 #include "status/health_probes.h"
 
@@ -78,20 +82,9 @@ void check_etcd(const NodeChange& change, Ports& ports) {
     spare_member(look_at_health(*etcd), *etcd, ports.tell);
 }
 
-void write_files(const NodeChange& change, Files& files) {
-  for (const auto& [path, before, after] : change.files) {
-    if (after.kind == FileState::Kind::absent)
-      files.remove(path);
-    else if (after.kind == FileState::Kind::link)
-      files.link(after.content->reveal(), path);
-    else
-      files.write(path, after.content->reveal(), {after.mode, Secrecy::secret});
-  }
-}
-
 void swap_files(const NodeChange& change, Ports& ports) {
   const auto put = [&] {
-    write_files(change, ports.files);
+    write_edits(change.files, ports.files);
     for (const auto& pod : change.restarts.pods)
       if (!change.writes(manifest_path(pod))) put_back(change.restarts, pod, ports.files);
     if (change.kubelet) ports.system.unit(kKubelet, UnitAction::refresh);
@@ -151,6 +144,32 @@ void await_kubelet(const NodeChange& change, const Ports& ports) {
                   read_only(ports, change.restarts.cri_socket));
 }
 
+/// The API server does not report a file in which only comments or the layout have changed.
+bool changes_meaning(const FileEdit& edit) {
+  const auto parsed = [&](const FileState& state) {
+    return attempt([&] { return one_mapping(state.content->reveal(), edit.path); }).value;
+  };
+  return parsed(edit.before) != parsed(edit.after);
+}
+
+/// An API server that rejects a new file stays healthy with the old one, until its next start.
+void await_reread(const NodeChange& change, const Endpoint& server, const Ports& ports) {
+  constexpr Millis kLimit = Seconds(75);  // it checks the file at least once a minute
+  for (const auto& named : named_files(kServer, ports.files)) {
+    const auto edit = std::ranges::find(change.files, named.path, &FileEdit::path);
+    if (!is_reread_flag(named.flag) || edit == change.files.end() || !changes_meaning(*edit))
+      continue;
+    const auto digest = "sha256:" + hex(sha256(ports.files.read(named.path).value_or("")));
+    const auto missing = [&]() -> Reason {
+      const auto metrics = ports.http(server)->get("/metrics");
+      if (metrics.body.find(digest) != std::string::npos) return std::nullopt;
+      return "it has not accepted the file; its log says why";
+    };
+    ports.clock.await("the API server to load " + named.path, std::min(kLimit, limit_of(change)),
+                      missing);
+  }
+}
+
 void await_health(const NodeChange& change, Ports& ports) {
   const auto view = read_only(ports, change.restarts.cri_socket);
   wait_kubelet({.kubelet_limit = change.limit}, view);
@@ -164,6 +183,7 @@ void await_health(const NodeChange& change, Ports& ports) {
       const auto missing = [&] { return failed_probe(component, server, view); };
       await_component(component, change, missing, ports);
     }
+    if (!change.restarts_pod(kServer) && !change.undoing) await_reread(change, server, ports);
   }
   if (change.kubelet) await_kubelet(change, ports);
 }

@@ -1,7 +1,8 @@
 """A registry for a lab's nodes: Debian's docker-registry in the switch's namespace, behind a limited link.
 
 It serves the lab's images, compressed, under the names that kubeadm asks for. A node finds it through /etc/hosts and
-trusts its certificate, so the node's runtime needs no configuration.
+trusts its certificate, so the node's runtime needs no configuration. A private one is a company's mirror instead:
+it has another port, a password, and the images below a project.
 """
 
 import gzip
@@ -25,13 +26,15 @@ from kclab.shell import LabError, Result, Source, run, wait
 from kclab.systems import BUILT
 
 _MEDIA = "application/vnd.oci.image."
+PRIVATE_PORT, PROJECT, USER, PASSWORD = 5443, "platform", "robot$puller", 'not a "real" p@ss:word'
 
 
 class Registry:
     """A registry that is running; see serving()."""
 
-    def __init__(self, lab: Lab, version: str, certificate: Path) -> None:
-        self._lab, self._version, self._certificate = lab, version, certificate
+    def __init__(self, lab: Lab, version: str, certificate: Path, private: bool) -> None:
+        self._lab, self._version, self.certificate, self._private = lab, version, certificate, private
+        self.address = f"{GATEWAY}:{PRIVATE_PORT if private else 443}"
 
     def node(self, name: str) -> Node:
         """Boots a node that has the version's programs and none of its images."""
@@ -43,7 +46,7 @@ class Registry:
     def introduce(self, node: Node) -> None:
         """Lets the node pull from here. Its runtime restarts, to read the certificate."""
         node.exec(["tee", "-a", "/etc/hosts"], f"{GATEWAY} {_host(self._version)}\n".encode()).check()
-        node.exec(["tee", "-a", "/etc/ssl/certs/ca-certificates.crt"], self._certificate).check()
+        node.exec(["tee", "-a", "/etc/ssl/certs/ca-certificates.crt"], self.certificate).check()
         node.exec(["systemctl", "restart", "containerd"]).check()
 
     def limit(self, megabits: int) -> None:
@@ -62,6 +65,7 @@ class Registry:
 
     def push(self, archive: Path) -> None:
         repository, tag = _place(archive)
+        repository = f"{PROJECT}/{repository}" if self._private else repository
         with tarfile.open(archive) as tar:
             (image,) = json.loads(_member(tar, "manifest.json"))
             config = self._upload(repository, _member(tar, image["Config"]), "config.v1+json")
@@ -83,23 +87,24 @@ class Registry:
         self._request(path, "-X", "PUT", "-H", f"Content-Type: {kind}", "--data-binary", "@-", body=body).check()
 
     def _request(self, path: str, *options: str, body: Source = None) -> Result:
-        curl = ["curl", "-fsS", "--noproxy", "*", "--cacert", str(self._certificate)]
-        return run(["ip", "netns", "exec", self._lab.switch, *curl, *options, f"https://{GATEWAY}{path}"], body)
+        curl = ["curl", "-fsS", "--noproxy", "*", "--cacert", str(self.certificate)]
+        curl += ["--user", f"{USER}:{PASSWORD}"] if self._private else []
+        return run(["ip", "netns", "exec", self._lab.switch, *curl, *options, f"https://{self.address}{path}"], body)
 
 
 @contextmanager
-def serving(lab: Lab, version: str) -> Iterator[Registry]:
+def serving(lab: Lab, version: str, private: bool = False) -> Iterator[Registry]:
     """A registry with that version's images. They are compressed once, and kept in the cache."""
-    host.provide(("docker-registry", "curl", "openssl"))
+    host.provide(("docker-registry", "curl", "openssl", *(("apache2-utils",) if private else ())))
     with turn():
         network.switch_up(lab.switch)
     lab.folder.mkdir(parents=True, exist_ok=True)
-    store = CACHE / "registry" / warm.key(version, BUILT)
-    certificate, config = _configure(lab.folder, _host(version), store)
+    store = CACHE / ("private-registry" if private else "registry") / warm.key(version, BUILT)
+    certificate, config = _configure(lab.folder, _host(version), store, private)
     command = ["ip", "netns", "exec", lab.switch, "docker-registry", "serve", str(config)]
     with (lab.folder / "registry.log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as server:
         try:
-            registry = Registry(lab, version, certificate)
+            registry = Registry(lab, version, certificate, private)
             wait("the registry", 10, registry.answers)
             if not (store / "complete").exists():
                 shutil.rmtree(store, ignore_errors=True)
@@ -111,16 +116,19 @@ def serving(lab: Lab, version: str) -> Iterator[Registry]:
             server.kill()
 
 
-def _configure(folder: Path, name: str, store: Path) -> tuple[Path, Path]:
+def _configure(folder: Path, name: str, store: Path, private: bool) -> tuple[Path, Path]:
     """Returns the paths of its certificate and its configuration."""
     certificate, key, config = (folder / f"registry.{kind}" for kind in ("crt", "key", "json"))
     request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=lab".split()
     names = f"subjectAltName=DNS:{name},IP:{GATEWAY}"
     run([*request, "-addext", names, "-keyout", str(key), "-out", str(certificate)]).check()
-    http = {"addr": f"{GATEWAY}:443", "relativeurls": True, "tls": {"certificate": str(certificate), "key": str(key)}}
-    config.write_text(
-        json.dumps({"version": "0.1", "storage": {"filesystem": {"rootdirectory": str(store)}}, "http": http})
-    )
+    tls = {"certificate": str(certificate), "key": str(key)}
+    http = {"addr": f"{GATEWAY}:{PRIVATE_PORT if private else 443}", "relativeurls": True, "tls": tls}
+    settings = {"version": "0.1", "storage": {"filesystem": {"rootdirectory": str(store)}}, "http": http}
+    if private:
+        run(["htpasswd", "-ciBC4", str(folder / "registry.users"), USER], PASSWORD.encode()).check()
+        settings["auth"] = {"htpasswd": {"realm": "lab", "path": str(folder / "registry.users")}}
+    config.write_text(json.dumps(settings))
     return certificate, config
 
 

@@ -26,6 +26,8 @@ constexpr Expectation kExpected[] = {
     {Type::text_or_texts, "a string or a list of strings"},
     {Type::object, "a mapping"},
     {Type::objects, "a list of objects"},
+    {Type::texts_or_objects, "a list"},
+    {Type::mapping, "a mapping"},
     {Type::text_map, "a map of strings"},
     {Type::boolean_map, "a map of true/false values"},
 };
@@ -147,17 +149,20 @@ class Checker {
         return value.is_string() ? check_ends(value, field, pointer) : list(value, field, pointer);
       case Type::texts:
       case Type::objects:
+      case Type::texts_or_objects:
         return list(value, field, pointer);
       case Type::text_map:
       case Type::boolean_map:
         return map(value, field, pointer);
+      case Type::mapping:
+        return require(value.is_object(), value, field.type, pointer);
       case Type::anything:
         return;
     }
   }
 
   void check_ends(const Json& value, const Field& field, const std::string& pointer) {
-    if (!value.is_string() || field.name == "description") return;
+    if (!value.is_string() || field.name == "description" || field.name == "content") return;
     if (const auto* odd = unseen_at_end(value.get_ref<const std::string&>()))
       faults_.error(yaml_, pointer, fmt::format("the value begins or ends with {}", odd->name),
                     "remove that character");
@@ -177,7 +182,9 @@ class Checker {
   void require(bool fits, const Json& value, Type type, const std::string& pointer) {
     if (fits) return;
     const bool quotes = type == Type::text && (value.is_number() || value.is_boolean());
-    const bool bare = type != Type::text && type != Type::duration && value.is_string();
+    const auto text = value.is_string() ? value.get<std::string>() : "";
+    const bool bare = value.is_string() && (type == Type::boolean || type == Type::integer ||
+                                            text.starts_with('[') || text.starts_with('{'));
     faults_.error(yaml_, pointer,
                   fmt::format("expected {}, found {}", expected(type), found(value)),
                   quotes ? "put the value in quotes"
@@ -206,7 +213,8 @@ class Checker {
   }
 
   void element(const Json& item, const Field& field, const std::string& pointer) {
-    const Type type = element_of(field.type);
+    const bool is_object = field.type == Type::texts_or_objects && !item.is_string();
+    const Type type = is_object ? Type::object : element_of(field.type);
     if (item.is_null()) return require(false, item, type, pointer);
     check_value(item, {field.name, type, field.fields}, pointer);
   }

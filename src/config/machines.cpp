@@ -14,6 +14,7 @@
 #include "config/documents.h"
 #include "config/faults.h"
 #include "config/load.h"
+#include "config/machines_reader.h"
 #include "config/migrate.h"
 #include "config/rules.h"
 #include "config/schema.h"
@@ -23,33 +24,10 @@
 namespace kcluster {
 namespace {
 
-using enum Type;
-constexpr Field kSsh[] = {{"user"}, {"port", integer}, {"identityFile"}, {"host"}};
-constexpr Field kTaint[] = {{"key"}, {"value"}, {"effect"}};
-constexpr Field kMachine[] = {{"name"},
-                              {"address"},
-                              {"role"},
-                              {"ssh", object, kSsh},
-                              {"labels", text_map},
-                              {"taints", objects, kTaint}};
-constexpr Field kEndpoint[] = {{"virtualIP"}};
-constexpr Field kStore[] = {{"endpoint"}, {"region"}, {"caFile"}, {"credentialsFile"}, {"profile"}};
-constexpr Field kBackup[] = {{"schedule"},      {"keep", integer}, {"keepFor"},
-                             {"directory"},     {"destination"},   {"s3", object, kStore},
-                             {"keyFile"},       {"publicKey"},     {"encrypt", boolean},
-                             {"drill", boolean}};
-constexpr Field kFields[] = {{"ssh", object, Fields(kSsh).first(3)},
-                             {"machines", objects, kMachine},
-                             {"endpoint", object, kEndpoint},
-                             {"install"},
-                             {"runtime"},
-                             {"podNetwork", text_or_texts},
-                             {"backup", object, kBackup}};
-constexpr Kind kMachinesKind{{}, kMachinesApi, "Machines", kFields};
 constexpr const char* kExample = "see `kcluster config print machines-defaults`";
 
 bool is_machines(const YamlDocument& yaml) {
-  return string_in(yaml.root, "/kind") == kMachinesKind.name ||
+  return string_in(yaml.root, "/kind") == machines_kind().name ||
          string_in(yaml.root, "/apiVersion") == kMachinesApi;
 }
 
@@ -57,19 +35,28 @@ bool is_label_value(const std::string& value) {
   return value.empty() || (is_qualified_name(value) && value.find('/') == value.npos);
 }
 
-class Decoder {
+/// From kubectl's form, "KEY=VALUE:EFFECT"; a mapping stays as it is.
+Json taint_object(const Json& taint) {
+  if (!taint.is_string()) return taint;
+  const auto text = taint.get<std::string>();
+  const auto colon = std::min(text.rfind(':'), text.size());
+  const auto equals = std::min(text.find('='), colon);
+  return {{"key", text.substr(0, equals)},
+          {"value", equals < colon ? text.substr(equals + 1, colon - equals - 1) : ""},
+          {"effect", text.substr(std::min(colon + 1, text.size()))}};
+}
+
+class Decoder : MachinesReader {
  public:
-  Decoder(const YamlDocument& yaml, MachinesFile& file, Faults& faults)
-      : yaml_(yaml), file_(file), faults_(faults) {}
+  using MachinesReader::MachinesReader;
 
   void decode() {
     if (at("/apiVersion") != kMachinesApi)
       invalid("/apiVersion", "version", std::string("use ") + kMachinesApi);
-    if (at("/kind") != kMachinesKind.name) invalid("/kind", "kind", "use Machines");
-    check(kMachinesKind, yaml_, faults_);
+    if (at("/kind") != machines_kind().name) invalid("/kind", "kind", "use Machines");
+    check(machines_kind(), yaml_, faults_);
     ssh("/ssh", file_.ssh);
-    for (std::size_t i = 0; i < list_in(yaml_.root, "/machines").size(); ++i)
-      machine(fmt::format("/machines/{}", i));
+    for (const auto& pointer : items_of("/machines")) machine(pointer);
     std::stable_partition(file_.machines.begin(), file_.machines.end(),
                           [](const auto& each) { return each.control_plane; });
     if (!at("/endpoint/virtualIP").empty()) file_.virtual_ip = address("/endpoint/virtualIP");
@@ -79,18 +66,14 @@ class Decoder {
       invalid("/runtime", "runtime", "use containerd or cri-o");
     pod_network();
     if (value_in(yaml_.root, "/backup").is_object()) backup(file_.backup.emplace());
+    decode_downloads(yaml_, file_, faults_);
+    decode_addons(yaml_, file_, faults_);
+    for (const auto* key : {"registries", "proxy", "files", "kubelet", "addons"})
+      if (const auto& value = take::child(yaml_.root, key); !value.empty())
+        file_.setup.written[key] = value;
   }
 
  private:
-  std::string at(const std::string& pointer) const { return string_in(yaml_.root, pointer); }
-
-  void invalid(const std::string& pointer, const char* what, const std::string& remedy) {
-    faults_.error(
-        yaml_, pointer,
-        at(pointer).empty() ? "is missing" : fmt::format("invalid {} \"{}\"", what, at(pointer)),
-        remedy);
-  }
-
   void unique(const std::string& pointer, const std::string& value,
               std::map<std::string, int>& lines) {
     const auto [first, fresh] = lines.emplace(value, line_of(yaml_, pointer));
@@ -109,16 +92,13 @@ class Decoder {
       faults_.error(yaml_, pointer, value.dump() + " is out of range", "use 1 to 65535");
   }
 
-  std::string beside_file(const std::string& path) const {
-    if (path.starts_with('~')) return path;
-    return std::filesystem::absolute(std::filesystem::path(faults_.source()).parent_path() / path)
-        .lexically_normal();
-  }
-
   std::string address(const std::string& pointer) {
     const auto ip = parse_ip(at(pointer));
     if (ip && ip->global_unicast())
       unique(pointer, ip->text(), addresses_);
+    else if (parse_cidr(at(pointer)))
+      faults_.error(yaml_, pointer, "\"" + at(pointer) + "\" is an address with a prefix length",
+                    "write the address alone: " + split(at(pointer), '/').front());
     else
       invalid(pointer, "IP address",
               "use one that the other machines can reach; a host name for ssh goes into ssh.host");
@@ -148,7 +128,10 @@ class Decoder {
                       "use up to 63 letters, digits, '.', '_' and '-' in key and value");
     }
     NodeRegistration node;
-    decode_node({{"taints", value_in(yaml_.root, pointer + "/taints")}}, node);
+    auto taints = value_in(yaml_.root, pointer + "/taints");
+    if (taints.is_array())
+      for (auto& taint : taints) taint = taint_object(taint);
+    decode_node({{"taints", taints}}, node);
     if (!node.taints) return;
     rules::Found found;
     rules::node(node, found);
@@ -189,10 +172,7 @@ class Decoder {
   }
 
   void pod_network() {
-    std::vector<std::string> words;
-    for (const auto& word : list_in(yaml_.root, "/podNetwork"))
-      words.push_back(string_in(word, ""));
-    if (words.empty()) words.push_back(at("/podNetwork"));
+    const auto words = texts_at("/podNetwork");
     try {
       file_.pod_network =
           parse_pod_network(words, std::filesystem::path(faults_.source()).parent_path());
@@ -215,10 +195,6 @@ class Decoder {
     backup.drill = value_in(yaml_.root, "/backup/drill") == true;
     backup_keys(backup);
     backup_destination(backup);
-  }
-
-  std::string local_file(const std::string& pointer) const {
-    return at(pointer).empty() ? "" : beside_file(at(pointer));
   }
 
   void backup_keys(BackupSchedule& backup) {
@@ -255,9 +231,6 @@ class Decoder {
     }
   }
 
-  const YamlDocument& yaml_;
-  MachinesFile& file_;
-  Faults& faults_;
   std::map<std::string, int> names_, addresses_;
 };
 
@@ -333,9 +306,19 @@ std::string runtime_of_socket(std::string_view socket) {
   return socket.ends_with("/run/crio/crio.sock") ? "cri-o" : "";
 }
 
+std::string runtime_unit(std::string_view socket) {
+  const auto runtime = runtime_of_socket(socket);
+  return runtime == "cri-o" ? "crio.service" : runtime.empty() ? "" : "containerd.service";
+}
+
 void MachinesFile::set_pod_subnet(const std::string& ranges) {
   config.cluster.networking.pod_subnet = ranges;
   documents["ClusterConfiguration"]["networking"]["podSubnet"] = ranges;
+}
+
+bool MachinesFile::has_pod_network() const {
+  return pod_network.kind != PodNetworkChoice::Kind::none ||
+         std::ranges::any_of(setup.addons, &AddonSpec::pod_network);
 }
 
 std::string MachinesFile::command(const std::string& words) const {
@@ -375,6 +358,7 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   file.config = std::move(loaded.config);
   check_endpoint_port(documents.front(), file, faults);
   settle_runtime(documents.front(), file, faults);
+  decode_node_files(documents.front(), file, faults);
   faults.settle();
   if (file.has_bridge() && file.config.cluster.networking.pod_subnet.empty())
     file.set_pod_subnet("10.244.0.0/16");

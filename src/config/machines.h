@@ -7,6 +7,7 @@
 
 #include "base/finding.h"
 #include "base/s3_location.h"
+#include "config/machine_setup.h"
 #include "config/pod_network.h"
 #include "config/types.h"
 
@@ -17,6 +18,8 @@ inline constexpr const char* kMachinesApi = "kcluster.dev/v1alpha1";
 /// The socket of "containerd" or "cri-o", and the reverse; "" for any other.
 std::string socket_of_runtime(std::string_view runtime);
 std::string runtime_of_socket(std::string_view socket);
+/// The systemd unit behind that socket; "" for any other runtime.
+std::string runtime_unit(std::string_view socket);
 
 /// What is empty is left to ssh and its configuration.
 struct SshTarget {
@@ -29,7 +32,8 @@ struct MachineSpec {
   bool control_plane = false;
   SshTarget ssh;
   Json labels = Json::object();
-  Json taints;  ///< null: those of its role
+  Json taints;                    ///< null: those of its role
+  Json kubelet = Json::object();  ///< settings that differ from the cluster's
 };
 
 struct BackupSchedule {
@@ -56,6 +60,7 @@ struct MachinesFile {
   std::string bundle;  ///< path
   PodNetworkChoice pod_network;
   std::optional<BackupSchedule> backup;
+  MachineSetup setup;
 
   Config config;
   std::map<std::string, Json> documents;  ///< kubeadm's, by kind
@@ -66,6 +71,8 @@ struct MachinesFile {
   std::string endpoint() const;
   bool has_network_manifest() const { return !pod_network.sources.empty(); }
   bool has_bridge() const { return pod_network.kind == PodNetworkChoice::Kind::bridge; }
+  /// Under `podNetwork`, or as an add-on.
+  bool has_pod_network() const;
   /// "kcluster apply -f cluster.yaml", for remedies.
   std::string command(const std::string& words) const;
 

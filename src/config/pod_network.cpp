@@ -16,15 +16,17 @@ void check_url(const ManifestSource& source) {
   const auto start = url.find(kSchemeEnd) + kSchemeEnd.size();
   const auto host = url.substr(start, url.find_first_of("/?", start) - start);
   if (host.find('@') != std::string::npos)
-    throw Error("the URL of a pod network's manifest contains a user name or password",
+    throw Error("the URL of a manifest contains a user name or password",
                 "download the manifest, and name the file", Exit::usage);
   if (!source.is_url() || host.empty())
-    throw Error(
-        "the pod network's manifest " + url.substr(0, url.find('?')) + " is not an https URL",
-        "use https://, or download the manifest and name the file", Exit::usage);
+    throw Error("the manifest " + url.substr(0, url.find('?')) + " is not an https URL",
+                "use https://, or download the manifest and name the file", Exit::usage);
 }
 
-ManifestSource parse_source(const std::string& word, const std::filesystem::path& directory) {
+}  // namespace
+
+ManifestSource parse_manifest_source(const std::string& word,
+                                     const std::filesystem::path& directory) {
   const auto mark = word.rfind(kChecksumMark);
   ManifestSource source{word.substr(0, mark), ""};
   if (source.location.find(kSchemeEnd) != std::string::npos)
@@ -39,8 +41,6 @@ ManifestSource parse_source(const std::string& word, const std::filesystem::path
                 "use the 64 hex digits that sha256sum prints", Exit::usage);
   return source;
 }
-
-}  // namespace
 
 std::string ManifestSource::name() const {
   return is_url() ? location.substr(0, location.find('?')) : location;
@@ -61,7 +61,7 @@ PodNetworkChoice parse_pod_network(std::span<const std::string> words,
     if (word.empty()) continue;
     if (word != "none" && word != "bridge") {
       choice.kind = PodNetworkChoice::Kind::manifest;
-      choice.sources.push_back(parse_source(word, directory));
+      choice.sources.push_back(parse_manifest_source(word, directory));
       continue;
     }
     if (std::ranges::count(words, word) != std::ssize(words))

@@ -16,6 +16,11 @@ struct ManifestSource {
   std::string name() const;
 };
 
+/// A relative path starts at `directory`. Throws Error (exit usage) for a URL that is not https,
+/// and for an invalid checksum.
+ManifestSource parse_manifest_source(const std::string& word,
+                                     const std::filesystem::path& directory);
+
 /// What --pod-network, or podNetwork in the file of `kcluster apply`, asks for.
 struct PodNetworkChoice {
   enum class Kind { none, bridge, manifest };

@@ -17,6 +17,8 @@ enum class Type {
   text_or_texts,
   object,  ///< with the row's fields
   objects,
+  texts_or_objects,  ///< each item is either
+  mapping,           ///< with any keys and values
   text_map,
   boolean_map,
   anything
@@ -54,5 +56,7 @@ std::span<const Kind> kinds_v1beta4();
 std::span<const Kind> kinds_v1beta3();
 /// KubeletConfiguration and KubeProxyConfiguration, in the order of Role.
 std::span<const Kind> component_kinds();
+/// kcluster's own, which is not among the known kinds: only commands with --file read it.
+const Kind& machines_kind();
 
 }  // namespace kcluster

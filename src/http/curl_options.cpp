@@ -57,6 +57,11 @@ void set_manners(CURL* easy, Endpoint::Location location) {
   set(easy, CURLOPT_TCP_KEEPINTVL, kKeepaliveSeconds);
 }
 
+void set_proxy(CURL* easy, const Endpoint& endpoint) {
+  set(easy, CURLOPT_PROXY, endpoint.proxy->reveal().c_str());
+  if (endpoint.location == Endpoint::Location::cluster) set(easy, CURLOPT_NOPROXY, "");
+}
+
 void set_peer(CURL* easy, const Endpoint& endpoint) {
   const bool verify = endpoint.verify == Endpoint::Verify::yes;
   set(easy, CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));

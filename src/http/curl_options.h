@@ -30,6 +30,9 @@ void set(CURL* easy, CURLoption option, Value value) {
 /// No signals, no protocol but HTTP, our name; proxies and redirects only for the internet.
 void set_manners(CURL* easy, Endpoint::Location location);
 
+/// After set_manners(). For the internet, the environment's no_proxy still applies.
+void set_proxy(CURL* easy, const Endpoint& endpoint);
+
 /// The endpoint's authorities and our identity; the endpoint must outlive the transfer.
 void set_peer(CURL* easy, const Endpoint& endpoint);
 

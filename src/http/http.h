@@ -36,6 +36,7 @@ struct Endpoint {
   Location location = Location::cluster;
   std::shared_ptr<const AwsIdentity> aws = {};  ///< with it, no redirect is followed
   std::chrono::seconds stall{0};  ///< a request times out once no byte moves for so long; 0: never
+  std::shared_ptr<const Secret> proxy = {};  ///< a URL, instead of the environment's or none
 };
 
 struct Request {

@@ -137,6 +137,7 @@ class CurlHttp : public Http {
   void configure(CURL* easy, Transfer& transfer) const {
     curl_easy_reset(easy);  // keeps its connections
     curl_options::set_manners(easy, endpoint_.location);
+    if (endpoint_.proxy) curl_options::set_proxy(easy, endpoint_);
     set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
     set(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(endpoint_.timeout.count()));
     set(easy, CURLOPT_CONNECTTIMEOUT_MS,

@@ -1,5 +1,7 @@
 #include "kube/objects.h"
 
+#include "base/text.h"
+
 namespace kcluster {
 namespace {
 
@@ -34,6 +36,14 @@ Json config_map(const std::string& space, const std::string& name,
   auto made = object("v1", "ConfigMap", space, name);
   made["data"] = data;
   return made;
+}
+
+Json secret_object(const std::string& space, const std::string& name, const std::string& key,
+            const std::string& value) {
+  return {{"apiVersion", "v1"},
+          {"kind", "Secret"},
+          {"metadata", {{"name", name}, {"namespace", space}}},
+          {"data", {{key, base64(value)}}}};
 }
 
 Json role_to_get(const std::string& space, const std::string& name, const std::string& resource,

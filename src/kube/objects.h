@@ -16,6 +16,10 @@ struct Subject {
 Json config_map(const std::string& space, const std::string& name,
                 const std::map<std::string, std::string>& data);
 
+/// With one key.
+Json secret_object(const std::string& space, const std::string& name, const std::string& key,
+            const std::string& value);
+
 /// May `get` exactly the named object of one core resource: "configmaps", "secrets".
 Json role_to_get(const std::string& space, const std::string& name, const std::string& resource,
                  const std::string& object);

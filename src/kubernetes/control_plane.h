@@ -44,6 +44,11 @@ inline constexpr const char* encryption_config = "encryption-provider-config";
 inline constexpr const char* data_dir = "data-dir";
 }  // namespace flag_names
 
+/// Whether the API server reads the file of that flag again when it changes.
+constexpr bool is_reread_flag(std::string_view flag) {
+  return flag == "authentication-config" || flag == "authorization-config";
+}
+
 /// A certificate that names its node's address, by the flags of its component.
 struct ServingFlags {
   const char *component, *certificate, *key, *ca;

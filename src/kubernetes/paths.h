@@ -31,6 +31,10 @@ inline constexpr const char* authentication = "/etc/kubernetes/hardening/authent
 inline constexpr const char* audit_logs = "/var/log/kubernetes/audit";
 inline constexpr const char* cni_config = "/etc/cni/net.d/10-kcluster.conflist";
 inline constexpr const char* systemd_units = "/etc/systemd/system";
+/// What `apply` sets up on a machine. It outlasts a reset, as the installed packages do.
+inline constexpr const char* machine_setup = "/etc/kcluster";
+inline constexpr const char* kubelet_overrides = "/etc/kcluster/kubelet.yaml";
+inline constexpr const char* proxy_environment = "/etc/kcluster/proxy.env";
 /// kcluster's own: the journals of init and join, 0600.
 inline constexpr const char* state = "/var/lib/kcluster";
 /// Says that the kubelet is at rest, and what is to be put back (phases/rest.h).

@@ -21,6 +21,7 @@
 #include "machines/facts.h"
 #include "machines/protocol.h"
 #include "machines/step.h"
+#include "machines/write_file_set.h"
 #include "manifest/static_pod.h"
 #include "manifest/template.h"
 #include "phases/check/objects.h"
@@ -77,8 +78,18 @@ class Agent {
  private:
   void say(const Json& message) const { write_all(output_, message_line(message)); }
 
-  Json answer(const Json& request) {
-    static const std::map<std::string, Json (Agent::*)(const Json&)> operations{
+  /// Passes them on to the driver.
+  Tell warnings() const {
+    return [this](const Event& event) {
+      if (event.kind == Event::Kind::warning)
+        say({{"event", "warning"}, {"subject", event.subject}, {"text", event.text}});
+    };
+  }
+
+  using Operation = Json (Agent::*)(const Json&);
+
+  static Operation operation(const std::string& name) {
+    static const std::map<std::string, Operation> operations{
         {"lock", &Agent::lock},
         {"facts", &Agent::facts},
         {"export-cas", &Agent::export_cas},
@@ -100,13 +111,20 @@ class Agent {
         {"read", &Agent::read},
         {"write", &Agent::write},
         {"install", &Agent::install},
+        {"preview-files", &Agent::preview_files},
+        {"write-files", &Agent::write_files},
+        {"fetch", &Agent::fetch},
         {"spool", &Agent::spool},
         {"check-begin", &Agent::begin_check},
         {"check-probe", &Agent::probe_from_pod},
         {"check-network", &Agent::network},
         {"check-end", &Agent::end_check}};
+    return operations.at(name);
+  }
+
+  Json answer(const Json& request) {
     try {
-      return {{"result", (this->*operations.at(request.at("op")))(request)}};
+      return {{"result", (this->*operation(request.at("op")))(request)}};
     } catch (const Interrupted&) {
       throw;
     } catch (const Error& error) {
@@ -255,10 +273,7 @@ class Agent {
 
   /// Before a control plane stops. Throws if etcd would lose its quorum.
   Json hand_over(const Json&) {
-    const Tell warn = [this](const Event& event) {
-      if (event.kind == Event::Kind::warning)
-        say({{"event", "warning"}, {"subject", event.subject}, {"text", event.text}});
-    };
+    const auto warn = warnings();
     if (ports_.files.look(manifest_path("etcd")))
       spare_member_if_running(*own_etcd(ports_)(), warn);
     hand_over_virtual_ip(ports_.files, ports_.system, warn);
@@ -283,6 +298,36 @@ class Agent {
             : peer->send({request.at("method"), request.at("path"), request.at("body"),
                           request.at("type"), Secrecy::secret, websocket});
     return {{"status", response.status}, {"body", response.body}};
+  }
+
+  Json preview_files(const Json& request) {
+    return preview_file_set(parse_file_set(request.at("set")), ports_);
+  }
+
+  Json write_files(const Json& request) {
+    Ports ports = ports_;
+    ports.tell = warnings();
+    write_file_set(parse_file_set(request.at("set")), ports);
+    return {};
+  }
+
+  /// How a registry or a proxy responds to this machine.
+  Json fetch(const Json& request) {
+    Endpoint server{request.at("url"), string_in(request, "/ca")};
+    if (request.contains("proxy"))
+      server.proxy = std::make_shared<const Secret>(string_in(request, "/proxy"));
+    else
+      server.location = Endpoint::Location::internet;
+    auto response = attempt([&] {
+      return ports_.http(server)->send(
+          {.path = request.at("path"),
+           .secrecy = Secrecy::secret,
+           .accept = string_in(request, "/accept"),
+           .headers = request.value("headers", std::vector<std::string>())});
+    });
+    if (!response) return {{"failure", response.why}, {"unreachable", response.silence}};
+    return {{"status", response->status},
+            {"challenge", response.value->headers["www-authenticate"]}};
   }
 
   /// A directory on disk that ends with the connection.

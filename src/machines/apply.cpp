@@ -12,10 +12,12 @@
 #include "kube/bootstrap_token.h"
 #include "kube/client.h"
 #include "kube/readiness.h"
+#include "machines/addons.h"
 #include "machines/login.h"
 #include "machines/protocol.h"
 #include "machines/queues.h"
 #include "machines/remote_backup.h"
+#include "machines/send_file_sets.h"
 #include "machines/survey.h"
 #include "phases/init/upload_certs.h"
 #include "phases/network/bridge.h"
@@ -64,7 +66,7 @@ class Applier {
   /// A lane waits for its own machines and the leader, so a slow or lost worker delays no other.
   /// Only what disrupts the cluster runs alone.
   void start(const ApplyStage& stage) {
-    stage.disruptive ? queues_.await_all() : queues_.await(survey_.leader);
+    stage.disruptive || stage.after_all ? queues_.await_all() : queues_.await(survey_.leader);
     for (const auto& lane : stage.lanes) {
       Words machines;
       for (const auto& action : lane) machines.push_back(action.machine);
@@ -78,8 +80,8 @@ class Applier {
       if (stopped_ || fleet_.failure(action.machine)) return;
       if (fleet_.perform(action.machine, action.summary, [&] { run_action(action, stage); }))
         continue;
-      // The store may be down for the same reason as the cluster was, and no other step needs it.
-      if (action.kind == Do::backup_timer) return;
+      // No other step needs these, and the user needs the kubeconfig to find out why they fail.
+      if (action.kind == Do::backup_timer || stage.after_all) return;
       if (stage.disruptive || seen(action.machine).spec.control_plane) stopped_ = true;
     }
   }
@@ -106,6 +108,8 @@ class Applier {
     const std::map<Do, std::function<void()>> work{
         {Do::send_program, [&] { send_program(action); }},
         {Do::install, [&] { install(action, packages_to_set_up(file_, seen(name))); }},
+        {Do::write_files,
+         [&] { send_file_set(action.member, file_, seen(name), fleet_.at(name)); }},
         {Do::load_bundle, [&] { load_bundle(action); }},
         {Do::pull, [&] { pull(action); }},
         {Do::download_kubelet, [&] { download_kubelet(action); }},
@@ -116,14 +120,11 @@ class Applier {
         {Do::replace, [&] { remove_predecessor(action); }},
         {Do::move, [&] { move(action); }},
         {Do::reconfigure, [&] { reconfigure(action); }},
-        {Do::follow,
-         [&] {
-           command(action, {"reconfigure", "node"});
-         }},
+        {Do::follow, [&] { reconfigure(action); }},
         {Do::endpoint, [&] { set_endpoint(action); }},
         {Do::upgrade,
          [&] {
-           upgrade(action, {"apply", file_.version(), "--yes"});
+           upgrade(action, Words({"apply", file_.version(), "--yes"}));
          }},
         {Do::upgrade_node, [&] { upgrade(action, {"node"}); }},
         {Do::upgrade_kubelet, [&] { upgrade_kubelet(action); }},
@@ -133,6 +134,8 @@ class Applier {
         {Do::mark, [&] { mark(seen(name).spec); }},
         {Do::backup_timer,
          [&] { schedule_backups(file_, seen(name).facts->program, fleet_.at(name), here_); }},
+        {Do::addon, [&] { addon(action.member); }},
+        {Do::prune_addon, [&] { prune(action.member); }},
         {Do::remove, [&] { remove(action); }}};
     work.at(action.kind)();
   }
@@ -148,9 +151,11 @@ class Applier {
 
   void install(const MachineAction& action, const Words& packages) {
     send_program(action);  // with the scripts
+    auto file = file_;     // the machine's own settings may let it keep its swap
+    file.config.kubelet.merge_patch(seen(action.machine).spec.kubelet);
     for (const auto& package : packages)
       fleet_.at(action.machine)
-          .step("install " + package, setup_command(file_, package, kAgentCache));
+          .step("install " + package, setup_command(file, package, kAgentCache));
   }
 
   void load_bundle(const MachineAction& action) {
@@ -216,7 +221,24 @@ class Applier {
   }
 
   void reconfigure(const MachineAction& action) {
-    command(action, {"reconfigure", "apply", "--yes", "--config=-"}, settings_documents(file_));
+    const bool leads = action.kind == Do::reconfigure;
+    auto words =
+        leads ? Words{"reconfigure", "apply", "--yes", "--config=-"} : Words{"reconfigure", "node"};
+    pass_files_to_reconfigure(words, file_, seen(action.machine), fleet_.at(action.machine));
+    command(action, words, leads ? settings_documents(file_) : "");
+  }
+
+  void addon(const std::string& name) {
+    const auto has_name = [&](const ListedAddon& each) { return each.spec.name == name; };
+    Ports quiet = here_;
+    quiet.tell = {};
+    apply_addon(*std::ranges::find_if(*survey_.addons, has_name), file_, survey_.leader, leader(),
+                quiet);
+  }
+
+  void prune(const std::string& addon) {
+    auto client = api();
+    prune_addon(addon, file_, survey_.network.manifests, client);
   }
 
   void replace_bridge_timer(const MachineAction& action) {
@@ -336,8 +358,9 @@ class Applier {
     const auto is_new = [this](const std::string& name) { return !seen(name).is_member(); };
     if (!file_.virtual_ip.empty() && std::ranges::any_of(control_planes, is_new))
       queues_.add(control_planes, [this, control_planes] { sync_virtual_ips(control_planes); });
-    if (file_.pod_network.kind == PodNetworkChoice::Kind::none)
-      return;  // without one no node becomes ready
+    if (!file_.has_pod_network()) return;  // without one no node becomes ready
+    if (file_.pod_network.kind == PodNetworkChoice::Kind::none && fleet_.failure(survey_.leader))
+      return;  // it is an add-on, and may be what failed
     for (const auto& machine : file_.machines)
       if (is_new(machine.name))
         queues_.add({machine.name}, [this, &machine] { await_ready(machine.name); });

@@ -14,6 +14,7 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "kubernetes/versions.h"
+#include "machines/write_file_set.h"
 #include "observe/etcd.h"
 #include "observe/node.h"
 #include "observe/reset.h"
@@ -50,6 +51,7 @@ void observe_member(const Files& files, MachineFacts& facts) {
   facts.node = kubelet.node;
   facts.cas = pins_of(kubelet.authorities, paths::kubelet_conf);
   facts.server = kubelet.server;
+  facts.kubelet_socket = kubelet_socket(files);
   const auto server = manifest_pod(files, "kube-apiserver");
   if (server.is_null()) return;
   const auto image = string_in(pod_container(server, "kube-apiserver"), "/image");
@@ -97,6 +99,8 @@ MachineFacts observe_machine(const Files& files, const System& system) {
   if (const auto init = read_journal(files);
       init && (!init->finished || files.look(paths::kubelet_conf)))
     facts.initial_control_planes = initial_control_planes(*init);
+  for (const auto* set : {kProxySet, kRegistriesSet, kFilesSet})
+    if (has_file_set(set, files)) facts.file_sets.emplace_back(set);
   observe_restores(files, facts);
   if (files.look(paths::kubelet_conf)) observe_member(files, facts);
   return facts;

@@ -28,11 +28,13 @@ std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey,
   for (const auto& name : surviving_control_planes(survey))
     if (const auto known = attempt([&] { return fleet.at(name).call("etcd-members"); });
         known && !file.config.cluster.external_etcd)
-      return diagnose_loss(file, survey, unresponsive_members(*known), known->at("hasQuorum") == true);
+      return diagnose_loss(file, survey, unresponsive_members(*known),
+                           known->at("hasQuorum") == true);
   return diagnose_loss(file, survey, {}, true);
 }
 
-void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet) {
+void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey,
+                         Fleet& fleet) {
   const auto names_restore = [](const Finding& each) {
     return each.remedy.find("etcd restore") != std::string::npos;
   };

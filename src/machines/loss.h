@@ -16,7 +16,8 @@ namespace kcluster {
 std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet);
 
 /// Makes that the remedy of failed checks, unless they have one.
-void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet);
+void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey,
+                         Fleet& fleet);
 
 /// The members of a response to the agent's "etcd-members" that do not respond.
 std::vector<std::string> unresponsive_members(const Json& known);

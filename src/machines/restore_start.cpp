@@ -23,6 +23,7 @@
 #include "machines/apply.h"
 #include "machines/members.h"
 #include "machines/remote.h"
+#include "machines/survey.h"
 #include "phases/etcd/backup_file.h"
 #include "phases/etcd/backup_names.h"
 #include "phases/etcd/open_backup.h"
@@ -265,6 +266,7 @@ class RecoveryStart {
   void prepare_machines() {
     auto survey = members_.survey;
     survey.initial_control_planes.clear();
+    survey_file_sets(file_, members_.fleet, survey);
     if (!apply_plan(file_, survey, plan_preparation(file_, survey), members_.fleet, members_.here))
       members_.fleet.require_no_failure();
   }

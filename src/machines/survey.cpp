@@ -13,8 +13,11 @@
 #include "kube/objects.h"
 #include "kubernetes/names.h"
 #include "kubernetes/ports.h"
+#include "machines/addons.h"
+#include "machines/helm.h"
 #include "machines/loss.h"
 #include "machines/remote_backup.h"
+#include "machines/send_file_sets.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
 #include "observe/stored_configuration.h"
@@ -23,6 +26,7 @@
 #include "phases/reconfigure/cluster.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
+#include "plan/machines/file_sets.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
 
@@ -49,13 +53,17 @@ void find_backups_due(const MachinesFile& file, const Ports& here, Survey& surve
 }
 
 void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
-  const auto plan = leader.query({"reconfigure", "plan", "--config=-"}, settings_documents(file));
+  std::vector<std::string> words{"reconfigure", "plan", "--config=-"};
+  pass_files_to_reconfigure(words, file, survey.machine(survey.leader), leader);
+  const bool with_files = words.back().starts_with("--files");
+  const auto plan = leader.query(words, settings_documents(file));
   const auto note = [&](const Json& node) {
     survey.reconfigured[node.at("node")] =
         join(node.at("restarts").get<std::vector<std::string>>(), ", ");
   };
   survey.settings = plan.at("settings");
-  if (!list_in(plan, "/change/files").empty() || !list_in(plan, "/change/objects").empty())
+  if ((!with_files && !list_in(plan, "/change/files").empty()) ||
+      !list_in(plan, "/change/objects").empty())
     note(plan["change"]);
   for (const auto& node : list_in(plan, "/behind")) note(node);
 }
@@ -91,31 +99,42 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
     survey.nodes[string_in(node, "/metadata/name")] = node;
   if (needs_etcd_members(survey)) read_etcd_members(leader, survey);
   find_unresponsive_members(file, leader, survey);
-  if (file.pod_network.kind != PodNetworkChoice::Kind::none &&
-      file.has_bridge() != bridge_wanted(api))
+  if (survey.addons) survey.addon_records = read_addon_records(api);
+  if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
     throw Error("a running cluster cannot change to or from the bridge network",
                 "set `podNetwork: none` to leave its network as it is");
-  if (!file.has_network_manifest()) return;
-  if (file.config.cluster.networking.pod_subnet.empty() && !stored.networking.pod_subnet.empty())
+  if (file.has_pod_network() && file.config.cluster.networking.pod_subnet.empty() &&
+      !stored.networking.pod_subnet.empty())
     file.set_pod_subnet(stored.networking.pod_subnet.text());  // an earlier run took it
+  if (!file.has_network_manifest()) return;
   const auto receipt = network_receipt(survey.network);
   survey.network_due =
       value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") != receipt["data"];
 }
 
-void fit_network(MachinesFile& file, const Fleet& fleet, Survey& survey) {
+void fit_network(std::vector<NetworkManifest>& manifests, MachinesFile& file, const Fleet& fleet,
+                 const Survey& survey) {
   std::vector<Cidr> networks;
   for (const auto& machine : survey.machines)
     for (const auto& text : machine.facts ? machine.facts->networks : std::vector<std::string>{})
       if (const auto network = parse_cidr(text)) networks.push_back(*network);
   for (const auto& machine : file.machines)  // an unreachable one may be in another network
     if (const auto ip = parse_ip(machine.address)) networks.push_back({*ip, ip->bits()});
-  if (!survey.exists) require_complete_network(survey.network.manifests);
+  if (!survey.exists) require_complete_network(manifests);
   const auto fitted =
-      fit_ranges(survey.network.manifests, file.config.cluster.networking.pod_subnet,
-                 PodSubnetIs::open, networks);
+      fit_ranges(manifests, file.config.cluster.networking.pod_subnet, PodSubnetIs::open, networks);
   if (!fitted.pod_subnet.empty()) file.set_pod_subnet(fitted.pod_subnet);
   for (const auto& notice : fitted.notices) fleet.notify(survey.leader, notice);
+}
+
+void prepare_addons(MachinesFile& file, const Fleet& fleet, Ports& here, Survey& survey) {
+  if (!survey.addons) return;
+  for (auto& addon : *survey.addons) {
+    if (addon.spec.pod_network && !addon.manifests.empty())
+      fit_network(addon.manifests, file, fleet, survey);
+    const auto changes = plan_addons({addon}, survey.addon_records, false).changes;
+    if (!addon.spec.chart.empty() && !changes.empty()) Helm(file, here).check_chart(addon.spec);
+  }
 }
 
 /// By the scripts' own test, so that none of them refuses after other machines have changed.
@@ -142,6 +161,25 @@ MachinesFile with_runtime_set_up(MachinesFile file, const SeenMachine& machine) 
   return file;
 }
 
+/// The same once it has the files that it is about to get.
+MachinesFile with_files_written(MachinesFile file, const SeenMachine& machine) {
+  if (!machine.due_file_sets.contains(kFilesSet)) return file;
+  const auto& etcd = file.config.cluster.external_etcd;
+  const auto& patches = file.config.init.patches_directory;
+  const bool ignores_all =
+      std::ranges::count(file.config.init.node.ignore_preflight_errors, "all", lower) > 0;
+  auto& init = file.documents["InitConfiguration"];
+  for (const auto& path : machine.due_file_sets.at(kFilesSet).paths) {
+    if (!patches.empty() && path.starts_with(patches) && init.is_object()) init.erase("patches");
+    if (etcd && !ignores_all &&
+        (path == etcd->ca_file || path == etcd->cert_file || path == etcd->key_file))
+      for (const auto* check : {"ExternalEtcdClientCertificates", "ExternalEtcdVersion"})
+        init["nodeRegistration"]["ignorePreflightErrors"].push_back(check);
+  }
+  if (init.is_null()) file.documents.erase("InitConfiguration");
+  return file;
+}
+
 /// Before its packages are installed, only the machine itself can be judged.
 bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
   return check == "Disk" || check == "Clock" ||
@@ -153,7 +191,7 @@ void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote&
                    const Fleet& fleet) {
   auto missing = missing_packages(file, machine);
   std::erase(missing, "keepalived");
-  const auto assumed = with_runtime_set_up(file, machine);
+  const auto assumed = with_files_written(with_runtime_set_up(file, machine), machine);
   const auto warn = [&](const std::string& check, const std::string& text) {
     const auto is_fixed = [&](const char* each) { return check == each; };
     const bool sets_up = assumed.documents != file.documents;
@@ -238,6 +276,23 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
                 "use one such as daily; see systemd.time(7)");
 }
 
+void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& here, Survey& survey) {
+  std::mutex lock;
+  std::map<std::string, Millis> offsets;
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    const auto& machine = survey.machine(spec.name);
+    check_machine(file, survey, machine, remote, fleet);
+    // settings come before an upgrade, so an unfinished one has them already
+    if (survey.exists && spec.name == survey.leader &&
+        !machine.facts->unfinished.starts_with("upgrade"))
+      plan_settings(file, remote, survey);
+    const auto offset = clock_offset(remote, here.clock);
+    const std::lock_guard held(lock);
+    offsets[spec.name] = offset;
+  });
+  fleet.refuse_if_unfit(clock_faults(offsets));
+}
+
 }  // namespace
 
 Json network_receipt(const PodNetwork& network) {
@@ -287,8 +342,22 @@ Survey survey_machines(const MachinesFile& file, Fleet& fleet) {
   return survey;
 }
 
-void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
-                    const Ports& here, Survey& survey) {
+void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey) {
+  const auto is_upgrading = [](const SeenMachine& each) {
+    return each.facts && each.facts->unfinished.starts_with("upgrade");
+  };
+  const bool upgrading = std::ranges::any_of(survey.machines, is_upgrading);
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    find_due_file_sets(file, machine, remote, fleet);
+    if (upgrading && machine.is_member() && machine.due_file_sets.erase(kFilesSet) > 0)
+      fleet.warn(spec.name, "the interrupted upgrade comes first; run apply again for its files");
+  });
+  fleet.refuse_if_unfit();
+}
+
+void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet, Ports& here,
+                    Survey& survey) {
   refuse_open_recovery(file, survey);
   fleet.refuse_if_unfit(identity_faults(survey, file.endpoint()));
   if (const auto& leader = survey.machine(survey.leader);
@@ -305,23 +374,11 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
     fleet.attempt_on(survey.leader,
                      [&] { read_cluster(file, fleet.at(survey.leader), here, survey); });
   fleet.refuse_if_unfit();
-  if (survey.network_due) fit_network(file, fleet, survey);
+  if (survey.network_due) fit_network(survey.network.manifests, file, fleet, survey);
+  prepare_addons(file, fleet, here, survey);
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
-
-  std::mutex lock;
-  std::map<std::string, Millis> offsets;
-  fleet.each([&](const MachineSpec& spec, Remote& remote) {
-    const auto& machine = survey.machine(spec.name);
-    check_machine(file, survey, machine, remote, fleet);
-    // settings come before an upgrade, so an unfinished one has them already
-    if (survey.exists && spec.name == survey.leader &&
-        !machine.facts->unfinished.starts_with("upgrade"))
-      plan_settings(file, remote, survey);
-    const auto offset = clock_offset(remote, here.clock);
-    const std::lock_guard held(lock);
-    offsets[spec.name] = offset;
-  });
-  fleet.refuse_if_unfit(clock_faults(offsets));
+  survey_file_sets(file, fleet, survey);
+  check_all_machines(file, fleet, here, survey);
 }
 
 }  // namespace kcluster

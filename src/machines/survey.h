@@ -21,10 +21,13 @@ void choose_leader(const MachinesFile& file, const Fleet& fleet, Survey& survey)
 /// Both.
 Survey survey_machines(const MachinesFile& file, Fleet& fleet);
 
+/// Adds which files are due on each machine, and checks the proxy and the registries from there.
+void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey);
+
 /// Adds their cluster, and checks that the file can be applied: preflight, versions, clocks, ports.
 /// The survey must have its network. A file without a podSubnet gets that of its manifests.
-void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
-                    const Ports& here, Survey& survey);
+void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet, Ports& here,
+                    Survey& survey);
 
 /// The machines whose clocks are more than a few seconds from the median. `offsets`: from any one
 /// clock.

@@ -44,12 +44,16 @@ void check_user_kubeconfig(const std::string& chosen, const Ports& ports) {
 }
 
 /// Takes only certificates and keys from the machine: a kubeconfig can name files and programs.
-Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,
-                       Ports& ports) {
+Kubeconfig admin_kubeconfig(Remote& leader) {
   std::string text;
   leader.download(paths::admin_conf, [&](std::string_view piece) { text += piece; });
-  const auto admin = parse_kubeconfig(one_mapping(text, paths::admin_conf).value_or(Json()),
-                                      paths::admin_conf, MemoryFiles());
+  return parse_kubeconfig(one_mapping(text, paths::admin_conf).value_or(Json()), paths::admin_conf,
+                          MemoryFiles());
+}
+
+Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,
+                       Ports& ports) {
+  const auto admin = admin_kubeconfig(leader);
   const auto uid = string_in(
       Client(leader.api()).get("/api/v1/namespaces/kube-system").value_or(Json()), "/metadata/uid");
   const ClusterOrigin origin{uid, file.source == "-" ? "" : absolute(file.source)};

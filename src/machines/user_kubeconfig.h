@@ -2,10 +2,14 @@
 #include <string>
 
 #include "config/machines.h"
+#include "kube/kubeconfig.h"
 #include "machines/remote.h"
 #include "ports/ports.h"
 
 namespace kcluster {
+
+/// That control plane's admin.conf.
+Kubeconfig admin_kubeconfig(Remote& leader);
 
 /// `chosen` is the file of --kubeconfig; "": those that kubectl uses.
 

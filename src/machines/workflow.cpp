@@ -9,11 +9,14 @@
 #include "kube/readiness.h"
 #include "machines/apply.h"
 #include "machines/check.h"
+#include "machines/describe.h"
+#include "machines/inputs.h"
 #include "machines/loss.h"
 #include "machines/remote.h"
 #include "machines/survey.h"
 #include "machines/user_kubeconfig.h"
 #include "phases/images/bundle.h"
+#include "phases/network/read_manifests.h"
 #include "plan/images.h"
 #include "plan/machines/plan.h"
 #include "plan/reconfigure/settings.h"
@@ -29,6 +32,14 @@ namespace {
 
 /// A new pod network may have to pull its images and find its peers.
 constexpr Millis kCheckAfterChanges = std::chrono::minutes(2), kCheckUnchanged = Seconds(30);
+
+Result unlisted_result(const char* key, const std::string& what,
+                       const std::vector<std::string>& names) {
+  return {key, names,
+          names.empty()
+              ? ""
+              : what + ", but not in the file: " + join(names, ", ") + "; --prune removes them\n"};
+}
 
 std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
   Json list = Json::array();
@@ -51,17 +62,15 @@ std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
   std::vector<Result> results{
       settings_result(settings),
       {"plan", list, list.empty() ? "no changes\n" : columns(rows)},
-      {"unlisted", plan.unlisted,
-       plan.unlisted.empty() ? ""
-                             : "in the cluster, but not in the file: " + join(plan.unlisted, ", ") +
-                                   "; --prune removes them\n"}};
+      unlisted_result("unlisted", "in the cluster", plan.unlisted),
+      unlisted_result("unlistedAddons", "add-ons in the cluster", plan.unlisted_addons)};
   for (auto& result : results) result.words = printable(result.words);
   return results;
 }
 
 /// Without a pod network no node becomes ready, and there is nothing to try yet.
 bool has_pod_network(const MachinesFile& file, Remote& leader) {
-  return file.pod_network.kind != PodNetworkChoice::Kind::none ||
+  return file.has_pod_network() ||
          std::ranges::any_of(Client(leader.api()).list("/api/v1/nodes"),
                              [](const Json& node) { return readiness(node).ready; });
 }
@@ -117,6 +126,7 @@ Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Fleet& fl
   try {
     choose_leader(file, fleet, survey);
     survey.network = request.network;
+    survey.addons = request.addons;
     survey_cluster(file, request.choices, fleet, ports, survey);
     return survey;
   } catch (Error& error) {
@@ -145,6 +155,16 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   return round;
 }
 
+/// Notes on the machines and in the cluster that the file has been applied.
+void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
+  close_recovery(survey, fleet);
+  const auto saved = attempt([&] {
+    Client api(fleet.at(survey.leader).api());
+    return save_setup_keys(file, api), true;
+  });
+  if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
+}
+
 /// The text has shown each round's plan before it ran; JSON gets both as one.
 void add_round(Round& first, const Round& second, std::vector<Result>& results) {
   std::ranges::copy(second.plan.stages, std::back_inserter(first.plan.stages));
@@ -156,7 +176,7 @@ void add_round(Round& first, const Round& second, std::vector<Result>& results) 
 
 }  // namespace
 
-void check_local_files(const ApplyRequest& options, const MachinesFile& file, const Ports& ports) {
+void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& ports) {
   batch_size(options.choices.batch, 1);
   check_user_kubeconfig(options.kubeconfig, ports);
   if (!file.bundle.empty()) {
@@ -168,6 +188,8 @@ void check_local_files(const ApplyRequest& options, const MachinesFile& file, co
                   "create one: kcluster bundle create --kubernetes-version " + file.version(),
                   Exit::usage);
   }
+  read_setup_inputs(file, ports);
+  options.network = read_pod_network(file.pod_network, with_file_proxy(file, ports));
 }
 
 std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,
@@ -194,7 +216,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
     if (!check.error) results.back().words.clear();
     if (!check.error && finished) summary += "check: the cluster works\n";
   }
-  if (kubeconfig) close_recovery(round.survey, fleet);
+  if (kubeconfig) close_run(file, round.survey, fleet);
   auto warnings = warnings_result(fleet);
   if (round.applied) summary += warnings.words;
   if (kubeconfig) summary += std::exchange(kubeconfig->words, "");

@@ -15,6 +15,8 @@ struct ApplyRequest {
   std::string kubeconfig;  ///< to add the cluster to; empty: the one that kubectl uses
   bool skip_check = false;
   PodNetwork network;
+  /// nullopt for a restore, whose data has them already.
+  std::optional<std::vector<ListedAddon>> addons = {};
 };
 
 struct ApplyHooks {
@@ -23,8 +25,9 @@ struct ApplyHooks {
       round_ended;  ///< closes the progress display, before the next plan is shown
 };
 
-/// Throws Error for what is wrong on the machine that runs `apply`, before any other is asked.
-void check_local_files(const ApplyRequest& options, const MachinesFile& file, const Ports& ports);
+/// Reads what the file refers to, except for add-ons and backups. Throws Error for what is wrong on
+/// the machine that runs `apply`, before any other is asked.
+void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& ports);
 
 /// Checks the machines, reports the plan, carries it out, saves the kubeconfig and checks the
 /// cluster. Workers that respond late get a second round. Returns the failure of that check, to be

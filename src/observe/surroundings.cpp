@@ -3,7 +3,9 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
+#include "base/yaml.h"
 #include "kube/node_network.h"
+#include "kubernetes/paths.h"
 #include "plan/endpoint.h"
 
 namespace kcluster {
@@ -47,6 +49,11 @@ std::vector<PatchFile> read_patch_files(const Files& files, const Path& folder) 
   return out;
 }
 
+Json read_kubelet_overrides(const Files& files) {
+  return one_mapping(files.read(paths::kubelet_overrides).value_or(""), paths::kubelet_overrides)
+      .value_or(Json::object());
+}
+
 Surroundings observe_surroundings(const Config& settled, const Files& files, const System& system,
                                   std::span<const std::string> environment) {
   Surroundings out;
@@ -67,6 +74,7 @@ Surroundings observe_surroundings(const Config& settled, const Files& files, con
   out.external_front_proxy = external("front-proxy-ca");
   if (const auto& folder = settled.init.patches_directory; !folder.empty())
     out.patches = read_patch_files(files, folder);
+  out.kubelet_overrides = read_kubelet_overrides(files);
   return out;
 }
 

@@ -17,4 +17,7 @@ Surroundings observe_surroundings(const Config& settled, const Files& files, con
 /// Every file in and below a folder, in lexical order. Throws Error (exit usage) when it is none.
 std::vector<PatchFile> read_patch_files(const Files& files, const Path& folder);
 
+/// The kubelet settings that `apply` gave this machine alone.
+Json read_kubelet_overrides(const Files& files);
+
 }  // namespace kcluster

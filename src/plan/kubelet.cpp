@@ -49,6 +49,7 @@ KubeletPlan plan_kubelet(const Config& settled, const Surroundings& around, Tain
     defaults.push_back({"pod-infra-container-image", pause_image(settled.cluster)});
   plan.config = settled.kubelet;
   set_resolver(plan.config, around);
+  plan.config.merge_patch(around.kubelet_overrides);
   plan.cri_socket = node.cri_socket;
   plan.flags = flags(std::move(defaults), node.kubelet_extra_args);
   plan.pki_folder = last_value(node.kubelet_extra_args, "cert-dir").value_or(paths::kubelet_pki);

@@ -9,7 +9,7 @@ class Machines(RootTest):
     def test_the_printed_example_is_valid_with_and_without_its_optional_keys(self):
         example = self.run_here("config", "print", "machines-defaults").stdout
         complete = example
-        for key in ("ssh", "taints", "endpoint", "backup"):
+        for key in ("ssh", "taints", "endpoint", "backup", "registries", "proxy", "files", "kubelet", "addons"):
             complete = complete.replace(f"# {key}:", f"{key}:")
         for text in (example, complete):
             done = self.run_here("config", "validate", "--config=-", input=text)

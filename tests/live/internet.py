@@ -16,7 +16,8 @@ NAMES = ("pkgs.k8s.io", "download.opensuse.org", "registry.k8s.io", "raw.githubu
 class Internet:
     """Until the end of the test's class; the nodes trust it as a user's machines do the real servers."""
 
-    def __init__(self, test, lab, nodes):
+    def __init__(self, test, lab, nodes, resolving=True):
+        """Without `resolving`, the nodes reach the servers only through a proxy."""
         scratch = tempfile.TemporaryDirectory()
         test.addClassCleanup(scratch.cleanup)
         folder = Path(scratch.name)
@@ -25,7 +26,8 @@ class Internet:
         for node in nodes:
             node.push(certificate, "/usr/local/share/ca-certificates/lab.crt")
             node.exec(["update-ca-certificates"]).check()
-            node.exec(["sh", "-c", f"echo {GATEWAY} {' '.join(NAMES)} >>/etc/hosts"]).check()
+            if resolving:
+                node.exec(["sh", "-c", f"echo {GATEWAY} {' '.join(NAMES)} >>/etc/hosts"]).check()
         web_server.start(test, folder, GATEWAY, 443, ["ip", "netns", "exec", lab.switch])
 
     def publish_packages(self, *versions):

@@ -56,6 +56,12 @@ class Site:
         self.write()
         return [f"{each['machine']}: {each['action']}" for each in result(self.laptop, *APPLY, *flags)["plan"]]
 
+    def refused(self, *flags):
+        """What an apply that fails says."""
+        done = self.run(*APPLY, *flags)
+        assert done.code != 0, done.out
+        return done.err
+
     def holders(self):
         """The machines that have the virtual IP."""
         running = [node for node in self.lab.nodes() if node.leader()]

@@ -85,5 +85,6 @@ _GROUPS = {
     **{version: partial(images.of, version) for version in (NEXT, *PREBUILT)},
     **{commit: partial(release, commit) for commit in (FIRST_RELEASE, SECOND_RELEASE)},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
+    "metrics-server": lambda: [images.metrics_server()],
 }
 NAMES = tuple(_GROUPS)

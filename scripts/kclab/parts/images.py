@@ -17,6 +17,8 @@ WEB_SOURCE = Path(__file__).with_name("web.c")
 WEB = "image/web"
 WEB_ARCHIVE = "images/web.tar"
 WEB_TAG = "kclab.local/web:1"
+METRICS_ARCHIVE = "images/metrics-server.tar"
+METRICS_TAG = "kclab.local/metrics-server:1"
 PROXY_ROOT = "image/proxy-root.tar"
 
 # What kube-proxy runs. The links stand for what update-alternatives does in a full system: the
@@ -57,12 +59,21 @@ def _program(name: str, output: str, source: Path) -> Part:
 
 def web() -> Part:
     """A web server for pods, which says who it is and whom it sees; of no Kubernetes version."""
+    return _alone("web", _program("web", WEB, WEB_SOURCE), WEB_ARCHIVE, WEB_TAG)
+
+
+def metrics_server() -> Part:
+    return _alone("metrics-server", others.metrics_server(), METRICS_ARCHIVE, METRICS_TAG)
+
+
+def _alone(name: str, program: Part, output: str, reference: str) -> Part:
+    """An image with nothing but that program."""
     def build(step: Step) -> None:
         layer = step.workspace / "layer.tar"
-        archive.write_layer(layer, archive.Content({"web": step.cache / WEB}))
-        archive.write_image(step.output(WEB_ARCHIVE), WEB_TAG, [layer], ["/web"])
+        archive.write_layer(layer, archive.Content({name: step.cache / program.outputs[0]}))
+        archive.write_image(step.output(output), reference, [layer], [f"/{name}"])
 
-    return Part("image-web", (WEB_ARCHIVE,), (RECIPE,), build, (_program("web", WEB, WEB_SOURCE),))
+    return Part(f"image-{name}", (output,), (RECIPE,), build, (program,))
 
 
 def proxy_root() -> Part:

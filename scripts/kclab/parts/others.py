@@ -101,3 +101,9 @@ def coredns() -> Part:
     module = "github.com/coredns/coredns"
     return part(Source(f"coredns-{versions.COREDNS}", {module: f"v{versions.COREDNS}"},
                        {"coredns": "."}, main=Path(__file__).with_name("coredns.go").read_text(encoding="utf-8")))
+
+
+def metrics_server() -> Part:
+    module = "sigs.k8s.io/metrics-server"
+    return part(Source(f"metrics-server-{versions.METRICS_SERVER}", {module: f"v{versions.METRICS_SERVER}"},
+                       {"metrics-server": f"{module}/cmd/metrics-server"}))

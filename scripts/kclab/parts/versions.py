@@ -20,6 +20,7 @@ OTHER_ETCDS = ("3.5.35", "3.7.3")  # servers of the lines beside it, for snapsho
 ETCD_OF = {NEXT: "3.7.3", CURRENT: "3.7.3", **dict.fromkeys((PREVIOUS, FIRST_CLUSTER, *PREBUILT), ETCD)}
 CNI = "1.9.1"
 COREDNS = "1.14.2"
+METRICS_SERVER = "0.8.1"  # a real add-on, for `scripts/test --all`
 LINUX = "7.2"  # of `scripts/lab machine`; Debian sid must have its source package
 
 # The folder carries the release line, as this is what configuration formats depend on.

@@ -12,13 +12,14 @@
 #include "cli/machines/driver.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "config/json_schema.h"
+#include "machines/addons.h"
 #include "machines/describe.h"
 #include "machines/loss.h"
 #include "machines/remote_backup.h"
 #include "machines/survey.h"
 #include "machines/workflow.h"
 #include "manifest/template.h"
-#include "phases/network/read_manifests.h"
 #include "phases/reach.h"
 #include "plan/machines/plan.h"
 #include "ports/ports.h"
@@ -32,9 +33,9 @@ struct ApplyOptions : ApplyRequest {
 
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
   Driver driver(globals, machines);
-  check_local_files(options, driver.file, driver.runner.observed());
+  read_local_files(options, driver.file, driver.runner.observed());
   if (driver.file.backup) plan_file_backups(driver.file, driver.runner.observed());
-  options.network = read_pod_network(driver.file.pod_network, driver.runner.observed());
+  options.addons = read_addons(driver.file, driver.runner.observed());
   // a plan that is only shown, or that someone is asked about, must be complete
   if (options.yes && !driver.runner.dry_run()) driver.fleet.connect();
   const ApplyHooks hooks{plan_approval(options.yes, globals, driver.runner),
@@ -47,7 +48,8 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
     driver.locked(work);
   } catch (Error& error) {
     if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
-      add_recovery_remedy(error, driver.file, gather_facts(driver.file, driver.fleet), driver.fleet);
+      add_recovery_remedy(error, driver.file, gather_facts(driver.file, driver.fleet),
+                          driver.fleet);
     throw;
   }
   auto& report = driver.runner.observed().report;
@@ -94,6 +96,9 @@ void add_print_machines(CLI::App& print, Session& session) {
        session, [] { fmt::print("{}", find_template("machines-defaults").text); });
   runs(*print.add_subcommand("machines", "print this cluster as a file for kcluster apply"),
        session, [&session] { print_machines(session.globals); });
+  runs(
+      *print.add_subcommand("schema", "print a JSON Schema of the configuration file, for editors"),
+      session, [] { fmt::print("{}\n", configuration_schema().dump(2)); });
 }
 
 }  // namespace kcluster

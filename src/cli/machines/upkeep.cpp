@@ -21,7 +21,6 @@
 #include "machines/restore.h"
 #include "machines/user_kubeconfig.h"
 #include "machines/workflow.h"
-#include "phases/network/read_manifests.h"
 #include "report/printable.h"
 #include "workflow/confirm.h"
 
@@ -50,9 +49,10 @@ void skip_backup_timers_if_unusable(Driver& driver) {
   if (!file.backup) return;
   const auto plan = attempt([&] { return plan_file_backups(file, driver.runner.observed()); });
   if (plan) return;
-  driver.fleet.warn(file.machines.front().name,
-                    fmt::format("no backup timer is installed or updated: {}; correct that, and run: {}",
-                                plan.why, file.command("apply")));
+  driver.fleet.warn(
+      file.machines.front().name,
+      fmt::format("no backup timer is installed or updated: {}; correct that, and run: {}",
+                  plan.why, file.command("apply")));
   file.backup.reset();
 }
 
@@ -134,8 +134,7 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
     if (backup.file.empty() && !restore.from_member)
       throw Error("no backup specified, and the file has no backup.destination",
                   driver.file.command("etcd restore") + " BACKUP", Exit::usage);
-    check_local_files(restore.apply, driver.file, ports);
-    restore.apply.network = read_pod_network(driver.file.pod_network, ports);
+    read_local_files(restore.apply, driver.file, ports);
   }
   std::optional<Error> failed_check;
   try {

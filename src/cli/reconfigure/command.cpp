@@ -20,7 +20,14 @@ constexpr std::pair<const char*, const char*> kInitFlags[] = {
     {"--kubernetes-version", "kubernetesVersion"},
 };
 
-void add_request(CLI::App& command, SettingsRequest& request) {
+/// Only `kcluster apply` uses it.
+void add_file_set(CLI::App& command, SettingsOptions& options) {
+  command.add_option("--files", options.files)->group("");
+}
+
+void add_request(CLI::App& command, SettingsOptions& options) {
+  auto& request = options.request;
+  add_file_set(command, options);
   command.add_option("--config", request.file_name,
                      "file whose ClusterConfiguration, KubeletConfiguration and "
                      "KubeProxyConfiguration replace the stored ones");
@@ -56,13 +63,13 @@ void add_reconfigure_plan(CLI::App& command, Session& session) {
     runner.begin_dry_run();
     apply_settings(options, approve, runner);
   };
-  add_request(command, runs_settings(command, session, plan).request);
+  add_request(command, runs_settings(command, session, plan));
   add_output(command, session.globals);
 }
 
 void add_reconfigure_apply(CLI::App& command, Session& session) {
   auto& options = runs_settings(command, session, apply_settings);
-  add_request(command, options.request);
+  add_request(command, options);
   add_change_options(command, options, session.globals);
 }
 
@@ -71,7 +78,9 @@ void add_reconfigure_node(CLI::App& command, Session& session) {
   const auto follow = [&session](const SettingsOptions& options, const Approve&, Runner& runner) {
     follow_settings(options, plan_approval(true, session.globals, runner), runner);
   };
-  add_change_options(command, runs_settings(command, session, follow), session.globals);
+  auto& options = runs_settings(command, session, follow);
+  add_file_set(command, options);
+  add_change_options(command, options, session.globals);
 }
 
 void add_reconfigure_adopt(CLI::App& command, Session& session) {

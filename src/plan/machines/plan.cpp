@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/file_sets.h"
 #include "plan/machines/together.h"
 
 namespace kcluster {
@@ -20,6 +21,22 @@ std::string set_up_summary(const std::vector<std::string>& packages,
   if (packages != missing) parts.push_back("set up " + packages.front());
   if (!missing.empty()) parts.push_back("install " + join(missing, ", "));
   return join(parts, "; ");
+}
+
+std::string files_summary(const FileSetPreview& preview) {
+  constexpr std::size_t kNamed = 3;
+  const auto& paths = preview.paths;
+  if (paths.empty() || paths.size() > kNamed)
+    return paths.empty() ? "update its files" : "update " + std::to_string(paths.size()) + " files";
+  return "update " + join(paths, ", ");
+}
+
+void add_file_set(const SeenMachine& machine, const std::string& set, Lane& lane) {
+  const auto due = machine.due_file_sets.find(set);
+  if (due == machine.due_file_sets.end()) return;
+  lane.push_back({Do::write_files, machine.spec.name,
+                  set == kFilesSet ? files_summary(due->second) : "configure the " + set,
+                  join(due->second.restarts, ", "), set});
 }
 
 class Planner {
@@ -45,6 +62,7 @@ class Planner {
     rolling(&Planner::upgrade_kubelet);
     joins();
     side_by_side(&Planner::complete);
+    addons();
     auto unlisted = unlisted_nodes(file_, survey_);
     std::erase_if(unlisted, [&](const auto& name) { return std::ranges::count(lost, name) > 0; });
     remove(unlisted);
@@ -91,9 +109,12 @@ class Planner {
     Lane lane;
     if (!machine.facts->same_program)
       lane.push_back({Do::send_program, name, "install kcluster as " + machine.facts->program});
+    add_file_set(machine, kProxySet, lane);
     if (const auto packages = packages_to_set_up(file_, machine); !packages.empty())
       lane.push_back(
           {Do::install, name, set_up_summary(packages, missing_packages(file_, machine))});
+    add_file_set(machine, kRegistriesSet, lane);
+    if (!machine.is_member()) add_file_set(machine, kFilesSet, lane);
     if (!file_.bundle.empty() && (!machine.is_member() || !upgrade_kubelet(machine).empty()))
       lane.push_back({Do::load_bundle, name, "load the bundle's images"});
     if (file_.install_packages && needs_new_kubelet(file_, survey_, machine))
@@ -134,10 +155,20 @@ class Planner {
 
   Lane reconfigure(const SeenMachine& machine) const {
     const auto& name = machine.spec.name;
-    const auto due = survey_.reconfigured.find(name);
-    if (due == survey_.reconfigured.end()) return {};
-    return {{name == survey_.leader ? Do::reconfigure : Do::follow, name,
-             "apply the changed settings", due->second}};
+    std::vector<std::string> parts, restarts;
+    if (const auto due = survey_.reconfigured.find(name); due != survey_.reconfigured.end()) {
+      parts.emplace_back("apply the changed settings");
+      if (!due->second.empty()) restarts.push_back(due->second);
+    }
+    if (const auto due = machine.due_file_sets.find(kFilesSet);
+        due != machine.due_file_sets.end()) {
+      parts.push_back(files_summary(due->second));
+      for (const auto& each : due->second.restarts)
+        if (join(restarts, ", ").find(each) == std::string::npos) restarts.push_back(each);
+    }
+    if (parts.empty()) return {};
+    return {{name == survey_.leader ? Do::reconfigure : Do::follow, name, join(parts, "; "),
+             join(restarts, ", ")}};
   }
 
   Lane endpoint(const SeenMachine& machine) const {
@@ -194,6 +225,18 @@ class Planner {
     if (machine.backup_due)
       lane.push_back({Do::backup_timer, spec.name, "schedule backups: " + file_.backup->schedule});
     return lane;
+  }
+
+  /// Their pods may need any node, and its labels.
+  void addons() {
+    if (!survey_.addons) return;
+    const auto planned = plan_addons(*survey_.addons, survey_.addon_records, choices_.prune);
+    Lane lane;
+    for (const auto& change : planned.changes)
+      lane.push_back({change.kind == AddonChange::Kind::apply ? Do::addon : Do::prune_addon,
+                      survey_.leader, change.summary, "", change.name});
+    add({.lanes = {lane}, .after_all = true});
+    plan_.unlisted_addons = planned.unlisted;
   }
 
   void replace() {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "config/machines.h"
+#include "plan/machines/addons.h"
 #include "plan/network_manifest.h"
 
 namespace kcluster {
@@ -34,7 +35,14 @@ struct MachineFacts {
   std::string etcd_member = {};  ///< "NAME=PEER_URL"; "": it has no etcd
   std::string restore = {};      ///< the ID of its last restore; "": it has had none
   bool restore_finished = false;
-  std::string recovery = {};  ///< the text of its ClusterRecovery (plan/machines/recovery.h)
+  std::string recovery = {};        ///< the text of its ClusterRecovery (plan/machines/recovery.h)
+  std::string kubelet_socket = {};  ///< of a member's runtime
+  std::vector<std::string> file_sets = {};  ///< the names of those that it has (file_sets.h)
+};
+
+/// What writing a FileSet would do.
+struct FileSetPreview {
+  std::vector<std::string> paths, restarts;
 };
 
 struct SeenMachine {
@@ -42,6 +50,7 @@ struct SeenMachine {
   std::optional<MachineFacts> facts;  ///< nullopt: unreachable
   bool backup_due = false;
   std::string unsupported_system = {};  ///< why the set-up scripts would refuse it; "": they run
+  std::map<std::string, FileSetPreview> due_file_sets = {};
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -68,7 +77,9 @@ struct Survey {
 
   /// etcd's members that have run and do not respond now. Only read when a control plane is new.
   std::set<std::string> unresponsive_members = {};
-  std::string file_name = "FILE";  ///< for remedies
+  std::string file_name = "FILE";                       ///< for remedies
+  std::optional<std::vector<ListedAddon>> addons = {};  ///< nullopt: this run leaves them alone
+  AddonRecords addon_records = {};
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
@@ -78,6 +89,7 @@ struct MachineAction {
   enum class Kind {
     send_program,
     install,
+    write_files,
     load_bundle,
     pull,
     download_kubelet,
@@ -98,11 +110,13 @@ struct MachineAction {
     watch_nodes,
     mark,
     backup_timer,
+    addon,
+    prune_addon,
     remove
   };
   Kind kind;
   std::string machine, summary, restarts;
-  std::string member = {};  ///< remove_member, replace: its name
+  std::string member = {};  ///< the name of the member, node, set of files or add-on
 };
 
 /// Lanes run side by side, the actions of a lane in order. Unless a stage is disruptive, its lanes
@@ -110,14 +124,16 @@ struct MachineAction {
 struct ApplyStage {
   std::vector<std::vector<MachineAction>> lanes;
   bool disruptive =
-      false;  ///< any failure ends the run, and the cluster must be healthy afterwards
+      false;               ///< any failure ends the run, and the cluster must be healthy afterwards
+  bool after_all = false;  ///< it waits for all earlier stages
 };
 
 struct ApplyPlan {
   std::vector<ApplyStage> stages;
-  std::vector<std::string> unlisted;  ///< nodes that are not in the file, and stay
-  bool force = false;                 ///< drains also evict pods without a controller
-  bool awaits_nodes = true;           ///< at its end, until the new ones are ready
+  std::vector<std::string> unlisted;              ///< nodes that are not in the file, and stay
+  bool force = false;                             ///< drains also evict pods without a controller
+  bool awaits_nodes = true;                       ///< at its end, until the new ones are ready
+  std::vector<std::string> unlisted_addons = {};  ///< as in AddonPlan
 
   std::vector<MachineAction> actions() const;
 };

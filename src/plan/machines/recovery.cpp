@@ -161,11 +161,12 @@ std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& sur
     std::vector<std::string> unreachable;
     for (const auto& machine : survey.machines)
       if (machine.spec.control_plane && !machine.facts) unreachable.push_back(machine.spec.name);
-    return loss("etcd",
-                "it has no quorum; these members do not respond: " + join(unresponsive_members, ", "),
-                "start them; if they are lost for good: " + file.command("etcd restore") +
-                    " --from-member" +
-                    (unreachable.empty() ? "" : " --destroyed " + join(unreachable, ",")));
+    return loss(
+        "etcd",
+        "it has no quorum; these members do not respond: " + join(unresponsive_members, ", "),
+        "start them; if they are lost for good: " + file.command("etcd restore") +
+            " --from-member" +
+            (unreachable.empty() ? "" : " --destroyed " + join(unreachable, ",")));
   }
   for (const auto& name : unresponsive_members)
     if (auto fault = lost_member(file, survey, name)) return fault;

@@ -25,6 +25,7 @@ struct Surroundings {
   std::vector<PatchFile> patches;          ///< of init.patches_directory, in lexical order
   /// The address over which the cluster is reached, if the kubelet would choose another one.
   std::string node_ip = {};
+  Json kubelet_overrides = Json::object();  ///< this machine's own kubelet settings
 };
 
 /// Folders that /etc/ssl/certs may link into; kubeadm mounts those that exist.

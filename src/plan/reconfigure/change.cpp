@@ -10,21 +10,6 @@
 namespace kcluster {
 namespace {
 
-Json state_document(const FileState& state) {
-  if (state.kind == FileState::Kind::absent) return nullptr;
-  return {{"link", state.kind == FileState::Kind::link},
-          {"content", base64(state.content->reveal())},
-          {"mode", state.mode}};
-}
-
-FileState parse_state(const Json& document) {
-  if (document.is_null()) return {};
-  return {
-      document.at("link") ? FileState::Kind::link : FileState::Kind::file,
-      std::make_shared<const Secret>(unbase64(document.at("content").get<std::string>()).value()),
-      document.at("mode")};
-}
-
 /// The plain fields under their names in the journal, for writing and for reading.
 void each_field(auto& change, const auto& visit) {
   visit("command", change.command);
@@ -54,6 +39,23 @@ bool NodeChange::restarts_pod(const std::string& component) const {
 
 bool NodeChange::writes(const std::string& path) const {
   return std::ranges::count(files, path, &FileEdit::path) > 0;
+}
+
+Json state_document(const FileState& state) {
+  if (state.kind == FileState::Kind::absent) return nullptr;
+  return {{"link", state.kind == FileState::Kind::link},
+          {"content", base64(state.content->reveal())},
+          {"mode", state.mode},
+          {"uid", state.uid},
+          {"gid", state.gid}};
+}
+
+FileState parse_state(const Json& document) {
+  if (document.is_null()) return {};
+  return {
+      document.at("link") ? FileState::Kind::link : FileState::Kind::file,
+      std::make_shared<const Secret>(unbase64(document.at("content").get<std::string>()).value()),
+      document.at("mode"), document.value("uid", 0U), document.value("gid", 0U)};
 }
 
 NodeChange reversed(NodeChange change) {

@@ -15,6 +15,7 @@ struct FileState {
   std::shared_ptr<const Secret> content =
       std::make_shared<const Secret>();  ///< of a link: its target
   unsigned mode = 0;
+  unsigned uid = 0, gid = 0;
 
   bool operator==(const FileState& other) const {
     return kind == other.kind && content->reveal() == other.content->reveal();
@@ -61,6 +62,10 @@ struct NodeChange {
 };
 
 NodeChange reversed(NodeChange change);
+
+/// For journals; with the file's content.
+Json state_document(const FileState& state);
+FileState parse_state(const Json& document);
 
 /// Contains the files, and so private keys.
 Json change_document(const NodeChange& change);

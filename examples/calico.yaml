@@ -1,0 +1,19 @@
+# CRI-O, and Calico's operator. Calico's default pool, 192.168.0.0/16, overlaps these machines'
+# network, so kcluster replaces it with the podSubnet below.
+apiVersion: kcluster.dev/v1alpha1
+kind: Machines
+ssh: {user: ubuntu}
+machines:
+- {name: cka-control, address: 192.168.1.20, role: control-plane}
+- {name: cka-worker1, address: 192.168.1.21, role: worker}
+- {name: cka-worker2, address: 192.168.1.22, role: worker}
+runtime: cri-o
+podNetwork:
+- https://raw.githubusercontent.com/projectcalico/calico/v3.32.1/manifests/tigera-operator.yaml
+- https://raw.githubusercontent.com/projectcalico/calico/v3.32.1/manifests/custom-resources.yaml
+---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+kubernetesVersion: v1.37.3
+networking:
+  podSubnet: 10.244.0.0/16

@@ -1,0 +1,121 @@
+#include "phases/reconfigure/managed_files.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "base/attempt.h"
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "kubernetes/control_plane.h"
+#include "kubernetes/paths.h"
+#include "phases/reconfigure/draft.h"
+#include "pki/digest.h"
+
+namespace kcluster {
+namespace {
+
+constexpr int kListVersion = 1;
+
+/// By path: the "sha256" of what was written, and the "original" that it replaced.
+Json read_list(const std::string& path, const Files& files) {
+  const auto text = files.read(path);
+  if (!text) return Json::object();
+  const auto root = Json::parse(*text, nullptr, false);
+  if (value_in(root, "/version") == kListVersion && value_in(root, "/files").is_object())
+    return root["files"];
+  throw Error(path + " is damaged, or from a newer kcluster",
+              "use the kcluster that wrote it, or remove it; the files in it then stay for good");
+}
+
+/// `database` is "passwd" or "group".
+unsigned id_of(const std::string& name, const char* database, const System& system) {
+  const bool is_number = name.find_first_not_of("0123456789") == std::string::npos;
+  const auto entry =
+      split(is_number ? "::" + name : system.ask({"getent", database, name}).out, ':');
+  const auto id =
+      name.empty() ? Json(0U) : Json::parse(entry.size() > 2 ? entry[2] : "", nullptr, false);
+  if (id.is_number_unsigned()) return id.get<unsigned>();
+  throw Error(fmt::format("there is no {} \"{}\" to own a file",
+                          std::string_view(database) == "group" ? "group" : "user", name),
+              "create it on the machine, or use its number");
+}
+
+FileState wanted_state(const ManagedFile& file, const ReadPorts& ports) {
+  if (const auto stat = ports.files.look(file.path);
+      stat && (stat->kind == Stat::Kind::folder || stat->kind == Stat::Kind::other))
+    throw Error(file.path + " exists, and is not a regular file", "use the path of a file");
+  auto owner = split(file.owner, ':');
+  owner.resize(2);
+  return {FileState::Kind::file, file.content, file.mode, id_of(owner[0], "passwd", ports.system),
+          id_of(owner[1], "group", ports.system)};
+}
+
+void add_edit(FileEdit edit, std::vector<FileEdit>& edits) {
+  const auto& [path, before, after] = edit;
+  if (before != after ||
+      std::tie(before.mode, before.uid, before.gid) != std::tie(after.mode, after.uid, after.gid))
+    edits.push_back(std::move(edit));
+}
+
+FileState list_state(const Json& entries) {
+  if (entries.empty()) return {};
+  const Json root{{"version", kListVersion}, {"files", entries}};
+  return {FileState::Kind::file, std::make_shared<const Secret>(root.dump(2) + "\n"), 0600};
+}
+
+}  // namespace
+
+std::string file_list_path(const std::string& set) {
+  return fmt::format("{}/managed/{}.json", paths::machine_setup, set);
+}
+
+FileSet read_file_set(const std::string& path, const Files& files) {
+  auto set = attempt([&] { return parse_file_set(Json::parse(files.read(path).value())); });
+  if (set) return std::move(*set.value);
+  throw Error(path + " is not a set of files from kcluster apply", "run kcluster apply again",
+              Exit::usage);
+}
+
+std::vector<FileEdit> plan_managed_files(const FileSet& set, const ReadPorts& ports,
+                                         const Tell& sink) {
+  const auto list_path = file_list_path(set.name);
+  const auto listed = read_list(list_path, ports.files);
+  std::vector<FileEdit> edits, writes;
+  Json entries = Json::object();
+  for (const auto& file : set.files) {
+    const auto present = file_state(ports.files, file.path);
+    add_edit({file.path, present, wanted_state(file, ports)}, writes);
+    entries[file.path] = {
+        {"sha256", hex(sha256(file.content->reveal()))},
+        {"original", listed.contains(file.path) ? value_in(listed[file.path], "/original")
+                                                : state_document(present)}};
+  }
+  for (const auto& entry : listed.items()) {
+    const auto present = file_state(ports.files, entry.key());
+    if (entries.contains(entry.key()) || present.kind == FileState::Kind::absent) continue;
+    if (hex(sha256(present.content->reveal())) == string_in(entry.value(), "/sha256"))
+      add_edit({entry.key(), present, parse_state(value_in(entry.value(), "/original"))}, edits);
+    else
+      tell(sink, {Event::Kind::warning, entry.key(), "not removed: it was edited on the machine"});
+  }
+  add_edit({list_path, file_state(ports.files, list_path), list_state(entries)}, edits);
+  std::ranges::move(writes, std::back_inserter(edits));
+  return edits;
+}
+
+void refuse_removal_of_named_files(const std::vector<FileEdit>& edits, const Files& draft) {
+  for (const auto& edit : edits) {
+    if (edit.after.kind != FileState::Kind::absent) continue;
+    for (const auto* component : kControlPlanePods)
+      for (const auto& named : named_files(component, draft))
+        if (named.path == edit.path)
+          throw Error(fmt::format("{} has left `files`, but {} still reads it for --{}", edit.path,
+                                  component, named.flag),
+                      "remove that flag too, or keep the file; nothing was changed", Exit::usage);
+  }
+}
+
+}  // namespace kcluster

@@ -1,0 +1,27 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "base/event.h"
+#include "plan/machines/file_sets.h"
+#include "plan/reconfigure/change.h"
+#include "ports/read_ports.h"
+
+namespace kcluster {
+
+/// Where a machine keeps the list of a FileSet, with the files that it has replaced; 0600.
+std::string file_list_path(const std::string& set);
+
+/// From a file with what file_set_document() wrote. Throws Error (exit usage) for any other.
+FileSet read_file_set(const std::string& path, const Files& files);
+
+/// The edits that give this machine the set, in an order that is safe to interrupt; the list is
+/// among them. A file that left the set and was edited since stays, with a warning. Throws Error
+/// for an unknown owner, and for a directory in a file's place.
+std::vector<FileEdit> plan_managed_files(const FileSet& set, const ReadPorts& ports,
+                                         const Tell& tell);
+
+/// Throws Error (exit usage) if a static pod of the draft names a file that the edits remove.
+void refuse_removal_of_named_files(const std::vector<FileEdit>& edits, const Files& draft);
+
+}  // namespace kcluster

@@ -1,0 +1,77 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/json.h"
+#include "base/secret.h"
+#include "config/pod_network.h"
+#include "config/types.h"
+
+/// What a Machines file adds to a bare cluster. Members marked "read later" come from other files
+/// and from variables, and only the commands that apply them read those (machines/inputs.h).
+namespace kcluster {
+
+struct Credentials {
+  std::string username;
+  std::string password_file, password_variable;  ///< exactly one is set
+  std::shared_ptr<const Secret> password = {};   ///< read later
+};
+
+/// A server that images are pulled from.
+struct RegistryEndpoint {
+  std::string host;  ///< with its port, if it has one
+  std::string path;  ///< "/PROJECT" or ""
+  bool plain_http = false;
+  std::string ca_file = {};
+  std::string ca = {};  ///< read later
+  std::optional<Credentials> credentials = {};
+
+  std::string origin() const { return (plain_http ? "http://" : "https://") + host; }
+};
+
+struct Registry {
+  std::string name;                       ///< as in the names of images: "docker.io"
+  std::vector<RegistryEndpoint> mirrors;  ///< in the order in which they are tried
+  RegistryEndpoint upstream;              ///< tried last
+  std::string test_image;                 ///< "": none
+};
+
+struct ProxySettings {
+  std::string http, https;  ///< URLs without credentials
+  std::vector<std::string> no_proxy;
+  std::optional<Credentials> credentials;
+};
+
+/// A file that the machines get.
+struct FileSpec {
+  std::vector<std::string> machines;  ///< their names
+  std::string path, source;           ///< without a source, the content stood in the file itself
+  std::shared_ptr<const Secret> content;  ///< of a source: read later
+  unsigned mode = 0600;
+  std::string owner;  ///< "USER" or "USER:GROUP"; "": root
+};
+
+struct AddonSpec {
+  std::string name, namespace_;
+  std::vector<ManifestSource> manifests;  ///< or a chart
+  std::string chart, repository, version;
+  Json values = Json::object();
+  std::vector<std::string> values_files;
+  bool once = false, pod_network = false;
+  Duration timeout = std::chrono::minutes(5);
+
+  bool has_local_chart() const { return chart.starts_with('/'); }
+};
+
+struct MachineSetup {
+  std::vector<Registry> registries;
+  std::optional<ProxySettings> proxy;
+  std::vector<FileSpec> files;
+  std::vector<AddonSpec> addons;
+  /// These keys and `kubelet` as the user wrote them, for `config print machines`.
+  Json written = Json::object();
+};
+
+}  // namespace kcluster

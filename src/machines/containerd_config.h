@@ -1,0 +1,17 @@
+#pragma once
+#include <optional>
+
+#include "plan/machines/file_sets.h"
+#include "plan/reconfigure/change.h"
+#include "ports/read_ports.h"
+
+namespace kcluster {
+
+inline constexpr const char* kContainerdConfig = "/etc/containerd/config.toml";
+
+/// The edit that points containerd to the set's hosts files and gives it the set's logins; all
+/// other lines stay. nullopt: none is needed. Throws Error where the user's own settings are in the
+/// way.
+std::optional<FileEdit> plan_containerd_config(const FileSet& set, const ReadPorts& ports);
+
+}  // namespace kcluster

@@ -1,0 +1,22 @@
+#pragma once
+#include <string>
+
+#include "config/machines.h"
+#include "ports/ports.h"
+
+/// What a Machines file refers to on the machine that reads it.
+namespace kcluster {
+
+/// Throws Error (exit usage) that names `key` if there is no such file. "~/" is the user's home.
+std::string read_input(const std::string& path, const std::string& key, const Ports& ports);
+
+/// Reads the passwords, CAs and sources of `registries`, `proxy` and `files` into the file, and
+/// adds the volumes that the control plane needs for them. Throws Error (exit usage).
+void read_setup_inputs(MachinesFile& file, const Ports& ports);
+
+/// Whether the file's proxy applies to this machine's downloads: the user's own comes first.
+bool downloads_through_file_proxy(const MachinesFile& file, const Ports& ports);
+/// Ports that download accordingly. They refer to the file.
+Ports with_file_proxy(const MachinesFile& file, Ports ports);
+
+}  // namespace kcluster

@@ -1,0 +1,25 @@
+#pragma once
+#include <string>
+
+#include "config/machines.h"
+#include "machines/fleet.h"
+#include "machines/remote.h"
+#include "plan/machines/plan.h"
+
+/// The driver's side of a machine's FileSets (plan/machines/file_sets.h).
+namespace kcluster {
+
+/// Notes in `machine` which are due. For those, the machine tries the proxy and the registries:
+/// throws Error if the proxy does not work, or all mirrors of a registry fail.
+void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote,
+                        const Fleet& fleet);
+
+/// Has the machine write that set. If a test pull fails, the Error says how each endpoint responds.
+void send_file_set(const std::string& name, const MachinesFile& file, const SeenMachine& machine,
+                   Remote& remote);
+
+/// Adds the flag that gives `reconfigure` the machine's files, if they are due.
+void pass_files_to_reconfigure(std::vector<std::string>& words, const MachinesFile& file,
+                               const SeenMachine& machine, Remote& remote);
+
+}  // namespace kcluster

@@ -1,0 +1,132 @@
+#include "plan/machines/file_sets.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <tuple>
+
+#include "base/error.h"
+#include "base/text.h"
+#include "base/yaml.h"
+#include "kubernetes/control_plane.h"
+#include "kubernetes/paths.h"
+#include "pki/digest.h"
+#include "plan/pods/static_pod.h"
+
+namespace kcluster {
+namespace {
+
+std::shared_ptr<const Secret> decoded(const Json& text) {
+  return std::make_shared<const Secret>(unbase64(text.get<std::string>()).value());
+}
+
+bool is_mounted(const std::string& path, const ControlPlaneComponent& component,
+                const ClusterConfiguration& cluster) {
+  const auto covers = [&](const std::string& mount) {
+    return (path + "/").starts_with(mount.ends_with('/') ? mount : mount + "/");
+  };
+  // The scheduler has neither the certificates nor the system's CAs.
+  const bool has_usual_mounts = &component != &cluster.scheduler &&
+                                (covers(cluster.certificates_dir) || covers("/etc/ssl/certs") ||
+                                 std::ranges::any_of(trust_folder_candidates(), covers));
+  return has_usual_mounts ||
+         std::ranges::any_of(component.extra_volumes, covers, &HostPathMount::mount_path);
+}
+
+/// A file that is reread needs its directory, which is mounted unless it is as wide as
+/// /etc/kubernetes.
+HostPathMount volume_for(const std::string& path, const std::string& flag) {
+  const std::string directory = std::filesystem::path(path).parent_path();
+  const bool whole = is_reread_flag(flag) && std::ranges::count(directory, '/') > 2;
+  const auto& mounted = whole ? directory : path;
+  return {kFileVolumePrefix + hex(sha256(mounted)).substr(0, 8), mounted, mounted,
+          whole ? "Directory" : "File", true};
+}
+
+void require_on_control_planes(const std::string& path, const std::string& flag,
+                               const MachinesFile& file) {
+  for (const auto& machine : file.machines)
+    if (machine.control_plane &&
+        std::ranges::count(files_set(file, machine).files, path, &ManagedFile::path) == 0)
+      throw Error(
+          fmt::format("--{} needs {}, which `files` does not give to {}", flag, path, machine.name),
+          "give it to all control planes: role: control-plane", Exit::usage);
+}
+
+/// The listed files that the flag leads to; the one that it names comes first.
+std::vector<std::string> files_behind(const Arg& flag, const std::vector<FileSpec>& files) {
+  std::vector<std::string> found;
+  for (const auto& named : files) {
+    if (named.path != flag.value) continue;
+    found.push_back(named.path);
+    for (const auto& other : files)
+      if (named.content->reveal().find(other.path) != std::string::npos)
+        found.push_back(other.path);
+  }
+  return found;
+}
+
+}  // namespace
+
+Json file_set_document(const FileSet& set) {
+  Json document{{"name", set.name},
+                {"files", Json::array()},
+                {"criSocket", set.cri_socket},
+                {"logins", Json::object()},
+                {"testImages", set.test_images}};
+  for (const auto& file : set.files)
+    document["files"].push_back({{"path", file.path},
+                                 {"content", base64(file.content->reveal())},
+                                 {"mode", file.mode},
+                                 {"owner", file.owner}});
+  for (const auto& [host, login] : set.containerd_logins)
+    document["logins"][host] = base64(login->reveal());
+  return document;
+}
+
+FileSet parse_file_set(const Json& document) {
+  FileSet set{document.at("name"), {}, document.at("criSocket")};
+  for (const auto& file : document.at("files"))
+    set.files.push_back(
+        {file.at("path"), decoded(file.at("content")), file.at("mode"), file.at("owner")});
+  for (const auto& login : document.at("logins").items())
+    set.containerd_logins[login.key()] = decoded(login.value());
+  document.at("testImages").get_to(set.test_images);
+  return set;
+}
+
+FileSet files_set(const MachinesFile& file, const MachineSpec& machine) {
+  FileSet set{kFilesSet};
+  for (const auto& spec : file.setup.files)
+    if (std::ranges::count(spec.machines, machine.name) > 0)
+      set.files.push_back({spec.path, spec.content, spec.mode, spec.owner});
+  if (!machine.kubelet.empty())
+    set.files.push_back(
+        {paths::kubelet_overrides, std::make_shared<const Secret>(write_yaml(machine.kubelet))});
+  return set;
+}
+
+void add_file_volumes(MachinesFile& file) {
+  auto& cluster = file.config.cluster;
+  const std::pair<const char*, ControlPlaneComponent*> components[] = {
+      {"apiServer", &cluster.api_server},
+      {"controllerManager", &cluster.controller_manager},
+      {"scheduler", &cluster.scheduler}};
+  for (const auto& [key, component] : components)
+    for (const auto& flag : component->extra_args)
+      for (const auto& path : files_behind(flag, file.setup.files)) {
+        require_on_control_planes(path, flag.name, file);
+        if (is_mounted(path, *component, cluster)) continue;
+        const auto volume = volume_for(path, path == flag.value ? flag.name : "");
+        component->extra_volumes.push_back(volume);
+        file.documents["ClusterConfiguration"][key]["extraVolumes"].push_back(
+            {{"name", volume.name},
+             {"hostPath", volume.host_path},
+             {"mountPath", volume.mount_path},
+             {"pathType", volume.path_type},
+             {"readOnly", true}});
+      }
+}
+
+}  // namespace kcluster

@@ -1,0 +1,66 @@
+#pragma once
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "config/machines.h"
+
+/// The files that `proxy`, `registries`, `files` and `kubelet` put on a machine.
+namespace kcluster {
+
+struct ManagedFile {
+  std::string path;
+  std::shared_ptr<const Secret> content;
+  unsigned mode = 0644;
+  std::string owner = {};  ///< "USER" or "USER:GROUP"; "": root
+};
+
+/// Files that change together. The machine keeps a list of each set, so that a file which leaves
+/// the set is removed, or gives way to the one that it had replaced.
+struct FileSet {
+  std::string name;
+  std::vector<ManagedFile> files = {};
+  std::string cri_socket = {};  ///< of the runtime that reads them; "": none does
+  /// "USER:PASSWORD" by host, for containerd's own configuration file.
+  std::map<std::string, std::shared_ptr<const Secret>> containerd_logins = {};
+  std::vector<std::string> test_images = {};  ///< the set is undone unless they can be pulled
+};
+
+inline constexpr const char *kProxySet = "proxy", *kRegistriesSet = "registries",
+                            *kFilesSet = "files";
+inline constexpr const char* kContainerdHosts = "/etc/containerd/certs.d";
+
+/// Contains the files and the passwords.
+Json file_set_document(const FileSet& set);
+FileSet parse_file_set(const Json& document);
+
+/// What is reached without the proxy. Of the machines it has only the network of `address`, among
+/// `networks`, so that no other machine changes it.
+std::vector<std::string> proxy_exceptions(const MachinesFile& file, const std::string& address = {},
+                                          const std::vector<std::string>& networks = {});
+/// With the credentials in it.
+std::shared_ptr<const Secret> proxy_url(const ProxySettings& proxy, const std::string& url);
+/// The proxy for a request to `url`; nullptr: it goes there directly.
+std::shared_ptr<const Secret> proxy_to(const std::string& url, const MachinesFile& file,
+                                       const std::vector<std::string>& exceptions);
+/// NAME='VALUE' lines, which both a shell and systemd read.
+Secret proxy_environment(const ProxySettings& proxy, const std::vector<std::string>& exceptions);
+
+/// The image that shows that the registry works; "": none is known.
+std::string test_image(const Registry& registry, const MachinesFile& file);
+Secret basic_login(const Credentials& credentials);  ///< "USER:PASSWORD"
+
+/// Each is empty if the file lacks its key.
+FileSet proxy_set(const MachinesFile& file, const std::vector<std::string>& exceptions,
+                  const std::string& cri_socket);
+/// Throws Error for a runtime other than containerd and CRI-O.
+FileSet registries_set(const MachinesFile& file, const std::string& cri_socket);
+FileSet files_set(const MachinesFile& file, const MachineSpec& machine);
+
+/// Gives each control-plane component a read-only volume for every listed file that its flags name,
+/// directly or through another file. Throws Error (exit usage) if a control plane would lack one.
+void add_file_volumes(MachinesFile& file);
+inline constexpr const char* kFileVolumePrefix = "kcluster-file-";
+
+}  // namespace kcluster

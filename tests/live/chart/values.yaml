@@ -1,0 +1,2 @@
+image: kclab.local/web:1
+greeting: default
