@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
@@ -27,6 +28,16 @@ std::string configuration_text(const std::string& path, const Files& files) {
   const auto stat = files.look(path);
   const bool readable = stat && stat->kind == Stat::Kind::file && stat->size <= kLargest;
   return readable ? files.read(path).value_or("") : "";
+}
+
+/// The API server does not say whether it accepts an authorization file that means the same as the
+/// last one. Only a restart shows that it would still start with it.
+bool is_taken_without_restart(const NamedFile& named, const FileEdit& edit) {
+  const auto parsed = [&](const FileState& state) {
+    return attempt([&] { return one_mapping(state.content->reveal(), edit.path); }).value;
+  };
+  return named.reread &&
+         (named.flag != "authorization-config" || parsed(edit.before) != parsed(edit.after));
 }
 
 Sans sans_of(const std::vector<std::string>& list) {
@@ -79,7 +90,8 @@ bool reads_changed_file(const std::string& component, const std::vector<FileEdit
     const auto text = configuration_text(named.path, files);
     for (const auto& edit : edits)
       if (edit.before != edit.after &&
-          (edit.path == named.path ? !named.reread : text.find(edit.path) != std::string::npos))
+          (edit.path == named.path ? !is_taken_without_restart(named, edit)
+                                   : text.find(edit.path) != std::string::npos))
         return true;
   }
   return false;

@@ -5,7 +5,6 @@
 
 #include "base/attempt.h"
 #include "base/text.h"
-#include "base/yaml.h"
 #include "etcd/health.h"
 #include "etcd/refusal.h"
 #include "kube/kubeconfig.h"
@@ -144,20 +143,12 @@ void await_kubelet(const NodeChange& change, const Ports& ports) {
                   read_only(ports, change.restarts.cri_socket));
 }
 
-/// The API server does not report a file in which only comments or the layout have changed.
-bool changes_meaning(const FileEdit& edit) {
-  const auto parsed = [&](const FileState& state) {
-    return attempt([&] { return one_mapping(state.content->reveal(), edit.path); }).value;
-  };
-  return parsed(edit.before) != parsed(edit.after);
-}
-
 /// An API server that rejects a new file stays healthy with the old one, until its next start.
 void await_reread(const NodeChange& change, const Endpoint& server, const Ports& ports) {
   constexpr Millis kLimit = Seconds(75);  // it checks the file at least once a minute
   for (const auto& named : named_files(kServer, ports.files)) {
     const auto edit = std::ranges::find(change.files, named.path, &FileEdit::path);
-    if (!is_reread_flag(named.flag) || edit == change.files.end() || !changes_meaning(*edit))
+    if (!is_reread_flag(named.flag) || edit == change.files.end() || edit->before == edit->after)
       continue;
     const auto digest = "sha256:" + hex(sha256(ports.files.read(named.path).value_or("")));
     const auto missing = [&]() -> Reason {

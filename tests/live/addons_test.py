@@ -109,6 +109,16 @@ class Addons(WithAddons):
         self.assertIn("the chart /root/none-such does not exist", self.site.refused())
         self.shop["chart"] = "./chart"
 
+    def test_3b_a_run_that_is_killed_with_its_helm_goes_on(self):
+        self.shop["values"] = {"stuck": True}
+        self.site.write()
+        sh(self.site.laptop, f"systemd-run --unit=doomed --setenv=HOME=/root kcluster {' '.join(APPLY)}")
+        wait("the hook", 60, lambda: self.get("shop", "pod/stuck"), 0.5)
+        sh(self.site.laptop, "systemctl kill --signal=KILL doomed")
+        self.shop["values"] = {"greeting": "again"}
+        self.apply()
+        self.assertEqual(self.get("shop", "configmap/shop", "{.data.greeting}"), "again")
+
     def test_4_one_that_is_applied_once_is_left_to_others(self):
         self.site.document["addons"].append({"name": "flux", "manifests": "flux.yaml", "once": True})
         self.publish("flux.yaml", config_map("flux"))

@@ -13,6 +13,9 @@ from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site
 
 WORKER = "cka-worker1"
 POLICY, AUTHORIZATION = "/etc/audit-policy.yaml", "/etc/kubernetes/auth/authorization.yaml"
+WEBHOOK = "/opt/webhook.conf"
+WEBHOOK_TEXT = """{apiVersion: v1, kind: Config, current-context: a, contexts: [{name: a, context: {cluster: a}}],
+  clusters: [{name: a, cluster: {server: "https://127.0.0.1:1"}}]}"""
 AUDITED = f"""apiServer:
   extraArgs:
   - {{name: audit-policy-file, value: {POLICY}}}
@@ -26,7 +29,12 @@ def policy(resource):
 
 
 def authorization(name):
-    authorizers = [{"type": "Node", "name": "node"}, {"type": "RBAC", "name": name}]
+    """With a webhook of that name, which is never asked."""
+    webhook = {"timeout": "1s", "failurePolicy": "NoOpinion", "matchConditions": [{"expression": "false"}]}
+    webhook |= dict.fromkeys(("subjectAccessReviewVersion", "matchConditionSubjectAccessReviewVersion"), "v1")
+    webhook["connectionInfo"] = {"type": "KubeConfigFile", "kubeConfigFile": WEBHOOK}
+    authorizers = [{"type": "Node", "name": "node"}, {"type": "RBAC", "name": "rbac"}]
+    authorizers.append({"type": "Webhook", "name": name, "webhook": webhook})
     kind = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "AuthorizationConfiguration"}
     return json.dumps(kind | {"authorizers": authorizers})
 
@@ -42,6 +50,7 @@ class NodeFiles(unittest.TestCase):
         cls.site.document["files"] = [
             {"path": POLICY, "source": "policy.yaml", "role": "control-plane"},
             cls.authorization,
+            {"path": WEBHOOK, "content": WEBHOOK_TEXT, "role": "control-plane"},
         ]
 
     def audits(self, node, resource):
@@ -81,19 +90,17 @@ class FilesOfTwo(NodeFiles):
             kcluster(node, "config", "diff").check()
 
     def test_2_a_change_restarts_only_what_does_not_reread_it(self):
-        server, scheduler = (process(self.control, name) for name in ("kube-apiserver", "kube-scheduler"))
+        server, etcd = (process(self.control, name) for name in ("kube-apiserver", "etcd"))
         self.authorization["content"] = authorization("two")
         self.site.document["files"][0]["mode"] = "0400"
         self.site.document["kubelet"][0]["settings"] = {"maxPods": 43}
         self.assertEqual(self.planned(), {CONTROL: "", WORKER: "kubelet"})
         self.assertEqual(process(self.control, "kube-apiserver"), server)
         self.assert_max_pods(self.worker, 43)
-        self.authorization["content"] += "\n# only a comment"
-        self.assertEqual(self.planned(), {CONTROL: ""})
         self.site.laptop.push(policy("podtemplates").encode(), "/root/policy.yaml")
         self.assertEqual(self.planned(), {CONTROL: "kube-apiserver"})
         self.assertTrue(self.audits(self.control, "podtemplates"))
-        self.assertEqual(process(self.control, "kube-scheduler"), scheduler)
+        self.assertEqual(process(self.control, "etcd"), etcd)
 
     def assert_rolled_back(self, node, says):
         state = f"{SUMS}; find /etc/kcluster /etc/audit* /etc/banner -type f 2>/dev/null | sort | xargs sha256sum"
@@ -116,6 +123,8 @@ class FilesOfTwo(NodeFiles):
     def test_4_so_is_a_file_that_is_reread_and_a_kubelet_that_cannot_start(self):
         self.authorization["content"] = authorization("")
         self.assert_rolled_back(self.control, f"to load {AUTHORIZATION}.*has not accepted")
+        self.authorization["content"] = authorization("two") + "\n# the same as YAML, but no longer JSON"
+        self.assert_rolled_back(self.control, "(?s)rolled back.*invalid character")
         self.authorization["content"] = authorization("two")
         self.site.document["kubelet"].append({"machines": WORKER, "settings": {"cpuManagerPolicy": "none-such"}})
         self.addCleanup(self.site.document["kubelet"].pop)

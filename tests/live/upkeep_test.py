@@ -253,7 +253,8 @@ class UpkeepOfFour(Upkeep):
         provider, key = stored()
         self.assertEqual((provider, key == old_key), ("secretbox", False))
         self.site.drive("encryption", "disable", *FROM_FILE)
-        self.assertEqual(stored()[0], "identity")
+        status = self.site.drive("encryption", "status", *FROM_FILE)["encryption"]
+        self.assertEqual([each["state"] for each in status["controlPlanes"]], ["none"] * 3)
 
     def test_3_all_reboot_without_an_outage_and_a_cordon_of_the_users_stays(self):
         self.site.kubectl("cordon", CONTROL_PLANES[1])
