@@ -80,11 +80,15 @@ class Etcd:
             return line.connect_ex(("127.0.0.1", self._port)) == 0
 
     def _fill(self, megabytes: int, object_bytes: int) -> None:
-        connection = http.client.HTTPConnection("127.0.0.1", self._port)
         objects = megabytes * 1_000_000 // (object_bytes + 100)
-        at_once = min(AT_ONCE, 3_000_000 // object_bytes)
-        for first in range(0, objects, at_once):
-            puts = [_put(number, object_bytes) for number in range(first, min(objects, first + at_once))]
+        if object_bytes > OBJECT:  # etcd's JSON gateway takes only a few MB a second
+            for number in range(objects):
+                subprocess.run([*self.ctl()[:2], "put", f"/registry/configmaps/default/large-{number}"],
+                               input=os.urandom(object_bytes), check=True, stdout=subprocess.DEVNULL)
+            return
+        connection = http.client.HTTPConnection("127.0.0.1", self._port)
+        for first in range(0, objects, AT_ONCE):
+            puts = [_put(number, object_bytes) for number in range(first, min(objects, first + AT_ONCE))]
             connection.request("POST", "/v3/kv/txn", json.dumps({"success": puts}))
             answer = connection.getresponse().read()
             if b'"succeeded":true' not in answer:

@@ -270,7 +270,7 @@ class OnMinio(AnyStore, Offsite):
 @long
 @real_servers.required
 class EightGigabytes(Offsite):
-    megabytes, object_bytes = 8020, 1_000_000
+    megabytes, object_bytes = 8020, 1_400_000
 
     @classmethod
     def setUpClass(cls):
