@@ -14,7 +14,8 @@ namespace {
 namespace pb = etcdserverpb;
 namespace calls = etcd_calls;
 
-constexpr std::chrono::minutes kHash{2};  // the whole data of a member are read
+// The member reads all its data: 8 GB took more than two minutes on a busy machine.
+constexpr std::chrono::minutes kHash{10};
 
 pb::RangeRequest range_of(const std::string& prefix) {
   pb::RangeRequest asked;
