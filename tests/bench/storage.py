@@ -7,9 +7,6 @@ cluster leaves them.
 
 from __future__ import annotations
 
-import base64
-import http.client
-import json
 import os
 import shutil
 import socket
@@ -27,7 +24,7 @@ from kclab.parts import cache, versions
 from kclab.shell import wait
 
 OBJECT = 4096  # bytes
-AT_ONCE = 200  # objects in one transaction
+AT_ONCE = 3_000_000  # bytes in one transaction
 TAKEN = 6  # times the size: its database, half as large again, the snapshot, what is made of it, logs
 SIZES = (10, 200, 1000, 4000)  # MB
 QUOTA = 16 << 30  # bytes: free pages count too, so 8 GB of objects do not fit into 8 GiB
@@ -81,24 +78,33 @@ class Etcd:
 
     def _fill(self, megabytes: int, object_bytes: int) -> None:
         objects = megabytes * 1_000_000 // (object_bytes + 100)
-        if object_bytes > OBJECT:  # etcd's JSON gateway takes only a few MB a second
-            for number in range(objects):
-                subprocess.run([*self.ctl()[:2], "put", f"/registry/configmaps/default/large-{number}"],
-                               input=os.urandom(object_bytes), check=True, stdout=subprocess.DEVNULL)
-            return
-        connection = http.client.HTTPConnection("127.0.0.1", self._port)
-        for first in range(0, objects, AT_ONCE):
-            puts = [_put(number, object_bytes) for number in range(first, min(objects, first + AT_ONCE))]
-            connection.request("POST", "/v3/kv/txn", json.dumps({"success": puts}))
-            answer = connection.getresponse().read()
-            if b'"succeeded":true' not in answer:
-                raise RuntimeError(f"etcd refused a transaction: {answer[:300]!r}")
+        at_once = AT_ONCE // object_bytes
+        for first in range(0, objects, at_once):
+            self._commit(b"".join(_put(number, object_bytes) for number in range(first, min(objects, first + at_once))))
+
+    def _commit(self, transaction: bytes) -> None:
+        """Over gRPC, since etcd's JSON gateway takes only a few MB a second."""
+        call = ["curl", "-sS", "--noproxy", "*", "--http2-prior-knowledge", "--dump-header", "-", "--data-binary", "@-",
+                "-H", "Content-Type: application/grpc", f"{self.url}/etcdserverpb.KV/Txn"]
+        message = b"\0" + len(transaction).to_bytes(4, "big") + transaction
+        answer = subprocess.run(call, input=message, check=True, capture_output=True).stdout
+        if b"grpc-status: 0\r" not in answer:
+            raise RuntimeError(f"etcd refused a transaction: {answer[:300]!r}")
 
 
-def _put(number: int, size: int) -> dict:
+def _field(number: int, content: bytes) -> bytes:
+    """A field of a protobuf message that holds bytes or another message."""
+    head, size = [number << 3 | 2], len(content)
+    while size > 0x7F:
+        head.append(size & 0x7F | 0x80)
+        size >>= 7
+    return bytes([*head, size]) + content
+
+
+def _put(number: int, size: int) -> bytes:
+    """TxnRequest.success, with a RequestOp.request_put of a key and a value."""
     name = f"/registry/configmaps/namespace-{number % 97}/object-{number * 4 // 5}"
-    return {"requestPut": {"key": base64.b64encode(name.encode()).decode(),
-                           "value": base64.b64encode(os.urandom(size)).decode()}}
+    return _field(2, _field(2, _field(1, name.encode()) + _field(2, os.urandom(size))))
 
 
 @dataclass(frozen=True)
