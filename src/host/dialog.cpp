@@ -31,21 +31,35 @@ std::pair<Fd, Fd> input_pipe() {
 
 bool LineReader::hangs_up() const { return is_ready(fd_, POLLRDHUP, Millis(0)); }
 
+bool LineReader::read_more(Millis limit) {
+  if (buffer_.size() > kLongestLine) throw Error("a line of input is too long");
+  if (ended_ || !is_ready(fd_, POLLIN, limit)) return false;
+  std::array<char, 65536> block;
+  const auto count = ::read(fd_, block.data(), block.size());
+  if (count > 0)
+    buffer_.append(block.data(), static_cast<std::size_t>(count));
+  else
+    ended_ = count == 0 || (errno != EAGAIN && errno != EINTR);
+  return true;
+}
+
 std::optional<std::string> LineReader::next(Millis limit) {
   while ((searched_ = buffer_.find('\n', searched_)) == buffer_.npos) {
     searched_ = buffer_.size();
-    if (buffer_.size() > kLongestLine) throw Error("a line of input is too long");
-    if (ended_ || !is_ready(fd_, POLLIN, limit)) return std::nullopt;
-    std::array<char, 65536> block;
-    const auto count = ::read(fd_, block.data(), block.size());
-    if (count > 0)
-      buffer_.append(block.data(), static_cast<std::size_t>(count));
-    else
-      ended_ = count == 0 || (errno != EAGAIN && errno != EINTR);
+    if (!read_more(limit)) return std::nullopt;
   }
   auto line = buffer_.substr(0, searched_);
   buffer_.erase(0, std::exchange(searched_, 0) + 1);
   return line;
+}
+
+std::optional<std::string> LineReader::take(std::size_t size, Millis limit) {
+  while (buffer_.size() < size)
+    if (!read_more(limit)) return std::nullopt;
+  auto bytes = buffer_.substr(0, size);
+  buffer_.erase(0, size);
+  searched_ = 0;
+  return bytes;
 }
 
 Dialog::Dialog(const std::vector<std::string>& argv, std::stop_token stop)
@@ -72,9 +86,9 @@ void Dialog::limit_time(std::optional<Millis> span) {
   deadline_ = span ? std::optional(std::chrono::steady_clock::now() + *span) : std::nullopt;
 }
 
-std::optional<std::string> Dialog::receive() {
+std::optional<std::string> Dialog::receive(std::optional<std::size_t> size) {
   for (;;) {
-    auto line = out_.next(kTick);
+    auto line = size ? out_.take(*size, kTick) : out_.next(kTick);
     while (const auto error = err_.next(out_.ended() ? kTick : Millis(0))) {
       if (takes_ && takes_(*error)) continue;
       if (errors_.size() == kErrorLines) errors_.erase(errors_.begin());

@@ -19,11 +19,15 @@ class LineReader {
 
   /// The next line without its newline; nullopt if none is complete within `limit`, or at the end.
   std::optional<std::string> next(Millis limit);
+  /// The next `size` bytes, whatever they are; nullopt as for next().
+  std::optional<std::string> take(std::size_t size, Millis limit);
   /// Whether the other end is closed, even if lines are still to be read.
   bool hangs_up() const;
   bool ended() const { return ended_; }
 
  private:
+  bool read_more(Millis limit);
+
   int fd_;
   std::string buffer_;
   std::size_t searched_ = 0;
@@ -39,7 +43,8 @@ class Dialog {
   /// From any thread. What is sent to a program that has ended is lost: receive() shows that.
   void send(std::string_view bytes);
   /// nullopt: it has ended, or the time limit has passed. Throws Interrupted.
-  std::optional<std::string> receive();
+  /// With a size, it returns that many bytes instead of a line.
+  std::optional<std::string> receive(std::optional<std::size_t> size = {});
   /// Limits receive() to that long from now; nullopt removes the limit.
   void limit_time(std::optional<Millis> span);
   bool timed_out() const { return deadline_ && std::chrono::steady_clock::now() > *deadline_; }

@@ -71,8 +71,15 @@ class Agent {
 
   void serve() {
     write_all(output_, std::string(kAgentReady) + "\n");
-    while (const auto line = requests_.next(kDriverGone))
-      if (!line->empty()) say(answer(Json::parse(*line, nullptr, false)));
+    while (const auto line = requests_.next(kDriverGone)) {
+      if (line->empty()) continue;
+      const auto request = Json::parse(*line, nullptr, false);
+      received_ = request.contains("bytes")
+                      ? requests_.take(request["bytes"].get<std::size_t>(), kDriverGone)
+                      : "";
+      if (!received_) return;
+      say(answer(request));
+    }
   }
 
  private:
@@ -343,17 +350,17 @@ class Agent {
     std::string piece(std::min(file->size() - std::min(offset, file->size()), kTransferPiece),
                       '\0');
     file->read(offset, piece);
-    return base64(piece);
+    write_all(output_, message_line({{"bytes", piece.size()}}) + piece);
+    return {};
   }
 
   /// In pieces; an empty one ends the file.
   Json write(const Json& request) {
     if (!upload_) upload_ = ports_.files.create(string_in(request, "/path"), {0600});
-    const auto piece = bytes_in(request, "/data");
-    if (piece.empty())
-      std::exchange(upload_, nullptr)->keep();
-    else
-      upload_->append(piece);
+    auto file = std::exchange(upload_, nullptr);  // a failure must not leave it for the next file
+    if (received_->empty()) return file->keep(), Json();
+    file->append(*received_);
+    upload_ = std::move(file);
     return {};
   }
 
@@ -376,6 +383,7 @@ class Agent {
   ScratchFolder scratch_;
   std::optional<ScratchFolder> spool_;
   std::unique_ptr<HeldLock> lock_;
+  std::optional<std::string> received_;  ///< the bytes that came with the current request
   std::unique_ptr<NewFile> upload_;
   std::optional<CheckObjects> check_;
 };

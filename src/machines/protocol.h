@@ -10,6 +10,7 @@
 /// `kcluster apply` keeps one ssh connection to each machine, with `kcluster agent` at its other
 /// end. Both are the same build. They exchange lines of JSON: a request {"op": …}, any number of
 /// {"event": …}, then {"result": …} or {"error": …}. Empty lines show that the driver is alive.
+/// A piece of a file follows its line as it is, and the line's "bytes" says how long it is.
 namespace kcluster {
 
 inline constexpr const char* kAgentReady = "kcluster: ready";

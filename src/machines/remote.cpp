@@ -66,11 +66,23 @@ Remote::Remote(std::unique_ptr<Dialog> dialog, std::function<void(const Json&)> 
     : dialog_(std::move(dialog)), events_(std::move(events)), heartbeat_(beat, dialog_.get()) {}
 
 Json Remote::call(const std::string& operation, Json request) {
+  std::string none;
+  return exchange(operation, std::move(request), none);
+}
+
+Json Remote::exchange(const std::string& operation, Json request, std::string& bytes) {
   const std::lock_guard held(calling_);
   request["op"] = operation;
-  dialog_->send(message_line(request));
+  if (!bytes.empty()) request["bytes"] = bytes.size();
+  dialog_->send(message_line(request) + bytes);  // in one call, so that no heartbeat comes between
+  bytes.clear();
   while (const auto line = dialog_->receive()) {
     auto message = Json::parse(*line, nullptr, false);
+    if (message.contains("bytes")) {
+      auto piece = dialog_->receive(message["bytes"].get<std::size_t>());
+      if (!piece) break;
+      bytes = *std::move(piece);
+    }
     if (message.contains("result")) return std::move(message["result"]);
     if (message.contains("event")) events_(message);
     if (value_in(message, "/silence") == true)
@@ -116,7 +128,8 @@ std::string Remote::read(const std::string& path) { return run({"cat", "--", pat
 
 void Remote::upload(const FileBytes& file, const std::string& path) {
   const auto write = [&](std::string_view piece) {
-    call("write", {{"path", path}, {"data", base64(piece)}});
+    std::string bytes(piece);
+    exchange("write", {{"path", path}}, bytes);
   };
   read_pieces(file, 0, file.size(), write);
   write("");
@@ -124,8 +137,8 @@ void Remote::upload(const FileBytes& file, const std::string& path) {
 
 void Remote::download(const std::string& path, const std::function<void(std::string_view)>& take) {
   for (std::uint64_t offset = 0;; offset += kTransferPiece) {
-    const auto piece =
-        unbase64(call("read", {{"path", path}, {"offset", offset}}).get<std::string>()).value();
+    std::string piece;
+    exchange("read", {{"path", path}, {"offset", offset}}, piece);
     take(piece);
     if (piece.size() < kTransferPiece) return;
   }

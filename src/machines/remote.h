@@ -47,6 +47,9 @@ class Remote {
   std::shared_ptr<Http> api(Millis timeout = Endpoint().timeout);
 
  private:
+  /// Sends `bytes` after the request, and replaces them by those that follow the result.
+  Json exchange(const std::string& operation, Json request, std::string& bytes);
+
   std::unique_ptr<Dialog> dialog_;
   std::function<void(const Json&)> events_;
   std::mutex calling_;

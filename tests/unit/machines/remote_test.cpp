@@ -59,3 +59,19 @@ TEST_CASE("a dialog with a program that says nothing ends at its time limit") {
   dialog.send("still there\n");
   CHECK(dialog.receive() == "still there");
 }
+
+TEST_CASE("the bytes of a file travel between lines, whatever they contain") {
+  Dialog dialog({"cat"}, {});
+  const std::string bytes("a\n\0\xff\n{", 6);
+  dialog.send("before\n" + bytes + "after\n");
+  CHECK(dialog.receive() == "before");
+  CHECK(dialog.receive(bytes.size()) == bytes);
+  CHECK(dialog.receive() == "after");
+}
+
+TEST_CASE("a download that ends in the middle of a piece is a lost connection") {
+  const Interrupt ignores_sigpipe;
+  auto remote = scripted("{\"bytes\": 100}\n{\"result\": null}");
+  CHECK_THROWS_AS(remote.download("/file", [](std::string_view) { FAIL("it took the piece"); }),
+                  Unreachable);
+}
