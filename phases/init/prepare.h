@@ -29,6 +29,7 @@ struct InitOptions {
   BundleChoice bundle;
   std::string virtual_ip;
   InitialControlPlanes initial_control_planes = {};
+  std::vector<InitialMember> etcd_members = {};  ///< of restored data that are already in place
 };
 
 /// Everything settled, nothing changed yet.

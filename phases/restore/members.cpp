@@ -9,19 +9,13 @@
 #include "phases/advance.h"
 #include "phases/reach.h"
 #include "phases/restore/notes.h"
+#include "phases/restore/workflow.h"
 #include "plan/restore/receipt.h"
 
 namespace kcluster {
 namespace {
 
 constexpr auto kQuorum = std::chrono::minutes(10);  // the user goes from node to node meanwhile
-
-RestoreSpec read_spec(const std::string& file, const Files& files) {
-  const auto path = absolute(file);
-  if (const auto text = files.read(path)) return parse_restore_spec(*text, path);
-  throw Error("there is no restore file " + path,
-              "create one on a control plane: kcluster etcd restore plan FILE", Exit::usage);
-}
 
 /// This node's part in it: a restore that was begun here must be the same one.
 BegunRestore begun_here(const RestoreSpec& spec, const BarrierOptions& options,
@@ -41,7 +35,7 @@ BegunRestore begun_here(const RestoreSpec& spec, const BarrierOptions& options,
 class Part {
  public:
   Part(const BarrierOptions& options, Runner& runner)
-      : runner_(runner), spec_(read_spec(options.plan_file, runner_.ports().files)) {
+      : runner_(runner), spec_(read_restore_file(options.plan_file, runner_.ports().files)) {
     auto& ports = runner_.ports();
     runner_.lock_node();
     begun_ = begun_here(spec_, options, ports.files);

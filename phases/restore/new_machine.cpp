@@ -1,7 +1,10 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/text.h"
 #include "base/yaml.h"
 #include "config/print.h"
 #include "kube/client.h"
@@ -22,7 +25,6 @@
 #include "phases/restore/publish.h"
 #include "phases/restore/workflow.h"
 #include "plan/reconfigure/change.h"
-#include "preflight/words.h"
 
 namespace kcluster {
 namespace {
@@ -50,8 +52,33 @@ void write_configuration(const std::string& node, const std::string& cluster,
   files.write(kRestoredConfiguration, text, {0600});
 }
 
-InitOptions init_options(const RestoreOptions& options) {
+/// The members of the new etcd cluster; empty if this node is the only one.
+std::vector<InitialMember> planned_members(const RestoreOptions& options, const Files& files) {
+  std::vector<InitialMember> members;
+  if (options.plan_file.empty()) return members;
+  for (const auto& each : split(read_restore_file(options.plan_file, files).members, ','))
+    members.push_back({each.substr(0, each.find('=')), each.substr(each.find('=') + 1)});
+  return members;
+}
+
+/// Of several, the first does what the cluster needs only once.
+bool is_first(const std::string& node, const InitOptions& init) {
+  return init.etcd_members.empty() || init.etcd_members.front().name == node;
+}
+
+void require_planned(const SeenEtcdPod& own, const InitOptions& init) {
+  const auto is_own = [&](const InitialMember& each) {
+    return each.name == own.name && each.peer_url == own.peer_url;
+  };
+  if (!init.etcd_members.empty() && std::ranges::none_of(init.etcd_members, is_own))
+    throw Error(fmt::format("the restore file has no member {} at {}", own.name, own.peer_url),
+                "set this node's name and address in the InitConfiguration of --config",
+                Exit::usage);
+}
+
+InitOptions init_options(const RestoreOptions& options, const Files& files) {
   InitOptions init;
+  init.etcd_members = planned_members(options, files);
   init.flags.config = kRestoredConfiguration;
   init.flags.skip_phases.assign(std::begin(kThere), std::end(kThere));
   init.flags.ignore_preflight_errors = options.ignore_preflight_errors;
@@ -77,6 +104,8 @@ SeenRestore as_planned(const Prepared& prepared) {
 
 BegunRestore begin(const RestoreOptions& options, const BackupFile& backup, const Advance& pace,
                    const SeenRestore& seen, const Ports& ports) {
+  if (!options.plan_file.empty())
+    return {read_restore_file(options.plan_file, ports.files), backup.name()};
   const auto identity = snapshot_identity(backup.snapshot());
   if (const auto begun = read_begun_restore(ports.files); begun && begun->spec.snapshot == identity)
     return *begun;
@@ -85,8 +114,8 @@ BegunRestore begin(const RestoreOptions& options, const BackupFile& backup, cons
 
 /// Writes the cluster's files and init's configuration. Where that names the address of the
 /// archived node, as the endpoint for example, it gets this node's.
-Prepared prepare_node(const RestoreOptions& options, const BackupFile& backup, const Config& old,
-                      const Files& archived, Ports& ports) {
+Prepared prepare_node(const RestoreOptions& options, InitOptions init, const BackupFile& backup,
+                      const Config& old, const Files& archived, Ports& ports) {
   const auto cluster = write_yaml(cluster_configuration_json(old.cluster));
   const auto kubelet = archived.read(paths::kubelet_config).value_or("");
   const auto node =
@@ -96,14 +125,16 @@ Prepared prepare_node(const RestoreOptions& options, const BackupFile& backup, c
   Ports quiet = ports;
   quiet.tell = {};  // the second look tells the warnings
   const auto& from = old.init.local_api.advertise_address;
-  const auto to = prepare_init(init_options(options), Scope::part, quiet)
-                      .settled.init.local_api.advertise_address;
+  const auto own = prepare_init(init, Scope::part, quiet).settled.init;
+  const auto& to = own.local_api.advertise_address;
+  if (!is_first(own.node.name, init))
+    init.flags.skip_phases.insert(init.flags.skip_phases.end(),
+                                  {"kubeconfig/super-admin", "leaders"});
   if (!from.empty())
     write_configuration(node, replace_address(cluster, from, to),
                         replace_address(kubelet, from, to), ports.files);
-  auto prepared = prepare_init(init_options(options), Scope::whole, ports);
-  // what lies there by then are the data that were just restored
-  prepared.plan.preflight.ignored.push_back(named("DirAvailable", prepared.plan.etcd.data_dir));
+  auto prepared = prepare_init(init, Scope::whole, ports);
+  prepared.plan.preflight.checks.etcd_data.clear();  // by then the restored data are there
   return prepared;
 }
 
@@ -115,20 +146,32 @@ void place_data(const BegunRestore& begun, const EtcdRestorePlan& plan, Files& f
 }
 
 /// The burnt down nodes are still listed.
-Result what_is_left(const Prepared& prepared, const Ports& ports) {
+Result what_is_left(const RestoreSpec& spec, const Ports& ports) {
   const auto api = own_client(ports);
-  std::string words = "The cluster is restored, with this node as its only control plane.\n";
+  const auto restored = member_names(spec.members);
+  auto words = fmt::format("The cluster is restored, with {}.\n",
+                           restored.size() == 1 ? "this node as its only control plane"
+                                                : "the control planes " + join(restored, ", "));
   Json gone = Json::array();
   const auto nodes = api.get("/api/v1/nodes");
   for (const auto& node : nodes ? list_in(*nodes, "/items") : Json::array()) {
     const auto name = string_in(node, "/metadata/name");
-    if (name == prepared.settled.init.node.name) continue;
+    if (std::ranges::count(restored, name) > 0) continue;
     gone.push_back(name);
     words += fmt::format(
         "{0} was a node of the cluster; if it no longer exists: kcluster node remove {0}\n", name);
   }
   words += "To join control planes and workers: kcluster join-command\n";
   return {"restored", {{"nodesOfBefore", gone}}, words};
+}
+
+void report_dry_run(const Prepared& prepared, const EtcdRestorePlan& plan,
+                    const SnapshotReport& snapshot, Runner& runner) {
+  run_init_phase(prepared, "preflight", runner);
+  auto result = would_restore(plan, snapshot);
+  result.words += fmt::format("with the cluster's keys, as a control plane at {}\n",
+                              prepared.plan.api.local_url);
+  runner.ports().report.results = {result};
 }
 
 }  // namespace
@@ -145,28 +188,25 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
   backup.warn_of_gaps(ports.tell);
   const auto snapshot = examine_for_restore(source, backup.name(), *source.archived);
   runner.lock_node();
-  const auto prepared = prepare_node(options, backup, old, *source.archived, ports);
+  const auto init = init_options(options, ports.files);
+  const auto prepared = prepare_node(options, init, backup, old, *source.archived, ports);
   require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, runner.observed());
   const auto seen = as_planned(prepared);
+  require_planned(*seen.etcd, init);
   const auto begun = begin(options, backup, pace, seen, ports);
   auto plan = plan_restore(begun.spec, seen, options.choices);
   source.pace = told_advance("restore", ports.tell, runner.stop());
   plan.file = backup.name();
   plan.source = &source;
-  if (runner.dry_run()) {
-    run_init_phase(prepared, "preflight", runner);
-    ports.report.results = {would_restore(plan, snapshot)};
-    ports.report.results.front().words += fmt::format(
-        "with the cluster's keys, as a control plane at {}\n", prepared.plan.api.local_url);
-    return show_result();
-  }
+  if (runner.dry_run()) return report_dry_run(prepared, plan, snapshot, runner), show_result();
   place_data(begun, plan, ports.files);
-  run_whole_init(prepared, init_options(options), runner, [&] {
+  run_whole_init(prepared, init, runner, [&] {
     auto api = admin_client(prepared.plan.api, ports.files, ports.http, ports.clock);
-    publish_control_plane(prepared.plan.api, begun.spec.id, ports.files, api, ports.clock,
-                          ports.tell);
+    if (is_first(plan.name, init))
+      publish_control_plane(prepared.plan.api, begun.spec.id, ports.files, api, ports.clock,
+                            ports.tell);
     if (bridge_wanted(api)) install_own_bridge(runner, [] {});
-    ports.report.results = {what_is_left(prepared, ports)};
+    ports.report.results = {what_is_left(begun.spec, ports)};
     show_result();
   });
 }

@@ -14,6 +14,7 @@
 #include "phases/advance.h"
 #include "phases/etcd/archive.h"
 #include "phases/etcd/stored_data.h"
+#include "phases/reach.h"
 #include "phases/rest.h"
 #include "phases/restore/keys.h"
 #include "phases/restore/notes.h"
@@ -201,6 +202,13 @@ RestoreSpec begin_restore(const RestoreOptions& options, const BackupFile& backu
 std::int64_t bump_of(std::optional<std::int64_t> wanted, const SnapshotReport& snapshot, Time now) {
   const auto since = std::chrono::duration_cast<Seconds>(now.time_since_epoch());
   return wanted.value_or(default_bump(snapshot.contents.revision, since.count()));
+}
+
+RestoreSpec read_restore_file(const std::string& file, const Files& files) {
+  const auto path = absolute(file);
+  if (const auto text = files.read(path)) return parse_restore_spec(*text, path);
+  throw Error("there is no restore file " + path,
+              "create one on a control plane: kcluster etcd restore plan FILE", Exit::usage);
 }
 
 std::string fresh_cluster_token() { return "kcluster-" + hex(random_bytes(16)); }

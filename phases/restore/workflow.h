@@ -18,7 +18,11 @@ struct RestoreOptions {
   std::string node_name;
   std::vector<std::string> ignore_preflight_errors;
   std::string endpoint = {}, virtual_ip = {};  ///< instead of the archive's endpoint
+  std::string plan_file = {};  ///< a restore file: several new machines form one etcd cluster
 };
+
+/// Throws Error (exit usage) if it is missing or invalid.
+RestoreSpec read_restore_file(const std::string& file, const Files& files);
 
 /// The restore of that backup as the one member that this node is.
 RestoreSpec begin_restore(const RestoreOptions& options, const BackupFile& backup,

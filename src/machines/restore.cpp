@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "base/error.h"
 #include "host/memory_stream.h"
@@ -34,7 +35,7 @@ class RecoveryRun {
 
   void restore() {
     if (recovery_.onto_new_machine) {
-      stage(Stage::start, [this] { start_new_machine(); });
+      stage(Stage::start, [this] { start_new_machines(); });
     } else {
       stage(Stage::stop, [this] { stop(); });
       stage(Stage::build, [this] { build("build etcd's data", restore_arguments(recovery_)); });
@@ -96,12 +97,16 @@ class RecoveryRun {
     members_.fleet.at(name).step("restore etcd", words, input);
   }
 
+  void send_restore_file(const std::string& name) {
+    members_.fleet.at(name).upload(MemoryBytes(to_json(recovery_.spec).dump()), kRestoreFile);
+  }
+
   void stop() {
-    members_.perform_each(
-        recovery_.machines, "stop the control plane", [this](const std::string& name) {
-          members_.fleet.at(name).upload(MemoryBytes(to_json(recovery_.spec).dump()), kRestoreFile);
-          command(name, {"stop", "--plan", kRestoreFile});
-        });
+    members_.perform_each(recovery_.machines, "stop the control plane",
+                          [this](const std::string& name) {
+                            send_restore_file(name);
+                            command(name, {"stop", "--plan", kRestoreFile});
+                          });
   }
 
   /// The stage before has ended on every machine, which is what the receipts say.
@@ -125,18 +130,39 @@ class RecoveryRun {
     members_.perform_each(recovery_.machines, "start the control plane", start_one);
   }
 
-  void start_new_machine() {
+  /// Only the first holds the virtual IP, until all of them run.
+  void start_new_machine(const std::string& name) {
     const auto& file = members_.file;
-    const auto& name = recovery_.machines.front();
+    auto& remote = members_.fleet.at(name);
     Members::Names words{kSentBackup, "--pki", "--config=-",
                          fmt::format("--bump-revision={}", recovery_.spec.bump)};
+    if (recovery_.machines.size() > 1) {
+      if (const auto facts = remote.facts();
+          facts.restore == recovery_.spec.id && facts.restore_finished)
+        return;
+      send_restore_file(name);
+      words.push_back(fmt::format("--plan={}", kRestoreFile));
+    }
     if (!file.virtual_ip.empty())
-      words.push_back("--virtual-ip=" + file.virtual_ip);
+      words.push_back(
+          (name == recovery_.machines.front() ? "--virtual-ip=" : "--control-plane-endpoint=") +
+          file.virtual_ip);
     else if (!file.endpoint().empty())
       words.push_back("--control-plane-endpoint=" + file.config.cluster.control_plane_endpoint);
-    members_.perform(name, "restore the control plane", [&] {
-      command(name, words, node_document(file, members_.survey.machine(name).spec));
-    });
+    command(name, words, node_document(file, members_.survey.machine(name).spec));
+  }
+
+  void start_new_machines() {
+    members_.perform_each(recovery_.machines, "restore the control plane",
+                          [this](const std::string& name) { start_new_machine(name); });
+    const auto& address = members_.file.virtual_ip;
+    if (address.empty()) return;
+    for (const auto& name : std::span(recovery_.machines).subspan(1))
+      members_.perform(name, "share the virtual IP", [&] {
+        members_.fleet.at(name).step(
+            "share the virtual IP", {members_.facts(name).program, "--progress=json", "reconfigure",
+                                     "endpoint", "--virtual-ip=" + address});
+      });
   }
 
   ClusterRecovery recovery_;

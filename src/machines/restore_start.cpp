@@ -241,9 +241,9 @@ class RecoveryStart {
       const bool restored = recovery.restores(machine.spec.name);
       rows.push_back(
           {machine.spec.name,
-           restored ? (recovery.onto_new_machine ? "become the first control plane, from the backup"
-                                                 : "stop the control plane, replace etcd's data")
-           : !machine.facts      ? "nothing: it cannot be reached"
+           restored         ? (recovery.onto_new_machine ? "become a control plane, from the backup"
+                                                         : "stop the control plane, replace etcd's data")
+           : !machine.facts ? "nothing: it cannot be reached"
            : machine.is_member() ? "restart the kubelet; its pods keep running"
                                  : "join the restored cluster"});
     }

@@ -1,5 +1,6 @@
 """With the file, a bucket and a key, one command brings a cluster back from any loss."""
 
+import json
 import re
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -8,6 +9,7 @@ import real_servers
 from extent import long
 from kclab import web
 from kclab.settings import CONTROL, CONTROL_PLANES
+from kclab.shell import wait
 from live.apply_together_test import ENCRYPTED
 from live.changes import kcluster, result, sh
 from live.clusters import own_lab
@@ -117,7 +119,7 @@ class RecoveryOfOne(Recovering):
         del self.site.machines[CONTROL]
         self.site.reinstall("cka-control2", "192.168.1.30")
         self.assert_all_name(f"kcluster etcd restore -f {FILE}")
-        self.site.drive(*RESTORE)
+        self.assertNotIn("DirAvailable", json.dumps(self.site.drive(*RESTORE)))
         self.assertEqual(self.site.data(), backed_up)
         self.assertEqual(sh(self.worker, "pgrep -x web"), self.pod)
         self.assertIn(
@@ -236,11 +238,20 @@ class RecoveryOfFive(Recovering):
         self.site.destroy(*CONTROL_PLANES)
         for number, name in enumerate(CONTROL_PLANES):
             self.site.reinstall(name, f"192.168.1.{31 + number}")
-        self.restore_killed_at(["restore the control plane", "remove the old node"])
+        self.restore_killed_at(["restore the control plane", "share the virtual IP"])
         self.site.drive(*RESTORE)
         self.assertEqual(self.site.data(), backed_up)
         self.assert_whole()
         self.assert_pods_ran_on()
+
+    def test_5b_they_share_the_virtual_ip_and_go_on_without_its_holder(self):
+        (holder,) = self.site.holders()
+        self.site.lab.node(holder).kill()
+        other = self.site.first
+        wait("a write through the virtual IP", 120, lambda: other.kubectl("create", "configmap", "failover").ok, 2)
+        self.site.lab.node(holder).up()
+        self.site.forget_neighbours()
+        self.assert_whole()
 
     def test_6_all_five_come_back_with_another_virtual_ip(self):
         backed_up = self.back_up("fourth")

@@ -122,6 +122,11 @@ void add_pki(CLI::App& command, RestoreFlags& options) {
       ->needs(pki)
       ->excludes("--control-plane-endpoint");
   command
+      .add_option("--plan", options.plan_file,
+                  "with --pki: restore file that names several new control planes, which start "
+                  "together")
+      ->needs(pki);
+  command
       .add_flag("--from-member", options.from_member,
                 "after etcd has lost its quorum: go on with the data of a member that is left")
       ->excludes(pki)

@@ -9,6 +9,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "config/machines.h"
+#include "plan/machines/together.h"
 #include "plan/pods/etcd.h"
 
 namespace kcluster {
@@ -65,6 +66,16 @@ std::optional<Finding> lost_member(const MachinesFile& file, const Survey& surve
            ? ""
            : "start it; if it is lost, reinstall it or give its line a new address, then: ") +
           apply + " --replace " + name);
+}
+
+/// Those that start from the archive, the leader first.
+std::vector<std::string> new_control_planes(const Survey& survey) {
+  std::vector<std::string> names{survey.leader};
+  for (const auto& machine : survey.machines)
+    if (machine.spec.control_plane && machine.facts && machine.spec.name != survey.leader)
+      names.push_back(machine.spec.name);
+  if (names.size() < kFewestTogether) names.resize(1);
+  return names;
 }
 
 }  // namespace
@@ -128,8 +139,9 @@ ClusterRecovery plan_recovery(const Survey& survey, const std::set<std::string>&
     restored.push_back(survey.machine(name).facts->etcd_member);
   if (restored.empty()) {
     recovery.onto_new_machine = true;
-    recovery.machines = {survey.leader};
-    restored = {survey.leader + "=" + etcd_peer_url(survey.machine(survey.leader).spec.address)};
+    recovery.machines = new_control_planes(survey);
+    for (const auto& name : recovery.machines)
+      restored.push_back(name + "=" + etcd_peer_url(survey.machine(name).spec.address));
   }
   recovery.spec.members = join(restored, ",");
   const auto staying = member_names(recovery.spec.members);

@@ -33,9 +33,8 @@ struct ClusterRecovery {
   RestoreSpec spec;
   std::vector<std::string> machines;  ///< that get the data
   std::vector<std::string> left_out;  ///< etcd's members that are no part of the new cluster
-  bool onto_new_machine =
-      false;              ///< no control plane is left: the one machine starts from the archive
-  bool undoable = false;  ///< the machines would have a quorum with their old data
+  bool onto_new_machine = false;      ///< no control plane is left: these start from the archive
+  bool undoable = false;              ///< the machines would have a quorum with their old data
   Stage stage = Stage::stop;
 
   /// While it is, other commands that change the cluster are refused.

@@ -8,8 +8,6 @@
 namespace kcluster {
 namespace {
 
-constexpr std::size_t kFewestTogether = 3;
-
 std::vector<std::string> initial_names(const Survey& survey) {
   std::vector<std::string> names;
   for (const auto& each : survey.initial_control_planes)

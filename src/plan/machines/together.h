@@ -8,6 +8,9 @@
 /// Which of a new cluster's control planes start together; phases/init/together.h says how they do.
 namespace kcluster {
 
+/// Fewer control planes have no quorum while one of them fails to start, so they start in turn.
+inline constexpr std::size_t kFewestTogether = 3;
+
 /// Sets the survey's initial control planes: those that a machine has recorded; for a new cluster
 /// with its own etcd and at least three control planes, all of them. With two, the loss of either
 /// would leave the other without a quorum. Until the cluster exists, the first is the leader.

@@ -319,6 +319,20 @@ TEST_CASE("a restore can be undone only if its machines had a quorum") {
   CHECK_FALSE(can_continue(two, site.survey));
 }
 
+TEST_CASE("three new control planes are restored together, and of two only the first") {
+  const auto planned = [](int control_planes) {
+    Site site(control_planes, 1);
+    for (auto& machine : site.survey.machines) machine.facts->node.clear();
+    return plan_recovery(site.survey, {"c0", "old"}, 3);
+  };
+  const auto three = planned(3);
+  CHECK(three.onto_new_machine);
+  CHECK(three.machines == std::vector<std::string>{"c0", "c1", "c2"});
+  CHECK(member_names(three.spec.members) == three.machines);
+  CHECK(three.left_out == std::vector<std::string>{"old"});
+  CHECK(planned(2).machines == std::vector<std::string>{"c0"});
+}
+
 TEST_CASE("the furthest stage of the newest restore counts, whichever machine has it") {
   Site site(3, 0);
   ClusterRecovery recovery{"/b.tar", "/b.tar", {"2", "sum", "c0=url", "token"}, {"c0"}};
