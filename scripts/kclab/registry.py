@@ -2,7 +2,7 @@
 
 It serves the lab's images, compressed, under the names that kubeadm asks for. A node finds it through /etc/hosts and
 trusts its certificate, so the node's runtime needs no configuration. A private one is a company's mirror instead:
-it has another port, a password, and the images below a project.
+it has another port, a password, and the images below a project. A plain one has neither TLS nor a password.
 """
 
 import gzip
@@ -26,6 +26,7 @@ from kclab.shell import LabError, Result, Source, run, wait
 from kclab.systems import BUILT
 
 _MEDIA = "application/vnd.oci.image."
+PLAIN_ADDRESS = f"{GATEWAY}:5000"
 PRIVATE_PORT, PROJECT, USER, PASSWORD = 5443, "platform", "robot$puller", 'not a "real" p@ss:word'
 
 
@@ -99,19 +100,41 @@ def serving(lab: Lab, version: str, private: bool = False) -> Iterator[Registry]
     with turn():
         network.switch_up(lab.switch)
     lab.folder.mkdir(parents=True, exist_ok=True)
-    store = CACHE / ("private-registry" if private else "registry") / warm.key(version, BUILT)
+    store = _store(version, private)
     certificate, config = _configure(lab.folder, _host(version), store, private)
+    with _running(lab, config):
+        registry = Registry(lab, version, certificate, private)
+        wait("the registry", 10, registry.answers)
+        if not (store / "complete").exists():
+            shutil.rmtree(store, ignore_errors=True)
+            for archive in warm.images(version):
+                registry.push(archive)
+            (store / "complete").touch()
+        yield registry
+
+
+@contextmanager
+def serving_plain(lab: Lab, version: str) -> Iterator[None]:
+    """Beside a private registry, with that one's images, at PLAIN_ADDRESS."""
+    storage = {"filesystem": {"rootdirectory": str(_store(version, private=True))}}
+    config = lab.folder / "plain-registry.json"
+    config.write_text(json.dumps({"version": "0.1", "storage": storage, "http": {"addr": PLAIN_ADDRESS}}))
+    ask = ["ip", "netns", "exec", lab.switch, "curl", "-fsS", "--noproxy", "*", f"http://{PLAIN_ADDRESS}/v2/"]
+    with _running(lab, config):
+        wait("the plain registry", 10, lambda: run(ask).ok)
+        yield
+
+
+def _store(version: str, private: bool) -> Path:
+    return CACHE / ("private-registry" if private else "registry") / warm.key(version, BUILT)
+
+
+@contextmanager
+def _running(lab: Lab, config: Path) -> Iterator[None]:
     command = ["ip", "netns", "exec", lab.switch, "docker-registry", "serve", str(config)]
-    with (lab.folder / "registry.log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as server:
+    with config.with_suffix(".log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as server:
         try:
-            registry = Registry(lab, version, certificate, private)
-            wait("the registry", 10, registry.answers)
-            if not (store / "complete").exists():
-                shutil.rmtree(store, ignore_errors=True)
-                for archive in warm.images(version):
-                    registry.push(archive)
-                (store / "complete").touch()
-            yield registry
+            yield
         finally:
             server.kill()
 

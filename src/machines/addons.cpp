@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "base/attempt.h"
 #include "base/error.h"
@@ -103,6 +104,42 @@ void remove_helm_revisions(const std::string& name, const std::string& space,
   for (const auto& revision : api.list(
            secrets + "?labelSelector=" + percent_encoded("owner=helm,name=" + name + selector)))
     api.remove(secrets + "/" + string_in(revision, "/metadata/name"));
+}
+
+/// The volume claim that the garbage collector would delete with an object, by that object's UID. A
+/// pod's own claims are ephemeral, and meant to go with it.
+std::map<std::string, std::string> claims_by_owner(const Client& api) {
+  std::map<std::string, std::string> claims;
+  for (const auto& claim : api.list("/api/v1/persistentvolumeclaims")) {
+    const auto space = string_in(claim, "/metadata/namespace");
+    for (auto owners = list_in(claim, "/metadata/ownerReferences"); !owners.empty();) {
+      Json owner = owners.back();
+      owners.erase(owners.size() - 1);
+      const auto title = space + "/" + string_in(claim, "/metadata/name");
+      if (string_in(owner, "/kind") == "Pod" ||
+          !claims.try_emplace(string_in(owner, "/uid"), title).second)
+        continue;
+      owner["metadata"] = {{"name", string_in(owner, "/name")}, {"namespace", space}};
+      const auto path = path_in_cluster(owner, api);
+      const auto found = path ? api.get(*path).value_or(Json()) : Json();
+      for (const auto& next : list_in(found, "/metadata/ownerReferences")) owners.push_back(next);
+    }
+  }
+  return claims;
+}
+
+/// Returns why it is kept instead.
+std::optional<std::string> remove_unless_it_owns_a_claim(
+    const Json& object, const std::map<std::string, std::string>& claims, Client& api) {
+  const auto path = path_in_cluster(object, api);
+  if (!path) return std::nullopt;
+  const auto claim = claims.find(string_in(api.get(*path).value_or(Json()), "/metadata/uid"));
+  if (claim == claims.end())
+    return api.remove(*path + "?propagationPolicy=Background"), std::nullopt;
+  return fmt::format(
+      "{} {} was not removed, because the volume claim {} would be deleted with it; if its data is "
+      "no longer needed, delete it with kubectl",
+      string_in(object, "/kind"), string_in(object, "/metadata/name"), claim->second);
 }
 
 /// The record is saved before each change, so that an interrupted run forgets no object.
@@ -261,8 +298,8 @@ void apply_addon(const ListedAddon& addon, const MachinesFile& file, const std::
   AddonRun(addon, leader, here).run(addon, file, leader_name);
 }
 
-void prune_addon(const std::string& name, const MachinesFile& file,
-                 const std::vector<NetworkManifest>& others, Client& api) {
+std::vector<std::string> prune_addon(const std::string& name, const MachinesFile& file,
+                                     const std::vector<NetworkManifest>& others, Client& api) {
   auto records = read_addon_records(api);
   auto record = records[name];
   records.erase(name);
@@ -273,21 +310,24 @@ void prune_addon(const std::string& name, const MachinesFile& file,
     for (const auto& object : entry.second.objects)
       if (!object.dropped) in_use.push_back(object.identity);
   const bool listed = std::ranges::count(file.setup.addons, name, &AddonSpec::name) > 0;
+  const auto claims = claims_by_owner(api);
+  std::vector<std::string> kept;
   for (auto object = record.objects.rbegin(); object != record.objects.rend(); ++object) {
     const auto is_it = [&](const Json& each) {
       return is_same_in_cluster(object->identity, each, api);
     };
     if ((listed && !object->dropped) || !may_prune(*object) || std::ranges::any_of(in_use, is_it))
       continue;
-    if (const auto path = path_in_cluster(object->identity, api))
-      api.remove(*path + "?propagationPolicy=Background");
+    if (const auto why = remove_unless_it_owns_a_claim(object->identity, claims, api))
+      kept.push_back(*why);
   }
   std::erase_if(record.objects, [](const AddonObject& object) { return object.dropped; });
-  if (listed) return save_record(name, record, api);
+  if (listed) return save_record(name, record, api), kept;
   // Not by `helm uninstall`, which would delete a chart's CRDs, namespaces and claims.
   if (!record.release_namespace.empty())
     remove_helm_revisions(name, record.release_namespace, "", api);
   api.remove(fmt::format("{}/{}", kSystemSecrets, record_name(name)));
+  return kept;
 }
 
 }  // namespace kcluster

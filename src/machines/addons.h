@@ -22,8 +22,9 @@ void apply_addon(const ListedAddon& addon, const MachinesFile& file, const std::
                  Remote& leader, Ports& here);
 
 /// Deletes the objects that it has dropped; of one that has left the file, all that may be pruned.
-/// An object that another add-on or `others` has stays.
-void prune_addon(const std::string& name, const MachinesFile& file,
-                 const std::vector<NetworkManifest>& others, Client& api);
+/// An object that another add-on or `others` has stays. So does one that owns a volume claim; the
+/// result has a sentence for each of those.
+std::vector<std::string> prune_addon(const std::string& name, const MachinesFile& file,
+                                     const std::vector<NetworkManifest>& others, Client& api);
 
 }  // namespace kcluster

@@ -77,7 +77,12 @@ class Applier {
 
   void run_lane(const std::vector<MachineAction>& lane, const ApplyStage& stage) {
     for (const auto& action : lane) {
-      if (stopped_ || fleet_.failure(action.machine)) return;
+      if (stopped_) return;
+      if (fleet_.failure(action.machine)) {
+        if (stage.after_all)
+          fleet_.warn(action.machine, "skipped after an earlier failure: " + action.summary);
+        continue;
+      }
       if (fleet_.perform(action.machine, action.summary, [&] { run_action(action, stage); }))
         continue;
       // No other step needs these, and the user needs the kubeconfig to find out why they fail.
@@ -230,15 +235,14 @@ class Applier {
 
   void addon(const std::string& name) {
     const auto has_name = [&](const ListedAddon& each) { return each.spec.name == name; };
-    Ports quiet = here_;
-    quiet.tell = {};
     apply_addon(*std::ranges::find_if(*survey_.addons, has_name), file_, survey_.leader, leader(),
-                quiet);
+                here_);
   }
 
   void prune(const std::string& addon) {
     auto client = api();
-    prune_addon(addon, file_, survey_.network.manifests, client);
+    for (const auto& kept : prune_addon(addon, file_, survey_.network.manifests, client))
+      fleet_.warn(survey_.leader, kept);
   }
 
   void replace_bridge_timer(const MachineAction& action) {

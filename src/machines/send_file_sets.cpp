@@ -43,9 +43,13 @@ FileSet set_named(const std::string& name, const MachinesFile& file, const SeenM
 /// A proxy checks the login before it finds out that the name does not exist.
 void check_proxy(const ProxySettings& proxy, Remote& remote) {
   for (const auto& url : std::set{proxy.http, proxy.https}) {
-    const auto response = remote.call("fetch", {{"url", "http://kcluster-proxy-check.invalid"},
-                                                {"path", "/"},
-                                                {"proxy", proxy_url(proxy, url)->reveal()}});
+    const auto fetch = [&](const std::string& target) {
+      return remote.call(
+          "fetch", {{"url", target}, {"path", "/"}, {"proxy", proxy_url(proxy, url)->reveal()}});
+    };
+    auto response = fetch("http://kcluster-proxy-check.invalid");
+    // Its DNS server may be slow to give up on that name; it can always resolve its own.
+    if (value_in(response, "/unreachable") == true) response = fetch(url);
     if (response.contains("failure"))
       throw Error(fmt::format("the proxy {} does not work from there: {}", url,
                               string_in(response, "/failure")),
@@ -67,10 +71,6 @@ std::string manifest_path_at(const RegistryEndpoint& server, const std::string& 
                          : end < name.size()         ? name.substr(end + 1)
                                                      : "latest";
   return fmt::format("/v2{}/{}/manifests/{}", server.path, name.substr(0, end), reference);
-}
-
-std::vector<RegistryEndpoint> configured_servers(const Registry& registry) {
-  return registry.mirrors.empty() ? std::vector{registry.upstream} : registry.mirrors;
 }
 
 class RegistryCheck {

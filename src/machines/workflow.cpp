@@ -18,6 +18,7 @@
 #include "phases/images/bundle.h"
 #include "phases/network/read_manifests.h"
 #include "plan/images.h"
+#include "plan/machines/few_names.h"
 #include "plan/machines/plan.h"
 #include "plan/reconfigure/settings.h"
 #include "ports/ports.h"
@@ -73,13 +74,6 @@ bool has_pod_network(const MachinesFile& file, Remote& leader) {
   return file.has_pod_network() ||
          std::ranges::any_of(Client(leader.api()).list("/api/v1/nodes"),
                              [](const Json& node) { return readiness(node).ready; });
-}
-
-std::string few_names(const std::vector<std::string>& names) {
-  constexpr std::size_t kShown = 4;
-  if (names.size() <= kShown) return join(names, ", ");
-  return fmt::format("{} and {} more", join(std::span(names).first(kShown - 1), ", "),
-                     names.size() - kShown + 1);
 }
 
 /// What was done, by action.

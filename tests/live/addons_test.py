@@ -39,8 +39,8 @@ class WithAddons(unittest.TestCase):
         web.bring(cls.control)
 
     @classmethod
-    def bring_helm(cls):
-        cls.site.laptop.push(Path(real_servers.from_conda("kubernetes-helm", "helm")), "/usr/bin/helm", "0755")
+    def bring_helm(cls, package="kubernetes-helm"):
+        cls.site.laptop.push(Path(real_servers.from_conda(package, "helm")), "/usr/bin/helm", "0755")
 
     @classmethod
     def publish(cls, path, *objects):

@@ -7,12 +7,13 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "pki/digest.h"
+#include "plan/machines/few_names.h"
 
 namespace kcluster {
 namespace {
 
 constexpr int kRecordVersion = 1;
-constexpr std::size_t kShortDigest = 16, kNamedObjects = 3;
+constexpr std::size_t kShortDigest = 16;
 
 std::string digest_of(const Json& value) {
   return hex(sha256(value.dump(-1, ' ', false, Json::error_handler_t::replace)));
@@ -20,12 +21,6 @@ std::string digest_of(const Json& value) {
 
 std::string title_of(const Json& object) {
   return string_in(object, "/kind") + " " + string_in(object, "/metadata/name");
-}
-
-std::string some_of(const std::vector<std::string>& titles) {
-  if (titles.size() <= kNamedObjects) return join(titles, ", ");
-  return fmt::format("{} and {} more", join(std::span(titles).first(kNamedObjects), ", "),
-                     titles.size() - kNamedObjects);
 }
 
 std::string changed_objects(const ListedAddon& addon, const AddonRecord& record) {
@@ -39,8 +34,8 @@ std::string changed_objects(const ListedAddon& addon, const AddonRecord& record)
     else if (known->digest != addon_object(object).digest)
       changed.push_back(title_of(object));
   }
-  if (!added.empty()) parts.push_back("add " + some_of(added));
-  if (!changed.empty()) parts.push_back("change " + some_of(changed));
+  if (!added.empty()) parts.push_back("add " + few_names(added));
+  if (!changed.empty()) parts.push_back("change " + few_names(changed));
   return join(parts, "; ");
 }
 
@@ -169,9 +164,9 @@ AddonPlan plan_addons(const std::vector<ListedAddon>& addons, const AddonRecords
     if (dropped.empty()) continue;
     if (prune)
       removals.push_back({AddonChange::Kind::prune, name,
-                          fmt::format("remove from the add-on {}: {}", name, some_of(dropped))});
+                          fmt::format("remove from the add-on {}: {}", name, few_names(dropped))});
     else
-      plan.unlisted.push_back(name + ": " + some_of(dropped));
+      plan.unlisted.push_back(name + ": " + few_names(dropped));
   }
   for (const auto& [name, record] : left) {
     if (record.once || record.pod_network) continue;  // they stay for good

@@ -49,6 +49,9 @@ Secret proxy_environment(const ProxySettings& proxy, const std::vector<std::stri
 
 /// The image that shows that the registry works; "": none is known.
 std::string test_image(const Registry& registry, const MachinesFile& file);
+
+/// Its mirrors, or the registry itself if it has none.
+std::vector<RegistryEndpoint> configured_servers(const Registry& registry);
 Secret basic_login(const Credentials& credentials);  ///< "USER:PASSWORD"
 
 /// Each is empty if the file lacks its key.

@@ -33,8 +33,7 @@ void add_for_containerd(const Registry& registry, FileSet& set) {
   auto text = fmt::format("{}server = \"{}\"\n{}", kWrittenBy, registry.upstream.origin(),
                           containerd_ca(registry.upstream, directory, set));
   // Some releases of containerd 1 reject a file without a host.
-  for (const auto& server :
-       registry.mirrors.empty() ? std::vector{registry.upstream} : registry.mirrors)
+  for (const auto& server : configured_servers(registry))
     text += fmt::format("\n[host.\"{}{}\"]\ncapabilities = [\"pull\", \"resolve\"]\n{}{}",
                         server.origin(), server.path.empty() ? "" : "/v2" + server.path,
                         server.path.empty() ? "" : "override_path = true\n",
@@ -78,6 +77,10 @@ std::string test_image(const Registry& registry, const MachinesFile& file) {
   if (!registry.test_image.empty()) return registry.test_image;
   auto pause = pause_image(file.config.cluster);
   return pause.starts_with(registry.name + "/") ? pause : "";
+}
+
+std::vector<RegistryEndpoint> configured_servers(const Registry& registry) {
+  return registry.mirrors.empty() ? std::vector{registry.upstream} : registry.mirrors;
 }
 
 Secret basic_login(const Credentials& credentials) {

@@ -1,6 +1,7 @@
 #include "plan/machines/file_sets.h"
 
 #include <catch2/catch.hpp>
+#include <fstream>
 
 #include "base/text.h"
 
@@ -83,6 +84,27 @@ insecure = true
   CHECK(Json::parse(logins->content->reveal())["auths"]["docker.io"]["auth"] == base64("me:pw"));
   CHECK_THROWS_WITH(registries_set(with_docker_hub_mirror(), "unix:///run/cri-dockerd.sock"),
                     Catch::Contains("cri-dockerd"));
+}
+
+// tests/live/other_sources_test.py pulls with these files, through the library that CRI-O uses.
+TEST_CASE("CRI-O's files for the lab's registries are those that are tested with skopeo") {
+  auto file = file_with_keys(R"(registries:
+- name: registry.k8s.io
+  mirrors:
+  - {url: "https://192.168.1.1:5443/platform", caFile: c, credentials: {username: robot$puller, passwordEnv: P}}
+- {name: "192.168.1.1:5000", plainHTTP: true})");
+  auto& mirror = file.setup.registries.front().mirrors.front();
+  mirror.credentials->password = std::make_shared<const Secret>(R"(not a "real" p@ss:word)");
+  mirror.ca = "PEM";
+  const auto set = registries_set(file, socket_of_runtime("cri-o"));
+  const auto golden = [](const std::string& name) {
+    std::ifstream text("tests/golden/cri-o/" + name);
+    return std::string(std::istreambuf_iterator<char>(text), {});
+  };
+  CHECK(text_in(set, "/etc/containers/registries.conf.d/90-kcluster.conf") ==
+        golden("registries.conf"));
+  CHECK(text_in(set, "/etc/crio/kcluster-auth.json") == golden("auth.json"));
+  CHECK(text_in(set, "/etc/containers/certs.d/192.168.1.1:5443/kcluster.crt") == "PEM");
 }
 
 TEST_CASE(
