@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "diagnosis/proofs.h"
 #include "kubernetes/paths.h"
 
@@ -15,8 +17,16 @@ constexpr const char* kConfigAgain =
 
 bool in_no_cluster(const Examination& seen) { return seen.role == Examination::Role::none; }
 
+/// A healthy kubelet logs errors about single pods and containers, and never exits for one.
+bool is_routine(const std::string& line) {
+  constexpr const char* kMarks[] = {" pod=\"", " containerID=", "path does not exist, ignoring"};
+  return std::ranges::any_of(
+      kMarks, [&](const char* mark) { return line.find(mark) != std::string::npos; });
+}
+
 std::vector<std::string> last_words(const Examination& seen) {
   auto lines = telling(recent(seen.told.kubelet));
+  std::erase_if(lines, is_routine);
   if (lines.size() > kShown) lines.erase(lines.begin(), lines.end() - kShown);
   return lines;
 }

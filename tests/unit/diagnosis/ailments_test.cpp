@@ -188,6 +188,15 @@ TEST_CASE("a kubelet that was stopped is not explained by what it said of pods t
   CHECK(roots(seen) == Names{"kubelet-down"});
 }
 
+TEST_CASE("errors about single pods are no evidence of why the kubelet is down") {
+  auto seen = healthy_node();
+  const std::string fatal = R"(E1228 00:20:25.000000 335 run.go:72] "it broke" err="no reason")";
+  let_kubelet_say(seen, fatal);
+  seen.told.kubelet.emplace_back(
+      R"(E1228 00:20:25.100000 335 status_manager.go:1] "Failed to get status" pod="a/b")");
+  CHECK(find_ailments(seen).at(0).proof.shown_by == Names{fatal});
+}
+
 TEST_CASE("of the journal only what is as recent as its end counts") {
   auto seen = healthy_node();
   let_kubelet_say(seen, "");
