@@ -97,10 +97,13 @@ Result result_of(const EtcdRestorePlan& plan, const BuiltNote& built, const Sett
   return {"restored",
           {{"file", plan.file},
            {"revision", built.revision},
+           {"previousDataDir", plan.old},
            {"setAside", plan.old},
            {"objects", to_json(seen.objects)},
            {"nodesToRestart", seen.missing},
+           {"unresponsiveNodes", seen.silent},
            {"silentNodes", seen.silent},
+           {"restoredBindings", seen.revived},
            {"revivedBindings", seen.revived}},
           words};
 }

@@ -162,7 +162,7 @@ Result what_is_left(const RestoreSpec& spec, const Ports& ports) {
         "{0} was a node of the cluster; if it no longer exists: kcluster node remove {0}\n", name);
   }
   words += "To join control planes and workers: kcluster join-command\n";
-  return {"restored", {{"nodesOfBefore", gone}}, words};
+  return {"restored", {{"previousNodes", gone}, {"nodesOfBefore", gone}}, words};
 }
 
 void report_dry_run(const Prepared& prepared, const EtcdRestorePlan& plan,

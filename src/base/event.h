@@ -16,6 +16,8 @@ struct Event {
   std::uint64_t total = 0; ///< … how much (bytes or items), 0 when unknown
   /// ended: when the phase really ran, which may have been before its turn.
   std::chrono::steady_clock::time_point from = {}, to = {};
+  /// ended: the summary of the phase's group, if no other phase of that group follows.
+  std::string completed_group = {};
 };
 
 /// Where events go; set once by cli. An empty function drops them.

@@ -16,59 +16,73 @@
 #include "cli/command_log.h"
 #include "cli/doctor.h"
 #include "cli/flag_rules.h"
+#include "cli/help/help_text.h"
 #include "cli/machines/commands.h"
 #include "cli/session.h"
 #include "cli/slip.h"
+#include "cli/terminal.h"
 #include "cli/typed_words.h"
 
 namespace kcluster {
 namespace {
 
+// The headings of --help. It does not list the commands that only kcluster and its package run.
+constexpr const char* kBuild = "Create a cluster, add and remove nodes";
+constexpr const char* kInspect = "Inspect and troubleshoot";
+constexpr const char* kMaintain = "Maintain and back up";
+constexpr const char* kSecure = "Certificates and access";
+constexpr const char* kOther = "Configuration and tools";
+constexpr const char* kInternal = "";
+
 constexpr Command kCommands[] = {
-    {"init", "create a cluster with this node as its first control plane", add_init},
-    {"join", "add this node to a cluster as a worker or control plane", add_join},
-    {"apply", "make the machines of a file a cluster, and keep it so, over ssh", add_apply},
-    {"upgrade", "upgrade a cluster, or roll the upgrade back", add_upgrade},
-    {"reset", "undo init or join on this node", add_reset},
-    {"preflight", "check whether this node meets the requirements; changes nothing", add_preflight},
-    {"status", "show cluster status: nodes, components, etcd, certificates, tokens", add_status},
-    {"check", "try the cluster as its users will: pods, network, Services, DNS, logs", add_check},
-    {"doctor", "diagnose this node: root causes first, each with a fix", add_doctor},
-    {"audit", "check this node and its cluster against the CIS Kubernetes Benchmark", add_audit},
-    {"etcd", "inspect and maintain the cluster's etcd", add_etcd},
-    {"pod-network", "manage this node's part of the bridge network (--pod-network bridge)",
-     add_pod_network},
+    {"apply", "create or update a whole cluster from one file, over ssh", add_apply, kBuild},
+    {"preflight", "check whether this node meets the requirements", add_preflight, kBuild},
+    {"init", "create a cluster with this node as its first control plane", add_init, kBuild},
+    {"join", "add this node to a cluster as a worker or control plane", add_join, kBuild},
+    {"join-command", "print a ready-to-run join command", add_join_command, kBuild},
+    {"node", "remove a node from the cluster", add_node, kBuild},
+    {"reset", "undo init or join on this node", add_reset, kBuild},
+    {"status", "show the health of nodes, components, etcd and certificates", add_status, kInspect},
+    {"check", "test that pods, the network, Services, DNS and logs work", add_check, kInspect},
+    {"doctor", "diagnose this node: root causes first, each with a fix", add_doctor, kInspect},
+    {"history", "show the commands that changed this node, and how they ended", add_history,
+     kInspect},
+    {"recover", "restart static pods and kubelet after an interrupted command", add_recover,
+     kInspect},
+    {"upgrade", "upgrade a cluster, or roll the upgrade back", add_upgrade, kMaintain},
+    {"reconfigure", "change the settings or addresses of a running cluster", add_reconfigure,
+     kMaintain},
+    {"etcd", "back up, restore, inspect and maintain etcd", add_etcd, kMaintain},
+    {"reboot", "patch and reboot the machines of a file, without an outage", add_reboot, kMaintain},
+    {"exec", "run a command as root on the machines of a file", add_exec, kMaintain},
+    {"pod-network", "manage this node's part of the built-in bridge network", add_pod_network,
+     kMaintain},
+    {"certs", "check and renew certificates, rotate CAs", add_certs, kSecure},
+    {"token", "manage bootstrap tokens", add_token, kSecure},
+    {"kubeconfig", "create kubeconfigs for users", add_kubeconfig_files, kSecure},
+    {"encryption", "encrypt Secrets at rest, on all control planes", add_encryption, kSecure},
+    {"audit", "check this node and its cluster against the CIS benchmark", add_audit, kSecure},
+    {"config", "print and check configuration files", add_config, kOther},
+    {"bundle", "create and load image bundles for offline nodes", add_bundle, kOther},
+    {"completion", "print a shell completion script", add_completion, kOther},
+    {"version", "print the version of kcluster", add_version, kOther},
+    {"agent", "serve kcluster apply, which starts this over ssh", add_agent, kInternal},
     {"virtual-ip", "maintain this control plane's part of the virtual IP (--virtual-ip)",
-     add_virtual_ip},
-    {"exec", "run a command as root on the machines of a file", add_exec},
-    {"reboot", "patch and reboot the machines of a file, without an outage", add_reboot},
-    {"agent", "serve kcluster apply, which starts this over ssh", add_agent},
-    {"node", "remove a node from the cluster", add_node},
-    {"token", "manage bootstrap tokens", add_token},
-    {"join-command", "print a ready-to-run join command", add_join_command},
-    {"reconfigure", "change the settings or addresses of a running cluster", add_reconfigure},
-    {"certs", "check and renew certificates, rotate CAs", add_certs},
-    {"encryption", "encrypt Secrets at rest, on all control planes", add_encryption},
-    {"kubeconfig", "create kubeconfigs for users", add_kubeconfig_files},
-    {"config", "print and check configuration files", add_config},
-    {"bundle", "create and load image bundles for offline nodes", add_bundle},
-    {"history", "show the commands that changed this node, and how they ended", add_history},
-    {"recover", "restore static pods and start the kubelet after an interrupted command",
-     add_recover},
-    {"completion", "print a shell completion script", add_completion},
-    {"man", "write the man pages to a directory", add_manual},
-    {"version", "print the version of kcluster", add_version},
+     add_virtual_ip, kInternal},
+    {"man", "write the man pages to a directory", add_manual, kInternal},
 };
 
 void add_globals(CLI::App& app, Globals& globals) {
-  app.add_option("--rootfs", globals.rootfs, "the node's root directory")
+  app.add_option("--rootfs", globals.rootfs, "the node's root directory; default: /")
       ->check(CLI::ExistingDirectory);
   app.add_option("-v,--v", globals.verbosity,
-                 "verbosity: 0 phases, 1 every change, 2 every HTTP request")
+                 "verbosity: 0 (default), 1 every phase and change, 2 every HTTP request")
       ->check(CLI::Range(0, 10));
   app.add_option("--vmodule", globals.vmodule,
                  "kubeadm's log levels by source file; has no effect");
-  app.add_option("--progress", globals.progress, "lines, live, json or none (on stderr)");
+  app.add_option("--progress", globals.progress,
+                 "progress on stderr: lines, live, json or none; default: live on a terminal")
+      ->type_name("FORMAT:{lines,live,json,none}");
 }
 
 /// A subcommand that refuses its parent's flags still takes those that every command has.
@@ -88,11 +102,14 @@ constexpr const char* kSummary = "bootstrap and manage Kubernetes clusters";
 void build(CLI::App& app, Session& session, const std::function<bool(std::string_view)>& wanted) {
   app.require_subcommand(1);
   app.fallthrough();
+  app.group("Commands");
+  app.set_help_flag("-h,--help", "show this help");
   add_globals(app, session.globals);
   for (const auto& row : kCommands) {
     auto* command = app.add_subcommand(row.name, row.summary);
     command->fallthrough();
     if (wanted(row.name)) row.add(*command, session);
+    command->group(row.group);  // last, or its subcommands would inherit it
   }
   repeat_globals(app, session.globals);
   set_flag_rules(app);
@@ -130,26 +147,38 @@ void put_command_first(const CLI::App& app, std::vector<std::string>& words) {
 
 int fail(const Error& error, std::span<char* const> argv, CommandLog& log) {
   log.failed(error);
-  const std::string text = conceal(render(error), argv);
-  std::fwrite(text.data(), 1, text.size(), stderr);
+  print_text(conceal(render(error), argv), stderr);
   return static_cast<int>(called_as_kubeadm() ? Exit::failed : error.exit);
 }
 
+std::string help_for_chosen(const CLI::App& app) {
+  std::vector<std::string> names;
+  for (auto below = app.get_subcommands(); !below.empty(); below = below.front()->get_subcommands())
+    names.push_back(below.front()->get_name());
+  return help_text(outline_of(app), names, terminal_size(stdout).columns);
+}
+
 // CLI11 reports --help by throwing too; what is left is the user's slip.
-int read_and_run(CLI::App& app, Session& session, Words words) {
+void read_command_line(CLI::App& app, Session& session, std::vector<std::string> words) {
+  build_for(app, session, words);
+  put_command_first(app, words);
   try {
     app.parse(reversed_words(app, words));
-  } catch (const CLI::Success& help) {
-    return app.exit(help);
+  } catch (const CLI::Success&) {
+    session.run = [&app] { fmt::print("{}", help_for_chosen(app)); };
   } catch (const CLI::ParseError& slip) {
     throw slip_of(app, slip);
   }
-  session.run();
-  session.globals.log->succeeded();
-  return static_cast<int>(Exit::ok);
 }
 
 }  // namespace
+
+std::string chosen_command(std::vector<std::string> words) {
+  CLI::App app(kSummary, "kcluster");
+  Session session;
+  read_command_line(app, session, std::move(words));
+  return session.globals.command;
+}
 
 Outline whole_program() {
   CLI::App app(kSummary, "kcluster");
@@ -167,10 +196,11 @@ int run_app(int argc, char** argv) {
     CLI::App app(kSummary, "kcluster");
     Session session;
     session.globals.log = log;
-    auto words = typed_words(typed);
-    build_for(app, session, words);
-    put_command_first(app, words);
-    return read_and_run(app, session, words);
+    read_command_line(app, session, typed_words(typed));
+    session.run();
+    clear_live_line();
+    log->succeeded();
+    return static_cast<int>(Exit::ok);
   } catch (const Error& error) {
     return fail(error, typed, *log);
   } catch (const std::exception& foreign) {

@@ -44,7 +44,7 @@ void add_audit(CLI::App& command, Session& session) {
           "exit 1 on failed checks; \"warning\": also on warnings and checks that could not run")
       ->check(CLI::IsMember({"fail", "warning"}));
   add_kubeconfig(command, options->kubeconfig);
-  command.add_option("-o,--output", session.globals.output, "table, json or yaml")
+  command.add_option("-o,--output", session.globals.output, "table (default), json or yaml")
       ->check(CLI::IsMember({"table", "text", "json", "yaml"}));
   runs(command, session, [&session, options] { run_audit(session.globals, *options); });
 }

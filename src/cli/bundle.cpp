@@ -50,13 +50,16 @@ void add_create(CLI::App& bundle, Session& session) {
   c.add_option("--kubernetes-version", flags.kubernetes_version,
                "Kubernetes version; default: the installed kubelet's");
   c.add_option("--output", options->file,
-               "file to write; default: kcluster-bundle-VERSION-ARCH.tar");
+               "file to write; default: kcluster-bundle-VERSION-ARCH.tar")
+      ->type_name("FILE");
   c.add_option("--config", flags.config, "kubeadm configuration file");
-  c.add_option("--image-repository", flags.image_repository, "image repository");
+  c.add_option("--image-repository", flags.image_repository,
+               "image repository; default: registry.k8s.io");
   c.add_option("--feature-gates", flags.feature_gates, "kubeadm's feature gates, Name=true,…");
-  c.add_option("--cri-socket", flags.cri_socket, "socket of the container runtime");
+  c.add_option("--cri-socket", flags.cri_socket,
+               "socket of the container runtime; default: detected");
   add_sign_key(c, options->key);
-  c.add_option("-o", session.globals.output, "output format: text, json or yaml")
+  c.add_option("-o", session.globals.output, "text (default), json or yaml")
       ->check(CLI::IsMember({"text", "json", "yaml"}));
   runs(c, session, [&session, options] { create(session.globals, *options); });
 }
@@ -82,7 +85,8 @@ void add_bundle(CLI::App& command, Session& session) {
   add_reader(add_part(command, "verify", "verify a bundle and list its contents"), session, verify);
   auto& c = add_part(command, "load", "import a bundle's images into the container runtime");
   const auto options = add_reader(c, session, load);
-  c.add_option("--cri-socket", options->cri_socket, "socket of the container runtime");
+  c.add_option("--cri-socket", options->cri_socket,
+               "socket of the container runtime; default: detected");
   add_dry_run(c);
 }
 

@@ -1,12 +1,12 @@
 #include "cli/check.h"
 
-#include <fmt/format.h>
 #include <CLI/App.hpp>
 
 #include "base/warnings.h"
 #include "cli/local_runner.h"
 #include "cli/machines/driver.h"
 #include "cli/output.h"
+#include "cli/terminal.h"
 #include "machines/check.h"
 #include "phases/check/check.h"
 
@@ -19,7 +19,7 @@ struct CheckOptions {
 
 void show(const CheckReport& report, const std::string& output) {
   if (output == "text")
-    fmt::print("{}", report.result.words);
+    print_text(report.result.words);
   else
     print_value(report.result.value, output);
   std::fflush(stdout);

@@ -10,11 +10,12 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "cli/output.h"
+#include "cli/terminal.h"
 
 namespace kcluster {
 
 void confirm(const std::string& question, const std::string& flag, const std::stop_token& stop) {
-  fmt::print("{} [y/N]: ", question);
+  print_text(question + " [y/N]: ");
   std::fflush(stdout);
   // signals come as a stop, which does not end a read
   for (pollfd input{STDIN_FILENO, POLLIN, 0}; ::poll(&input, 1, 100) == 0;)

@@ -5,12 +5,13 @@
 
 #include "base/attempt.h"
 #include "cli/command_log.h"
-#include "cli/machines/commands.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
-#include "phases/reach.h"
+#include "cli/terminal.h"
 #include "kubernetes/paths.h"
 #include "observe/examine.h"
+#include "phases/reach.h"
 #include "phases/support_bundle.h"
 #include "report/doctor.h"
 
@@ -32,7 +33,7 @@ void show(const DoctorReport& report, const std::string& output) {
   if (output == "json" || output == "yaml")
     print_value(to_json(report), output);
   else
-    fmt::print("{}", table(report));
+    print_text(table(report));
   std::fflush(stdout);
 }
 
@@ -61,7 +62,7 @@ void add_doctor(CLI::App& command, Session& session) {
   auto options = std::make_shared<DoctorOptions>();
   command.add_option("--bundle", options->bundle,
                      "also write a support archive (tar, mode 0600), secrets masked");
-  command.add_option("-o,--output", session.globals.output, "table, json or yaml")
+  command.add_option("-o,--output", session.globals.output, "table (default), json or yaml")
       ->check(CLI::IsMember({"table", "text", "json", "yaml"}));
   const auto machines = add_machines_file(command);
   runs(command, session, [&session, options, machines] {

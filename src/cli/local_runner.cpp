@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 
+#include "base/program.h"
 #include "cli/command_log.h"
 #include "cli/render.h"
 #include "cri/containerd_store.h"
@@ -34,6 +35,14 @@ std::optional<std::string> variable(const std::string& name) {
 bool is_about_this_node(const Globals& globals) {
   return globals.rootfs == "/" && globals.command != "kcluster man" &&
          globals.command != "kcluster doctor" && globals.command != "kcluster apply";
+}
+
+/// Programs may read every phase's line, and whoever names a phase needs to see if it was skipped.
+Tell renderer_for(const Globals& globals) {
+  const bool all = globals.verbosity > 0 || called_as_kubeadm() || globals.output != "text" ||
+                   globals.command.ends_with(" phase");
+  return progress_renderer(choose_progress(globals.progress), globals.verbosity,
+                           all ? PhaseLines::all : PhaseLines::brief);
 }
 
 }  // namespace
@@ -99,8 +108,7 @@ struct LocalMachine::Parts {
 };
 
 LocalMachine::LocalMachine(const Globals& globals)
-    : parts_(std::make_unique<Parts>(
-          globals, progress_renderer(choose_progress(globals.progress), globals.verbosity))) {
+    : parts_(std::make_unique<Parts>(globals, renderer_for(globals))) {
   if (globals.log && globals.verbosity >= 2 && globals.progress != "json")
     globals.log->show_requests();
 }

@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "base/yaml.h"
+#include "cli/terminal.h"
 #include "host/real_files.h"
 #include "report/template.h"
 
@@ -51,11 +52,12 @@ std::string flow_yaml(const Json& value, const std::string& indent) {
 }  // namespace
 
 void add_output(CLI::App& command, Globals& globals) {
-  command.add_option("-o,--output", globals.output, "text, json or yaml")
+  command.add_option("-o,--output", globals.output, "text (default), json or yaml")
       ->check(CLI::IsMember({"text", "json", "yaml"}));
 }
 
 void print_value(const Json& value, const std::string& output) {
+  clear_live_line();
   if (output == "yaml") return fmt::print("{}", write_yaml(value));
   // the name of a file may be no UTF-8: that is no reason to say nothing
   fmt::print("{}\n", json_text(value, 4));
@@ -68,7 +70,7 @@ void add_object_output(CLI::App& command, Globals& globals) {
       return {};
     return fmt::format("\"{}\" is not one of {}", output, kFormats);
   };
-  command.add_option("-o,--output", globals.output, kFormats)
+  command.add_option("-o,--output", globals.output, std::string(kFormats) + "; default: text")
       ->check(CLI::Validator(known, "{text,json,yaml}"));
   command.add_flag("--allow-missing-template-keys", globals.allow_missing_keys,
                    "with =false, a template fails on a key that is not there");
@@ -100,7 +102,7 @@ void print_results(const Report& report, const std::string& output) {
   if (output == "text") {
     const char* between = "";
     for (const auto& result : report.results)
-      if (!result.words.empty()) fmt::print("{}{}", std::exchange(between, "\n"), result.words);
+      if (!result.words.empty()) print_text(std::exchange(between, "\n") + result.words);
     return;
   }
   print_value(object_of(report), output);
@@ -108,6 +110,7 @@ void print_results(const Report& report, const std::string& output) {
 
 void print_outcome(const Report& report, const std::string& would_change,
                    const std::string& output) {
+  clear_live_line();
   if (output == "text" && would_change.empty() && !report.results.empty()) fmt::print("\n");
   if (would_change.empty())
     print_results(report, output);

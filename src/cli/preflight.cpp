@@ -1,10 +1,10 @@
 #include <CLI/App.hpp>
-#include <fmt/format.h>
 
 #include "cli/init/command.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "phases/init/workflow.h"
 #include "report/preflight.h"
 
@@ -13,7 +13,7 @@ namespace {
 
 void print(const PreflightReport& report, const std::string& output) {
   if (output != "text") return print_value(to_json(report), output);
-  fmt::print("{}", table(report));
+  print_text(table(report));
 }
 
 void run_preflight(const Globals& globals, const InitOptions& options) {

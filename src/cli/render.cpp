@@ -9,10 +9,12 @@
 #include <memory>
 #include <mutex>
 #include <thread>
+#include <utility>
 
 #include "base/error.h"
 #include "base/json.h"
 #include "base/program.h"
+#include "cli/terminal.h"
 
 namespace kcluster {
 namespace {
@@ -28,6 +30,9 @@ struct Screen {
   std::mutex lock;
   Progress progress;
   int verbosity;
+  PhaseLines phases;
+  double group_seconds = 0;  ///< of the current group's phases that have ended
+  int group_phases = 0;
   Steady::time_point began = Steady::now();
   std::string waiting;
   std::uint64_t images_done = 0;
@@ -53,27 +58,38 @@ struct Screen {
 
   void begin(const Event& event) {
     began = Steady::now();
-    if (progress == Progress::live) return live(fmt::format("[{}] {}", event.subject, event.text));
+    if (progress == Progress::live)
+      return show_live_line(fmt::format("[{}] {}", event.subject, event.text));
     silent_phase = event.text;
     // not earlier: signals have to be blocked before any thread starts
     if (!watcher.joinable())
       watcher = std::jthread([this](const std::stop_token& stop) { watch(stop); });
   }
 
-  void line(const std::string& text) {
-    silent_phase.clear();
-    if (progress == Progress::live) std::fputs("\r\033[K", stderr);
-    std::fputs((text + "\n").c_str(), stderr);
+  void end(const Event& event) {
+    const auto group = event.subject.substr(0, event.subject.find('/'));
+    auto seconds = took(event);
+    if (progress == Progress::live && phases == PhaseLines::brief && group != event.subject) {
+      group_seconds += seconds;
+      ++group_phases;
+      if (event.completed_group.empty()) return;
+      seconds = std::exchange(group_seconds, 0);
+      if (std::exchange(group_phases, 0) > 1)
+        return line(fmt::format("[{}] {} ({:.2f} s)", group, event.completed_group, seconds));
+    }
+    // kubeadm names only the group, and tools follow its progress by that
+    line(fmt::format("[{}] {} ({:.2f} s)", called_as_kubeadm() ? group : event.subject, event.text,
+                     seconds));
   }
 
-  void live(const std::string& text) {
-    std::fputs(("\r\033[K" + text.substr(0, 110)).c_str(), stderr);
-    std::fflush(stderr);
+  void line(const std::string& text) {
+    silent_phase.clear();
+    print_text(text + "\n", stderr);
   }
 
   void wait(const Event& event) {
     const std::string text = fmt::format("  waiting for {}: {}", event.subject, event.text);
-    if (progress == Progress::live) return live(text);
+    if (progress == Progress::live) return show_live_line(text);
     const auto& news = verbosity > 0 ? text : event.subject;
     if (news == waiting || (verbosity == 0 && took() < kSilence)) return;
     line(text);
@@ -88,14 +104,14 @@ struct Screen {
     const bool more = event.done > images_done;
     if (images) images_done = event.done;
     if (images && (more || progress != Progress::live)) return line(text);
-    if (progress == Progress::live) live(text);
+    if (progress == Progress::live) show_live_line(text);
   }
 
   void amount(const Event& event) {
     if (!event.text.empty()) return items(event);
     if (progress != Progress::live || event.total == 0) return;
-    live(fmt::format("[{}] {} of {} MB, {}%", event.subject, event.done >> 20, event.total >> 20,
-                     event.done * 100 / event.total));
+    show_live_line(fmt::format("[{}] {} of {} MB, {}%", event.subject, event.done >> 20,
+                               event.total >> 20, event.done * 100 / event.total));
   }
 
   void show(const Event& event) {
@@ -103,14 +119,12 @@ struct Screen {
       case Event::Kind::began:
         return begin(event);
       case Event::Kind::ended:
-        // kubeadm names only the group, and tools follow its progress by that
-        return line(fmt::format(
-            "[{}] {} ({:.2f} s)",
-            called_as_kubeadm() ? event.subject.substr(0, event.subject.find('/')) : event.subject,
-            event.text, took(event)));
+        return end(event);
       case Event::Kind::skipped:
-        return line(fmt::format("[{}] skipped", event.subject));
+        if (phases == PhaseLines::all) line(fmt::format("[{}] skipped", event.subject));
+        return;
       case Event::Kind::failed:
+        group_seconds = group_phases = 0;
         return line(fmt::format("[{}] failed", event.subject));
       case Event::Kind::waiting:
         return wait(event);
@@ -142,11 +156,12 @@ struct Screen {
 
 }  // namespace
 
-Tell progress_renderer(Progress progress, int verbosity) {
+Tell progress_renderer(Progress progress, int verbosity, PhaseLines phases) {
   if (progress == Progress::none) return [](const Event&) {};
   auto screen = std::make_shared<Screen>();
   screen->progress = progress;
   screen->verbosity = verbosity;
+  screen->phases = phases;
   return [screen](const Event& event) {
     const std::lock_guard guard(screen->lock);
     if (screen->progress == Progress::json) return screen->json(event);

@@ -22,10 +22,10 @@ void run_reset(const Globals& globals, const ResetOptions& options, const std::s
 
 void add_flags(CLI::App& c, ResetOptions& o) {
   auto& f = o.flags;
-  c.add_option("--cert-dir", f.cert_dir, "certificate directory");
+  c.add_option("--cert-dir", f.cert_dir, "certificate directory; default: /etc/kubernetes/pki");
   c.add_flag("--cleanup-tmp-dir", f.cleanup_tmp_dir, "also delete /etc/kubernetes/tmp");
   c.add_option("--config", f.config, "kubeadm configuration file with a ResetConfiguration");
-  c.add_option("--cri-socket", f.cri_socket, "socket of the container runtime");
+  c.add_option("--cri-socket", f.cri_socket, "socket of the container runtime; default: detected");
   c.add_flag("--dry-run", f.dry_run, "show what would be done; change nothing");
   c.add_flag("-f,--force", f.force, "do not prompt");
   c.add_option("--ignore-preflight-errors", f.ignore_preflight_errors,

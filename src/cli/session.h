@@ -48,6 +48,7 @@ struct Command {
   const char* name;
   const char* summary;
   void (*add)(CLI::App& command, Session& session);  ///< adds flags, subcommands and sets run
+  const char* group = "";  ///< of a top-level command: its heading in --help; empty: hidden
 };
 
 void add_init(CLI::App& command, Session& session);

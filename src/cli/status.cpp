@@ -7,10 +7,11 @@
 
 #include "base/text.h"
 #include "cli/dry_run_text.h"
-#include "cli/machines/commands.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "cli/watch.h"
 #include "host/real_files.h"
 #include "phases/metrics.h"
@@ -53,7 +54,7 @@ class Parts {
     for (const auto& result : results) {
       auto& shown = shown_[result.name];
       if (result.words.empty() || result.words == shown) continue;
-      fmt::print("{}{}", std::exchange(between_, "\n"), result.words);
+      print_text(std::exchange(between_, "\n") + result.words);
       shown = result.words;
     }
     std::fflush(stdout);
@@ -151,7 +152,8 @@ void add_status(CLI::App& command, Session& session) {
       ->excludes("--exit-code");
   add_metrics_flags(command, *options);
   const auto machines = add_machines_file(command, {"--watch"});
-  command.add_option("-o,--output", session.globals.output, "text, json, yaml or prometheus")
+  command
+      .add_option("-o,--output", session.globals.output, "text (default), json, yaml or prometheus")
       ->check(CLI::IsMember({"text", "json", "yaml", "prometheus"}));
   runs(command, session, [&globals = session.globals, options, machines] {
     const bool metrics = globals.output == "prometheus";

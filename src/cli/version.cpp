@@ -62,7 +62,7 @@ void print_version(const Globals& globals) {
 }  // namespace
 
 void add_version(CLI::App& command, Session& session) {
-  command.add_option("-o,--output", session.globals.output, "text, short, json or yaml")
+  command.add_option("-o,--output", session.globals.output, "text (default), short, json or yaml")
       ->check(CLI::IsMember({"text", "short", "json", "yaml"}));
   runs(command, session, [&session] { print_version(session.globals); });
 }

@@ -20,8 +20,11 @@ Json object_schema(Fields fields, Unknown unknown) {
   Json schema{{"type", "object"},
               {"properties", Json::object()},
               {"additionalProperties", unknown == Unknown::kept}};
-  for (const auto& field : fields)
-    schema["properties"][std::string(field.name)] = field_schema(field, unknown);
+  for (const auto& field : fields) {
+    auto& property = schema["properties"][std::string(field.name)];
+    property = field_schema(field, unknown);
+    if (!field.description.empty()) property["description"] = field.description;
+  }
   return schema;
 }
 

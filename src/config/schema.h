@@ -29,6 +29,7 @@ struct Field {
   std::string_view name;
   Type type = Type::text;
   Fields fields = {};  ///< of object and objects
+  std::string_view description = {};  ///< of kcluster's own keys, for editors and the reference
 };
 
 /// What becomes of keys that the table does not have.

@@ -7,61 +7,148 @@ namespace kcluster {
 namespace {
 
 using enum Type;
-constexpr Field kSsh[] = {{"user"}, {"port", integer}, {"identityFile"}, {"host"}};
-constexpr Field kMachineTaint[] = {{"key"}, {"value"}, {"effect"}};
-constexpr Field kMachine[] = {{"name"},
-                              {"address"},
-                              {"role"},
-                              {"ssh", object, kSsh},
-                              {"labels", text_map},
-                              {"taints", texts_or_objects, kMachineTaint}};
-constexpr Field kSharedEndpoint[] = {{"virtualIP"}};
-constexpr Field kStore[] = {{"endpoint"}, {"region"}, {"caFile"}, {"credentialsFile"}, {"profile"}};
-constexpr Field kBackup[] = {{"schedule"},      {"keep", integer}, {"keepFor"},
-                             {"directory"},     {"destination"},   {"s3", object, kStore},
-                             {"keyFile"},       {"publicKey"},     {"encrypt", boolean},
-                             {"drill", boolean}};
-constexpr Field kCredentials[] = {{"username"}, {"passwordFile"}, {"passwordEnv"}};
-constexpr Field kMirror[] = {{"url"}, {"caFile"}, {"credentials", object, kCredentials}};
-constexpr Field kRegistry[] = {{"name"},      {"mirrors", objects, kMirror},
-                               {"caFile"},    {"plainHTTP", boolean},
-                               {"testImage"}, {"credentials", object, kCredentials}};
+constexpr Field kSsh[] = {
+    {"user", text, {}, "login name, with sudo rights; default: from your ssh configuration"},
+    {"port", integer, {}, "ssh port; default: from your ssh configuration"},
+    {"identityFile", text, {}, "private key; default: from your ssh configuration or agent"},
+    {"host", text, {}, "name or address for ssh; default: the machine's address"},
+};
+constexpr Field kMachineTaint[] = {
+    {"key", text, {}, "the taint's key"},
+    {"value", text, {}, "the taint's value, if it has one"},
+    {"effect", text, {}, "NoSchedule, PreferNoSchedule or NoExecute"},
+};
+constexpr Field kMachine[] = {
+    {"name", text, {}, "name of the Node"},
+    {"address", text, {}, "IP address at which the other machines reach it"},
+    {"role", text, {}, "control-plane or worker"},
+    {"ssh", object, kSsh, "ssh settings that differ for this machine"},
+    {"labels", text_map, {}, "labels of the Node; labels set by others stay"},
+    {"taints", texts_or_objects, kMachineTaint,
+     "taints such as `dedicated=batch:NoSchedule`; `[]` lets pods run on a control plane"},
+};
+constexpr Field kSharedEndpoint[] = {
+    {"virtualIP", text, {}, "free address in the control planes' subnet, which they share"},
+};
+constexpr Field kStore[] = {
+    {"endpoint", text, {}, "URL of the store; default: `$AWS_ENDPOINT_URL`, else AWS"},
+    {"region", text, {}, "region of the bucket; default: `$AWS_REGION`, else us-east-1"},
+    {"caFile", text, {}, "certificate of the store's private CA"},
+    {"credentialsFile",
+     text,
+     {},
+     "AWS credentials file; default: the AWS variables, else `~/.aws/credentials`"},
+    {"profile", text, {}, "profile in the credentials file; default: `$AWS_PROFILE`"},
+};
+constexpr Field kBackup[] = {
+    {"schedule", text, {}, "schedule in systemd.time(7) format; default: daily"},
+    {"keep", integer, {}, "how many of the newest backups to keep; default: 7"},
+    {"keepFor", text, {}, "also keep all backups for this long, such as 30d"},
+    {"directory", text, {}, "directory on each control plane; default: /var/backups"},
+    {"destination", text, {}, "`s3://BUCKET/PREFIX`, instead of a directory"},
+    {"s3", object, kStore, "settings of the S3-compatible store"},
+    {"keyFile", text, {}, "key that decrypts backups; without publicKey it also encrypts them"},
+    {"publicKey",
+     text,
+     {},
+     "file with an X25519 public key; the nodes then get no key that decrypts"},
+    {"encrypt", boolean, {}, "false allows unencrypted uploads"},
+    {"drill", boolean, {}, "test each new backup by restoring it into a temporary etcd"},
+};
+constexpr Field kCredentials[] = {
+    {"username", text, {}, "login name"},
+    {"passwordFile", text, {}, "file that contains the password"},
+    {"passwordEnv", text, {}, "environment variable that contains the password, instead of a file"},
+};
+constexpr Field kLoginKey{"credentials", object, kCredentials, "login for this server"};
+constexpr Field kCaFileKey{"caFile", text, {}, "certificate of this server's private CA"};
+constexpr Field kByRole{"role", text, {}, "only on machines with this role"};
+constexpr Field kByLabels{"labels", text_map, {}, "only on machines with these labels"};
+constexpr Field kByNames{"machines", text_or_texts, {}, "only on the machines with these names"};
+constexpr Field kMirror[] = {
+    {"url", text, {}, "URL of the mirror, with a path if it has projects"},
+    kCaFileKey,
+    kLoginKey,
+};
+constexpr Field kRegistry[] = {
+    {"name", text, {}, "the registry as image names have it, such as docker.io"},
+    {"mirrors", objects, kMirror,
+     "servers that are tried in this order, before the registry itself"},
+    kCaFileKey,
+    {"plainHTTP", boolean, {}, "the registry does not use TLS"},
+    {"testImage", text, {}, "image that each machine pulls to test these settings"},
+    kLoginKey,
+};
 constexpr Field kHttpProxy[] = {
-    {"http"}, {"https"}, {"noProxy", text_or_texts}, {"credentials", object, kCredentials}};
+    {"http", text, {}, "URL of the proxy"},
+    {"https", text, {}, "URL of the proxy for HTTPS; default: the same"},
+    {"noProxy",
+     text_or_texts,
+     {},
+     "hosts, domains and ranges to reach directly; the cluster's own are added"},
+    kLoginKey,
+};
 constexpr Field kNodeFile[] = {
-    {"path"},  {"source"}, {"content"},          {"mode"},
-    {"owner"}, {"role"},   {"labels", text_map}, {"machines", text_or_texts}};
-constexpr Field kAddon[] = {{"name"},
-                            {"namespace"},
-                            {"manifests", text_or_texts},
-                            {"chart"},
-                            {"repository"},
-                            {"version"},
-                            {"values", mapping},
-                            {"valuesFiles", text_or_texts},
-                            {"once", boolean},
-                            {"podNetwork", boolean},
-                            {"timeout", duration}};
+    {"path", text, {}, "absolute path on the machines"},
+    {"source", text, {}, "local file to copy, up to 8 MiB"},
+    {"content", text, {}, "the text itself, instead of a source"},
+    {"mode", text, {}, "octal permissions in quotes; default: \"0600\""},
+    {"owner", text, {}, "USER or USER:GROUP; default: root"},
+    kByRole,
+    kByLabels,
+    kByNames,
+};
+constexpr Field kAddon[] = {
+    {"name", text, {}, "name of the add-on, and of its Helm release"},
+    {"namespace", text, {}, "namespace for objects that name none; it is created"},
+    {"manifests", text_or_texts, {}, "files, directories or https URLs"},
+    {"chart", text, {}, "Helm chart, instead of manifests: a name, a path or an oci:// URL"},
+    {"repository", text, {}, "URL of the chart's repository"},
+    {"version", text, {}, "version of the chart"},
+    {"values", mapping, {}, "values for the chart"},
+    {"valuesFiles", text_or_texts, {}, "files with values for the chart"},
+    {"once", boolean, {}, "install it once, and then leave it to a tool such as Flux or Argo CD"},
+    {"podNetwork",
+     boolean,
+     {},
+     "it is the pod network: wait until a pod gets an address, and never remove it"},
+    {"timeout", duration, {}, "how long it may take to become ready; default: 5m"},
+};
 
 }  // namespace
 
 const Kind& machines_kind() {
-  static const Field kubelet[] = {{"role"},
-                                  {"labels", text_map},
-                                  {"machines", text_or_texts},
-                                  {"settings", object, component_kinds().front().fields}};
-  static const Field fields[] = {{"ssh", object, Fields(kSsh).first(3)},
-                                 {"machines", objects, kMachine},
-                                 {"endpoint", object, kSharedEndpoint},
-                                 {"install"},
-                                 {"runtime"},
-                                 {"podNetwork", text_or_texts},
-                                 {"backup", object, kBackup},
-                                 {"registries", objects, kRegistry},
-                                 {"proxy", object, kHttpProxy},
-                                 {"files", objects, kNodeFile},
-                                 {"kubelet", objects, kubelet},
-                                 {"addons", objects, kAddon}};
+  static const Field kubelet[] = {
+      kByRole,
+      kByLabels,
+      kByNames,
+      {"settings", object, component_kinds().front().fields,
+       "keys of the KubeletConfiguration that override the cluster's"},
+  };
+  static const Field fields[] = {
+      {"ssh", object, Fields(kSsh).first(3), "ssh settings for all machines"},
+      {"machines", objects, kMachine, "the machines of the cluster"},
+      {"endpoint", object, kSharedEndpoint, "address of the API, if there is no load balancer"},
+      {"install",
+       text,
+       {},
+       "`packages` (default), `bundle FILE` for only that bundle's images, or `nothing`"},
+      {"runtime",
+       text,
+       {},
+       "containerd or cri-o; default: the one that a machine has, else containerd"},
+      {"podNetwork",
+       text_or_texts,
+       {},
+       "`none` (default), `bridge`, or paths or https URLs of manifests"},
+      {"backup", object, kBackup, "scheduled backups on the control planes"},
+      {"registries", objects, kRegistry, "mirrors, CAs and logins of image registries"},
+      {"proxy", object, kHttpProxy, "HTTP proxy for packages, downloads and images"},
+      {"files", objects, kNodeFile, "files to put on the machines"},
+      {"kubelet", objects, kubelet,
+       "kubelet settings for some machines; a later entry overrides an earlier one"},
+      {"addons", objects, kAddon, "manifests and Helm charts, applied in this order"},
+  };
   static const Kind kind{{}, kMachinesApi, "Machines", fields};
   return kind;
 }

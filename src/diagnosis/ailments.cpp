@@ -51,12 +51,12 @@ Evidence that_counts(const Examination& seen) {
   return told;
 }
 
+}  // namespace
+
 std::string summary_of(const AilmentRow& row) {
   const auto* cause = row.summary.empty() ? find_cause(row.name) : nullptr;
   return std::string(cause ? cause->what : row.summary);
 }
-
-}  // namespace
 
 std::optional<Proof> shown_in_lines(std::string_view name, const Examination& seen) {
   const auto* row = find_cause(name);

@@ -31,6 +31,9 @@ struct AilmentRow {
 /// Roots first: no row explains one above it.
 std::span<const AilmentRow> ailment_table();
 
+/// Its own summary, or that of the known cause with its name.
+std::string summary_of(const AilmentRow& row);
+
 /// An ailment that was found.
 struct Ailment {
   std::string name, summary;

@@ -99,8 +99,9 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
                         ? std::nullopt
                         : find_loss(file, gather_facts(file, fleet), fleet);
   if (loss) words += loss_words(*loss);
-  report.results.push_back({"health", value_in(cluster, "/health"), printable(words)});
-  if (!report.results.back().value.is_null()) return {report};
+  report.results.insert(report.results.begin(),
+                        {"health", value_in(cluster, "/health"), printable(words)});
+  if (!report.results.front().value.is_null()) return {report};
   return {report, Error("the cluster did not respond", "kcluster doctor -f " + file_name)};
 }
 

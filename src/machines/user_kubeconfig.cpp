@@ -75,9 +75,8 @@ Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remo
   ports.files.write(path, write_yaml(merged), {0600, Secrecy::secret});
   const bool selected =
       string_in(merged, "/current-context") != string_in(before, "/current-context");
-  result.words =
-      printable(fmt::format("the cluster is context {} in {}{}\n", context, path.string(),
-                            selected ? ", which is now your current context" : ""));
+  result.words = printable(fmt::format("saved as context {} in {}{}\n", context, path.string(),
+                                       selected ? ", now your current context" : ""));
   return result;
 }
 

@@ -50,9 +50,11 @@ Json point_json(const AuditPoint& point) {
           {"section", point.section},
           {"title", point.title},
           {"result", word(point.result).name},
+          {"evidence", point.verdict.seen},
           {"seen", point.verdict.seen},
           {"why", point.why},
           {"remedy", point.verdict.remedy},
+          {"fix", point.verdict.paste},
           {"paste", point.verdict.paste}};
 }
 
@@ -157,12 +159,18 @@ AuditReport audit_report(const AuditEvidence& seen, Time now) {
 Json to_json(const AuditReport& report, AuditShown shown) {
   Json summary, points = Json::array();
   for (const auto& each : kWords) summary[each.field] = report.count(each.result);
+  summary["unchecked"] = summary["unseen"];
   for (const auto& point : report.points)
     if (is_shown(point, shown)) points.push_back(point_json(point));
-  return {{"apiVersion", "kcluster/v1"},    {"kind", "Audit"},
-          {"time", rfc3339(report.when)},   {"node", report.node},
-          {"role", role_name(report.role)}, {"benchmark", kBenchmark},
-          {"summary", std::move(summary)},  {"points", std::move(points)}};
+  return {{"apiVersion", "kcluster/v1"},
+          {"kind", "Audit"},
+          {"time", rfc3339(report.when)},
+          {"node", report.node},
+          {"role", role_name(report.role)},
+          {"benchmark", kBenchmark},
+          {"summary", std::move(summary)},
+          {"checks", points},
+          {"points", points}};
 }
 
 std::string table(const AuditReport& report, AuditShown shown) {

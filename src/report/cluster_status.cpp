@@ -17,7 +17,7 @@ namespace kcluster {
 namespace {
 
 constexpr std::chrono::days kSoon{30};  // a certificate is worth a word this long before its end
-constexpr std::size_t kMostNodeRows = 50;
+constexpr std::size_t kMostNodeRows = 50, kMostProblemLines = 3;
 
 bool is_pending(const ClusterStatus& status, const char* part) {
   return std::count(status.pending.begin(), status.pending.end(), part) > 0;
@@ -30,12 +30,17 @@ Result cluster_result(const ClusterStatus& status) {
   return {"cluster", {{"version", status.version}, {"endpoint", status.endpoint}}, words};
 }
 
-/// Its text has the faults that no table shows.
+/// Its text is the verdict, the faults that no table shows, and the first few of the others.
 Result health_result(const ClusterStatus& status, Time now) {
   const auto verdict = judge(status, now);
-  std::string words;
-  for (const auto& fault : cluster_wide_faults(status))
-    words += "problem: " + printable(fault) + "\n";
+  auto words = fmt::format("cluster health: {}\n",
+                           status.pending.empty() ? health_name(verdict.health) : "still checking");
+  auto faults = cluster_wide_faults(status);
+  if (status.pending.empty() && verdict.health != ClusterHealth::unknown)
+    for (const auto& reason : verdict.why)
+      if (faults.size() < kMostProblemLines && std::ranges::count(faults, reason) == 0)
+        faults.push_back(reason);
+  for (const auto& fault : faults) words += "problem: " + printable(fault) + "\n";
   if (status.etcd && status.etcd->quorum().margin() < 0)
     words +=
         "problem: etcd has no quorum; start the other members, or if they are lost for good: "
@@ -118,8 +123,10 @@ Result components_result(const std::vector<ComponentStatus>& components) {
     const bool asked = each.evidence == ComponentStatus::Evidence::answer;
     list.push_back({{"node", each.node},
                     {"name", each.name},
+                    {"healthy", each.well},
                     {"well", each.well},
                     {"timedOut", each.late},
+                    {"isLeader", each.leads},
                     {"leads", each.leads},
                     {"evidence", asked ? "answer" : "pod"},
                     {"why", each.why}});
@@ -161,6 +168,7 @@ Result certificates_result(const std::vector<CertificateStatus>& certificates, T
   for (const auto& each : certificates) {
     const auto left = each.expires - std::chrono::floor<Seconds>(now);
     list.push_back({{"file", each.file},
+                    {"isCA", each.authority},
                     {"authority", each.authority},
                     {"expires", rfc3339(Time(each.expires))},
                     {"secondsLeft", std::chrono::duration_cast<Seconds>(left).count()}});
@@ -193,7 +201,8 @@ Result unseen_result(const std::vector<std::string>& unseen) {
 }  // namespace
 
 std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now, NodeRows rows) {
-  return {cluster_result(status),
+  return {health_result(status, now),
+          cluster_result(status),
           nodes_result(status.nodes, rows),
           components_result(status.components),
           etcd_result(status.etcd),
@@ -201,7 +210,7 @@ std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now
           certificates_result(status.certificates, now),
           tokens_result(status.tokens),
           unseen_result(status.unseen),
-          health_result(status, now)};
+          {"unchecked", status.unseen, ""}};
 }
 
 }  // namespace kcluster

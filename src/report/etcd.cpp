@@ -43,7 +43,7 @@ Json to_json(const EtcdStatus& status) {
 Json to_json(const MemberHealth& health) {
   Json root = to_json(health.member);
   root["endpoint"] = health.endpoint;
-  root["answers"] = static_cast<bool>(health.status);
+  root["responding"] = root["answers"] = static_cast<bool>(health.status);
   root["fault"] = health.status.why;
   root["timedOut"] = health.late;
   root["isLeader"] = health.leads();
@@ -53,8 +53,15 @@ Json to_json(const MemberHealth& health) {
 }
 
 Json to_json(const Quorum& quorum) {
-  return {{"voters", quorum.voters()}, {"sound", quorum.sound()},   {"needed", quorum.needed()},
-          {"margin", quorum.margin()}, {"known", !quorum.unsure()}, {"words", quorum.words()}};
+  return {{"voters", quorum.voters()},
+          {"healthy", quorum.sound()},
+          {"sound", quorum.sound()},
+          {"needed", quorum.needed()},
+          {"toleratedFailures", quorum.margin()},
+          {"margin", quorum.margin()},
+          {"known", !quorum.unsure()},
+          {"summary", quorum.words()},
+          {"words", quorum.words()}};
 }
 
 std::string unused_share(const EtcdStatus& status) {

@@ -27,6 +27,7 @@ std::string_view result(const Checked& check) {
 
 Json to_json(const Finding& finding) {
   return {{"name", finding.name},
+          {"severity", word(finding.weight)},
           {"weight", word(finding.weight)},
           {"what", finding.what},
           {"remedy", finding.remedy}};

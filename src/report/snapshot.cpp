@@ -95,6 +95,7 @@ void add_rows(const SnapshotReport& snapshot, Rows& rows) {
 Result snapshot_result(const SnapshotReport& snapshot, const std::string& file) {
   const bool sound = snapshot.damages.none();
   Json root{{"file", file},
+            {"valid", sound},
             {"sound", sound},
             {"fileSize", snapshot.file_size},
             {"hasDigest", snapshot.has_digest},

@@ -129,6 +129,7 @@ Result etcd_members(const SeenUpgrade& seen) {
                     {"version", each.version},
                     {"storageVersion", each.storage_version},
                     {"learner", each.learner},
+                    {"isLeader", each.leads},
                     {"leads", each.leads},
                     {"fault", each.fault}});
   return {"etcdMembers", std::move(list), ""};
@@ -147,6 +148,7 @@ std::vector<Result> upgrade_plan_results(const SeenUpgrade& seen,
           config_versions(seen),
           targets(offers),
           etcd_members(seen),
+          {"unchecked", seen.unseen, ""},
           {"unseen", seen.unseen, ""}};
 }
 

@@ -6,8 +6,6 @@
 namespace kcluster {
 namespace {
 
-constexpr std::size_t kColumns = 80;
-
 /// Words, with a whole command as one.
 std::vector<std::string> pieces(std::string_view text) {
   std::vector<std::string> all;
@@ -28,12 +26,13 @@ std::vector<std::string> pieces(std::string_view text) {
 
 }  // namespace
 
-std::string wrapped(std::string_view label, std::string_view text, std::size_t indent) {
+std::string wrapped(std::string_view label, std::string_view text, std::size_t indent,
+                    std::size_t width) {
   std::string out, line(label);
   line.resize(std::max(indent, line.size()), ' ');
   bool begun = false;
   for (const auto& piece : pieces(text)) {
-    if (begun && line.size() + 1 + piece.size() > kColumns) {
+    if (begun && line.size() + 1 + piece.size() > width) {
       out += line + "\n";
       line.assign(indent, ' ');
       begun = false;

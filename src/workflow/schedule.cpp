@@ -92,7 +92,16 @@ class Schedule {
                  .subject = step.name,
                  .text = step.summary,
                  .from = run.ended->from,
-                 .to = run.ended->to});
+                 .to = run.ended->to,
+                 .completed_group = completes_group(index) ? step.group_summary : ""});
+  }
+
+  bool completes_group(std::size_t index) const {
+    const auto& name = steps_[index].name;
+    const auto group = name.substr(0, name.find('/'));
+    return std::ranges::none_of(steps_.subspan(index + 1), [&](const Step& later) {
+      return later.wanted && names_phase(group, later.name);
+    });
   }
 
   /// A failure is reported at once, also before the step's turn.

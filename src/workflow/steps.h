@@ -23,6 +23,7 @@ struct Step {
   std::string needs = {};
   bool background = false;
   std::function<void()> ahead = {};
+  std::string group_summary = {};  ///< empty for a phase outside any group
 };
 
 /// A leaf of a table by its path, before anything is bound.
@@ -79,6 +80,7 @@ std::vector<Step> group_steps(const Phase<Plan>& row, const Plan& plan, Ports& p
     if (!selected(selection, path)) continue;
     due.push_back(leaf.name);
     steps.push_back(bind_phase(leaf, std::move(path), plan, ports));
+    steps.back().group_summary = row.summary;
     steps.back().wanted &= wanted;
     steps.back().read_only |= row.read_only;
   }

@@ -13,6 +13,7 @@ import time
 import unittest
 from pathlib import Path
 
+from cli.help_pages import flags_in, help_of, listed_in
 from cli.root import KCLUSTER
 
 # A line up to the cursor, and all that is offered (None: files).
@@ -32,6 +33,7 @@ LINES = [
     ("kcluster init phase certs --cert-d", ["--cert-dir"]),  # a flag of the command above
     ("kcluster token list --dry", ["--dry-run"]),
     ("kcluster nonsense", []),
+    ("kcluster a", ["apply", "audit"]),  # agent is hidden
     ("kcluster etcd verify some-f", None),
     ("kcluster init --config some-f", None),
 ]
@@ -99,12 +101,12 @@ class Completion(unittest.TestCase):
     def test_every_command_and_flag_of_help_is_offered(self):
         self.installed("bash")
         for path in ([], ["init"], ["etcd"], ["etcd", "restore"], ["token", "create"], ["upgrade", "apply"]):
-            text = subprocess.run([str(KCLUSTER), *path, "--help"], capture_output=True, text=True).stdout
-            flags = re.findall(r"^  (?:-\w,)?(--[\w-]+)", text, re.M)
+            text = help_of(*path)
+            flags = [flag for flag in flags_in(text) if flag.startswith("--")]
             self.assertIn("--help", flags)
             found, _ = self.bash(["kcluster", *path, "--"])
             self.assertEqual([flag for flag in flags if flag not in found], [])
-            below = re.findall(r"^  ([a-z][\w-]*)", text.partition("Subcommands:")[2].partition("Phases:")[0], re.M)
+            below = listed_in(text)
             found, _ = self.bash(["kcluster", *path, ""])
             self.assertEqual([name for name in below if name not in found], [])
 

@@ -3,7 +3,7 @@
 import importlib
 import unittest
 
-from cli.schemas_test import commands
+from cli.help_pages import commands, flags_in
 from command_effects import ON_SEVERAL_MACHINES, ONLY_READ, ROLLBACKS, SEQUENCE
 
 
@@ -27,7 +27,7 @@ class EveryCommand(unittest.TestCase):
     def test_every_way_back_runs_as_a_rollback(self):
         found = {name for name in self.help if name.endswith(("rollback", "undo"))}
         for flag in ("--undo", "--rollback"):
-            found |= {f"{name} {flag}" for name, told in self.help.items() if f"\n  {flag} " in told}
+            found |= {f"{name} {flag}" for name, told in self.help.items() if flag in flags_in(told)}
         # These two take turns on several nodes, in rotate_ca_test.py and etcd_restore_several_test.py.
         self.assertEqual(found, {*ROLLBACKS, "certs rotate-ca --rollback", "etcd restore build --undo"})
         self.assertTrue(all(map(is_run, ROLLBACKS)))

@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
+from cli.help_pages import flags_in, help_of, listed_in
 from cli.root import KCLUSTER
 
 
-def help_of(*path: str) -> str:
-    return subprocess.run([str(KCLUSTER), *path, "--help"], capture_output=True, text=True, check=True).stdout
-
-
 def commands() -> list[str]:
-    return re.findall(r"^  ([a-z][\w-]*)", help_of().partition("Subcommands:")[2], re.M)
+    return [*listed_in(help_of()), "agent", "man", "virtual-ip"]
 
 
 class Manual(unittest.TestCase):
@@ -43,7 +39,7 @@ class Manual(unittest.TestCase):
     def test_each_flag_of_help_is_there(self):
         for command in commands():
             page = self.page(f"kcluster-{command}.1")
-            flags = re.findall(r"^  (?:-\w,)?(--[\w-]+)", help_of(command), re.M)
+            flags = flags_in(help_of(command))
             self.assertIn("--help", flags)
             self.assertEqual([flag for flag in flags if flag not in page], [], command)
 

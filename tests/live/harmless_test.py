@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from cli.schemas_test import commands
+from cli.help_pages import commands, flags_in
 from kclab.settings import KUBERNETES
 from live.changes import kcluster, sh
 from live.clusters import booted
@@ -106,7 +106,7 @@ class Harmless(Sequences):
         self.assertEqual(not done.ok, refused, done.err)
 
     def test_1_every_command_with_a_dry_run_is_listed(self):
-        having = {" ".join(words) for words, told in commands([]) if re.search("^  --dry-run", told, re.MULTILINE)}
+        having = {" ".join(words) for words, told in commands([]) if "--dry-run" in flags_in(told)}
         self.assertEqual(having, set(MODES))
 
     def test_2_a_dry_run_changes_nothing(self):

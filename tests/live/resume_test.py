@@ -78,7 +78,7 @@ class Resume(unittest.TestCase):
 
     def every_phase(self) -> list[str]:
         listed = self.node.exec(["kcluster", "init", "phase", "--help"]).check().out
-        names = [line.split()[0] for line in listed.split("Phases:\n")[1].splitlines() if line.strip()]
+        names = [line.split()[0] for line in listed.split("Phases:\n")[1].splitlines() if line[:3].strip()]
         self.assertGreaterEqual(len(names), 30)
         return [name for name in names if not any(other.startswith(name + "/") for other in names)]
 

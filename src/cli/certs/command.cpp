@@ -67,7 +67,8 @@ void add_certificate_key(CLI::App& certs, Session& session) {
 void add_certs_choice(CLI::App& command, CertsChoice& choice) {
   command.add_option("--config", choice.config,
                      "kubeadm configuration file; default: the cluster's stored configuration");
-  command.add_option("--cert-dir", choice.cert_dir, "certificate directory");
+  command.add_option("--cert-dir", choice.cert_dir,
+                     "certificate directory; default: /etc/kubernetes/pki");
   command.add_option("--kubeconfig", choice.kubeconfig,
                      "kubeconfig to read the cluster's configuration with; default: admin.conf");
 }

@@ -10,7 +10,7 @@ namespace kcluster {
 namespace {
 
 Json to_json(const GeneratedRequests& made) {
-  return {{"folder", made.directory}, {"names", made.names}};
+  return {{"directory", made.directory}, {"folder", made.directory}, {"names", made.names}};
 }
 
 void print_names(const GeneratedRequests& made) {

@@ -40,7 +40,8 @@ void add_image_flags(CLI::App& command, InitFlags& flags) {
   command.add_option("--config", flags.config, "kubeadm configuration file");
   command.add_option("--kubernetes-version", flags.kubernetes_version,
                      "Kubernetes version; default: the installed kubelet's");
-  command.add_option("--image-repository", flags.image_repository, "image repository");
+  command.add_option("--image-repository", flags.image_repository,
+                     "image repository; default: registry.k8s.io");
   command.add_option("--feature-gates", flags.feature_gates,
                      "kubeadm's feature gates, Name=true,…");
 }
@@ -54,7 +55,8 @@ void add_command(CLI::App& images, Session& session, const char* name, const cha
   add_image_flags(*command, *flags);
   add_object_output(*command, session.globals);
   if (run == fetch_images) {
-    command->add_option("--cri-socket", flags->cri_socket, "socket of the container runtime");
+    command->add_option("--cri-socket", flags->cri_socket,
+                        "socket of the container runtime; default: detected");
     command->add_option("--image", flags->only, "pull only this image; repeat it for several");
   }
   runs(*command, session, [&session, flags, run] { run(session.globals, *flags); });

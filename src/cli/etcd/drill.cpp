@@ -82,7 +82,8 @@ void add_etcd_drill(CLI::App& etcd, Session& session) {
                       "etcd binary; default: that of the etcd running on this node");
   command->add_option("--work-dir", options->work_dir,
                       "directory with enough space for the data; default: /var/lib/kcluster");
-  command->add_option("--cri-socket", options->cri_socket, "socket of the container runtime");
+  command->add_option("--cri-socket", options->cri_socket,
+                      "socket of the container runtime; default: detected");
   add_backup_choice(*command, options->backup);
   add_output(*command, session.globals);
   runs(*command, session, [&session, options] { run_etcd_drill(session.globals, *options); });

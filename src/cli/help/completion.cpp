@@ -16,9 +16,9 @@ struct Shell {
 };
 
 constexpr Shell kShells[] = {
-    {"bash", "source <(kcluster completion bash)", bash_completion},
-    {"zsh", "source <(kcluster completion zsh)", zsh_completion},
-    {"fish", "kcluster completion fish | source", fish_completion},
+    {"bash", "print the script for `source <(kcluster completion bash)`", bash_completion},
+    {"zsh", "print the script for `source <(kcluster completion zsh)`", zsh_completion},
+    {"fish", "print the script for `kcluster completion fish | source`", fish_completion},
 };
 
 }  // namespace
@@ -27,7 +27,11 @@ void add_completion(CLI::App& command, Session& session) {
   command.require_subcommand(1);
   for (const auto& shell : kShells) {
     auto* made = command.add_subcommand(shell.name, shell.summary);
-    runs(*made, session, [script = shell.script] { fmt::print("{}", script(whole_program())); });
+    runs(*made, session, [script = shell.script] {
+      auto top = whole_program();
+      std::erase_if(top.commands, [](const Outline& each) { return each.group.empty(); });
+      fmt::print("{}", script(top));
+    });
   }
 }
 

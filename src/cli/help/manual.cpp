@@ -8,9 +8,11 @@
 #include "base/text.h"
 #include "cli/app.h"
 #include "cli/build_info.h"
+#include "cli/help/reference.h"
+#include "cli/help/value_names.h"
 #include "cli/local_runner.h"
-#include "phases/reach.h"
 #include "cli/session.h"
+#include "phases/reach.h"
 
 namespace kcluster {
 namespace {
@@ -18,16 +20,16 @@ namespace {
 constexpr const char* kExitStatus = R"(.SH EXIT STATUS
 .TP
 0
-it is done
+success
 .TP
 1
-it failed
+failure
 .TP
 2
-the node or the cluster is not fit for it (preflight)
+preflight checks failed
 .TP
 3
-usage or configuration
+invalid command line or configuration
 .TP
 130
 interrupted
@@ -47,12 +49,6 @@ std::string literal(std::string_view text) {
   return control ? "\\&" + made : made;
 }
 
-std::string upper(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](char c) { return 'a' <= c && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  return text;
-}
-
 std::string page_of(const Outline& command) {
   std::string name = command.path;
   std::replace(name.begin(), name.end(), ' ', '-');
@@ -65,7 +61,7 @@ std::string value_word(const Outline::Option& option) {
 }
 
 std::string argument_word(const Outline::Option& argument) {
-  const auto word = literal(upper(argument.word)) + (argument.several ? "…" : "");
+  const auto word = literal(argument.word) + (argument.several ? "…" : "");
   return argument.required ? word : "[" + word + "]";
 }
 
@@ -92,9 +88,14 @@ std::string flag_item(const Outline::Option& flag) {
 std::string options(const Outline& command) {
   std::string text;
   for (const auto& argument : command.arguments)
-    text += item("\\fI" + literal(upper(argument.word)) + "\\fP", argument.help);
+    text += item("\\fI" + literal(argument.word) + "\\fP", argument.help);
   for (const auto& flag : command.flags) text += flag_item(flag);
   return text;
+}
+
+std::string example_block(const Outline& command) {
+  if (command.examples.empty()) return "";
+  return ".nf\n" + literal(examples_text(command.examples, 0, 72)) + ".fi\n";
 }
 
 /// The phases are told once, by the command that runs them all.
@@ -107,7 +108,9 @@ std::string below(const Outline& command, const std::vector<Outline::Option>& to
       return std::find(told.begin(), told.end(), flag) != told.end();
     });
     text += ".SS " + literal(made.path) + "\n" + synopsis(made) + ".PP\n" + literal(made.summary) +
-            "\n" + options(shown) + below(made, told);
+            "\n" + options(shown);
+    if (const auto block = example_block(made); !block.empty()) text += ".PP\n" + block;
+    text += below(made, told);
   }
   return text;
 }
@@ -131,7 +134,7 @@ std::string head(const Outline& command, const std::string& date) {
   const auto name = page_of(command);
   return fmt::format(
       ".TH {} 1 \"{}\" \"kcluster {}\" \"User Commands\"\n.SH NAME\n{} \\- {}\n.SH SYNOPSIS\n{}",
-      upper(name), date, KCLUSTER_VERSION, literal(name), literal(command.summary),
+      upper_case(name), date, KCLUSTER_VERSION, literal(name), literal(command.summary),
       synopsis(command));
 }
 
@@ -141,7 +144,9 @@ ManualPage page(const Outline& command, const Outline& top, const std::string& d
   std::string text = head(command, date);
   if (const auto rows = options(command); !rows.empty()) text += ".SH OPTIONS\n" + rows;
   if (const auto rows = below(command, told); !rows.empty()) text += ".SH COMMANDS\n" + rows;
-  text += phases(command) + kExitStatus + ".SH SEE ALSO\n.BR kcluster (1)\n";
+  text += phases(command) + kExitStatus;
+  if (const auto block = example_block(command); !block.empty()) text += ".SH EXAMPLES\n" + block;
+  text += ".SH SEE ALSO\n.BR kcluster (1)\n";
   return {page_of(command) + ".1", std::move(text)};
 }
 
@@ -165,11 +170,15 @@ std::vector<ManualPage> manual_pages(const Outline& top, const std::string& date
 void add_manual(CLI::App& command, Session& session) {
   auto folder = std::make_shared<std::string>();
   command.add_option("--output-dir", *folder, "directory to write to")->required();
-  runs(command, session, [&session, folder] {
+  auto format = std::make_shared<std::string>("man");
+  command.add_option("--format", *format, "man (default), or markdown for the reference")
+      ->check(CLI::IsMember({"man", "markdown"}));
+  runs(command, session, [&session, folder, format] {
     LocalRunner runner(session.globals);
     const auto day = std::string(build_info().date).substr(0, 10);
     const auto place = absolute(*folder);
-    for (const auto& page : manual_pages(whole_program(), day))
+    const auto top = whole_program();
+    for (const auto& page : *format == "man" ? manual_pages(top, day) : reference_pages(top))
       runner.ports().files.write(place + "/" + page.name, page.text, {0644});
   });
 }

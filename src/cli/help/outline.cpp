@@ -5,11 +5,13 @@
 #include <sstream>
 
 #include "base/text.h"
+#include "cli/help/value_names.h"
 
 namespace kcluster {
 namespace {
 
 using Option = Outline::Option;
+using PhaseRow = Outline::Phase;
 
 /// CLI11 describes a closed set of words as "TEXT:{text,json}".
 std::vector<std::string> choices_of(const std::string& type) {
@@ -23,7 +25,8 @@ Option option_of(const CLI::Option& option) {
   for (const auto& name : option.get_snames()) made.names.push_back("-" + name);
   for (const auto& name : option.get_lnames()) made.names.push_back("--" + name);
   const auto type = option.get_type_name();
-  made.word = made.names.empty() ? option.get_name(true) : type.substr(0, type.find(':'));
+  made.word = made.names.empty() ? upper_case(option.get_name(true))
+                                 : value_name(made.names.back(), type.substr(0, type.find(':')));
   made.help = option.get_description();
   made.choices = choices_of(type);
   made.value = option.get_items_expected_max() > 0;
@@ -31,10 +34,6 @@ Option option_of(const CLI::Option& option) {
   made.required = option.get_required();
   return made;
 }
-
-struct PhaseRow {
-  std::string path, summary;
-};
 
 /// The rows of a footer that phase_list() wrote: "  certs/ca    the cluster's own authority".
 std::vector<PhaseRow> phase_rows(const std::string& footer) {
@@ -62,7 +61,7 @@ void add_phases(Outline& phase, const std::vector<PhaseRow>& rows) {
 }
 
 void add_phase_words(Outline& command) {
-  const auto rows = phase_rows(command.footer);
+  const auto& rows = command.phases;
   if (name_of(command) == "phase") add_phases(command, rows);
   for (auto& flag : command.flags)
     if (flag.names.back() == "--skip-phases")
@@ -71,19 +70,34 @@ void add_phase_words(Outline& command) {
 
 void add_options(Outline& command, const CLI::App& app) {
   for (const auto* option : app.get_options()) {
+    if (option->get_group().empty()) continue;  // hidden
     auto made = option_of(*option);
     (made.names.empty() ? command.arguments : command.flags).push_back(std::move(made));
   }
+}
+
+/// A command that only groups others shows the first example of its first subcommands.
+void add_examples(Outline& command) {
+  constexpr std::size_t kMost = 3;
+  command.examples = examples_of(command.path);
+  if (!command.examples.empty()) return;
+  for (const auto& below : command.commands)
+    if (command.examples.size() < kMost && !below.examples.empty())
+      command.examples.push_back(below.examples.front());
 }
 
 Outline outline_below(const CLI::App& app, const std::string& above) {
   Outline made;
   made.path = above + app.get_name();
   made.summary = app.get_description();
-  made.footer = app.get_footer();
+  made.group = app.get_group();
+  made.runs_alone = app.get_require_subcommand_min() == 0;
+  made.inherits_flags = app.get_fallthrough();
+  made.phases = phase_rows(app.get_footer());
   add_options(made, app);
   for (const auto* below : app.get_subcommands([](const CLI::App*) { return true; }))
     made.commands.push_back(outline_below(*below, made.path + " "));
+  add_examples(made);
   add_phase_words(made);
   return made;
 }
@@ -111,6 +125,32 @@ std::vector<Place> places_in(const Outline& top) {
   std::vector<Place> places;
   add_places(top, {}, places);
   return places;
+}
+
+std::vector<const Outline*> listed_commands(const Outline& command) {
+  std::vector<const Outline*> listed;
+  for (const auto& below : command.commands)
+    if (!below.group.empty()) listed.push_back(&below);
+  return listed;
+}
+
+std::string term_of(const Option& option) {
+  if (option.names.empty()) return option.word;
+  const auto names = join(option.names, ", ");
+  if (option.value) return names + " " + option.word;
+  return option.choices.empty() ? names : names + "[=" + option.word + "]";
+}
+
+std::vector<std::string> usage_lines(const Outline& command) {
+  std::vector<std::string> lines;
+  auto own = command.path;
+  for (const auto& argument : command.arguments) {
+    const auto word = argument.word + (argument.several ? "..." : "");
+    own += argument.required ? " " + word : " [" + word + "]";
+  }
+  if (command.runs_alone) lines.push_back(own + " [flags]");
+  if (!listed_commands(command).empty()) lines.push_back(command.path + " COMMAND [flags]");
+  return lines;
 }
 
 std::string_view name_of(const Outline& command) {

@@ -10,7 +10,8 @@ namespace {
 void add_cluster_flags(CLI::App& c, InitFlags& f) {
   c.add_option("--apiserver-advertise-address", f.apiserver_advertise_address,
                "address the API server advertises; default: the default route's");
-  c.add_option("--apiserver-bind-port", f.apiserver_bind_port, "the API server's port");
+  c.add_option("--apiserver-bind-port", f.apiserver_bind_port,
+               "the API server's port; default: 6443");
   c.add_option("--apiserver-cert-extra-sans", f.apiserver_cert_extra_sans,
                "extra SANs for the API server certificate, comma-separated")
       ->delimiter(',');
@@ -19,17 +20,19 @@ void add_cluster_flags(CLI::App& c, InitFlags& f) {
       "stable DNS name or address of the control plane; required for several control planes");
   c.add_option("--kubernetes-version", f.kubernetes_version,
                "Kubernetes version; default: the installed kubelet's");
-  c.add_option("--image-repository", f.image_repository, "image repository");
+  c.add_option("--image-repository", f.image_repository,
+               "image repository; default: registry.k8s.io");
   c.add_option("--feature-gates", f.feature_gates, "kubeadm's feature gates, Name=true,…");
-  c.add_option("--pod-network-cidr", f.pod_network_cidr, "pod address range (CIDR)");
-  c.add_option("--service-cidr", f.service_cidr, "Service address range (CIDR)");
-  c.add_option("--service-dns-domain", f.service_dns_domain, "the Services' DNS domain");
+  c.add_option("--pod-network-cidr", f.pod_network_cidr, "pod address range");
+  c.add_option("--service-cidr", f.service_cidr, "Service address range; default: 10.96.0.0/12");
+  c.add_option("--service-dns-domain", f.service_dns_domain,
+               "the Services' DNS domain; default: cluster.local");
 }
 
 void add_node_flags(CLI::App& c, InitFlags& f) {
   c.add_option("--config", f.config, "kubeadm configuration file");
-  c.add_option("--cert-dir", f.cert_dir, "certificate directory");
-  c.add_option("--cri-socket", f.cri_socket, "socket of the container runtime");
+  c.add_option("--cert-dir", f.cert_dir, "certificate directory; default: /etc/kubernetes/pki");
+  c.add_option("--cri-socket", f.cri_socket, "socket of the container runtime; default: detected");
   c.add_option("--node-name", f.node_name, "node name; default: the host name");
   c.add_option("--patches", f.patches,
                "directory with patches for the generated manifests and configurations");
@@ -77,7 +80,7 @@ void add_init_flags(CLI::App& command, InitOptions& options) {
       ->check(CLI::IsMember(std::vector<std::string>(kinds.begin(), kinds.end())));
   command
       .add_option("--pod-network", options.pod_network,
-                  "pod network: none, bridge, or a manifest's path or https URL, with an optional "
+                  "none (default), bridge, or a manifest's path or https URL, with an optional "
                   "#sha256=HEX; repeat it for several manifests")
       ->type_name("MANIFEST");
 }

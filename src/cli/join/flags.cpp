@@ -29,14 +29,15 @@ void add_control_plane_flags(CLI::App& c, JoinFlags& f) {
   c.add_flag("--control-plane", f.control_plane, "join as a control plane");
   c.add_option("--apiserver-advertise-address", f.apiserver_advertise_address,
                "address the API server advertises; default: the default route's");
-  c.add_option("--apiserver-bind-port", f.apiserver_bind_port, "its API server's port");
+  c.add_option("--apiserver-bind-port", f.apiserver_bind_port,
+               "the API server's port; default: 6443");
   c.add_option("--certificate-key", f.certificate_key,
                "key (64 hex digits) that decrypts the uploaded certificates");
 }
 
 void add_node_flags(CLI::App& c, JoinFlags& f) {
   c.add_option("--config", f.config, "kubeadm configuration file");
-  c.add_option("--cri-socket", f.cri_socket, "socket of the container runtime");
+  c.add_option("--cri-socket", f.cri_socket, "socket of the container runtime; default: detected");
   c.add_option("--node-name", f.node_name, "node name; default: the host name");
   c.add_option("--patches", f.patches,
                "directory with patches for the generated manifests and configurations");

@@ -1,11 +1,10 @@
 #include "cli/machines/board.h"
 
 #include <fmt/format.h>
-#include <sys/ioctl.h>
-#include <unistd.h>
 #include <algorithm>
 
 #include "base/json_in.h"
+#include "cli/terminal.h"
 #include "host/pause.h"
 #include "report/printable.h"
 #include "report/template.h"
@@ -17,13 +16,6 @@ using Steady = std::chrono::steady_clock;
 
 double seconds_since(Steady::time_point began) {
   return std::chrono::duration<double>(Steady::now() - began).count();
-}
-
-winsize terminal_size() {
-  winsize size{};
-  return ::ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 1 && size.ws_col > 1
-             ? size
-             : winsize{24, 80};
 }
 
 }  // namespace
@@ -41,17 +33,18 @@ void Board::tick(const std::stop_token& stop) {
 }
 
 void Board::draw(const std::string& above) {
-  const auto size = terminal_size();
+  clear_live_line();
+  const auto size = terminal_size(stderr);
   auto screen = (drawn_ > 0 ? fmt::format("\033[{}A\r\033[J", drawn_) : "") + above;
   drawn_ = 0;
   std::size_t width = 0;
   for (const auto& entry : lines_) width = std::max(width, entry.first.size());
   for (const auto& [machine, line] : lines_) {
-    if (drawn_ + 1 == size.ws_row || (!line.running && lines_.size() >= size.ws_row)) continue;
+    if (drawn_ + 1 == size.rows || (!line.running && lines_.size() >= size.rows)) continue;
     const auto time = line.running ? fmt::format("{:.0f} s", seconds_since(line.began)) : "";
     const auto text =
         fmt::format("{:<{}}  {:>5}  {}  {}", machine, width, time, line.action, line.detail);
-    screen += text.substr(0, std::min<std::size_t>(text.find('\n'), size.ws_col - 1U)) + "\n";
+    screen += fit_to_row(text, size) + "\n";
     ++drawn_;
   }
   fmt::print(stderr, "{}", screen);

@@ -52,10 +52,10 @@ Driver::Driver(const Globals& globals, const MachinesOptions& options)
       fleet(file, std::bind_front(&Login::open, &login),
             [this](const std::string& machine, const Json& event) { board.show(machine, event); }) {
   raise_open_file_limit();
-  runner.observed().tell =
-      [show = progress_renderer(choose_progress(globals.progress), 0)](const Event& event) {
-        if (event.kind == Event::Kind::warning || event.kind == Event::Kind::notice) show(event);
-      };
+  runner.observed().tell = [show = progress_renderer(choose_progress(globals.progress), 0,
+                                                     PhaseLines::brief)](const Event& event) {
+    if (event.kind == Event::Kind::warning || event.kind == Event::Kind::notice) show(event);
+  };
   tell_warnings(runner.observed().tell, file.warnings);
 }
 

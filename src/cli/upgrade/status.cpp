@@ -39,6 +39,7 @@ Result result_of(const std::optional<BegunUpgrade>& begun) {
        {"node", begun->saved.seen.name},
        {"from", spec.from},
        {"to", spec.to},
+       {"started", rfc3339(spec.began)},
        {"began", rfc3339(spec.began)},
        {"state", words_of(begun->state)},
        {"phase", begun->row},

@@ -60,7 +60,7 @@ TEST_CASE("an outline tells what options take") {
   CHECK(output.choices == std::vector<std::string>{"text", "json", "yaml"});
   CHECK(output.value);
   CHECK_FALSE(top.commands.at(1).flags.back().value);
-  CHECK(etcd.arguments.at(0).word == "member");
+  CHECK(etcd.arguments.at(0).word == "MEMBER");
   CHECK(etcd.arguments.at(0).required);
 }
 

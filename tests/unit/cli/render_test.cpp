@@ -6,22 +6,25 @@
 #include <fstream>
 #include <iterator>
 
+#include "cli/terminal.h"
 #include "tests/support/temp_folder.h"
 
 namespace kcluster {
 namespace {
 
-enum class Then { end, await_output };
+enum class Then { end, await_output, print_result };
 
 /// What comes on stderr for these events.
 std::string shown(Progress progress, const std::vector<Event>& events, Then then = Then::end) {
+  clear_live_line();
   const TempFolder temp;
   const auto path = (temp.path() / "stderr").string();
   std::fflush(stderr);
   const int before = ::dup(STDERR_FILENO);
   REQUIRE(std::freopen(path.c_str(), "w", stderr));
-  const auto sink = progress_renderer(progress, 0);
+  const auto sink = progress_renderer(progress, 0, PhaseLines::brief);
   for (const auto& event : events) sink(event);
+  if (then == Then::print_result) print_text("result\n", stderr);
   for (int i = 0; then == Then::await_output && i < 3000 && std::ftell(stderr) == 0; ++i)
     ::usleep(100'000);
   std::fflush(stderr);
@@ -48,6 +51,12 @@ TEST_CASE("on a terminal the pull under way is the live line, what is there stay
   CHECK_THAT(text, Catch::Contains("pulled a, 3 s (1 of 2)\n"));
   CHECK_THAT(text, !Catch::Contains("pulling a (0 of 2)\n"));
   CHECK_THAT(text, Catch::EndsWith("pulling b (1 of 2)"));
+}
+
+TEST_CASE("a result replaces the live line of a wait, instead of continuing it") {
+  CHECK_THAT(
+      shown(Progress::live, {{Event::Kind::waiting, "etcd", "no leader"}}, Then::print_result),
+      Catch::EndsWith("no leader\r\033[Kresult\n"));
 }
 
 TEST_CASE("in a pipe a slow phase is named while it runs") {

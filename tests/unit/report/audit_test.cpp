@@ -82,6 +82,8 @@ TEST_CASE("as JSON every point has its evidence, reason and remedy") {
                                   {"title", "title of 1.1.1"},
                                   {"result", "fail"},
                                   {"seen", {"/a: mode 0644"}},
+                                  {"evidence", {"/a: mode 0644"}},
+                                  {"fix", "chmod 600 /a\n"},
                                   {"why", "reason"},
                                   {"remedy", "as root on this node:"},
                                   {"paste", "chmod 600 /a\n"}});

@@ -37,6 +37,8 @@ TEST_CASE("a healthy cluster is told in a few lines") {
   std::string words;
   for (const auto& each : all) words += each.words.empty() ? "" : each.words + "--\n";
   CHECK(words ==
+        "cluster health: healthy\n"
+        "--\n"
         "Kubernetes v1.36.3 at https://192.168.1.20:6443\n"
         "--\n"
         "NODE         STATUS  ROLES          VERSION  RUNTIME             ADDRESS\n"
@@ -123,6 +125,16 @@ TEST_CASE("who has not answered in time is told as that, and the health as unkno
         "kube-scheduler  cka-control  not answered in 0.8 s\n");
   CHECK(result(all, "components").value[0]["timedOut"] == true);
   CHECK(result(all, "health").value["state"] == "unknown");
+}
+
+TEST_CASE("the status begins with the verdict and its reason, once everything has responded") {
+  auto status = healthy();
+  status.nodes[0].ready = false;
+  status.nodes[0].why = "no network";
+  CHECK(cluster_status_results(status, kNow).front().words ==
+        "cluster health: degraded\nproblem: cka-control is not ready: no network\n");
+  status.pending = {"etcd"};
+  CHECK(cluster_status_results(status, kNow).front().words == "cluster health: still checking\n");
 }
 
 TEST_CASE("while the API server is waited for nothing is said of it") {
