@@ -55,12 +55,16 @@ class Balancer:
 
     def up(self, nodes: Sequence[Node]) -> None:
         """Before these control planes, of which none needs to run yet. One that runs is replaced."""
+        self.up_with(configuration(nodes))
+
+    def up_with(self, config: str) -> None:
+        """The same with any configuration of haproxy."""
         host.provide(("haproxy",))
         self.down()
         with turn():
             network.switch_up(self._switch)
         self._config.parent.mkdir(parents=True, exist_ok=True)
-        self._config.write_text(configuration(nodes))
+        self._config.write_text(config)
         inside = ["ip", "netns", "exec", self._switch]
         run([*inside, "haproxy", "-D", "-f", str(self._config)]).check()
 

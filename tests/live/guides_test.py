@@ -1,0 +1,196 @@
+"""Each page of docs/guides, and the run that the README's pictures show."""
+
+import re
+import tempfile
+from pathlib import Path
+
+import real_servers
+from extent import long
+from kclab import cni
+from kclab.cluster import Cluster, configured
+from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.seed import bring_images, sandbox
+from kclab.settings import CONTROL, CONTROL_PLANES, REPOSITORY
+from kclab.shell import wait
+from live.changes import kcluster, sh
+from live.consoles import DOCS
+from live.external_etcd import ENDPOINTS, ExternalEtcd
+from live.guide import RECORD, Guide
+from live.internet import Internet
+from live.join_external_etcd_test import CLIENT
+from live.network_manifests_test import RESOURCES
+from live.recording import picture, screen_text
+
+THREE = (CONTROL, "cka-worker1", "cka-worker2")
+
+
+class ThreeMachines(Guide):
+    def test_the_guide(self):
+        self.boot("guidethree", THREE)
+        self.open("three-machines.md")
+        control, lab = self.site.nodes[0], self.site.lab
+        operator = Path(__file__).with_name("stand_in_calico.yaml").read_text().replace("@pause@", sandbox(control))
+        internet = Internet(type(self), lab, [control])
+        urls = re.findall(r"https://raw\S+", self.page.read_text())
+        for url, content in zip(urls, (operator.encode(), RESOURCES), strict=True):
+            internet.publish(url, content)
+        control.push(configured(control, CURRENT), "/root/lab.yaml")
+        self.in_lab = {"--pod-network-cidr 10.244.0.0/16": "--config lab.yaml"}
+        self.follow("2. Create the control plane")
+        self.follow("3. Join the workers")
+        for item in self.site.cluster.objects("nodes"):  # the stand-in serves only the control plane
+            node = lab.node(item["metadata"]["name"])
+            lab.route(node, item["spec"]["podCIDR"])
+            if node.name != CONTROL:
+                cni.write(node, item["spec"]["podCIDR"])
+        self.site.cluster.wait_settled()
+        self.assertEqual(self.follow("4. Look at the cluster")[-1][0], "cluster health: healthy")
+
+
+@long
+class VirtualAddress(Guide):
+    def test_the_guide(self):
+        self.boot("guidevip", (*CONTROL_PLANES, "cka-worker1"))
+        self.open("virtual-ip.md")
+        self.follow("Create the cluster")
+        self.assertEqual(self.site.holders(), [CONTROL])
+        self.site.nodes[0].kill()
+        wait("the failover", 60, lambda: self.site.first.kubectl("create", "configmap", "failover").ok, 1)
+        self.follow("When a control plane fails")
+
+
+@long
+class LoadBalancer(Guide):
+    def test_the_guide_and_a_restore_by_hand(self):
+        self.boot("guidelb", CONTROL_PLANES)
+        self.open("load-balancer.md")
+        self.site.lab.balancer().up_with(re.search(r"(?s)```haproxy\n(.*?)```", self.page.read_text())[1])
+        self.follow("2. Create the first control plane")
+        self.follow("3. Join the other control planes")
+        self.site.cluster.wait_settled()
+
+        self.open("restore-by-hand.md")
+        first, *others = self.site.nodes
+        sh(first, "kcluster etcd backup /root/monday.tar")
+        self.site.cluster.kubectl("create", "configmap", "later").check()
+        self.follow("1. Plan the restore")
+        for node in others:
+            for path in ("/root/monday.tar", "/root/restore.json"):
+                node.push(first.read(path), path, "0600")
+        stopped = self.follow("2. Stop all control planes")
+        self.in_lab = {f"RECEIPT{number}": lines[-1] for number, lines in enumerate(stopped, 1)}
+        self.follow("3. Build the data")
+        self.follow("4. Start all control planes", at_once=3)
+        self.site.await_health()
+        self.assertIn("NotFound", self.site.cluster.kubectl("get", "configmap", "later").err)
+
+
+@long
+class WithExternalEtcd(Guide):
+    def test_the_guide(self):
+        self.boot("guideetcd", CONTROL_PLANES[:2])
+        self.open("external-etcd.md")
+        self.site.lab.balancer().up(self.site.nodes)
+        etcd = ExternalEtcd(self.site.lab, Path(self.enterContext(tempfile.TemporaryDirectory())))
+        self.addCleanup(etcd.down)
+        etcd.up()
+        for path, name in CLIENT.items():
+            self.site.nodes[0].push(etcd.folder / name, path, "0600")
+        self.in_lab = {f"https://etcd{number}.example.com:2379": url for number, url in enumerate(ENDPOINTS, 1)}
+        for title in list(self.unread):
+            self.follow(title)
+        self.assertEqual(etcd.keys("/registry/minions/"), [f"/registry/minions/{name}" for name in CONTROL_PLANES[:2]])
+
+
+@long
+class FromKubeadm(Guide):
+    def test_the_guide(self):
+        self.boot("guideadm", THREE[:2], PREVIOUS)
+        self.open("from-kubeadm.md")
+        control, worker = self.site.nodes
+        cluster = Cluster(self.site.lab, control, "kubeadm")
+        self.assertEqual(cluster.init(PREVIOUS), 0)
+        cluster.join(worker)
+        cluster.connect()
+        sh(control, "sed -i '/- kube-scheduler$/a\\    - --v=2' /etc/kubernetes/manifests/kube-scheduler.yaml")
+        wait("the edited scheduler", 60, lambda: control.exec(["pgrep", "-f", "^kube-scheduler --v=2"]).ok, 1)
+        for node in self.site.nodes:
+            bring_images(node, CURRENT)
+        for title in list(self.unread):
+            cluster.wait_settled()
+            self.follow(title)
+        self.assertIn("--v=2", sh(control, "pgrep -a kube-scheduler"))
+
+
+@long
+@real_servers.required
+class Recovery(Guide):
+    def lose(self, *names):
+        self.site.destroy(*names)
+        for name in names:
+            self.site.reinstall(name)
+
+    def test_the_guide(self):
+        self.boot("guideloss", (*CONTROL_PLANES, "cka-worker1"))
+        self.open("recovery.md")
+        self.site.protect(self.enterContext)
+        self.in_lab = {
+            "https://minio.example.com": self.site.store.url,
+            "s3://backups/": f"s3://{real_servers.BUCKET}/",
+        }
+        self.follow("Prepare")
+        data = self.site.data()
+        self.follow("Data was deleted by mistake")
+        for title, lost in (
+            ("One machine is lost", CONTROL_PLANES[2:]),
+            ("etcd has lost its quorum", CONTROL_PLANES[1:]),
+            ("All control planes are lost", CONTROL_PLANES),
+        ):
+            self.lose(*lost)
+            self.follow(title)
+            self.assertEqual(self.site.data(), data)
+
+
+@long
+class LeakedKey(Guide):
+    def test_the_guide(self):
+        self.boot("guideleak", THREE[:2])
+        self.open("leaked-ca-key.md")
+        self.site.apply()
+        sh(self.site.laptop, "cp /root/machines.yaml /root/cluster.yaml")
+        control = self.site.nodes[0]
+        sh(control, "cp /etc/kubernetes/admin.conf /root/old.conf")
+        for title in list(self.unread):
+            self.follow(title)
+        self.assertIn("cka-worker1", sh(control, "kcluster check"))
+
+
+@long
+class ReadmePictures(Guide):
+    def show(self, name, title, *typed):
+        written = "\r\n".join(f"\033[34m{node}# {line}\033[0m\r\n{output}" for node, line, output in typed)
+        if RECORD:
+            (DOCS / "images" / name).write_text(picture(written.rstrip(), title))
+        return screen_text(written)
+
+    def typed(self, node, line, fails=False):
+        return node, line, self.type(node, line, fails)
+
+    def test_a_file_becomes_a_cluster_and_doctor_finds_a_fault(self):
+        self.boot("guidepics", THREE)
+        example = re.sub(r"(?m)^#.*\n", "", (REPOSITORY / "examples/three-machines.yaml").read_text())
+        self.create("laptop", "cluster.yaml", example)
+        shown = self.show(
+            "apply.svg",
+            "kcluster apply turns one file into a cluster",
+            ("laptop", "cat cluster.yaml", example.replace("\n", "\r\n")),
+            self.typed("laptop", "kcluster apply -f cluster.yaml --yes"),
+            self.typed("laptop", "kubectl get nodes"),
+        )
+        self.assertEqual(len(re.findall(r"(?m)^cka-\w+ +Ready", shown)), 3)
+        control = self.site.nodes[0]
+        sh(control, "mv /etc/kubernetes/manifests/kube-scheduler.yaml /root")
+        wait("the scheduler's end", 60, lambda: not control.exec(["pgrep", "-x", "kube-scheduler"]).ok, 1)
+        shown = self.show("doctor.svg", "kcluster doctor finds a fault", self.typed(CONTROL, "kcluster doctor", True))
+        sh(control, re.search(r"remedy: +`(.*?)`", shown)[1])
+        wait("a healthy node", 60, lambda: kcluster(control, "doctor").ok, 1)

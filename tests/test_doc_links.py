@@ -1,0 +1,31 @@
+"""Every link between the manual's pages leads somewhere, and the README leads to every page."""
+
+import re
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+PAGES = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
+
+
+def links(page):
+    for path, anchor in re.findall(r"\]\((?!https:)([^)#]*)#?([^)]*)\)", page.read_text()):
+        yield (page.parent / path).resolve() if path else page, anchor
+
+
+def anchors(page):
+    titles = re.findall(r"(?m)^#+ (.*)", page.read_text())
+    return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in titles}
+
+
+class Links(unittest.TestCase):
+    def test_no_link_is_broken(self):
+        for page in PAGES:
+            for target, anchor in links(page):
+                self.assertTrue(target.exists(), f"{page} links to {target}")
+                if anchor:
+                    self.assertIn(anchor, anchors(target), f"{page} links to {target}")
+
+    def test_the_readme_links_to_every_page(self):
+        readme = ROOT / "README.md"
+        self.assertEqual(set(PAGES) - {target for target, _ in links(readme)}, {readme})
