@@ -1,5 +1,5 @@
 Name:           kcluster
-Version:        0.1.0
+Version:        0.2.0
 Release:        1%{?dist}
 Summary:        Bootstrap and manage Kubernetes clusters
 License:        Apache-2.0
@@ -45,7 +45,7 @@ install -p -m 0644 scripts/setup-common.sh packaging/alerts.yaml %{buildroot}%{_
 
 %files
 %license LICENSE
-%doc README.md
+%doc README.md CHANGELOG.md
 %{_bindir}/kcluster
 %{_prefix}/lib/kcluster/
 %{_unitdir}/kubelet.service.d/10-kcluster.conf
@@ -56,5 +56,8 @@ install -p -m 0644 scripts/setup-common.sh packaging/alerts.yaml %{buildroot}%{_
 %{_datadir}/fish/vendor_completions.d/kcluster.fish
 
 %changelog
+* Sun Dec 27 2026 The kcluster project <packages@kcluster.invalid> - 0.2.0-1
+- See CHANGELOG.md.
+
 * Sun Nov 22 2026 The kcluster project <packages@kcluster.invalid> - 0.1.0-1
 - First release.
