@@ -70,7 +70,9 @@ def spoiled(node, spoil, repair):
 
 def on_terminal(node, words, answers):
     """Types each answer after its prompt; the exit code, and all that the terminal showed."""
-    argv = node.command(["script", "--quiet", "--return", "--command", " ".join(words), "/dev/null"])
+    argv = node.command(
+        ["env", "NO_COLOR=1", "script", "--quiet", "--return", "--command", " ".join(words), "/dev/null"]
+    )
     with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0) as program:
         shown = recent = ""
         while piece := os.read(program.stdout.fileno(), 65536).decode(errors="replace"):
