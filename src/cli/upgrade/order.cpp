@@ -36,6 +36,7 @@ void add_upgrade_order(CLI::App& command, Session& session) {
   command.callback([&command, &session, flag, kubeconfig] {
     if (const auto chosen = command.get_subcommands(); !chosen.empty())
       return refuse_beside(*chosen.front(), *flag);
+    session.globals.command = "kcluster upgrade";
     session.run = [&session, kubeconfig] { run_upgrade_order(session.globals, *kubeconfig); };
   });
 }

@@ -194,7 +194,7 @@ TEST_CASE("errors about single pods are no evidence of why the kubelet is down")
   let_kubelet_say(seen, fatal);
   seen.told.kubelet.emplace_back(
       R"(E1228 00:20:25.100000 335 status_manager.go:1] "Failed to get status" pod="a/b")");
-  CHECK(find_ailments(seen).at(0).proof.shown_by == Names{fatal});
+  CHECK(find_ailments(seen).at(0).proof.shown_by == Names{"starting", fatal});
 }
 
 TEST_CASE("of the journal only what is as recent as its end counts") {
