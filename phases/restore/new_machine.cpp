@@ -12,6 +12,7 @@
 #include "kube/pod_command.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
+#include "observe/node.h"
 #include "phases/advance.h"
 #include "phases/init/workflow.h"
 #include "phases/network/bridge.h"
@@ -25,6 +26,7 @@
 #include "phases/restore/publish.h"
 #include "phases/restore/workflow.h"
 #include "plan/reconfigure/change.h"
+#include "plan/settle.h"
 
 namespace kcluster {
 namespace {
@@ -52,33 +54,26 @@ void write_configuration(const std::string& node, const std::string& cluster,
   files.write(kRestoredConfiguration, text, {0600});
 }
 
-/// The members of the new etcd cluster; empty if this node is the only one.
-std::vector<InitialMember> planned_members(const RestoreOptions& options, const Files& files) {
-  std::vector<InitialMember> members;
-  if (options.plan_file.empty()) return members;
-  for (const auto& each : split(read_restore_file(options.plan_file, files).members, ','))
-    members.push_back({each.substr(0, each.find('=')), each.substr(each.find('=') + 1)});
-  return members;
-}
-
 /// Of several, the first does what the cluster needs only once.
 bool is_first(const std::string& node, const InitOptions& init) {
   return init.etcd_members.empty() || init.etcd_members.front().name == node;
 }
 
-void require_planned(const SeenEtcdPod& own, const InitOptions& init) {
+void require_planned(const InitConfiguration& own, const InitOptions& init) {
+  const auto peer_url = etcd_peer_url(own.local_api.advertise_address);
   const auto is_own = [&](const InitialMember& each) {
-    return each.name == own.name && each.peer_url == own.peer_url;
+    return each.name == own.node.name && each.peer_url == peer_url;
   };
   if (!init.etcd_members.empty() && std::ranges::none_of(init.etcd_members, is_own))
-    throw Error(fmt::format("the restore file has no member {} at {}", own.name, own.peer_url),
+    throw Error(fmt::format("the restore file has no member {} at {}", own.node.name, peer_url),
                 "set this node's name and address in the InitConfiguration of --config",
                 Exit::usage);
 }
 
-InitOptions init_options(const RestoreOptions& options, const Files& files) {
+/// Without a restore file, this node is etcd's only member.
+InitOptions init_options(const RestoreOptions& options, const std::optional<RestoreSpec>& planned) {
   InitOptions init;
-  init.etcd_members = planned_members(options, files);
+  if (planned) init.etcd_members = parse_members(planned->members);
   init.flags.config = kRestoredConfiguration;
   init.flags.skip_phases.assign(std::begin(kThere), std::end(kThere));
   init.flags.ignore_preflight_errors = options.ignore_preflight_errors;
@@ -104,29 +99,37 @@ SeenRestore as_planned(const Prepared& prepared) {
 
 BegunRestore begin(const RestoreOptions& options, const BackupFile& backup, const Advance& pace,
                    const SeenRestore& seen, const Ports& ports) {
-  if (!options.plan_file.empty())
-    return {read_restore_file(options.plan_file, ports.files), backup.name()};
   const auto identity = snapshot_identity(backup.snapshot());
   if (const auto begun = read_begun_restore(ports.files); begun && begun->spec.snapshot == identity)
     return *begun;
   return {begin_restore(options, backup, pace, seen, ports.clock), backup.name()};
 }
 
-/// Writes the cluster's files and init's configuration. Where that names the address of the
-/// archived node, as the endpoint for example, it gets this node's.
+/// This node's name and address as init will choose them. Needs none of the cluster's files.
+InitConfiguration own_settings(const InitOptions& init, Ports ports) {
+  ports.tell = {};  // prepare_init() reports the warnings
+  const auto wanted = read_init_input(init, ports).wishes;
+  const auto seen = observe_node(ports.files, ports.system, ports.cri, wanted.init.node.cri_socket);
+  return settle(wanted, seen).init;
+}
+
+/// Writes init's configuration and, if the node is accepted, the cluster's files. Where the
+/// configuration names the address of the archived node, as the endpoint for example, it gets this
+/// node's.
 Prepared prepare_node(const RestoreOptions& options, InitOptions init, const BackupFile& backup,
-                      const Config& old, const Files& archived, Ports& ports) {
+                      const Config& old, const Files& archived, Runner& runner) {
+  auto& ports = runner.ports();
   const auto cluster = write_yaml(cluster_configuration_json(old.cluster));
   const auto kubelet = archived.read(paths::kubelet_config).value_or("");
   const auto node =
       options.node_config.empty() ? "" : read_configuration(options.node_config, ports.files);
-  put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
   write_configuration(node, cluster, kubelet, ports.files);
-  Ports quiet = ports;
-  quiet.tell = {};  // the second look tells the warnings
+  const auto own = own_settings(init, ports);
   const auto& from = old.init.local_api.advertise_address;
-  const auto own = prepare_init(init, Scope::part, quiet).settled.init;
   const auto& to = own.local_api.advertise_address;
+  require_planned(own, init);
+  require_virtual_ip(options.virtual_ip, to, runner.observed());
+  put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
   if (!is_first(own.node.name, init))
     init.flags.skip_phases.insert(init.flags.skip_phases.end(),
                                   {"kubeconfig/super-admin", "leaders"});
@@ -188,17 +191,21 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
   backup.warn_of_gaps(ports.tell);
   const auto snapshot = examine_for_restore(source, backup.name(), *source.archived);
   runner.lock_node();
-  const auto init = init_options(options, ports.files);
-  const auto prepared = prepare_node(options, init, backup, old, *source.archived, ports);
-  require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, runner.observed());
+  std::optional<RestoreSpec> planned;
+  if (!options.plan_file.empty()) planned = read_restore_file(options.plan_file, ports.files);
+  const auto init = init_options(options, planned);
+  const auto prepared = prepare_node(options, init, backup, old, *source.archived, runner);
   const auto seen = as_planned(prepared);
-  require_planned(*seen.etcd, init);
-  const auto begun = begin(options, backup, pace, seen, ports);
+  const auto begun =
+      planned ? BegunRestore{*planned, backup.name()} : begin(options, backup, pace, seen, ports);
   auto plan = plan_restore(begun.spec, seen, options.choices);
   source.pace = told_advance("restore", ports.tell, runner.stop());
   plan.file = backup.name();
   plan.source = &source;
-  if (runner.dry_run()) return report_dry_run(prepared, plan, snapshot, runner), show_result();
+  if (runner.dry_run()) {
+    report_dry_run(prepared, plan, snapshot, runner);
+    return show_result();
+  }
   place_data(begun, plan, ports.files);
   run_whole_init(prepared, init, runner, [&] {
     auto api = admin_client(prepared.plan.api, ports.files, ports.http, ports.clock);

@@ -134,14 +134,15 @@ class RecoveryRun {
   void start_new_machine(const std::string& name) {
     const auto& file = members_.file;
     auto& remote = members_.fleet.at(name);
-    Members::Names words{kSentBackup, "--pki", "--config=-",
-                         fmt::format("--bump-revision={}", recovery_.spec.bump)};
+    Members::Names words{kSentBackup, "--pki", "--config=-"};
     if (recovery_.machines.size() > 1) {
       if (const auto facts = remote.facts();
           facts.restore == recovery_.spec.id && facts.restore_finished)
         return;
       send_restore_file(name);
       words.push_back(fmt::format("--plan={}", kRestoreFile));
+    } else {
+      words.push_back(fmt::format("--bump-revision={}", recovery_.spec.bump));
     }
     if (!file.virtual_ip.empty())
       words.push_back(

@@ -249,6 +249,7 @@ LINES = [
     (["etcd", "restore", "/none.tar", "--undo"], ["takes no file"]),
     (["etcd", "restore", "/none.tar", "--config", "@"], ["--config", "--pki"]),
     (["etcd", "restore", "/none.tar", "--bump-revision", "-1"], ["--bump-revision"]),
+    (["etcd", "restore", "/none.tar", "--pki", "--plan=/none", "--bump-revision=1"], ["--bump-revision", "--plan"]),
     (["etcd", "restore", "--undo"], ["no restore was started"]),
     (["etcd", "restore", "plan", "/none.tar"], ["no file /none.tar"]),
     (["etcd", "restore", "stop"], ["--plan"]),

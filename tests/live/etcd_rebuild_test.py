@@ -44,6 +44,12 @@ class Rebuild(unittest.TestCase):
         self.assertEqual(refused.code, 3)
         self.assertIn("runs no etcd", refused.err)
         argv = ["kcluster", "etcd", "restore", BACKUP, "--pki", IGNORED]
+        others = {"kind": "kcluster-etcd-restore", "id": "a", "snapshot": "b", "token": "c", "bump": 0}
+        heir.push(json.dumps(others | {"members": "other=https://192.168.1.99:2380"}).encode(), "/root/others.json")
+        for wrong, says in (("--plan=/root/others.json", "has no member cka-control2"),
+                            ("--virtual-ip=10.9.9.9", "10.9.9.9")):
+            self.assertIn(says, heir.exec([*argv, wrong]).err)
+            heir.exec(["test", "!", "-e", "/etc/kubernetes/pki"]).check()
         struck = strike(heir, [*argv, "--progress", "json"], at_phase("kubelet-start"))
         self.assertTrue(struck.killed, struck.words)
         done = heir.exec([*argv, "-o", "json"], timeout=300).check()

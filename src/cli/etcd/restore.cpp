@@ -125,7 +125,8 @@ void add_pki(CLI::App& command, RestoreFlags& options) {
       .add_option("--plan", options.plan_file,
                   "with --pki: restore file that names several new control planes, which start "
                   "together")
-      ->needs(pki);
+      ->needs(pki)
+      ->excludes("--bump-revision");  // the file has it
   command
       .add_flag("--from-member", options.from_member,
                 "after etcd has lost its quorum: go on with the data of a member that is left")
@@ -135,8 +136,8 @@ void add_pki(CLI::App& command, RestoreFlags& options) {
 
 std::shared_ptr<MachinesOptions> add_restore_of_machines(CLI::App& command, RestoreFlags& options) {
   command.add_flag("-y,--yes", options.yes, "do not prompt");
-  command.add_option("backup-after-file", options.after_file,
-                     "after -f MACHINES_FILE: the backup; default: the file's backup.destination");
+  // The parser takes the file after -f for the first argument. To users it is the flag's value.
+  command.add_option("backup-after-file", options.after_file)->group("");
   command.add_flag("--prune", options.prune, "with a file: remove nodes that are not in it");
   command.add_flag("--skip-check", options.skip_check,
                    "with a file: do not end with kcluster check");
@@ -151,7 +152,8 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   auto options = std::make_shared<RestoreFlags>();
   auto* command = etcd.add_subcommand("restore", "restore the cluster from a backup");
   command->fallthrough();
-  command->add_option("backup", options->backup.file, kBackupHelp);
+  command->add_option("backup", options->backup.file,
+                      std::string(kBackupHelp) + "; default with a file: its backup.destination");
   const auto seal = add_backup_choice(*command, options->backup);
   command->add_flag("--undo", options->undo, "revert to the data from before the restore");
   add_restore_choices(*command, options->choices);

@@ -97,12 +97,17 @@ EtcdRestorePlan plan_restore(const RestoreSpec& spec, const SeenRestore& seen,
   return plan;
 }
 
+std::vector<InitialMember> parse_members(const std::string& members) {
+  std::vector<InitialMember> parsed;
+  for (const auto& member : split(members, ','))
+    parsed.push_back({member.substr(0, member.find('=')), member.substr(member.find('=') + 1)});
+  return parsed;
+}
+
 std::vector<std::string> member_names(const std::string& members) {
   std::vector<std::string> names;
-  for (const auto& member : split(members, ',')) {
-    auto name = member.substr(0, member.find('='));
-    if (!contains(names, name)) names.push_back(std::move(name));
-  }
+  for (const auto& member : parse_members(members))
+    if (!contains(names, member.name)) names.push_back(member.name);
   return names;
 }
 

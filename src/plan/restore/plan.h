@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "plan/cluster.h"
+#include "plan/pods/etcd.h"
 #include "plan/reset/plan.h"
 #include "plan/rest.h"
 
@@ -71,6 +72,8 @@ RestoreSpec new_restore(const SeenRestore& seen, const std::string& snapshot, co
 EtcdRestorePlan plan_restore(const RestoreSpec& spec, const SeenRestore& seen,
                              const RestoreChoices& choices);
 
+/// From a list as etcd's --initial-cluster has it: "NAME=PEER_URL,…".
+std::vector<InitialMember> parse_members(const std::string& members);
 /// The names in such a list, each once.
 std::vector<std::string> member_names(const std::string& members);
 
