@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <mutex>
 #include <vector>
 
@@ -41,11 +42,22 @@ struct Transfer {
   }
 };
 
+/// A body that grows by doubling leaves several times its size in the heap of each thread.
+void reserve_body(Transfer& transfer) {
+  auto& response = transfer.response;
+  const auto header = response.headers.find("content-length");
+  if (header == response.headers.end()) return;
+  std::size_t length = 0;
+  std::from_chars(header->second.data(), header->second.data() + header->second.size(), length);
+  response.body.reserve(std::min(length, transfer.largest));
+}
+
 std::size_t on_body(char* data, std::size_t, std::size_t size, void* user) {
   auto& transfer = *static_cast<Transfer*>(user);
   if (transfer.streaming) return transfer.pass_on({data, size}) ? size : 0;
   transfer.too_large = transfer.response.body.size() + size > transfer.largest;
   if (transfer.too_large) return 0;
+  if (transfer.response.body.empty()) reserve_body(transfer);
   transfer.response.body.append(data, size);
   return size;
 }
