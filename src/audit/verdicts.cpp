@@ -22,8 +22,8 @@ std::string field_of(const std::string& program) {
 }
 
 std::string make_again(const std::string& program) {
-  if (program == kEtcd) return "kcluster init phase etcd local --config cluster.yaml";
-  return fmt::format("kcluster init phase control-plane {} --config cluster.yaml",
+  if (program == kEtcd) return "kcluster init phase etcd local --config cluster-configuration.yaml";
+  return fmt::format("kcluster init phase control-plane {} --config cluster-configuration.yaml",
                      short_name(program));
 }
 
@@ -40,8 +40,9 @@ Verdict unmet(std::vector<std::string> seen, std::string remedy, std::string pas
 std::string in_cluster_configuration(const std::string& program) {
   return fmt::format(
       "add it to the cluster's configuration (`kubectl -n kube-system get cm kubeadm-config -o "
-      "jsonpath={{.data.ClusterConfiguration}} > cluster.yaml`), then on each control plane `{}`, "
-      "and once `kcluster init phase upload-config kubeadm --config cluster.yaml`",
+      "jsonpath={{.data.ClusterConfiguration}} > cluster-configuration.yaml`), then on each "
+      "control plane `{}`, "
+      "and once `kcluster init phase upload-config kubeadm --config cluster-configuration.yaml`",
       make_again(program));
 }
 
@@ -66,7 +67,7 @@ Verdict unmet_by_flag(const AuditEvidence::Program& program, std::string seen,
                   "kube-system edit cm kubeadm-config`), then on each control plane:",
                   name, program.name),
       "kubectl -n kube-system get cm kubeadm-config -o "
-      "jsonpath={.data.ClusterConfiguration} > cluster.yaml\n" +
+      "jsonpath={.data.ClusterConfiguration} > cluster-configuration.yaml\n" +
           make_again(program.name) + "\n");
 }
 
