@@ -60,17 +60,11 @@ std::string value_word(const Outline::Option& option) {
                                                              : join(option.choices, "|");
 }
 
-std::string argument_word(const Outline::Option& argument) {
-  const auto word = literal(argument.word) + (argument.several ? "…" : "");
-  return argument.required ? word : "[" + word + "]";
-}
-
 std::string synopsis(const Outline& command) {
-  std::string text = "\\fB" + literal(command.path) + "\\fP";
-  if (!command.flags.empty()) text += " [\\fIflags\\fP]";
-  for (const auto& argument : command.arguments) text += " " + argument_word(argument);
-  if (!command.commands.empty()) text += " \\fIcommand\\fP …";
-  return text + "\n";
+  auto lines = usage_lines(command);
+  for (auto& line : lines)
+    line = "\\fB" + literal(command.path) + "\\fP" + literal(line.substr(command.path.size()));
+  return join(lines, "\n.br\n") + "\n";
 }
 
 std::string item(const std::string& term, const std::string& text) {

@@ -87,6 +87,6 @@ TEST_CASE("a manual page takes no text for a command of roff's") {
   CHECK(pages[1].name == "kcluster-etcd.1");
   CHECK(pages[1].text.find("what's in \\e etcd") != std::string::npos);
   CHECK(pages[1].text.find("\n\\&.which of them\n") != std::string::npos);
-  CHECK(pages[1].text.find("\\fBkcluster etcd\\fP [\\fIflags\\fP] MEMBER\n") != std::string::npos);
+  CHECK(pages[1].text.find("\\fBkcluster etcd\\fP MEMBER [flags]\n") != std::string::npos);
   CHECK(pages[2].text.find("\\fBcerts/ca\\fP\nthe first\n") != std::string::npos);
 }
