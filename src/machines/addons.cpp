@@ -133,9 +133,12 @@ std::optional<std::string> remove_unless_it_owns_a_claim(
     const Json& object, const std::map<std::string, std::string>& claims, Client& api) {
   const auto path = path_in_cluster(object, api);
   if (!path) return std::nullopt;
-  const auto claim = claims.find(string_in(api.get(*path).value_or(Json()), "/metadata/uid"));
-  if (claim == claims.end())
-    return api.remove(*path + "?propagationPolicy=Background"), std::nullopt;
+  const auto stored = claims.empty() ? std::nullopt : api.get(*path);
+  const auto claim = stored ? claims.find(string_in(*stored, "/metadata/uid")) : claims.end();
+  if (claim == claims.end()) {
+    api.remove(*path + "?propagationPolicy=Background");
+    return std::nullopt;
+  }
   return fmt::format(
       "{} {} was not removed, because the volume claim {} would be deleted with it; if its data is "
       "no longer needed, delete it with kubectl",
@@ -322,7 +325,10 @@ std::vector<std::string> prune_addon(const std::string& name, const MachinesFile
       kept.push_back(*why);
   }
   std::erase_if(record.objects, [](const AddonObject& object) { return object.dropped; });
-  if (listed) return save_record(name, record, api), kept;
+  if (listed) {
+    save_record(name, record, api);
+    return kept;
+  }
   // Not by `helm uninstall`, which would delete a chart's CRDs, namespaces and claims.
   if (!record.release_namespace.empty())
     remove_helm_revisions(name, record.release_namespace, "", api);
