@@ -38,8 +38,8 @@ void report_etcd_members(const Etcd& etcd, Ports& ports) {
   ports.report.results.push_back(members_result(members));
 }
 
-void report_etcd_status(const Etcd& etcd, Ports& ports) {
-  ports.report.results.push_back(status_result(look_at_health(etcd)));
+void report_etcd_status(const Etcd& etcd, std::size_t width, Ports& ports) {
+  ports.report.results.push_back(status_result(look_at_health(etcd), MemberColumns::all, width));
 }
 
 void report_etcd_alarms(const Etcd& etcd, Ports& ports) {

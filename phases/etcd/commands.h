@@ -19,7 +19,7 @@ void run_on_etcd(const EtcdSeen& named, EtcdEffect effect, Runner& runner,
                  const std::function<void(Etcd&)>& work);
 
 void report_etcd_members(const Etcd& etcd, Ports& ports);
-void report_etcd_status(const Etcd& etcd, Ports& ports);
+void report_etcd_status(const Etcd& etcd, std::size_t width, Ports& ports);
 void report_etcd_alarms(const Etcd& etcd, Ports& ports);
 
 /// `kcluster etcd verify`. The report is shown before a damaged backup ends in an Error.

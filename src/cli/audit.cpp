@@ -1,11 +1,11 @@
 #include "cli/audit.h"
 
 #include <CLI/App.hpp>
-#include <fmt/format.h>
 
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "phases/audit.h"
 #include "report/audit.h"
 
@@ -22,7 +22,7 @@ void show(const AuditReport& report, const AuditOptions& options, const std::str
   if (output == "json" || output == "yaml")
     print_value(to_json(report, shown), output);
   else
-    fmt::print("{}", table(report, shown));
+    print_text(table(report, shown));
   std::fflush(stdout);
 }
 

@@ -42,6 +42,10 @@ constexpr ColoredText kColoredLabels[] = {
     {"problem:", kRed},
     {"error:", kRed},
     {"warning:", kYellow},
+    // the first column of `audit`
+    {"  pass      ", kGreen},
+    {"  warning   ", kYellow},
+    {"  FAIL      ", kRed},
 };
 
 constexpr ColoredText kColoredCells[] = {
@@ -95,6 +99,10 @@ TerminalSize terminal_size(std::FILE* stream) {
   if (::ioctl(::fileno(stream), TIOCGWINSZ, &size) != 0 || size.ws_row < 2 || size.ws_col < 2)
     return {};
   return {size.ws_row, size.ws_col};
+}
+
+std::size_t table_width() {
+  return ::isatty(STDOUT_FILENO) != 0 ? terminal_size(stdout).columns : 0;
 }
 
 std::string fit_to_row(std::string_view text, const TerminalSize& size) {

@@ -13,6 +13,9 @@ struct TerminalSize {
 /// The defaults if the stream is no terminal.
 TerminalSize terminal_size(std::FILE* stream);
 
+/// The width of the terminal on stdout. It is 0 for a pipe, whose reader expects whole rows.
+std::size_t table_width();
+
 /// The text's first line, cut so that the cursor stays in its row.
 std::string fit_to_row(std::string_view text, const TerminalSize& size);
 

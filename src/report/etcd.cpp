@@ -135,14 +135,14 @@ std::vector<std::string> row(const MemberHealth& health, MemberColumns wanted) {
   return cells;
 }
 
-std::string table(const EtcdHealth& health, MemberColumns wanted) {
+std::string table(const EtcdHealth& health, MemberColumns wanted, std::size_t width) {
   Rows rows{titles(wanted)};
   std::string faults;
   for (const auto& each : health.members) {
     rows.push_back(row(each, wanted));
     if (!each.status) faults += fmt::format("{}: {}\n", member_label(each.member), each.status.why);
   }
-  return columns(rows) + (faults.empty() ? "" : "\n" + faults);
+  return folded_columns(rows, width) + (faults.empty() ? "" : "\n" + faults);
 }
 
 // etcd lists by id, which tells people nothing
@@ -181,12 +181,12 @@ Result members_result(const std::vector<EtcdMember>& members) {
   return {"members", std::move(list), columns(rows)};
 }
 
-Result status_result(const EtcdHealth& seen, MemberColumns wanted) {
+Result status_result(const EtcdHealth& seen, MemberColumns wanted, std::size_t width) {
   const auto health = by_name(seen);
   const auto quorum = health.quorum();
   Json list = Json::array(), warnings = Json::array();
   for (const auto& each : health.members) list.push_back(to_json(each));
-  std::string words = table(health, wanted) + "\n" + quorum.words() + "\n";
+  std::string words = table(health, wanted, width) + "\n" + quorum.words() + "\n";
   if (!health.list_fault.empty()) {
     warnings.push_back("etcd has no quorum: the list may be outdated: " + health.list_fault);
     words += warnings.back().get<std::string>() + "\n";

@@ -18,7 +18,8 @@ enum class MemberColumns { all, brief };
 /// The columns of etcdctl's endpoint status, the members' names and alarms, and a line on quorum.
 /// {"members": [what members_result has, "endpoint", "answers", "fault", "isLeader", "version", …,
 /// "alarms"], "quorum": {"voters", "sound", "needed", "margin", "words"}, "warnings"}
-Result status_result(const EtcdHealth& health, MemberColumns columns = MemberColumns::all);
+Result status_result(const EtcdHealth& health, MemberColumns columns = MemberColumns::all,
+                     std::size_t width = 0);
 
 /// {"alarms": [{"memberID", "member", "alarm"}]}
 Result alarms_result(const std::vector<EtcdAlarm>& alarms, const std::vector<EtcdMember>& members);

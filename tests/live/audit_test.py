@@ -7,6 +7,7 @@ import unittest
 
 from kclab import Node
 from live.clusters import booted, made
+from terminal import on_terminal
 
 # What kubeadm's form of a cluster has as it is to be, and what it has not.
 SOUND = ("1.1.1", "1.1.13", "1.1.19", "1.1.21", "1.2.2", "1.2.4", "1.2.6", "1.2.7", "1.2.8", "1.2.12", "1.2.14",
@@ -95,6 +96,10 @@ class Audit(unittest.TestCase):
         stopped = self.control.exec(["kcluster", "audit", "--failed", "--fail-on", "fail"])
         self.assertEqual(stopped.code, 1)
         self.assertIn("FAIL 1.2.15: ", stopped.out)
+
+    def test_5b_its_results_have_colors_on_a_terminal(self) -> None:
+        _, written = on_terminal(self.control.command(["kcluster", "audit"]))
+        self.assertRegex(written, r"\x1b\[31m +FAIL +\x1b\[0m1\.2\.15")
 
     def test_6_without_its_api_server_the_node_still_tells_of_itself(self) -> None:
         manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml"

@@ -7,6 +7,7 @@
 #include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "phases/etcd/commands.h"
 #include "phases/etcd/members.h"
 
@@ -55,7 +56,9 @@ constexpr EtcdCommand kEtcdCommands[] = {
     {"", "members", "list members", EtcdEffect::reads, nothing,
      [](const EtcdOptions&, Etcd& etcd, Ports& ports) { report_etcd_members(etcd, ports); }},
     {"", "status", "show the health of each member, and the quorum", EtcdEffect::reads, nothing,
-     [](const EtcdOptions&, Etcd& etcd, Ports& ports) { report_etcd_status(etcd, ports); }},
+     [](const EtcdOptions&, Etcd& etcd, Ports& ports) {
+       report_etcd_status(etcd, table_width(), ports);
+     }},
     {"", "remove-member", "remove a member, unless the others would lose their quorum",
      EtcdEffect::changes, add_removal,
      [](const EtcdOptions& o, Etcd& etcd, Ports& ports) {

@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "base/text.h"
 #include "etcd/memory_etcd.h"
 #include "report/columns.h"
 
@@ -73,6 +74,22 @@ TEST_CASE("beside the rest of the cluster the members' table is a narrow one") {
   for (const char* title : {"NAME", "VERSION", "DB SIZE", "QUOTA", "LEADER", "ALARMS"})
     CHECK_THAT(head, Catch::Contains(title));
   CHECK(head.size() <= 80);
+}
+
+TEST_CASE("on a narrow terminal the members' table continues below, and loses no column") {
+  const auto health = health_of(two_and_a_newcomer());
+  const auto titles = [&](std::size_t width) {
+    std::string all;
+    for (const auto& line : split(status_result(health, MemberColumns::all, width).words, '\n')) {
+      if (!line.starts_with("NAME")) continue;
+      CHECK(line.size() <= width);
+      all += line.substr(4);
+    }
+    std::erase(all, ' ');
+    return all;
+  };
+  CHECK_THAT(titles(1000), Catch::EndsWith("DOWNGRADE"));
+  CHECK(titles(80) == titles(1000));
 }
 
 TEST_CASE("a list that may be old is said to be") {
