@@ -4,6 +4,7 @@ import os
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import unittest
 from contextlib import ExitStack, contextmanager
@@ -17,6 +18,10 @@ HOME = CACHE / "servers"
 KEY_ID, SECRET = "kclustertest", "not-a-real/secret+0123456789"
 BUCKET = "backups"
 CREDENTIALS = f"[default]\naws_access_key_id = {KEY_ID}\naws_secret_access_key = {SECRET}\n"
+SILENT_DNS = """import signal, socket
+server = socket.socket(type=socket.SOCK_DGRAM)
+server.bind(("127.0.0.53", 53))
+signal.pause()"""
 
 required = unittest.skipUnless(shutil.which("micromamba"), "micromamba is not installed")
 
@@ -125,9 +130,9 @@ def seaweedfs():
 
 
 @contextmanager
-def tinyproxy(lab, port, login, names):
+def tinyproxy(lab, port, login, names, silent_dns=False):
     """At the lab's gateway, which it also takes those names for. Yields its log."""
-    with tempfile.TemporaryDirectory() as name:
+    with tempfile.TemporaryDirectory() as name, ExitStack() as stack:
         folder = Path(name)
         (folder / "hosts").write_text(f"{GATEWAY} {' '.join(names)}\n")
         (folder / "config").write_text(
@@ -135,6 +140,11 @@ def tinyproxy(lab, port, login, names):
         )
         start = 'mount --bind "$0/hosts" /etc/hosts && exec "$1" -d -c "$0/config"'
         inside = ["ip", "netns", "exec", lab.switch]
+        if silent_dns:
+            (folder / "resolv.conf").write_text("nameserver 127.0.0.53\noptions timeout:30\n")
+            start = f'mount --bind "$0/resolv.conf" /etc/resolv.conf && {start}'
+            stack.enter_context(running([*inside, sys.executable, "-c", SILENT_DNS], folder / "dns.log"))
+            wait("the DNS server", 10, lambda: "127.0.0.53:53 " in run([*inside, "ss", "-lun"]).out)
         with running([*inside, "sh", "-c", start, name, from_debian("tinyproxy-bin", "tinyproxy")], folder / "log"):
             wait("the proxy", 10, lambda: f":{port} " in run([*inside, "ss", "-ltn"]).out)
             yield folder / "log"

@@ -79,6 +79,13 @@ class BehindAProxy(unittest.TestCase):
             self.assert_refused(says)
             entry[key] = right
 
+    def test_1b_a_proxy_whose_dns_server_ignores_unknown_names_is_accepted(self):
+        log = self.enterContext(real_servers.tinyproxy(self.lab, 3130, PROXY_LOGIN, NAMES, silent_dns=True))
+        self.proxy["http"] = f"http://{GATEWAY}:3130"
+        self.mirror["credentials"] = None  # stops the run at the next check
+        self.assert_refused(f"{self.mirror['url']} needs credentials")
+        self.assertIn(f"GET {self.proxy['http']}/", log.read_text())
+
     def test_2_the_cluster_comes_up_and_no_password_shows(self):
         done = self.site.run(*APPLY, "-v", "1").check()
         self.assertIn("CONNECT pkgs.k8s.io:443", self.proxy_log.read_text())

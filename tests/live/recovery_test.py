@@ -169,10 +169,13 @@ class RecoveryAndTheStore(Recovering):
         backed_up = self.lose_the_control_plane()
         self.site.store.process.kill()
         sh(self.site.laptop, "rm /root/.kube/config")
+        self.site.laptop.push(b"{apiVersion: v1, kind: ConfigMap, metadata: {name: late}}", "/root/late.yaml")
+        self.site.document["addons"] = [{"name": "late", "manifests": "late.yaml"}]
         done = self.site.run(*RESTORE, "/root/local.tar")
         self.assertIn("the cluster is restored", done.out)
         self.assertIn(self.site.store.url.removeprefix("https://"), done.err)
         self.assertEqual((done.code, self.site.data()), (1, backed_up))
+        self.assertIn("skipped after an earlier failure: install the add-on late", self.site.refused())
 
 
 @long
@@ -238,6 +241,10 @@ class RecoveryOfFive(Recovering):
         self.site.destroy(*CONTROL_PLANES)
         for number, name in enumerate(CONTROL_PLANES):
             self.site.reinstall(name, f"192.168.1.{31 + number}")
+        planned = self.site.drive(*RESTORE, "--dry-run")["plan"]
+        self.assertLessEqual(set(CONTROL_PLANES), {each["machine"] for each in planned})
+        for node in self.site.named("control-plane"):
+            sh(node, "test ! -e /etc/kubernetes/pki")
         self.restore_killed_at(["restore the control plane", "share the virtual IP"])
         self.site.drive(*RESTORE)
         self.assertEqual(self.site.data(), backed_up)
