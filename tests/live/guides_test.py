@@ -44,7 +44,8 @@ class ThreeMachines(Guide):
             if node.name != CONTROL:
                 cni.write(node, item["spec"]["podCIDR"])
         self.site.cluster.wait_settled()
-        self.assertEqual(self.follow("4. Look at the cluster")[-1][0], "cluster health: healthy")
+        # On a busy machine, the verdict follows "still checking".
+        self.assertIn("cluster health: healthy", self.follow("4. Look at the cluster")[-1])
 
 
 @long
