@@ -15,7 +15,6 @@ using Operation = OpenCall::Operation;
 
 constexpr int kRetry = 100;         // ms until a peer that was away is tried again
 constexpr int kLongestRetry = 200;  // ms
-constexpr int kWindow = 8 << 20;    // bytes that a peer may send ahead
 
 // gRPC does not join its threads, so they may still use OpenSSL while the program exits. OpenSSL
 // must therefore not free its state at exit, and only its very first call can ask for that.
@@ -31,9 +30,9 @@ grpc::ChannelArguments arguments_of(const ChannelOptions& options) {
   made.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   made.SetInt(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1);
   made.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);  // a new channel forgets old failures
-  // Left to itself, gRPC keeps widening the window, and buffers what a slow disk cannot take yet.
-  made.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
-  made.SetInt(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kWindow);
+  // Without this probe, a connection carries 64 KiB per round trip, whatever else is set. With it,
+  // the window grows without limit, and a peer that sends as fast as gRPC reads fills the memory.
+  made.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, options.remote ? 1 : 0);
   return made;
 }
 

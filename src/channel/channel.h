@@ -21,6 +21,7 @@ struct ChannelOptions {
   std::size_t largest_answer = 4u << 20;  ///< bytes of one message
   std::vector<std::pair<std::string, std::string>>
       metadata;  ///< of every call; names in lower case
+  bool remote = false;  ///< the peer is on another machine
 };
 
 /// A call whose answers are read one by one. Cancelled when it goes before its end.

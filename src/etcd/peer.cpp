@@ -6,6 +6,7 @@
 
 #include "base/timed_out.h"
 #include "etcd/refusal_text.h"
+#include "host/facts.h"
 #include "http/real_http.h"
 
 namespace kcluster {
@@ -22,6 +23,8 @@ ChannelOptions options_for(const EtcdEndpoint& endpoint, const EtcdAccess& acces
   made.endpoint.timeout = std::min(access.timeout, kLongestHandshake);
   if (endpoint.scheme == EtcdEndpoint::Scheme::unix_socket) {
     made.socket = endpoint.url.substr(std::string_view("unix://").size());
+  } else {
+    made.remote = !is_own_address(endpoint.host);
   }
   if (endpoint.scheme != EtcdEndpoint::Scheme::https) return made;
   if (access.authorities.empty())

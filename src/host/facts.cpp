@@ -7,12 +7,14 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <bit>
 #include <charconv>
 #include <cstring>
 #include <filesystem>
 #include <memory>
 
+#include "base/net.h"
 #include "base/text.h"
 #include "host/real_files.h"
 
@@ -79,6 +81,10 @@ std::uint64_t total_memory(std::string_view meminfo) {
   std::uint64_t kib = 0;
   std::from_chars(rest.data(), rest.data() + rest.size(), kib);
   return kib * 1024;
+}
+
+bool is_own_address(const std::string& host) {
+  return is_loopback_host(host) || std::ranges::count(addresses(), host, &Facts::Address::ip) > 0;
 }
 
 Facts read_facts() {

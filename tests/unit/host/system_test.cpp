@@ -47,6 +47,12 @@ TEST_CASE("this machine has a processor, memory, a kernel and a loopback address
   CHECK(total_memory("nonsense") == 0);
 }
 
+TEST_CASE("the addresses of every interface count as those of this machine") {
+  for (const auto& address : read_facts().addresses) CHECK(is_own_address(address.ip));
+  CHECK(is_own_address("localhost"));
+  CHECK_FALSE(is_own_address("203.0.113.77"));
+}
+
 TEST_CASE("a port that is listened on at one address is not free") {
   const Interrupt interrupt;
   const RealSystem system(interrupt);
