@@ -34,19 +34,6 @@
 namespace kcluster {
 namespace {
 
-Config settle_valid(Config wanted, const Seen& seen, const Tell& sink) {
-  Config settled = settle(std::move(wanted), seen);
-  const auto findings = validate(settled);
-  tell_warnings(sink, findings);
-  for (const auto& finding : findings)
-    if (finding.weight == Finding::Weight::error) {
-      Error error("invalid configuration", "correct the settings listed", Exit::usage);
-      error.findings = findings;
-      throw error;
-    }
-  return settled;
-}
-
 /// A token that is described without being given, as by --token-ttl alone, is made here; the first
 /// one is that of the init that was interrupted.
 void complete_tokens(Config& config, const std::optional<Journal>& journal) {
@@ -190,6 +177,19 @@ Json wishes_of(const Config& settled, const InitOptions& options, const PodNetwo
 Prepared prepare_init(const InitOptions& options, Scope scope, Ports& observed,
                       const std::string& phase) {
   return prepare_init(read_init_input(options, observed), options, scope, observed, phase);
+}
+
+Config settle_valid(Config wanted, const Seen& seen, const Tell& sink) {
+  Config settled = settle(std::move(wanted), seen);
+  const auto findings = validate(settled);
+  tell_warnings(sink, findings);
+  for (const auto& finding : findings)
+    if (finding.weight == Finding::Weight::error) {
+      Error error("invalid configuration", "correct the settings listed", Exit::usage);
+      error.findings = findings;
+      throw error;
+    }
+  return settled;
 }
 
 InitInput read_init_input(const InitOptions& options, const Ports& ports,

@@ -65,6 +65,9 @@ InitInput read_init_input(const InitOptions& options, const Ports& ports,
 Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope scope,
                       Ports& observed, const std::string& phase = {});
 
+/// Fills in this node's defaults, and throws if the result is invalid.
+Config settle_valid(Config wanted, const Seen& seen, const Tell& sink);
+
 /// Throws Error (exit usage) for a name that is no phase, with the nearest one.
 void check_phase_names(const std::string& phase, const std::vector<std::string>& skipped);
 

@@ -26,7 +26,6 @@
 #include "phases/restore/publish.h"
 #include "phases/restore/workflow.h"
 #include "plan/reconfigure/change.h"
-#include "plan/settle.h"
 
 namespace kcluster {
 namespace {
@@ -110,7 +109,7 @@ InitConfiguration own_settings(const InitOptions& init, Ports ports) {
   ports.tell = {};  // prepare_init() reports the warnings
   const auto wanted = read_init_input(init, ports).wishes;
   const auto seen = observe_node(ports.files, ports.system, ports.cri, wanted.init.node.cri_socket);
-  return settle(wanted, seen).init;
+  return settle_valid(wanted, seen, ports.tell).init;
 }
 
 /// Writes init's configuration and, if the node is accepted, the cluster's files. Where the

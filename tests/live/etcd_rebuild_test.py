@@ -46,7 +46,10 @@ class Rebuild(unittest.TestCase):
         argv = ["kcluster", "etcd", "restore", BACKUP, "--pki", IGNORED]
         others = {"kind": "kcluster-etcd-restore", "id": "a", "snapshot": "b", "token": "c", "bump": 0}
         heir.push(json.dumps(others | {"members": "other=https://192.168.1.99:2380"}).encode(), "/root/others.json")
-        for wrong, says in (("--plan=/root/others.json", "has no member cka-control2"),
+        heir.push(b"{apiVersion: kubeadm.k8s.io/v1beta4, kind: InitConfiguration, localAPIEndpoint: {bindPort: 70000}}",
+                  "/root/invalid.yaml")
+        for wrong, says in (("--config=/root/invalid.yaml", "bindPort"),
+                            ("--plan=/root/others.json", "has no member cka-control2"),
                             ("--virtual-ip=10.9.9.9", "10.9.9.9")):
             self.assertIn(says, heir.exec([*argv, wrong]).err)
             heir.exec(["test", "!", "-e", "/etc/kubernetes/pki"]).check()
