@@ -6,7 +6,9 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "config/print.h"
 #include "kube/kubelet_flag.h"
+#include "phases/reconfigure/configure.h"
 #include "phases/reconfigure/found_changes.h"
 #include "phases/init/prepare.h"
 #include "phases/reach.h"
@@ -226,12 +228,23 @@ std::vector<EnvVar> proxies_here(const Files& files) {
   return out;
 }
 
-Drifts compare(const Wanted& wanted, const Ports& ports) {
+Surroundings surroundings_here(const Wanted& wanted, const Ports& ports) {
   auto around = observe_surroundings(wanted.config, ports.files, ports.system, {});
   around.proxies = proxies_here(ports.files);
   // No stored configuration has the node's address; init and join choose it.
   if (const auto flag = kubelet_flag(ports.files, "--node-ip"); flag.path == paths::kubelet_flags)
     around.node_ip = flag.value;
+  return around;
+}
+
+bool can_adopt(const Wanted& wanted, const Surroundings& around, const Files& files) {
+  if (!wanted.cluster) return false;  // a worker, or a comparison with a file
+  const auto config = attempt([&] { return adopted(wanted.config, around, files); });
+  return config && cluster_configuration_json(config->cluster) !=
+                       cluster_configuration_json(wanted.config.cluster);
+}
+
+Drifts compare(const Wanted& wanted, const Surroundings& around, const Ports& ports) {
   Drifts all;
   if (wanted.control_plane) compare_pods(wanted, around, ports.files, all);
   compare_kubelet(wanted, around, ports.files, all);
@@ -252,10 +265,13 @@ void report_copies(const Wanted& wanted, const Files& files, Report& report) {
 
 /// Compares with the configuration, and returns it. What was found before may be why the cluster
 /// does not answer: then it is reported alone.
-std::optional<Config> compare_rest(const DriftOptions& options, Ports& ports, Drifts& drifts) {
+std::optional<Config> compare_rest(const DriftOptions& options, Ports& ports, NodeDrift& found) {
+  auto& drifts = found.drifts;
   const auto rest = [&] {
     auto wanted = wanted_here(options, ports);
-    for (auto& each : compare(wanted, ports)) drifts.push_back(std::move(each));
+    const auto around = surroundings_here(wanted, ports);
+    for (auto& each : compare(wanted, around, ports)) drifts.push_back(std::move(each));
+    found.can_adopt = !drifts.empty() && can_adopt(wanted, around, ports.files);
     ports.report.results.push_back(drift_result(drifts));
     report_copies(wanted, ports.files, ports.report);
     return std::move(wanted.config);
@@ -272,7 +288,7 @@ std::optional<Config> compare_rest(const DriftOptions& options, Ports& ports, Dr
 
 NodeDrift find_drift(const DriftOptions& options, Ports& ports) {
   NodeDrift found{found_changes(ports.files, ports.system.facts().hostname)};
-  found.config = compare_rest(options, ports, found.drifts);
+  found.config = compare_rest(options, ports, found);
   return found;
 }
 

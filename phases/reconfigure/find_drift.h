@@ -17,6 +17,7 @@ struct DriftOptions {
 struct NodeDrift {
   std::vector<Drift> drifts;
   std::optional<Config> config = {};  ///< what the node was compared with, if it could be read
+  bool can_adopt = false;             ///< `reconfigure adopt` would change the configuration
 };
 
 /// Reports where this node differs from its configuration.

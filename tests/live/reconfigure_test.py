@@ -175,6 +175,7 @@ class Adopt(Changes):
         manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml"
         sh(self.control, f"sed '{edit}' {manifest} >/etc/edited; mv /etc/edited {manifest}")
         wait("the edited scheduler", 90, lambda: self.control.exec(["pgrep", "-f", "profiling=false"]).ok, 1)
+        self.assertIn("kcluster reconfigure adopt", kcluster(self.control, "config", "diff").err)
         told = result(self.control, "reconfigure", "adopt", "--yes")
         keys = [each["key"] for each in told["settings"]]
         self.assertEqual(keys, ["scheduler.extraArgs.profiling", "scheduler.extraVolumes.extra"])
@@ -186,6 +187,14 @@ class Adopt(Changes):
     def test_2_a_worker_is_warned_of_kubelet_flags_that_the_new_version_removed(self):
         sh(self.worker, "echo KUBELET_EXTRA_ARGS=--containerd=/run/c.sock >/etc/default/kubelet")
         self.assertRegex(kcluster(self.worker, "upgrade", "node").check().err, "warning: .*--containerd.*before you")
+
+    def test_3_adopt_is_not_offered_for_a_flag_with_this_nodes_address(self):
+        manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml"
+        edit = f"s/--bind-address=.*/--bind-address={self.control.address}/"
+        sh(self.control, f"sed '{edit}' {manifest} >/etc/edited; mv /etc/edited {manifest}")
+        diff = kcluster(self.control, "config", "diff")
+        self.assertIn("--reset-manual-changes", diff.err)
+        self.assertNotIn("adopt", diff.err)
 
 
 @long

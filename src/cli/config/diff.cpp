@@ -15,14 +15,14 @@ namespace {
 void run_config_diff(const Globals& globals, const DriftOptions& options) {
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
-  const auto [drifts, config] = find_drift(options, ports);
+  const auto [drifts, config, can_adopt] = find_drift(options, ports);
   print_results(ports.report, globals.output);
   std::fflush(stdout);
   if (!drifts.empty())
     throw Error(
         fmt::format("{} {} on this node differ{} from the cluster's configuration", drifts.size(),
                     drifts.size() == 1 ? "thing" : "things", drifts.size() == 1 ? "s" : ""),
-        drift_remedy(drifts, config));
+        drift_remedy(drifts, config, can_adopt));
 }
 
 }  // namespace

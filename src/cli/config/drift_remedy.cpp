@@ -18,16 +18,6 @@ bool can_be_reset(const Drift& drift) {
           }));
 }
 
-/// Whether it has a kind of change that `reconfigure adopt` stores.
-bool can_be_adopted(const Drift& drift) {
-  return std::ranges::any_of(drift.changes, [](const ManualChange& change) {
-    using Kind = ManualChange::Kind;
-    return change.here && change.rule != ChangeRule::identity &&
-           (change.kind == Kind::flag || change.kind == Kind::volume ||
-            change.kind == Kind::environment);
-  });
-}
-
 constexpr const char* kStored = "/root/cluster-configuration.yaml";
 
 /// A renewal keeps a certificate's names, so it is made anew, by the stored configuration.
@@ -57,15 +47,15 @@ std::string way_back(std::span<const Drift> drifts, const Config& config) {
 
 }  // namespace
 
-std::string drift_remedy(std::span<const Drift> drifts, const std::optional<Config>& config) {
+std::string drift_remedy(std::span<const Drift> drifts, const std::optional<Config>& config,
+                         bool can_adopt) {
   for (const auto& each : drifts)
     if (!each.remedy.empty()) return each.remedy + "; then compare again";
   const auto back = config ? way_back(drifts, *config) : "";
   return (back.empty() ? "" : "to revert to the configuration: " + back + "; or ") +
          "to update the configuration: " +
-         (std::ranges::any_of(drifts, can_be_adopted)
-              ? "kcluster reconfigure adopt"
-              : "kubectl -n kube-system edit cm kubeadm-config");
+         (can_adopt ? "kcluster reconfigure adopt"
+                    : "kubectl -n kube-system edit cm kubeadm-config");
 }
 
 }  // namespace kcluster

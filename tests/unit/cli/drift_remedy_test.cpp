@@ -23,12 +23,10 @@ TEST_CASE("each kind of drift has a command that goes back to the configuration"
   CHECK_THAT(drift_remedy(drifts, config), Catch::Contains(command));
 }
 
-TEST_CASE("adopt is offered only for a change that the configuration can hold") {
-  std::vector<Drift> drifts{{"manifest", "/m/a.yaml", "x\n"}};
-  drifts[0].changes = {{"kube-scheduler", ManualChange::Kind::flag, "v", std::nullopt, "2"}};
-  CHECK_THAT(drift_remedy(drifts, init_defaults()), Catch::EndsWith("kcluster reconfigure adopt"));
-  drifts[0].changes[0].kind = ManualChange::Kind::resource;
-  CHECK_THAT(drift_remedy(drifts, init_defaults()), !Catch::Contains("adopt"));
+TEST_CASE("adopt is offered only if it would change the configuration") {
+  const std::vector<Drift> drifts{{"manifest", "/m/a.yaml", "x\n"}};
+  CHECK_THAT(drift_remedy(drifts, init_defaults(), true), Catch::EndsWith("reconfigure adopt"));
+  CHECK_THAT(drift_remedy(drifts, init_defaults(), false), !Catch::Contains("adopt"));
 }
 
 }  // namespace kcluster
