@@ -72,7 +72,7 @@ def _applied(site):
 
 
 def _create(control_planes, way):
-    """Seconds until every node is Ready and DNS answers, and the CPU seconds of all machines. Both have haproxy."""
+    """Both have haproxy."""
     with fresh_lab() as lab:
         site = Site(lab, (*CONTROL_PLANES[:control_planes], "cka-worker1", "cka-worker2"))
         lab.balancer().up(site.nodes[:control_planes])
@@ -80,12 +80,15 @@ def _create(control_planes, way):
         for node in site.nodes:
             site.cluster.equip(node)
         site.nodes[0].push(configured(site.nodes[0], KUBERNETES, endpoint=BALANCER), "/root/cluster.yaml")
-        began, before = time.monotonic(), _cpu_seconds(site.nodes)
-        way(site)
-        site.cluster.wait_ready()
-        return time.monotonic() - began, [
-            now - then for now, then in zip(_cpu_seconds(site.nodes), before, strict=True)
-        ]
+        return time_until_ready(site.cluster, site.nodes, lambda: way(site))
+
+
+def time_until_ready(cluster, nodes, work):
+    """Seconds until every node is Ready and DNS answers, and the CPU seconds of each machine."""
+    began, before = time.monotonic(), _cpu_seconds(nodes)
+    work()
+    cluster.wait_ready()
+    return time.monotonic() - began, [now - then for now, then in zip(_cpu_seconds(nodes), before, strict=True)]
 
 
 def _cpu_seconds(nodes):
@@ -93,18 +96,22 @@ def _cpu_seconds(nodes):
     return [int((folder / "cpuacct.usage").read_text()) / 1e9 for folder in files]
 
 
-def apply(rounds):
+def cpu_bounds(cpu):
     """All machines share this one's cores, so their CPU time together is a bound. On separate machines it would be
     that of the busiest."""
+    return (
+        f"bounds: {median(map(sum, cpu)) / os.cpu_count():.1f} s of CPU on each core here, "
+        f"{median(map(max, cpu)):.1f} CPU seconds on the busiest machine"
+    )
+
+
+def apply(rounds):
     lines = []
     for count in (1, 3):
         runs = [(*_create(count, _applied), _create(count, _typed)[0]) for _ in range(rounds)]
         ours, cpu, theirs = zip(*runs, strict=True)
         shown = line(f"apply {count}+2", "s", 0.35, {"kcluster": list(ours), "kubeadm": list(theirs)})
-        lines.append(
-            f"{shown}  bounds: {median(map(sum, cpu)) / os.cpu_count():.1f} s of CPU on each core here, "
-            f"{median(map(max, cpu)):.1f} CPU seconds on the busiest machine"
-        )
+        lines.append(f"{shown}  {cpu_bounds(cpu)}")
     return "\n".join(lines)
 
 

@@ -10,7 +10,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import real_servers
-from bench.changes import fresh_lab
+from bench.changes import cpu_bounds, fresh_lab, time_until_ready
 from bench.measure import line
 from bench.storage import TOOLS, Etcd
 from kclab.balancer import ADDRESS as BALANCER
@@ -92,17 +92,13 @@ kubectl --kubeconfig /etc/kubernetes/admin.conf delete node {" ".join(node.name 
 
 
 def _recover(site, way):
-    """Seconds until every node is Ready and DNS answers."""
     site.destroy(*CONTROL_PLANES)
     nodes = [site.reinstall(name) for name in CONTROL_PLANES]
     for node in nodes:
         site.cluster.equip(node)
     nodes[0].push(TOOLS / "etcdutl", "/usr/local/bin/etcdutl", "0755")
     nodes[0].push(configured(nodes[0], KUBERNETES, endpoint=BALANCER), "/root/cluster.yaml")
-    began = time.monotonic()
-    way()
-    site.first.wait_ready()
-    return time.monotonic() - began
+    return time_until_ready(site.first, nodes, way)
 
 
 def recover(rounds):
@@ -117,5 +113,7 @@ def recover(rounds):
         size = site.drive("etcd", "backup", *FROM_FILE)["snapshot"]["totalSize"] / 1e6
         site.drive("etcd", "backup", *FROM_FILE, "/root/plain.tar")
         ways = (lambda: site.run(*RESTORE, "--skip-check").check(), lambda: _by_hand(site, "/root/plain.tar"))
-        ours, theirs = zip(*([_recover(site, way) for way in ways] for _ in range(rounds)), strict=True)
-    return line("recover", "s", 0.3, {"kcluster": list(ours), "kubeadm": list(theirs)}) + f"  {size:.0f} MB"
+        runs = [(*_recover(site, ways[0]), _recover(site, ways[1])[0]) for _ in range(rounds)]
+    ours, cpu, theirs = zip(*runs, strict=True)
+    shown = line("recover", "s", 0.3, {"kcluster": list(ours), "kubeadm": list(theirs)})
+    return f"{shown}  {size:.0f} MB  {cpu_bounds(cpu)}"
