@@ -31,6 +31,7 @@ using Kind = Probe::Kind;
 using Reason = std::optional<std::string>;
 
 constexpr Seconds kApiTimeout{10}, kQuickTimeout{3};
+constexpr Seconds kCleanUpTimeout{30};  // one request deletes all pods, one after another
 constexpr Millis kShortestPodStart = std::chrono::minutes(1);
 constexpr std::size_t kNodesAtOnce = 64;
 /// A node tries its share of the others, and at least that many, so the work grows linearly.
@@ -396,7 +397,7 @@ CheckEvidence check_from_this_node(const std::string& kubeconfig, Millis timeout
           }};
   const auto run = new_check_run();
   const auto clean_up = [&] {  // if this fails, their deadline removes them
-    Client api(access.api(kQuickTimeout));
+    Client api(access.api(kCleanUpTimeout));
     attempt([&] { return CheckObjects(run).remove(api), true; });
   };
   CheckEvidence seen;

@@ -84,9 +84,9 @@ std::map<std::string, Json> CheckObjects::pods(const Client& api) const {
 }
 
 void CheckObjects::remove(Client& api) const {
-  api.remove(pods_path());
   api.remove("/api/v1/namespaces/kube-system/services/" + name_);
   api.remove(job_path() + "?propagationPolicy=Background");
+  api.remove(pods_path());  // if this times out, the garbage collector deletes the rest
 }
 
 std::string pause_image_of(const Json& node, const std::string& configured) {

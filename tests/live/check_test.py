@@ -7,7 +7,7 @@ import subprocess
 import unittest
 from dataclasses import dataclass
 
-from extent import long
+from extent import ALL, long
 from kclab import web
 from kclab.cluster import configured
 from kclab.settings import CONTROL, CONTROL_PLANES, GATEWAY, KUBERNETES
@@ -223,6 +223,17 @@ class DayOne(Checking):
             self.assertEqual((self.causes(node), kcluster(node, "config", "diff").code), ([], 0))
         self.assertIn("run it as root on a control plane", kcluster(self.worker, "check").err)
 
+    def test_3b_nothing_is_left_where_deleting_pods_is_slow(self):
+        slow = webhook_at("https://127.0.0.1:9443/hook")
+        rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["DELETE"], "resources": ["pods"]}
+        slow["webhooks"][0] |= {"rules": [rule], "failurePolicy": "Ignore", "timeoutSeconds": 1}
+        sh(self.control, "iptables -I INPUT -p tcp --dport 9443 -j DROP")
+        self.addCleanup(sh, self.control, "iptables -D INPUT -p tcp --dport 9443 -j DROP")
+        web.apply(self.cluster, slow)
+        self.addCleanup(self.cluster.kubectl, "delete", "validatingwebhookconfiguration", "policy")
+        self.assertRegex(kcluster(self.control, "check", "--timeout=1s").out, rf"{WORKER} +ok")
+        self.assertEqual(self.leftovers(), "")
+
     def test_4_an_interrupted_check_leaves_nothing(self):
         sh(self.other, "pkill -STOP -x kube-proxy")  # so that no check ends by itself
         self.addCleanup(sh, self.other, "pkill -CONT -x kube-proxy")
@@ -236,6 +247,8 @@ class DayOne(Checking):
 
     def test_5_each_fault_is_named_and_its_remedy_works(self):
         for name, fault in FAULTS.items():
+            if not (ALL or fault.cause or name == "forward_policy"):
+                continue
             with self.subTest(name):
                 node = self.site.lab.node(fault.node)
                 sh(node, fault.script)
