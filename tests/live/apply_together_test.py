@@ -59,6 +59,7 @@ class ApplyTogether(Together):
             sh(node, "kubeadm upgrade node --dry-run --ignore-preflight-errors=all; rm -rf /etc/kubernetes/tmp")
             kcluster(node, "config", "diff").check()
 
+    @long
     def test_3_one_that_leaves_and_joins_again_ends_up_the_same(self):
         def description():
             node = self.node(self.third.name)

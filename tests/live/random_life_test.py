@@ -182,6 +182,7 @@ class ShortLife(Living):
         self.assert_lives(parse(steps), "the fixed sequence")
 
 
+@long
 class RestoresAndUndos(Living):
     def test_watchers_notice_each_of_them(self):
         steps = "restore:oldest backup restore:newest restore:oldest undo"

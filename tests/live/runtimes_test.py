@@ -132,6 +132,7 @@ class Runtimes(Mixed):
                 self.reset(node)
 
 
+@long
 class RuntimesTheOtherWay(Mixed):
     """A control plane without systemd-resolved, a worker with it."""
 

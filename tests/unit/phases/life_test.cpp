@@ -180,12 +180,16 @@ TEST_CASE("a killed operation can be continued, whichever other one ran meanwhil
   const char* chosen = std::getenv("KCLUSTER_LIFE_SEED");
   const auto seed = chosen ? std::stoul(chosen) : 1;
   std::mt19937 random(seed);
+  const unsigned stride = chosen || std::getenv("KCLUSTER_TEST_ALL") ? 1 : 3;
+  unsigned row = 0;
   ModelledCluster base;
   make_experienced(base);
   for (const auto& first : life_operations()) {
     const auto changes = changes_of(first, base);
+    unsigned column = row++;
     for (const auto& second : life_operations()) {
       auto last = static_cast<unsigned>(1 + random() % changes);
+      if (column++ % stride != 0) continue;
       auto cluster = std::make_unique<ModelledCluster>(&base);
       if (!crashes([&] { cluster->perform(first, last); })) {
         cluster = std::make_unique<ModelledCluster>(&base);
