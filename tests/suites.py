@@ -62,13 +62,15 @@ _EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kclus
 # qemu-user passes no nftables messages on, and its posix_spawn() reports no failure.
 _BEYOND_QEMU = "the kernel takes the rules of both|nft shows the rule|a missing program is exit status 127"
 _LIVE_WORKERS = 4  # a lab keeps about half a core busy
+# The tests of systems_test.py take the newest version through the same life.
+_LIVE = pytest("tests/live", "--deselect=tests/live/journey_test.py::OnNewest", *_side_by_side(_LIVE_WORKERS))
 
 SUITES = {
     "architecture": Suite(FIRST, pytest(f"{_STATIC}::Architecture")),
     "lab": Suite(FIRST, pytest(*_LAB_TESTS)),
     "lint": Suite(FIRST, pytest(f"{_STATIC}::Lint")),
     "journey": _journey(),
-    "live": Suite("live", pytest("tests/live", *_side_by_side(_LIVE_WORKERS)), RELEASE, ("core", "etcds", "upgrade")),
+    "live": Suite("live", _LIVE, RELEASE, ("core", "etcds", "upgrade")),
     "cli": Suite("release", pytest("tests/cli"), RELEASE),
     "packages": Suite("release", pytest("tests/packages"), RELEASE),
     "compare": Suite("release", pytest("tests/compare"), RELEASE, ("compare",)),
@@ -82,9 +84,8 @@ SUITES = {
     "machine": Suite("live", pytest("tests/machine"), RELEASE, ("core", "machine")),
 }
 QUICK = ("architecture", "lab", "lint", "journey", "cli", "unit")
-# The live suite has the journeys, too.
 FULL = ("architecture", "lab", "lint", "live", "cli", "packages", "compare", "unit", "faults", "tidy", "etcd")
-ALL = (*FULL, "standalone", "arm64-unit", "arm64-cli")
+ALL = (*FULL, "journey", "standalone", "arm64-unit", "arm64-cli")
 NEED_ROOT_FILE_SYSTEMS = ("journey", "live", "packages", "machine")
 
 

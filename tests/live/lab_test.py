@@ -7,7 +7,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from extent import ALL
+from extent import ALL, long
 from kclab import Lab, network
 from kclab.settings import CONTROL_PLANES, REPOSITORY
 from live.clusters import own_lab
@@ -24,6 +24,7 @@ def command_line(pid: int) -> bytes:
         return b""
 
 
+@long
 class LabCommand(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:

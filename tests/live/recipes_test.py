@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import unittest
 
+from extent import long
 from kclab import Node
 from kclab.cluster import Cluster
 from kclab.parts.versions import CURRENT, PREVIOUS
@@ -15,6 +16,7 @@ from live.clusters import booted, made
 from live.consoles import DOCS, Command, recipes
 
 
+@long
 class Recipes(unittest.TestCase):
     """One control plane of the previous version, and what the recipes add to it."""
 

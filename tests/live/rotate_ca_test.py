@@ -114,6 +114,7 @@ class Rotating(Changes):
         result(node, *ROTATE, "--from=/root/new.json")
 
 
+@long
 class RotateCa(Rotating):
     @classmethod
     def setUpClass(cls):
