@@ -20,6 +20,7 @@ grep -v -- --initial-cluster"""
 ENCRYPTED = """apiServer:
   extraArgs: [{name: encryption-provider-config, value: /etc/kubernetes/encryption/config.yaml}]
   extraVolumes: [{name: encryption, hostPath: /etc/kubernetes/encryption, mountPath: /etc/kubernetes/encryption}]"""
+SLOW_API_SERVER = "(?i)failed to wait for apiserver being healthy|leaderelection lost"
 
 
 class Together(Applying):
@@ -42,12 +43,21 @@ class ApplyTogether(Together):
     def setUpClass(cls):
         cls.begin("livetogether", ENCRYPTED)
 
-    def test_1_they_form_one_etcd_cluster_and_nothing_restarts(self):
+    def assert_nothing_crashed(self, node):
+        """A leader exits by design when its API server is slow for 10 s, which depends on the host's load."""
+        directories = sh(node, "ls -d /var/log/pods/*-cka-control*/*/").split()
+        self.assertEqual(len(directories), 4, directories)
+        for directory in directories:
+            *exited, _running = sh(node, f"ls -v {directory}*.log").split()
+            for log in exited:
+                self.assertRegex(sh(node, f"tail -n 20 {log}"), SLOW_API_SERVER, log)
+
+    def test_1_they_form_one_etcd_cluster_and_nothing_crashes(self):
         self.assertIn("cka-control3: start the control plane", self.site.apply())
         self.assert_members(3)
         for node in self.site.nodes:
             self.assertNotIn("promote member", sh(node, "cat /var/log/pods/*_etcd-*/etcd/*.log"))
-            self.assertEqual(sh(node, "ls /var/log/pods/*-cka-control*/*/ | grep -c 'log$'"), "4\n")
+            self.assert_nothing_crashed(node)
         self.site.cluster.kubectl("create", "secret", "generic", "shared", "--from-literal=a=b").check()
         for node in self.site.nodes:
             kubectl = f"kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://{node.address}:6443"
