@@ -50,11 +50,21 @@ class ThreeMachines(Guide):
 
 @long
 class VirtualAddress(Guide):
+    def move_address_to_first(self):
+        """Any control plane may hold it after `apply`. On the page, the first one does."""
+        others = [self.site.lab.node(name) for name in CONTROL_PLANES[1:]]
+        for node in others:
+            sh(node, "systemctl stop kcluster-virtual-ip-sync.timer kcluster-virtual-ip")
+        wait("the virtual IP on the first", 30, lambda: self.site.holders() == [CONTROL])
+        for node in others:
+            sh(node, "systemctl start kcluster-virtual-ip-sync.timer kcluster-virtual-ip")
+
     def test_the_guide(self):
         self.boot("guidevip", (*CONTROL_PLANES, "cka-worker1"))
         self.open("virtual-ip.md")
         self.follow("Create the cluster")
-        self.assertEqual(self.site.holders(), [CONTROL])
+        self.assertEqual(len(self.site.holders()), 1)
+        self.move_address_to_first()
         self.site.nodes[0].kill()
         wait("the failover", 60, lambda: self.site.first.kubectl("create", "configmap", "failover").ok, 1)
         self.follow("When a control plane fails")
