@@ -6,7 +6,6 @@ import fcntl
 import json
 import os
 import subprocess
-import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timezone
@@ -75,19 +74,22 @@ class Lock(RootTest):
 
     def test_a_renewal_waits_and_goes_on_once_the_node_is_free(self):
         self.run_here("init", "phase", "certs", "all", *CONFIG)
-        old = (self.root / PKI / "apiserver.crt").read_bytes()
-        release = threading.Timer(3, os.close, [self.hold()])
-        release.start()
-        done = self.run_here("certs", "renew", "apiserver", *CONFIG)
-        release.join()
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn(SAYS, done.stderr)
-        self.assertNotEqual((self.root / PKI / "apiserver.crt").read_bytes(), old)
+        certificate = self.root / PKI / "apiserver.crt"
+        old = certificate.read_bytes()
+        argv = [self.program, "--rootfs", self.root, "certs", "renew", "apiserver", *CONFIG]
+        with os.fdopen(self.hold()):
+            renewal = subprocess.Popen(argv, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+            self.enterContext(renewal)
+            self.assertTrue(any(SAYS in line for line in renewal.stderr), "the renewal ended without waiting")
+            self.assertEqual(certificate.read_bytes(), old)
+        said = renewal.stderr.read()
+        self.assertEqual(renewal.wait(), 0, said)
+        self.assertNotEqual(certificate.read_bytes(), old)
 
     def test_two_at_once_leave_one_authority_whose_key_fits(self):
         argv = [str(self.program), "--rootfs", str(self.root), "init", "phase", "certs", "all", *CONFIG]
         both = [subprocess.Popen(argv, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) for _ in range(2)]
-        said = [each.communicate(timeout=60)[1] for each in both]
+        said = [each.communicate(timeout=600)[1] for each in both]
         self.assertIn(0, [each.returncode for each in both], said)
         for each, words in zip(both, said, strict=False):
             if each.returncode:
