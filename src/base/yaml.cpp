@@ -254,8 +254,8 @@ void check_text(std::string_view text, std::string_view source, std::size_t larg
     if (size == 0)
       throw Error(fmt::format("{}:{}: not UTF-8 text", source, line), "save the file as UTF-8",
                   Exit::usage);
-    const char c = text[at];
-    const bool control = (c >= 0 && c < ' ' && c != '\n' && c != '\r' && c != '\t') || c == 0x7f;
+    const auto c = static_cast<unsigned char>(text[at]);
+    const bool control = (c < ' ' && c != '\n' && c != '\r' && c != '\t') || c == 0x7f;
     if (control) fail(source, line, "a control character, so this is not YAML text");
     if (c == '\n') ++line;
     at += size;
