@@ -37,6 +37,9 @@ struct Endpoint {
   std::shared_ptr<const AwsIdentity> aws = {};  ///< with it, no redirect is followed
   std::chrono::seconds stall{0};  ///< a request times out once no byte moves for so long; 0: never
   std::shared_ptr<const Secret> proxy = {};  ///< a URL, instead of the environment's or none
+  /// The part of `timeout` for the name lookup, a proxy's tunnel and the handshakes. Unset: 5 s in
+  /// the cluster, where another machine may respond instead; 30 s for the internet or a proxy.
+  std::optional<std::chrono::milliseconds> connect_timeout = {};
 };
 
 struct Request {

@@ -16,9 +16,15 @@
 namespace kcluster {
 namespace {
 
-constexpr std::chrono::milliseconds kLongestConnect{5000};
-
 using curl_options::set;
+
+/// The resolver alone waits 5 s for each name server that is down.
+std::chrono::milliseconds connect_timeout_of(const Endpoint& endpoint) {
+  constexpr std::chrono::seconds kInCluster{5}, kOutside{30};
+  const bool outside = endpoint.location == Endpoint::Location::internet || endpoint.proxy;
+  return std::min(endpoint.timeout,
+                  endpoint.connect_timeout.value_or(outside ? kOutside : kInCluster));
+}
 
 // one transfer: what curl's callbacks see
 struct Transfer {
@@ -152,8 +158,7 @@ class CurlHttp : public Http {
     if (endpoint_.proxy) curl_options::set_proxy(easy, endpoint_);
     set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
     set(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(endpoint_.timeout.count()));
-    set(easy, CURLOPT_CONNECTTIMEOUT_MS,
-        static_cast<long>(std::min(endpoint_.timeout, kLongestConnect).count()));
+    set(easy, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(connect_timeout_of(endpoint_).count()));
     set(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
     set(easy, CURLOPT_LOW_SPEED_TIME, static_cast<long>(endpoint_.stall.count()));
     set_callbacks(easy, transfer);

@@ -106,6 +106,7 @@ Bucket::Bucket(const S3Access& access, std::string name, const Dial& dial, std::
   }
   endpoint.timeout = std::chrono::hours(1);
   endpoint.stall = access.timeout;
+  endpoint.connect_timeout = access.timeout;
   endpoint.largest_body = 2 * kPart;
   endpoint.location = Endpoint::Location::internet;
   endpoint.aws = access.identity;

@@ -2,15 +2,11 @@
 
 import hashlib
 import os
-import select
-import socket
-import socketserver
 import tempfile
-import threading
 from pathlib import Path
 
 from cli.root import RootTest
-from servers import web_server
+from servers import proxy, web_server
 
 FLANNEL = """apiVersion: v1
 kind: ConfigMap
@@ -18,19 +14,6 @@ metadata: {name: kube-flannel-cfg}
 data: {net-conf.json: '{"Network": "100.99.0.0/16"}'}
 """
 TAKEN = "--cluster-cidr=100.99.0.0/16"
-
-
-class Tunnel(socketserver.StreamRequestHandler):
-    """A proxy that connects everybody to the test's web server."""
-
-    def handle(self):
-        self.server.asked.append(self.rfile.readline().split()[1].decode())
-        while self.rfile.readline().strip():
-            pass
-        with socket.create_connection(("127.0.0.1", self.server.target)) as far:
-            self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
-            while data := (source := select.select([far, self.connection], [], [])[0][0]).recv(65536):
-                (self.connection if source is far else far).sendall(data)
 
 
 class PodNetworkManifests(RootTest):
@@ -80,16 +63,11 @@ class PodNetworkManifests(RootTest):
         self.assert_taken(self.init(f"{self.url}/latest#sha256={hashlib.sha256(FLANNEL.encode()).hexdigest()}"))
 
     def test_the_users_proxy_counts(self):
-        with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Tunnel) as proxy:
-            proxy.asked, proxy.target = [], self.port
-            threading.Thread(target=proxy.serve_forever).start()
-            variables = {"https_proxy": f"http://127.0.0.1:{proxy.server_address[1]}", "no_proxy": "localhost"}
-            try:
-                done = self.init("https://manifests.invalid/flannel.yaml", f"{self.url}/flannel.yaml", **variables)
-            finally:
-                proxy.shutdown()
+        with proxy.tunnelling(self.port) as tunnel:
+            variables = {"https_proxy": tunnel.url, "no_proxy": "localhost"}
+            done = self.init("https://manifests.invalid/flannel.yaml", f"{self.url}/flannel.yaml", **variables)
         self.assert_taken(done)
-        self.assertEqual(proxy.asked, ["manifests.invalid:443"])
+        self.assertEqual(tunnel.asked, ["manifests.invalid:443"])
 
     def test_what_cannot_be_used_is_named_and_nothing_changes(self):
         before = self.snapshot()
