@@ -19,6 +19,8 @@ struct EtcdAccess {
   std::string client_certificate;            ///< PEM; empty: none
   std::shared_ptr<const Secret> client_key;  ///< PEM
   std::chrono::milliseconds timeout{5000};   ///< of a call, and between two pieces of a snapshot
+  /// The part of `timeout` for the TCP and TLS handshakes; a busy machine needs seconds.
+  std::chrono::milliseconds connect_timeout{5000};
 };
 
 /// A row of the member list.

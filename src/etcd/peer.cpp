@@ -15,12 +15,11 @@ namespace {
 using Code = CallStatus::Code;
 using Reason = EtcdRefusal::Reason;
 
-constexpr std::chrono::milliseconds kLongestHandshake{5000};  // a busy machine needs seconds
-
 ChannelOptions options_for(const EtcdEndpoint& endpoint, const EtcdAccess& access) {
   ChannelOptions made;
   made.endpoint.url = endpoint.url;
-  made.endpoint.timeout = std::min(access.timeout, kLongestHandshake);
+  made.endpoint.timeout = std::min(access.timeout, access.connect_timeout);
+  made.endpoint.connect_timeout = made.endpoint.timeout;
   if (endpoint.scheme == EtcdEndpoint::Scheme::unix_socket) {
     made.socket = endpoint.url.substr(std::string_view("unix://").size());
   } else {

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -13,6 +14,8 @@
 #include <string>
 #include <thread>
 #include <vector>
+
+#include "http/http.h"
 
 namespace kcluster {
 
@@ -92,6 +95,12 @@ class Peer {
 
   std::string url(const std::string& host = "127.0.0.1") const {
     return (tls_ ? "https://" : "http://") + host + ":" + std::to_string(port_);
+  }
+  /// With time limits that even a starved emulator does not reach.
+  Endpoint endpoint() const {
+    Endpoint made{url()};
+    made.connect_timeout = made.timeout = std::chrono::minutes(2);
+    return made;
   }
   int connections() const { return connections_; }
 

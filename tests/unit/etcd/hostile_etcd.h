@@ -8,11 +8,11 @@
 
 namespace kcluster {
 
-/// Plain URLs, five seconds a call.
+/// With time limits that even a starved emulator does not reach.
 inline EtcdAccess access_to(std::vector<std::string> urls) {
   EtcdAccess made;
   made.endpoints = std::move(urls);
-  made.timeout = std::chrono::minutes(2);
+  made.timeout = made.connect_timeout = std::chrono::minutes(2);
   return made;
 }
 

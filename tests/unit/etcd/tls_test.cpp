@@ -4,6 +4,7 @@
 #include "etcd/real_etcd.h"
 #include "tests/support/false_etcd.h"
 #include "tests/support/peer.h"
+#include "tests/unit/etcd/hostile_etcd.h"
 
 namespace kcluster {
 namespace {
@@ -16,8 +17,7 @@ struct Certificates {
   TestIdentity client = make_identity("client", "DNS:client", &authority);
 
   EtcdAccess access(const std::string& url) const {
-    EtcdAccess made;
-    made.endpoints = {url};
+    auto made = access_to({url});
     made.authorities = authority.certificate_pem();
     made.client_certificate = client.certificate_pem();
     made.client_key = std::make_shared<Secret>(client.key_pem());
@@ -26,15 +26,7 @@ struct Certificates {
 };
 
 void check_fault(const EtcdAccess& access, const std::string& words) {
-  try {
-    make_etcd(access, {})->status(access.endpoints.front());
-    FAIL("it was trusted");
-  } catch (const Silence& silence) {
-    FAIL("a certificate fault is no Silence: " << silence.what());
-  } catch (const Error& error) {
-    CHECK_THAT(error.what(), Contains(words));
-    CHECK_FALSE(error.remedy.empty());
-  }
+  check_foreign([&] { make_etcd(access, {})->status(access.endpoints.front()); }, words);
 }
 
 }  // namespace

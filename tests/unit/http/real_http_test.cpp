@@ -11,8 +11,7 @@ namespace kcluster {
 namespace {
 
 std::shared_ptr<Http> client(const Peer& peer, int timeout_ms = 120000, std::stop_token stop = {}) {
-  Endpoint endpoint;
-  endpoint.url = peer.url();
+  auto endpoint = peer.endpoint();
   endpoint.timeout = std::chrono::milliseconds(timeout_ms);
   return make_http(endpoint, std::move(stop));
 }
@@ -68,8 +67,7 @@ TEST_CASE("methods, paths, bodies and content types arrive as they were sent") {
 TEST_CASE("the bearer token goes along, a proxy of the environment is not asked") {
   ::setenv("http_proxy", "http://127.0.0.1:1", 1);
   const Peer peer(echo);
-  Endpoint endpoint;
-  endpoint.url = peer.url();
+  auto endpoint = peer.endpoint();
   endpoint.token = std::make_shared<Secret>("s3cret");
   const auto body = make_http(endpoint, {})->get("/x").body;
   ::unsetenv("http_proxy");

@@ -19,8 +19,7 @@ struct Party {
   TestIdentity other = make_identity("another ca", "");
 
   Endpoint endpoint(const Peer& peer) const {
-    Endpoint made;
-    made.url = peer.url();
+    auto made = peer.endpoint();
     made.authorities = authority.certificate_pem();
     return made;
   }
@@ -70,8 +69,7 @@ TEST_CASE("a foreign, expired, early or misnamed certificate is an Error with it
                         const char* word) {
     const auto tls = make_server(server);
     const Peer peer(greet, tls.get());
-    Endpoint endpoint;
-    endpoint.url = peer.url();
+    auto endpoint = peer.endpoint();
     endpoint.authorities = authority.certificate_pem();
     CHECK_THAT(fault(endpoint), Catch::Contains(word));
   };
