@@ -12,13 +12,11 @@ bool equal(const Held& left, const Held& right) {
   return left->reveal() == right->reveal();
 }
 
-bool equal(const Endpoint& left, const Endpoint& right) {
-  return left.url == right.url && left.server_name == right.server_name &&
-         left.verify == right.verify && left.timeout == right.timeout &&
-         left.location == right.location && left.authorities == right.authorities &&
-         left.client_certificate == right.client_certificate &&
-         equal(left.client_key, right.client_key) && equal(left.token, right.token) &&
-         left.aws == right.aws && left.stall == right.stall;
+/// Secrets count by their value. The rest is left to ==, so that no field can be forgotten.
+bool equal(Endpoint left, const Endpoint& right) {
+  for (const auto secret : {&Endpoint::client_key, &Endpoint::token, &Endpoint::proxy})
+    if (equal(left.*secret, right.*secret)) left.*secret = right.*secret;
+  return left == right;
 }
 
 }  // namespace

@@ -67,9 +67,11 @@ class BehindAProxy(unittest.TestCase):
 
     def test_1_a_wrong_setting_is_named_before_anything_changes(self):
         del self.site.document["addons"]
+        self.proxy["https"] = self.proxy["http"]
         wrong = {"username": "someone", "passwordFile": "wrong.password"}
         for entry, key, value, says in (
             (self.proxy, "http", f"http://{GATEWAY}:3129", f"the proxy http://{GATEWAY}:3129 does not work"),
+            (self.proxy, "https", f"http://{GATEWAY}:3129", f"the proxy http://{GATEWAY}:3129 does not work"),
             (self.proxy, "credentials", wrong, "the proxy .* refuses the credentials"),
             (self.mirror, "credentials", wrong, f"{self.mirror['url']} refuses the credentials"),
             (self.mirror, "credentials", None, f"{self.mirror['url']} needs credentials"),

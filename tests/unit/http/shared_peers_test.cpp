@@ -33,13 +33,17 @@ TEST_CASE("equal endpoints share a peer, every other field makes one of its own"
       [](Endpoint& e) { e.token = std::make_shared<const Secret>("token"); },
       [](Endpoint& e) { e.verify = Endpoint::Verify::no; },
       [](Endpoint& e) { e.server_name = "name"; },
+      [](Endpoint& e) { e.proxy = std::make_shared<const Secret>("http://proxy:3128"); },
+      [](Endpoint& e) { e.proxy = std::make_shared<const Secret>("http://proxy:3129"); },
+      [](Endpoint& e) { e.largest_body = 1; },
+      [](Endpoint& e) { e.connect_timeout = std::chrono::seconds(1); },
       [](Endpoint& e) { e.timeout = std::chrono::seconds(1); }};
   for (const auto change : changes) {
     auto other = endpoint("key");
     change(other);
     CHECK(peers.peer(other) != first);
   }
-  CHECK(made == 10);
+  CHECK(made == 14);
 }
 
 }  // namespace kcluster
