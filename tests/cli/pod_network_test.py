@@ -14,6 +14,7 @@ metadata: {name: kube-flannel-cfg}
 data: {net-conf.json: '{"Network": "100.99.0.0/16"}'}
 """
 TAKEN = "--cluster-cidr=100.99.0.0/16"
+WITH_SYSTEM_CAS = 'mount --bind "$0" /etc/ssl/certs && exec "$@"'
 
 
 class PodNetworkManifests(RootTest):
@@ -42,11 +43,11 @@ class PodNetworkManifests(RootTest):
         (self.root / "flannel.yaml").write_text(FLANNEL)
         (self.root / "other,one.yaml").write_text("{apiVersion: v1, kind: Namespace, metadata: {name: other}}")
 
-    def init(self, *sources, **variables):
+    def init(self, *sources, inside=(), **variables):
         """The phase that shows podSubnet."""
         environment = {"PATH": os.environ["PATH"], "SSL_CERT_FILE": "/ca.crt", **variables}
         words = ["init", "phase", "control-plane", "controller-manager", "--config=/sound.yaml"]
-        return self.run_here(*words, *(f"--pod-network={source}" for source in sources), env=environment)
+        return self.run_here(*words, *(f"--pod-network={source}" for source in sources), env=environment, inside=inside)
 
     def assert_taken(self, done):
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -69,22 +70,38 @@ class PodNetworkManifests(RootTest):
         self.assert_taken(done)
         self.assertEqual(tunnel.asked, ["manifests.invalid:443"])
 
+    def test_the_systems_cas_count_unless_the_user_names_others(self):
+        """In a store of one CA: a starved emulator cannot parse the real one within the handshake's time limit."""
+        store = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        inside = ("unshare", "--map-root-user", "--mount", "sh", "-c", WITH_SYSTEM_CAS, str(store))
+        url, other_ca = f"{self.url}/flannel.yaml", web_server.certify(self.root, ("localhost",))
+
+        (store / "ca-certificates.crt").write_bytes(self.certificate.read_bytes())
+        self.assert_taken(self.init(url, inside=inside, SSL_CERT_FILE=""))
+        self.assertIn("not trusted", self.init(url, inside=inside, SSL_CERT_FILE=f"/{other_ca.name}").stderr)
+
+        (store / "ca-certificates.crt").write_bytes(other_ca.read_bytes())
+        before = self.snapshot()
+        done = self.init(url, inside=inside, SSL_CERT_FILE="")
+        self.assertNotEqual(done.returncode, 0)
+        self.assertRegex(done.stderr, "(?s)not trusted.*SSL_CERT_FILE")
+        self.assertEqual(self.snapshot(), before)
+
     def test_what_cannot_be_used_is_named_and_nothing_changes(self):
         before = self.snapshot()
-        for sources, variables, says in (
-            ([f"{self.url}/flannel.yaml#sha256={'0' * 64}"], {}, "has the SHA-256 [0-9a-f]{64}, not the expected"),
-            (["/flannel.yaml#sha256=abc"], {}, 'invalid SHA-256 "abc"'),
-            ([f"{self.url}/gone?token=s3cret"], {}, "/gone: the server responded with HTTP status 404"),
-            ([f"{self.url}/page"], {}, "is a web page"),
-            ([f"{self.url}/plain"], {}, 'Protocol "http"'),
-            ([f"{self.url}/flannel.yaml"], {"SSL_CERT_FILE": ""}, "not trusted(.|\\n)*SSL_CERT_FILE"),
-            (["http://localhost/a.yaml"], {}, "is not an https URL"),
-            (["https://me:s3cret@localhost/a.yaml"], {}, "contains a user name or password"),
-            (["bridge", "/flannel.yaml"], {}, '"bridge" cannot be combined'),
-            (["/sound.yaml"], {}, "/sound.yaml:1: this is not a Kubernetes object"),
+        for sources, says in (
+            ([f"{self.url}/flannel.yaml#sha256={'0' * 64}"], "has the SHA-256 [0-9a-f]{64}, not the expected"),
+            (["/flannel.yaml#sha256=abc"], 'invalid SHA-256 "abc"'),
+            ([f"{self.url}/gone?token=s3cret"], "/gone: the server responded with HTTP status 404"),
+            ([f"{self.url}/page"], "is a web page"),
+            ([f"{self.url}/plain"], 'Protocol "http"'),
+            (["http://localhost/a.yaml"], "is not an https URL"),
+            (["https://me:s3cret@localhost/a.yaml"], "contains a user name or password"),
+            (["bridge", "/flannel.yaml"], '"bridge" cannot be combined'),
+            (["/sound.yaml"], "/sound.yaml:1: this is not a Kubernetes object"),
         ):
             with self.subTest(says):
-                done = self.init(*sources, **variables)
+                done = self.init(*sources)
                 self.assertNotEqual(done.returncode, 0)
                 self.assertRegex(done.stderr, says)
                 self.assertNotIn("s3cret", done.stderr)

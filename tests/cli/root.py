@@ -44,10 +44,10 @@ class RootTest(unittest.TestCase):
             seen[str(path)] = (stat.st_mode, stat.st_size, stat.st_mtime_ns, stat.st_ino)
         return seen
 
-    def run_here(self, *argv: str, **more) -> subprocess.CompletedProcess:
+    def run_here(self, *argv: str, inside: tuple[str, ...] = (), **more) -> subprocess.CompletedProcess:
         if "input" not in more and "stdin" not in more:
             more["stdin"] = subprocess.DEVNULL
-        done = subprocess.run([str(self.program), "--rootfs", str(self.root), *argv], capture_output=True, text=True,
-                              timeout=600, **more)
+        done = subprocess.run([*inside, str(self.program), "--rootfs", str(self.root), *argv], capture_output=True,
+                              text=True, timeout=600, **more)
         schemas.hold(argv, done.stdout)
         return done
