@@ -61,15 +61,6 @@ void replace(const std::string& name, EtcdLine line, RealCluster& cluster) {
   go_on_with(line, cluster, name);
 }
 
-void await_storage(const RealCluster& cluster, const Etcd& etcd, const std::string& version,
-                   const std::string& name = "n1") {
-  cluster.clock().await("the storage version", kLimit, [&]() -> std::optional<std::string> {
-    const auto now = etcd.status(cluster.client_url(name)).storage_version;
-    if (now == version) return std::nullopt;
-    return "it is " + now;
-  });
-}
-
 /// Three members that went from 3.6 to 3.7 one after another.
 struct Three {
   RealCluster cluster{kNames, EtcdLine::v3_6};
@@ -78,7 +69,7 @@ struct Three {
   Three() {
     REQUIRE(cluster.put("/before", "1") == 200);
     for (const auto& name : kNames) replace(name, EtcdLine::v3_7, cluster);
-    for (const auto& name : kNames) await_storage(cluster, *etcd, "3.7.0", name);
+    for (const auto& name : kNames) cluster.await_storage_version(name, "3.7.0");
     REQUIRE(cluster.put("/since", "1") == 200);
   }
   /// As a rollback on that node does it.
@@ -140,8 +131,7 @@ TEST_CASE("etcd that went up to 3.6 comes down to 3.5 with all data") {
 TEST_CASE(
     "data that went up a minor are refused by the etcd before unless it was asked to lower them") {
   RealCluster cluster({"n1"}, EtcdLine::v3_7);
-  const auto etcd = cluster.etcd();
-  await_storage(cluster, *etcd, "3.7.0");
+  cluster.await_storage_version("n1", "3.7.0");
   end(cluster);
   cluster.use(EtcdLine::v3_6);
   cluster.start("n1");
@@ -193,7 +183,7 @@ TEST_CASE("a downgrade that not all members went is ended when an upgrade goes f
   forward("3.7.1-0");
   CHECK(told.size() == 1);
   replace("n1", EtcdLine::v3_7, three.cluster);
-  for (const auto& name : kNames) await_storage(three.cluster, *three.etcd, "3.7.0", name);
+  for (const auto& name : kNames) three.cluster.await_storage_version(name, "3.7.0");
   CHECK(three.etcd->count("/since") == 1);
 }
 

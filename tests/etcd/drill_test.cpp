@@ -77,10 +77,7 @@ TEST_CASE("a backup whose users need passwords passes its drill without them", "
 
 TEST_CASE("a backup of a newer etcd fails its drill with the reason", "[lines][drill]") {
   const RealCluster cluster({"n1"}, EtcdLine::v3_7);
-  cluster.clock().await("a storage version", Millis(300000), [&]() -> std::optional<std::string> {
-    const auto status = cluster.etcd()->status(cluster.client_url("n1"));
-    return status.storage_version.empty() ? std::optional<std::string>("none") : std::nullopt;
-  });
+  cluster.await_storage_version("n1", "3.7.0");
   const auto sample = sample_named(cluster, "some keys");
   Trial trial;
   trial.clock = cluster.shared_clock();

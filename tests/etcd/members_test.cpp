@@ -169,10 +169,7 @@ TEST_CASE("a downgrade is tried, begun and taken back") {
   const auto etcd = cluster.etcd();
   const auto url = cluster.client_url("n1");
   // the cluster's version and the storage's are settled some seconds after the start
-  cluster.clock().await("the downgrade", kLimit, [&]() -> std::optional<std::string> {
-    if (etcd->status(url).storage_version.empty()) return "no storage version yet";
-    return std::nullopt;
-  });
+  cluster.await_storage_version("n1", "3.6.0");
   const auto target = "3.5.0";
   CHECK(etcd->downgrade(Etcd::Downgrade::validate, target).starts_with("3.6"));
   CHECK(reason_of([&] { etcd->downgrade(Etcd::Downgrade::validate, "3.3.0"); }) ==

@@ -190,6 +190,15 @@ void RealCluster::await_leader() const {
   });
 }
 
+void RealCluster::await_storage_version(const std::string& name, const std::string& version) const {
+  const auto all = etcd();
+  clock_->await("the storage version", Millis(300000), [&]() -> std::optional<std::string> {
+    const auto now = all->status(client_url(name)).storage_version;
+    if (now == version) return std::nullopt;
+    return "it is " + now;
+  });
+}
+
 Response RealCluster::post(const std::string& path, const Json& body) const {
   const auto whole = access();
   Endpoint endpoint;

@@ -51,6 +51,8 @@ class RealCluster {
   void signal(const std::string& name, int number) { running_.at(name)->signal_group(number); }
   /// Until every endpoint has the same leader.
   void await_leader() const;
+  /// A member writes it some seconds after its start. A new 3.7 reports "3.5.0" until then.
+  void await_storage_version(const std::string& name, const std::string& version) const;
 
   std::string client_url(const std::string& name) const;
   std::string peer_url(const std::string& name) const;

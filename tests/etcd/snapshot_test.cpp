@@ -210,10 +210,7 @@ TEST_CASE("a real etcd 3.7 starts from what 3.7 wrote, and older ones are not gi
           "[lines][starts-3.7]") {
   check_starts_from(EtcdLine::v3_7);
   const RealCluster newest({"n1"}, EtcdLine::v3_7);
-  newest.clock().await("a storage version", Millis(300000), [&]() -> std::optional<std::string> {
-    const auto status = newest.etcd()->status(newest.client_url("n1"));
-    return status.storage_version.empty() ? std::optional<std::string>("none") : std::nullopt;
-  });
+  newest.await_storage_version("n1", "3.7.0");
   const auto sample = sample_named(newest, "some keys");
   for (const char* older : {"3.5", "3.6"}) {
     const TempFolder temp;
