@@ -18,6 +18,12 @@ pkg_check_modules(GRPC REQUIRED IMPORTED_TARGET grpc++)
 set_target_properties(PkgConfig::GRPC PROPERTIES INTERFACE_COMPILE_OPTIONS "")
 if(KCLUSTER_TESTS)  # tests play the servers
   find_program(GRPC_CPP_PLUGIN grpc_cpp_plugin REQUIRED)
+  find_package(Catch2 REQUIRED)
+  add_library(catch INTERFACE)
+  target_link_libraries(catch INTERFACE Catch2::Catch2)
+  if(Catch2_VERSION_MAJOR GREATER 2)
+    target_include_directories(catch SYSTEM INTERFACE ${CMAKE_SOURCE_DIR}/tests/support/catch2_v3)
+  endif()
 endif()
 
 set(PACKAGE_nlohmann nlohmann_json::nlohmann_json)

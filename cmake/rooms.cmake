@@ -8,7 +8,7 @@ function(add_cases program label)
   set(file ${CMAKE_BINARY_DIR}/${program})
   add_custom_command(TARGET ${program} POST_BUILD VERBATIM
     COMMAND ${CMAKE_COMMAND} -DPROGRAM=${file} -DLABEL=${label} -DSOURCE=${CMAKE_SOURCE_DIR}
-      -DEMULATOR=${CMAKE_CROSSCOMPILING_EMULATOR} -P ${CMAKE_SOURCE_DIR}/cmake/list_tests.cmake)
+      -DCATCH=${Catch2_VERSION_MAJOR} -DEMULATOR=${CMAKE_CROSSCOMPILING_EMULATOR} -P ${CMAKE_SOURCE_DIR}/cmake/list_tests.cmake)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${file}.cmake)
 endfunction()
 
@@ -83,7 +83,7 @@ endfunction()
 
 if(KCLUSTER_TESTS)
   add_library(test_main STATIC ${CMAKE_SOURCE_DIR}/tests/support/main.cpp)
-  target_link_libraries(test_main PRIVATE settings)
+  target_link_libraries(test_main PRIVATE settings PUBLIC catch)
   set_target_properties(test_main PROPERTIES IS_TEST ON)
 endif()
 

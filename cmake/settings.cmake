@@ -18,7 +18,7 @@ if(KCLUSTER_SANITIZE)
   target_compile_options(settings INTERFACE -fsanitize=address,undefined -fno-sanitize-recover=undefined
     -fno-omit-frame-pointer)
   target_link_options(settings INTERFACE -fsanitize=address,undefined)
-  find_program(KCLUSTER_LLD ld.lld-16)  # links the 25 test programs much faster than GNU ld
+  find_program(KCLUSTER_LLD NAMES ld.lld-16 ld.lld-19)  # links the 25 test programs much faster than GNU ld
   if(KCLUSTER_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     target_link_options(settings INTERFACE --ld-path=${KCLUSTER_LLD})
   endif()

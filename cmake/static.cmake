@@ -25,10 +25,14 @@ if(KCLUSTER_STATIC)
 
   # The distributions have no archive of fmt. FMT_HEADER_ONLY would compile it again with every file of ours.
   # The definitions are those of the shared libraries, so that our own files compile to the same in both.
-  add_library(fmt_archive STATIC ${CMAKE_SOURCE_DIR}/cmake/fmt.cpp)
-  target_compile_features(fmt_archive PUBLIC cxx_std_20)
-  target_compile_definitions(fmt_archive PUBLIC $<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
-  target_compile_options(fmt_archive PRIVATE -Os -ffunction-sections -fdata-sections)
-  set(PACKAGE_fmt fmt_archive)
+  if(fmt_VERSION_MAJOR LESS 10)
+    add_library(fmt_archive STATIC ${CMAKE_SOURCE_DIR}/cmake/fmt.cpp)
+    target_compile_features(fmt_archive PUBLIC cxx_std_20)
+    target_compile_definitions(fmt_archive PUBLIC $<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
+    target_compile_options(fmt_archive PRIVATE -Os -ffunction-sections -fdata-sections)
+    set(PACKAGE_fmt fmt_archive)
+  else()  # a contributor's own build on a newer system; packages are built on Debian 12
+    set(PACKAGE_fmt fmt::fmt-header-only)
+  endif()
   set(PACKAGE_spdlog "")  # header-only; one file includes it
 endif()

@@ -11,6 +11,7 @@
 #include "phases/reach.h"
 #include "plan/images.h"
 #include "plan/settle.h"
+#include "plan/upgrade/etcd_step.h"
 #include "report/bundle.h"
 
 namespace kcluster {
@@ -56,6 +57,15 @@ void create_bundle(const BundleRequest& request, const Signer* signer, Runner& r
   // the other nodes' runtimes are like this one; where the image is not here, they can do without
   if (!sandbox.empty() && store->find(oci::full_name(sandbox)))
     plan.images = with_sandbox(std::move(plan.images), sandbox);
+  if (const auto etcd = intermediate_etcd_image(wanted.cluster); !etcd.empty()) {
+    if (store->find(oci::full_name(etcd)))
+      plan.images.push_back(etcd);
+    else
+      tell(ports.tell, {Event::Kind::notice, "bundle",
+                        "to upgrade several control planes with this bundle, run `kcluster config "
+                        "images pull --image " +
+                            etcd + "` and create it again"});
+  }
   plan.program = ports.system.facts().program;
   plan.signer = signer;
   const auto made = save_bundle(plan, *store, ports.files, ports.clock,

@@ -13,6 +13,7 @@
 #include "kube/client.h"
 #include "kube/kubeconfig.h"
 #include "kube/merge_kubeconfig.h"
+#include "kubernetes/paths.h"
 #include "phases/reach.h"
 #include "report/printable.h"
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
 
+#include "base/error.h"
 #include "base/text.h"
 #include "cli/local_runner.h"
 #include "cli/machines/commands.h"
