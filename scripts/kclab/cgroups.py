@@ -1,7 +1,8 @@
 """A node's own group in every mounted cgroup hierarchy.
 
 The starting process joins the groups before it makes the node's cgroup namespace, so the node
-sees them as its roots; otherwise the kubelets of all nodes would share one /kubepods.
+sees them as its roots; otherwise the kubelets of all nodes would share one /kubepods. With cgroup v2 only
+leaves may have processes: the starting process is in boot, and the node below machine/payload.
 """
 
 import os
@@ -14,10 +15,20 @@ from pathlib import Path
 from kclab.mounts import table
 from kclab.shell import LabError, wait
 
+ROOT = Path("/sys/fs/cgroup")
+
+
+def is_unified() -> bool:
+    """Whether this machine has cgroup v2 alone."""
+    return (ROOT / "cgroup.controllers").exists()
+
 
 def hierarchies() -> list[Path]:
-    """Every mounted cgroup hierarchy of this machine, version 1 and 2."""
-    return [Path(point) for point, kind, _ in table() if kind in ("cgroup", "cgroup2")]
+    """Every cgroup hierarchy of this machine. Other programs, such as VPN clients, mount more elsewhere."""
+    if is_unified():
+        return [ROOT]
+    mounted = (Path(point) for point, kind, _ in table() if kind in ("cgroup", "cgroup2"))
+    return list(dict.fromkeys(point for point in mounted if point.parent == ROOT))
 
 
 def _fill_cpuset(group: Path) -> None:
@@ -40,16 +51,34 @@ class Groups:
             raise LabError("no cgroup hierarchy is mounted below /sys/fs/cgroup")
         for folder in self.folders:
             folder.mkdir(exist_ok=True)
-            _fill_cpuset(folder)
+            if is_unified():
+                controllers = (folder / "cgroup.controllers").read_text().split()
+                (folder / "cgroup.subtree_control").write_text(" ".join(f"+{name}" for name in controllers))
+                (folder / "boot").mkdir(exist_ok=True)
+            else:
+                _fill_cpuset(folder)
 
-    def roots(self) -> list[Path]:
-        """What the node sees as its roots: nspawn puts a level between where systemd manages."""
+    def for_boot(self) -> list[Path]:
+        """The groups of the process that starts the node."""
+        return [self.folders[0] / "boot"] if is_unified() else self.folders
+
+    def for_commands(self) -> list[Path]:
+        """The groups that a command in the node joins. nspawn puts a level between where systemd manages."""
+        if is_unified():
+            return [self.folders[0] / "machine/payload/init.scope"]
         inner = [folder / "payload" for folder in self.folders]
         return [i if i.exists() else i.parent for i in inner]
 
     def pids(self) -> set[int]:
         """Every process of the node, in whichever hierarchy it is still listed."""
         return {pid for folder in self.folders for group in _tree(folder) for pid in _pids(group)}
+
+    def cpu_seconds(self) -> float:
+        """The CPU time that the node has used since it booted."""
+        if is_unified():
+            return int((self.folders[0] / "cpu.stat").read_text().split()[1]) / 1e6
+        files = (folder / "cpuacct.usage" for folder in self.folders)
+        return int(next(file for file in files if file.exists()).read_text()) / 1e9
 
     def has(self, pid: int) -> bool:
         """Much cheaper than pids(), which reads hundreds of groups."""
@@ -61,6 +90,9 @@ class Groups:
 
     def freeze(self, state: str) -> None:
         """FROZEN stops every process of the node where it stands, THAWED lets them go on."""
+        if is_unified() and self.folders[0].exists():
+            (self.folders[0] / "cgroup.freeze").write_text("1" if state == "FROZEN" else "0")
+            wait(f"freezer {state}", 10, lambda: self.frozen() == (state == "FROZEN"))
         for folder in self.folders:
             file = folder / "freezer.state"
             if file.exists():
@@ -68,6 +100,9 @@ class Groups:
                 wait(f"freezer {state}", 10, partial(_says, file, state))
 
     def frozen(self) -> bool:
+        if is_unified():
+            events = self.folders[0] / "cgroup.events"
+            return events.exists() and "frozen 1" in events.read_text()
         files = [folder / "freezer.state" for folder in self.folders]
         return any(f.exists() and f.read_text().strip() != "THAWED" for f in files)
 

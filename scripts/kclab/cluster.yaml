@@ -7,7 +7,7 @@ localAPIEndpoint:
 nodeRegistration:
   criSocket: unix:///run/containerd/containerd.sock
   ignorePreflightErrors:
-    # The lab's machine has cgroup v1, which the verification counts as an error since 1.35.
+    # The host may have cgroup v1, an error since 1.35, and a node does not see the host's kernel configuration.
     - SystemVerification
 ---
 apiVersion: kubeadm.k8s.io/v1beta4

@@ -1,5 +1,6 @@
 """scripts/lab's commands: each takes the parsed command line and gives an exit code."""
 
+import os
 import subprocess
 import sys
 from argparse import Namespace
@@ -19,14 +20,14 @@ from kclab.systems import System
 
 _THINGS_TO_TRY = """
 Try these:
-  scripts/lab{lab} node exec {node} kcluster status
-  scripts/lab{lab} node exec {node} sh -c 'systemctl stop kubelet; kcluster doctor; systemctl start kubelet'
-  scripts/lab{lab} node exec {node} kcluster etcd backup /root/backup.tar
+  {lab} node exec {node} kcluster status
+  {lab} node exec {node} sh -c 'systemctl stop kubelet; kcluster doctor; systemctl start kubelet'
+  {lab} node exec {node} kcluster etcd backup /root/backup.tar
 """
 _WAYS_IN = """
-kubectl:              scripts/lab{lab} kubectl get pods -A
-a shell on the node:  scripts/lab{lab} node exec {node}
-remove the lab:       scripts/lab{lab} down"""
+kubectl:              {lab} kubectl get pods -A
+a shell on the node:  {lab} node exec {node}
+remove the lab:       {lab} down"""
 
 
 def up(chosen: Namespace) -> int:
@@ -35,7 +36,7 @@ def up(chosen: Namespace) -> int:
     version, system = _node_kind(lab, chosen)
     if version in PREBUILT and not chosen.version:
         say(f"this lab runs Kubernetes {version} from conda-forge, which needs no compiling; for {KUBERNETES} "
-            f"(half an hour more): scripts/lab{_option(lab)} down; scripts/lab{_option(lab)} up --version {KUBERNETES}")
+            f"(half an hour more): {_typed(lab)} down; {_typed(lab)} up --version {KUBERNETES}")
     control_planes, workers = CONTROL_PLANES[: chosen.control_planes], WORKERS[: chosen.workers]
     if not chosen.no_build:
         host.build(chosen.tool == "kcluster", _groups(version, system), system)
@@ -46,7 +47,7 @@ def up(chosen: Namespace) -> int:
     with activity(f"{chosen.tool} init"):
         code = cluster.init(version, Path(chosen.config) if chosen.config else None)
     if code:
-        raise LabError(f"{chosen.tool} init: exit {code}", f"scripts/lab node exec {CONTROL}")
+        raise LabError(f"{chosen.tool} init: exit {code}", f"{_typed(lab)} node exec {CONTROL}")
     _add_control_planes(cluster, control_planes[1:])
     for name in workers:
         _add_worker(cluster, name)
@@ -54,7 +55,7 @@ def up(chosen: Namespace) -> int:
     _serve(cluster, workers or (CONTROL,))
     _show(cluster)
     hints = (_THINGS_TO_TRY if chosen.tool == "kcluster" else "") + _WAYS_IN
-    print(hints.format(lab=_option(lab), node=CONTROL))
+    print(hints.format(lab=_typed(lab), node=CONTROL))
     return 0
 
 
@@ -132,8 +133,10 @@ def _groups(version: str, system: System) -> list[str]:
     return quick.node_parts(system.runtime, version)
 
 
-def _option(lab: Lab) -> str:
-    return "" if lab.name == Lab().name else f" --lab {lab.name}"
+def _typed(lab: Lab) -> str:
+    """How this user begins a command for that lab."""
+    sudo = "sudo " if os.environ.get("SUDO_USER") else ""
+    return f"{sudo}scripts/lab" + ("" if lab.name == Lab().name else f" --lab {lab.name}")
 
 
 def seed_node(chosen: Namespace) -> None:
@@ -160,10 +163,10 @@ def routes(chosen: Namespace) -> None:
 
 def status(chosen: Namespace) -> None:
     """Every lab, as a forgotten one costs memory whoever started it."""
-    print(f"{'LAB':<12}{'NODE':<16}{'ADDRESS':<16}STATE")
+    print(f"{'LAB':<11} {'NODE':<15} {'ADDRESS':<16}STATE")
     for folder in sorted(path for path in LABS.glob("*") if path.is_dir()):
         for node in Lab(folder.name).nodes():
-            print(f"{folder.name:<12}{node.name:<16}{node.address:<16}{node.state()}")
+            print(f"{folder.name:<11} {node.name:<15} {node.address:<16}{node.state()}")
 
 
 def down(chosen: Namespace) -> None:

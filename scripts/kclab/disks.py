@@ -7,7 +7,7 @@ from pathlib import Path
 
 from kclab import mounts, warm
 from kclab.settings import CACHE, CNI, CONTAINERD, PACKAGE
-from kclab.shell import LabError
+from kclab.shell import LabError, run
 from kclab.systems import BARE, BUILT, System
 
 # Overlay does not stack on overlay, and etcd wants a disk that means it when it says fsync.
@@ -72,6 +72,7 @@ def _furnish(upper: Path, name: str, address: str, system: System) -> None:
     if system.runtime == BUILT:
         shutil.copytree(PACKAGE / "built", upper, dirs_exist_ok=True)
         _enable(upper, *_CONTAINERD)
+    run(["chmod", "-R", "u=rwX,go=rX", str(upper)]).check()  # whatever umask the checkout was made with
     (upper / "etc/hostname").write_text(name + "\n")
     hosts = upper / "etc/hosts"
     if f"{address} {name}\n" not in hosts.read_text():

@@ -1,6 +1,6 @@
 """What this machine needs before it can carry a lab: packages, kcluster, the parts."""
 
-import os
+import shutil
 from collections.abc import Sequence
 from contextlib import ExitStack
 
@@ -8,19 +8,19 @@ from kclab.jobs import Job, build_parts, build_preset
 from kclab.parts.packages import APT
 from kclab.progress import activity
 from kclab.settings import CACHE, REPOSITORY
-from kclab.shell import LabError, run, say
+from kclab.shell import run, say
 from kclab.systems import System
 
-_PACKAGES = ("mmdebstrap", "debian-archive-keyring", "systemd-container", "iproute2", "procps")
+PACKAGES = ("mmdebstrap", "debian-archive-keyring", "systemd-container", "iproute2", "procps", "kmod")
+# Their packages start a service on the host; the lab runs its own.
+_SERVERS = ("haproxy", "docker-registry")
 _SETUP_BUILD = REPOSITORY / "scripts/setup-build"
 _LOGS = CACHE / "log"
 
 
 def prepare() -> None:
     """Installs what is missing of the packages nodes are run with."""
-    if os.geteuid() != 0:
-        raise LabError("the lab makes namespaces and mounts, which takes root", "run it with sudo")
-    provide(_PACKAGES)
+    provide(PACKAGES)
 
 
 def provide(packages: Sequence[str]) -> None:
@@ -29,8 +29,12 @@ def provide(packages: Sequence[str]) -> None:
         say(f"installing {' '.join(missing)}")
         install = [*APT, "install", "--yes", "--no-install-recommends", *missing]
         with activity(f"installing {len(missing)} packages"):
-            run([*APT, "update"]).check()
+            run([*APT, "update"])  # another vendor's broken source must not stop the installation
             run(["env", "DEBIAN_FRONTEND=noninteractive", *install]).check()
+        for name in missing:
+            if name in _SERVERS and shutil.which("systemctl"):
+                run(["systemctl", "disable", name])
+                run(["systemctl", "stop", name])
 
 
 def _installed(package: str) -> bool:

@@ -9,6 +9,7 @@ mount -t overlay -o "lowerdir=$lower,upperdir=$part/upper,workdir=$part/work" kc
 cd "$part/root"
 mount -t proc proc proc
 mount -t tmpfs tmpfs run
+"$(dirname "$0")/files/usr/local/lib/lab-isolate" "$PWD"
 mount -t tmpfs tmpfs tmp
 mkdir tmp/given
 mount --bind -o ro "$part/given" tmp/given

@@ -10,7 +10,7 @@ import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
-from kclab import mounts
+from kclab import host_settings, mounts
 from kclab.locks import turn
 from kclab.progress import activity
 from kclab.rootfs import LIMIT, ROOTS, TRIES
@@ -71,6 +71,8 @@ def _attempt(part: Path, name: str, below: Sequence[Path], words: Sequence[str],
         _tell_the_way_out(given)
     else:
         apart.append("--net")
+        with turn():
+            host_settings.apply()  # setup-container.sh needs br_netfilter
     lower = ":".join(map(str, below))
     return run([*apart, str(PACKAGE / "layer.sh"), str(part), lower, f"{name}.sh", *words], timeout=LIMIT)
 

@@ -5,35 +5,18 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
+from kclab import cgroups
 from kclab.disks import Layers
-from kclab.settings import LABS, PACKAGE
+from kclab.settings import PACKAGE
 
 # All that runc and the kubelet ask of the kernel beyond what nspawn allows by itself.
-_SYSCALLS = "@keyring bpf @mount @module @privileged @swap @reboot @clock @obsolete"
+_SYSCALLS = "@keyring bpf @mount @module @privileged @reboot @clock @obsolete"
+# These would change the host.
+_DENIED = "swapon swapoff settimeofday clock_settime"
 # systemd 256 and 257 boot on cgroup v1 only when they are told so twice.
 _CGROUP_V1 = ("systemd.unified_cgroup_hierarchy=0", "SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1")
 # The lab takes care of its own locks; nspawn's would be left behind by a power cut.
 _ENVIRONMENT = {"SYSTEMD_NSPAWN_LOCK": "0"}
-
-# A node watches about 35 places (systemd, containerd, kubelet, pods), all as root of one kernel.
-_WATCHERS = 1024
-_WATCHERS_LIMIT = Path("/proc/sys/fs/inotify/max_user_instances")
-_WATCHERS_BEFORE = LABS / "watchers-before"  # the machine's own limit, while there are labs
-
-
-def make_room() -> None:
-    """Raises the kernel's limit of watchers per user, which three nodes would exhaust."""
-    before = _WATCHERS_LIMIT.read_text()
-    if int(before) < _WATCHERS:
-        _WATCHERS_BEFORE.write_text(before)
-        _WATCHERS_LIMIT.write_text(f"{_WATCHERS}\n")
-
-
-def give_room_back() -> None:
-    """Sets that limit back where no lab is left."""
-    if _WATCHERS_BEFORE.exists() and not any(path.is_dir() for path in LABS.iterdir()):
-        _WATCHERS_LIMIT.write_text(_WATCHERS_BEFORE.read_text())
-        _WATCHERS_BEFORE.unlink()
 
 
 def spawn(full_name: str, name: str, layers: Layers, groups: Sequence[Path]) -> None:
@@ -54,9 +37,10 @@ def _options(full_name: str, name: str, layers: Layers) -> list[str]:
         "--quiet", "--keep-unit", "--register=no", "-D", str(layers.root),
         f"--machine={full_name}", f"--hostname={name}",
         f"--network-namespace-path=/run/netns/{full_name}",
-        "--capability=all", f"--system-call-filter={_SYSCALLS}", "--console=pipe",
+        "--capability=all", f"--system-call-filter={_SYSCALLS}", f"--system-call-filter=~{_DENIED}", "--console=pipe",
         "--bind=/dev/kmsg", "--resolv-conf=off", "--timezone=off", "--link-journal=no",
-        *(f"--bind={disk}:{point}" for disk, point in layers.binds()), "--boot", *_CGROUP_V1,
+        *(f"--bind={disk}:{point}" for disk, point in layers.binds()), "--boot",
+        *(() if cgroups.is_unified() else _CGROUP_V1),
     ]
 
 

@@ -4,7 +4,7 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from kclab import disks, machine, mounts, network
+from kclab import disks, host_settings, machine, mounts, network
 from kclab.cgroups import Groups
 from kclab.locks import turn
 from kclab.settings import ADDRESSES, NODE_NAME, PACKAGE
@@ -62,8 +62,8 @@ class Node:
             self.clear()
             layers = disks.prepare(self.folder, self.name, self.address, version, system)
             with turn():
+                host_settings.apply()
                 network.switch_up(self.switch)
-                machine.make_room()
             network.plug(self.switch, self.full_name, self.address)
             self.groups.make()
             machine.spawn(self.full_name, self.name, layers, self.groups.folders)
@@ -126,7 +126,7 @@ class Node:
         leader = self.leader()
         if leader is None:
             raise LabError(f"node {self.name} does not run", f"scripts/lab node up {self.name}")
-        groups = [str(folder) for folder in self.groups.roots()]
+        groups = [str(folder) for folder in self.groups.for_commands()]
         return [str(PACKAGE / "enter.sh"), str(leader), *groups, "--", *argv]
 
     def exec(

@@ -62,7 +62,7 @@ def _build(folder: Path, suite: str) -> None:
     say(f"building the nodes' root file system ({suite})")
     part = folder.with_name(f".{folder.name}")
     hooks = [f"--customize-hook={line}" for line in CUSTOM]
-    argv = ["mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(_packages(suite))}",
+    argv = ["unshare", "--mount", "mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(_packages(suite))}",
             *OPTIONS, *hooks, suite, str(part)]
     for left in reversed(range(TRIES)):
         mounts.delete(part, within=CACHE)  # a killed run may even have left mounts in it

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from kclab import disks, warm
 from kclab.node import Node
+from kclab.parts.images import ETCD_STEP_ARCHIVE
 from kclab.settings import CACHE, PACKAGE
 from kclab.shell import LabError
 from kclab.systems import BUILT
@@ -49,6 +50,11 @@ def bring_images(node: Node, version: str) -> None:
 def bring_image(node: Node, version: str, name: str) -> None:
     """One of them, such as "etcd"."""
     _import(node, CACHE / "images" / version / f"{name}.tar")
+
+
+def bring_etcd_step(node: Node) -> None:
+    """The etcd that several control planes pass through on their way to the current version."""
+    _import(node, CACHE / ETCD_STEP_ARCHIVE)
 
 
 def bring_sandbox(node: Node, version: str) -> None:

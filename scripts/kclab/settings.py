@@ -8,8 +8,8 @@ from kclab.parts import versions
 
 # Built once, shared by all labs, safe to delete while no lab runs.
 CACHE = Path(os.environ.get("KCLUSTER_CACHE") or "/var/cache/kcluster-lab")
-# What the nodes of each lab own: LABS/<lab>/<node>/.
-LABS = Path(os.environ.get("KCLUSTER_LABS") or "/var/lib/kcluster-lab")
+# What the nodes of each lab own: LABS/<lab>/<node>/. In the cache, since nodes get hard links to its files.
+LABS = Path(os.environ.get("KCLUSTER_LABS") or CACHE / "labs")
 
 PACKAGE = Path(__file__).resolve().parent
 REPOSITORY = PACKAGE.parent.parent

@@ -47,9 +47,9 @@ class System:
         return _with(found, "resolved", ()) if self.resolved else found
 
 
-def machine_folders() -> list[Path]:
+def machine_folders(more: Sequence[str]) -> list[Path]:
     """The layers of a bare machine with its own kernel (uml.py), the topmost first."""
-    packages = _with([rootfs.ensure()], "packages", (rootfs.SUITE, "containerd", "udev", "openssh-server"))
+    packages = _with([rootfs.ensure()], "packages", (rootfs.SUITE, "containerd", "udev", "openssh-server", *more))
     return _with(packages, "machine", ())
 
 

@@ -15,7 +15,6 @@ from kclab.parts import kernel
 from kclab.settings import CACHE, CNI, GATEWAY, PREFIX
 from kclab.shell import LabError, run, wait
 
-MEMORY = "3000M"
 DISK = "40G"  # sparse; preflight asks for 32 GB
 _SSH = (
     "BatchMode=yes",
@@ -28,6 +27,10 @@ _SSH = (
 
 class Machine(Node):
     """Commands reach it by ssh from the lab's switch. Its lab removes it like any other node."""
+
+    memory = "3000M"
+    packages: Sequence[str] = ()  # that apt can install there, besides containerd
+    copied: Sequence[Path] = ()  # files and directories of the host, which it gets under the same paths
 
     def boot(self) -> None:
         """Starts the machine, on a new disk if it has none, and waits until it has booted."""
@@ -57,10 +60,10 @@ class Machine(Node):
         return self.exec(["systemctl", "is-active", "--quiet", "multi-user.target"]).ok
 
     def _start_kernel(self) -> subprocess.Popen[bytes]:
-        enter = "".join(f"echo $$ >{shlex.quote(str(group))}/cgroup.procs; " for group in self.groups.folders)
+        enter = "".join(f"echo $$ >{shlex.quote(str(group))}/cgroup.procs; " for group in self.groups.for_boot())
         argv = [
             *("sh", "-ec", enter + 'exec "$@"', "sh", "ip", "netns", "exec", self.switch, "env", "TMPDIR=/dev/shm"),
-            *(str(CACHE / kernel.PROGRAM), "uml_dir=.", f"mem={MEMORY}", "ncpus=2", "seccomp=on"),
+            *(str(CACHE / kernel.PROGRAM), "uml_dir=.", f"mem={self.memory}", "ncpus=2", "seccomp=on"),
             *("ubda=disk", "root=/dev/ubda", "rw", "con=null", "con0=null,fd:2"),
             f"vec0:transport=tap,ifname={network.port(self.address)},depth=128,gro=1,mac=52:54:00:00:00:01",
         ]
@@ -76,7 +79,7 @@ class Machine(Node):
         (self.folder / "runtime").write_text(systems.BARE + "\n")
         run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(self.folder / "key")]).check()
         self._write_own_files(own)
-        layers = ":".join(map(str, (own, *systems.machine_folders())))
+        layers = ":".join(map(str, (own, *systems.machine_folders(self.packages))))
         script = 'mount -t overlay -o "lowerdir=$1" kcluster-lab "$2"; mke2fs -q -t ext4 -d "$2" "$3" "$4"'
         run(
             ["unshare", "--mount", "sh", "-ec", script, "sh", layers, str(merged), str(self.folder / "disk"), DISK]
@@ -99,3 +102,5 @@ class Machine(Node):
             (root / name).write_text(text)
         shutil.copytree(CACHE / "bin" / CNI, root / "opt/cni/bin")
         shutil.unpack_archive(CACHE / kernel.MODULES, root / "usr/lib/modules")
+        for path in self.copied:
+            run(["env", "-C", "/", "cp", "--archive", "--parents", str(path.relative_to("/")), str(root)]).check()

@@ -1,4 +1,4 @@
-"""`scripts/lab up` and `down` as a user runs them: two control planes, or three with --all, and a worker."""
+"""`scripts/lab up` and `down` as a user runs them: three control planes and a worker."""
 
 from __future__ import annotations
 
@@ -7,12 +7,11 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from extent import ALL, long
-from kclab import Lab, network
+from kclab import Lab, cgroups, network
 from kclab.settings import CONTROL_PLANES, REPOSITORY
 from live.clusters import own_lab
 
-COUNT = 3 if ALL else 2
+COUNT = 3
 NODES = [*CONTROL_PLANES[:COUNT], "cka-worker1"]
 
 
@@ -24,7 +23,6 @@ def command_line(pid: int) -> bytes:
         return b""
 
 
-@long
 class LabCommand(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
@@ -53,7 +51,8 @@ class LabCommand(unittest.TestCase):
     def freeze_a_container(self) -> None:
         """As a runc leaves it that is killed at the wrong moment."""
         folders = self.lab.node(NODES[0]).groups.folders
-        next(state for folder in folders for state in folder.glob("kubepods*/**/cri-*/freezer.state")).write_text("FROZEN")
+        file, frozen = ("cgroup.freeze", "1") if cgroups.is_unified() else ("freezer.state", "FROZEN")
+        next(state for folder in folders for state in folder.glob(f"**/cri-*/{file}")).write_text(frozen)
 
     def up(self) -> None:
         done = self.command("up", "--no-build", "--control-planes", str(COUNT), "--workers", "1")

@@ -12,6 +12,7 @@ mount -t overlay -o "lowerdir=$root,upperdir=$top/upper,workdir=$top/work" none 
 mkdir "$top/root/given"
 mount --bind -o ro "$given" "$top/root/given"
 mount -t proc none "$top/root/proc"
+"$(dirname "$0")/../../scripts/kclab/files/usr/local/lib/lab-isolate" "$top/root"
 # the nodes' root leaves out manuals and documents; a user's does not
 rm -f "$top"/root/etc/dpkg/dpkg.cfg.d/*
 env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C DEBIAN_FRONTEND=noninteractive \

@@ -22,7 +22,7 @@ def ask(*argv: str, **more) -> str:
 
 @functools.cache
 def packages() -> Path:
-    """The folder they lie in; the suite has built the program. With --all, for both architectures."""
+    """The folder they lie in; the suite has built the program. In packages-all, for both architectures."""
     ask("scripts/package", *([] if ALL else ["--built"]))
     return ROOT / "build" / "packages"
 

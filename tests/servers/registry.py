@@ -10,8 +10,12 @@ from servers.web_server import OCI_MANIFEST
 
 def publish_images(served, version):
     for archive in warm.images(version):
-        with tarfile.open(archive) as tar:
-            _publish(served, tar)
+        publish_image(served, archive)
+
+
+def publish_image(served, archive):
+    with tarfile.open(archive) as tar:
+        _publish(served, tar)
 
 
 def _publish(served, tar):

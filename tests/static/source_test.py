@@ -1,14 +1,31 @@
 """Checks of the source text. Each tool prints what it finds."""
 
+import json
+import os
+import re
+import shlex
 import subprocess
 import unittest
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
 
+from extent import OPTIONAL
 from kclab.settings import REPOSITORY
+
+DEV = REPOSITORY / "build/dev"
 
 
 class Tool(unittest.TestCase):
     def assert_passes(self, *argv):
         self.assertEqual(subprocess.run(argv, cwd=REPOSITORY).returncode, 0, " ".join(argv))
+
+    def lint(self, linter):
+        done = subprocess.run(["scripts/lint", linter], cwd=REPOSITORY, stderr=subprocess.PIPE, text=True)
+        if done.returncode == 77:
+            reason = done.stderr.strip()
+            self.skipTest(OPTIONAL + reason if "lacks the history" in reason else reason)
+        self.assertEqual(done.returncode, 0, done.stderr)
 
 
 class Architecture(Tool):
@@ -21,24 +38,40 @@ class Architecture(Tool):
 
 class Lint(Tool):
     def test_clang_format(self):
-        self.assert_passes("scripts/lint", "clang-format")
+        self.lint("clang-format")
 
     def test_ruff(self):
-        self.assert_passes("scripts/lint", "ruff")
+        self.lint("ruff")
 
     def test_mypy(self):
-        self.assert_passes("scripts/lint", "mypy")
+        self.lint("mypy")
 
     def test_shellcheck(self):
-        self.assert_passes("scripts/lint", "shellcheck")
+        self.lint("shellcheck")
 
 
 class Tidy(Tool):
     def test_clang_tidy(self):
-        self.assert_passes("scripts/lint", "clang-tidy")
+        self.lint("clang-tidy")
 
 
-class Standalone(Tool):
+class Standalone(unittest.TestCase):
+    """Otherwise an edit that regroups the build's units could break a file that nobody touched."""
+
+    def commands(self):
+        """Those of the dev build. The first file of each unit has compiled alone there."""
+        for unit in json.loads((DEV / "compile_commands.json").read_text()):
+            if Path(unit["file"]).parent == DEV / "unity":
+                compiler = shlex.split(unit["command"].partition(" -o ")[0])
+                for name in re.findall(r'#include "(.*?)"', Path(unit["file"]).read_text())[1:]:
+                    yield [*compiler, "-fsyntax-only", "-w", str(REPOSITORY / name)]
+
     def test_every_file_compiles_with_its_own_includes(self):
-        self.assert_passes("cmake", "--preset", "standalone")
-        self.assert_passes("cmake", "--build", "--preset", "standalone")
+        commands, errors = list(self.commands()), []
+        self.assertTrue(commands)
+        with ThreadPoolExecutor(os.cpu_count()) as pool:
+            compiled = pool.map(partial(subprocess.run, cwd=DEV, capture_output=True, text=True), commands)
+            for number, done in enumerate(compiled, 1):
+                print(f"[{number}/{len(commands)}] {done.args[-1]} {done.stderr}", flush=True)
+                errors += [done.args[-1]] if done.returncode else []
+        self.assertEqual(errors, [])

@@ -53,14 +53,14 @@ def _entry(name: str, kind: bytes, mode: int) -> tarfile.TarInfo:
     return entry
 
 
-def write_image(target: Path, tag: str, layers: list[Path], entrypoint: list[str], *more_tags: str) -> None:
+def write_image(target: Path, tag: str, layers: list[Path], entrypoint: list[str]) -> None:
     """One image of these layers, lowest first. Layers are stored under their digest, which is how
     a containerd that has one already recognises it."""
     digests = [_digest(layer) for layer in layers]
     config = _config(digests, entrypoint)
     names = [f"{digest}.tar" for digest in digests]
     config_name = hashlib.sha256(config).hexdigest() + ".json"
-    manifest = [{"Config": config_name, "RepoTags": list(dict.fromkeys((tag, *more_tags))), "Layers": names}]
+    manifest = [{"Config": config_name, "RepoTags": [tag], "Layers": names}]
     with tarfile.open(target, "w", format=tarfile.GNU_FORMAT) as archive:
         _add(archive, "manifest.json", io.BytesIO(_as_json(manifest)), len(_as_json(manifest)))
         _add(archive, config_name, io.BytesIO(config), len(config))

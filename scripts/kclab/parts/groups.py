@@ -7,7 +7,7 @@ from typing import Iterable
 
 from . import images, kernel, kubernetes, others, released
 from .part import Part, in_order
-from .versions import CURRENT, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PREBUILT, PREVIOUS, SECOND_RELEASE
+from .versions import CURRENT, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PREBUILT, PREVIOUS, RELEASES
 
 
 def parts(name: str) -> list[Part]:
@@ -56,6 +56,7 @@ def upgrade() -> list[Part]:
         kubernetes.kubeadm(PREVIOUS),
         kubernetes.commands(PREVIOUS),
         *images.of(PREVIOUS),
+        images.etcd_step(),
     ]
 
 
@@ -83,7 +84,7 @@ _GROUPS = {
     "core": core, "compare": compare, "etcds": etcds, "upgrade": upgrade, "all": everything,
     "minors": minors, "machine": machine, CURRENT: core, PREVIOUS: upgrade, FIRST_CLUSTER: first_release,
     **{version: partial(images.of, version) for version in (NEXT, *PREBUILT)},
-    **{commit: partial(release, commit) for commit in (FIRST_RELEASE, SECOND_RELEASE)},
+    **{commit: partial(release, commit) for commit in RELEASES},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()],
 }

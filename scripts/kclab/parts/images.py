@@ -8,7 +8,7 @@ from pathlib import Path
 from . import archive, kubernetes, others, packages, prebuilt
 from .part import Part
 from .step import Step, StepFailed
-from .versions import ETCD_OF, PREBUILT
+from .versions import ETCD_OF, ETCD_STEP, PREBUILT
 
 RECIPE = "1"  # to be raised when what follows packs something else
 PAUSE_SOURCE = Path(__file__).with_name("pause.c")
@@ -19,6 +19,7 @@ WEB_ARCHIVE = "images/web.tar"
 WEB_TAG = "kclab.local/web:1"
 METRICS_ARCHIVE = "images/metrics-server.tar"
 METRICS_TAG = "kclab.local/metrics-server:1"
+ETCD_STEP_ARCHIVE = f"images/etcd-{ETCD_STEP}.tar"
 PROXY_ROOT = "image/proxy-root.tar"
 
 # What kube-proxy runs. The links stand for what update-alternatives does in a full system: the
@@ -66,12 +67,24 @@ def metrics_server() -> Part:
     return _alone("metrics-server", others.metrics_server(), METRICS_ARCHIVE, METRICS_TAG)
 
 
-def _alone(name: str, program: Part, output: str, reference: str) -> Part:
-    """An image with nothing but that program."""
+def etcd_step() -> Part:
+    """It belongs to no Kubernetes version, so no node comes with it."""
+    return _etcd(ETCD_STEP, ETCD_STEP_ARCHIVE)
+
+
+def _etcd(version: str, output: str) -> Part:
+    reference = f"registry.k8s.io/etcd:{version}-0"
+    return _alone(f"etcd-{version}", others.etcd_server(version), output, reference, "usr/local/bin/etcd")
+
+
+def _alone(name: str, program: Part, output: str, reference: str, path: str = "") -> Part:
+    """An image with nothing but that program, at `path` or else at /NAME."""
+    inside = path or name
+
     def build(step: Step) -> None:
         layer = step.workspace / "layer.tar"
-        archive.write_layer(layer, archive.Content({name: step.cache / program.outputs[0]}))
-        archive.write_image(step.output(output), reference, [layer], [f"/{name}"])
+        archive.write_layer(layer, archive.Content({inside: step.cache / program.outputs[0]}))
+        archive.write_image(step.output(output), reference, [layer], [f"/{inside}"])
 
     return Part(f"image-{name}", (output,), (RECIPE,), build, (program,))
 
@@ -95,7 +108,10 @@ def _unpack_proxy_root(step: Step) -> None:
 
 def of(version: str) -> list[Part]:
     """All images that kubeadm of this version asks for."""
-    return [_part(version, image) for image in _images(version)]
+    found = [_part(version, image) for image in _images(version)]
+    if version == PREBUILT[0]:  # kcluster asks for the etcd that a minor's later patches have
+        found.append(_etcd(ETCD_OF[PREBUILT[1]], f"images/{version}/later-etcd.tar"))
+    return found
 
 
 def _images(version: str) -> list[Image]:
@@ -115,8 +131,6 @@ def _images(version: str) -> list[Image]:
 def _part(version: str, image: Image) -> Part:
     output = f"images/{version}/{image.name}.tar"
     inside = str(Path(image.inside) / image.name)
-    # kcluster asks for the etcd that a minor's later patches have, as their kubeadm does.
-    later = PREBUILT[1:] if version == PREBUILT[0] else ()
 
     def build(step: Step) -> None:
         layer = step.workspace / "layer.tar"
@@ -125,17 +139,19 @@ def _part(version: str, image: Image) -> Part:
             files[str(prebuilt.LOADER.relative_to("/"))] = prebuilt.LOADER
         archive.write_layer(layer, archive.Content(files, image.links))
         layers = [*(step.cache / base for base in image.base), layer]
-        archive.write_image(step.output(output), tag(step, version, image.name), layers,
-                            [f"/{inside}"], *(tag(step, version, image.name, each) for each in later))
+        reference = tag(step, version, image.name)
+        if image.name == "etcd" and not reference.endswith(f":{ETCD_OF[version]}-0"):
+            raise StepFailed(f"{reference} would hold etcd {ETCD_OF[version]}; correct ETCD_OF in versions.py")
+        archive.write_image(step.output(output), reference, layers, [f"/{inside}"])
 
     return Part(f"image-{version}-{image.name}", (output,), (RECIPE, str(image.links), *archive.GO), build,
-                (*map(kubernetes.kubeadm, (version, *later)), *image.needs))
+                (kubernetes.kubeadm(version), *image.needs))
 
 
-def tag(step: Step, version: str, name: str, kubeadm_version: str = "") -> str:
+def tag(step: Step, version: str, name: str) -> str:
     """The reference under which kubeadm asks for the image. With the version given it answers
     without looking anything up outside."""
-    kubeadm = step.cache / kubernetes.folder(kubeadm_version or version) / "kubeadm"
+    kubeadm = step.cache / kubernetes.folder(version) / "kubeadm"
     listed = step.read((str(kubeadm), "config", "images", "list", "--kubernetes-version", version))
     for reference in listed.split():
         if reference.rsplit("/", 1)[-1].split(":", 1)[0] == name:

@@ -53,22 +53,7 @@ def _build(step: Step) -> None:
 
 
 def _fetch(step: Step) -> Path:
-    """Unpacks the source. apt gets lists of its own, so this host's sources stay as they are."""
-    release = f" {packages.codename()} main"
-    mirror = next(line for line in packages.source_lines(step) if line.endswith(release)).removesuffix(release)
-    apt = step.workspace / "apt"
-    (apt / "lists/partial").mkdir(parents=True)
-    (apt / "sources.list").write_text(f"{mirror} {_SUITE} main\n", encoding="utf-8")
-    apt_get = (
-        "apt-get",
-        f"-oDir::Etc::SourceList={apt}/sources.list",
-        "-oDir::Etc::SourceParts=-",
-        f"-oDir::State::Lists={apt}/lists",
-        f"-oDir::Cache={apt}",
-    )
-    step.run((*apt_get, "update"))
-    step.run((*apt_get, "download", _SOURCE))
-    step.run(("dpkg-deb", "--extract", str(next(step.workspace.glob("*.deb"))), "package"))
+    packages.unpack(step, _SUITE, (_SOURCE,), step.workspace / "package")
     step.run(("tar", "-xf", f"package/usr/src/{_SOURCE}.tar.xz"))
     return step.workspace / _SOURCE
 

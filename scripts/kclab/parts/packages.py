@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import shutil
+from pathlib import Path
 from typing import Sequence
 
 from .step import Step
@@ -37,3 +38,18 @@ def source_lines(step: Step) -> list[str]:
     listed = step.read(("apt-get", "indextargets", "--format", form, "Created-By: Packages"))
     own = re.compile(rf"deb \S+ {re.escape(codename())}(-updates|-security)? ")
     return sorted({line for line in listed.splitlines() if own.match(line)})
+
+
+def unpack(step: Step, suite: str, names: Sequence[str], target: Path) -> None:
+    """Unpacks packages of another Debian release. apt gets lists of its own, so this host's sources stay as they are."""
+    release = f" {codename()} main"
+    mirror = next(line for line in source_lines(step) if line.endswith(release)).removesuffix(release)
+    apt = step.workspace / f"apt-{suite}"
+    (apt / "lists/partial").mkdir(parents=True)
+    (apt / "sources.list").write_text(f"{mirror} {suite} main\n", encoding="utf-8")
+    apt_get = ("apt-get", f"-oDir::Etc::SourceList={apt}/sources.list", "-oDir::Etc::SourceParts=-",
+               f"-oDir::State::Lists={apt}/lists", f"-oDir::Cache={apt}")
+    step.run((*apt_get, "update"))
+    step.run((*apt_get, "download", *names), apt)
+    for package in apt.glob("*.deb"):
+        step.run(("dpkg-deb", "--extract", str(package), str(target)))

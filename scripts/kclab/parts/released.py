@@ -1,6 +1,7 @@
 """kcluster's releases, built from this repository's history: what they stored must still open."""
 
 import shutil
+import subprocess
 from pathlib import Path
 
 from .part import Part
@@ -24,3 +25,10 @@ def kcluster(commit: str) -> Part:
         shutil.copy(f"{built}/kcluster", step.output(program(commit)))
 
     return Part(f"kcluster-{commit}", (program(commit),), (commit,), build)
+
+
+def in_history(commit: str) -> bool:
+    """False in a shallow clone and in a source archive."""
+    return not subprocess.run(
+        ["git", "cat-file", "-e", commit], cwd=Path(__file__).parent, capture_output=True
+    ).returncode
