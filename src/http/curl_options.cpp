@@ -25,16 +25,8 @@ void set_identity(CURL* easy, const Endpoint& endpoint) {
     set(easy, CURLOPT_HTTPAUTH, static_cast<long>(CURLAUTH_BEARER));
     set(easy, CURLOPT_XOAUTH2_BEARER, endpoint.token->reveal().c_str());
   }
-  if (const auto& aws = endpoint.aws) {
-    set(easy, CURLOPT_AWS_SIGV4, ("aws:amz:" + aws->region + ":s3").c_str());
-    set(easy, CURLOPT_USERNAME, aws->key_id.c_str());
-    set(easy, CURLOPT_PASSWORD, aws->secret_key.reveal().c_str());
-    set(easy, CURLOPT_FOLLOWLOCATION, 0L);
-  }
+  if (endpoint.aws) set(easy, CURLOPT_FOLLOWLOCATION, 0L);  // a signature is for one host
 }
-
-/// Before 7.86, libcurl signs only the content type, the date, and the host without its port.
-bool signs_all_headers() { return curl_version_info(CURLVERSION_FIRST)->version_num >= 0x075600; }
 
 }  // namespace
 
@@ -74,20 +66,13 @@ void set_peer(CURL* easy, const Endpoint& endpoint) {
   set_blob(easy, CURLOPT_CAINFO_BLOB, endpoint.authorities);
 }
 
-// Some versions also sign a header that is set to nothing in order to suppress it, so none is.
 Lines signed_headers(const Endpoint& endpoint, const Request& request) {
   Lines lines(curl_slist_append(nullptr, ("Content-Type: " + request.content_type).c_str()),
               curl_slist_free_all);
   const auto& token = endpoint.aws->session_token;
-  if (!signs_all_headers() && !token.empty())
-    throw Error("this machine's libcurl cannot sign requests with an AWS session token",
-                "use an access key that is not temporary, or a machine with libcurl 7.86 or newer");
   if (!token.empty())
     curl_slist_append(lines.get(),
                       Secret("X-Amz-Security-Token: " + token.reveal()).reveal().c_str());
-  auto host = endpoint.url.substr(endpoint.url.find("://") + 3);
-  if (!host.ends_with(']')) host = host.substr(0, host.rfind(':'));
-  if (!signs_all_headers()) curl_slist_append(lines.get(), ("Host: " + host).c_str());
   return lines;
 }
 

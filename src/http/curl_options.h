@@ -36,7 +36,7 @@ void set_proxy(CURL* easy, const Endpoint& endpoint);
 /// The endpoint's authorities and our identity; the endpoint must outlive the transfer.
 void set_peer(CURL* easy, const Endpoint& endpoint);
 
-/// The headers of a request to an endpoint with an AwsIdentity, as this libcurl can sign them.
+/// For an endpoint with an AwsIdentity: the headers that s3/signature.h signs but does not add.
 Lines signed_headers(const Endpoint& endpoint, const Request& request);
 
 /// What a transfer's end was; text is curl's error buffer.

@@ -8,29 +8,43 @@
 #include "base/error.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "s3/no_credentials.h"
 
 namespace kcluster {
 namespace {
 
 using Profile = std::map<std::string, std::string>;
 
-/// Settings that are nested below a key, as in `s3 =`, count as the profile's own.
-Profile read_profile(const std::string& path, const std::string& name, const Files& files) {
+/// Settings that are indented below `s3 =` come before the section's own; those of other services
+/// are left out.
+Profile read_section(const std::string& path, const std::string& name, const Files& files) {
   const Secret text(path.empty() ? "" : files.read(path).value_or(""));
-  Profile profile;
+  Profile own, of_s3;
   bool inside = false;
+  std::string service;
+  std::size_t outer_indent = 0;
   for (const auto& raw : split(text.reveal(), '\n')) {
     auto line = trim(raw);
     if (line.starts_with("\xEF\xBB\xBF")) line.remove_prefix(3);
-    const auto equals = line.find('=');
     if (line.starts_with('[')) {
       const auto section = trim(line.substr(1, line.find(']') - 1));
       inside = section == name || section == "profile " + name;
-    } else if (inside && equals != line.npos) {
-      profile[lower(trim(line.substr(0, equals)))] = trim(line.substr(equals + 1));
+      service.clear();
+    }
+    const auto equals = line.find('='), indent = raw.find_first_not_of(" \t");
+    if (!inside || equals == line.npos || line.find_first_of("#;[") == 0) continue;
+    const auto key = lower(trim(line.substr(0, equals)));
+    const auto value = trim(line.substr(equals + 1));
+    if (service.empty() || indent <= outer_indent) {
+      own[key] = value;
+      service = value.empty() ? key : "";
+      outer_indent = indent;
+    } else if (service == "s3") {
+      of_s3[key] = value;
     }
   }
-  return profile;
+  of_s3.merge(own);
+  return of_s3;
 }
 
 class AwsSettings {
@@ -41,14 +55,18 @@ class AwsSettings {
     name_ = first({options.profile, variable("AWS_PROFILE"), "default"});
     file_ = std::filesystem::absolute(first(
         {options.credentials_file, variable("AWS_SHARED_CREDENTIALS_FILE"), home + "credentials"}));
-    profile_ = read_profile(file_, name_, files);
-    const auto config = first({variable("AWS_CONFIG_FILE"), home + "config"});
-    profile_.merge(read_profile(std::filesystem::absolute(config), name_, files));
+    profile_ = read_section(file_, name_, files);
+    const auto config =
+        std::filesystem::absolute(first({variable("AWS_CONFIG_FILE"), home + "config"}));
+    profile_.merge(read_section(config, name_, files));
+    services_ = read_section(config, "services " + profile_["services"], files);
   }
+
+  std::string addressing_style() { return profile_["addressing_style"]; }
 
   std::string endpoint() {
     return first({options_.endpoint, variable("AWS_ENDPOINT_URL_S3"), variable("AWS_ENDPOINT_URL"),
-                  profile_["endpoint_url"]});
+                  services_["endpoint_url"], profile_["endpoint_url"]});
   }
 
   std::string ca_file() {
@@ -67,18 +85,33 @@ class AwsSettings {
     identity.key_id = take("AWS_ACCESS_KEY_ID");
     identity.secret_key = Secret(take("AWS_SECRET_ACCESS_KEY"));
     identity.session_token = Secret(take("AWS_SESSION_TOKEN"));
+    const auto ignored = from_variables ? "" : ignored_setting();
+    if (identity.key_id.empty() && !ignored.empty())
+      throw NoCredentials(
+          fmt::format("the profile [{}] uses {}, which kcluster does not support", name_, ignored),
+          "use an access key, or export the profile's credentials: eval \"$(aws configure "
+          "export-credentials --format env)\"",
+          Exit::usage);
     if (identity.key_id.empty() || identity.secret_key.empty())
-      throw Error("there are no credentials for the store",
-                  fmt::format("set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (sudo drops them "
-                              "without -E), or put them into the profile [{}] of {}",
-                              name_, file_),
-                  Exit::usage);
+      throw NoCredentials(
+          "there are no credentials for the store",
+          fmt::format("set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (sudo drops them "
+                      "without -E), or put them into the profile [{}] of {}",
+                      name_, file_),
+          Exit::usage);
     access.source = from_variables ? "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
                                    : fmt::format("the profile [{}] of {}", name_, file_);
+    if (!ignored.empty()) access.source += " (its " + ignored + " is not used)";
     access.identity = std::make_shared<const AwsIdentity>(std::move(identity));
   }
 
  private:
+  std::string ignored_setting() const {
+    for (const char* key : {"role_arn", "sso_session", "sso_start_url", "credential_process"})
+      if (profile_.contains(key)) return key;
+    return "";
+  }
+
   static std::string first(std::initializer_list<std::string> values) {
     const auto* found = std::ranges::find_if_not(values, &std::string::empty);
     return found == values.end() ? "" : *found;
@@ -91,7 +124,7 @@ class AwsSettings {
   const S3Options& options_;
   const Variables& variables_;
   std::string name_, file_;
-  Profile profile_;
+  Profile profile_, services_;
 };
 
 std::string endpoint_url(std::string given) {
@@ -125,6 +158,7 @@ S3Access resolve_s3_access(const S3Options& options, const Files& files,
                            const Variables& variables) {
   AwsSettings settings(options, files, variables);
   S3Access access{endpoint_url(settings.endpoint())};
+  access.addressing_style = settings.addressing_style();
   access.timeout = Seconds(options.timeout);
   if (const auto path = settings.ca_file(); !path.empty()) {
     access.ca = files.read(std::filesystem::absolute(path)).value_or("");
@@ -137,9 +171,11 @@ S3Access resolve_s3_access(const S3Options& options, const Files& files,
   return access;
 }
 
-Secret credentials_text(const AwsIdentity& identity) {
-  return Secret("[default]\naws_access_key_id = " + identity.key_id +
-                "\naws_secret_access_key = " + identity.secret_key.reveal() + "\n");
+Secret credentials_text(const S3Access& access) {
+  const auto& style = access.addressing_style;
+  return Secret("[default]\naws_access_key_id = " + access.identity->key_id +
+                "\naws_secret_access_key = " + access.identity->secret_key.reveal() + "\n" +
+                (style.empty() ? "" : "s3 =\n  addressing_style = " + style + "\n"));
 }
 
 }  // namespace kcluster

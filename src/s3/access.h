@@ -20,6 +20,7 @@ struct S3Access {
   std::shared_ptr<const AwsIdentity> identity;
   std::string source;  ///< of the credentials, for messages: "AWS_ACCESS_KEY_ID", a file
   Seconds timeout{30};
+  std::string addressing_style = {};  ///< "path" or "virtual"; anything else: by the endpoint
 };
 
 /// Fills in what the options leave out as the AWS CLI does: from the variables AWS_*, then from
@@ -28,7 +29,7 @@ struct S3Access {
 S3Access resolve_s3_access(const S3Options& options, const Files& files,
                            const Variables& variables);
 
-/// The identity as a credentials file of AWS's.
-Secret credentials_text(const AwsIdentity& identity);
+/// The identity and the addressing style as a credentials file of AWS's.
+Secret credentials_text(const S3Access& access);
 
 }  // namespace kcluster

@@ -15,8 +15,10 @@
 #include "base/text.h"
 #include "base/timed_out.h"
 #include "host/pause.h"
+#include "host/rfc3339.h"
 #include "host/stream.h"
-#include "pki/digest.h"
+#include "pki/md5.h"
+#include "s3/signature.h"
 #include "s3/xml.h"
 
 namespace kcluster {
@@ -26,8 +28,7 @@ constexpr std::uint64_t kPart = 8 << 20;  // bytes; S3 takes 10,000 parts, so 80
 constexpr std::size_t kPartsAtOnce = 4, kMostObjects = 1'000'000, kLongestMessage = 300;
 constexpr int kAttempts = 3, kPartialContent = 206;
 
-/// RFC 3986, as signatures need it. libcurl before 8.3 signs a query as it is given, so the
-/// parameters below also stand in alphabetical order, each with its equals sign.
+/// RFC 3986, as signatures need it.
 std::string uri_encoded(std::string_view text, const std::string& kept = {}) {
   return percent_encoded(text, "-._~" + kept);
 }
@@ -60,6 +61,13 @@ std::string remedy_for(const std::string& code, const Response& response, const 
   if (region.empty()) region = store_words(string_in(error, "/Region/0"));
   if (!region.empty() && (mentions("Malformed") || mentions("Redirect") || mentions("Region")))
     return "the bucket is in the region " + region + "; set that with --s3-region or AWS_REGION";
+  if (mentions("LocationConstraint"))
+    return "the bucket is in another region; set that with --s3-region or AWS_REGION";
+  if (mentions("InvalidObjectState"))
+    return "the object is archived, as in Glacier; retrieve it first: aws s3api restore-object";
+  if (lower(code + string_in(error, "/Message/0")).find("kms") != std::string::npos)
+    return "check the bucket's KMS key; the credentials in " + credentials +
+           " need kms:GenerateDataKey and kms:Decrypt for it";
   if (mentions("AccessKey") || mentions("Signature") || mentions("Token"))
     return "check the credentials in " + credentials;
   if (mentions("Skewed")) return "set this machine's clock: timedatectl set-ntp true";
@@ -71,6 +79,41 @@ std::string remedy_for(const std::string& code, const Response& response, const 
     return "free some space in the store, or raise the bucket's quota";
   if (response.status >= 500) return "check the store and its free space, then try again";
   return "check that the endpoint is that of the store's S3 API";
+}
+
+/// Stores have no common code for this.
+bool names_lock(const std::string& cause) {
+  constexpr const char* kWords[] = {"object lock", "objectlocked", "worm protected",
+                                    "retentionpolicy"};
+  return std::ranges::any_of(kWords,
+                             [&](auto word) { return lower(cause).find(word) != cause.npos; });
+}
+
+/// AWS wants the bucket in the host name, where its certificate allows that. Most other stores
+/// take it in the path.
+bool goes_in_host(const std::string& bucket, const S3Access& access) {
+  if (access.addressing_style == "path" || bucket.find_first_of("._") != bucket.npos ||
+      bucket != lower(bucket))
+    return false;
+  const auto host = std::string_view(access.endpoint).substr(access.endpoint.rfind('/') + 1);
+  const bool is_address =
+      host.starts_with('[') || host.find_first_not_of("0123456789.:") == host.npos;
+  return host.empty() || (access.addressing_style == "virtual" && !is_address);
+}
+
+Endpoint endpoint_of_bucket(const std::string& bucket, const S3Access& access) {
+  Endpoint endpoint{access.endpoint, access.ca};
+  if (const auto& region = access.identity->region; endpoint.url.empty())
+    endpoint.url = fmt::format("https://s3.{}.amazonaws.com{}", region,
+                               region.starts_with("cn-") ? ".cn" : "");
+  if (goes_in_host(bucket, access)) endpoint.url.insert(endpoint.url.find("://") + 3, bucket + ".");
+  endpoint.timeout = std::chrono::hours(1);
+  endpoint.stall = access.timeout;
+  endpoint.connect_timeout = access.timeout;
+  endpoint.largest_body = 2 * kPart;
+  endpoint.location = Endpoint::Location::internet;
+  endpoint.aws = access.identity;
+  return endpoint;
 }
 
 /// Runs job(0) to job(count - 1), a few at a time, and hands their results to `take` in order.
@@ -89,29 +132,15 @@ std::uint64_t parts_of(std::uint64_t size) { return size / kPart + (size % kPart
 
 }  // namespace
 
-/// AWS wants the bucket in the host name, where its certificate allows that; all others take it in
-/// the path.
-Bucket::Bucket(const S3Access& access, std::string name, const Dial& dial, std::stop_token stop)
+Bucket::Bucket(const S3Access& access, std::string name, const Dial& dial, const Clock& clock,
+               std::stop_token stop)
     : name_(std::move(name)),
-      root_("/" + name_),
+      root_(goes_in_host(name_, access) ? "" : "/" + name_),
       credentials_(access.source),
-      stop_(std::move(stop)) {
-  Endpoint endpoint{access.endpoint, access.ca};
-  if (endpoint.url.empty()) {
-    const auto& region = access.identity->region;
-    const bool in_host = name_.find_first_of("._") == name_.npos && name_ == lower(name_);
-    endpoint.url = fmt::format("https://{}s3.{}.amazonaws.com{}", in_host ? name_ + "." : "",
-                               region, region.starts_with("cn-") ? ".cn" : "");
-    if (in_host) root_.clear();
-  }
-  endpoint.timeout = std::chrono::hours(1);
-  endpoint.stall = access.timeout;
-  endpoint.connect_timeout = access.timeout;
-  endpoint.largest_body = 2 * kPart;
-  endpoint.location = Endpoint::Location::internet;
-  endpoint.aws = access.identity;
-  http_ = dial(endpoint);
-}
+      endpoint_(endpoint_of_bucket(name_, access)),
+      http_(dial(endpoint_)),
+      clock_(clock),
+      stop_(std::move(stop)) {}
 
 std::string Bucket::path_of(const std::string& key) const {
   return root_ + "/" + uri_encoded(key, "/");
@@ -123,15 +152,23 @@ void Bucket::refuse(const std::string& doing, const Response& response) const {
   const auto code = store_words(string_in(error, "/Code/0"));
   const auto cause = code.empty() ? fmt::format("the store responds with HTTP {}", response.status)
                                   : code + ": " + store_words(string_in(error, "/Message/0"));
-  throw StoreError(fmt::format("cannot {}: {}", doing, cause),
-                   remedy_for(code, response, error, credentials_));
+  const auto what = fmt::format("cannot {}: {}", doing, cause);
+  if (names_lock(cause))
+    throw ObjectLocked(what, "check the bucket's Object Lock or retention policy");
+  const auto remedy = remedy_for(code, response, error, credentials_);
+  if (code == "AccessDenied") throw StoreDenied(what, remedy);
+  throw StoreError(what, remedy);
 }
 
 Response Bucket::call(const std::string& doing, Request request) const {
   request.content_type = "application/octet-stream";
   request.secrecy = Secrecy::secret;
-  request.headers.push_back("x-amz-content-sha256: " + hex(sha256(request.body)));
+  auto headers = request.headers;
+  if (const auto sum = request.method == "PUT" ? md5(request.body) : std::nullopt)
+    headers.push_back("Content-MD5: " + base64(*sum));  // a bucket with Object Lock demands it
   for (int number = 1;; ++number) {
+    request.headers = headers;
+    sign_s3_request(request, endpoint_, clock_.now());
     auto response = attempt_in_time([&] { return http_->send(request); });
     if (response && !has_failed(request, *response)) return *std::move(response.value);
     const bool again = number < kAttempts && (response ? may_pass(*response) : response.silence);
@@ -161,6 +198,7 @@ std::vector<S3Object> Bucket::list(const std::string& prefix) const {
     if (page.is_null()) refuse(doing, response);
     for (const auto& each : list_in(page, "/Contents")) {
       S3Object object{string_in(each, "/Key/0")};
+      object.modified = parse_time(string_in(each, "/LastModified/0"));
       const auto size = string_in(each, "/Size/0");
       std::from_chars(size.data(), size.data() + size.size(), object.size);
       if (object.key.starts_with(prefix)) objects.push_back(std::move(object));

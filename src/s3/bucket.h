@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -20,9 +21,22 @@ class StoreError : public Error {
   using Error::Error;
 };
 
+/// The credentials lack the right.
+class StoreDenied : public StoreError {
+ public:
+  using StoreError::StoreError;
+};
+
+/// Object Lock or a retention policy protects the object.
+class ObjectLocked : public StoreError {
+ public:
+  using StoreError::StoreError;
+};
+
 struct S3Object {
   std::string key;
   std::uint64_t size = 0;
+  std::optional<Time> modified = {};  ///< by the store's clock
 };
 
 /// A bucket of an S3-compatible store. A request that may succeed later is sent three times; then,
@@ -33,7 +47,8 @@ class Bucket {
   /// Bytes so far, of how many. It may throw to end the transfer.
   using Progress = std::function<void(std::uint64_t, std::uint64_t)>;
 
-  Bucket(const S3Access& access, std::string name, const Dial& dial, std::stop_token stop);
+  Bucket(const S3Access& access, std::string name, const Dial& dial, const Clock& clock,
+         std::stop_token stop);
 
   /// The objects whose keys begin with the prefix and have no further slash.
   std::vector<S3Object> list(const std::string& prefix) const;
@@ -63,7 +78,9 @@ class Bucket {
                            const Progress& progress);
 
   std::string name_, root_, credentials_;
+  Endpoint endpoint_;
   std::shared_ptr<Http> http_;
+  const Clock& clock_;
   std::stop_token stop_;
 };
 

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "base/s3_location.h"
+#include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_stream.h"
 #include "s3/xml.h"
@@ -17,6 +18,8 @@ struct ScriptedStore : Http, std::enable_shared_from_this<ScriptedStore> {
   std::function<Response(const Request&)> respond;
   std::vector<std::string> asked;
   std::string url;
+  MemoryClock clock;
+  S3Access access{.identity = std::make_shared<AwsIdentity>(AwsIdentity{"eu-west-1"})};
 
   Response get(const std::string&) const override { return {}; }
   Response send(const Request& request) override {
@@ -25,11 +28,10 @@ struct ScriptedStore : Http, std::enable_shared_from_this<ScriptedStore> {
   }
 
   Bucket bucket(const std::string& name = "b") {
-    const S3Access access{.identity = std::make_shared<AwsIdentity>(AwsIdentity{"eu-west-1"})};
     const auto dial = [this](const Endpoint& endpoint) {
       return url = endpoint.url, shared_from_this();
     };
-    return {access, name, dial, {}};
+    return {access, name, dial, clock, {}};
   }
 };
 
@@ -64,6 +66,44 @@ TEST_CASE("a bucket in another region is told with that region") {
                                        "<Error><Code>PermanentRedirect</Code></Error>",
                                        {{"x-amz-bucket-region", "us-east-2"}}});
   CHECK_THAT(remedy_of([&] { store->bucket().list(""); }), Contains("region us-east-2"));
+}
+
+TEST_CASE("archived objects, opt-in regions, KMS and locks each have their own remedy") {
+  const auto remedy = [](const std::string& code, const std::string& message) {
+    const auto body = "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>";
+    return remedy_of([&] { store_responding({403, body})->bucket().remove("k"); });
+  };
+  CHECK_THAT(remedy("InvalidObjectState", ""), Contains("restore-object"));
+  CHECK_THAT(remedy("IllegalLocationConstraintException", ""), Contains("--s3-region"));
+  CHECK_THAT(remedy("AccessDenied", "may not perform kms:Decrypt"), Contains("KMS key"));
+  CHECK_THAT(remedy("AccessDenied", "protected by object lock"), Contains("Object Lock"));
+}
+
+TEST_CASE("the AWS CLI's services section and addressing style count, also for a timer") {
+  MemoryFiles files;
+  files.write("/config",
+              "[default]\naws_access_key_id = k\naws_secret_access_key = s\nservices = own\n"
+              "s3 =\n  addressing_style = virtual\n"
+              "[services own]\ns3 =\n# endpoint_url = old\n\tendpoint_url = https://oss.example\n"
+              "sts =\n  endpoint_url = https://sts.example\n"
+              "[profile admin]\nrole_arn = arn:aws:iam::1:role/admin\nsource_profile = default\n",
+              {0600});
+  const auto variables = [](const std::string& name) -> std::optional<std::string> {
+    return name == "AWS_CONFIG_FILE" ? "/config" : "";
+  };
+  const auto store = store_responding({204});
+  store->access = resolve_s3_access({}, files, variables);
+  store->bucket().remove("k");
+  CHECK(store->url == "https://b.oss.example");
+  CHECK(store->asked.back() == "DELETE /k");
+  store->access.endpoint = "https://192.0.2.1:9000";
+  store->bucket().remove("k");
+  CHECK(store->asked.back() == "DELETE /b/k");
+  CHECK_THROWS_WITH(resolve_s3_access({.profile = "admin"}, files, variables),
+                    Contains("role_arn"));
+
+  files.write("/config", credentials_text(store->access).reveal(), {0600});
+  CHECK(resolve_s3_access({}, files, variables).addressing_style == "virtual");
 }
 
 TEST_CASE("a listing that repeats its token, or is a web page, is an error") {
