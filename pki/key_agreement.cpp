@@ -42,30 +42,46 @@ Secret derive(const AgreementKey& own, const AgreementKey& peer) {
   return Secret(std::move(secret));
 }
 
+AgreementKey from_raw(std::string_view bytes, decltype(EVP_PKEY_new_raw_public_key)* make) {
+  const auto* data = reinterpret_cast<const unsigned char*>(bytes.data());
+  return AgreementKey(openssl::need_object(make(EVP_PKEY_X25519, nullptr, data, bytes.size()),
+                                           "invalid X25519 key"));
+}
+
+SharedSecret agreed_by(const AgreementKey& recipient, std::string_view sender) {
+  return {derive(recipient, from_raw(sender, EVP_PKEY_new_raw_public_key)), std::string(sender),
+          raw_public_key(recipient)};
+}
+
 }  // namespace
 
 SharedSecret agree_with(std::string_view recipient_pem, const std::string& where) {
   const AgreementKey recipient(
       PEM_read_bio_PUBKEY(openssl::reader(recipient_pem).get(), nullptr, no_passphrase, nullptr));
   if (!is_x25519(recipient) || recipient_pem.find("PRIVATE KEY") != recipient_pem.npos)
-    throw Error(where + " is not an X25519 public key",
+    throw Error(where + " is not an X25519 public key or a list of age recipients",
                 "create a pair: openssl genpkey -algorithm X25519 -out backup.key && openssl pkey "
                 "-in backup.key -pubout -out backup.pub",
                 Exit::usage);
+  return agree_with_raw(raw_public_key(recipient));
+}
+
+SharedSecret agree_with_raw(std::string_view recipient) {
   const AgreementKey sender(openssl::need_object(EVP_PKEY_Q_keygen(nullptr, nullptr, "X25519"),
                                                  "cannot generate an X25519 key"));
-  return {derive(sender, recipient), raw_public_key(sender), raw_public_key(recipient)};
+  return {derive(sender, from_raw(recipient, EVP_PKEY_new_raw_public_key)), raw_public_key(sender),
+          std::string(recipient)};
 }
 
 std::optional<SharedSecret> agree_as(const Secret& recipient_pem, std::string_view sender) {
   const AgreementKey recipient(PEM_read_bio_PrivateKey(
       openssl::reader(recipient_pem.reveal()).get(), nullptr, no_passphrase, nullptr));
   if (!is_x25519(recipient)) return std::nullopt;
-  std::string raw(sender);
-  const AgreementKey peer(openssl::need_object(
-      EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, nullptr, bytes_of(raw), raw.size()),
-      "invalid X25519 public key"));
-  return SharedSecret{derive(recipient, peer), raw, raw_public_key(recipient)};
+  return agreed_by(recipient, sender);
+}
+
+SharedSecret agree_as_raw(const Secret& recipient, std::string_view sender) {
+  return agreed_by(from_raw(recipient.reveal(), EVP_PKEY_new_raw_private_key), sender);
 }
 
 }  // namespace kcluster

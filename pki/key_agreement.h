@@ -22,4 +22,8 @@ SharedSecret agree_with(std::string_view recipient_pem, const std::string& where
 /// The same secret, as the recipient finds it; nullopt unless the text is an X25519 private key.
 std::optional<SharedSecret> agree_as(const Secret& recipient_pem, std::string_view sender);
 
+/// Both for keys of 32 raw bytes.
+SharedSecret agree_with_raw(std::string_view recipient);
+SharedSecret agree_as_raw(const Secret& recipient, std::string_view sender);
+
 }  // namespace kcluster

@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "host/random.h"
-#include "pki/aes_gcm.h"
+#include "pki/aead.h"
 
 namespace kcluster {
 namespace {

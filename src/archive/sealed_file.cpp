@@ -4,9 +4,13 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
+#include "base/text.h"
 #include "host/random.h"
-#include "pki/aes_gcm.h"
+#include "pki/aead.h"
+#include "pki/age.h"
+#include "pki/age_keys.h"
 #include "pki/digest.h"
 #include "pki/scrypt.h"
 
@@ -41,13 +45,19 @@ ScryptCost cost_of(std::string_view header) {
   return cost;
 }
 
-std::string opened(const FileBytes& below, const Secret& key, std::uint64_t chunk, Place place) {
-  const auto at = header_bytes + chunk * kSealedChunk;
+std::string encrypted(std::string_view plain, const sealed::Payload& payload, std::uint64_t chunk,
+                      Place place) {
+  return (payload.is_age ? chacha_seal : gcm_seal)(plain, payload.key, nonce(chunk, place));
+}
+
+std::string opened(const FileBytes& below, const sealed::Payload& payload, std::uint64_t chunk,
+                   Place place) {
+  const auto at = payload.offset + chunk * kSealedChunk;
   std::string bytes(std::min<std::uint64_t>(kSealedChunk, below.size() - at), '\0');
   below.read(at, bytes);
-  auto plain = gcm_open(bytes, key, nonce(chunk, place));
+  auto plain = (payload.is_age ? chacha_open : gcm_open)(bytes, payload.key, nonce(chunk, place));
   if (plain) return std::move(*plain);
-  if (chunk == 0)
+  if (chunk == 0 && !payload.is_age)  // age's header has proved the key
     throw WrongKey(
         "the encrypted file cannot be decrypted: the key is wrong or the file was changed",
         "use the key file or passphrase it was encrypted with");
@@ -91,9 +101,48 @@ Secret agreed_key(std::string_view header, const SealSource& source) {
                  "specify the private key of that pair with --key-file", Exit::usage);
 }
 
+Secret age_file_key(std::string_view header, const SealSource& source) {
+  if (!source.age_recipients.empty()) return source.secret.clone();
+  if (auto key = age::find_file_key(header, age::parse_identities(source.secret)))
+    return *std::move(key);
+  throw WrongKey("it was encrypted with age, and the key is not that of any of its recipients",
+                 "specify one with --key-file; for a passphrase, an ssh key or a plugin, pipe "
+                 "`age --decrypt` into this command, with - as the backup",
+                 Exit::usage);
+}
+
+sealed::Payload payload_after(std::string_view head, const SealSource& source) {
+  if (!head.starts_with(age::magic))
+    return {sealed::file_key(head.substr(0, header_bytes), source), header_bytes};
+  const auto header = age::header_in(head);
+  return {age::payload_key(header, age_file_key(header, source)), header.size(), true};
+}
+
 }  // namespace
 
+SealSource public_key_source(std::string_view text, const std::string& where) {
+  if (lower(text).find("age-secret-key-1") != text.npos)
+    throw Error(where + " contains a private age key",
+                "list only recipients there; `age-keygen -y KEY` prints a key's", Exit::usage);
+  constexpr auto kKind = SealSource::Kind::public_key;
+  if (!age::has_recipients(text)) return {kKind, {}, agree_with(text, where)};
+  return {kKind, age::new_file_key(), {}, age::parse_recipients(text, where)};
+}
+
+bool is_public_key(std::string_view text) {
+  return text.find("BEGIN PUBLIC KEY") != text.npos ||
+         (age::has_recipients(text) && attempt([&] { return age::parse_recipients(text, ""); }));
+}
+
+bool opens_files_of(const Secret& key, const SealSource& source) {
+  const auto header = sealed::make_header(source);
+  const SealSource reader{SealSource::Kind::key_file, key.clone()};
+  const auto found = attempt([&] { return payload_after(header, reader); });
+  return found && equal_secretly(found->key.reveal(), payload_after(header, source).key.reveal());
+}
+
 std::string sealed::make_header(const SealSource& source) {
+  if (!source.age_recipients.empty()) return age::make_header(source.secret, source.age_recipients);
   const auto kind = source.kind;
   const ScryptCost cost;
   std::string made(magic);
@@ -128,6 +177,7 @@ std::optional<SealSource::Kind> sealed_kind(const FileBytes& bytes) {
   if (bytes.size() < header_bytes) return std::nullopt;
   std::string header(header_bytes, '\0');
   bytes.read(0, header);
+  if (header.starts_with(age::magic)) return SealSource::Kind::public_key;
   if (!header.starts_with(sealed::magic)) return std::nullopt;
   const auto kind = byte_at(header, sealed::magic.size());
   return kind <= 2 ? static_cast<SealSource::Kind>(kind) : SealSource::Kind::key_file;
@@ -135,7 +185,7 @@ std::optional<SealSource::Kind> sealed_kind(const FileBytes& bytes) {
 
 SealedNewFile::SealedNewFile(NewFile& below, const SealSource& source) : below_(below) {
   const auto header = sealed::make_header(source);
-  key_ = sealed::file_key(header, source);
+  payload_ = payload_after(header, source);
   below_.append(header);
 }
 
@@ -144,7 +194,7 @@ void SealedNewFile::append(std::string_view bytes) {
   size_ += bytes.size();
   while (!bytes.empty()) {
     if (open_.size() == chunk_bytes) {
-      below_.append(gcm_seal(open_, key_, nonce(chunks_, Place::within)));
+      below_.append(encrypted(open_, payload_, chunks_, Place::within));
       ++chunks_;
       open_.clear();
     }
@@ -160,7 +210,7 @@ void SealedNewFile::read(std::uint64_t offset, std::span<char> into) const {
     if (chunk == chunks_) return open_;
     const auto found = recent_.find(chunk);
     if (found != recent_.end()) return found->second;
-    return remember(recent_, chunk, opened(below_, key_, chunk, Place::within));
+    return remember(recent_, chunk, opened(below_, payload_, chunk, Place::within));
   });
 }
 
@@ -173,22 +223,22 @@ void SealedNewFile::reserve(std::uint64_t) {
 }
 
 void SealedNewFile::keep() {
-  below_.append(gcm_seal(open_, key_, nonce(chunks_, Place::last)));
+  below_.append(encrypted(open_, payload_, chunks_, Place::last));
   below_.keep();
 }
 
 SealedBytes::SealedBytes(const FileBytes& below, const SealSource& source) : below_(below) {
   if (below.size() < header_bytes + gcm_tag_bytes) throw Error("the encrypted file is truncated");
-  std::string header(header_bytes, '\0');
-  below.read(0, header);
-  key_ = sealed::file_key(header, source);
-  const auto body = below.size() - header_bytes;
+  std::string head(std::min<std::uint64_t>(age::longest_header, below.size()), '\0');
+  below.read(0, head);
+  payload_ = payload_after(head, source);
+  const auto body = below.size() - payload_.offset;
   chunks_ = (body + kSealedChunk - 1) / kSealedChunk;
-  if (body < (chunks_ - 1) * kSealedChunk + gcm_tag_bytes)
+  if (body == 0 || body < (chunks_ - 1) * kSealedChunk + gcm_tag_bytes)
     throw Error("the encrypted file is truncated", "take another backup");
   size_ = body - chunks_ * gcm_tag_bytes;
-  if (chunks_ > 1) remember(recent_, 0, opened(below_, key_, 0, Place::within));
-  remember(recent_, chunks_ - 1, opened(below_, key_, chunks_ - 1, Place::last));
+  if (chunks_ > 1) remember(recent_, 0, opened(below_, payload_, 0, Place::within));
+  remember(recent_, chunks_ - 1, opened(below_, payload_, chunks_ - 1, Place::last));
 }
 
 void SealedBytes::read(std::uint64_t offset, std::span<char> into) const {
@@ -197,7 +247,7 @@ void SealedBytes::read(std::uint64_t offset, std::span<char> into) const {
     const auto found = recent_.find(chunk);
     if (found != recent_.end()) return found->second;
     const auto place = chunk + 1 == chunks_ ? Place::last : Place::within;
-    return remember(recent_, chunk, opened(below_, key_, chunk, place));
+    return remember(recent_, chunk, opened(below_, payload_, chunk, place));
   });
 }
 

@@ -2,6 +2,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/error.h"
 #include "base/secret.h"
@@ -18,7 +19,16 @@ struct SealSource {
   /// also opens what was sealed for its public key.
   Secret secret;
   SharedSecret agreed = {};  ///< public_key: it opens only what this very source has sealed
+  /// public_key: if there are any, it writes age's format for them, with `secret` as the file key.
+  std::vector<std::string> age_recipients = {};
 };
+
+/// For an X25519 public key in PEM, or age recipients. Throws Error (exit usage), naming `where`.
+SealSource public_key_source(std::string_view text, const std::string& where);
+/// Whether the text has such a key, and so is no secret.
+bool is_public_key(std::string_view text);
+/// Whether a key file with these bytes opens what that source seals.
+bool opens_files_of(const Secret& key, const SealSource& source);
 
 /// The key or passphrase is not the one that the file was sealed with.
 class WrongKey : public Error {
@@ -48,6 +58,14 @@ std::string make_header(const SealSource& source);
 /// The file's key. Throws Error for a header that is none, or that would cost too much memory.
 Secret file_key(std::string_view header, const SealSource& source);
 
+/// How a file's chunks are encrypted, and where they begin. An age file (pki/age.h) has the same
+/// chunks, after another header and with another cipher.
+struct Payload {
+  Secret key;
+  std::uint64_t offset = 0;
+  bool is_age = false;
+};
+
 }  // namespace sealed
 
 /// Whether a file begins as a sealed one; with which kind of source it is opened.
@@ -68,7 +86,7 @@ class SealedNewFile : public NewFile {
 
  private:
   NewFile& below_;
-  Secret key_;
+  sealed::Payload payload_;
   std::string open_;  // the chunk that is being filled
   std::uint64_t size_ = 0, chunks_ = 0;
   mutable std::map<std::uint64_t, std::string> recent_;
@@ -84,7 +102,7 @@ class SealedBytes : public FileBytes {
 
  private:
   const FileBytes& below_;
-  Secret key_;
+  sealed::Payload payload_;
   std::uint64_t size_ = 0, chunks_ = 0;
   mutable std::map<std::uint64_t, std::string> recent_;  // chunks that were opened lately
 };

@@ -16,4 +16,9 @@ std::string gcm_seal(std::string_view plain, const Secret& key, std::string_view
 std::optional<std::string> gcm_open(std::string_view sealed, const Secret& key,
                                     std::string_view nonce);
 
+/// The same with ChaCha20-Poly1305 (RFC 8439), whose key has 32 bytes.
+std::string chacha_seal(std::string_view plain, const Secret& key, std::string_view nonce);
+std::optional<std::string> chacha_open(std::string_view sealed, const Secret& key,
+                                       std::string_view nonce);
+
 }  // namespace kcluster
