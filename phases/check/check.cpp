@@ -33,6 +33,9 @@ using Reason = std::optional<std::string>;
 constexpr Seconds kApiTimeout{10}, kQuickTimeout{3};
 constexpr Seconds kCleanUpTimeout{30};  // one request deletes all pods, one after another
 constexpr Millis kShortestPodStart = std::chrono::minutes(1);
+/// After the virtual IP has moved, kube-proxy takes 45 s to give up its connection. After a restart
+/// of the API server it backs off for up to a minute. Until then it learns of no new Service.
+constexpr Millis kProxyReconnect = std::chrono::minutes(1);
 constexpr std::size_t kNodesAtOnce = 64;
 /// A node tries its share of the others, and at least that many, so the work grows linearly.
 constexpr std::size_t kPeersOfEach = 3;
@@ -44,6 +47,11 @@ bool is_done(const CheckedNode& node) {
 
 bool has_passed(const CheckedNode& node) {
   return is_done(node) && node.kubelet_error.empty() && node.exec_error.empty();
+}
+
+/// The API's Service is an old one.
+bool lacks_new_service(const CheckedNode& node) {
+  return node.failed(Kind::service) && !node.failed(Kind::pod) && !node.failed(Kind::api);
 }
 
 /// Leaves those rules of `after` that have counted packets since `before`.
@@ -71,7 +79,7 @@ class ClusterCheck {
     repeat("the test pods to start", pod_timeout(), [&] { return start_pods(); });
     explain_pending_pods();
     plan_probes();
-    if (!repeat("the cluster to pass the checks", timeout_, [&] { return try_all(); })) diagnose();
+    if (!passes()) diagnose();
     for (const auto& faults : {shared_, virtual_ip_, extensions_})
       std::ranges::copy(faults, std::back_inserter(seen_.cluster_faults));
     return std::move(seen_);
@@ -79,6 +87,14 @@ class ClusterCheck {
 
  private:
   Millis pod_timeout() const { return std::max(timeout_, kShortestPodStart); }
+  Millis proxy_timeout() const { return std::min(2 * timeout_, kProxyReconnect); }
+
+  bool passes() {
+    const auto missing = [&] { return try_all(); };
+    return repeat("the cluster to pass the checks", timeout_, missing) ||
+           (std::ranges::any_of(seen_.nodes, lacks_new_service) &&
+            repeat("kube-proxy to learn of the new Service", proxy_timeout(), missing));
+  }
 
   /// Whether nothing was missing any more within the limit. Errors of `missing` itself pass.
   bool repeat(const std::string& what, Millis limit, const Missing& missing) const {
@@ -129,8 +145,8 @@ class ClusterCheck {
       images_.push_back(pause_image_of(object, image));
     }
     if (seen_.nodes.empty()) throw Error("the cluster has no nodes", "kcluster doctor");
-    const auto deadline =
-        pod_timeout() + timeout_ + Seconds(20) + kQuickTimeout * std::ssize(seen_.nodes);
+    const auto deadline = pod_timeout() + timeout_ + proxy_timeout() + Seconds(20) +
+                          kQuickTimeout * std::ssize(seen_.nodes);
     objects_.create_owner(image, std::chrono::ceil<Seconds>(deadline), api_);
     const auto service = attempt([&] { return objects_.create_service(api_); });
     service_ = service.value.value_or("");

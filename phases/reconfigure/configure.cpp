@@ -20,6 +20,7 @@
 #include "plan/pods/control_plane.h"
 #include "plan/pods/etcd.h"
 #include "plan/pods/here.h"
+#include "plan/pods/mounts.h"
 #include "plan/pods/plain.h"
 #include "plan/reconfigure/settings.h"
 
@@ -156,6 +157,26 @@ void configure_control_plane(const Config& before, const Config& after, const Su
     });
   }
   configure_certificates(before, after, files, now);
+}
+
+void raise_etcd_patch(const std::string& tag, Files& files) {
+  const auto wanted = Version::parse(tag);
+  if (!wanted)
+    throw Error("invalid version \"" + tag + "\" in --etcd-image-tag", "use a tag such as 3.6.11-0",
+                Exit::usage);
+  if (!files.look(manifest_path("etcd")))
+    throw Error("this node has no etcd static pod",
+                "use --etcd-image-tag only on control planes with a local etcd", Exit::usage);
+  edit_pod(files, "etcd", [&](Json& pod) {
+    const auto here = pod_image(pod, "etcd");
+    const auto running = Version::parse(image_tag(here));
+    if (!running || running->major != wanted->major || running->minor != wanted->minor)
+      throw Error(fmt::format("etcd {} is not a patch release of the running {}", tag, here),
+                  "choose a tag of the running minor version; `kcluster upgrade` changes the minor",
+                  Exit::usage);
+    if (wanted->patch > running->patch)
+      put_item(pod, "etcd", {ItemKind::image, "image", repository_of(here) + ":" + tag});
+  });
 }
 
 bool configure_kubelet(const Config& before, const Config& after, const Surroundings& around,

@@ -22,6 +22,10 @@ void configure_control_plane(const Config& before, const Config& after, const Su
 bool configure_kubelet(const Config& before, const Config& after, const Surroundings& around,
                        Files& files);
 
+/// Gives this node's etcd the image with that tag, unless it runs that patch release or a newer
+/// one. Throws Error (exit usage) for another minor version, and on a node without etcd.
+void raise_etcd_patch(const std::string& tag, Files& files);
+
 /// Applies what differs between two documents to a third.
 void carry_over(const Json& before, const Json& after, Json& target);
 

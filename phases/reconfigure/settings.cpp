@@ -116,6 +116,7 @@ NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions
     check_draft(draft, ports.files, in_containers(change.restarts.cri_socket, runner), ports.tell);
     ports.report.results.push_back(manual_changes_result(manual_edits(after, view.around, draft)));
   }
+  if (!options.etcd_tag.empty()) raise_etcd_patch(options.etcd_tag, draft);
   take_draft(draft, ports.files, change);
   plan_edit(view.node_path(), kBehindPointer, nullptr, view.api, change);
   return change;

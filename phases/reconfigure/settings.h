@@ -7,7 +7,8 @@ namespace kcluster {
 
 struct SettingsOptions : ChangeOptions {
   SettingsRequest request;
-  std::string files = {};  ///< path of a FileSet that `apply` sent; it changes with the settings
+  std::string files = {};     ///< path of a FileSet that `apply` sent; it changes with the settings
+  std::string etcd_tag = {};  ///< a patch release for this node's etcd alone; it is not stored
 };
 
 /// Changes the cluster's stored settings, and this control plane with them.

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-#include "base/attempt.h"
 #include "base/error.h"
 #include "base/warnings.h"
 #include "base/yaml.h"
@@ -23,24 +22,6 @@ namespace kcluster {
 namespace {
 
 using State = BegunUpgrade::State;
-
-constexpr Millis kComingUp = std::chrono::minutes(1);
-
-/// A control plane that has only just joined or restarted gets a moment to become well.
-SeenUpgrade look_once_settled(const Kubeconfig& cluster, const Ports& observed) {
-  auto seen = look_before_upgrade(cluster, observed);
-  if (seen.faults.empty()) return seen;
-  attempt([&] {
-    observed.clock.await(
-        "every component is healthy", kComingUp, [&]() -> std::optional<std::string> {
-          seen = look_before_upgrade(cluster, observed);
-          if (seen.faults.empty()) return std::nullopt;
-          return fmt::format("{} on {}", seen.faults.front().component, seen.faults.front().node);
-        });
-    return true;
-  });
-  return seen;
-}
 
 std::string wanted_version(const UpgradeRequest& wanted) {
   const auto& text = wanted.apply.kubernetes_version.text();

@@ -1,5 +1,8 @@
 #include "phases/upgrade/inspect.h"
 
+#include <fmt/format.h>
+
+#include "base/attempt.h"
 #include "base/error.h"
 #include "host/environment.h"
 #include "manifest/addons.h"
@@ -13,6 +16,7 @@ namespace kcluster {
 namespace {
 
 constexpr std::chrono::seconds kPatience{20};  // what is only busy is not yet unwell
+constexpr Millis kComingUp = std::chrono::minutes(1);
 
 void require_cluster(const SeenUpgrade& seen) {
   if (!seen.endpoint.empty() && seen.configuration) return;
@@ -57,6 +61,21 @@ SeenUpgrade look_before_upgrade(const Kubeconfig& cluster, const Ports& observed
   auto seen = observe_upgrade(query, observed.cri);
   seen.unseen.insert(seen.unseen.begin(), unseen.begin(), unseen.end());
   require_cluster(seen);
+  return seen;
+}
+
+SeenUpgrade look_once_settled(const Kubeconfig& cluster, const Ports& observed) {
+  auto seen = look_before_upgrade(cluster, observed);
+  if (seen.faults.empty()) return seen;
+  attempt([&] {
+    observed.clock.await(
+        "every component is healthy", kComingUp, [&]() -> std::optional<std::string> {
+          seen = look_before_upgrade(cluster, observed);
+          if (seen.faults.empty()) return std::nullopt;
+          return fmt::format("{} on {}", seen.faults.front().component, seen.faults.front().node);
+        });
+    return true;
+  });
   return seen;
 }
 

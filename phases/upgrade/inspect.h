@@ -13,6 +13,9 @@ namespace kcluster {
 /// Throws Error when no API server answers or it keeps no ClusterConfiguration.
 SeenUpgrade look_before_upgrade(const Kubeconfig& cluster, const Ports& observed);
 
+/// The same, but a control plane that has just joined or restarted gets a minute to become healthy.
+SeenUpgrade look_once_settled(const Kubeconfig& cluster, const Ports& observed);
+
 /// This node's part of the stored configuration, for a version.
 struct UpgradeView {
   Config config;

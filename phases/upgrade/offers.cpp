@@ -132,7 +132,7 @@ std::vector<Result> reconfiguration(const SeenUpgrade& seen, const Kubeconfig& c
 bool report_upgrade_offers(const UpgradeRequest& options, Ports& ports) {
   const auto wishes = read_upgrade_config(options, ports).plan;
   const auto cluster = read_kubeconfig(kubeconfig_path(options.kubeconfig, ports), ports.files);
-  const auto seen = look_before_upgrade(cluster, ports);
+  const auto seen = look_once_settled(cluster, ports);
   const auto made = offers(seen, wishes, ports);
   if (made.empty()) tell_obstacles(seen, ports);
   ports.report.results = upgrade_plan_results(seen, made, known_versions());

@@ -127,6 +127,7 @@ class Applier {
         {Do::reconfigure, [&] { reconfigure(action); }},
         {Do::follow, [&] { reconfigure(action); }},
         {Do::endpoint, [&] { set_endpoint(action); }},
+        {Do::upgrade_etcd, [&] { upgrade_etcd(action); }},
         {Do::upgrade,
          [&] {
            upgrade(action, Words({"apply", file_.version(), "--yes"}));
@@ -264,6 +265,13 @@ class Applier {
     const bool shares = seen(action.machine).spec.control_plane && !file_.virtual_ip.empty();
     command(action, {"reconfigure", "endpoint",
                      shares ? "--virtual-ip=" + file_.virtual_ip : file_.endpoint()});
+  }
+
+  /// Without a tag, the command only finishes its interrupted change.
+  void upgrade_etcd(const MachineAction& action) {
+    Words words{"reconfigure", "node"};
+    if (!action.member.empty()) words.push_back("--etcd-image-tag=" + action.member);
+    command(action, words);
   }
 
   void upgrade(const MachineAction& action, Words words) {

@@ -15,6 +15,7 @@
 #include "kubernetes/ports.h"
 #include "kubernetes/versions.h"
 #include "machines/write_file_set.h"
+#include "manifest/static_pod.h"
 #include "observe/etcd.h"
 #include "observe/node.h"
 #include "observe/reset.h"
@@ -24,6 +25,7 @@
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/journal.h"
 #include "phases/restore/table.h"
 #include "phases/timer_unit.h"
 #include "phases/upgrade/drain.h"
@@ -36,6 +38,15 @@
 namespace kcluster {
 namespace {
 
+/// Of `reconfigure node --etcd-image-tag`, or its rollback. New settings also change an object.
+bool has_open_etcd_upgrade(const Files& files) {
+  const auto journal = attempt([&] { return read_change(files); }).value.value_or(std::nullopt);
+  if (!journal || journal->finished) return false;
+  const auto& change = journal->change;
+  return change.command.ends_with("reconfigure node") && change.objects.empty() &&
+         change.writes(manifest_path("etcd"));
+}
+
 std::string unfinished_command(const Files& files) {
   for (const auto command : {Journaled::init, Journaled::join})
     if (const auto journal = read_journal(files, command); journal && !journal->finished)
@@ -43,6 +54,7 @@ std::string unfinished_command(const Files& files) {
   if (const auto upgrade = read_upgrade(files);
       upgrade && upgrade->state == BegunUpgrade::State::open)
     return upgrade->saved.choices.whole ? "upgrade apply" : "upgrade node";
+  if (has_open_etcd_upgrade(files)) return "upgrade etcd";
   return read_drained(files) ? "drain" : "";
 }
 
@@ -60,6 +72,9 @@ void observe_member(const Files& files, MachineFacts& facts) {
   facts.server = read_kubeconfig(paths::admin_conf, files).server;
   const auto command = pod_command(server, "kube-apiserver").value_or(std::vector<std::string>{});
   facts.advertise_address = flag_value(command, flag_names::advertise_address).value_or("");
+  if (const auto etcd = attempt([&] { return manifest_pod(files, "etcd"); });
+      etcd && !etcd->is_null())
+    facts.etcd_image = pod_image(*etcd, "etcd");
 }
 
 void observe_restores(const Files& files, MachineFacts& facts) {

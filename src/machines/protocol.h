@@ -32,7 +32,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    cri_sockets, keepalived, node, cas, server, control_plane,
                                    unfinished, backup_units, networks, cni_file, advertise_address,
                                    images, bridge_timer, initial_control_planes, etcd_member,
-                                   restore, restore_finished, recovery, kubelet_socket, file_sets)
+                                   restore, restore_finished, recovery, kubelet_socket, file_sets,
+                                   etcd_image)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SharedFile, key, path)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,

@@ -121,6 +121,7 @@ Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Fleet& fl
     choose_leader(file, fleet, survey);
     survey.network = request.network;
     survey.addons = request.addons;
+    survey.bundled_images = request.bundled_images;
     survey_cluster(file, request.choices, fleet, ports, survey);
     return survey;
   } catch (Error& error) {
@@ -175,6 +176,8 @@ void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& po
   check_user_kubeconfig(options.kubeconfig, ports);
   if (!file.bundle.empty()) {
     const auto opened = open_bundle_file({file.bundle}, ports.files, {});
+    for (const auto& image : opened.bundle.layout.images)
+      options.bundled_images.push_back(image.name);
     const auto server = kubernetes_image(file.config.cluster, "kube-apiserver");
     if (std::ranges::none_of(opened.bundle.layout.images,
                              [&](const auto& image) { return image.name.ends_with(server); }))

@@ -17,6 +17,7 @@ struct ApplyRequest {
   PodNetwork network;
   /// nullopt for a restore, whose data has them already.
   std::optional<std::vector<ListedAddon>> addons = {};
+  std::vector<std::string> bundled_images = {};  ///< as in Survey
 };
 
 struct ApplyHooks {

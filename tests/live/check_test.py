@@ -7,7 +7,6 @@ import subprocess
 import unittest
 from dataclasses import dataclass
 
-from extent import ALL, long
 from kclab import web
 from kclab.cluster import configured
 from kclab.settings import CONTROL, CONTROL_PLANES, GATEWAY, KUBERNETES
@@ -16,6 +15,7 @@ from kclab.systems import System
 from live.changes import kcluster, result, sh
 from live.clusters import booted, own_lab
 from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site
+from live.strike import strike
 
 WORKER, OTHER = "cka-worker1", "cka-worker2"
 NAT_ADDRESS = "10.0.2.15"
@@ -234,6 +234,16 @@ class DayOne(Checking):
         self.assertRegex(kcluster(self.control, "check", "--timeout=1s").out, rf"{WORKER} +ok")
         self.assertEqual(self.leftovers(), "")
 
+    def test_3c_a_kube_proxy_that_is_only_late_is_no_fault(self):
+        def resume_after_the_timeout(event):
+            if event["subject"] == "kube-proxy to learn of the new Service":
+                sh(self.control, "pkill -CONT -x kube-proxy")
+
+        sh(self.control, "pkill -STOP -x kube-proxy")
+        self.addCleanup(sh, self.control, "pkill -CONT -x kube-proxy")
+        done = strike(self.control, ["kcluster", "check", "--timeout=15s", "--progress=json"], resume_after_the_timeout)
+        self.assertEqual(done.code, 0, done.words)
+
     def test_4_an_interrupted_check_leaves_nothing(self):
         sh(self.other, "pkill -STOP -x kube-proxy")  # so that no check ends by itself
         self.addCleanup(sh, self.other, "pkill -CONT -x kube-proxy")
@@ -247,8 +257,6 @@ class DayOne(Checking):
 
     def test_5_each_fault_is_named_and_its_remedy_works(self):
         for name, fault in FAULTS.items():
-            if not (ALL or fault.cause or name == "forward_policy"):
-                continue
             with self.subTest(name):
                 node = self.site.lab.node(fault.node)
                 sh(node, fault.script)
@@ -277,13 +285,11 @@ class DayOne(Checking):
         web.apply(self.cluster, webhook_at("https://localhost:6443/hook"))
         self.assert_passes()
 
-    @long
     def test_5c_a_pod_that_gets_no_network_is_named_with_the_runtimes_words(self):
         sh(self.other, "mv /opt/cni/bin/host-local /root")
         self.addCleanup(sh, self.other, "mv /root/host-local /opt/cni/bin")
         self.assertEqual(self.find("a pod does not start: .*host-local")["node"], OTHER)
 
-    @long
     def test_5d_a_proxy_before_the_kubelets_is_named(self):
         def restarted_by(change):
             before = self.control.exec(SERVER).out
@@ -349,7 +355,6 @@ class DayOne(Checking):
         words = f"kcluster exec -f {FILE} --accept-new-host-keys -- echo reached"
         self.assertEqual(sh(self.site.laptop, f"ulimit -Sn 100; {words}").count("reached"), len(addresses))
 
-    @long
     def test_8d_twenty_checks_raise_no_false_alarm(self):
         for _ in range(20):
             self.assertEqual(self.check()["findings"], [])
@@ -362,7 +367,6 @@ class DayOne(Checking):
         self.assertEqual(refused.code, 2)
 
 
-@long
 class ThreeControlPlanes(Checking):
     @classmethod
     def setUpClass(cls):

@@ -79,6 +79,11 @@ void add_reconfigure_node(CLI::App& command, Session& session) {
     follow_settings(options, plan_approval(true, session.globals, runner), runner);
   };
   auto& options = runs_settings(command, session, follow);
+  command
+      .add_option("--etcd-image-tag", options.etcd_tag,
+                  "also upgrade this node's etcd to this patch release, such as 3.6.11-0; the "
+                  "cluster's settings do not change")
+      ->type_name("TAG");
   add_file_set(command, options);
   add_change_options(command, options, session.globals);
 }

@@ -10,6 +10,8 @@
 #include "plan/images.h"
 #include "plan/machines/together.h"
 #include "plan/pods/args.h"
+#include "plan/upgrade/etcd_step.h"
+#include "plan/upgrade/versions.h"
 
 namespace kcluster {
 namespace {
@@ -99,6 +101,38 @@ bool ignores(const MachinesFile& file, const std::string& check) {
       [&](const std::string& name) { return lower(name) == "all" || lower(name) == lower(check); });
 }
 
+/// Without its digest, up to and including the colon before its tag.
+std::string before_tag(const std::string& image) {
+  return image.substr(0, image.rfind(':', image.find('@')) + 1);
+}
+
+std::optional<Version> etcd_version(const SeenMachine& machine) {
+  if (!machine.is_member()) return std::nullopt;
+  const auto& image = machine.facts->etcd_image;
+  return tag_version(image.substr(0, image.find('@')).substr(before_tag(image).size()));
+}
+
+/// A machine that may not pull must have the image already, or get it from the bundle.
+void check_etcd_step(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
+                     std::vector<Finding>& faults) {
+  const auto step = etcd_step(file, survey, machine);
+  if (!step || (file.bundle.empty() && file.config.init.node.image_pull_policy != "Never")) return;
+  const auto& image = step->image;
+  const auto is_it = [&](const std::string& name) {
+    return name == image || name == "docker.io/" + image;
+  };
+  if (std::ranges::any_of(machine.facts->images, is_it) ||
+      std::ranges::any_of(survey.bundled_images, is_it))
+    return;
+  faults.push_back(fault(machine.spec.name,
+                         fmt::format("it lacks {}, which etcd must run before the upgrade to {}",
+                                     image, file.version()),
+                         file.bundle.empty()
+                             ? "import that image there, since imagePullPolicy is Never"
+                             : "run `kcluster config images pull --image " + image +
+                                   "` where you created the bundle, and create it again"));
+}
+
 void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
                    std::vector<Finding>& faults) {
   const auto& name = machine.spec.name;
@@ -120,6 +154,7 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
                                        "but it is not on that of {} ({})",
                                        leader.name, leader.address),
                            "move it there, or use a podNetwork that works across routers"));
+  check_etcd_step(file, survey, machine, faults);
   if (file.install_packages) return;
   auto missing = missing_packages(file, machine);
   if (needs_new_kubelet(file, survey, machine)) missing.emplace_back("kubelet");
@@ -157,6 +192,35 @@ std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machi
   return present.empty() ? "containerd" : present.size() == 1 ? runtime_of_socket(present[0]) : "";
 }
 
+std::optional<EtcdStep> etcd_step(const MachinesFile& file, const Survey& survey,
+                                  const SeenMachine& machine) {
+  const auto own = etcd_version(machine);
+  const auto wanted = Version::parse(file.version());
+  if (!own || !wanted || ignores(file, "EtcdVersionSkew")) return std::nullopt;
+  std::vector<Version> members;
+  bool upgrades = survey.version != file.version();
+  for (const auto& each : survey.machines) {
+    const auto version = etcd_version(each);
+    if (!version) continue;
+    const auto& unfinished = each.facts->unfinished;
+    // Such an upgrade has passed its preflight, and no other change can run until it ends.
+    if (unfinished == "upgrade apply" || unfinished == "upgrade node") return std::nullopt;
+    members.push_back(*version);
+    upgrades |= each.facts->control_plane != file.version();
+  }
+  const auto target = tag_version(target_etcd(file.config.cluster, *wanted));
+  const auto floor = upgrades && target ? etcd_floor(members, *target) : std::nullopt;
+  if (!floor || *own >= *floor) return std::nullopt;
+  // The manifest's repository stays, unless the same run changes it first.
+  const bool moves =
+      std::any_of(survey.settings.begin(), survey.settings.end(), [](const Json& each) {
+        const auto key = string_in(each, "/key");
+        return key == "imageRepository" || key == "etcd.local.imageRepository";
+      });
+  const auto image = moves ? etcd_image(file.config.cluster) : machine.facts->etcd_image;
+  return EtcdStep{etcd_tag(*floor), before_tag(image) + etcd_tag(*floor)};
+}
+
 std::vector<std::string> images_to_pull(const MachinesFile& file, const Survey& survey,
                                         const SeenMachine& machine) {
   const bool pulls_in_init =
@@ -166,6 +230,7 @@ std::vector<std::string> images_to_pull(const MachinesFile& file, const Survey& 
       file.config.init.node.image_pull_policy == "Never")
     return {};
   auto wanted = machine.spec.control_plane ? images(file.config) : worker_images(file.config);
+  if (const auto step = etcd_step(file, survey, machine)) wanted.push_back(step->image);
   std::erase_if(wanted, [&](const std::string& image) {
     return std::ranges::count(machine.facts->images, image) > 0;
   });

@@ -50,6 +50,14 @@ std::vector<Finding> identity_faults(const Survey& survey, const std::string& en
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
                                   const ApplyChoices& choices);
 
+/// The patch release that a member's etcd must run before the upgrade takes it to its next minor
+/// version.
+struct EtcdStep {
+  std::string tag, image;
+};
+std::optional<EtcdStep> etcd_step(const MachinesFile& file, const Survey& survey,
+                                  const SeenMachine& machine);
+
 /// Those that the machine lacks for its join or upgrade, and can pull beforehand.
 std::vector<std::string> images_to_pull(const MachinesFile& file, const Survey& survey,
                                         const SeenMachine& machine);

@@ -58,6 +58,7 @@ class Planner {
     rolling(&Planner::move);
     rolling(&Planner::reconfigure);
     rolling(&Planner::endpoint);
+    rolling(&Planner::upgrade_etcd);
     rolling(&Planner::upgrade_control_plane);
     rolling(&Planner::upgrade_kubelet);
     joins();
@@ -180,6 +181,14 @@ class Planner {
              machine.spec.control_plane ? "kube-proxy" : "kubelet"}};
   }
 
+  Lane upgrade_etcd(const SeenMachine& machine) const {
+    const auto step = etcd_step(file_, survey_, machine);
+    if (!step && machine.facts->unfinished != "upgrade etcd") return {};
+    return {{Do::upgrade_etcd, machine.spec.name,
+             step ? "upgrade etcd to " + step->tag + " first" : "finish the upgrade of etcd",
+             "etcd", step ? step->tag : ""}};
+  }
+
   Lane upgrade_control_plane(const SeenMachine& machine) const {
     const auto& facts = *machine.facts;
     const bool first = facts.unfinished == "upgrade apply" ||
@@ -223,7 +232,9 @@ class Planner {
     if (marked_node(node, spec) != node)
       lane.push_back({Do::mark, spec.name, "set labels and taints"});
     if (machine.backup_due)
-      lane.push_back({Do::backup_timer, spec.name, "schedule backups: " + file_.backup->schedule});
+      lane.push_back({Do::backup_timer, spec.name,
+                      "schedule backups: " + file_.backup->schedule +
+                          (machine.backup_changes.empty() ? "" : "; " + machine.backup_changes)});
     return lane;
   }
 

@@ -23,8 +23,9 @@ struct MachineFacts {
   std::vector<std::string> cas;  ///< pins of its cluster's CAs
   std::string server;            ///< at which it reaches its cluster
   std::string control_plane;     ///< the version of its API server; "": it has none
-  std::string unfinished;        ///< "init", "join", "upgrade apply", "upgrade node", "drain" or ""
-  std::string backup_units;      ///< the backup's service and timer, and its files' checksums
+  /// "init", "join", "upgrade etcd", "upgrade apply", "upgrade node", "drain" or ""
+  std::string unfinished;
+  std::string backup_units;  ///< the backup's service and timer, and its files' checksums
   std::vector<std::string> networks = {};  ///< that it has an address in, as CIDRs
   std::string cni_file = {};               ///< the first in /etc/cni/net.d; "": none
   std::string advertise_address = {};      ///< of its API server; "": it has none
@@ -38,6 +39,7 @@ struct MachineFacts {
   std::string recovery = {};        ///< the text of its ClusterRecovery (plan/machines/recovery.h)
   std::string kubelet_socket = {};  ///< of a member's runtime
   std::vector<std::string> file_sets = {};  ///< the names of those that it has (file_sets.h)
+  std::string etcd_image = {};              ///< in its manifest; "": it has no etcd
 };
 
 /// What writing a FileSet would do.
@@ -51,6 +53,7 @@ struct SeenMachine {
   bool backup_due = false;
   std::string unsupported_system = {};  ///< why the set-up scripts would refuse it; "": they run
   std::map<std::string, FileSetPreview> due_file_sets = {};
+  std::string backup_changes = {};  ///< what a timer that is due changes, besides its schedule
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -80,6 +83,7 @@ struct Survey {
   std::string file_name = "FILE";                       ///< for remedies
   std::optional<std::vector<ListedAddon>> addons = {};  ///< nullopt: this run leaves them alone
   AddonRecords addon_records = {};
+  std::vector<std::string> bundled_images = {};  ///< the names of those in the file's bundle
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
@@ -102,6 +106,7 @@ struct MachineAction {
     reconfigure,
     follow,
     endpoint,
+    upgrade_etcd,
     upgrade,
     upgrade_node,
     upgrade_kubelet,
@@ -116,7 +121,7 @@ struct MachineAction {
   };
   Kind kind;
   std::string machine, summary, restarts;
-  std::string member = {};  ///< the name of the member, node, set of files or add-on
+  std::string member = {};  ///< the name of the member, node, set of files or add-on; etcd's tag
 };
 
 /// Lanes run side by side, the actions of a lane in order. Unless a stage is disruptive, its lanes

@@ -4,8 +4,8 @@
 
 #include "base/error.h"
 #include "base/text.h"
-#include "kubernetes/removals.h"
 #include "kubernetes/traits.h"
+#include "plan/upgrade/etcd_step.h"
 #include "plan/upgrade/versions.h"
 
 namespace kcluster {
@@ -131,22 +131,18 @@ std::vector<Placed> running_etcd(const SeenVersions& seen,
 
 /// Only before the first member has gone up: afterwards the way is forward.
 void judge_etcd_floor(const std::vector<Placed>& members, const Version& target, Faults& out) {
-  const auto [oldest, newest] = std::minmax_element(members.begin(), members.end(), older);
-  for (const auto& floor : etcd_floors()) {
-    const Version least{3, floor.minor - 1, floor.patch};
-    if (target.minor != floor.minor || newest->version.minor != least.minor) continue;
-    if (oldest->version >= least || (floor.rolling_only && members.size() == 1)) continue;
-    const auto number = least.text().substr(1);
-    out.push_back(fault(
-        Kind::forcible, kEtcdSkew,
-        fmt::format("etcd 3.{} needs every member at {} or newer first: {} runs {}", floor.minor,
-                    number, oldest->node, oldest->version.text().substr(1)),
-        fmt::format(
-            "run `kcluster reconfigure apply --set etcd.local.imageTag={}-0` here and `kcluster "
-            "reconfigure node` on the other control planes, then `kcluster reconfigure apply "
-            "--unset etcd.local.imageTag`; or keep etcd as it is with --etcd-upgrade=false",
-            number)));
-  }
+  std::vector<Version> versions;
+  for (const auto& each : members) versions.push_back(each.version);
+  const auto least = etcd_floor(versions, target);
+  const auto oldest = *std::min_element(members.begin(), members.end(), older);
+  if (!least || oldest.version >= *least) return;
+  out.push_back(fault(
+      Kind::forcible, kEtcdSkew,
+      fmt::format("etcd 3.{} needs every member at {} or newer first: {} runs {}", target.minor,
+                  least->text().substr(1), oldest.node, oldest.version.text().substr(1)),
+      fmt::format("run `kcluster reconfigure node --etcd-image-tag {}` on each control plane, one "
+                  "at a time; or keep etcd as it is with --etcd-upgrade=false",
+                  etcd_tag(*least))));
 }
 
 }  // namespace

@@ -183,6 +183,21 @@ TEST_CASE("etcd's tag moves up within its minor version only") {
                     Catch::Contains("not a patch release"));
 }
 
+TEST_CASE("one node's etcd goes to a newer patch release, and to nothing else") {
+  ReconfigureWorld world;
+  const auto manifest = manifest_path("etcd");
+  raise_etcd_patch("3.6.99-0", world.files);
+  const auto raised = world.files.read(manifest).value_or("");
+  CHECK_THAT(raised, Catch::Contains("registry.k8s.io/etcd:3.6.99-0"));
+  raise_etcd_patch("3.6.11-0", world.files);
+  for (const auto* tag : {"3.7.0-0", "3.5.100-0", "4.6.100"})
+    CHECK_THROWS_WITH(raise_etcd_patch(tag, world.files), Catch::Contains("not a patch release"));
+  CHECK_THROWS_WITH(raise_etcd_patch("latest", world.files), Catch::Contains("invalid version"));
+  CHECK(world.files.read(manifest) == raised);
+  world.files.remove(manifest);
+  CHECK_THROWS_WITH(raise_etcd_patch("3.6.99-0", world.files), Catch::Contains("has no etcd"));
+}
+
 TEST_CASE("a rotation's keys open only for a control plane, and only unaltered") {
   ReconfigureWorld world;
   Client api(world.api);

@@ -10,6 +10,7 @@
 #include "plan/machines/recovery.h"
 #include "plan/machines/setup.h"
 #include "plan/machines/together.h"
+#include "plan/upgrade/etcd_step.h"
 
 using namespace kcluster;
 
@@ -158,6 +159,75 @@ TEST_CASE("an upgrade takes control planes one by one, then the reachable worker
   CHECK(batch_size("10%", 3) == 1);
   for (const auto* bad : {"0", "", "101%", "2x", "-1"})
     CHECK_THROWS_WITH(batch_size(bad, 3), Catch::Contains("invalid --batch"));
+}
+
+TEST_CASE("several etcd members go to the patch release that their next minor needs, one by one") {
+  Site site(3, 1);
+  auto& machines = site.survey.machines;
+  for (auto& machine : std::span(machines).first(3))
+    machine.facts->etcd_image = "mirror.test:5000/etcd:3.6.8-0@sha256:abc";
+  const std::string image = "mirror.test:5000/etcd:3.6.11-0";
+  const auto steps = [&] {
+    std::string text;
+    for (const auto& action : plan_apply(site.file, site.survey, {}).actions())
+      if (action.kind == MachineAction::Kind::upgrade_etcd)
+        text += action.machine + "=" + action.member + " ";
+    return text;
+  };
+  CHECK(steps().empty());
+  site.file.config.cluster.kubernetes_version = "v1.37.3";
+
+  SECTION("before the first control plane is upgraded, with the image pulled beforehand") {
+    CHECK(steps() == "c0=3.6.11-0 c1=3.6.11-0 c2=3.6.11-0 ");
+    CHECK(site.order() == "c0|c1|c2|w0 c0 c1 c2 c0 c1 c2 c0 c1 c2 w0");
+    CHECK(site.actions_of("c0").at(1) == "upgrade etcd to 3.6.11-0 first");
+    site.file.config.init.node.image_pull_policy.clear();
+    CHECK(images_to_pull(site.file, site.survey, machines[1]).back() == image);
+    site.survey.settings.push_back({{"key", "imageRepository"}});
+    CHECK(images_to_pull(site.file, site.survey, machines[1]).back() ==
+          "registry.k8s.io/etcd:3.6.11-0");
+  }
+  SECTION("an interrupted run goes on where it stopped") {
+    machines[0].facts->etcd_image = machines[1].facts->etcd_image = image;
+    machines[1].facts->unfinished = "upgrade etcd";
+    CHECK(steps() == "c1= c2=3.6.11-0 ");
+  }
+  SECTION("machines that may not pull need the image before anything changes") {
+    machines[0].facts->images = machines[2].facts->images = {image};
+    const auto faults = apply_faults(site.file, site.survey, {});
+    REQUIRE(faults.size() == 1);
+    CHECK(faults[0].name == "c1");
+    site.file.bundle = "images.tar";
+    CHECK_THAT(apply_faults(site.file, site.survey, {}).at(0).remedy,
+               Catch::Contains("pull --image " + image));
+    site.survey.bundled_images = {image};
+    CHECK(apply_faults(site.file, site.survey, {}).empty());
+  }
+  SECTION("but not") {
+    SECTION("once a member has gone up") { machines[0].facts->etcd_image = "etcd:3.7.0-0"; }
+    SECTION("during an upgrade") { machines[0].facts->unfinished = "upgrade apply"; }
+    SECTION("for one member") {
+      machines[1].facts->etcd_image = machines[2].facts->etcd_image = "";
+    }
+    SECTION("for a pinned etcd") { site.file.config.cluster.local_etcd.image_tag = "3.6.8-0"; }
+    SECTION("if the file ignores the check") {
+      site.file.config.init.node.ignore_preflight_errors = {"EtcdVersionSkew"};
+    }
+    SECTION("after an upgrade that kept etcd") {
+      for (auto& machine : std::span(machines).first(3))
+        machine.facts->control_plane = site.survey.version = "v1.37.3";
+    }
+    CHECK(steps().empty());
+  }
+}
+
+TEST_CASE("only the version that brings etcd's next minor has an intermediate image") {
+  ClusterConfiguration cluster;
+  for (const std::string version : {"v1.34.3", "v1.36.8", "v1.37.3", "v1.38.0"}) {
+    cluster.kubernetes_version = version;
+    CHECK(intermediate_etcd_image(cluster) ==
+          (version == "v1.37.3" ? "registry.k8s.io/etcd:3.6.11-0" : ""));
+  }
 }
 
 TEST_CASE("a file that the cluster cannot follow is refused") {

@@ -175,7 +175,7 @@ TEST_CASE("etcd goes up a minor only from the patch that it asks for") {
   const auto refused = from({"3.6.11", "3.6.8", "3.6.11"}, "3.7.0-0");
   REQUIRE(kinds(refused) == Names{"forcible EtcdVersionSkew"});
   CHECK_THAT(refused[0].finding.remedy,
-             Catch::Contains("imageTag=3.6.11-0") && Catch::Contains("--unset"));
+             Catch::Contains("`kcluster reconfigure node --etcd-image-tag 3.6.11-0`"));
   CHECK(from({"3.6.8", "3.6.8"}, "3.6.11-0").empty());
   CHECK(from({"3.6.11", "3.6.16"}, "3.7.0-0").empty());
   CHECK(from({"3.6.8"}, "3.7.0-0").empty());           // nothing rolls
