@@ -10,21 +10,21 @@ groups:
       summary: The scheduled etcd backup fails or does not run.
       description: See journalctl -u kcluster-etcd-backup on that node.
   - alert: KclusterBackupTooOld
-    expr: time() - max without (instance) (kcluster_last_backup_timestamp_seconds) > 2 * 86400
+    expr: time() - max by (cluster, job) (kcluster_last_backup_timestamp_seconds) > 2 * 86400
     for: 15m
     labels: {severity: critical}
     annotations:
       summary: The last good etcd backup is more than two days old.
       description: Take one with kcluster etcd backup, and check the timer.
   - alert: KclusterUploadTooOld
-    expr: time() - max without (instance) (kcluster_last_upload_timestamp_seconds) > 2 * 86400
+    expr: time() - max by (cluster, job) (kcluster_last_upload_timestamp_seconds) > 2 * 86400
     for: 15m
     labels: {severity: critical}
     annotations:
       summary: The last off-site backup is more than two days old.
       description: See kcluster etcd backups, and journalctl -u kcluster-etcd-backup.
   - alert: KclusterDrillTooOld
-    expr: time() - max without (instance) (kcluster_last_drill_timestamp_seconds) > 35 * 86400
+    expr: time() - max by (cluster, job) (kcluster_last_drill_timestamp_seconds) > 35 * 86400
     for: 15m
     labels: {severity: warning}
     annotations:

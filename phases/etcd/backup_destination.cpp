@@ -10,6 +10,7 @@
 #include "host/files.h"
 #include "host/stream.h"
 #include "phases/etcd/backup_file.h"
+#include "phases/etcd/backup_histories.h"
 #include "phases/etcd/open_backup.h"
 #include "phases/etcd/stored_data.h"
 #include "phases/reach.h"
@@ -61,14 +62,27 @@ void BackupDestination::clear_leftovers() {
   if (store_ && !store_->is_remote()) clear_left_backups(file_.parent_path(), files());
 }
 
-std::optional<StoredBackup> BackupDestination::newest_of(const std::string& cluster) const {
-  std::optional<StoredBackup> newest;
+std::optional<StoredBackup> BackupDestination::adopt_newest(
+    const BackupPosition& position, const std::function<bool(Time)>& is_recent) {
+  auto newest = BackupHistories(store_->list()).newest_at(position);
+  // One from a machine whose clock was ahead must not stand for the rounds to come.
   const auto latest = runner_.observed().clock.now() + std::chrono::minutes(1);
-  for (const auto& each : store_ ? store_->list() : std::vector<StoredBackup>{})
-    // one from a machine whose clock was ahead must not stand for the rounds to come
-    if (each.verified && each.position.cluster == cluster && each.taken < latest) newest = each;
-  if (newest) newest->name = store_->location(newest->name);
+  if (!newest || newest->taken >= latest || !is_recent(newest->taken)) return std::nullopt;
+  backup_ = *newest;
+  name_ = store_->location(backup_.name);
   return newest;
+}
+
+std::string BackupDestination::warn_of_conflict() const {
+  if (!store_ || !store_->is_remote()) return {};
+  const auto other = BackupHistories(store_->list()).conflict_with(backup_);
+  if (!other) return {};
+  auto warning = fmt::format(
+      "another history of this cluster has uploaded {}; if a restored copy or a replaced control "
+      "plane still runs, shut it down or give it another destination",
+      store_->location(other->name));
+  tell(runner_.observed().tell, {Event::Kind::warning, "", warning});
+  return warning;
 }
 
 void BackupDestination::deliver(const BackupPosition& position, const SealSource* seal) {
@@ -79,6 +93,7 @@ void BackupDestination::deliver(const BackupPosition& position, const SealSource
   const bool unreadable = seal && seal->kind == SealSource::Kind::public_key;
   if (!store_ || !(store_->is_remote() || unreadable)) return;
   backup_.position = position;
+  if (seal && !seal->age_recipients.empty()) backup_.kind = age_names;
   backup_.name = backup_name(backup_.kind, backup_.taken, position);
   name_ = store_->location(backup_.name);
   if (!store_->is_remote()) return files().move(std::exchange(file_, name_), name_);
@@ -111,15 +126,26 @@ std::string BackupDestination::reason_to_keep(const std::vector<StoredBackup>& o
 void BackupDestination::prune(const SealSource* seal) {
   if (!request_.retention.is_set()) return;
   auto& ports = runner_.observed();
-  const auto surplus = surplus_backups(store_->list(), backup_, request_.retention);
+  const auto surplus = store_->is_remote()
+                           ? BackupHistories(store_->list()).surplus(backup_, request_.retention)
+                           : surplus_backups(store_->list(), backup_, request_.retention);
   if (surplus.empty()) return;
   if (const auto why = reason_to_keep(surplus, seal); !why.empty())
     return tell(ports.tell, {Event::Kind::warning, "--keep",
                              "no backup was removed: " + why +
                                  "; if that is intended, move the older backups elsewhere"});
+  bool warned = false;
   Result pruned{"pruned", Json::array(), ""};
   for (const auto& each : surplus) {
-    store_->remove(each);
+    try {
+      store_->remove(each);
+    } catch (const ObjectLocked& locked) {
+      if (!std::exchange(warned, true))
+        tell(ports.tell,
+             {Event::Kind::warning, "--keep",
+              std::string(locked.what()) + "; locked backups go once their lock has expired"});
+      continue;
+    }
     pruned.value.push_back(store_->location(each.name));
     pruned.words += fmt::format("removed {}\n", store_->location(each.name));
   }

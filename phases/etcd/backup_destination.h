@@ -48,10 +48,15 @@ class BackupDestination {
   /// Removes the temporary files of interrupted backups.
   void clear_leftovers();
 
-  /// The newest verified backup of that cluster in the bucket, with its URL as its name.
-  std::optional<StoredBackup> newest_of(const std::string& cluster) const;
+  /// The newest verified backup of that history in the bucket, if `is_recent` accepts its time. It
+  /// then takes the place of a new one.
+  std::optional<StoredBackup> adopt_newest(const BackupPosition& position,
+                                           const std::function<bool(Time)>& is_recent);
 
   void deliver(const BackupPosition& position, const SealSource* seal);
+
+  /// Warns if another history of this cluster uploads there too, and returns that warning or "".
+  std::string warn_of_conflict() const;
 
   /// Applies the retention, and reports what it removes. Removes nothing, with a warning, when the
   /// new backup does not continue an older one: that may then be the last copy of the data.

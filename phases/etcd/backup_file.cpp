@@ -89,6 +89,16 @@ void BackupFile::open_archive(const Advance& pace) {
   digest_ = Digest::required;
 }
 
+SealSource read_public_key(const std::string& path, const Files& files) {
+  const auto text = files.read(std::filesystem::absolute(path));
+  if (!text)
+    throw Error(
+        "there is no public key " + path,
+        "derive it from the private key: `openssl pkey -in KEY -pubout`, or `age-keygen -y KEY`",
+        Exit::usage);
+  return public_key_source(*text, path);
+}
+
 std::string snapshot_identity(const FileBytes& snapshot) {
   const auto digest = digest_bytes(snapshot.size());
   if (digest == 0) return examine_snapshot(snapshot, Digest::optional).sha256;

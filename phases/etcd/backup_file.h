@@ -58,6 +58,9 @@ class BackupFile {
   Digest digest_ = Digest::required;
 };
 
+/// Throws Error (exit usage) if the file is missing or has no such key.
+SealSource read_public_key(const std::string& path, const Files& files);
+
 inline constexpr const char* only_snapshot_reason =
     "it contains only etcd's snapshot, without keys or configuration: it was taken on a machine "
     "that is no control plane, or by an upgrade with a kcluster from before 2026-12-26";

@@ -66,9 +66,25 @@ std::optional<StoredBackup> parse_backup_name(const std::string& name, const Bac
 }
 
 std::optional<StoredBackup> parse_backup_name(const std::string& name) {
-  for (const auto& kind : {archive_names, sealed_names, snapshot_names})
+  for (const auto& kind : {archive_names, sealed_names, age_names, snapshot_names})
     if (auto backup = parse_backup_name(name, kind)) return backup;
   return std::nullopt;
+}
+
+std::string marker_name(const StoredBackup& backup) {
+  return fmt::format("{}_{}_{}{}", backup.name, backup.position.history,
+                     backup.history_began ? time_stamp(*backup.history_began) : "first",
+                     backup.position.has_quorum ? "" : "_no-quorum");
+}
+
+std::optional<StoredBackup> parse_marker_name(const std::string& name) {
+  const auto parts = split(name, '_');
+  auto backup = parse_backup_name(parts.front());
+  if (!backup || parts.size() < 3) return std::nullopt;
+  backup->position.history = short_cluster_id(parts[1]);
+  backup->position.has_quorum = parts.size() == 3;
+  if (const auto began = read_middle(parts[2])) backup->history_began = began->taken;
+  return marker_name(*backup) == name ? backup : std::nullopt;
 }
 
 std::vector<StoredBackup> surplus_backups(const std::vector<StoredBackup>& all,

@@ -16,12 +16,15 @@ struct BackupNames {
   bool operator==(const BackupNames&) const = default;
 };
 inline constexpr BackupNames archive_names{"kcluster-", ".tar"},
-    sealed_names{"kcluster-", ".tar.sealed"}, snapshot_names{"etcd-", ".db"};
+    sealed_names{"kcluster-", ".tar.sealed"}, age_names{"kcluster-", ".tar.age"},
+    snapshot_names{"etcd-", ".db"};
 
 /// Where in which cluster's history a backup was taken.
 struct BackupPosition {
   std::string cluster;  ///< twelve hex digits; "": unknown
   std::int64_t revision = 0;
+  std::string history = {};  ///< etcd's cluster ID, which every restore changes; "": unknown
+  bool has_quorum = true;    ///< false: from a member that was cut off, whose data may be old
 };
 
 /// Of the UID of the namespace kube-system, or of another hexadecimal ID.
@@ -41,12 +44,19 @@ struct StoredBackup {
   Time taken{};
   BackupPosition position = {};
   std::uint64_t size = 0;
-  bool verified = true;  ///< false: its upload was never read back
+  bool verified = true;                                 ///< false: its upload was never read back
+  std::optional<Time> stored = {}, history_began = {};  ///< by the clock of a bucket's store
 };
 
 /// nullopt unless it is exactly a name that backup_name() gives.
 std::optional<StoredBackup> parse_backup_name(const std::string& name);
 std::optional<StoredBackup> parse_backup_name(const std::string& name, const BackupNames& kind);
+
+/// What a backup's name cannot say without hiding it from version 0.2.0 is in the name of a marker:
+/// "NAME_HISTORY_BEGAN", then "_no-quorum" if that applies.
+std::string marker_name(const StoredBackup& backup);
+/// The backup that it describes; nullopt unless it is exactly a name that marker_name() gives.
+std::optional<StoredBackup> parse_marker_name(const std::string& name);
 
 /// A backup stays if either rule keeps it. With neither, all stay.
 struct Retention {

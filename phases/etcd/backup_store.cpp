@@ -1,5 +1,7 @@
 #include "phases/etcd/backup_store.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -8,10 +10,12 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "host/files.h"
+#include "host/random.h"
 #include "host/rfc3339.h"
 #include "host/stream.h"
 #include "host/temporary_file.h"
 #include "phases/advance.h"
+#include "phases/etcd/backup_histories.h"
 #include "phases/etcd/open_backup.h"
 #include "phases/reach.h"
 #include "pki/digest.h"
@@ -23,6 +27,19 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kReceipt = ".sha256";
+constexpr const char* kMarkers = "histories/";
+
+std::vector<StoredBackup> backups_in(const Path& directory, const Files& files) {
+  std::vector<StoredBackup> all;
+  for (const auto& name : files.list(directory).value_or(std::vector<std::string>{})) {
+    auto backup = parse_backup_name(name);
+    const auto stat = files.look(directory / name);
+    if (!backup || !stat || stat->kind != Stat::Kind::file) continue;
+    backup->size = stat->size;
+    all.push_back(*std::move(backup));
+  }
+  return all;
+}
 
 void require_one_cluster(const std::vector<StoredBackup>& all, const BackupStore& store) {
   std::map<std::string, std::string> newest;
@@ -39,6 +56,55 @@ void require_one_cluster(const std::vector<StoredBackup>& all, const BackupStore
   throw error;
 }
 
+std::string history_label(const BackupHistory& history) {
+  if (!history.id.empty() || history.cluster.empty()) return history.id;
+  return fmt::format("to-revision-{}", history.revision());
+}
+
+/// By the backups' names.
+std::map<std::string, std::string> history_labels(const BackupHistories& histories) {
+  std::map<std::string, std::string> labels;
+  for (const auto& history : histories.all())
+    for (const auto& each : history.backups) labels[each.name] = history_label(history);
+  return labels;
+}
+
+std::string history_text(const BackupHistory& history, const BackupStore& store) {
+  return fmt::format("backed up since {}; its newest backup is {}", rfc3339(history.began),
+                     store.location(history.backups.back().name));
+}
+
+void require_one_history(const BackupHistories& histories, const BackupStore& store) {
+  auto rivals = histories.related(histories.all().back(), HistoryRelation::rival);
+  if (rivals.empty()) return;
+  rivals.push_back(&histories.all().back());
+  std::ranges::sort(rivals, {}, &BackupHistory::began);
+  Error error(
+      store.location() +
+          " has backups of several histories of this cluster: a restored copy "
+          "ran beside it, a replaced control plane came back, or a restore was undone",
+      "specify the backup that you want; the history that began later comes from the restore",
+      Exit::usage);
+  for (const auto* each : rivals)
+    error.findings.push_back({Finding::Weight::error, "history " + history_label(*each), "",
+                              history_text(*each, store), ""});
+  throw error;
+}
+
+/// Whatever else a user could take for the newest backup.
+void name_passed_over(const BackupHistories& histories, const BackupStore& store,
+                      const Tell& sink) {
+  const auto& chosen = histories.all().back();
+  for (const auto relation : {HistoryRelation::earlier, HistoryRelation::replaced})
+    for (const auto* each : histories.related(chosen, relation))
+      tell(sink, {Event::Kind::notice, "not used, because it is from before a restore",
+                  store.location(each->backups.back().name)});
+  const auto& latest = *std::ranges::max_element(chosen.backups, {}, &StoredBackup::taken);
+  if (latest.position.revision < chosen.revision())
+    tell(sink, {Event::Kind::warning, store.location(latest.name),
+                "not used: it has the latest time, but another backup has newer data"});
+}
+
 }  // namespace
 
 BackupStore::BackupStore(const std::string& location, const S3Options& options, Runner& runner)
@@ -50,7 +116,7 @@ BackupStore::BackupStore(const std::string& location, const S3Options& options, 
   auto& ports = runner.observed();
   prefix_ = S3Location::parse(location);
   bucket_.emplace(resolve_s3_access(options, ports.files, ports.environment), prefix_.bucket,
-                  ports.http, runner.stop());
+                  ports.http, ports.clock, runner.stop());
 }
 
 std::string BackupStore::key_of(const std::string& name) const {
@@ -62,36 +128,76 @@ std::string BackupStore::location(const std::string& name) const {
   return name.empty() ? directory_ : directory_ / name;
 }
 
-std::vector<StoredBackup> BackupStore::list() const {
-  std::map<std::string, std::uint64_t> sizes;
-  if (bucket_) {
-    const auto prefix = prefix_.key_of("");
-    for (const auto& object : bucket_->list(prefix))
-      sizes[object.key.substr(prefix.size())] = object.size;
-  } else {
-    const auto& files = runner_.observed().files;
-    for (const auto& name : files.list(directory_).value_or(std::vector<std::string>{}))
-      if (const auto stat = files.look(directory_ / name); stat && stat->kind == Stat::Kind::file)
-        sizes[name] = stat->size;
+void BackupStore::check_access() {
+  const auto key = key_of(".access-test-" + hex(random_bytes(4)));
+  bucket_->list(prefix_.key_of(""));
+  if (runner_.dry_run()) return;
+  const std::string text = "kcluster wrote this to test its access. You can delete it.\n";
+  bucket_->put(key, text);
+  const auto clean_up = [&] {  // a key without that right still takes backups
+    attempt([&] { return bucket_->remove(key), true; });
+  };
+  try {
+    bucket_->download({key, text.size()}, [](std::string_view) {}, {});
+  } catch (const StoreError&) {
+    clean_up();
+    throw;
   }
-  std::vector<StoredBackup> all;
-  for (const auto& [name, size] : sizes) {
-    auto backup = parse_backup_name(name);
+  clean_up();
+}
+
+std::string BackupStore::marker_key(const StoredBackup& backup) const {
+  return key_of(kMarkers + marker_name(backup));
+}
+
+/// Markers are written first and listed last, so that no backup is seen without its marker.
+void BackupStore::list_bucket() const {
+  const auto prefix = prefix_.key_of(""), markers = key_of(kMarkers);
+  std::map<std::string, S3Object> objects;
+  for (const auto& each : bucket_->list(prefix)) objects[each.key.substr(prefix.size())] = each;
+  std::map<std::string, StoredBackup> marked;
+  for (const auto& each : bucket_->list(markers))
+    if (const auto backup = parse_marker_name(each.key.substr(markers.size()))) {
+      marked[backup->name] = *backup;
+      if (!objects.contains(backup->name)) stray_markers_.push_back(*backup);
+    }
+  listed_.emplace();
+  for (const auto& [name, object] : objects) {
+    auto backup = marked.contains(name) ? marked[name] : parse_backup_name(name);
     if (!backup) continue;
-    backup->size = size;
-    backup->verified = !bucket_ || sizes.contains(name + kReceipt);
-    all.push_back(*std::move(backup));
+    backup->size = object.size;
+    backup->stored = object.modified;
+    backup->verified = objects.contains(name + kReceipt);
+    listed_->push_back(*std::move(backup));
   }
-  std::ranges::stable_sort(all, {}, &StoredBackup::taken);
+}
+
+std::vector<StoredBackup> BackupStore::list() const {
+  if (bucket_ && !listed_) list_bucket();
+  auto all = bucket_ ? *listed_ : backups_in(directory_, runner_.observed().files);
+  std::ranges::sort(all, {}, [](const auto& each) { return std::tie(each.taken, each.name); });
   return all;
 }
 
-std::vector<StoredBackup> BackupStore::candidates() const {
-  if (bucket_ && !prefix_.key.empty())
+/// A key that is limited to PREFIX/* may not list PREFIX itself.
+std::vector<StoredBackup> BackupStore::named_object() const {
+  try {
     for (const auto& object : bucket_->list(prefix_.key))
       if (object.key == prefix_.key && object.size > 0) return {{.size = object.size}};
+  } catch (const StoreDenied&) {
+    return {};
+  }
+  return {};
+}
+
+std::vector<StoredBackup> BackupStore::candidates() const {
   auto all = list();
+  if (all.empty()) return bucket_ && !prefix_.key.empty() ? named_object() : all;
   require_one_cluster(all, *this);
+  const BackupHistories histories(std::exchange(all, {}));
+  require_one_history(histories, *this);
+  name_passed_over(histories, *this, runner_.observed().tell);
+  for (const auto& each : histories.all()) std::ranges::copy(each.backups, std::back_inserter(all));
   std::ranges::reverse(all);
   return all;
 }
@@ -114,13 +220,27 @@ void BackupStore::abort_old_uploads(const StoredBackup& newest) {
     return backup && backup->position.cluster == newest.position.cluster &&
            newest.taken - backup->taken > std::chrono::days(1);
   };
-  attempt([&] { return bucket_->abort_uploads(prefix, abandoned), true; });
+  if (const auto done = attempt([&] { return bucket_->abort_uploads(prefix, abandoned), true; });
+      !done)
+    tell(runner_.observed().tell,
+         {Event::Kind::warning, "",
+          done.why + "; allow s3:ListBucketMultipartUploads and s3:AbortMultipartUpload, or have a "
+                     "lifecycle rule remove their parts"});
 }
 
-void BackupStore::upload(const StoredBackup& backup, const FileBytes& file) {
+/// Those of failed uploads, and of backups that a lifecycle rule or an older kcluster has removed.
+void BackupStore::remove_stray_markers(const StoredBackup& newest) {
+  for (const auto& each : stray_markers_)
+    if (each.position.cluster == newest.position.cluster &&
+        newest.taken - each.taken > std::chrono::days(1) &&
+        !attempt([&] { return bucket_->remove(marker_key(each)), true; }))
+      return;
+}
+
+/// Returns its SHA-256.
+std::string BackupStore::read_back(const std::string& name, const FileBytes& file) {
   const auto& sink = runner_.observed().tell;
-  const auto key = key_of(backup.name);
-  bucket_->upload(key, file, told_advance("upload", sink, runner_.stop()));
+  const auto key = key_of(name);
   Sha256 digest;
   std::uint64_t offset = 0;
   bool same = true;
@@ -134,11 +254,31 @@ void BackupStore::upload(const StoredBackup& backup, const FileBytes& file) {
   bucket_->download({key, file.size()}, compare, told_advance("read back", sink, runner_.stop()));
   if (!same) {
     attempt([&] { return bucket_->remove(key), true; });
-    throw Error("the stored copy of " + location(backup.name) + " differs from what was uploaded",
+    throw Error("the stored copy of " + location(name) + " differs from what was uploaded",
                 "check the store and its disks; no older backup was removed");
   }
-  bucket_->put(key + kReceipt, hex(digest.finish()) + "  " + backup.name + "\n");
+  return hex(digest.finish());
+}
+
+void BackupStore::upload(StoredBackup backup, const FileBytes& file) {
+  const auto key = key_of(backup.name);
+  auto all = list();
+  std::erase_if(all, [&](const StoredBackup& each) { return each.name == backup.name; });
+  all.push_back(backup);
+  all.back().stored = Time::max();  // only the store knows it
+  if (const auto began = BackupHistories(all).of(backup).began; began != Time::max())
+    backup.history_began = began;
+
+  bucket_->put(marker_key(backup),
+               "The name of this object tells kcluster the backup's history.\n");
+  bucket_->upload(key, file, told_advance("upload", runner_.observed().tell, runner_.stop()));
+  bucket_->put(key + kReceipt, read_back(backup.name, file) + "  " + backup.name + "\n");
+  for (const auto& object : bucket_->list(key))
+    if (object.key == key) backup.stored = object.modified;
+  all.back() = backup;
+  listed_ = std::move(all);
   abort_old_uploads(backup);
+  remove_stray_markers(backup);
 }
 
 void BackupStore::remove(const StoredBackup& backup) {
@@ -146,6 +286,7 @@ void BackupStore::remove(const StoredBackup& backup) {
   // the receipt first: one without its backup would never be removed
   if (backup.verified) bucket_->remove(key_of(backup.name) + kReceipt);
   bucket_->remove(key_of(backup.name));
+  if (!backup.position.history.empty()) bucket_->remove(marker_key(backup));
 }
 
 void report_backups(const std::string& location, const S3Options& options, Runner& runner) {
@@ -155,21 +296,25 @@ void report_backups(const std::string& location, const S3Options& options, Runne
     throw Error("there is no directory " + store.location(),
                 "specify a directory, or s3://BUCKET/PREFIX", Exit::usage);
   Json list = Json::array();
-  Rows rows{{"NAME", "AGE", "SIZE", "ENCRYPTED", "VERIFIED"}};
+  Rows rows{{"NAME", "AGE", "SIZE", "ENCRYPTED", "VERIFIED", "HISTORY"}};
+  const auto all = store.list();
+  auto labels = history_labels(BackupHistories(all));
   const auto yes_no = [](bool value) { return value ? "yes" : "no"; };
-  for (const auto& each : store.list()) {
-    const bool encrypted = each.kind == sealed_names;
+  for (const auto& each : all) {
+    const bool encrypted = each.kind == sealed_names || each.kind == age_names;
     list.push_back({{"file", store.location(each.name)},
                     {"taken", rfc3339(each.taken)},
                     {"bytes", each.size},
                     {"encrypted", encrypted},
                     {"verified", each.verified}});
-    if (const auto& [cluster, revision] = each.position; !cluster.empty())
-      list.back().update({{"cluster", cluster}, {"revision", revision}});
+    if (!each.position.cluster.empty())
+      list.back().update({{"cluster", each.position.cluster},
+                          {"revision", each.position.revision},
+                          {"history", labels[each.name]}});
     rows.push_back({each.name,
                     short_span(std::chrono::floor<Seconds>(ports.clock.now() - each.taken)),
                     size_text(static_cast<std::int64_t>(each.size)), yes_no(encrypted),
-                    yes_no(each.verified)});
+                    yes_no(each.verified), or_dash(labels[each.name])});
   }
   ports.report.results.push_back(
       {"backups", list,

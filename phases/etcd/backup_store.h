@@ -12,7 +12,7 @@
 namespace kcluster {
 
 /// A place that holds backups: a directory, or a prefix in a bucket. In a bucket a backup counts as
-/// verified once NAME.sha256 lies beside it.
+/// verified once NAME.sha256 lies beside it, and a marker in histories/ names its history.
 class BackupStore {
  public:
   /// `location` is a path or an s3:// URL. Throws Error (exit usage) if there are no credentials.
@@ -22,29 +22,40 @@ class BackupStore {
   /// The path or URL of a backup in it; without a name, its own.
   std::string location(const std::string& name = {}) const;
 
-  /// Oldest first.
+  /// Lists a bucket, and writes, reads and deletes a small object there. A dry run only lists.
+  void check_access();
+
+  /// Oldest first. A bucket is listed only once; upload() adds to that list.
   std::vector<StoredBackup> list() const;
 
   /// What a user means by the location, best first: the object that it names (with the name ""), or
-  /// the backups below it, newest first. Throws Error (exit usage) if they are of several clusters.
+  /// the backups below it, newest first. Throws Error (exit usage) if they are of several clusters,
+  /// or of rival histories.
   std::vector<StoredBackup> candidates() const;
 
   /// A remote one is downloaded into a temporary file.
   std::unique_ptr<FileBytes> open(const StoredBackup& backup) const;
 
   /// Uploads it and reads it back. Throws Error if other bytes come back, and deletes those.
-  void upload(const StoredBackup& backup, const FileBytes& file);
+  void upload(StoredBackup backup, const FileBytes& file);
 
   void remove(const StoredBackup& backup);
 
  private:
   std::string key_of(const std::string& name) const;
+  std::string marker_key(const StoredBackup& backup) const;
+  void list_bucket() const;
+  std::vector<StoredBackup> named_object() const;
+  std::string read_back(const std::string& name, const FileBytes& file);
+  void remove_stray_markers(const StoredBackup& newest);
   void abort_old_uploads(const StoredBackup& newest);
 
   Runner& runner_;
   Path directory_;
   S3Location prefix_;
   std::optional<Bucket> bucket_;
+  mutable std::optional<std::vector<StoredBackup>> listed_;
+  mutable std::vector<StoredBackup> stray_markers_;  ///< their backups are not there
 };
 
 /// `kcluster etcd backups`.

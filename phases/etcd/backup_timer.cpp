@@ -1,10 +1,13 @@
 #include "phases/etcd/backup_timer.h"
 
 #include "base/error.h"
+#include "base/text.h"
 #include "config/duration.h"
 #include "manifest/units.h"
 #include "phases/reach.h"
 #include "phases/timer_unit.h"
+#include "s3/no_credentials.h"
+#include "status/backup_timer.h"
 
 namespace kcluster {
 namespace {
@@ -12,8 +15,8 @@ namespace {
 void add_store(const S3Options& options, const Ports& ports, BackupTimerPlan& plan) {
   const auto access = resolve_s3_access(options, ports.files, ports.environment);
   if (!access.identity->session_token.empty())
-    throw Error("temporary credentials would expire, and the scheduled backups with them",
-                "use an access key without AWS_SESSION_TOKEN", Exit::usage);
+    throw NoCredentials("temporary credentials would expire, and the scheduled backups with them",
+                        "use an access key without AWS_SESSION_TOKEN", Exit::usage);
   const auto add = [&](const char* flag, const std::string& value) {
     if (!value.empty()) plan.arguments.insert(plan.arguments.end(), {flag, value});
   };
@@ -22,7 +25,7 @@ void add_store(const S3Options& options, const Ports& ports, BackupTimerPlan& pl
   add("--s3-credentials-file", kBackupTimerFiles / "credentials");
   add("--s3-profile", "default");
   if (options.timeout != S3Options().timeout) add("--s3-timeout", std::to_string(options.timeout));
-  plan.files["credentials"] = credentials_text(*access.identity);
+  plan.files["credentials"] = credentials_text(access);
   if (access.ca.empty()) return;
   add("--s3-ca-file", kBackupTimerFiles / "ca.crt");
   plan.files["ca.crt"] = Secret(access.ca);
@@ -81,7 +84,7 @@ void install_backup_timer(const BackupRequest& request, const BackupKeyFile& key
   auto& ports = runner.ports();
   const auto seen = ports.files.look(ports.files.resolved(absolute(request.place)));
   if (is_s3_url(request.place))
-    BackupStore(request.place, request.store, runner).list();  // better to fail now than at night
+    BackupStore(request.place, request.store, runner).check_access();  // now, not at night
   else if (!seen || seen->kind != Stat::Kind::folder)
     throw Error(request.place + " is not a directory", "specify the directory for the backups",
                 Exit::usage);
@@ -91,6 +94,7 @@ void install_backup_timer(const BackupRequest& request, const BackupKeyFile& key
   const TimerUnit unit{etcd_backup_timer, backup_service(command), backup_timer(schedule),
                        "schedule `kcluster etcd backup`"};
   write_timer_files(plan, ports.files);
+  note_backup_conflict("", ports.files);
   install_timer(unit, ports.files, ports.system, ports.tell);
   ports.report.results.push_back(timer_result(etcd_backup_timer, schedule, command));
 }
@@ -98,6 +102,7 @@ void install_backup_timer(const BackupRequest& request, const BackupKeyFile& key
 void remove_backup_timer(Ports& ports) {
   remove_timer(etcd_backup_timer, ports.files, ports.system);
   write_timer_files({}, ports.files);
+  note_backup_conflict("", ports.files);
 }
 
 }  // namespace kcluster

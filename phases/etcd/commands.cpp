@@ -3,6 +3,7 @@
 #include "base/json_in.h"
 #include "etcd/health.h"
 #include "host/rfc3339.h"
+#include "host/stream.h"
 #include "phases/advance.h"
 #include "phases/reach.h"
 #include "report/etcd.h"
@@ -59,6 +60,32 @@ void verify_backup(const BackupChoice& choice, Runner& runner,
   ports.report.results.push_back(snapshot_result(seen, backup.name()));
   show_result();
   require_sound(seen, backup.name());
+}
+
+void decrypt_backup(const BackupChoice& choice, const std::string& target,
+                    const std::function<void(std::string_view)>& write_out, Runner& runner) {
+  auto& ports = runner.observed();
+  const auto path = absolute(target);
+  if (is_s3_url(target) || target.ends_with('/') || (target != "-" && ports.files.look(path)))
+    throw Error(target + " already exists, or is not a local file",
+                "specify a new file, or - for standard output", Exit::usage);
+  const auto pace = told_advance("decrypt", ports.tell, runner.stop());
+  const BackupFile backup(choice, runner, pace);
+  const auto& bytes = backup.bytes();
+  if (!backup.archive())
+    require_sound(examine_snapshot(bytes, backup.digest(), pace), backup.name());
+  const auto file = target == "-" ? nullptr : ports.files.create(path, {0600, Secrecy::secret});
+  std::uint64_t done = 0;
+  read_pieces(bytes, 0, bytes.size(), [&](std::string_view piece) {
+    file ? file->append(piece) : write_out(piece);
+    pace(done += piece.size(), bytes.size());
+  });
+  if (!file) return;
+  file->keep();
+  ports.report.results.push_back(
+      {"decrypted",
+       {{"backup", backup.name()}, {"file", path}, {"bytes", done}},
+       "wrote " + path + "; it is not encrypted, and contains the cluster's secrets\n"});
 }
 
 }  // namespace kcluster

@@ -26,4 +26,8 @@ void report_etcd_alarms(const Etcd& etcd, Ports& ports);
 void verify_backup(const BackupChoice& choice, Runner& runner,
                    const std::function<void()>& show_result);
 
+/// `kcluster etcd decrypt`: verifies it, then writes it to a new file, or for "-" to `write_out`.
+void decrypt_backup(const BackupChoice& choice, const std::string& target,
+                    const std::function<void(std::string_view)>& write_out, Runner& runner);
+
 }  // namespace kcluster

@@ -13,6 +13,7 @@
 #include "host/fd.h"
 #include "host/temporary_file.h"
 #include "phases/etcd/archive.h"
+#include "pki/age.h"
 #include "report/template.h"
 
 namespace kcluster {
@@ -46,7 +47,7 @@ bool is_own_archive(std::string_view head) {
 
 bool is_backup(std::string_view head) {
   return has_at(head, 16, "\xed\xda\x0c\xed") || head.starts_with(sealed::magic) ||
-         is_own_archive(head);
+         head.starts_with(age::magic) || is_own_archive(head);
 }
 
 void refuse_directory(const Path& path, const Files& files) {

@@ -110,11 +110,14 @@ class Backup {
   bool is_done_elsewhere() {
     auto& ports = runner_.ports();
     const auto live = live_cluster_id(health_, etcd_);
-    const auto newest = destination_.newest_of(live.empty() ? etcd_cluster_id() : live);
-    if (!newest || !is_next_run_ahead(request_.once_per, newest->taken, ports.system)) return false;
-    note({newest->taken, newest->name, newest->position.revision});
+    const auto newest = destination_.adopt_newest(
+        position(live.empty() ? etcd_cluster_id() : live, 0),
+        [&](Time taken) { return is_next_run_ahead(request_.once_per, taken, ports.system); });
+    if (!newest) return false;
+    const auto& name = destination_.name();
+    note({newest->taken, name, newest->position.revision});
     ports.report.results.push_back(
-        {"takenAlready", newest->name, "this round has its backup: " + newest->name + "\n"});
+        {"takenAlready", name, "this round has its backup: " + name + "\n"});
     return true;
   }
 
@@ -126,12 +129,14 @@ class Backup {
     const auto saved =
         save(request_, destination_, {member_.endpoint, etcd_}, health_, seal, runner_);
     tell(ports.tell, {Event::Kind::ended, "backup", "saved and verified"});
-    const BackupPosition position{cluster_id(seal),
-                                  std::max(saved.contents.revision, saved.contents.compacted)};
-    destination_.deliver(position, seal);
+    const auto taken =
+        position(cluster_id(seal), std::max(saved.contents.revision, saved.contents.compacted));
+    destination_.deliver(taken, seal);
     note({ports.clock.now(), destination_.name(), saved.contents.revision});
     ports.report.results.push_back(snapshot_result(saved, destination_.name()));
-    ports.report.results.push_back({"cluster", position.cluster, ""});
+    ports.report.results.push_back({"cluster", taken.cluster, ""});
+    ports.report.results.push_back({"history", taken.history, ""});
+    ports.report.results.push_back({"hasQuorum", taken.has_quorum, ""});
     if (request_.drill) {
       const auto seen = drill_opened({}, written(seal), destination_.name(), runner_);
       require_drill_passed(seen, destination_.name());
@@ -149,6 +154,10 @@ class Backup {
     return short_cluster_id(member_id_text(member_.status->cluster_id));
   }
 
+  BackupPosition position(const std::string& cluster, std::int64_t revision) const {
+    return {cluster, revision, etcd_cluster_id(), health_.quorum().margin() >= 0};
+  }
+
   /// The UID outlasts a restore, unlike etcd's own ID.
   std::string cluster_id(const SealSource* seal) const {
     auto id = live_cluster_id(health_, etcd_);
@@ -159,7 +168,11 @@ class Backup {
 
   void note(const LastBackup& backup) {
     note_for_status(backup, BackupEvent::backup, runner_);
-    if (is_s3_url(request_.place)) note_for_status(backup, BackupEvent::upload, runner_);
+    if (!is_s3_url(request_.place)) return;
+    note_for_status(backup, BackupEvent::upload, runner_);
+    const auto conflict = destination_.warn_of_conflict();
+    if (!request_.once_per.empty())
+      attempt([&] { return note_backup_conflict(conflict, runner_.ports().files), true; });
   }
 
   const BackupRequest& request_;

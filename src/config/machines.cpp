@@ -83,13 +83,14 @@ class Decoder : MachinesReader {
                     "use each name and address once");
   }
 
-  void number(const std::string& pointer, unsigned& target) {
+  void number(const std::string& pointer, unsigned& target, int least = 1) {
     const auto& value = value_in(yaml_.root, pointer);
     if (!value.is_number_integer()) return;
-    if (value >= 1 && value <= 65535)
+    if (value >= least && value <= 65535)
       target = value;
     else
-      faults_.error(yaml_, pointer, value.dump() + " is out of range", "use 1 to 65535");
+      faults_.error(yaml_, pointer, value.dump() + " is out of range",
+                    "use " + std::to_string(least) + " to 65535");
   }
 
   std::string address(const std::string& pointer) {
@@ -184,7 +185,7 @@ class Decoder : MachinesReader {
   void backup(BackupSchedule& backup) {
     take::text(yaml_.root["backup"], "schedule", backup.schedule);
     take::text(yaml_.root["backup"], "directory", backup.directory);
-    number("/backup/keep", backup.keep);
+    number("/backup/keep", backup.keep, 0);
     if (!backup.directory.starts_with('/'))
       invalid("/backup/directory", "directory", "use an absolute path on the control planes");
     backup.directory = std::filesystem::path(backup.directory).lexically_normal();

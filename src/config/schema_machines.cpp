@@ -42,7 +42,10 @@ constexpr Field kStore[] = {
 };
 constexpr Field kBackup[] = {
     {"schedule", text, {}, "schedule in systemd.time(7) format; default: daily"},
-    {"keep", integer, {}, "how many of the newest backups to keep; default: 7"},
+    {"keep",
+     integer,
+     {},
+     "how many of the newest backups to keep; default: 7; 0 without keepFor keeps all"},
     {"keepFor", text, {}, "also keep all backups for this long, such as 30d"},
     {"directory", text, {}, "directory on each control plane; default: /var/backups"},
     {"destination", text, {}, "`s3://BUCKET/PREFIX`, instead of a directory"},
@@ -51,7 +54,7 @@ constexpr Field kBackup[] = {
     {"publicKey",
      text,
      {},
-     "file with an X25519 public key; the nodes then get no key that decrypts"},
+     "file with an X25519 public key or age recipients; the nodes then get no key that decrypts"},
     {"encrypt", boolean, {}, "false allows unencrypted uploads"},
     {"drill", boolean, {}, "test each new backup by restoring it into a temporary etcd"},
 };

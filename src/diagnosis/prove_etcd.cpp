@@ -89,7 +89,7 @@ MaybeProof prove_backup_failing(const Examination& seen) {
   if (seen.backup_fault.empty()) return std::nullopt;
   return Proof{
       "kcluster-etcd-backup.timer",
-      "it produces no backups",
+      "its backups cannot be relied on",
       {seen.backup_fault},
       "see why: `journalctl -u kcluster-etcd-backup -n 20`; once that is corrected, take a "
       "backup: `systemctl start kcluster-etcd-backup`"};

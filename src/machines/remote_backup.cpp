@@ -1,10 +1,13 @@
 #include "machines/remote_backup.h"
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
 #include "host/memory_stream.h"
 #include "host/stream.h"
 #include "manifest/units.h"
+#include "phases/etcd/backup_file.h"
+#include "pki/age.h"
 #include "pki/digest.h"
 #include "report/columns.h"
 
@@ -37,6 +40,29 @@ void use_store_of(const MachinesFile& file, std::string& location, S3Options& st
     if ((store.*setting).empty()) store.*setting = file.backup->store.*setting;
 }
 
+void check_backup_keys(const BackupSchedule& backup, const Files& files) {
+  if (!backup.encrypts()) return;
+  // With a public key, the private one may be kept elsewhere, or be encrypted itself.
+  auto text = attempt([&] { return files.read(backup.key_file).value(); });
+  const Secret key(std::move(text.value).value_or(""));
+  if (backup.public_key.empty()) {
+    if (key.size() >= sealed::least_key_bytes && !is_public_key(key.reveal())) return;
+    throw Error(fmt::format("backup.keyFile {} is missing, shorter than {} bytes, or a public key",
+                            backup.key_file, sealed::least_key_bytes),
+                "create one: (umask 077; head -c 32 /dev/urandom > FILE)", Exit::usage);
+  }
+  const auto source = read_public_key(backup.public_key, files);
+  const bool is_locked =
+      key.reveal().find(" ENCRYPTED ") != std::string::npos || key.reveal().starts_with(age::magic);
+  if (text && !is_locked && !opens_files_of(key, source))
+    throw Error(fmt::format("backup.keyFile {} does not belong to backup.publicKey {}, so it could "
+                            "restore none of the backups",
+                            backup.key_file, backup.public_key),
+                "name the right private key, or derive the public key from this one: `openssl pkey "
+                "-in KEY -pubout`, or `age-keygen -y KEY`",
+                Exit::usage);
+}
+
 /// With a public key the nodes never get the private one.
 BackupTimerPlan plan_file_backups(const MachinesFile& file, const Ports& here) {
   const auto& backup = file.backup.value();
@@ -50,15 +76,8 @@ BackupTimerPlan plan_file_backups(const MachinesFile& file, const Ports& here) {
   auto plan = plan_backup_timer(request, key, backup.schedule, here);
   if (!request.encrypt) return plan;
   const auto& path = key.is_public ? backup.public_key : backup.key_file;
-  Secret text(here.files.read(path).value_or(""));
-  if (key.is_public)
-    agree_with(text.reveal(), path);
-  else if (text.size() < sealed::least_key_bytes ||
-           text.reveal().find("BEGIN PUBLIC KEY") != std::string::npos)
-    throw Error(fmt::format("backup.keyFile {} is missing, shorter than {} bytes, or a public key",
-                            path, sealed::least_key_bytes),
-                "create one: (umask 077; head -c 32 /dev/urandom > FILE)", Exit::usage);
-  plan.files["key"] = std::move(text);
+  check_backup_keys(backup, here.files);
+  plan.files["key"] = Secret(here.files.read(path).value());
   return plan;
 }
 
@@ -114,7 +133,10 @@ void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Flee
       fleet.warn(machine.name, "the backup contains the cluster's private keys: store it safely");
     auto snapshot = taken.at("snapshot");
     const auto revision = std::max(snapshot.at("revision"), snapshot.at("compactRevision"));
-    destination.deliver({short_cluster_id(taken.at("cluster")), revision}, &backup.seal);
+    destination.deliver({short_cluster_id(taken.at("cluster")), revision,
+                         short_cluster_id(taken.at("history")), taken.at("hasQuorum") == true},
+                        &backup.seal);
+    destination.warn_of_conflict();
     snapshot["file"] = destination.name();
     runner.ports().report.results.push_back(
         {"snapshot", snapshot,

@@ -11,6 +11,10 @@ namespace kcluster {
 /// destination, and the store's settings.
 void use_store_of(const MachinesFile& file, std::string& location, S3Options& store);
 
+/// Throws Error (exit usage) if its key is unusable, or if its two keys are both at hand and are
+/// not a pair.
+void check_backup_keys(const BackupSchedule& backup, const Files& files);
+
 /// What the file's `backup` asks of each control plane.
 BackupTimerPlan plan_file_backups(const MachinesFile& file, const Ports& here);
 

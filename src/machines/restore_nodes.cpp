@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "config/machines.h"
 #include "host/temporary_file.h"
@@ -21,13 +22,25 @@
 namespace kcluster {
 namespace {
 
-/// The garbage collector would take a minute, and CoreDNS may be among them.
-void delete_managed_pods(const std::string& node, Client& api) {
-  for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
-    if (!list_in(pod, "/metadata/ownerReferences").empty())
-      api.remove(fmt::format("/api/v1/namespaces/{}/pods/{}?gracePeriodSeconds=0",
-                             string_in(pod, "/metadata/namespace"),
-                             string_in(pod, "/metadata/name")));
+/// The garbage collector would take a minute, and CoreDNS may be among them. This only saves time,
+/// so a webhook whose own pods were lost must neither stop the restore nor hold it up.
+void delete_managed_pods(const std::string& node, Members& members) {
+  auto pods = members.api().list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
+  std::ranges::partition(pods, [](const Json& pod) {  // most webhooks spare these
+    return string_in(pod, "/metadata/namespace") == names::kube_system;
+  });
+  const auto deleted = attempt([&] {
+    Client without_retries(members.control_plane().api());
+    for (const auto& pod : pods)
+      if (!list_in(pod, "/metadata/ownerReferences").empty())
+        without_retries.remove(fmt::format("/api/v1/namespaces/{}/pods/{}?gracePeriodSeconds=0",
+                                           string_in(pod, "/metadata/namespace"),
+                                           string_in(pod, "/metadata/name")));
+    return true;
+  });
+  if (!deleted)
+    members.fleet.warn(members.survey.leader,
+                       "the old pods of " + node + " are left to Kubernetes: " + deleted.why);
 }
 
 /// A node that joined after the backup registers again, without its role.
@@ -59,7 +72,7 @@ void remove_lost_nodes(const ClusterRecovery& recovery, bool prune, Members& mem
     if (!lost || recovery.restores(name)) continue;
     members.perform(members.survey.leader, "remove the old node " + name, [&] {
       delete_node(name, api);
-      delete_managed_pods(name, api);
+      delete_managed_pods(name, members);
     });
   }
 }

@@ -22,11 +22,14 @@
 #include "kubernetes/paths.h"
 #include "machines/apply.h"
 #include "machines/members.h"
+#include "machines/original_cluster.h"
 #include "machines/remote.h"
 #include "machines/survey.h"
 #include "phases/etcd/backup_file.h"
 #include "phases/etcd/backup_names.h"
+#include "phases/etcd/backup_store.h"
 #include "phases/etcd/open_backup.h"
+#include "phases/etcd/stored_data.h"
 #include "phases/reach.h"
 #include "phases/restore/archived_cluster.h"
 #include "phases/restore/lost_writes.h"
@@ -82,7 +85,7 @@ class RecoveryStart {
     const auto seen = examine_snapshot(backup_->snapshot(), backup_->digest(), pace_);
     require_sound(seen, name_);
     auto recovery = plan(seen);
-    members_.fleet.refuse_if_unfit(recovery.onto_new_machine ? new_machine_faults()
+    members_.fleet.refuse_if_unfit(recovery.onto_new_machine ? new_machine_faults(seen)
                                                              : survivor_faults(recovery));
     report_loss(recovery, seen);
     if (!members_.approve(actions(recovery), question(recovery))) return std::nullopt;
@@ -175,17 +178,19 @@ class RecoveryStart {
     return faults;
   }
 
-  std::vector<Finding> new_machine_faults() const {
+  std::vector<Finding> new_machine_faults(const SnapshotReport& seen) const {
     const auto config = archived_configuration(*backup_, archived_.get(), members_.here);
     std::vector<Finding> faults;
     if (const auto version = config.cluster.kubernetes_version.text(); version != file_.version())
       faults.push_back(fault("kubernetesVersion", "the backup is of " + version,
                              "set that version; you can raise it after the restore"));
     const auto ca = Path(config.cluster.certificates_dir) / "ca.crt";
-    const auto cas = pins_of(archived_->read(ca).value_or(""), ca);
+    const auto pem = archived_->read(ca).value_or("");
+    const auto cas = pins_of(pem, ca);
     for (const auto& machine : members_.survey.machines) {
       const auto& name = machine.spec.name;
-      if (machine.spec.control_plane && !machine.facts->unfinished.empty())
+      if (machine.spec.control_plane && !machine.facts->unfinished.empty() &&
+          machine.facts->unfinished != "upgrade etcd")
         faults.push_back(
             fault(name, "it has begun another cluster or restore", "run `kcluster reset` there"));
       if (!machine.is_member()) continue;
@@ -201,7 +206,50 @@ class RecoveryStart {
         faults.push_back(fault(name, "its cluster is still running, at " + machine.facts->server,
                                "add its control planes to the file, or shut them down"));
     }
+    if (!faults.empty()) return faults;
+    if (const auto urls = responding_originals(config, pem, seen.contents, members_.here);
+        !urls.empty())
+      faults.push_back(fault("backup", "its cluster is still running, at " + join(urls, " and "),
+                             "add its control planes to the file, or shut them down; `kcluster "
+                             "etcd drill` tests a backup without a second cluster"));
     return faults;
+  }
+
+  /// A member that was down for a while knows nothing of that. "": there is none.
+  std::string newer_backup(std::int64_t revision) const {
+    if (!file_.backup || file_.backup->destination.empty()) return {};
+    const auto& place = file_.backup->destination;
+    auto all =
+        attempt([&] { return BackupStore(place, options_.restore.backup.store, runner_).list(); });
+    if (!all) {
+      members_.fleet.warn(survivors_.front(),
+                          "a backup may have newer data than this member: " + all.why);
+      return {};
+    }
+    const auto cluster = short_cluster_id(read_stored_data(backup_->snapshot()).cluster);
+    std::erase_if(*all.value, [&](const StoredBackup& each) {
+      return each.position.revision <= revision ||
+             (!cluster.empty() && each.position.cluster != cluster);
+    });
+    if (all->empty()) return {};
+    return fmt::format(
+        "the backup of {} has revision {}; to restore a backup instead, leave out --from-member",
+        rfc3339(all->back().taken), all->back().position.revision);
+  }
+
+  /// With a quorum, the user goes back on purpose, and is shown the writes that are lost.
+  std::string newer_member(std::int64_t revision) const {
+    if (value_in(known_, "/hasQuorum") == true) return {};
+    for (const auto& name : survivors_) {
+      auto& remote = members_.fleet.at(name);
+      const auto copy = attempt([&] { return remote.call("etcd-copy"); });
+      if (!copy) continue;
+      remote.run({"rm", "-f", "--", string_in(*copy, "/path")});  // the restore needs the space
+      if (copy->at("revision") > revision)
+        return fmt::format("{} has revision {}; to restore that instead: {} --from-member", name,
+                           copy->at("revision").dump(), file_.command("etcd restore"));
+    }
+    return {};
   }
 
   void report_loss(const ClusterRecovery& recovery, const SnapshotReport& seen) {
@@ -221,7 +269,13 @@ class RecoveryStart {
                       short_span(std::chrono::floor<Seconds>(members_.here.clock.now() - *taken)));
     }
     if (options_.from_member)
-      result.words += "only writes that had not reached this member are lost\n";
+      result.words += "writes that had not reached this member's database file are lost\n";
+    const auto revision = std::max(seen.contents.revision, seen.contents.compacted);
+    if (const auto newer = options_.from_member ? newer_backup(revision) : newer_member(revision);
+        !newer.empty()) {
+      result.value["newerData"] = newer;
+      result.words += "THERE IS NEWER DATA: " + newer + "\n";
+    }
     result.words = printable(result.words);
     members_.here.report.results.push_back(result);
     if (value_in(known_, "/hasQuorum") != true) return;

@@ -14,9 +14,9 @@
 #include "kubernetes/names.h"
 #include "kubernetes/ports.h"
 #include "machines/addons.h"
+#include "machines/backup_changes.h"
 #include "machines/helm.h"
 #include "machines/loss.h"
-#include "machines/remote_backup.h"
 #include "machines/send_file_sets.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
@@ -41,15 +41,6 @@ int claim_to_lead(const SeenMachine& machine) {
   if (machine.facts->unfinished == "upgrade apply") return 4;
   if (machine.is_member() && !has_lost_address(machine)) return 3;
   return machine.is_member() ? 2 : machine.facts->unfinished == "init" ? 1 : 0;
-}
-
-void find_backups_due(const MachinesFile& file, const Ports& here, Survey& survey) {
-  if (!file.backup) return;
-  const auto plan = plan_file_backups(file, here);
-  for (auto& machine : survey.machines)
-    machine.backup_due = machine.spec.control_plane &&
-                         machine.facts->backup_units !=
-                             backup_units(plan, machine.facts->program, file.backup->schedule);
 }
 
 void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
@@ -368,7 +359,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
                                 ", which the machine no longer has",
                             "there: kcluster reconfigure address " + leader.spec.address +
                                 "; it prints what the other nodes have to run"}});
-  find_backups_due(file, here, survey);
+  survey_backup_timers(file, here, fleet, survey);
   survey.network_due = file.has_network_manifest();
   if (survey.exists)
     fleet.attempt_on(survey.leader,

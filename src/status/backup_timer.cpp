@@ -18,6 +18,8 @@ constexpr std::chrono::hours kGrace{1};         // a run starts late by design, 
 constexpr std::chrono::minutes kAfterBoot{15};  // the timer makes up for missed runs meanwhile
 constexpr unsigned kJournalLines = 20;
 
+Path conflict_note() { return Path(paths::state) / "backup-conflict"; }
+
 std::string last_error(const std::string& service, const System& system) {
   const auto lines = attempt([&] { return system.journal(service, kJournalLines); });
   std::string found;
@@ -63,6 +65,13 @@ bool is_next_run_ahead(const std::string& schedule, Time since, const System& sy
   });
 }
 
+void note_backup_conflict(const std::string& text, Files& files) {
+  if (!text.empty())
+    files.write(conflict_note(), text, {0600});
+  else if (files.look(conflict_note()))
+    files.remove(conflict_note());
+}
+
 std::string backup_timer_fault(const Files& files, const System& system, Time now) {
   const std::string name = etcd_backup_timer;
   const auto unit = Path(paths::systemd_units) / (name + ".timer");
@@ -76,7 +85,7 @@ std::string backup_timer_fault(const Files& files, const System& system, Time no
   const auto since = std::max(installed->modified, last ? last->taken : Time()) + kGrace;
   const auto schedule = schedule_in(files.read(unit).value_or(""));
   if (since > now || has_just_booted(files) || !has_missed_two_runs(schedule, since, system))
-    return {};
+    return attempt([&] { return files.read(conflict_note()).value_or(""); }).value.value_or("");
   return "backups are scheduled " + schedule + ", but " + good;
 }
 

@@ -9,9 +9,12 @@ namespace kcluster {
 
 inline constexpr const char* etcd_backup_timer = "kcluster-etcd-backup";
 
-/// Why the timer of `etcd backup --install-timer` gives no backups: its last run failed, or two
-/// runs in a row were missed. "": it works, or this node has none.
+/// What is wrong with the timer of `etcd backup --install-timer`: its last run failed or found a
+/// conflict, or two runs in a row were missed. "": it works, or this node has none.
 std::string backup_timer_fault(const Files& files, const System& system, Time now);
+
+/// Notes that another history of the cluster uploads to the timer's bucket; "": none does.
+void note_backup_conflict(const std::string& text, Files& files);
 
 /// Whether the schedule's first run after that time is still to come. False if systemd cannot say.
 bool is_next_run_ahead(const std::string& schedule, Time since, const System& system);

@@ -41,10 +41,9 @@ ComponentStatus ask(const StatusQuery& query, const std::string& node, const Hea
 std::vector<ComponentStatus> ask_all(const StatusQuery& query,
                                      const std::vector<std::pair<std::string, HealthProbe>>& all) {
   std::vector<std::future<ComponentStatus>> asked;
-  for (const auto& [node, probe] : all)
-    asked.push_back(std::async(std::launch::async, [&query, &node = node, &probe = probe] {
-      return ask(query, node, probe);
-    }));
+  for (const auto& each : all)
+    asked.push_back(std::async(std::launch::async,
+                               [&query, &each] { return ask(query, each.first, each.second); }));
   std::vector<ComponentStatus> answers;
   for (auto& each : asked) answers.push_back(each.get());
   return answers;

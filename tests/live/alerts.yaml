@@ -6,8 +6,11 @@ tests:
   input_series:
   - {series: kcluster_backup_timer_failing, values: 0+0x40}
   - {series: kcluster_last_backup_timestamp_seconds, values: -3600+0x40}
+  - {series: 'kcluster_last_backup_timestamp_seconds{instance="b", node="b"}', values: -9000000+0x40}
   - {series: kcluster_last_upload_timestamp_seconds, values: -3600+0x40}
+  - {series: 'kcluster_last_upload_timestamp_seconds{instance="b", node="b"}', values: -9000000+0x40}
   - {series: kcluster_last_drill_timestamp_seconds, values: -200000+0x40}
+  - {series: 'kcluster_last_drill_timestamp_seconds{instance="b", node="b"}', values: -9000000+0x40}
   - {series: kcluster_certificate_expiration_timestamp_seconds, values: 9000000+0x40}
   - {series: kcluster_etcd_database_bytes, values: 50+0x40}
   - {series: kcluster_etcd_quota_bytes, values: 100+0x40}

@@ -13,6 +13,7 @@ import unittest
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from urllib.parse import parse_qs
 
 import oldest_libraries
 import real_servers
@@ -29,8 +30,8 @@ OTHER_CLUSTER = "kcluster-20200101T000000Z-0123456789ab-7.tar.sealed"
 
 
 @contextmanager
-def damaging(store):
-    """A proxy that changes one byte of each download, which no real store does on request."""
+def proxy_to(store, refusal=lambda _: None, damage=False):
+    """A proxy for what our stores do not do on request. `refusal` returns an error code for a request."""
 
     class Relay(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
@@ -38,17 +39,22 @@ def damaging(store):
         def relay(self):
             upstream = http.client.HTTPConnection(store.url.removeprefix("http://"))
             sent = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            if code := refusal(self):
+                return self.respond(403, f"<Error><Code>{code}</Code></Error>".encode())
             upstream.request(self.command, self.path, sent, dict(self.headers))
             response = upstream.getresponse()
             body = bytearray(response.read())
-            if "Range" in self.headers:
+            upstream.close()
+            if damage and "Range" in self.headers:
                 body[len(body) // 2] ^= 1
-            self.send_response(response.status)
-            self.send_header("ETag", response.getheader("ETag", ""))
+            return self.respond(response.status, body, response.getheader("ETag", ""))
+
+        def respond(self, status, body, tag=""):
+            self.send_response(status)
+            self.send_header("ETag", tag)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body)
-            upstream.close()
 
         do_GET = do_PUT = do_POST = do_DELETE = relay  # noqa: N815
 
@@ -231,7 +237,7 @@ class OnMinio(AnyStore, Offsite):
         time.sleep(1)
         down = f"--s3-endpoint=http://127.0.0.1:{real_servers.free_ports(1)[0]}"
         self.assert_fails([*words, down], "no response from.*that the store is running")
-        with damaging(self.store) as url:
+        with proxy_to(self.store, damage=True) as url:
             self.assert_fails(
                 [*words, f"--s3-endpoint={url}"], "differs from what was uploaded.*no older backup was removed"
             )
@@ -242,6 +248,47 @@ class OnMinio(AnyStore, Offsite):
             self.store.process.send_signal(signal.SIGCONT)
         self.assertEqual(self.store.names(self.prefix), before)
         self.assert_fails(["backups", "s3://no-such-bucket"], "NoSuchBucket.*create it")
+
+    def refuse(self, refusal):
+        self.variables["AWS_ENDPOINT_URL"] = self.enterContext(proxy_to(self.store, refusal))
+
+    def test_a_key_that_is_limited_to_its_prefix_finds_the_newest_backup(self):
+        def outside(request):
+            listed = parse_qs(request.path.partition("?")[2]).get("prefix")
+            return listed and not listed[0].startswith(f"{self.prefix}/") and "AccessDenied"
+
+        self.refuse(outside)
+        self.assert_fails(["verify", self.location], "there is no backup", 3)
+        name = self.back_up()
+        for place in (self.location, f"{self.location}/", f"{self.location}/{name}"):
+            self.assertIn(name, self.result("verify", place, "--key-file=/key")["snapshot"]["file"])
+
+    def test_a_bucket_with_a_lock_takes_backups_and_keeps_them(self):
+        def locked(request):
+            if request.command == "PUT" and "Content-MD5" not in request.headers:
+                return "InvalidRequest"
+            return request.command == "DELETE" and "ObjectLocked"
+
+        self.refuse(locked)
+        self.back_up()
+        time.sleep(1)
+        done = self.kcluster(*self.backup_words("--key-file=/key", "--keep=1"))
+        self.assertRegex(done.stderr, "warning: .*once their lock has expired")
+        self.assertEqual((done.returncode, len(self.store.backups(self.prefix))), (0, 2))
+
+    def test_no_timer_is_installed_with_a_key_that_cannot_write_or_read(self):
+        words = self.backup_words("--key-file=/key", "--install-timer")
+        self.refuse(lambda request: request.command == "PUT" and "AccessDenied")
+        self.assert_fails(words, "cannot write.*s3:PutObject")
+        self.refuse(lambda request: "Range" in request.headers and "AccessDenied")
+        self.assert_fails(words, "cannot download.*s3:GetObject")
+        self.assertEqual((list(self.root.rglob("*.timer")), self.store.names(self.prefix)), ([], []))
+
+    def test_a_key_that_cannot_clear_interrupted_uploads_gets_a_warning(self):
+        self.refuse(lambda request: "&uploads" in request.path and "AccessDenied")
+        done = self.kcluster(*self.backup_words())
+        self.assertEqual(done.returncode, 0)
+        self.assertIn("s3:AbortMultipartUpload", done.stderr)
 
     def test_a_full_store_keeps_its_backups(self):
         disk = self.enterContext(tempfile.TemporaryDirectory())

@@ -6,10 +6,10 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 import real_servers
-from extent import long
 from kclab import web
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
+from live.apply_test import spoiled
 from live.apply_together_test import ENCRYPTED
 from live.changes import kcluster, result, sh
 from live.clusters import own_lab
@@ -19,6 +19,19 @@ from live.strike import at_action, strike
 
 WORKERS = ("cka-worker1", "cka-worker2")
 TIMER = "systemctl start kcluster-etcd-backup || { journalctl -u kcluster-etcd-backup -n 30 >&2; false; }"
+ANNOTATE = ["annotate", "namespace", "default", "written=later", "--overwrite", "--request-timeout=10s"]
+LOST_WEBHOOK = b"""
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata: {name: lost}
+webhooks:
+- name: lost.example.com
+  clientConfig: {service: {namespace: guarded, name: lost}}
+  namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: guarded}}
+  rules: [{operations: [DELETE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]
+  admissionReviewVersions: [v1]
+  sideEffects: None
+"""
 
 
 class Recovering(unittest.TestCase):
@@ -96,6 +109,20 @@ class RecoveryOfOne(Recovering):
         self.assertIn("check the credentials", self.site.run(*APPLY, "--skip-check").err)
         sh(self.site.nodes[0], TIMER)
 
+    def test_2b_the_plan_shows_what_changes_and_a_user_without_credentials_changes_no_timer(self):
+        backup = self.site.document["backup"]
+        self.addCleanup(self.site.document.update, backup=dict(backup))
+        backup.update(keep=0, keepFor="48h", destination="s3://backups/other")
+        del backup["publicKey"]
+        (step,) = self.site.apply("--dry-run")
+        self.assertRegex(step, "from s3://backups/site to s3://backups/other; keep from 7 to none; .*48h.*another key")
+        sh(self.site.laptop, "mv /root/.aws /root/.aws-lost")
+        self.addCleanup(sh, self.site.laptop, "mv /root/.aws-lost /root/.aws")
+        self.assertIn("timers stay as they are", self.site.run(*APPLY, "--skip-check").check().err)
+        sh(self.site.nodes[0], "systemctl cat kcluster-etcd-backup | grep s3://backups/site")
+        backup["s3"] = {"caFile": "misspelled.crt"}
+        self.assertEqual(self.site.run(*APPLY, "--skip-check").code, 3)
+
     def test_3_a_restore_says_what_is_lost_goes_on_after_a_kill_and_is_undone(self):
         backed_up = self.back_up("first")
         latest = self.site.data()
@@ -129,7 +156,6 @@ class RecoveryOfOne(Recovering):
         self.assertIn("had no data before", self.site.run(*RESTORE, "--undo", "--discard-writes").err)
 
 
-@long
 @real_servers.required
 class RecoveryAndTheStore(Recovering):
     @classmethod
@@ -178,7 +204,55 @@ class RecoveryAndTheStore(Recovering):
         self.assertIn("skipped after an earlier failure: install the add-on late", self.site.refused())
 
 
-@long
+@real_servers.required
+class RecoveryOntoASpare(Recovering):
+    @classmethod
+    def setUpClass(cls):
+        cls.begin("liverecoverspare", (CONTROL,))
+        cls.site.document["backup"]["schedule"] = "yearly"
+        cls.site.apply()
+        cls.old = cls.site.nodes[0]
+
+    def test_1_a_restore_is_refused_while_the_original_runs(self):
+        self.site.kubectl("create", "namespace", "guarded")
+        self.site.kubectl("-n", "guarded", "create", "deployment", "app", "--image=missing.invalid/app")
+        on_old = json.dumps({"spec": {"template": {"spec": {"nodeName": CONTROL}}}})
+        self.site.kubectl("-n", "guarded", "patch", "deployment", "app", "-p", on_old)
+        wait("its pod", 60, lambda: CONTROL in self.site.kubectl("-n", "guarded", "get", "pods", "-o", "wide"))
+        self.old.push(LOST_WEBHOOK, "/root/webhook.yaml")
+        self.site.kubectl("apply", "-f", "/root/webhook.yaml")
+        type(self).backed_up = self.back_up("first")
+        del self.site.machines[CONTROL]
+        spare = self.site.reinstall("cka-control2", "192.168.1.30")
+        refused = self.site.run(*RESTORE)
+        self.assertIn(f"still running, at https://{self.old.address}:6443", refused.err)
+        sh(spare, "test ! -e /etc/kubernetes/pki")
+
+    def test_2_a_webhook_whose_pods_are_lost_does_not_stop_it(self):
+        self.old.kill()
+        self.addCleanup(self.site.kubectl, "delete", "validatingwebhookconfiguration", "lost")
+        restored = self.site.run(*RESTORE, "--skip-check").check()  # this webhook never comes back
+        self.assertRegex(restored.err, "are left to Kubernetes.*lost.example.com")
+        self.assertEqual(self.site.data(), self.backed_up)
+
+    def test_3_the_old_machine_comes_back_and_stands_in_for_nothing(self):
+        new = self.site.first.control
+        sh(new, TIMER)
+        self.assertEqual(len(self.site.store.backups(PREFIX)), 2)
+        self.old.up()
+        sh(self.old, "sed -i s/yearly/*:*:*/ /etc/systemd/system/kcluster-etcd-backup.service; systemctl daemon-reload")
+        wait("its backup", 180, lambda: self.old.exec(["sh", "-c", TIMER]).ok, 5)
+        self.old.kill()
+        sh(new, TIMER)
+        self.assertRegex(kcluster(new, "status").out, "(?s)degraded.*another history")
+        self.assertIn("another history", kcluster(new, "doctor").out)
+        self.assertIn("several histories", self.site.run(*RESTORE, "--dry-run").err)
+        for _ in range(2):
+            self.site.drive("etcd", "backup", *FROM_FILE)
+        sh(new, TIMER)
+        self.site.await_health()
+
+
 @real_servers.required
 class RecoveryOfFive(Recovering):
     @classmethod
@@ -226,10 +300,18 @@ class RecoveryOfFive(Recovering):
     def test_4_two_are_lost_and_the_third_has_every_acknowledged_write(self):
         with self.site.writing("two") as acknowledged:
             pass
-        self.site.destroy(*CONTROL_PLANES[:2])
+        older = self.site.drive("etcd", "backups", "--file", FILE)["backups"][-1]["file"]
+        third = self.site.lab.node(CONTROL_PLANES[2])
+        rule = "INPUT -p tcp -m multiport --ports 2379,2380 -j REJECT --reject-with tcp-reset"
+        with spoiled(third, f"iptables -I {rule}", f"iptables -D {rule}"):
+            wait("a write without it", 120, lambda: self.site.first.kubectl(*ANNOTATE).ok, 2)
+            self.site.drive("etcd", "backup", *FROM_FILE)
+            self.site.destroy(*CONTROL_PLANES[:2])
         self.assert_all_name(f"-f {FILE} --from-member --destroyed cka-control,cka-control2")
         for name in CONTROL_PLANES[:2]:
             self.site.reinstall(name)
+        for source, newer in (("--from-member", "the backup of"), (older, f"{third.name} has revision")):
+            self.assertIn(newer, self.site.drive(*RESTORE, source, "--dry-run")["recovery"]["newerData"])
         self.restore_killed_at(["build", "join"], "--from-member")
         self.site.drive(*RESTORE, "--from-member")
         self.assert_kept(acknowledged)

@@ -15,6 +15,7 @@
 #include "host/fd.h"
 #include "machines/remote_backup.h"
 #include "phases/etcd/backup_timer.h"
+#include "phases/etcd/commands.h"
 #include "phases/timer_unit.h"
 
 #include <fmt/format.h>
@@ -34,6 +35,12 @@ void settle_encryption(BackupOptions& options) {
                 options.leaves_machine() ? "remove --snapshot-only, or add --no-encrypt"
                                          : "remove --snapshot-only",
                 Exit::usage);
+}
+
+void require_free_output(const Globals& globals) {
+  if (::isatty(STDOUT_FILENO) != 0 || globals.output != "text")
+    throw Error("the backup needs standard output for itself",
+                "redirect it to a file or a pipe, and leave out --output", Exit::usage);
 }
 
 void write_out(std::string_view piece) {
@@ -68,9 +75,8 @@ void add_encryption_flags(CLI::App& command, BackupOptions& options) {
                    "encrypt the backup with a passphrase or a key; the default for s3:// and -");
   add_seal_options(command, options.seal);
   command
-      .add_option(
-          "--public-key", options.seal.public_key,
-          "encrypt with this X25519 public key, so that only its private key opens the backup")
+      .add_option("--public-key", options.seal.public_key,
+                  "encrypt for the X25519 public key or the age recipients in this file")
       ->excludes("--key-file", "--passphrase-fd");
   command
       .add_flag("--no-encrypt", options.no_encrypt, "let the backup leave this machine unencrypted")
@@ -102,9 +108,7 @@ void settle_backup_options(BackupOptions& options, const Globals& globals) {
   if (!options.once_per.empty() && !is_s3_url(options.place))
     throw Error("--once-per is only for backups to a bucket", "remove it", Exit::usage);
   if (options.place != "-") return;
-  if (::isatty(STDOUT_FILENO) != 0 || globals.output != "text")
-    throw Error("the backup needs standard output for itself",
-                "redirect it to a file or a pipe, and leave out --output", Exit::usage);
+  require_free_output(globals);
   options.write_out = write_out;
 }
 
@@ -112,7 +116,7 @@ SealSource read_backup_key(const BackupOptions& options, Runner& runner) {
   try {
     auto source =
         read_seal_source(options.seal, Ask::twice, runner.observed().files, runner.stop());
-    if (source.secret.reveal().find("BEGIN PUBLIC KEY") == std::string::npos) return source;
+    if (!is_public_key(source.secret.reveal())) return source;
   } catch (Error& error) {
     if (options.leaves_machine() && error.remedy.starts_with("use --key-file"))
       error.remedy =
@@ -184,6 +188,21 @@ void add_etcd_backups(CLI::App& etcd, Session& session) {
       throw Error("no location specified", "kcluster etcd backups s3://BUCKET/PREFIX", Exit::usage);
     report_backups(chosen.file, chosen.store, runner);
   });
+}
+
+void add_etcd_decrypt(CLI::App& etcd, Session& session) {
+  const auto choice = std::make_shared<BackupChoice>();
+  auto& command = *etcd.add_subcommand("decrypt", "write a backup as a plain archive, for tar");
+  command.fallthrough();
+  const auto chosen = add_backup_argument(command, *choice);
+  const auto target = std::make_shared<std::string>();
+  command.add_option("--to", *target, "the new file, or - for standard output")->required();
+  add_output(command, session.globals);
+  runs_workflow(command, session, target,
+                [&session, choice, chosen](const std::string& to, Runner& runner) {
+                  if (to == "-") require_free_output(session.globals);
+                  decrypt_backup(chosen(runner), to, write_out, runner);
+                });
 }
 
 }  // namespace kcluster

@@ -144,6 +144,7 @@ void add_etcd(CLI::App& command, Session& session) {
   add_etcd_verify(command, session);
   add_etcd_restore(command, session);
   add_etcd_drill(command, session);
+  add_etcd_decrypt(command, session);
 }
 
 }  // namespace kcluster

@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "cli/etcd/seal_source.h"
-#include "cli/local_runner.h"
 #include "cli/etcd/snapshot.h"
+#include "cli/local_runner.h"
 #include "cli/output.h"
 #include "phases/etcd/drill_backup.h"
 #include "report/columns.h"
@@ -58,11 +58,12 @@ Result drill_result(const DrillSeen& seen, const std::string& file) {
   return {"drill", std::move(value), std::move(words)};
 }
 
-void run_etcd_drill(const Globals& globals, const DrillOptions& options) {
+void run_etcd_drill(const Globals& globals, DrillOptions options, const ChosenBackup& chosen) {
   if (globals.rootfs != "/")
     throw Error("a drill cannot run with --rootfs", "remove --rootfs", Exit::usage);
   LocalRunner runner(globals);
   auto& ports = runner.ports();
+  options.backup = chosen(runner);
   const auto [name, seen] = drill_backup(options, runner);
   ports.report.results.push_back(drill_result(seen, name));
   print_results(ports.report, globals.output);
@@ -77,16 +78,16 @@ void add_etcd_drill(CLI::App& etcd, Session& session) {
       "drill",
       "test a backup: restore it to a temporary directory, start etcd on it and compare the data");
   command->fallthrough();
-  command->add_option("file", options->backup.file, kBackupHelp)->required();
   command->add_option("--etcd-binary", options->binary,
                       "etcd binary; default: that of the etcd running on this node");
   command->add_option("--work-dir", options->work_dir,
                       "directory with enough space for the data; default: /var/lib/kcluster");
   command->add_option("--cri-socket", options->cri_socket,
                       "socket of the container runtime; default: detected");
-  add_backup_choice(*command, options->backup);
+  const auto chosen = add_backup_argument(*command, options->backup);
   add_output(*command, session.globals);
-  runs(*command, session, [&session, options] { run_etcd_drill(session.globals, *options); });
+  runs(*command, session,
+       [&session, options, chosen] { run_etcd_drill(session.globals, *options, chosen); });
 }
 
 }  // namespace kcluster

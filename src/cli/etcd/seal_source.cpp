@@ -10,8 +10,10 @@
 #include <filesystem>
 
 #include "base/error.h"
+#include "cli/machines/driver.h"
 #include "host/fault.h"
 #include "host/fd.h"
+#include "machines/remote_backup.h"
 
 namespace kcluster {
 namespace {
@@ -122,10 +124,7 @@ void add_seal_options(CLI::App& command, SealOptions& options) {
 
 SealSource read_seal_source(const SealOptions& options, Ask times, const Files& files,
                             const std::stop_token& stop) {
-  if (const auto& path = options.public_key; !path.empty())
-    return {SealSource::Kind::public_key,
-            {},
-            agree_with(files.read(std::filesystem::absolute(path)).value_or(""), path)};
+  if (!options.public_key.empty()) return read_public_key(options.public_key, files);
   if (!options.key_file.empty())
     return {SealSource::Kind::key_file,
             read_key_file(std::filesystem::absolute(options.key_file), files,
@@ -158,6 +157,23 @@ std::shared_ptr<SealOptions> add_backup_choice(CLI::App& command, BackupChoice& 
       "accept a file without a SHA-256 at its end, such as a copy of a member's own database");
   add_store_options(command, choice.store);
   return seal;
+}
+
+ChosenBackup add_backup_argument(CLI::App& command, BackupChoice& choice) {
+  command.add_option("backup", choice.file, kBackupHelp);
+  auto* machines = command.add_option("-f,--file");
+  machines->description("take the location, the store's settings and the key from this file");
+  return [&command, &choice, machines, seal = add_backup_choice(command, choice)](Runner& runner) {
+    if (machines->count() > 0) {
+      const auto file = read_machines_file(machines->as<std::string>(), runner.observed());
+      use_store_of(file, choice.file, choice.store);
+      if (seal->key_file.empty() && file.backup) seal->key_file = file.backup->key_file;
+    }
+    if (choice.file.empty())
+      throw Error("a backup is required, or -f with a file that has a backup.destination",
+                  "kcluster etcd " + command.get_name() + " BACKUP", Exit::usage);
+    return choice;
+  };
 }
 
 void add_store_options(CLI::App& command, S3Options& options) {

@@ -47,6 +47,11 @@ SealSource read_seal_source(const SealOptions& options, Ask ask, const Files& fi
 /// The flags that say how a backup is opened. `choice` reads its key as the result then says.
 std::shared_ptr<SealOptions> add_backup_choice(CLI::App& command, BackupChoice& choice);
 
+/// The same with the backup's name, and -f to take what is missing from a Machines file. The result
+/// completes `choice` and returns it.
+using ChosenBackup = std::function<BackupChoice(Runner&)>;
+ChosenBackup add_backup_argument(CLI::App& command, BackupChoice& choice);
+
 /// The flags that say how a bucket is reached.
 void add_store_options(CLI::App& command, S3Options& options);
 

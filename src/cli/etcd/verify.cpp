@@ -9,9 +9,10 @@
 namespace kcluster {
 namespace {
 
-void run_verify(const Globals& globals, const BackupChoice& choice) {
+void run_verify(const Globals& globals, const ChosenBackup& chosen) {
   LocalRunner runner(globals);
-  verify_backup(choice, runner, [&] { print_results(runner.ports().report, globals.output); });
+  verify_backup(chosen(runner), runner,
+                [&] { print_results(runner.ports().report, globals.output); });
 }
 
 }  // namespace
@@ -20,10 +21,9 @@ void add_etcd_verify(CLI::App& etcd, Session& session) {
   auto choice = std::make_shared<BackupChoice>();
   auto* command = etcd.add_subcommand("verify", "verify a backup and show its contents");
   command->fallthrough();
-  command->add_option("file", choice->file, kBackupHelp)->required();
-  add_backup_choice(*command, *choice);
+  const auto chosen = add_backup_argument(*command, *choice);
   add_output(*command, session.globals);
-  runs(*command, session, [&session, choice] { run_verify(session.globals, *choice); });
+  runs(*command, session, [&session, choice, chosen] { run_verify(session.globals, chosen); });
 }
 
 }  // namespace kcluster

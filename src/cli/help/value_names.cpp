@@ -25,7 +25,7 @@ constexpr ValueName kValueNames[] = {
     {"FILE",
      "bundle bundle-key cacert cert config discovery-file etcd-binary file from join-config key "
      "key-file kubeconfig new-config old-config plan public-key s3-ca-file s3-credentials-file "
-     "sign-key textfile verify-key"},
+     "sign-key textfile to verify-key"},
     {"FORMAT", "o output format progress"},
     {"GATES", "feature-gates"},
     {"GROUPS", "groups org"},

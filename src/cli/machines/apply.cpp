@@ -34,7 +34,7 @@ struct ApplyOptions : ApplyRequest {
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
   Driver driver(globals, machines);
   read_local_files(options, driver.file, driver.runner.observed());
-  if (driver.file.backup) plan_file_backups(driver.file, driver.runner.observed());
+  if (driver.file.backup) check_backup_keys(*driver.file.backup, driver.runner.observed().files);
   options.addons = read_addons(driver.file, driver.runner.observed());
   // a plan that is only shown, or that someone is asked about, must be complete
   if (options.yes && !driver.runner.dry_run()) driver.fleet.connect();

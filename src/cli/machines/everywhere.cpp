@@ -68,6 +68,7 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
   if (const auto& own = driver.file.backup; own && backup.leaves_machine() && !backup.no_encrypt &&
                                             key.key_file.empty() && key.public_key.empty() &&
                                             key.passphrase_fd < 0) {
+    check_backup_keys(*own, ports.files);
     key = own->public_key.empty() ? SealOptions{own->key_file}
                                   : SealOptions{.public_key = own->public_key};
     backup.no_encrypt = !own->encrypts() && backup.place == own->destination && !backup.encrypt;

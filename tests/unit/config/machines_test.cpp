@@ -55,7 +55,7 @@ TEST_CASE("a fault in a file of machines is one finding with its line") {
        {"podNetwork: {url: a}", "expected a string or a list of strings"},
        {"podnetwork: bridge", "did you mean podNetwork?"},
        {"install: yum", "bundle FILE"},
-       {"backup: {keep: 0}", "out of range"}}));
+       {"backup: {keep: -1}", "out of range"}}));
   try {
     load_with(line + "\n");
     FAIL("accepted: " << line);

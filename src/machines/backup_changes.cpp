@@ -1,0 +1,90 @@
+#include "machines/backup_changes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iomanip>
+#include <sstream>
+
+#include "base/text.h"
+#include "machines/remote_backup.h"
+#include "pki/digest.h"
+#include "s3/access.h"
+#include "s3/no_credentials.h"
+
+namespace kcluster {
+namespace {
+
+/// The word after that one in the service's command line; "none" if it is not there.
+std::string timer_argument(const std::string& units, const std::string& after) {
+  const auto quoted = " \"" + after + "\" ";
+  std::string word = "none";
+  if (const auto at = units.find(quoted); at != units.npos)
+    std::istringstream(units.substr(at + quoted.size())) >> std::quoted(word);
+  return word;
+}
+
+std::vector<std::string> changed_arguments(const std::string& before, const std::string& after) {
+  constexpr std::pair<const char*, const char*> kSettings[] = {{"destination", "backup"},
+                                                               {"endpoint", "--s3-endpoint"},
+                                                               {"keep", "--keep"},
+                                                               {"keepFor", "--keep-for"}};
+  std::vector<std::string> changes;
+  for (const auto& [name, word] : kSettings)
+    if (const auto from = timer_argument(before, word), to = timer_argument(after, word);
+        from != to)
+      changes.push_back(fmt::format("{} from {} to {}", name, from, to));
+  return changes;
+}
+
+std::string timer_changes(const std::string& before, const std::string& after,
+                          const BackupTimerPlan& plan, const BackupSchedule& backup,
+                          const Ports& here) {
+  const auto is_new = [&](const char* name) {
+    return plan.files.contains(name) &&
+           before.find(hex(sha256(plan.files.at(name).reveal()))) == before.npos;
+  };
+  std::vector<std::string> changes;
+  if (!before.empty()) changes = changed_arguments(before, after);
+  const bool was_encrypted = timer_argument(before, "--encrypt") != "none";
+  if (was_encrypted && !backup.encrypts()) changes.emplace_back("no longer encrypted");
+  if (was_encrypted && is_new("key"))
+    changes.emplace_back("another key, so keep the old one for older backups");
+  if (is_new("credentials"))
+    changes.push_back("with " +
+                      resolve_s3_access(backup.store, here.files, here.environment).source);
+  return join(changes, "; ");
+}
+
+bool has_backup_timer(const SeenMachine& machine) {
+  return machine.facts->backup_units.find("OnCalendar=") != std::string::npos;
+}
+
+}  // namespace
+
+void survey_backup_timers(const MachinesFile& file, const Ports& here, const Fleet& fleet,
+                          Survey& survey) {
+  if (!file.backup) return;
+  const auto lacks_timer = [](const SeenMachine& each) {
+    return each.spec.control_plane && !has_backup_timer(each);
+  };
+  BackupTimerPlan plan;
+  try {
+    plan = plan_file_backups(file, here);
+  } catch (const NoCredentials& error) {
+    if (std::ranges::any_of(survey.machines, lacks_timer)) throw;
+    return fleet.warn(
+        survey.leader,
+        fmt::format("the backup timers stay as they are, and were not compared with the file: {}",
+                    error.what()));
+  }
+  for (auto& machine : survey.machines) {
+    if (!machine.spec.control_plane) continue;
+    const auto before = has_backup_timer(machine) ? machine.facts->backup_units : "";
+    const auto after = backup_units(plan, machine.facts->program, file.backup->schedule);
+    machine.backup_due = before != after;
+    machine.backup_changes = timer_changes(before, after, plan, *file.backup, here);
+  }
+}
+
+}  // namespace kcluster

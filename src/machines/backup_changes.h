@@ -1,0 +1,14 @@
+#pragma once
+#include "config/machines.h"
+#include "machines/fleet.h"
+#include "plan/machines/plan.h"
+#include "ports/ports.h"
+
+namespace kcluster {
+
+/// Notes in the survey which control planes need their backup timer installed, and what that
+/// changes. If this user has no lasting credentials, timers that are installed stay as they are.
+void survey_backup_timers(const MachinesFile& file, const Ports& here, const Fleet& fleet,
+                          Survey& survey);
+
+}  // namespace kcluster
