@@ -11,19 +11,22 @@ certs certificate-key, encryption status, kubeconfig user, config validate, conf
 config print machines-defaults, config print machines, config print schema,
 config print reset-defaults, config print upgrade-defaults,
 config print init-defaults, config print join-defaults, config images list, config images pull, config diff,
-bundle verify, completion bash, completion zsh, completion fish, history, man,
+bundle verify, completion bash, completion zsh, completion fish, history, man, etcd decrypt,
 version""".replace("\n", " ").split(", ")
 
-# They need other machines, and the named class of tests/live checks the data there.
-ON_SEVERAL_MACHINES = {
-    "apply": "apply_test.Apply",
-    "exec": "apply_test.Apply",
-    "agent": "apply_test.Apply",
-    "reboot": "upkeep_test.UpkeepOfTwo",
-    "etcd restore stop": "etcd_restore_several_test.RestoreOfThree",
-    "etcd restore build": "etcd_restore_several_test.RestoreOfThree",
-    "etcd restore start": "etcd_restore_several_test.RestoreOfThree",
-}
+# A control plane that `apply` made goes through these. The lines with a file are typed on another machine.
+FROM_A_FILE = (
+    "apply --yes --file machines.yaml",
+    "exec --file machines.yaml -- systemctl restart kubelet",
+    "reboot --yes --file machines.yaml",
+    "agent",
+)
+# Then through these, between which it has no API server. RECEIPT is what the first one prints.
+RESTORE_STEPS = (
+    "etcd restore stop --plan /root/plan.json",
+    "etcd restore build /root/first.tar --plan /root/plan.json --receipt RECEIPT",
+    "etcd restore start --plan /root/plan.json",
+)
 
 # One control plane goes through all of these, in this order. A line that begins with ! has to be refused.
 # Between a change and its rollback stand the changes that the rollback must keep.

@@ -2,16 +2,35 @@
 
 import json
 import math
+import os
 import sys
 from pathlib import Path
+
+import pytest
+from xdist.scheduler import LoadScopeScheduling
 
 TESTS = Path(__file__).resolve().parent
 sys.path.insert(0, str(TESTS.parent / "scripts"))  # the tests' nodes are the lab's
 
+import shards  # noqa: E402
+
+
+class ByWorkUnit(LoadScopeScheduling):
+    def _split_scope(self, nodeid):
+        return shards.work_unit(nodeid)
+
+
+def pytest_xdist_make_scheduler(config, log):
+    return ByWorkUnit(config, log)
+
 
 def pytest_collection_modifyitems(items):
-    """The longest live classes start first, and new ones before those: none is left to run alone at the end."""
-    seconds = json.loads((TESTS / "live/durations.json").read_text())
+    """Large live classes start first, then new ones, then the longest: none is left to run alone at the end."""
+    seconds = json.loads(shards.DURATIONS.read_text())
     # a class that another module imports runs only in its own
     items[:] = [item for item in items if not item.cls or item.cls.__module__ == item.module.__name__]
     items.sort(key=lambda item: -seconds.get(f"{item.module.__name__}.{item.parent.name}", math.inf))
+    items.sort(key=lambda item: shards.work_unit(item.nodeid) != "large")
+    if reason := os.environ.get("KCLUSTER_SKIP"):
+        for item in items:
+            item.add_marker(pytest.mark.skip(reason=reason))

@@ -1,7 +1,9 @@
-"""Which tests run only with `scripts/test --all`."""
+"""Which tests run only on request, and which may be skipped in CI."""
 
 import os
 import unittest
 
 ALL = bool(os.environ.get("KCLUSTER_TEST_ALL"))
-long = unittest.skipUnless(ALL, "one of the long ones: scripts/test --all")
+# In CI a skipped test counts as failed, unless its reason begins with this.
+OPTIONAL = "optional: "
+long = unittest.skipUnless(ALL, f"{OPTIONAL}it runs in a shard's SUITE-all, or with scripts/test --all")

@@ -61,12 +61,23 @@ class Results:
         skips = (case.find("skipped") for case in self._cases if _fault(case) is None)
         return Counter(skip.get("message", "") for skip in skips if skip is not None)
 
+    def fail_skipped(self, unless: str) -> None:
+        """Turns skipped tests into failed ones, except those whose reason begins with `unless`."""
+        for case in self._cases:
+            skip = case.find("skipped")
+            if skip is not None and not skip.get("message", "").startswith(unless):
+                skip.tag, skip.text = "failure", f"it could not run: {skip.get('message')}"
+
     def seconds_by_class(self) -> dict[str, float]:
+        """Of the classes whose tests all passed; the time of any other says nothing."""
         seconds: dict[str, float] = {}
+        incomplete = set()
         for case in self._cases:
             name = case.get("classname", "").removeprefix("tests.")
             seconds[name] = seconds.get(name, 0) + float(case.get("time", 0))
-        return seconds
+            if _fault(case) is not None or case.find("skipped") is not None:
+                incomplete.add(name)
+        return {name: took for name, took in seconds.items() if name not in incomplete}
 
     def write(self, junit: Path) -> None:
         root = xml.Element("testsuites")

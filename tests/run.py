@@ -4,20 +4,21 @@ Suites run in lanes side by side, since nodes mostly wait while compilers fill t
 """
 
 import argparse
-import json
 import os
 import signal
 import sys
 import time
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
-from dataclasses import replace
+from contextlib import suppress
 from pathlib import Path
 
+import shards
 import suites
+from extent import OPTIONAL
 from kclab import host, progress, quick
 from kclab.jobs import Job, build_parts, build_preset
-from kclab.parts import cache, groups, versions
+from kclab.parts import cache, groups, kubernetes, versions
 from kclab.progress import say
 from kclab.settings import REPOSITORY
 from kclab.shell import LabError
@@ -25,7 +26,8 @@ from results import Results
 from suites import FIRST, JUNIT, TIMED, Suite
 
 LOGS = REPOSITORY / "build/test-results"
-DURATIONS = REPOSITORY / "tests/live/durations.json"
+# What scripts/check-host said, in one line; empty if this machine can run nodes.
+NO_NODES = os.environ.get("KCLUSTER_NO_NODES", "").removeprefix("error: ").replace("\n ", ";")
 TEST_COUNT = r"(?:^|\[) *(\d+/\d+)(?:\]| Test)"  # of pytest and CTest, for the progress line only
 # Niceness beside the suites whose servers elect leaders. At 19, a busy machine leaves a test so little
 # CPU that a TLS handshake on loopback times out; builds have no time limits.
@@ -70,7 +72,7 @@ class Run:
     def _prepare(self, builder: ThreadPoolExecutor) -> None:
         """Installs packages first, since two installations cannot run at once. Then the builds start."""
         builds = dict.fromkeys(build for _, suite in self._chosen for build in suite.builds)
-        if any(name in suites.NEED_ROOT_FILE_SYSTEMS for name, _ in self._chosen):
+        if not NO_NODES and any(name in suites.NEED_ROOT_FILE_SYSTEMS for name, _ in self._chosen):
             host.prepare()
         if "cross" in builds:
             setup = ["sh", "-c", "scripts/setup-cross && scripts/setup-qemu"]
@@ -112,52 +114,90 @@ class Run:
         argv = ["nice", "-n", str(niceness), *(word.replace(JUNIT, str(junit)) for word in suite.command)]
         with self._start(lambda: Job(name, argv, log, TEST_COUNT, suite.variables)) as job:
             results = Results.of_run(name, junit, job.wait(), job.tail())
+        if os.environ.get("CI"):
+            results.fail_skipped(unless=OPTIONAL)
         say(f"{name}: {results.counts()} in {job.seconds:.0f} s")
         return results
 
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/test", description="Without arguments, runs the quick suites.")
-    parser.add_argument("--full", action="store_true", help="run what CI runs")
-    parser.add_argument("--all", action="store_true", help="also run the long tests and the arm64 build")
+    parser.add_argument("--core", action="store_true", help="run the suites without nodes and the core live tests")
+    numbers = range(1, shards.COUNT + 1)
+    parser.add_argument("--shard", type=int, choices=numbers, help="run this shard of the other tests")
+    parser.add_argument("--full", action="store_true", help="run what CI runs: the core and this commit's shard")
+    parser.add_argument("--all", action="store_true", help="run the core, all shards, and the tests that take hours")
+    parser.add_argument("--list-shards", action="store_true", help="show what each shard has, and run nothing")
     parser.add_argument("--record", action="store_true", help="write the live classes' times to durations.json")
     about = f"{', '.join(suites.SUITES)}; or FILE, FILE::CLASS, FILE::CLASS::TEST, FILE_test.cpp::CASE"
     parser.add_argument("names", nargs="*", metavar="SUITE", help=about)
     return parser.parse_intermixed_args()
 
 
+def shard_of_ci() -> int | None:
+    """None on empty caches, where the builds take the shard's time."""
+    number = shards.of_commit()
+    if all(kubernetes.commands(each).is_built(cache.root()) for each in (versions.PREVIOUS, versions.CURRENT)):
+        return number
+    say(f"shard {number} is left out, because Kubernetes has to be built first; run it with --shard {number}")
+    return None
+
+
+def chosen_names(options: argparse.Namespace) -> list[str]:
+    if options.all:
+        os.environ["KCLUSTER_TEST_ALL"] = "1"
+        return [f"{name}-all" if f"{name}-all" in suites.SUITES else name for name in options.names or suites.ALL]
+    names = list(options.names)
+    if options.core or options.full:
+        names += [*suites.WITHOUT_NODES, *shards.CORE]
+    if options.full and not options.shard:
+        options.shard = shard_of_ci()
+    if options.shard:
+        _, shard = shards.shards()[options.shard]
+        say(f"shard {options.shard} of {shards.COUNT}: {', '.join(name.rpartition('.')[2] for name in shard)}")
+        names += shard
+    return names or list(suites.QUICK)
+
+
 def choose(options: argparse.Namespace) -> Chosen:
-    names = options.names or (suites.ALL if options.all else suites.FULL if options.full else suites.QUICK)
-    chosen = [suites.select(name) for name in names]
+    names = chosen_names(options)
+    chosen = suites.select_all(names)
+    if NO_NODES:
+        return [(name, suites.skipped(suite, NO_NODES) if name in suites.NEED_ROOT_FILE_SYSTEMS else suite)
+                for name, suite in chosen]
     if "journey" in names and (path := quick.upgrade_path()) == versions.PREBUILT:
         say(f"the journey runs Kubernetes {path[0]} and {path[1]} from conda-forge, which need no compiling; "
             f"scripts/test --full builds {versions.CURRENT} (half an hour more)")
-    if options.all:
-        os.environ["KCLUSTER_TEST_ALL"] = "1"
-        return [(name, replace(suite, parts=(*suite.parts, "minors")) if name == "compare" else suite)
-                for name, suite in chosen]
     return chosen
 
 
-def record(results: Results) -> None:
-    took = {name: round(seconds) for name, seconds in results.seconds_by_class().items() if name.startswith("live.")}
-    DURATIONS.write_text(json.dumps(json.loads(DURATIONS.read_text()) | took, indent=2, sort_keys=True) + "\n")
+def list_shards() -> None:
+    for number, (minutes, names) in shards.shards().items():
+        print(f"shard {number}, about {minutes:.0f} min{', for this commit' * (number == shards.of_commit())}:")
+        for name in sorted(names):
+            print(f"  {name if name in suites.SUITES else shards.pytest_name(name)}")
 
 
-def report(results: Results) -> None:
+def report(results: Results, shard: int | None) -> None:
     """Failures come last, as many CI systems keep only the end of a log."""
     results.write(LOGS / "junit.xml")
     for failure in results.failures():
         print(failure)
     for reason, count in results.skip_reasons().items():
         print(f"{count} skipped: {reason}")
+    if shard:
+        print(f"to repeat this shard: scripts/test --shard {shard}")
     print(f"logs and junit.xml: {LOGS.relative_to(REPOSITORY)}")
     print(results.counts())
 
 
 def main() -> int:
     options = parse()
-    Path("/proc/self/timerslack_ns").write_text(str(TIMER_SLACK))
+    if options.list_shards:
+        list_shards()
+        return 0
+    with suppress(OSError):  # /proc may be read-only, and this only saves time
+        Path("/proc/self/timerslack_ns").write_text(str(TIMER_SLACK))
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     progress.report_when_quiet()
@@ -169,8 +209,8 @@ def main() -> int:
     except KeyboardInterrupt:
         return 130
     if options.record:
-        record(results)
-    report(results)
+        shards.record(results.seconds_by_class())
+    report(results, options.shard)
     return 1 if results.counts().failed or not results.counts().passed else 0
 
 

@@ -2,9 +2,11 @@
 
 import os
 import sys
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+import shards
 from kclab import quick
 from kclab.parts import cache, versions
 from kclab.settings import REPOSITORY
@@ -61,16 +63,20 @@ _LAB_TESTS = ("scripts/kclab", *sorted(f"tests/{path.name}" for path in (REPOSIT
 _EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kcluster")}
 # qemu-user passes no nftables messages on, and its posix_spawn() reports no failure.
 _BEYOND_QEMU = "the kernel takes the rules of both|nft shows the rule|a missing program is exit status 127"
-_LIVE_WORKERS = 4  # a lab keeps about half a core busy
-# The tests of systems_test.py take the newest version through the same life.
-_LIVE = pytest("tests/live", "--deselect=tests/live/journey_test.py::OnNewest", *_side_by_side(_LIVE_WORKERS))
+_LIVE_PARTS = ("core", "etcds", "upgrade")
+_LONG = {"KCLUSTER_TEST_ALL": "1"}
+
+
+def live(targets: Iterable[str]) -> Suite:
+    return Suite("live", pytest(*targets, *_side_by_side(shards.WORKERS)), RELEASE, _LIVE_PARTS)
+
 
 SUITES = {
     "architecture": Suite(FIRST, pytest(f"{_STATIC}::Architecture")),
     "lab": Suite(FIRST, pytest(*_LAB_TESTS)),
     "lint": Suite(FIRST, pytest(f"{_STATIC}::Lint")),
     "journey": _journey(),
-    "live": Suite("live", _LIVE, RELEASE, ("core", "etcds", "upgrade")),
+    "live": live(["tests/live"]),
     "cli": Suite("release", pytest("tests/cli"), RELEASE),
     "packages": Suite("release", pytest("tests/packages"), RELEASE),
     "compare": Suite("release", pytest("tests/compare"), RELEASE, ("compare",)),
@@ -78,22 +84,26 @@ SUITES = {
     "faults": Suite("unit", ctest("dev", "faults"), DEV),
     "tidy": Suite("unit", pytest("--capture=no", f"{_STATIC}::Tidy"), DEV),
     "etcd": Suite("etcd", ctest("dev", "etcd", jobs=3), DEV, ("core", "etcds"), _etcd_programs()),
-    "standalone": Suite("unit", pytest("--capture=no", f"{_STATIC}::Standalone")),
+    "standalone": Suite("unit", pytest("--capture=no", "--timeout=0", f"{_STATIC}::Standalone"), DEV),
     "arm64-unit": Suite("unit", (*ctest("cross", "unit"), "--exclude-regex", _BEYOND_QEMU), CROSS),
     "arm64-cli": Suite("release", pytest("tests/cli", *_side_by_side(CORES)), CROSS, (), _EMULATED),
+    "packages-all": Suite("release", pytest("tests/packages"), (*RELEASE, *CROSS), (), _LONG),
+    "compare-all": Suite("release", pytest("tests/compare"), RELEASE, ("compare", "minors"), _LONG),
+    "faults-all": Suite("unit", ctest("dev", "faults"), DEV, (), _LONG),
     "machine": Suite("live", pytest("tests/machine"), RELEASE, ("core", "machine")),
+    "hosts": Suite("live", pytest("--capture=no", "--timeout=0", "tests/hosts")),
 }
 QUICK = ("architecture", "lab", "lint", "journey", "cli", "unit")
-FULL = ("architecture", "lab", "lint", "live", "cli", "packages", "compare", "unit", "faults", "tidy", "etcd")
-ALL = (*FULL, "journey", "standalone", "arm64-unit", "arm64-cli")
-NEED_ROOT_FILE_SYSTEMS = ("journey", "live", "packages", "machine")
+WITHOUT_NODES = ("architecture", "lab", "lint", "cli", "packages", "compare", "unit", "faults", "tidy", "etcd")
+ALL = ("live", *WITHOUT_NODES, *(name for names in shards.LONG_SUITES for name in names))
+NEED_ROOT_FILE_SYSTEMS = ("journey", "live", "packages", "packages-all", "machine", "hosts")
 
 
 def _unit_file(path: Path, case: str) -> Suite:
     """Builds only its own program, so that an edit is tested within seconds."""
     program = f"unit_{path.parent.name}"
     chosen = case.replace(",", "\\,") or f"[#{path.stem}]"
-    report = ("--warn", "NoTests", "--reporter", "junit", "--out", JUNIT)
+    report = ("--reporter", "junit", "--out", JUNIT)
     return Suite("unit", (f"build/dev/{program}", "--filenames-as-tags", chosen, *report), (f"dev:{program}",))
 
 
@@ -110,3 +120,20 @@ def select(word: str) -> tuple[str, Suite]:
         name = name if name in SUITES else "lab"
         return name, replace(SUITES[name], command=pytest(word))
     raise LabError(f'there is no suite or test file "{word}"', f"a file below tests/, or one of {', '.join(SUITES)}")
+
+
+def select_all(words: list[str]) -> list[tuple[str, Suite]]:
+    """SUITE-all replaces SUITE. Whole live classes become one suite, so that they run side by side."""
+    words = [each for word in words for each in (shards.live_classes() if word == "live" else [word])]
+    words = [shards.pytest_name(word) if word.startswith("live.") else word for word in words]
+    chosen = {word: select(word) for word in words if f"{word}-all" not in words}
+    alone = list(map(shards.pytest_name, shards.ALONE))
+    classes = [word for word in chosen if word.startswith("tests/live/") and word.count("::") < 2 and word not in alone]
+    if len(classes) < 2:
+        return list(chosen.values())
+    return [("live", live(classes)), *(each for word, each in chosen.items() if word not in classes)]
+
+
+def skipped(suite: Suite, reason: str) -> Suite:
+    """Builds nothing, and only counts its tests; see conftest.py."""
+    return replace(suite, lane="skipped", builds=(), parts=(), variables={"KCLUSTER_SKIP": reason})

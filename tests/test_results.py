@@ -41,6 +41,16 @@ class Counting(unittest.TestCase):
         (results + results).write(self.junit)
         self.assertEqual(Results.of_run("both", self.junit, 1, "").counts(), Counts(2, 4, 2))
 
+    def test_in_ci_a_test_that_could_not_run_fails_unless_it_is_optional(self):
+        results = self.run_pytest(MIXED + '    def test_extra(self): self.skipTest("optional: it takes hours")')
+        results.fail_skipped(unless="optional: ")
+        self.assertEqual(results.counts(), Counts(1, 3, 1))
+        self.assertIn("it could not run: no samples", results.failures()[-1])
+
+    def test_only_a_class_that_passed_whole_is_timed(self):
+        results = self.run_pytest(MIXED + "class Whole(unittest.TestCase):\n    def test_it(self): pass")
+        self.assertEqual(list(results.seconds_by_class()), ["sample_test.Whole"])
+
     def test_a_run_that_dies_or_has_no_tests_or_lacks_a_module_is_a_failure(self):
         for text in ("import os\ndef test_it(): os._exit(0)", "", "import a_missing_validator"):
             self.assertEqual(self.run_pytest(text).counts(), Counts(0, 1, 0), text)
@@ -48,7 +58,7 @@ class Counting(unittest.TestCase):
 
 class Selecting(unittest.TestCase):
     def test_no_quick_suite_is_missing_from_ci(self):
-        self.assertEqual(set(suites.QUICK) - set(suites.FULL), {"journey"})  # which is in tests/live
+        self.assertEqual(set(suites.QUICK) - set(suites.WITHOUT_NODES), {"journey"})  # which is in tests/live
 
     def test_one_test_gets_what_its_suite_needs(self):
         test = "tests/compare/keys_test.py::Keys"

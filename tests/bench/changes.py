@@ -92,8 +92,7 @@ def time_until_ready(cluster, nodes, work):
 
 
 def _cpu_seconds(nodes):
-    files = (next(folder for folder in node.groups.folders if (folder / "cpuacct.usage").exists()) for node in nodes)
-    return [int((folder / "cpuacct.usage").read_text()) / 1e9 for folder in files]
+    return [node.groups.cpu_seconds() for node in nodes]
 
 
 def cpu_bounds(cpu):

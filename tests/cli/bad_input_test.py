@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from cli.root import API, CLUSTER, INIT, NODE, RootTest
+from extent import OPTIONAL
 
 
 @dataclass
@@ -402,7 +403,7 @@ class CommandLines(BadInput):
     @unittest.skipIf(os.geteuid(), "only root can become somebody else")
     def test_unreadable(self):
         if self.program.is_symlink():
-            self.skipTest("an emulated program cannot be copied")
+            self.skipTest(f"{OPTIONAL}an emulated program cannot be copied")
         path = self.root / "secret.yaml"
         path.write_text(NODE)
         path.chmod(0o600)

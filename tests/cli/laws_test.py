@@ -1,14 +1,13 @@
 """No command can be added without joining the laws of tests/live/laws_test.py."""
 
-import importlib
 import unittest
 
 from cli.help_pages import commands, flags_in
-from command_effects import ON_SEVERAL_MACHINES, ONLY_READ, ROLLBACKS, SEQUENCE
+from command_effects import FROM_A_FILE, ONLY_READ, RESTORE_STEPS, ROLLBACKS, SEQUENCE
 
 
 def is_run(command):
-    return any(f"{line.lstrip('!')} ".startswith(f"{command} ") for line in SEQUENCE)
+    return any(f"{line.lstrip('!')} ".startswith(f"{command} ") for line in (*SEQUENCE, *FROM_A_FILE, *RESTORE_STEPS))
 
 
 class EveryCommand(unittest.TestCase):
@@ -19,10 +18,7 @@ class EveryCommand(unittest.TestCase):
 
     def test_it_only_reads_or_runs_under_the_laws(self):
         leaves = self.help.keys() - self.groups - {""}
-        self.assertEqual({name for name in leaves if not is_run(name)}, {*ONLY_READ, *ON_SEVERAL_MACHINES})
-        for name in ON_SEVERAL_MACHINES.values():
-            module, test = name.split(".")
-            self.assertTrue(hasattr(importlib.import_module(f"live.{module}"), test), name)
+        self.assertEqual({name for name in leaves if not is_run(name)}, set(ONLY_READ))
 
     def test_every_way_back_runs_as_a_rollback(self):
         found = {name for name in self.help if name.endswith(("rollback", "undo"))}

@@ -6,7 +6,7 @@ import subprocess
 from compare import oracle
 from compare.config_test import HEAD, Root
 from compare.tree import openssl
-from extent import long
+from extent import OPTIONAL, long
 from kclab.parts.versions import OTHERS
 
 NEXT = OTHERS[-1]
@@ -27,7 +27,7 @@ class Keys(Root):
         with self.assertRaisesRegex(AssertionError, "v1.37.3 does not support ML-DSA-44"):
             self.ask(oracle.KCLUSTER, *CERTS, "all", *self.wanted("ML-DSA-44", "v1.37.3"))
         if "ML-DSA" in openssl("list", "-key-managers", given=b""):
-            self.skipTest("this OpenSSL has ML-DSA")
+            self.skipTest(f"{OPTIONAL}this OpenSSL has ML-DSA")
         with self.assertRaisesRegex(AssertionError, "need OpenSSL 3.5"):
             self.ask(oracle.KCLUSTER, *CERTS, "all", *self.wanted("ML-DSA-44"))
         self.assertFalse((self.root / "etc/kubernetes").exists())

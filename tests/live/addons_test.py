@@ -5,7 +5,6 @@ import unittest
 from pathlib import Path
 
 import real_servers
-from extent import long
 from kclab import web
 from kclab.parts.images import METRICS_ARCHIVE, WEB_TAG
 from kclab.seed import sandbox
@@ -143,7 +142,6 @@ class Addons(WithAddons):
         self.assertEqual(self.apply(), ([], []))
 
 
-@long
 @real_servers.required
 class NetworkAsAddon(WithAddons):
     def test_a_chart_is_the_pod_network_and_the_next_addon_runs_on_it(self):
@@ -173,7 +171,6 @@ class NetworkAsAddon(WithAddons):
         self.assertEqual((self.apply("--prune"), self.get("default", "installation/default")), (([], []), "default"))
 
 
-@long
 class MetricsServer(WithAddons):
     def test_kubectl_top_answers(self):
         provide("metrics-server")

@@ -10,14 +10,14 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from itertools import pairwise
 
-from extent import long
-from kclab import network, web
+from kclab import cgroups, network, web
 from kclab.cluster import Cluster
 from kclab.parts.versions import CURRENT, PREVIOUS
-from kclab.seed import bring_images, bring_programs
+from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import run, wait
 from kclab.systems import BARE, System
+from live import image_store
 from live.changes import kcluster, process, result, sh
 from live.clusters import own_lab
 from live.harmless_test import FILES, stored_objects
@@ -152,7 +152,11 @@ class Apply(Applying):
         code, shown = on_terminal(self.laptop, ["kcluster", "apply", "-f", FILE], answers)
         self.assertEqual(code, 0, shown[-3000:])
         self.assertEqual([shown.count(each) for each in (*answers, password)], [3, 1, 1, 0])
-        self.assertRegex(shown, r"(?s)warning: SystemVerification.*\[y/N\].*changed: .*\nwarning: .*current context")
+        self.assertRegex(shown, r"(?s)\[y/N\].*changed: .*current context")
+        if not cgroups.is_unified():  # preflight warns of cgroup v1
+            self.assertRegex(
+                shown, r"(?s)warning: SystemVerification.*\[y/N\].*changed: .*\nwarning: .*current context"
+            )
         self.assertRegex(shown, r"cka-control +\d+ s +create the cluster.*\[wait-control-plane\]")
         self.assert_ready()
         logs = sh(self.control, "journalctl; cat /var/log/kcluster/*") + sh(
@@ -319,7 +323,6 @@ class Apply(Applying):
         wait("the virtual IP on the first", 30, lambda: self.site.holders() == [CONTROL])
         self.assertEqual(result(self.control, "status")["virtualIP"], {"address": VIRTUAL_IP, "held": True})
 
-    @long
     def test_8b_a_restore_brings_the_virtual_ip_back(self):
         sh(self.control, "kcluster etcd backup saved.tar; kcluster reset phase cleanup-node timers")
         self.assertEqual(self.site.holders(), [])
@@ -336,7 +339,6 @@ class Apply(Applying):
             sh(node, "test ! -e /etc/kubernetes/kubelet.conf -a ! -e /var/lib/kcluster")
 
 
-@long
 class ApplyFive(Applying):
     @classmethod
     def setUpClass(cls):
@@ -358,6 +360,7 @@ class ApplyFive(Applying):
         self.site.version = CURRENT
         for node in self.site.nodes[:-1]:
             bring_images(node, CURRENT)
+            bring_etcd_step(node)
             bring_programs(node, CURRENT)
         last = self.site.nodes[-1]
         internet = Internet(type(self), self.site.lab, [last])
@@ -365,7 +368,7 @@ class ApplyFive(Applying):
         internet.publish_images(CURRENT)
         sh(last, "systemctl restart containerd")  # to read the certificate
         order = [line.partition(":")[0] for line in self.site.apply("--dry-run")]
-        self.assertEqual(order, [last.name, last.name, *CONTROL_PLANES, *CONTROL_PLANES, *WORKERS])
+        self.assertEqual(order, [last.name, last.name, *CONTROL_PLANES * 3, *WORKERS])
         with self.client("upgrade"):
             for phase in ("control-plane/swap", "drain"):
                 struck = strike(self.site.laptop, EVENTS, at_phase(phase))
@@ -433,7 +436,6 @@ class ApplyFive(Applying):
         wait("one holder", 30, lambda: len(self.site.holders()) == 1)
 
 
-@long
 class ApplyStops(Applying):
     def test_an_upgrade_ends_at_its_first_failure_and_names_the_way_back(self):
         self.site = Site(own_lab(type(self), "liveapplys"), (CONTROL, *WORKERS), PREVIOUS)
@@ -450,7 +452,6 @@ class ApplyStops(Applying):
         self.assert_ready()
 
 
-@long
 class ApplyAfterKubeadm(Applying):
     @classmethod
     def setUpClass(cls):
@@ -479,22 +480,37 @@ class ApplyAfterKubeadm(Applying):
             self.assertEqual((self.site.apply(), self.site.apply()), (["cka-control: apply /root/network.yaml"], []))
             self.theirs.kubectl("get", "namespace", name).check()
 
+    def apply_with_check(self, new, *flags):
+        """Meanwhile it does for the new node what a network add-on would, since this cluster has none."""
+        with ThreadPoolExecutor() as pool:
+            applying = pool.submit(self.site.run, *APPLY, *flags)
+            registered = ["kubectl", "--kubeconfig=/etc/kubernetes/kubelet.conf", "get", "node", new.name]
+            wait("the new node", 180, lambda: applying.done() or new.exec(registered).ok, 0.5)
+            if not applying.done():
+                sh(new, "/usr/local/lib/lab-runtime")
+                self.theirs.connect()
+            said = applying.result().check().out
+        self.assertIn("check: the cluster works", said)
+        return said
+
     def test_3_a_bare_machine_gets_its_packages_and_later_a_bundle(self):
         bare = self.site.enlist(self.site.lab.node(WORKERS[1]).up(None, System(BARE, ssh=True)))
         sh(bare, "/usr/local/lib/lab-modules")
-        Internet(type(self), self.site.lab, [bare]).publish_packages(CURRENT)
+        internet = Internet(type(self), self.site.lab, [bare])
+        internet.publish_packages(CURRENT)
+        internet.publish_images(CURRENT)
         self.site.document["install"] = "nothing"
         self.assert_refused("it lacks containerd, kubelet")
         self.site.document["install"] = "packages"
-        # The lab gives this machine no pod network, so the check would fail.
-        self.assertIn("cka-worker2: install containerd, kubelet", self.site.apply("--skip-check"))
-        self.node(bare.name)
-        sh(bare, "kcluster reset --force; /usr/local/lib/lab-runtime")
+        self.assertIn("cka-worker2: install containerd, kubelet", self.apply_with_check(bare))
+        sh(bare, "kcluster reset --force --clean-network")
+        shutil.rmtree(internet.served / "registry.k8s.io")
+        image_store.remove_all_but(set(), bare)
         self.assert_refused("--replace cka-worker2")
         sh(self.control, "kcluster bundle create --output images.tar")
         self.site.laptop.push(self.control.read("images.tar"), "images.tar")
         self.site.document["install"] = "bundle images.tar"
-        self.site.apply("--skip-check", "--replace", bare.name)
+        self.apply_with_check(bare, "--replace", bare.name)
         self.assertIn("kube-proxy", sh(bare, "ctr -n k8s.io images ls -q"))
 
     def test_4_a_machine_of_another_cluster_is_refused(self):

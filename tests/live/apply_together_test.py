@@ -3,7 +3,6 @@
 import json
 import re
 
-from extent import long
 from kclab.balancer import ADDRESS as BALANCER
 from kclab.settings import CONTROL_PLANES
 from live.apply_test import EVENTS, Applying
@@ -20,7 +19,6 @@ grep -v -- --initial-cluster"""
 ENCRYPTED = """apiServer:
   extraArgs: [{name: encryption-provider-config, value: /etc/kubernetes/encryption/config.yaml}]
   extraVolumes: [{name: encryption, hostPath: /etc/kubernetes/encryption, mountPath: /etc/kubernetes/encryption}]"""
-SLOW_API_SERVER = "(?i)failed to wait for apiserver being healthy|leaderelection lost"
 
 
 class Together(Applying):
@@ -43,21 +41,18 @@ class ApplyTogether(Together):
     def setUpClass(cls):
         cls.begin("livetogether", ENCRYPTED)
 
-    def assert_nothing_crashed(self, node):
-        """A leader exits by design when its API server is slow for 10 s, which depends on the host's load."""
-        directories = sh(node, "ls -d /var/log/pods/*-cka-control*/*/").split()
-        self.assertEqual(len(directories), 4, directories)
-        for directory in directories:
-            *exited, _running = sh(node, f"ls -v {directory}*.log").split()
-            for log in exited:
-                self.assertRegex(sh(node, f"tail -n 20 {log}"), SLOW_API_SERVER, log)
+    def assert_nothing_restarted(self, node):
+        """A leader exits when its API server is slow for 10 s, so this class runs alone: see tests/shards.py."""
+        logs = sh(node, "ls /var/log/pods/*-cka-control*/*/*.log").split()
+        names = [log.rpartition("/")[2] for log in logs]
+        self.assertEqual(names, ["0.log"] * 4, sh(node, f"tail -n 3 {' '.join(logs)}"))
 
-    def test_1_they_form_one_etcd_cluster_and_nothing_crashes(self):
+    def test_1_they_form_one_etcd_cluster_and_nothing_restarts(self):
         self.assertIn("cka-control3: start the control plane", self.site.apply())
         self.assert_members(3)
         for node in self.site.nodes:
             self.assertNotIn("promote member", sh(node, "cat /var/log/pods/*_etcd-*/etcd/*.log"))
-            self.assert_nothing_crashed(node)
+            self.assert_nothing_restarted(node)
         self.site.cluster.kubectl("create", "secret", "generic", "shared", "--from-literal=a=b").check()
         for node in self.site.nodes:
             kubectl = f"kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://{node.address}:6443"
@@ -69,7 +64,6 @@ class ApplyTogether(Together):
             sh(node, "kubeadm upgrade node --dry-run --ignore-preflight-errors=all; rm -rf /etc/kubernetes/tmp")
             kcluster(node, "config", "diff").check()
 
-    @long
     def test_3_one_that_leaves_and_joins_again_ends_up_the_same(self):
         def description():
             node = self.node(self.third.name)
@@ -85,7 +79,6 @@ class ApplyTogether(Together):
         self.assert_members(3)
 
 
-@long
 class ApplyTogetherLosingOne(Together):
     def lose_third(self, lab, moment):
         """The first run, during which its power is cut."""

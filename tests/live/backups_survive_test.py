@@ -2,7 +2,6 @@
 
 import json
 
-from extent import long
 from kclab import web
 from kclab.cluster import Cluster, configured
 from kclab.parts.images import WEB_TAG
@@ -171,7 +170,6 @@ class RestoreAfterChanges(Sequences):
             self.assertNotIn(dead, published)
 
 
-@long
 class RestoreOtherLayout(Sequences):
     """The certificates are in a directory of the user's choice, and the stored configuration is lost."""
 

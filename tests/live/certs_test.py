@@ -6,7 +6,6 @@ import json
 import re
 import unittest
 
-from extent import long
 from kclab import Node
 from kclab.cluster import configured
 from kclab.settings import KUBERNETES
@@ -132,7 +131,6 @@ class Certs(unittest.TestCase):
         later = self.renew("controller-manager.conf", "--skip-phases", "certificates")
         self.assertEqual((later["restarted"], self.restarted(before)), (["kube-controller-manager"],) * 2)
 
-    @long
     def test_a_kill_anywhere_is_mended_by_the_next_run(self) -> None:
         for moment in (wrote(f"{PKI}/front-proxy-client.key"), wrote(f"{PKI}/front-proxy-client.crt"),
                        subject("began", "kube-apiserver"), subject("did", "kube-apiserver")):

@@ -9,6 +9,8 @@ from pathlib import Path
 from kclab import web
 from kclab.balancer import ADDRESS as BALANCER
 from kclab.cluster import Cluster
+from kclab.parts.versions import ETCD_STEP
+from kclab.seed import bring_etcd_step
 from kclab.settings import CONTROL_PLANES, GATEWAY, KUBERNETES
 from live.clusters import booted, made, own_lab
 from live.steady import WRITTEN_OBJECT, Steady, api_streams
@@ -32,6 +34,13 @@ def result(node, *words):
 def process(node, name):
     """Its process ID and command line."""
     return sh(node, f"pgrep -ax {name[:15]}")
+
+
+def take_etcd_step(*control_planes):
+    """What docs/upgrade.md asks for before several control planes are upgraded by hand."""
+    for node in control_planes:
+        bring_etcd_step(node)
+        kcluster(node, "reconfigure", "node", f"--etcd-image-tag={ETCD_STEP}-0").check()
 
 
 def move(node, address):

@@ -6,7 +6,6 @@ import json
 import unittest
 from typing import Any
 
-from extent import ALL
 from kclab.shell import wait
 from live.clusters import made
 
@@ -91,10 +90,6 @@ IN_TIME = (
 )
 
 
-# What takes the longest, or restarts the runtime: only with scripts/test --all.
-LONG = ("image-missing", "manifest-unreadable", "cni-unconfigured", "kubelet-flag", "cri-disabled", "cgroup-driver",
-        "etcd-no-space")
-
 
 class Doctor(unittest.TestCase):
     """One control plane for all; healthy before and after each test."""
@@ -155,8 +150,6 @@ class Doctor(unittest.TestCase):
 
     def test_3_what_stops_or_starts_in_vain(self) -> None:
         for name, breaking, mending in IN_TIME:
-            if name in LONG and not ALL:
-                continue
             with self.subTest(name):
                 self.break_and_mend(name, breaking, mending, 60)
 

@@ -4,7 +4,6 @@ import base64
 import unittest
 
 import real_servers
-from extent import long
 from kclab import registry
 from kclab.seed import bring_programs
 from kclab.settings import CONTROL, GATEWAY, KUBERNETES
@@ -22,7 +21,6 @@ STATE = "find /etc/containerd /etc/kcluster /etc/apt/apt.conf.d -type f 2>/dev/n
 STARTED = "systemctl show --property=ExecMainStartTimestampMonotonic containerd"
 
 
-@long
 class BehindAProxy(unittest.TestCase):
     """The control plane is bare, and gets containerd 1.6. The worker has containerd 2.2. Neither has an image."""
 

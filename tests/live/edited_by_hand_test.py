@@ -7,11 +7,11 @@ import re
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from extent import long
 from kclab.parts.versions import CURRENT, ETCD, PREVIOUS
 from kclab.seed import bring_images
 from kclab.settings import CACHE, CONTROL_PLANES
 from kclab.shell import Result, wait
+from live.changes import take_etcd_step
 from live.clusters import booted, made, provide, unmade
 
 MANIFESTS = "/etc/kubernetes/manifests"
@@ -178,7 +178,6 @@ class EditedByHand(Edited):
         self.assertEqual(self.rows(), before)
         self.cluster.wait_settled()
 
-    @long
     def test_2_the_old_directory_may_have_been_emptied(self) -> None:
         before = self.rows()
         self.control.exec(["sh", "-c", "rm -rf /var/lib/etcd/member"]).check()
@@ -259,7 +258,6 @@ class EditedByHand(Edited):
             self.assertIn(copy, self.control.exec(["kcluster", *words]).out, words)
 
 
-@long
 class EditedControlPlanes(Edited):
     """Three control planes whose old data directories were emptied. No test may change the data."""
 
@@ -291,6 +289,7 @@ class EditedControlPlanes(Edited):
             return list(pool.map(lambda node: node.exec(["kcluster", *words], timeout=900).check(), self.nodes))
 
     def test_1_an_upgrade_and_its_rollback_keep_everything(self) -> None:
+        take_etcd_step(*self.nodes)
         self.upgrade("apply", CURRENT, "--yes").check()
         for node in self.nodes[1:]:
             node.exec(["kcluster", "upgrade", "node"], timeout=420).check()

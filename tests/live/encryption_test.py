@@ -7,7 +7,6 @@ import unittest
 from collections import Counter
 from collections.abc import Sequence
 
-from extent import long
 from kclab import Node
 from kclab.balancer import ADDRESS as BALANCER
 from kclab.cluster import Cluster, configured
@@ -126,7 +125,6 @@ class OneControlPlane(Encrypted):
         self.no_drift(self.control)
 
 
-@long
 class TwoControlPlanes(Encrypted):
     """Encrypted from the first start on; in order."""
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from extent import long
 from kclab.cluster import Cluster
 from kclab.node import Node
 from kclab.shell import Result, wait
@@ -117,7 +116,6 @@ class RestoreOfThree(unittest.TestCase):
             self.assertLessEqual(own, set(node.exec(["sh", "-c", keys]).out.split()))
         self.cluster.wait_ready()
 
-    @long
     def test_2b_undone_in_the_same_steps_the_old_data_are_back_on_all_three(self) -> None:
         self.backup()
         self.cluster.kubectl("create", "configmap", "in-between").check()
@@ -142,7 +140,6 @@ class RestoreOfThree(unittest.TestCase):
             node.exec(["systemctl", "restart", "kubelet"]).check()
         self.cluster.wait_ready()
 
-    @long
     def test_3_with_two_lost_one_is_restored_and_the_others_join_again(self) -> None:
         self.backup()
         self.cluster.kubectl("create", "configmap", "afterwards").check()

@@ -7,7 +7,6 @@ import json
 import subprocess
 import unittest
 
-from extent import long
 from kclab import web
 from kclab.parts.versions import ETCD
 from kclab.settings import CACHE
@@ -120,7 +119,6 @@ class Restore(unittest.TestCase):
         self.worker.exec(["systemctl", "restart", "kubelet"]).check()
         self.cluster.wait_ready()
 
-    @long
     def test_killed_in_every_phase_and_run_again_it_ends_restored(self) -> None:
         self.kubectl("create", "configmap", "before-kills").check()
         self.kcluster("etcd", "backup", "/root/kills.tar").check()
@@ -144,7 +142,6 @@ class Restore(unittest.TestCase):
         struck = strike(self.control, argv, pod_stopped)
         self.assertTrue(struck.killed, struck.words)
 
-    @long
     def test_cut_off_with_the_kubelet_at_rest_the_node_comes_back_by_itself(self) -> None:
         self.kcluster("etcd", "backup", "/root/rest.tar").check()
         before = self.manifests()
@@ -218,7 +215,6 @@ class Restore(unittest.TestCase):
         for each in ("No space left on device", "try: free some disk space"):
             self.assertIn(each, "\n".join(struck.words))
 
-    @long
     def test_a_disk_that_fills_meanwhile_stays_as_it_was_and_with_space_again_it_works(self) -> None:
         self.kcluster("etcd", "backup", "/root/plain.db", "--snapshot-only").check()
         before, pods = self.data(), self.manifests()

@@ -1,8 +1,9 @@
 """A cluster that kcluster's first release made and upgraded, and what that release stored."""
 
 import json
+import unittest
 
-from extent import long
+from extent import OPTIONAL
 from kclab.cluster import configured
 from kclab.parts import released
 from kclab.parts.versions import CURRENT, FIRST_CLUSTER, FIRST_RELEASE, PREVIOUS
@@ -15,7 +16,7 @@ from live.upgrade_looks import Looks
 KEY = ("--key-file", "/root/key")
 
 
-@long
+@unittest.skipUnless(released.in_history(FIRST_RELEASE), f"{OPTIONAL}this copy lacks the history")
 class FirstRelease(Looks):
     @classmethod
     def setUpClass(cls):

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 import unittest
 
+from kclab.cgroups import is_unified
 from kclab.cluster import Cluster, configured
 from kclab.seed import bring_images
 from kclab.settings import CONTROL, KUBERNETES
@@ -68,9 +69,11 @@ class FirstScreen(unittest.TestCase):
         self.assertIn("ready", said[-1])
 
     def is_fit_but_for_cgroups(self, done: Result) -> None:
-        """The lab's machine has cgroup v1, which the kubelet refuses unless it is told otherwise."""
+        """The lab's host may have cgroup v1, which the kubelet refuses unless it is told otherwise."""
         errors = re.findall(r"(?m)^error +(\S+)", done.out)
-        self.assertEqual((done.code, errors), (2, ["SystemVerification"]), done.out + done.err)
+        self.assertEqual(
+            (done.code, errors), (0, []) if is_unified() else (2, ["SystemVerification"]), done.out + done.err
+        )
 
 
 if __name__ == "__main__":

@@ -5,7 +5,6 @@ import tempfile
 from pathlib import Path
 
 import real_servers
-from extent import long
 from kclab import cni
 from kclab.cluster import Cluster, configured
 from kclab.parts.versions import CURRENT, PREVIOUS
@@ -48,7 +47,6 @@ class ThreeMachines(Guide):
         self.assertIn("cluster health: healthy", self.follow("4. Look at the cluster")[-1])
 
 
-@long
 class VirtualAddress(Guide):
     def move_address_to_first(self):
         """Any control plane may hold it after `apply`. On the page, the first one does."""
@@ -70,7 +68,6 @@ class VirtualAddress(Guide):
         self.follow("When a control plane fails")
 
 
-@long
 class LoadBalancer(Guide):
     def test_the_guide_and_a_restore_by_hand(self):
         self.boot("guidelb", CONTROL_PLANES)
@@ -96,7 +93,6 @@ class LoadBalancer(Guide):
         self.assertIn("NotFound", self.site.cluster.kubectl("get", "configmap", "later").err)
 
 
-@long
 class WithExternalEtcd(Guide):
     def test_the_guide(self):
         self.boot("guideetcd", CONTROL_PLANES[:2])
@@ -113,7 +109,6 @@ class WithExternalEtcd(Guide):
         self.assertEqual(etcd.keys("/registry/minions/"), [f"/registry/minions/{name}" for name in CONTROL_PLANES[:2]])
 
 
-@long
 class FromKubeadm(Guide):
     def test_the_guide(self):
         self.boot("guideadm", THREE[:2], PREVIOUS)
@@ -133,7 +128,6 @@ class FromKubeadm(Guide):
         self.assertIn("--v=2", sh(control, "pgrep -a kube-scheduler"))
 
 
-@long
 @real_servers.required
 class Recovery(Guide):
     def lose(self, *names):
@@ -162,7 +156,6 @@ class Recovery(Guide):
             self.assertEqual(self.site.data(), data)
 
 
-@long
 class LeakedKey(Guide):
     def test_the_guide(self):
         self.boot("guideleak", THREE[:2])
@@ -176,7 +169,6 @@ class LeakedKey(Guide):
         self.assertIn("cka-worker1", sh(control, "kcluster check"))
 
 
-@long
 class ReadmePictures(Guide):
     def show(self, name, title, *typed):
         written = "\r\n".join(f"\033[34m{node}# {line}\033[0m\r\n{output}" for node, line, output in typed)

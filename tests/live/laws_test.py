@@ -2,32 +2,41 @@
 
 import re
 
-from command_effects import ROLLBACKS, SEQUENCE
+from command_effects import FROM_A_FILE, RESTORE_STEPS, ROLLBACKS, SEQUENCE
 from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images
+from kclab.settings import CONTROL
 from kclab.shell import say
 from live.changes import kcluster, sh
+from live.clusters import own_lab
 from live.sequences import MANIFESTS, Sequences
+from live.ssh_site import Site
 
 FIRST_BACKUP = "/root/first.tar"
 KEY_PLACES = "/etc/kubernetes/encryption /var/lib/kcluster"
-# The administrator's files, in places where kcluster deletes its own. Like kubeadm's, reset empties two of those.
-EMPTIED_BY_RESET = (f"{MANIFESTS}/.notes", "/etc/kubernetes/pki/mine.crt")
-KEPT = ("/etc/kubernetes/encryption/mine.yaml", "/etc/kubernetes/tmp/mine", "/root/backups/kcluster-mine.tar")
+# The administrator's files, in places where kcluster deletes its own.
+MINE = (
+    f"{MANIFESTS}/.notes",
+    "/etc/kubernetes/pki/mine.crt",
+    "/etc/kubernetes/encryption/mine.yaml",
+    "/etc/kubernetes/tmp/mine",
+    "/root/backups/kcluster-mine.tar",
+)
 NAMED_FILES = rf"find -L $(sed -n 's,^ *- --[a-z-]*=\(/.*\),\1,p' {MANIFESTS}/*.yaml) -maxdepth 0 -type f"
 SETTINGS = f"""grep -E -- '- --|image:|path: /' {MANIFESTS}/*.yaml
 find -L /etc/kubernetes/pki /etc/kubernetes/encryption /etc/kubernetes/*.conf -type f | xargs sha256sum"""
 
 
-class Laws(Sequences):
-    @classmethod
-    def setUpClass(cls):
-        cls.one_control_plane("livelaws", PREVIOUS)
-        bring_images(cls.control, CURRENT)
-        sh(cls.control, "mv /etc/kubernetes/pki /srv/pki; ln -s /srv/pki /etc/kubernetes/pki")
-        sh(cls.control, "kcluster encryption enable")
-        for path in (*EMPTIED_BY_RESET, *KEPT):
-            cls.control.push(b"mine\n", path)
+class UnderTheLaws(Sequences):
+    def create_what_can_be_lost(self):
+        sh(self.control, "mv /etc/kubernetes/pki /srv/pki; ln -s /srv/pki /etc/kubernetes/pki")
+        sh(self.control, "kcluster encryption enable")
+        for path in MINE:
+            self.control.push(b"mine\n", path)
+        self.store("first")
+        self.run_(f"etcd backup {FIRST_BACKUP}")
+        self.every_key = self.keys()
+        self.assertEqual(len(self.every_key), 1)
 
     def keys(self):
         return set(
@@ -38,10 +47,10 @@ class Laws(Sequences):
         """Flags, images, volumes, the digests of keys and certificates, and the stored configuration, line by line."""
         return {*self.control.exec(["sh", "-c", SETTINGS]).out.splitlines(), *self.stored().split("\\n")}
 
-    def assert_nothing_is_lost(self, mine):
+    def assert_nothing_is_lost(self):
         self.assertLessEqual(self.every_key, self.keys())
         self.every_key |= self.keys()
-        self.assertEqual(sh(self.control, f"cat {' '.join(mine)}"), "mine\n" * len(mine))
+        self.assertEqual(sh(self.control, f"cat {' '.join(MINE)}"), "mine\n" * len(MINE))
 
     def assert_a_backup_has_every_file_that_a_flag_names(self):
         warnings = self.run_("etcd backup /root/probe.tar").err
@@ -51,6 +60,19 @@ class Laws(Sequences):
         self.assertEqual(
             [path for path in named if f"files{path}" not in archived and f"lacks {path}" not in warnings], []
         )
+
+    def assert_the_laws_hold(self):
+        self.assert_nothing_is_lost()
+        self.assert_a_backup_has_every_file_that_a_flag_names()
+        self.assert_readable("first")
+        self.run_(f"etcd restore {FIRST_BACKUP} --dry-run")  # each sequence also restores it for real
+
+
+class Laws(UnderTheLaws):
+    @classmethod
+    def setUpClass(cls):
+        cls.one_control_plane("livelaws", PREVIOUS)
+        bring_images(cls.control, CURRENT)
 
     def run_a_rollback(self, line, own_change):
         before = self.settings()
@@ -62,10 +84,8 @@ class Laws(Sequences):
         say(f"{line}: {'done' if done.ok else done.err}")
 
     def test_after_every_command(self):
-        self.store("first")
-        self.run_(f"etcd backup {FIRST_BACKUP}")
-        self.every_key, changes = self.keys(), {}
-        self.assertEqual(len(self.every_key), 1)
+        self.create_what_can_be_lost()
+        changes = {}
         *lines, reset = SEQUENCE
         for line in lines:
             say(line)
@@ -77,10 +97,31 @@ class Laws(Sequences):
                 self.assertEqual(done.ok, not line.startswith("!"), f"{line}: {done.err}")
                 self.await_api()
                 changes[" ".join(line.split()[:2])] = before ^ self.settings()
-            self.assert_nothing_is_lost((*EMPTIED_BY_RESET, *KEPT))
-            self.assert_a_backup_has_every_file_that_a_flag_names()
-            self.assert_readable("first")
-            self.run_(f"etcd restore {FIRST_BACKUP} --dry-run")  # the sequence also restores it for real
+            self.assert_the_laws_hold()
         self.assertGreater(len(self.every_key), 1)
         self.run_(reset)
-        self.assert_nothing_is_lost(KEPT)
+        self.assert_nothing_is_lost()
+
+
+class LawsFromAFile(UnderTheLaws):
+    def test_after_every_command(self):
+        site = Site(own_lab(type(self), "livelawsfile"), (CONTROL,))
+        self.cluster, self.control = site.cluster, site.cluster.control
+        site.apply()
+        self.create_what_can_be_lost()
+        self.run_("encryption rotate")
+        self.assert_nothing_is_lost()
+        site.settings = "apiServer: {extraArgs: [{name: event-ttl, value: 2h}]}"
+        site.write()
+        for line in FROM_A_FILE:
+            say(line)
+            kcluster(site.laptop if "--file" in line else self.control, *line.split()).check()
+            self.assert_the_laws_hold()
+        self.assertIn("--event-ttl=2h", "".join(self.settings()))
+        self.store("later")
+        printed = self.run_(f"etcd restore plan {FIRST_BACKUP} --plan /root/plan.json").out
+        for line in RESTORE_STEPS:
+            printed = self.run_(line.replace("RECEIPT", printed.split()[-1])).out
+            self.assert_nothing_is_lost()
+        self.assert_the_laws_hold()
+        self.assert_readable(gone=["later"])

@@ -6,6 +6,7 @@ import json
 import unittest
 from pathlib import Path
 
+from extent import OPTIONAL
 from kclab import web
 from kclab.cluster import configured
 from kclab.seed import sandbox
@@ -96,7 +97,7 @@ class NetworkManifests(unittest.TestCase):
         self.assertNotIn(self.worker.name, self.cluster.kubectl("get", "nodes").check().out)
         kcluster(self.worker, "reset", "--force").check()
 
-    @unittest.skipUnless(PUBLISHED.is_dir(), "the published manifests are not in ../shared/manifests")
+    @unittest.skipUnless(PUBLISHED.is_dir(), f"{OPTIONAL}the published manifests are not in ../shared/manifests")
     def test_4_the_published_manifests_are_accepted_as_they_are(self):
         """Their pods cannot start here, so the stand-in goes on giving the addresses."""
         for path in PUBLISHED.glob("*/*.y*ml"):

@@ -3,9 +3,8 @@
 import json
 import unittest
 
-from extent import long
 from kclab.parts.versions import CURRENT, PREVIOUS
-from kclab.seed import bring_images, bring_programs
+from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import CONTROL, KUBERNETES
 from live.changes import SUMS, kcluster, process, result, sh
 from live.clusters import own_lab, provide
@@ -119,7 +118,6 @@ class FilesOfTwo(NodeFiles):
         self.site.document["files"] = [{"path": POLICY, "content": "rules: 7", "role": "control-plane"}, *files[1:]]
         self.assert_rolled_back(self.control, "(?s)rolled back.*kube-apiserver")
 
-    @long
     def test_4_so_is_a_file_that_is_reread_and_a_kubelet_that_cannot_start(self):
         self.authorization["content"] = authorization("")
         self.assert_rolled_back(self.control, f"to load {AUTHORIZATION}.*has not accepted")
@@ -146,7 +144,6 @@ class FilesOfTwo(NodeFiles):
         self.assertEqual(self.planned(), {})
 
 
-@long
 class FilesThroughALife(NodeFiles):
     """The cluster is older than its files."""
 
@@ -171,6 +168,7 @@ class FilesThroughALife(NodeFiles):
     def test_2_they_outlast_an_upgrade_and_a_change_of_the_clusters_own_setting(self):
         for node in self.site.nodes:
             bring_images(node, CURRENT)
+            bring_etcd_step(node)
             bring_programs(node, CURRENT)
         self.site.version = CURRENT
         self.site.apply("--skip-check")

@@ -9,7 +9,6 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from compare import differences
-from extent import long
 from kclab.cluster import TOOLS, Cluster
 from kclab.parts import versions
 from kclab.seed import bring_images
@@ -114,7 +113,6 @@ class Objects(unittest.TestCase):
         self.assertEqual(differences.unintended(content, cluster_objects.objects(cluster)), "")
 
 
-@long
 class OlderObjects(Objects):
     version = versions.PREVIOUS
 

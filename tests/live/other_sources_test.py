@@ -5,7 +5,6 @@ import tempfile
 from pathlib import Path
 
 import real_servers
-from extent import long
 from kclab import host, registry
 from kclab.parts.images import WEB_TAG
 from kclab.seed import sandbox
@@ -21,7 +20,6 @@ SERVER = "https://raw.githubusercontent.com/example"
 CRIO_FILES = REPOSITORY / "tests/golden/cri-o"
 
 
-@long
 @real_servers.required
 class OtherSources(WithAddons):
     @classmethod

@@ -1,13 +1,11 @@
 """The next minor's pre-release, on real nodes."""
 
-from extent import long
 from kclab.parts.versions import NEXT
 from kclab.seed import bring_images, bring_programs
 from live.changes import Changes, kcluster, result
 from live.clusters import provide
 
 
-@long
 class PreRelease(Changes):
     def test_a_cluster_is_upgraded_to_it_on_request_only(self):
         provide(NEXT)

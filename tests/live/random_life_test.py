@@ -13,7 +13,7 @@ from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.shell import LabError, say, wait
 from life_steps import as_text, draw, parse, shortest
-from live.changes import SUMS, kcluster, result, sh
+from live.changes import SUMS, kcluster, result, sh, take_etcd_step
 from live.clusters import booted
 from live.life_operations import CommandError, KilledError, Operations
 from live.sequences import Sequences
@@ -143,6 +143,7 @@ class Living(Sequences):
         name = f"livelife{os.getpid() % 100000}"
         if self.several:
             cls.three_control_planes(name, PREVIOUS)
+            take_etcd_step(*cls.nodes)
         else:
             cls.one_control_plane(name, PREVIOUS)
         cls.control_planes = cls.nodes if self.several else [cls.control]
@@ -182,20 +183,17 @@ class ShortLife(Living):
         self.assert_lives(parse(steps), "the fixed sequence")
 
 
-@long
 class RestoresAndUndos(Living):
     def test_watchers_notice_each_of_them(self):
         steps = "restore:oldest backup restore:newest restore:oldest undo"
         self.assert_lives(parse(steps), "the fixed sequence")
 
 
-@long
 class RestoresAcrossCaRotations(Living):
     def test_addons_and_tokens_follow_the_current_keys(self):
         self.assert_lives(parse("restore:oldest rotate:all undo restore:oldest"), "the fixed sequence")
 
 
-@long
 class UndoAfterRollback(Living):
     def test_data_of_the_newer_etcd_are_not_put_back(self):
         self.assert_lives(parse("restore:oldest@10 upgrade rollback undo"), "the fixed sequence")

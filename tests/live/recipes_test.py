@@ -5,18 +5,16 @@ from __future__ import annotations
 import re
 import unittest
 
-from extent import long
 from kclab import Node
 from kclab.cluster import Cluster
 from kclab.parts.versions import CURRENT, PREVIOUS
-from kclab.seed import bring_images
+from kclab.seed import bring_etcd_step, bring_images
 from kclab.settings import KCLUSTER
 from kclab.shell import Result
 from live.clusters import booted, made
 from live.consoles import DOCS, Command, recipes
 
 
-@long
 class Recipes(unittest.TestCase):
     """One control plane of the previous version, and what the recipes add to it."""
 
@@ -27,6 +25,7 @@ class Recipes(unittest.TestCase):
         cls.cluster = made(cls, "liverec", version=PREVIOUS)
         cls.cluster.wait_ready()
         bring_images(cls.cluster.control, CURRENT)
+        bring_etcd_step(cls.cluster.control)
 
     def node(self, name: str) -> Node:
         """A node that a recipe is the first to name is booted for it."""
@@ -34,6 +33,7 @@ class Recipes(unittest.TestCase):
         if node.leader() is None:
             booted(self.cluster.lab, name, PREVIOUS)
             bring_images(node, CURRENT)
+            bring_etcd_step(node)
             node.push(KCLUSTER, "/usr/bin/kcluster", "0755")
         return node
 

@@ -2,7 +2,6 @@
 
 import json
 
-from extent import long
 from kclab.balancer import ADDRESS as BALANCER
 from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images
@@ -95,7 +94,6 @@ class Reconfigure(Changes):
                 kcluster(node, "config", "diff").check()
             self.assertEqual(behind(result(self.control, "reconfigure", "status")), [])
 
-    @long
     def test_6_kube_proxy_gets_new_settings_unless_it_crashes_with_them(self):
         before = self.stored("kube-proxy")
         self.assert_refused(self.control, [*APPLY, "--set=kubeProxy.oomScoreAdj=5000"], "crashes", 1)
@@ -103,7 +101,6 @@ class Reconfigure(Changes):
         result(self.control, *APPLY, "--set=kubeProxy.metricsBindAddress=127.0.0.1:10349")
         wait("kube-proxy's new port", 120, lambda: self.worker.exec(["curl", "-sf", "127.0.0.1:10349/healthz"]).ok, 1)
 
-    @long
     def test_7_killed_in_every_phase_it_continues_or_rolls_back(self):
         words = [*APPLY, "--set=scheduler.extraArgs.v=1", "--progress=json"]
         before = sh(self.control, SUMS)
@@ -141,7 +138,6 @@ class Reconfigure(Changes):
             wait(f"a healthy {node.name}", 120, lambda node=node: kcluster(node, "doctor").ok, 2)
         result(self.worker, "status")
 
-    @long
     def test_8b_a_renamed_control_plane_keeps_its_node_name(self):
         sh(self.control, "hostname renamed-too; systemctl restart kubelet")
         wait("its static pods' doubles", 60, lambda: "etcd-renamed-too" in sh(self.control, "ls /var/log/pods"), 1)
@@ -160,7 +156,6 @@ class Reconfigure(Changes):
         kubeadm_suite.passes(self, self.cluster)
 
 
-@long
 class Adopt(Changes):
     @classmethod
     def setUpClass(cls):
@@ -197,7 +192,6 @@ class Adopt(Changes):
         self.assertNotIn("adopt", diff.err)
 
 
-@long
 class ReconfigureThree(Changes):
     @classmethod
     def setUpClass(cls):

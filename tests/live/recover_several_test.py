@@ -6,7 +6,6 @@ from __future__ import annotations
 import json
 import unittest
 
-from extent import long
 from kclab import Node
 from kclab.cluster import Cluster, configured
 from kclab.settings import KUBERNETES
@@ -19,7 +18,6 @@ ENDPOINT = "192.168.1.20:6443"
 LIMIT = 300
 
 
-@long
 class RecoverOfTwo(unittest.TestCase):
     """In order."""
 

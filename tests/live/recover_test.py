@@ -6,7 +6,6 @@ import json
 import time
 import unittest
 
-from extent import long
 from kclab import Node, web
 from kclab.cluster import configured
 from kclab.settings import KUBERNETES
@@ -18,7 +17,6 @@ from live.strike import at_phase, strike
 STATE = "/var/lib/kcluster"
 
 
-@long
 class Recover(unittest.TestCase):
     """A control plane and a worker with a pod, made once; the tests go on from each other."""
 

@@ -5,14 +5,12 @@ from __future__ import annotations
 import json
 import unittest
 
-from extent import long
 from live.clusters import booted
 from live.join_control_plane_test import LIMIT, control_plane_words, made, members
 
 ETCD = "/etc/kubernetes/manifests/etcd.yaml"
 
 
-@long
 class Leaving(unittest.TestCase):
     """Three control planes; the third goes and comes, in the order of the tests' names."""
 

@@ -6,7 +6,6 @@ import json
 import signal
 import unittest
 
-from extent import long
 from kclab.cluster import configured
 from kclab.settings import KUBERNETES
 from kclab.shell import wait
@@ -81,7 +80,6 @@ class Reset(unittest.TestCase):
         self.assertTrue(done.ok, done.err)
         self.assertFalse(self.node.exec(["ls", "/var/lib/kubelet/pods"]).ok)
 
-    @long
     def test_a_busy_volume_stays_until_it_is_free(self) -> None:
         wait("a mounted volume", 60, lambda: b"kubernetes.io~" in self.node.read("/proc/mounts"))
         self.node.exec(["systemd-run", "--unit=holder", "bash", "-c", HOLD]).check()
@@ -126,7 +124,6 @@ class Reset(unittest.TestCase):
         self.assertTrue(self.cluster.kubectl("get", "nodes").ok)
         self.assertTrue(self.node.exec(["kcluster", "reset"], b"Yes\n").ok)
 
-    @long
     def test_killed_in_every_phase_and_run_again_it_ends_clean(self) -> None:
         for phase in PHASES:
             run = strike(self.node, ["kcluster", "reset", "--force", "--progress", "json"], at_phase(phase))
@@ -136,7 +133,6 @@ class Reset(unittest.TestCase):
         self.assertEqual(self.left(), [])
         self.assertEqual(self.cluster.init(KUBERNETES), 0)
 
-    @long
     def test_phases_of_their_own(self) -> None:
         self.assertTrue(self.reset("phase", "preflight", "--force").ok)
         self.assertTrue(self.reset("phase", "remove-etcd-member").ok)
@@ -145,7 +141,6 @@ class Reset(unittest.TestCase):
         self.assertTrue(self.reset("phase", "cleanup-node").ok)
         self.assertEqual(self.left(), [])
 
-    @long
     def test_kubeadms_cluster_is_reset_as_well(self) -> None:
         self.reset("--force")
         self.node.push(configured(self.node, KUBERNETES), CONFIG)

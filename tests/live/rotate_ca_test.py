@@ -4,7 +4,6 @@ import base64
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
-from extent import ALL, long
 from kclab import web
 from kclab.cluster import configured
 from kclab.parts.images import WEB_TAG
@@ -114,7 +113,6 @@ class Rotating(Changes):
         result(node, *ROTATE, "--from=/root/new.json")
 
 
-@long
 class RotateCa(Rotating):
     @classmethod
     def setUpClass(cls):
@@ -124,10 +122,8 @@ class RotateCa(Rotating):
         self.cluster.kubectl("create", "pdb", "client", "--selector=app=client", "--min-available=1").check()
         self.rotate_all(("swap", "health", "health"))
         self.assert_kubeadm_accepts()
-        if ALL:
-            kubeadm_suite.passes(self, self.cluster)
+        kubeadm_suite.passes(self, self.cluster)
 
-    @long
     def test_2_a_stage_waits_for_every_node_and_is_rolled_back(self):
         self.stage("trust", "cluster")
         for _ in range(2):
@@ -140,7 +136,6 @@ class RotateCa(Rotating):
         sh(self.control, "kubectl --kubeconfig=/root/old.conf get nodes")
         self.assert_nothing_was_refused()
 
-    @long
     def test_3_after_a_compromise_the_old_keys_stop_working_at_once(self):
         words = [*ROTATE, "all", "--compromised", "--progress=json"]
         self.assertIn("cannot use the API", strike(self.control, ["kcluster", *words], at_phase("health")).out)
@@ -154,7 +149,6 @@ class RotateCa(Rotating):
         self.await_answer()
 
 
-@long
 class RotateCaOfThree(Rotating):
     @classmethod
     def setUpClass(cls):
@@ -177,7 +171,6 @@ class RotateCaOfThree(Rotating):
         self.cluster.wait_settled()
 
 
-@long
 class RotateHardened(Rotating):
     """Its kubelets serve with certificates of the cluster's CA, which expires next month."""
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import unittest
 
-from extent import long
 from kclab import Node, web
 from kclab.cluster import Cluster
 from kclab.parts.versions import CURRENT, PREVIOUS
@@ -99,7 +98,6 @@ class Runtimes(Mixed):
     def test_4_pods_find_names_whatever_answers_their_node(self) -> None:
         self.pods_find_names()
 
-    @long
     def test_5_a_bundle_of_one_runtime_is_loaded_by_the_others(self) -> None:
         provide(CURRENT)
         source, *others = self.workers[0], self.control, self.workers[1]
@@ -114,7 +112,6 @@ class Runtimes(Mixed):
             self.assertIn("already has every image of the bundle", done.out)
             self.assertLessEqual({"kube-proxy", "kube-apiserver"}, self.new_images(node))
 
-    @long
     def test_6_it_is_upgraded(self) -> None:
         self.upgrade(self.control, "apply", CURRENT, "--yes").check()
         for node in self.workers:
@@ -132,7 +129,6 @@ class Runtimes(Mixed):
                 self.reset(node)
 
 
-@long
 class RuntimesTheOtherWay(Mixed):
     """A control plane without systemd-resolved, a worker with it."""
 
@@ -143,7 +139,6 @@ class RuntimesTheOtherWay(Mixed):
     def setUpClass(cls) -> None:
         cls.begin("liverunother")
 
-    @long
     def test_1_a_fit_node_is_told_so_every_time(self) -> None:
         self.every_node_is_fit()
 
@@ -151,7 +146,6 @@ class RuntimesTheOtherWay(Mixed):
         self.make()
         self.pods_find_names()
 
-    @long
     def test_3_it_is_taken_away_and_made_again(self) -> None:
         for node in reversed(self.nodes):
             self.reset(node)

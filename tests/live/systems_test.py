@@ -5,7 +5,7 @@ import re
 import unittest
 
 import oldest_libraries
-from extent import long
+from kclab.cgroups import is_unified
 from kclab.cluster import Cluster
 from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images
@@ -136,7 +136,6 @@ class Debian13(Life):
         sh(self.control, "apt-get purge -y kcluster; test ! -e /var/lib/kcluster")
 
 
-@long
 class Debian13Swapped(Debian13):
     rust_tools = {CONTROL: False, WORKER: True}
 
@@ -163,6 +162,6 @@ class CalicoRecipe(unittest.TestCase):
         self.assertEqual(sh(node, "which crio containerd kubelet crictl || true").count("\n"), 3)
         stopped = node.exec(["bash", "-c", f"{variable}; {init}"], timeout=600)
         self.assertIn(REPLACED, stopped.err)
-        # the lab's machine has cgroup v1
-        self.assertEqual(re.findall(r"\[ERROR\] (\w+):", stopped.err), ["SystemVerification", "CRI"], stopped.err)
+        expected = ["CRI"] if is_unified() else ["SystemVerification", "CRI"]
+        self.assertEqual(re.findall(r"\[ERROR\] (\w+):", stopped.err), expected, stopped.err)
         self.assertIn("crio.sock", stopped.err)

@@ -5,7 +5,6 @@ import json
 import re
 import unittest
 
-from extent import long
 from kclab.cluster import Cluster
 from kclab.parts.versions import CURRENT
 from kclab.shell import wait
@@ -104,7 +103,6 @@ class Ansible(Tool):
         self.assertRegex(failed.err, "cannot register: .* --hostname-override is other")
 
 
-@long
 class Kind(Tool):
     """kind v0.33.0"""
 
@@ -136,7 +134,6 @@ class Kind(Tool):
         self.both_become_ready()
 
 
-@long
 class ClusterApi(Tool):
     """Cluster API v1.14.2, its bootstrap provider"""
 
@@ -179,7 +176,6 @@ class ClusterApi(Tool):
         self.assertIn(taint, self.cluster.objects("nodes")[1]["spec"]["taints"])
 
 
-@long
 class Minikube(Tool):
     """minikube, eb25dbc703"""
 
@@ -232,7 +228,6 @@ class Minikube(Tool):
         self.assertEqual(sh(self.first, "ls /etc/kubernetes/manifests"), "")
 
 
-@long
 class Kubespray(Tool):
     """kubespray 2.32.0, with etcd_deployment_type: kubeadm"""
 

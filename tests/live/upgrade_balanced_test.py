@@ -8,20 +8,19 @@ import time
 import unittest
 from pathlib import Path
 
-from extent import long
 from kclab import Node, web
 from kclab.balancer import ADDRESS as BALANCER
 from kclab.cluster import Cluster
-from kclab.parts.versions import CURRENT, ETCD_OF, PREVIOUS
+from kclab.parts.versions import CURRENT, ETCD_OF, ETCD_STEP, PREVIOUS
 from kclab.seed import bring_images
 from kclab.settings import CONTROL_PLANES
 from kclab.shell import wait
+from live.changes import take_etcd_step
 from live.clusters import booted, own_lab
 from live.steady import WRITTEN_OBJECT, Steady, api_streams
 from live.steady_client import Stream
 
 
-@long
 class UpgradeBalanced(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
@@ -56,6 +55,7 @@ class UpgradeBalanced(unittest.TestCase):
         print(f"upgrade {words[0]} on {node.name}: {time.monotonic() - began:.1f} s", flush=True)
 
     def forward(self) -> None:
+        take_etcd_step(self.control, self.second, self.third)
         self.upgrade(self.control, "apply", CURRENT, "--yes")
         for node in (self.second, self.third, self.worker):
             self.upgrade(node, "node")
@@ -88,7 +88,8 @@ class UpgradeBalanced(unittest.TestCase):
         wait("the upgraded mirror pods", 60, lambda: self.versions() == {version}, 0.5)
         self.cluster.wait_settled()
         etcd = json.loads(self.control.exec(["kcluster", "etcd", "status", "-o", "json"]).check().out)["etcd"]
-        self.assertEqual([member["version"] for member in etcd["members"]], [ETCD_OF[version]] * 3)
+        wanted = ETCD_STEP if version == PREVIOUS else ETCD_OF[version]
+        self.assertEqual([member["version"] for member in etcd["members"]], [wanted] * 3)
 
 
 if __name__ == "__main__":

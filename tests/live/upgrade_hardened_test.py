@@ -6,7 +6,6 @@ from __future__ import annotations
 import json
 import unittest
 
-from extent import long
 from kclab import Node
 from kclab.cluster import configured
 from kclab.parts.versions import CURRENT, PREVIOUS
@@ -18,7 +17,6 @@ from live.hardened_test import FILES, KEY, POINTS, TIMER
 from live.strangers import answered
 
 
-@long
 class HardenedUpgrade(Encrypted):
     """One control plane, and a node that kubeadm joins; in order."""
 

@@ -7,7 +7,6 @@ import json
 import tempfile
 from pathlib import Path
 
-from extent import long
 from kclab import Node, web
 from kclab.cluster import Cluster
 from kclab.parts.images import WEB_TAG
@@ -16,6 +15,7 @@ from kclab.seed import bring_images, seed
 from kclab.settings import CONTROL
 from kclab.shell import Result, wait
 from live import false_images, image_store, kubeadm_suite
+from live.changes import take_etcd_step
 from live.clusters import booted, own_lab
 from live.steady import WRITTEN_OBJECT, Steady, api_streams
 from live.steady_client import Stream
@@ -45,7 +45,6 @@ PROXY = f"registry.k8s.io/kube-proxy:{CURRENT}"
 SCHEDULER = 'labels."io.kubernetes.container.name"==kube-scheduler'
 
 
-@long
 class UpgradeNodes(Looks):
     """The tests go on from one another, as their names say."""
 
@@ -135,6 +134,8 @@ class UpgradeNodes(Looks):
         self.cluster.wait_settled()
 
     def test_1_the_first_control_plane_leaves_the_addons_to_the_last(self) -> None:
+        take_etcd_step(self.control, self.second)
+        self.cluster.wait_settled()
         self.crash_scheduler(self.second)
         self.upgrade(self.control, "apply", CURRENT, "--yes").check()  # waits until that one is back
         wait("the upgraded mirror pod", 60, lambda: CURRENT in self.component("kube-apiserver"), 0.5)

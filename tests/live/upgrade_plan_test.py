@@ -7,7 +7,6 @@ import re
 import unittest
 
 from compare import differences
-from extent import long
 from kclab.cluster import Cluster
 from kclab.parts import versions
 from kclab.seed import bring_images
@@ -109,6 +108,11 @@ class UpgradePlan(unittest.TestCase):
         found = self.findings(self.plan(KUBERNETES))
         self.assertEqual([name for name in found if name.startswith("error")], [], found)
 
+    def test_2b_a_component_that_is_still_starting_is_waited_for(self) -> None:
+        self.node.exec(["pkill", "-KILL", "-x", "kube-scheduler"]).check()
+        found = self.findings(self.plan(KUBERNETES))
+        self.assertEqual([name for name in found if name.startswith("error")], [], found)
+
     def test_3_versions_that_there_is_no_way_to_are_told(self) -> None:
         self.assertIn("error VersionSkew", self.findings(self.plan("v1.38.0")))
         self.assertIn("error VersionSkew", self.findings(self.plan("v1.34.4")))
@@ -150,7 +154,6 @@ class UpgradePlan(unittest.TestCase):
         self.assertRegex(objects["Deployment kube-system/coredns"], r"\+ +(- )?image: .*:v1.14.6")
         self.assertRegex(objects["DaemonSet kube-system/kube-proxy"], rf"\+ +(- )?image: .*:{KUBERNETES}")
 
-    @long
     def test_5_to_kubeadm_an_upgraded_cluster_is_one_of_its_own(self) -> None:
         bring_images(self.node, KUBERNETES)
         self.addCleanup(self.go_back)

@@ -6,7 +6,6 @@ import json
 import signal
 import unittest
 
-from extent import long
 from kclab.parts.versions import CURRENT, ETCD_OF, PREVIOUS
 from kclab.seed import bring_image, bring_images
 from kclab.shell import Result, wait
@@ -95,7 +94,6 @@ class Upgrade(unittest.TestCase):
                 "sha256sum /var/lib/kubelet/*.yaml /var/lib/kubelet/*.env"]
         return self.control.exec(sums).check().out
 
-    @long
     def test_killed_in_every_phase_and_run_again_it_ends_in_the_new_version(self) -> None:
         for phase in PHASES:
             struck = strike(self.control, APPLY, at_phase(phase))
@@ -105,7 +103,6 @@ class Upgrade(unittest.TestCase):
         self.control.exec(APPLY, timeout=300).check()
         self.assertEqual(self.server(), CURRENT)
 
-    @long
     def test_cut_off_with_the_kubelet_at_rest_the_old_version_comes_back_by_itself(self) -> None:
         for power in ("stays", "is cut"):
             with self.subTest(f"the power {power}"):
@@ -119,13 +116,11 @@ class Upgrade(unittest.TestCase):
         self.assertEqual(refused.code, 3, refused.err)
         self.assertIn("was interrupted", refused.err)
 
-    @long
     def test_a_session_that_ends_with_the_kubelet_at_rest_ends_in_the_old_version(self) -> None:
         struck = cut_session(self.control, APPLY, server_stopped)
         self.assertIn(struck.code, (130, 128 + signal.SIGPIPE))  # nobody takes its last words
         self.assertEqual(self.upgrade_status()["state"], "undone")
 
-    @long
     def test_data_are_put_back_where_the_user_says_so(self) -> None:
         self.kubectl("create", "configmap", "written-before").check()
         self.control.exec(APPLY, timeout=300).check()
@@ -188,7 +183,6 @@ class Upgrade(unittest.TestCase):
         member = self.member()
         return member["version"], member["storageVersion"]
 
-    @long
     def test_what_cannot_run_ends_in_the_old_version(self) -> None:
         before = self.names()
         for name, program, tag, source in (

@@ -1,5 +1,6 @@
 """Certificates, keys, reboots and rollbacks of a whole cluster, each with one command from the file."""
 
+import base64
 import json
 import re
 import tempfile
@@ -7,12 +8,13 @@ import unittest
 from contextlib import contextmanager
 from pathlib import Path
 
+import yaml
+
 import real_servers
-from extent import long
 from kclab import web
 from kclab.cluster import configured
 from kclab.parts.versions import CURRENT, PREVIOUS
-from kclab.seed import bring_images, bring_programs
+from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import CONTROL, CONTROL_PLANES, GATEWAY, REPOSITORY
 from kclab.shell import run, wait
 from live.changes import kcluster, sh
@@ -58,10 +60,27 @@ class UpkeepOfTwo(Upkeep):
         cls.site.kubectl("create", "secret", "generic", "kept", "--from-literal=a=b")
         cls.data = cls.site.data()
 
-    def test_1_a_renewal_gives_the_user_the_new_certificate(self):
-        before = self.site.laptop.read("/root/.kube/config")
+    def expiries(self):
+        """Of the certificates on disk, those that etcd and the API server serve, and the user's."""
+
+        def embedded(kubeconfig):
+            return base64.b64decode(yaml.safe_load(kubeconfig)["users"][0]["user"]["client-certificate-data"])
+
+        paths = sh(self.control, "find /etc/kubernetes/pki -name '*.crt' ! -name '*ca.crt'").split()
+        found = {path: self.control.read(path) for path in paths}
+        for name in ("admin", "super-admin", "controller-manager", "scheduler"):
+            found[name] = embedded(self.control.read(f"/etc/kubernetes/{name}.conf"))
+        for port in (2379, 6443):
+            found[port] = self.control.exec(["openssl", "s_client", "-connect", f"{self.control.address}:{port}"]).raw
+        found["user"] = embedded(self.site.laptop.read("/root/.kube/config"))
+        expiry = ["openssl", "x509", "-noout", "-enddate", "-dateopt", "iso_8601"]
+        return {name: run(expiry, pem).check().out for name, pem in found.items()}
+
+    def test_1_a_renewal_extends_every_certificate_also_the_served_ones_and_the_users(self):
+        before = self.expiries()
         self.site.drive("certs", "renew", "all", *FROM_FILE)
-        self.assertNotEqual(self.site.laptop.read("/root/.kube/config"), before)
+        after = self.expiries()
+        self.assertEqual((len(before), [name for name in before if after[name] <= before[name]]), (14, []))
         self.assertEqual(self.site.data(), self.data)
         self.assertEqual(len(self.site.drive("etcd", "defrag", *FROM_FILE)["defragmented"]), 1)
 
@@ -202,7 +221,6 @@ class AlertRules(unittest.TestCase):
         ).check()
 
 
-@long
 class UpkeepOfFour(Upkeep):
     @classmethod
     def setUpClass(cls):
@@ -221,6 +239,7 @@ class UpkeepOfFour(Upkeep):
         self.assertIn("no upgrade to roll back", self.site.run(*rollback).err)
         for node in self.site.nodes:
             bring_images(node, CURRENT)
+            bring_etcd_step(node)
             bring_programs(node, CURRENT)
         self.site.version = CURRENT
         self.site.apply("--skip-check")

@@ -1,0 +1,178 @@
+"""Builds a release from the history, runs it on real nodes, and keeps what it stores; see recording.py."""
+
+import argparse
+import json
+import re
+import tempfile
+from contextlib import ExitStack
+from pathlib import Path
+
+from kclab import Lab, Node, host
+from kclab.cluster import Cluster, configured
+from kclab.parts import released
+from kclab.parts.versions import CURRENT, FIRST_RELEASE, PREBUILT, PREVIOUS, RELEASES, SECOND_RELEASE
+from kclab.seed import bring_images
+from kclab.settings import CACHE, CONTROL
+from kclab.shell import LabError, run, say, wait
+from live import false_images
+from live.changes import sh
+from live.clusters import booted, provide
+from live.protected_site import FROM_FILE, PREFIX, RESTORE, ProtectedSite
+from live.ssh_site import APPLY, VIRTUAL_IP
+from live.strike import Moment, at_action, at_phase, strike
+from released.recording import CHANGE, INIT, KEY, REBOOT, ROTATE, archive, upgrade_to
+
+STORED = """etc/kubernetes etc/kcluster etc/cni etc/motd etc/systemd/system/k* etc/systemd/system/*.wants/kcluster*
+var/lib/kcluster var/lib/etcd* var/lib/kubelet/*.yaml var/lib/kubelet/*.env var/lib/kubelet/pki/kubelet-client*
+root/[a-z]*""".split()
+LONG_LIVED = """certificateValidityPeriod: 438000h
+caCertificateValidityPeriod: 438000h
+controllerManager: {extraArgs: [{name: cluster-signing-duration, value: 438000h}]}"""
+LEAST_LIFETIME = 9 * 365 * 86400
+ADDON = b"{apiVersion: v1, kind: ConfigMap, metadata: {name: of-the-addon, namespace: default}}"
+
+
+class Recorder:
+    def __init__(self, commit: str, directory: Path, lab: Lab) -> None:
+        self.commit, self.directory, self.lab = commit, directory, lab
+        self.program = CACHE / released.program(commit)
+        self.old, self.new = PREBUILT if commit == FIRST_RELEASE else (PREVIOUS, CURRENT)
+        (directory / "versions.json").write_text(json.dumps([self.old, self.new]))
+        self.cluster = Cluster(lab, lab.node(CONTROL))
+        self.node = self.cluster.control
+        for group in (commit, self.new, "network", "containerd"):
+            provide(group)
+
+    def bring_libraries(self, node: Node) -> None:
+        """The quick build of a release does not carry its libraries, as the package does."""
+        needed = re.findall(r"=> (/\S+)", run(["ldd", str(self.program)]).check().out)
+        for path in sh(node, f"for path in {' '.join(needed)}; do test -e $path || echo $path; done").split():
+            node.push(Path(path), path)
+
+    def keep(self, state: str, node: Node) -> None:
+        say(f"keeping the state {state}")
+        root, target = Path(f"/proc/{node.leader()}/root"), self.directory / state
+        target.mkdir()
+        node.pause()
+        paths = [str(path.relative_to(root)) for pattern in STORED for path in root.glob(pattern)]
+        run(["env", "-C", str(root), "cp", "--archive", "--sparse=always", "--parents", *paths, str(target)]).check()
+        node.resume()
+        for path in (*target.glob("etc/kubernetes/**/*.crt"), *target.glob("var/lib/kubelet/pki/*[0-9].pem")):
+            if not run(["openssl", "x509", "-in", str(path), "-checkend", str(LEAST_LIFETIME)]).ok:
+                raise LabError(f"{path} expires too soon for a stored test")
+
+    def kcluster(self, command: str) -> None:
+        sh(self.node, f"kcluster {command}")
+
+    def store(self, name: str) -> None:
+        self.cluster.kubectl("create", "secret", "generic", name, f"--from-literal=value={name}").check()
+
+    def kill(self, node: Node, words: list[str], moment: Moment) -> None:
+        struck = strike(node, ["kcluster", *words, "--progress=json"], moment)
+        if not struck.killed:
+            raise LabError(f"{words} ended by itself: {struck.words}")
+
+    def interrupt(self, state: str, command: str, phase: str) -> None:
+        """Keeps the state at that phase, and lets the release finish."""
+        self.kill(self.node, command.split(), at_phase(phase))
+        self.keep(state, self.node)
+        if (self.commit, state) == (FIRST_RELEASE, "upgrade"):
+            return  # its last state; it would roll back if it met etcd restarting
+        self.kcluster(command)
+        self.cluster.wait_settled()
+
+    def small_bundle(self) -> None:
+        """Its images hold a line of text. Started through the C loader, kcluster packs that instead of itself."""
+        flags = f"--kubernetes-version {self.old} --image-repository small.test"
+        for image in sh(self.node, f"kcluster config images list {flags}").split():
+            false_images.pack(self.node, self.directory / "versions.json", image)
+        sh(self.node, f"/lib64/ld-linux-x86-64.so.2 /usr/bin/kcluster bundle create {flags} --output bundle.tar")
+
+    def on_a_node(self) -> None:
+        booted(self.lab, CONTROL, self.old)
+        bring_images(self.node, self.new)
+        self.bring_libraries(self.node)
+        self.node.push(self.program, "/usr/bin/kcluster", "0755")
+        self.node.push(bytes(range(32)), "/root/key", "0600")
+        config = configured(self.node, self.old).replace(b"\nnetworking:", f"\n{LONG_LIVED}\nnetworking:".encode())
+        self.node.push(config, "/root/cluster.yaml")
+        self.interrupt("init", INIT, "kubelet-start")
+        self.store("old")
+        self.kcluster("etcd backup /root/plain.tar")
+        self.kcluster(f"etcd backup /root/sealed.tar --encrypt {KEY}")
+        self.small_bundle()
+        self.store("meanwhile")
+        self.interrupt("restore", "etcd restore /root/plain.tar --force", "etcd")
+        sh(self.node, "rm /root/*.tar")
+        if self.commit != FIRST_RELEASE:
+            self.interrupt("change", CHANGE, "health")
+        self.interrupt("upgrade", upgrade_to(self.new), "control-plane/health")
+        if self.commit != FIRST_RELEASE:
+            self.kcluster(f"{ROTATE} front-proxy")
+            self.keep("rotation", self.node)
+
+    def from_a_file(self, stack: ExitStack) -> None:
+        site = ProtectedSite(self.lab, (CONTROL,), self.new)
+        for node in (site.laptop, self.node):
+            self.bring_libraries(node)
+        site.laptop.push(self.program, "/usr/bin/kcluster", "0755")
+        site.settings = LONG_LIVED
+        site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
+        site.machines[CONTROL]["labels"] = {"disk": "ssd"}
+        if self.commit != SECOND_RELEASE:
+            site.laptop.push(ADDON, "/root/addon.yaml")
+            self.node.push(b"the user's own\n", "/etc/motd")
+            site.document["addons"] = [{"name": "sample", "manifests": ["addon.yaml"]}]
+            site.document["files"] = [{"path": "/etc/motd", "content": "managed\n"}]
+        site.run(*APPLY).check()
+        self.cluster.wait_settled()
+        self.store("old")
+        self.keep("laptop", site.laptop)
+        if self.commit == SECOND_RELEASE:
+            self.keep("applied", self.node)
+        else:
+            self.reboot_and_recover(site, stack)
+
+    def reboot_and_recover(self, site: ProtectedSite, stack: ExitStack) -> None:
+        def once_cordoned(event: dict[str, str]) -> bool:
+            if at_action("drain")(event):
+                wait("the cordon", 30, lambda: self.cluster.objects("nodes")[0]["spec"].get("unschedulable"))
+            return at_action("drain")(event)
+
+        self.kill(site.laptop, REBOOT, once_cordoned)
+        self.keep("applied", self.node)
+        site.run(*REBOOT).check()
+        site.protect(stack.enter_context)
+        site.run("etcd", "backup", *FROM_FILE).check()
+        self.store("later")
+        self.kill(site.laptop, RESTORE, at_action("build"))
+        self.keep("recovery", self.node)
+        for name in ("backup.key", "backup.pub"):
+            (self.directory / "laptop/root" / name).write_bytes(site.laptop.read(name))
+            (self.directory / "laptop/root" / name).chmod(0o600)
+        (self.directory / "bucket").mkdir()
+        for name in site.store.names(PREFIX):
+            (self.directory / "bucket" / name).write_bytes(site.store.read(f"{PREFIX}/{name}"))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="scripts/record-release", description=__doc__)
+    parser.add_argument("commit", choices=RELEASES)
+    commit = parser.parse_args().commit
+    host.prepare()
+    lab = Lab(f"record{commit}")
+    with tempfile.TemporaryDirectory() as directory, ExitStack() as stack:
+        lab.down()
+        stack.callback(lab.down)
+        recorder = Recorder(commit, Path(directory), lab)
+        recorder.on_a_node()
+        lab.down()
+        if commit != FIRST_RELEASE:
+            recorder.from_a_file(stack)
+        run(
+            ["tar", "--sparse", "--sort=name", "-I", "xz -9", "-cf", str(archive(commit)), "-C", directory, "."]
+        ).check()
+
+
+if __name__ == "__main__":
+    main()
