@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <future>
 
 #include "base/attempt.h"
 #include "base/error.h"
@@ -39,21 +40,52 @@ SnapshotReport receive(const BackupFrom& from, const SnapshotPlace& place, const
 }
 
 // a linearizable read: then it has what the cluster has, while a follower may lag
-void catch_up(const std::string& endpoint, const Etcd& etcd, const Tell& sink) {
+std::optional<std::int64_t> catch_up(const std::string& endpoint, const Etcd& etcd,
+                                     const Tell& sink) {
   const auto read = attempt([&] { return etcd.revision(endpoint); });
   if (!read)
     tell(sink,
          {Event::Kind::warning, "", "the snapshot may be older than the cluster: " + read.why});
+  return read.value;
 }
+
+/// The member's HashKV, which takes about as long as checking the file. If nothing was written
+/// around the snapshot's start, its revision is known then, and the member hashes while it sends.
+class MemberHash {
+ public:
+  MemberHash(const BackupFrom& from, std::optional<std::int64_t> revision_before)
+      : from_(from), before_(revision_before) {}
+
+  void snapshot_began(std::uint64_t size) {
+    if (!before_ || size < kWorthAThread) return;
+    early_ = std::async(std::launch::async, [this]() -> std::optional<EtcdHash> {
+      if (from_.etcd.status(from_.endpoint).revision != *before_) return std::nullopt;
+      return hash_at(from_.etcd, from_.endpoint, *before_);
+    });
+  }
+
+  EtcdHash at(std::int64_t revision) {
+    if (early_.valid() && revision == before_)
+      if (const auto hash = attempt([this] { return early_.get(); }); hash && *hash) return **hash;
+    return hash_at(from_.etcd, from_.endpoint, revision);
+  }
+
+ private:
+  static constexpr std::uint64_t kWorthAThread = 1 << 20;
+
+  const BackupFrom& from_;
+  std::optional<std::int64_t> before_;
+  std::future<std::optional<EtcdHash>> early_;  ///< last, so that it ends first
+};
 
 enum class Compared { equal, compacted_meanwhile };
 
-Compared compare(const std::string& endpoint, const SnapshotReport& report, const Etcd& etcd) {
+Compared compare(const std::string& endpoint, const SnapshotReport& report, MemberHash& member) {
   const auto& ours = report.contents;
   try {
     // A member without any key is at revision 1, and compaction may remove the newest deletion.
     const auto revision = std::max<std::int64_t>({ours.revision, ours.compacted, 1});
-    const auto theirs = hash_at(etcd, endpoint, revision);
+    const auto theirs = member.at(revision);
     if (theirs.compact_revision != ours.compacted) return Compared::compacted_meanwhile;
     if (theirs.hash == ours.hash_kv) return Compared::equal;
     throw Error(fmt::format("the snapshot from {} differs from the member's data: its HashKV at "
@@ -94,9 +126,14 @@ void need_backup_space(const Path& file, std::uint64_t size, const Files& files)
 
 std::optional<SnapshotReport> try_snapshot(const BackupFrom& from, const SnapshotPlace& place,
                                            const Advance& pace, const Tell& sink) {
-  catch_up(from.endpoint, from.etcd, sink);
-  auto report = receive(from, place, pace);
-  if (compare(from.endpoint, report, from.etcd) == Compared::equal) return report;
+  MemberHash hash(from, catch_up(from.endpoint, from.etcd, sink));
+  auto hashing = place;
+  hashing.begin = [&](std::uint64_t size) {
+    place.begin(size);
+    hash.snapshot_began(size);
+  };
+  auto report = receive(from, hashing, pace);
+  if (compare(from.endpoint, report, hash) == Compared::equal) return report;
   return std::nullopt;
 }
 

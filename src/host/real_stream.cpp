@@ -70,6 +70,16 @@ void RealNewFile::write_back() {
   ::sync_file_range(file_.get(), static_cast<off_t>(handed_), static_cast<off_t>(size_ - handed_),
                     SYNC_FILE_RANGE_WRITE);
   handed_ = size_;
+  // A disk's own cache, or a virtual disk's host, keeps those bytes until it is told to flush.
+  if (flush_.valid() && flush_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
+    return;
+  finish_flush();
+  flush_ = std::async(std::launch::async, [file = file_.get()] { checked(::fdatasync(file)); });
+}
+
+// The kernel reports a write error only once, so a later fsync would not repeat it.
+void RealNewFile::finish_flush() {
+  if (flush_.valid()) naming("write", path_, [&] { flush_.get(); });
 }
 
 void RealNewFile::patch(std::uint64_t offset, std::string_view bytes) {
@@ -88,6 +98,7 @@ void RealNewFile::reserve(std::uint64_t size) {
 }
 
 void RealNewFile::sync() {
+  finish_flush();
   naming("write", path_, [&] { checked(::fsync(file_.get())); });
 }
 

@@ -1,4 +1,6 @@
 #pragma once
+#include <future>
+
 #include "host/fd.h"
 #include "host/files.h"
 
@@ -40,6 +42,7 @@ class RealNewFile : public NewFile {
 
  private:
   void write_back();
+  void finish_flush();
 
   Fd folder_;
   std::string name_;
@@ -47,6 +50,7 @@ class RealNewFile : public NewFile {
   Fd file_;
   std::uint64_t size_ = 0, handed_ = 0;  // bytes: written, and given to the disk
   bool kept_ = false;
+  std::future<void> flush_;  // last, so that it ends before the file is closed
 };
 
 }  // namespace kcluster
