@@ -80,7 +80,7 @@ class ClusterCheck {
     explain_pending_pods();
     plan_probes();
     if (!passes()) diagnose();
-    for (const auto& faults : {shared_, virtual_ip_, extensions_})
+    for (const auto& faults : {shared_, virtual_ip_, extensions_, pod_addresses_})
       std::ranges::copy(faults, std::back_inserter(seen_.cluster_faults));
     return std::move(seen_);
   }
@@ -313,11 +313,16 @@ class ClusterCheck {
       try_exec(node, index);
     });
     virtual_ip_ = virtual_ip_faults();
+    if (first_round_ || !pod_addresses_.empty())  // a user may not be allowed to list all pods
+      pod_addresses_ = attempt([&] {
+                         return shared_pod_addresses(api_);
+                       }).value.value_or(std::vector<Finding>{});
     if (std::exchange(first_round_, false) || has_extension_errors())
       extensions_ = extension_faults();
     for (const auto& node : seen_.nodes)
       if (!has_passed(node)) return node.name + " has not passed yet";
     if (!virtual_ip_.empty()) return virtual_ip_.front().what;
+    if (!pod_addresses_.empty()) return pod_addresses_.front().what;
     return has_extension_errors() ? Reason("a webhook or an aggregated API does not respond")
                                   : std::nullopt;
   }
@@ -369,7 +374,7 @@ class ClusterCheck {
   std::map<std::string, Json> pods_;
   std::string service_, api_service_;
   std::vector<BlockingWebhook> at_urls_;
-  std::vector<Finding> shared_, virtual_ip_, extensions_;
+  std::vector<Finding> shared_, virtual_ip_, extensions_, pod_addresses_;
   bool first_round_ = true;
 };
 

@@ -168,6 +168,9 @@ class Backup {
 
   void note(const LastBackup& backup) {
     note_for_status(backup, BackupEvent::backup, runner_);
+    auto& files = runner_.ports().files;
+    if (files.look(paths::backup_due))
+      attempt([&] { return files.remove(paths::backup_due), true; });
     if (!is_s3_url(request_.place)) return;
     note_for_status(backup, BackupEvent::upload, runner_);
     const auto conflict = destination_.warn_of_conflict();
@@ -219,7 +222,7 @@ void take_backup(const BackupRequest& request, const std::function<SealSource()>
   Backup backup(request, *etcd, destination, runner);
   if (runner.dry_run())
     return ports.report.results.push_back(rehearsal(backup.member(), destination.name()));
-  if (in_turn && backup.is_done_elsewhere()) return;
+  if (in_turn && !ports.files.look(paths::backup_due) && backup.is_done_elsewhere()) return;
   std::optional<SealSource> seal;
   if (request.encrypt) seal = read_key();
   runner.record_change();

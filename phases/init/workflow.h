@@ -19,8 +19,9 @@ Prepared begin_init(const InitOptions& options, const std::string& phase, Runner
 /// Runs one phase, without the journal.
 void run_init_phase(const Prepared& prepared, const std::string& phase, Runner& runner);
 
-/// Runs all phases with the journal (workflow/journalled.h).
+/// Runs all phases with the journal (workflow/journalled.h). A restore has `adjust` add its own.
 void run_whole_init(const Prepared& prepared, const InitOptions& options, Runner& runner,
-                    const std::function<void()>& show_result);
+                    const std::function<void()>& show_result,
+                    const std::function<void(std::vector<Step>&)>& adjust = {});
 
 }  // namespace kcluster

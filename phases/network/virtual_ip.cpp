@@ -68,8 +68,7 @@ void run_keepalived(const VirtualIp& ip, Files& files, System& system) {
   if (!files.look(paths::state)) files.make_dir(paths::state, 0700);
   const bool changed = files.write(config_path(), config_text(ip, system), {0600}) ||
                        files.read(virtual_ip_state_path()) != state;
-  files.write(unit_path(), fill_plain("virtual-ip.service", {{"config", config_path().string()}}),
-              {0644});
+  files.write(unit_path(), virtual_ip_service(system.facts().program, config_path()), {0644});
   if (!system.active(kUnit)) {
     files.write(virtual_ip_state_path(), state,
                 {0600});  // first: it shows a second run whose address it is
@@ -105,6 +104,8 @@ void keep_leaving_peers(const VirtualIp& before, Time now, VirtualIp& ip) {
 std::string shared_virtual_ip(const Client& api) {
   return string_in(api.get(system_config_map(kName)).value_or(Json()), "/data/address");
 }
+
+void forget_virtual_ip(Client& api) { api.remove(system_config_map(kName)); }
 
 std::string virtual_ip_interface(const std::string& address, const std::string& own,
                                  const System& system) {

@@ -18,6 +18,9 @@ inline constexpr const char* kKeepalived = "/usr/sbin/keepalived";
 /// "": the cluster has none.
 std::string shared_virtual_ip(const Client& api);
 
+/// For a copy of the cluster, whose control planes must not take the original's address.
+void forget_virtual_ip(Client& api);
+
 /// The interface of `own`. Throws Error (exit usage) unless `address` is another one of its subnet.
 std::string virtual_ip_interface(const std::string& address, const std::string& own,
                                  const System& system);

@@ -9,6 +9,7 @@
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/table.h"
 #include "plan/pods/static_pod.h"
+#include "status/replaced.h"
 
 namespace kcluster {
 namespace {
@@ -27,6 +28,12 @@ void require_ready_api_server(const Ports& ports) {
   server.timeout = kAnswer;
   if (!is_ready(server, ports))
     throw Error("this node's API server is not ready", "kcluster doctor");
+}
+
+// A node that cannot tell must not leave the cluster without its address.
+void refuse_foreign_virtual_ip(const Ports& ports) {
+  const auto fault = attempt([&] { return foreign_virtual_ip(read_only(ports)); });
+  if (fault && *fault) throw Error((*fault)->what, (*fault)->remedy);
 }
 
 /// A node that was removed has lost its own API server, and learns it from another.

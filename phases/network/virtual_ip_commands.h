@@ -8,6 +8,10 @@ namespace kcluster {
 /// `virtual-ip check`: throws Error unless this node's API server is ready.
 void require_ready_api_server(const Ports& ports);
 
+/// `virtual-ip check --before-start`: throws Error if a machine outside this node's cluster holds
+/// the address.
+void refuse_foreign_virtual_ip(const Ports& ports);
+
 /// `virtual-ip sync`: gives keepalived the control planes that the cluster has now.
 void sync_own_virtual_ip(Ports& ports);
 

@@ -14,6 +14,7 @@
 #include "phases/reset/clearing.h"
 #include "phases/stop_pod.h"
 #include "phases/timer_unit.h"
+#include "plan/machines/recovery.h"
 
 namespace kcluster {
 namespace {
@@ -145,7 +146,8 @@ void unmount_volumes(const CleanupPlan& plan, const Files& files, System& system
 }
 
 void remove_files(const CleanupPlan& plan, Files& files, const System& system) {
-  retire_encryption_file(files);
+  // A rehearsal's keys are the original's, and must not stay on a spare machine.
+  if (!is_rehearsal(files.read(kRecoveryJournal).value_or(""))) retire_encryption_file(files);
   const auto mounts = system.mounts();
   for (const auto& folder : plan.folders) clean(folder, files, mounts);
 }

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
@@ -8,7 +10,9 @@
 #include "phases/rest.h"
 #include "phases/restore/notes.h"
 #include "phases/restore/table.h"
+#include "plan/endpoint.h"
 #include "snapshot/restore.h"
+#include "status/replaced.h"
 
 namespace kcluster {
 namespace {
@@ -52,6 +56,7 @@ void read_back(const EtcdRestorePlan& plan, const Files& files, BuiltNote& note)
   auto data = read_stored_data(*database);
   note.objects = std::move(data.objects);
   note.forms = std::move(data.forms);
+  note.pod_addresses = std::move(data.pod_addresses);
 }
 
 void require_that_snapshot(const EtcdRestorePlan& plan, const std::string& sha256, Files& files) {
@@ -63,12 +68,25 @@ void require_that_snapshot(const EtcdRestorePlan& plan, const std::string& sha25
       "copy the same file to every node", Exit::usage);
 }
 
+/// A copy replaces nobody.
+void note_left_out(const EtcdRestorePlan& plan, const SnapshotContents& contents, Files& files) {
+  if (plan.rehearsal != Rehearsal::none) return;
+  const auto restored = parse_members(plan.spec.members);
+  std::map<std::string, std::string> replaced;
+  for (const auto& member : contents.members)
+    for (const auto& url : member.peer_urls)
+      if (std::ranges::count(restored, url, &InitialMember::peer_url) == 0)
+        replaced[std::string(url_host(url))] = member.name;
+  note_replaced_control_planes(replaced, files);
+}
+
 BuiltNote build(const EtcdRestorePlan& plan, Files& files) {
   const auto made =
       restore_data_folder(build_plan(plan), plan.source->snapshot, files, plan.source->pace);
   require_that_snapshot(plan, made.snapshot.sha256, files);
   BuiltNote note{made.revision, 0, {}, {}};
   read_back(plan, files, note);
+  note_left_out(plan, made.snapshot.contents, files);
   for (const auto& member : made.snapshot.contents.members)
     note.members.push_back(member.name.empty() ? member_id_text(member.id) : member.name);
   return note;

@@ -70,8 +70,10 @@ Result lost_result(const LostWrites& lost) {
           ? fmt::format("{} writes since the backup are lost, node heartbeats included\n",
                         *lost.writes)
           : "etcd does not respond: the number of writes lost since the backup is unknown\n";
-  if (lost.writes && (*lost.writes < 0 || *lost.writes >= kRestoreBump))
+  if (lost.writes && *lost.writes >= kRestoreBump)
     words = "all writes since the backup are lost; an earlier restore hides their number\n";
+  if (lost.writes && *lost.writes < 0)
+    words = "etcd's current data is lost; it has a lower revision than the backup\n";
   for (const auto& [kind, count] : lost.objects)
     words += fmt::format("  {}: {} now, {} in the backup\n", kind, count.before, count.now);
   Json value{{"writes", nullptr}, {"objects", to_json(lost.objects)}};

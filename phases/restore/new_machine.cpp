@@ -10,21 +10,29 @@
 #include "kube/client.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
+#include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
 #include "observe/node.h"
 #include "phases/advance.h"
+#include "phases/etcd/stored_data.h"
 #include "phases/init/workflow.h"
 #include "phases/network/bridge.h"
 #include "phases/network/bridge_commands.h"
 #include "phases/network/virtual_ip_commands.h"
+#include "phases/reach.h"
 #include "phases/read_configuration.h"
+#include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/table.h"
+#include "phases/restart.h"
 #include "phases/restore/archived_cluster.h"
 #include "phases/restore/files.h"
+#include "phases/restore/isolate.h"
 #include "phases/restore/notes.h"
 #include "phases/restore/publish.h"
+#include "phases/restore/webhooks.h"
 #include "phases/restore/workflow.h"
+#include "plan/endpoint.h"
 #include "plan/reconfigure/change.h"
 
 namespace kcluster {
@@ -112,11 +120,31 @@ InitConfiguration own_settings(const InitOptions& init, Ports ports) {
   return settle_valid(wanted, seen, ports.tell).init;
 }
 
+/// People let workloads run on a control plane by removing its taint.
+void keep_node_schedulable(const StoredData& stored, MarkControlPlanePlan& mark) {
+  const auto node = stored.nodes.find(mark.node);
+  if (node == stored.nodes.end() || role_of(node->second) != NodeRole::control_plane) return;
+  for (const auto& taint : list_in(node->second, "/spec/taints"))
+    if (string_in(taint, "/key") == names::control_plane_label) return;
+  std::erase_if(mark.taints,
+                [](const Taint& each) { return each.key == names::control_plane_label; });
+}
+
+/// The kubelet would start the pods that the backup has for its name.
+void require_separate_copy(const RestoreOptions& options, const std::string& node,
+                           const StoredData& stored) {
+  if (options.choices.rehearsal == Rehearsal::none) return;
+  if (options.endpoint.empty() || stored.nodes.contains(node))
+    throw Error("a rehearsal needs an endpoint and a node name that the original does not use",
+                "set them with --control-plane-endpoint and --node-name", Exit::usage);
+}
+
 /// Writes init's configuration and, if the node is accepted, the cluster's files. Where the
 /// configuration names the address of the archived node, as the endpoint for example, it gets this
 /// node's.
 Prepared prepare_node(const RestoreOptions& options, InitOptions init, const BackupFile& backup,
-                      const Config& old, const Files& archived, Runner& runner) {
+                      const Config& old, const Files& archived, const StoredData& stored,
+                      Runner& runner) {
   auto& ports = runner.ports();
   const auto cluster = write_yaml(cluster_configuration_json(old.cluster));
   const auto kubelet = archived.read(paths::kubelet_config).value_or("");
@@ -127,6 +155,7 @@ Prepared prepare_node(const RestoreOptions& options, InitOptions init, const Bac
   const auto& from = old.init.local_api.advertise_address;
   const auto& to = own.local_api.advertise_address;
   require_planned(own, init);
+  require_separate_copy(options, own.node.name, stored);
   require_virtual_ip(options.virtual_ip, to, runner.observed());
   put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
   if (!is_first(own.node.name, init))
@@ -137,6 +166,7 @@ Prepared prepare_node(const RestoreOptions& options, InitOptions init, const Bac
                         replace_address(kubelet, from, to), ports.files);
   auto prepared = prepare_init(init, Scope::whole, ports);
   prepared.plan.preflight.checks.etcd_data.clear();  // by then the restored data are there
+  keep_node_schedulable(stored, prepared.plan.mark);
   return prepared;
 }
 
@@ -145,6 +175,46 @@ void place_data(const BegunRestore& begun, const EtcdRestorePlan& plan, Files& f
   write_begun_restore(begun, files);
   build_data(plan, files);
   swap_data(plan, files);
+}
+
+IsolationPlan plan_isolation(Rehearsal rehearsal, const Prepared& prepared,
+                             const StoredData& stored) {
+  IsolationPlan plan{rehearsal, std::string(url_endpoint(prepared.plan.server)), {}};
+  for (const auto& node : stored.nodes) plan.nodes.push_back(node.first);
+  return plan;
+}
+
+void adapt_restored_cluster(const EtcdRestorePlan& plan, const Prepared& prepared,
+                            const StoredData& stored, Ports& ports) {
+  const auto& init = prepared.plan;
+  const auto observed = read_only(ports, init.cri_socket);
+  const auto user = strongest_endpoint(init.api, ports.files);
+  const auto missing = [&] { return failed_probe("kube-apiserver", user, observed, init.wait); };
+  await_restart({"kube-apiserver", init.wait.components_limit}, missing, observed);
+  Client api(ports.http(user), {&ports.clock, api_patience});
+  suspend_webhooks(plan.rehearsal == Rehearsal::workloads_held ? SuspendedFor::all_requests
+                                                               : SuspendedFor::cluster_requests,
+                   api, ports.tell);
+  if (plan.rehearsal != Rehearsal::none)
+    isolate_copy(plan_isolation(plan.rehearsal, prepared, stored), api, ports.clock, ports.tell);
+}
+
+/// It runs as soon as the API server does. A rehearsal's scheduler starts only after it.
+void add_adaptation(const EtcdRestorePlan& plan, const std::function<void()>& adapt,
+                    std::vector<Step>& steps) {
+  std::vector<Step> added{{"webhooks", "suspend the webhooks whose pods may be lost", adapt}};
+  if (plan.rehearsal != Rehearsal::none) {
+    const auto scheduler = std::ranges::find(steps, "control-plane/scheduler", &Step::name);
+    added = {{"isolate", "cut the copy off from the original cluster", adapt}};
+    if (scheduler != steps.end()) {
+      added.push_back({"scheduler", scheduler->summary, scheduler->run});
+      steps.erase(scheduler);
+    }
+  } else if (!plan.suspend_webhooks) {
+    return;
+  }
+  steps.insert(std::ranges::find(steps, "wait-control-plane", &Step::name), added.begin(),
+               added.end());
 }
 
 /// The burnt down nodes are still listed.
@@ -193,7 +263,8 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
   std::optional<RestoreSpec> planned;
   if (!options.plan_file.empty()) planned = read_restore_file(options.plan_file, ports.files);
   const auto init = init_options(options, planned);
-  const auto prepared = prepare_node(options, init, backup, old, *source.archived, runner);
+  const auto stored = read_stored_data(backup.snapshot());
+  const auto prepared = prepare_node(options, init, backup, old, *source.archived, stored, runner);
   const auto seen = as_planned(prepared);
   const auto begun =
       planned ? BegunRestore{*planned, backup.name()} : begin(options, backup, pace, seen, ports);
@@ -206,7 +277,7 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
     return show_result();
   }
   place_data(begun, plan, ports.files);
-  run_whole_init(prepared, init, runner, [&] {
+  const auto finish = [&] {
     auto api = admin_client(prepared.plan.api, ports.files, ports.http, ports.clock);
     if (is_first(plan.name, init))
       publish_control_plane(prepared.plan.api, begun.spec.id, ports.files, api, ports.clock,
@@ -214,7 +285,10 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
     if (bridge_wanted(api)) install_own_bridge(runner, [] {});
     ports.report.results = {what_is_left(begun.spec, ports)};
     show_result();
-  });
+  };
+  const auto adapt = [&] { adapt_restored_cluster(plan, prepared, stored, ports); };
+  run_whole_init(prepared, init, runner, finish,
+                 [&](std::vector<Step>& steps) { add_adaptation(plan, adapt, steps); });
 }
 
 }  // namespace kcluster

@@ -71,6 +71,8 @@ std::optional<BuiltNote> read_built(const std::string& id, const Files& files) {
   for (const auto& [kind, count] : value_in(root, "/objects").items())
     if (count.is_number_unsigned()) note.objects[kind] = count.get<std::uint64_t>();
   for (const auto& form : texts(root, "/forms")) note.forms.insert(form);
+  for (const auto& [uid, address] : value_in(root, "/podAddresses").items())
+    note.pod_addresses[uid] = string_in(address, "");
   return note;
 }
 
@@ -81,7 +83,8 @@ void write_built(const std::string& id, const BuiltNote& note, Files& files) {
         {"hashKV", note.hash_kv},
         {"members", note.members},
         {"objects", note.objects},
-        {"forms", note.forms}},
+        {"forms", note.forms},
+        {"podAddresses", note.pod_addresses}},
        files);
 }
 

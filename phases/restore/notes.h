@@ -21,6 +21,7 @@ struct BuiltNote {
   std::vector<std::string> members;              ///< of the cluster whose snapshot it is
   std::map<std::string, std::uint64_t> objects;  ///< of each kind: "/registry/pods/" -> 12
   std::set<std::string> forms = {};              ///< how they are encrypted (StoredData)
+  std::map<std::string, std::string> pod_addresses = {};  ///< by the pods' UIDs
 };
 std::optional<BuiltNote> read_built(const std::string& id, const Files& files);
 void write_built(const std::string& id, const BuiltNote& note, Files& files);

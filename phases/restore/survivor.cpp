@@ -93,6 +93,13 @@ KnownMembers known_members(const Ports& ports) {
   return known;
 }
 
+std::int64_t member_revision(const Ports& ports) {
+  const auto path = own_database(ports.files);
+  const auto seen = examine_database(*open_database(path, ports.files));
+  require_sound(seen, path);
+  return std::max(seen.contents.revision, seen.contents.compacted);
+}
+
 std::int64_t copy_member_database(const Path& copy, Ports& ports) {
   const auto path = own_database(ports.files);
   const auto database = open_database(path, ports.files);

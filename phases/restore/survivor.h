@@ -8,7 +8,7 @@
 
 namespace kcluster {
 
-/// After etcd has lost its quorum, a member that is left has newer data than any backup.
+/// After etcd has lost its quorum, a member that is left usually has newer data than any backup.
 
 /// etcd's members, as this control plane knows them.
 struct KnownMembers {
@@ -18,6 +18,9 @@ struct KnownMembers {
 
 /// From the running etcd, else from the member's database. Throws Error if neither tells.
 KnownMembers known_members(const Ports& ports);
+
+/// Of this member's own data, whether etcd runs or not.
+std::int64_t member_revision(const Ports& ports);
 
 /// Copies this member's database, and verifies the copy; its revision. Without a quorum nothing
 /// writes to it, whether etcd runs or not.

@@ -8,7 +8,9 @@
 #include "phases/restore/clients.h"
 #include "phases/restore/keys.h"
 #include "phases/restore/notes.h"
+#include "phases/restore/pod_addresses.h"
 #include "phases/restore/publish.h"
+#include "phases/restore/webhooks.h"
 
 namespace kcluster {
 namespace {
@@ -60,6 +62,27 @@ void restart_watchers(const EtcdRestorePlan& plan, Ports& ports) {
                     "systemctl restart kubelet"});
 }
 
+/// The restored control plane runs either way, so a failure is only a warning.
+void check_pod_addresses(const EtcdRestorePlan& plan, Ports& ports) {
+  if (member_names(plan.spec.members).front() != plan.name) return;  // once is enough
+  const auto checked = attempt([&] {
+    auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+    const bool alone = api.list("/api/v1/nodes").size() < 2;
+    recreate_misaddressed_pods(plan.spec.id,
+                               alone ? kRestartedKubeletReports : kRunningKubeletReports,
+                               ports.files, api, ports.clock, ports.tell);
+    return true;
+  });
+  if (!checked)
+    tell(ports.tell, {Event::Kind::warning, "pod addresses",
+                      checked.why + "; `kcluster doctor` finds pods that share one"});
+}
+
+void suspend_lost_webhooks(const EtcdRestorePlan& plan, Ports& ports) {
+  auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+  suspend_webhooks(SuspendedFor::cluster_requests, api, ports.tell);
+}
+
 constexpr Part kNote{"note", "record the cluster's current state",
                      [](auto& p, auto& w) { note_before(p, w.files, w.http, w.tell); }};
 constexpr Part kBuild{"build", "verify the snapshot and build the new data",
@@ -94,6 +117,12 @@ constexpr Part kComponents{"control-plane", "start the rest of the control plane
                              start_components(p, w.files, read_only(w, p.aside.cri_socket));
                              regain_virtual_ip(w);
                            }};
+constexpr Part kWebhooks{.name = "webhooks",
+                         .summary = "suspend the webhooks whose pods may be lost",
+                         .run = suspend_lost_webhooks,
+                         .wanted = [](auto& p) { return p.suspend_webhooks; }};
+constexpr Part kAddresses{"addresses", "recreate pods whose address may be given to another",
+                          check_pod_addresses};
 constexpr Part kPublish{"publish", "publish the current CA and address in the cluster", publish};
 constexpr Part kClients{"clients", "restart the addons that watch the API", restart_watchers};
 constexpr Part kTokens{
@@ -108,14 +137,15 @@ constexpr Part kWrites{"writes", "check which writes would be lost",
 constexpr Part kWritesHere{"writes", "check which writes would be lost",
                            [](auto& p, auto& w) { require_discard_at_rest(p, w.files); }};
 
-constexpr Part kRestore[] = {kNote,      kBuild, kMembers,    kKeys,    kStop,   kSwap,
-                             kStartEtcd, kProve, kComponents, kPublish, kTokens, kNodes};
+constexpr Part kRestore[] = {kNote,  kBuild,      kMembers, kKeys,   kStop,  kSwap,     kStartEtcd,
+                             kProve, kComponents, kPublish, kTokens, kNodes, kAddresses};
 constexpr Part kUndo[] = {kWrites,    kOldKeys,    kStop,    kSwapBack,
                           kStartEtcd, kComponents, kPublish, kClients};
 // of several members: each table on every node, before the next on any
 constexpr Part kStopHere[] = {kNote, kStop};
 constexpr Part kBuildHere[] = {kBuild, kMembers, kKeys, kSwap};
-constexpr Part kStartHere[] = {kStartEtcd, kProve, kComponents, kPublish, kTokens, kNodes};
+constexpr Part kStartHere[] = {kStartEtcd, kProve,  kComponents, kWebhooks,
+                               kPublish,   kTokens, kNodes,      kAddresses};
 constexpr Part kSwapBackHere[] = {kWritesHere, kSwapBack};
 constexpr Part kStartOldHere[] = {kStartEtcd, kComponents, kPublish, kClients};
 

@@ -50,12 +50,16 @@ std::string question(const EtcdRestorePlan& plan) {
       plan.file, plan.old);
 }
 
-/// Whether the archive's CA is this node's, or was before a rotation.
-bool has_known_ca(const Files& archived, const Files& files) {
+std::string client_ca_path(const Files& archived) {
   const auto named = attempt([&] {
     return flag_value(component_command("kube-apiserver", archived), flag_names::client_ca_file);
   });
-  const auto path = named && *named ? **named : std::string(paths::pki) + "/ca.crt";
+  return named && *named ? **named : std::string(paths::pki) + "/ca.crt";
+}
+
+/// Whether the archive's CA is this node's, or was before a rotation.
+bool has_known_ca(const Files& archived, const Files& files) {
+  const auto path = client_ca_path(archived);
   const auto theirs = archived.read(path), ours = files.read(path);
   if (!theirs || !ours || trim(*theirs) == trim(*ours)) return true;
   const auto known = *ours + files.read(paths::previous_ca).value_or("");
@@ -96,6 +100,10 @@ void tell_half_way(const Tell& sink) {
 }
 
 }  // namespace
+
+std::string archived_client_ca(const Files& archived) {
+  return archived.read(client_ca_path(archived)).value_or("");
+}
 
 void restore_here(const RestoreOptions& options, const Confirm& confirm, Runner& runner) {
   auto& ports = runner.observed();

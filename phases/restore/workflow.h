@@ -35,6 +35,8 @@ std::string fresh_cluster_token();
 /// Verifies the snapshot, and throws Error unless the node with these files could decrypt its data.
 SnapshotReport examine_for_restore(const RestoreSource& source, const std::string& name,
                                    const Files& files);
+/// The CA of the cluster's clients, as an archive has it; "" if it does not.
+std::string archived_client_ca(const Files& archived);
 /// The result of a dry run.
 Result would_restore(const EtcdRestorePlan& plan, const SnapshotReport& snapshot);
 

@@ -61,6 +61,9 @@ struct MachinesFile {
   PodNetworkChoice pod_network;
   std::optional<BackupSchedule> backup;
   MachineSetup setup;
+  /// Not from the file: its cluster is a rehearsal in which no workload starts, nor a pod network
+  /// that runs in pods.
+  bool holds_workloads = false;
 
   Config config;
   std::map<std::string, Json> documents;  ///< kubeadm's, by kind

@@ -126,7 +126,8 @@ struct Examination {
     std::vector<Pod> pods;
     std::vector<Webhook> dead_webhooks;  ///< fail whatever they are asked: nobody serves them
     std::vector<Finding> shared_addresses = {}, unavailable_apis = {};  ///< status/cluster_faults.h
-    std::vector<Finding> unreachable_kubelets = {};
+    std::vector<Finding> unreachable_kubelets = {}, shared_pod_addresses = {};
+    std::vector<Finding> returned_control_planes = {};  ///< status/replaced.h
     std::string pod_subnet = {};                                        ///< "": not seen
   };
 
@@ -150,7 +151,7 @@ struct Examination {
   EtcdSide etcd;
   Api api;
   std::string backup_fault = {};    ///< why scheduled backups fail (status/backup_timer.h)
-  std::optional<Finding> virtual_ip_conflict = {};
+  std::optional<Finding> virtual_ip_conflict = {}, foreign_virtual_ip = {};
   std::vector<std::string> unseen;  ///< what could not be looked at, and why
 
   const Manifest* manifest(std::string_view component) const;

@@ -154,6 +154,18 @@ MaybeProof prove_shared_address(const Examination& seen) {
   return proof_of(seen.api.shared_addresses);
 }
 
+MaybeProof prove_shared_pod_address(const Examination& seen) {
+  return proof_of(seen.api.shared_pod_addresses);
+}
+
+MaybeProof prove_foreign_virtual_ip(const Examination& seen) {
+  return seen.foreign_virtual_ip ? proof_of({*seen.foreign_virtual_ip}) : std::nullopt;
+}
+
+MaybeProof prove_returned_control_plane(const Examination& seen) {
+  return proof_of(seen.api.returned_control_planes);
+}
+
 MaybeProof prove_virtual_ip_conflict(const Examination& seen) {
   return seen.virtual_ip_conflict ? proof_of({*seen.virtual_ip_conflict}) : std::nullopt;
 }

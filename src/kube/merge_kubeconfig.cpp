@@ -24,15 +24,23 @@ Json& entry_of(Json& list, const std::string& name) {
   return found ? *found : list.emplace_back(Json{{"name", name}});
 }
 
+/// No release takes a copy's entry for its original's.
+std::string marked_uid(const ClusterOrigin& origin) {
+  return origin.rehearsal ? "rehearsal-of-" + origin.uid : origin.uid;
+}
+
 /// "": there is none.
 std::string own_name(const Json& document, const Kubeconfig& added, const ClusterOrigin& origin) {
   std::string rebuilt;
   for (const auto& cluster : list_in(document, "/clusters")) {
     const auto& mark = value_in(cluster, "/cluster/extensions/0");
     if (string_in(mark, "/name") != kMarkName) continue;
-    if (string_in(mark, "/extension/uid") == origin.uid) return string_in(cluster, "/name");
-    if (!origin.file.empty() && string_in(mark, "/extension/file") == origin.file &&
-        string_in(cluster, "/cluster/server") == added.server)
+    const auto file = string_in(mark, "/extension/file");
+    const bool same_server = string_in(cluster, "/cluster/server") == added.server;
+    const bool other_file = !file.empty() && !origin.file.empty() && file != origin.file;
+    if (string_in(mark, "/extension/uid") == marked_uid(origin) && (same_server || !other_file))
+      return string_in(cluster, "/name");
+    if (!origin.file.empty() && file == origin.file && same_server)
       rebuilt = string_in(cluster, "/name");
   }
   return rebuilt;
@@ -76,13 +84,13 @@ std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const Clus
   auto all = others;
   all.push_back(document);
   auto name = own_name(document, added, origin);
-  if (name.empty()) name = free_name(added.cluster, all);
+  if (name.empty()) name = free_name(added.cluster + (origin.rehearsal ? "-rehearsal" : ""), all);
   const auto fresh = kubeconfig_json(added);
   auto& cluster = entry_of(document["clusters"], name)["cluster"];
   cluster.update(fresh["clusters"][0]["cluster"]);
   auto& mark = cluster["extensions"][0];
   mark["name"] = kMarkName;
-  mark["extension"]["uid"] = origin.uid;
+  mark["extension"]["uid"] = marked_uid(origin);
   if (!origin.file.empty()) mark["extension"]["file"] = origin.file;
   entry_of(document["users"], name)["user"] = fresh["users"][0]["user"];
   if (auto& context = entry_of(document["contexts"], name)["context"]; context.is_null())
@@ -90,7 +98,8 @@ std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const Clus
   const auto has_current = [](const Json& each) {
     return !string_in(each, "/current-context").empty();
   };
-  if (std::ranges::none_of(all, has_current)) document["current-context"] = name;
+  if (!origin.rehearsal && std::ranges::none_of(all, has_current))
+    document["current-context"] = name;
   return name;
 }
 

@@ -12,17 +12,19 @@ Json read_user_kubeconfig(const Path& path, const Files& files);
 
 /// What makes an entry of a kubeconfig this cluster's.
 struct ClusterOrigin {
-  std::string uid;        ///< of its namespace kube-system
-  std::string file = {};  ///< that it was applied from; "": unknown
+  std::string uid;         ///< of its namespace kube-system
+  std::string file = {};   ///< that it was applied from; "": unknown
+  bool rehearsal = false;  ///< a copy, with the UID of its original
 };
 
 /// Whether kcluster added this cluster to the document, or one that was built from the same file at
-/// the same address.
+/// the same address. A restored cluster with another file and another address is another one.
 bool has_own_entry(const Json& document, const Kubeconfig& cluster, const ClusterOrigin& origin);
 
 /// Adds the cluster, its user and a context under one name, and returns it: the cluster's, with a
 /// number if that is taken. Only its own entries are ever replaced. It becomes the current context
-/// if there is none. `others` are the documents that kubectl merges with this one.
+/// if there is none, unless it is a rehearsal. `others` are the documents that kubectl merges with
+/// this one.
 std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const ClusterOrigin& origin,
                              const std::vector<Json>& others = {});
 

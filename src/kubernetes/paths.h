@@ -56,6 +56,10 @@ inline constexpr const char* retired_keys = "/var/lib/kcluster/retired-keys";
 /// The CA certificates that this node's cluster had before `certs rotate-ca`.
 inline constexpr const char* previous_ca = "/var/lib/kcluster/previous-ca.crt";
 inline constexpr const char* last_backup = "/var/lib/kcluster/last-backup.json";
+/// While it exists, no earlier backup stands in for the timer's next one.
+inline constexpr const char* backup_due = "/var/lib/kcluster/backup-due";
+/// The copy of kcluster that a command with -f has sent, and the files that are on their way.
+inline constexpr const char* agent_cache = "/var/cache/kcluster";
 /// A log file for each command that changed something (cli/command_log.h).
 inline constexpr const char* logs = "/var/log/kcluster";
 

@@ -19,6 +19,7 @@
 #include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
 #include "machines/facts.h"
+#include "machines/original_cluster.h"
 #include "machines/protocol.h"
 #include "machines/step.h"
 #include "machines/write_file_set.h"
@@ -33,6 +34,8 @@
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/table.h"
 #include "phases/restore/lost_writes.h"
+#include "phases/restore/notes.h"
+#include "phases/restore/pod_addresses.h"
 #include "phases/restore/survivor.h"
 #include "workflow/own_control_plane.h"
 
@@ -85,11 +88,13 @@ class Agent {
  private:
   void say(const Json& message) const { write_all(output_, message_line(message)); }
 
-  /// Passes them on to the driver.
+  /// Passes them on to the driver, and notices too.
   Tell warnings() const {
     return [this](const Event& event) {
-      if (event.kind == Event::Kind::warning)
-        say({{"event", "warning"}, {"subject", event.subject}, {"text", event.text}});
+      if (event.kind == Event::Kind::warning || event.kind == Event::Kind::notice)
+        say({{"event", event.kind == Event::Kind::warning ? "warning" : "notice"},
+             {"subject", event.subject},
+             {"text", event.text}});
     };
   }
 
@@ -112,6 +117,10 @@ class Agent {
         {"etcd-members", &Agent::etcd_members},
         {"etcd-data", &Agent::etcd_data},
         {"etcd-copy", &Agent::copy_etcd},
+        {"etcd-revision", &Agent::etcd_revision},
+        {"restored-objects", &Agent::restored_objects},
+        {"pod-addresses", &Agent::pod_addresses},
+        {"responding", &Agent::responding},
         {"hand-over", &Agent::hand_over},
         {"attach", &Agent::attach},
         {"api", &Agent::api},
@@ -276,6 +285,30 @@ class Agent {
   Json copy_etcd(const Json& request) {
     const auto path = spool(request).get<std::string>() + "/member.db";
     return {{"path", path}, {"revision", copy_member_database(path, ports_)}};
+  }
+
+  Json etcd_revision(const Json&) { return member_revision(ports_); }
+
+  std::string last_restore() const {
+    const auto begun = read_begun_restore(ports_.files);
+    if (!begun) throw Error("this machine has no record of a restore");
+    return begun->spec.id;
+  }
+
+  /// How many of each kind the backup had.
+  Json restored_objects(const Json&) {
+    return read_built(last_restore(), ports_.files).value().objects;
+  }
+
+  Json pod_addresses(const Json&) {
+    auto api = own_client(ports_);
+    recreate_misaddressed_pods(last_restore(), kRestartedKubeletReports, ports_.files, api,
+                               ports_.clock, warnings());
+    return {};
+  }
+
+  Json responding(const Json& request) {
+    return responding_servers(request.at("urls"), request.at("ca"), ports_);
   }
 
   /// Before a control plane stops. Throws if etcd would lose its quorum.

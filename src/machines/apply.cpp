@@ -14,17 +14,21 @@
 #include "kube/readiness.h"
 #include "machines/addons.h"
 #include "machines/login.h"
+#include "machines/old_nodes.h"
 #include "machines/protocol.h"
 #include "machines/queues.h"
 #include "machines/remote_backup.h"
 #include "machines/send_file_sets.h"
 #include "machines/survey.h"
+#include "machines/timer_backup.h"
 #include "phases/init/upload_certs.h"
 #include "phases/network/bridge.h"
 #include "phases/network/pod_network.h"
+#include "phases/restore/webhooks.h"
 #include "plan/cluster.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
+#include "plan/machines/old_nodes.h"
 #include "plan/machines/setup.h"
 
 namespace kcluster {
@@ -47,19 +51,31 @@ void reset_machine(Remote& remote, const MachineFacts& facts, const ResetChoices
 class Applier {
  public:
   Applier(const MachinesFile& file, const Survey& survey, const ApplyPlan& plan, Fleet& fleet,
-          Ports& here)
-      : file_(file), survey_(survey), plan_(plan), fleet_(fleet), here_(here) {}
+          Ports& here, const std::function<void()>& take_backup)
+      : file_(file),
+        survey_(survey),
+        plan_(plan),
+        fleet_(fleet),
+        here_(here),
+        take_backup_(take_backup) {}
 
   bool run() {
-    for (const auto& stage : plan_.stages) start(stage);
+    for (const auto& stage : plan_.stages)
+      if (!stage.closing) start(stage);
     if (plan_.awaits_nodes) await_newcomers();
     queues_.await_all();
     if (!invitation_.is_null()) withdraw_invitation(invitation_, leader());
+    for (const auto& stage : plan_.stages)
+      if (stage.closing) close(stage);
     return !stopped_;
   }
 
  private:
   const SeenMachine& seen(const std::string& name) const { return survey_.machine(name); }
+  const Json* inheritance(const std::string& name) const {
+    const auto found = survey_.inheritances.find(name);
+    return found == survey_.inheritances.end() ? nullptr : &found->second;
+  }
   Remote& leader() const { return fleet_.at(survey_.leader); }
   Client api() const { return Client(leader().api(), {&here_.clock, std::chrono::minutes(1)}); }
 
@@ -73,6 +89,25 @@ class Applier {
       queues_.add(machines, [this, &lane, &stage] { run_lane(lane, stage); });
     }
     if (stage.disruptive) queues_.await_all();
+  }
+
+  /// No webhook stays suspended just because a timer or an add-on has failed.
+  void close(const ApplyStage& stage) {
+    for (const auto& action : stage.lanes.front()) {
+      if (!stopped_ && !fleet_.failure(action.machine))
+        fleet_.perform(action.machine, action.summary, [&] { dispatch(action); });
+      else if (action.kind == Do::resume_webhooks &&
+               (stopped_ || !attempt([&] { return dispatch(action), true; })))
+        fleet_.warn(action.machine, "left to the next `apply`, after a failure: " + action.summary);
+    }
+  }
+
+  /// A run that ends early then leaves the backup to the next one.
+  void note_owed_backup(const MachineAction& action) {
+    if ((action.kind == Do::upgrade || action.kind == Do::backup_timer) &&
+        action.machine == survey_.leader &&
+        std::ranges::count(plan_.actions(), Do::backup, &MachineAction::kind) > 0)
+      request_backup(leader());
   }
 
   void run_lane(const std::vector<MachineAction>& lane, const ApplyStage& stage) {
@@ -93,6 +128,7 @@ class Applier {
 
   void run_action(const MachineAction& action, const ApplyStage& stage) {
     try {
+      note_owed_backup(action);
       dispatch(action);
       if (stage.disruptive)
         here_.clock.await("the cluster to be healthy", kHealthy,
@@ -142,7 +178,9 @@ class Applier {
          [&] { schedule_backups(file_, seen(name).facts->program, fleet_.at(name), here_); }},
         {Do::addon, [&] { addon(action.member); }},
         {Do::prune_addon, [&] { prune(action.member); }},
-        {Do::remove, [&] { remove(action); }}};
+        {Do::remove, [&] { remove(action); }},
+        {Do::resume_webhooks, [&] { resume(); }},
+        {Do::backup, take_backup_}};
     work.at(action.kind)();
   }
 
@@ -219,6 +257,10 @@ class Applier {
 
   /// Its pods went with the machine, also those without a controller.
   void remove_predecessor(const MachineAction& action) {
+    if (const auto* old = inheritance(action.member)) {
+      auto client = api();
+      save_inheritance(action.member, *old, client);
+    }
     command(action, {"node", "remove", action.member, "--force"});
   }
 
@@ -308,8 +350,9 @@ class Applier {
   }
 
   void join_cluster(const MachineAction& action) {
-    command(action, {"join", "--config=-"},
-            join_document(file_, seen(action.machine).spec, invitation()));
+    auto spec = seen(action.machine).spec;
+    if (const auto* old = inheritance(spec.name)) spec = with_inherited_taints(spec, *old);
+    command(action, {"join", "--config=-"}, join_document(file_, spec, invitation()));
   }
 
   void apply_network() {
@@ -323,7 +366,18 @@ class Applier {
   }
 
   void mark(const MachineSpec& spec) {
-    api().change("/api/v1/nodes/" + spec.name, [&](Json& node) { node = marked_node(node, spec); });
+    auto client = api();
+    const auto* old = inheritance(spec.name);
+    client.change("/api/v1/nodes/" + spec.name, [&](Json& node) {
+      node = marked_node(old ? with_inheritance(node, *old) : node, spec);
+    });
+    if (old) forget_inheritance(spec.name, client);
+  }
+
+  void resume() {
+    auto client = api();
+    resume_webhooks(client, here_.clock,
+                    [this](const Event& event) { fleet_.warn(survey_.leader, event.text); });
   }
 
   /// A Node says its own address, so the machine there is reset only if it is that very node.
@@ -370,7 +424,8 @@ class Applier {
     const auto is_new = [this](const std::string& name) { return !seen(name).is_member(); };
     if (!file_.virtual_ip.empty() && std::ranges::any_of(control_planes, is_new))
       queues_.add(control_planes, [this, control_planes] { sync_virtual_ips(control_planes); });
-    if (!file_.has_pod_network()) return;  // without one no node becomes ready
+    if (!file_.has_pod_network() || (file_.holds_workloads && !file_.has_bridge()))
+      return;  // without one no node becomes ready
     if (file_.pod_network.kind == PodNetworkChoice::Kind::none && fleet_.failure(survey_.leader))
       return;  // it is an add-on, and may be what failed
     for (const auto& machine : file_.machines)
@@ -383,6 +438,7 @@ class Applier {
   const ApplyPlan& plan_;
   Fleet& fleet_;
   Ports& here_;
+  const std::function<void()>& take_backup_;
   std::mutex inviting_;
   Json invitation_;
   std::atomic<bool> stopped_ = false;
@@ -392,8 +448,8 @@ class Applier {
 }  // namespace
 
 bool apply_plan(const MachinesFile& file, const Survey& survey, const ApplyPlan& plan, Fleet& fleet,
-                Ports& here) {
-  return Applier(file, survey, plan, fleet, here).run();
+                Ports& here, const std::function<void()>& take_backup) {
+  return Applier(file, survey, plan, fleet, here, take_backup).run();
 }
 
 void reset_machines(const Survey& survey, const ResetChoices& choices, Fleet& fleet) {

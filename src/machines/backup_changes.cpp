@@ -6,8 +6,12 @@
 #include <iomanip>
 #include <sstream>
 
+#include "base/attempt.h"
 #include "base/text.h"
+#include "host/rfc3339.h"
 #include "machines/remote_backup.h"
+#include "phases/etcd/backup_histories.h"
+#include "phases/etcd/backup_store.h"
 #include "pki/digest.h"
 #include "s3/access.h"
 #include "s3/no_credentials.h"
@@ -56,11 +60,68 @@ std::string timer_changes(const std::string& before, const std::string& after,
   return join(changes, "; ");
 }
 
+bool differs_in(const std::string& before, const std::string& after,
+                std::initializer_list<const char*> words) {
+  return std::ranges::any_of(words, [&](const char* word) {
+    return timer_argument(before, word) != timer_argument(after, word);
+  });
+}
+
+/// The checksums of the timer's key, credentials and CA follow its units.
+std::string timer_checksums(const std::string& units) {
+  return units.substr(units.rfind('\n') + 1);
+}
+
+std::vector<StoredBackup> backups_on(const std::string& directory, Remote& remote) {
+  std::vector<StoredBackup> all;
+  for (const auto& name : split(remote.run({"ls", "-1", "--", directory}).out, '\n'))
+    if (auto backup = parse_backup_name(name)) all.push_back(*std::move(backup));
+  return all;
+}
+
+/// The next backup is taken to be like the last one. `all` is sorted by time.
+std::vector<StoredBackup> deleted_by_next(std::vector<StoredBackup> all,
+                                          const BackupSchedule& backup, Time now) {
+  if (all.empty()) return {};
+  auto next = all.back();
+  next.name = "next";
+  next.taken = now;
+  next.stored = now;
+  all.push_back(next);
+  const Retention retention{backup.keep, backup.keep_for};
+  return backup.destination.empty() ? surplus_backups(all, next, retention)
+                                    : BackupHistories(all).surplus(next, retention);
+}
+
+std::string deletion_text(const std::vector<StoredBackup>& deleted) {
+  if (deleted.empty()) return "the next backup deletes none";
+  const auto [oldest, newest] = std::ranges::minmax(deleted, {}, &StoredBackup::taken);
+  if (deleted.size() == 1) return "the next backup deletes that of " + rfc3339(oldest.taken);
+  return fmt::format("the next backup deletes {} backups, from {} to {}", deleted.size(),
+                     rfc3339(oldest.taken), rfc3339(newest.taken));
+}
+
+}  // namespace
+
 bool has_backup_timer(const SeenMachine& machine) {
   return machine.facts->backup_units.find("OnCalendar=") != std::string::npos;
 }
 
-}  // namespace
+void survey_retention(const MachinesFile& file, Fleet& fleet, Runner& runner, Survey& survey) {
+  std::optional<BackupStore> bucket;
+  for (auto& machine : survey.machines) {
+    if (!machine.retention_changes) continue;
+    const auto& backup = file.backup.value();
+    const auto all = attempt([&] {
+      if (backup.destination.empty()) return backups_on(backup.directory, fleet.at(machine.spec));
+      if (!bucket) bucket.emplace(backup.destination, backup.store, runner);
+      return bucket->list();
+    });
+    machine.backup_changes +=
+        "; " + (all ? deletion_text(deleted_by_next(*all, backup, runner.observed().clock.now()))
+                    : "it is unknown which backups that deletes: " + all.why);
+  }
+}
 
 void survey_backup_timers(const MachinesFile& file, const Ports& here, const Fleet& fleet,
                           Survey& survey) {
@@ -84,6 +145,10 @@ void survey_backup_timers(const MachinesFile& file, const Ports& here, const Fle
     const auto after = backup_units(plan, machine.facts->program, file.backup->schedule);
     machine.backup_due = before != after;
     machine.backup_changes = timer_changes(before, after, plan, *file.backup, here);
+    machine.retention_changes =
+        !before.empty() && differs_in(before, after, {"--keep", "--keep-for"});
+    machine.backup_untested = differs_in(before, after, {"backup", "--s3-endpoint", "--encrypt"}) ||
+                              timer_checksums(before) != timer_checksums(after);
   }
 }
 

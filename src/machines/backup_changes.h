@@ -3,6 +3,7 @@
 #include "machines/fleet.h"
 #include "plan/machines/plan.h"
 #include "ports/ports.h"
+#include "workflow/runner.h"
 
 namespace kcluster {
 
@@ -10,5 +11,10 @@ namespace kcluster {
 /// changes. If this user has no lasting credentials, timers that are installed stay as they are.
 void survey_backup_timers(const MachinesFile& file, const Ports& here, const Fleet& fleet,
                           Survey& survey);
+
+/// Adds which backups the next one deletes, where the retention changes.
+void survey_retention(const MachinesFile& file, Fleet& fleet, Runner& runner, Survey& survey);
+
+bool has_backup_timer(const SeenMachine& machine);
 
 }  // namespace kcluster

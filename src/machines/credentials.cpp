@@ -78,7 +78,7 @@ class ClusterRotation {
     for (std::size_t round = 0; round < kMostRoundsEach; ++round) {
       const auto rotation = status();
       members_.refresh_kubeconfig();
-      if (rotation.is_null()) return members_.finish(closing_words());
+      if (rotation.is_null()) return members_.finish(closing_words(members_.take_backup()));
       if (list_in(rotation, "/pending").empty())
         advance("continue after stage " + string_in(rotation, "/stage"));
       else
@@ -112,6 +112,7 @@ class ClusterRotation {
       rows.push_back({name, "restart the control plane at each stage"});
     for (const auto& name : members_.workers())
       rows.push_back({name, "restart the kubelet at each stage, if the cluster CA changes"});
+    if (members_.can_take_backup()) rows.push_back({members_.survey.leader, "take a backup"});
     return rows;
   }
 
@@ -124,10 +125,11 @@ class ClusterRotation {
            "Your kubeconfig is updated; others that rely on a replaced CA stop working.\nGo ahead?";
   }
 
-  std::string closing_words() const {
+  std::string closing_words(bool backed_up) const {
     if (options_.rollback) return "the rotation is rolled back";
-    return "the rotation is complete; older backups contain the old keys, so take a new one: " +
-           members_.file.command("etcd backup") +
+    return "the rotation is complete; older backups contain the old keys" +
+           (backed_up ? std::string(", and a new one was taken")
+                      : ", so take a new one: " + members_.file.command("etcd backup")) +
            (options_.compromised
                 ? "\nreview RBAC, tokens, workloads and Secrets, which the old keys gave access to"
                 : "");
@@ -252,9 +254,11 @@ void change_cluster_encryption(const std::string& change, const std::string& pro
   auto next = members.survey.leader;
   for (std::size_t round = 0; round < kMostRoundsEach * members.control_planes().size(); ++round) {
     const auto result = members.run(next, change + " the encryption", words);
-    if (value_in(result, "/encryption/finished") == true)
+    if (value_in(result, "/encryption/finished") == true) {
+      members.take_backup();
       return members.finish(change == "disable" ? "all Secrets are stored unencrypted"
                                                 : "all Secrets are encrypted with the current key");
+    }
     next = string_in(result, "/encryption/nodes/0");
     require_listed(next, members);
   }

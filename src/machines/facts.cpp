@@ -110,6 +110,7 @@ MachineFacts observe_machine(const Files& files, const System& system) {
             .value_or("");
   for (const auto& name : files.list(kBackupTimerFiles).value_or(std::vector<std::string>{}))
     facts.backup_units += hex(sha256(files.read(kBackupTimerFiles / name).value_or("")));
+  facts.owes_backup = files.look(paths::backup_due).has_value();
   facts.bridge_timer = has_bridge_timer(files);
   if (const auto init = read_journal(files);
       init && (!init->finished || files.look(paths::kubelet_conf)))

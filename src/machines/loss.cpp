@@ -10,10 +10,28 @@
 #include "host/rfc3339.h"
 #include "kubernetes/paths.h"
 #include "machines/remote.h"
+#include "phases/etcd/backup_histories.h"
 #include "phases/etcd/backup_store.h"
 #include "plan/machines/recovery.h"
 
 namespace kcluster {
+namespace {
+
+/// A member that was down for a while has missed the last writes. False unless all of them tell.
+bool is_backup_newer(const MachinesFile& file, const Survey& survey, Fleet& fleet, Runner& runner) {
+  if (!file.backup || file.backup->destination.empty()) return false;
+  const auto newer = attempt([&] {
+    std::int64_t revision = 0;
+    for (const auto& name : surviving_control_planes(survey))
+      revision = std::max(revision, fleet.at(name).call("etcd-revision").get<std::int64_t>());
+    const BackupHistories histories(
+        BackupStore(file.backup->destination, file.backup->store, runner).list());
+    return !histories.all().empty() && histories.all().back().revision() > revision;
+  });
+  return newer && *newer;
+}
+
+}  // namespace
 
 std::vector<std::string> unresponsive_members(const Json& known) {
   auto names = known.at("all").get<std::vector<std::string>>();
@@ -21,27 +39,30 @@ std::vector<std::string> unresponsive_members(const Json& known) {
   return names;
 }
 
-std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
+std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                                 Runner& runner) {
   for (const auto& machine : survey.machines)  // a refused login, say, is no loss
     if (machine.spec.control_plane && !machine.facts && !fleet.is_unreachable(machine.spec.name))
       return open_recovery_fault(file, survey);
   for (const auto& name : surviving_control_planes(survey))
     if (const auto known = attempt([&] { return fleet.at(name).call("etcd-members"); });
-        known && !file.config.cluster.external_etcd)
-      return diagnose_loss(file, survey, unresponsive_members(*known),
-                           known->at("hasQuorum") == true);
+        known && !file.config.cluster.external_etcd) {
+      const bool has_quorum = known->at("hasQuorum") == true;
+      return diagnose_loss(file, survey, unresponsive_members(*known), has_quorum,
+                           !has_quorum && is_backup_newer(file, survey, fleet, runner));
+    }
   return diagnose_loss(file, survey, {}, true);
 }
 
-void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey,
-                         Fleet& fleet) {
+void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                         Runner& runner) {
   const auto names_restore = [](const Finding& each) {
     return each.remedy.find("etcd restore") != std::string::npos;
   };
   if (error.exit != Exit::preflight || !error.remedy.empty() ||
       std::ranges::any_of(error.findings, names_restore))
     return;
-  if (const auto loss = find_loss(file, survey, fleet))
+  if (const auto loss = find_loss(file, survey, fleet, runner))
     error.remedy = loss->name + ": " + loss->what + "; " + loss->remedy;
 }
 
@@ -68,9 +89,12 @@ void close_recovery(const Survey& survey, Fleet& fleet) {
   if (!recovery || recovery->stage != ClusterRecovery::Stage::join) return;
   recovery->stage = ClusterRecovery::Stage::done;
   for (const auto& machine : survey.machines)
-    if (machine.facts && !machine.facts->recovery.empty())
+    if (machine.facts && (!machine.facts->recovery.empty() ||
+                          (recovery->rehearsal != Rehearsal::none && machine.spec.control_plane)))
       fleet.attempt_on(machine.spec.name, [&] {
-        fleet.at(machine.spec).upload(MemoryBytes(recovery_text(*recovery)), kRecoveryJournal);
+        auto& remote = fleet.at(machine.spec);
+        require_success(remote.run({"mkdir", "-p", "-m", "700", paths::etcd_restore}));
+        remote.upload(MemoryBytes(recovery_text(*recovery)), kRecoveryJournal);
       });
 }
 

@@ -13,11 +13,12 @@
 namespace kcluster {
 
 /// As diagnose_loss() says it, after asking a surviving control plane about etcd.
-std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet);
+std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                                 Runner& runner);
 
 /// Makes that the remedy of failed checks, unless they have one.
-void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey,
-                         Fleet& fleet);
+void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                         Runner& runner);
 
 /// The members of a response to the agent's "etcd-members" that do not respond.
 std::vector<std::string> unresponsive_members(const Json& known);
@@ -30,7 +31,8 @@ void warn_of_backups(const MachinesFile& file, const std::string& leader, const 
 /// Writes it to every machine that it restores.
 void save_recovery(const ClusterRecovery& recovery, Fleet& fleet);
 
-/// Once `apply` has joined the other machines, the last restore is complete.
+/// Once `apply` has joined the other machines, the last restore is complete. Every control plane of
+/// a rehearsal then has its journal.
 void close_recovery(const Survey& survey, Fleet& fleet);
 
 }  // namespace kcluster

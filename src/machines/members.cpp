@@ -3,10 +3,12 @@
 #include <atomic>
 
 #include "base/text.h"
+#include "machines/backup_changes.h"
 #include "machines/protocol.h"
 #include "machines/queues.h"
 #include "machines/remote.h"
 #include "machines/survey.h"
+#include "machines/timer_backup.h"
 #include "machines/user_kubeconfig.h"
 #include "phases/reach.h"
 #include "plan/machines/differences.h"
@@ -15,10 +17,12 @@
 
 namespace kcluster {
 
-Members::Members(const MachinesFile& machines, Fleet& connections, Ports& ports, Approve approve)
+Members::Members(const MachinesFile& machines, Fleet& connections, Runner& own_runner,
+                 Approve approve)
     : file(machines),
       fleet(connections),
-      here(ports),
+      runner(own_runner),
+      here(runner.observed()),
       survey(survey_machines(file, fleet)),
       approve_(std::move(approve)) {}
 
@@ -109,6 +113,16 @@ Client Members::api(const std::string& avoid) {
 void Members::refresh_kubeconfig() {
   auto saved = save_kubeconfig("", file, control_plane(), here);
   if (!kubeconfig_ || !saved.words.empty()) kubeconfig_ = std::move(saved);
+}
+
+bool Members::can_take_backup() const {
+  return file.backup && has_backup_timer(survey.machine(survey.leader));
+}
+
+bool Members::take_backup() {
+  return can_take_backup() && attempt_action(survey.leader, "take a backup", [this] {
+           take_timer_backup(file, survey.leader, fleet, runner);
+         });
 }
 
 void Members::finish(const std::string& summary) {

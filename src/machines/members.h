@@ -11,6 +11,7 @@
 #include "machines/fleet.h"
 #include "report/columns.h"
 #include "workflow/confirm.h"
+#include "workflow/runner.h"
 
 namespace kcluster {
 
@@ -20,7 +21,7 @@ class Members {
   using Names = std::vector<std::string>;
 
   /// Asks them who they are. Throws Error (exit preflight) unless every control plane responds.
-  Members(const MachinesFile& machines, Fleet& connections, Ports& ports, Approve approve);
+  Members(const MachinesFile& machines, Fleet& connections, Runner& own_runner, Approve approve);
 
   /// Throws Error (exit preflight) unless they are the nodes of one cluster that the file calls
   /// them.
@@ -55,11 +56,17 @@ class Members {
   /// Gives the user's kubeconfig the leader's present credentials.
   void refresh_kubeconfig();
 
+  /// After keys have changed: has the leader's backup timer take one. False if there is no timer,
+  /// or if it fails, which is left in the fleet.
+  bool take_backup();
+  bool can_take_backup() const;
+
   /// Adds the actions that were performed to the report, with these closing words.
   void finish(const std::string& summary);
 
   const MachinesFile& file;
   Fleet& fleet;
+  Runner& runner;
   Ports& here;
   Survey survey;
 

@@ -56,6 +56,12 @@ std::string loss_words(const Finding& loss) {
   return fmt::format("problem: {}: {}\n  try: {}\n", loss.name, loss.what, loss.remedy);
 }
 
+std::optional<Finding> loss_or_blank(const MachinesFile& file, Fleet& fleet, Runner& runner) {
+  const auto survey = gather_facts(file, fleet);
+  const auto loss = find_loss(file, survey, fleet, runner);
+  return loss ? loss : blank_machines_fault(file, survey);
+}
+
 Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluster) {
   Cells row{machine.address, machine.control_plane ? "control-plane" : "worker",
             cluster.is_null() ? "unknown" : "not joined", "-"},
@@ -78,7 +84,8 @@ Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluste
 
 }  // namespace
 
-Overview status_overview(const std::string& file_name, const MachinesFile& file, Fleet& fleet) {
+Overview status_overview(const std::string& file_name, const MachinesFile& file, Fleet& fleet,
+                         Runner& runner) {
   fleet.retry();
   const auto answers = ask_all(
       file, fleet, [](const MachineSpec&, Remote& remote) { return remote.query({"status"}); });
@@ -97,7 +104,7 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
     words += "  " + string_in(reason, "") + "\n";
   const auto loss = string_in(cluster, "/health/state") == "healthy" && fleet.failures().empty()
                         ? std::nullopt
-                        : find_loss(file, gather_facts(file, fleet), fleet);
+                        : loss_or_blank(file, fleet, runner);
   if (loss) words += loss_words(*loss);
   report.results.insert(report.results.begin(),
                         {"health", value_in(cluster, "/health"), printable(words)});
@@ -105,7 +112,7 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
   return {report, Error("the cluster did not respond", "kcluster doctor -f " + file_name)};
 }
 
-Overview doctor_overview(const MachinesFile& file, Fleet& fleet) {
+Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner) {
   const auto answers = ask_all(
       file, fleet, [](const MachineSpec&, Remote& remote) { return remote.query({"doctor"}); });
   Error found("root causes were found");
@@ -124,7 +131,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet) {
     return rows;
   };
   Overview overview{table_of(file, fleet, answers, {"STATE", "FINDING"}, rows_of)};
-  if (const auto loss = find_loss(file, gather_facts(file, fleet), fleet)) {
+  if (const auto loss = loss_or_blank(file, fleet, runner)) {
     found.findings.insert(found.findings.begin(), *loss);
     overview.report.results.front().words += "\n" + printable(loss_words(*loss));
   }

@@ -8,6 +8,7 @@
 #include "machines/fleet.h"
 #include "plan/reset/plan.h"
 #include "workflow/confirm.h"
+#include "workflow/runner.h"
 
 namespace kcluster {
 
@@ -18,8 +19,9 @@ struct Overview {
 };
 
 /// `file_name` is for the remedy.
-Overview status_overview(const std::string& file_name, const MachinesFile& file, Fleet& fleet);
-Overview doctor_overview(const MachinesFile& file, Fleet& fleet);
+Overview status_overview(const std::string& file_name, const MachinesFile& file, Fleet& fleet,
+                         Runner& runner);
+Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner);
 Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFile& file,
                              Fleet& fleet);
 /// Runs a program on every machine, without a shell.

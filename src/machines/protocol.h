@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "diagnosis/check_evidence.h"
 #include "host/clock.h"
+#include "kubernetes/paths.h"
 #include "plan/cluster.h"
 #include "plan/machines/plan.h"
 
@@ -16,7 +17,7 @@ namespace kcluster {
 inline constexpr const char* kAgentReady = "kcluster: ready";
 /// On a machine: the copy of kcluster that was sent (templates/start-agent.sh), and other
 /// transfers.
-inline constexpr const char* kAgentCache = "/var/cache/kcluster";
+inline constexpr const char* kAgentCache = paths::agent_cache;
 inline constexpr Seconds kHeartbeat{3};
 /// After this long without a line the agent ends, which frees the machine's lock.
 inline constexpr Seconds kDriverGone{20};
@@ -33,7 +34,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    unfinished, backup_units, networks, cni_file, advertise_address,
                                    images, bridge_timer, initial_control_planes, etcd_member,
                                    restore, restore_finished, recovery, kubelet_socket, file_sets,
-                                   etcd_image)
+                                   etcd_image, owes_backup)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SharedFile, key, path)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,

@@ -9,6 +9,7 @@
 #include "phases/etcd/backup_file.h"
 #include "pki/age.h"
 #include "pki/digest.h"
+#include "plan/machines/recovery.h"
 #include "report/columns.h"
 
 #include <fmt/format.h>
@@ -40,21 +41,25 @@ void use_store_of(const MachinesFile& file, std::string& location, S3Options& st
     if ((store.*setting).empty()) store.*setting = file.backup->store.*setting;
 }
 
+std::optional<Secret> private_key_at_hand(const BackupSchedule& backup, const Files& files) {
+  auto key = attempt([&] { return Secret(files.read(backup.key_file).value()); }).value;
+  const bool is_locked = key && !backup.public_key.empty() &&
+                         (key->reveal().find(" ENCRYPTED ") != std::string::npos ||
+                          key->reveal().starts_with(age::magic));
+  return is_locked ? std::nullopt : std::move(key);
+}
+
 void check_backup_keys(const BackupSchedule& backup, const Files& files) {
   if (!backup.encrypts()) return;
-  // With a public key, the private one may be kept elsewhere, or be encrypted itself.
-  auto text = attempt([&] { return files.read(backup.key_file).value(); });
-  const Secret key(std::move(text.value).value_or(""));
+  const auto key = private_key_at_hand(backup, files);
   if (backup.public_key.empty()) {
-    if (key.size() >= sealed::least_key_bytes && !is_public_key(key.reveal())) return;
+    if (key && key->size() >= sealed::least_key_bytes && !is_public_key(key->reveal())) return;
     throw Error(fmt::format("backup.keyFile {} is missing, shorter than {} bytes, or a public key",
                             backup.key_file, sealed::least_key_bytes),
                 "create one: (umask 077; head -c 32 /dev/urandom > FILE)", Exit::usage);
   }
   const auto source = read_public_key(backup.public_key, files);
-  const bool is_locked =
-      key.reveal().find(" ENCRYPTED ") != std::string::npos || key.reveal().starts_with(age::magic);
-  if (text && !is_locked && !opens_files_of(key, source))
+  if (key && !opens_files_of(*key, source))
     throw Error(fmt::format("backup.keyFile {} does not belong to backup.publicKey {}, so it could "
                             "restore none of the backups",
                             backup.key_file, backup.public_key),
@@ -125,6 +130,9 @@ void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Flee
     const auto saved = destination.files().create(destination.file(), {0600, Secrecy::secret});
     Json taken;
     if (!fleet.attempt_on(machine.name, [&] {
+          if (is_s3_url(request.place) && is_rehearsal(fleet.at(machine).read(kRecoveryJournal)))
+            throw Error("it runs a rehearsal, whose backups do not belong in a bucket",
+                        "use the original's file, or name a local directory");
           taken = fetch_backup(fleet.at(machine), words, backup.input, *saved);
         }))
       continue;

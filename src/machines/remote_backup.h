@@ -11,6 +11,10 @@ namespace kcluster {
 /// destination, and the store's settings.
 void use_store_of(const MachinesFile& file, std::string& location, S3Options& store);
 
+/// The content of its keyFile. With a public key, that may be kept elsewhere or be encrypted
+/// itself.
+std::optional<Secret> private_key_at_hand(const BackupSchedule& backup, const Files& files);
+
 /// Throws Error (exit usage) if its key is unusable, or if its two keys are both at hand and are
 /// not a pair.
 void check_backup_keys(const BackupSchedule& backup, const Files& files);

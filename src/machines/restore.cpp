@@ -45,7 +45,10 @@ class RecoveryRun {
       for (const auto& name : recovery_.machines)
         members_.fleet.at(name).run({"rm", "-f", kSentBackup});
       remove_lost_nodes(recovery_, options_.apply.choices.prune, members_);
-      reconnect_nodes(recovery_, members_);
+      if (recovery_.rehearsal == Rehearsal::none) {  // a copy has no surviving nodes
+        reconnect_nodes(recovery_, members_);
+        check_pod_addresses(recovery_, members_);
+      }
       copy_cluster_files(recovery_, members_);
     });
     stage(Stage::join, [] {});
@@ -121,6 +124,7 @@ class RecoveryRun {
   void start() {
     Members::Names words{"start", "--plan", kRestoreFile};
     if (options_.restore.choices.keep_tokens) words.emplace_back("--keep-tokens");
+    if (recovery_.suspends_webhooks) words.emplace_back("--suspend-webhooks");
     const auto start_one = [&](const std::string& name) {
       const auto facts = members_.fleet.at(name).facts();
       const bool has_it = facts.restore == recovery_.spec.id;  // an undo forgets it at its end
@@ -135,6 +139,8 @@ class RecoveryRun {
     const auto& file = members_.file;
     auto& remote = members_.fleet.at(name);
     Members::Names words{kSentBackup, "--pki", "--config=-"};
+    if (recovery_.suspends_webhooks) words.emplace_back("--suspend-webhooks");
+    std::ranges::move(rehearsal_flags(recovery_.rehearsal), std::back_inserter(words));
     if (recovery_.machines.size() > 1) {
       if (const auto facts = remote.facts();
           facts.restore == recovery_.spec.id && facts.restore_finished)
@@ -219,29 +225,49 @@ std::optional<ClusterRecovery> recovery_to_continue(const ClusterRestoreOptions&
                                                     const Members& members) {
   auto recovery = last_recovery(members.survey);
   if (!recovery || recovery->stage >= Stage::done || recovery->asked != asked_backup(options) ||
+      recovery->rehearsal != options.restore.choices.rehearsal ||
       !can_continue(*recovery, members.survey))
     return std::nullopt;
   return recovery;
 }
 
+/// The restored data would bring back the original's endpoint and nodes, and start its workloads.
+void refuse_over_rehearsal(const ClusterRestoreOptions& options, const Members& members) {
+  const auto last = last_recovery(members.survey);
+  if (last && last->rehearsal != Rehearsal::none &&
+      options.restore.choices.rehearsal == Rehearsal::none)
+    throw Error("these machines run a rehearsal",
+                "first remove that copy: " + members.file.command("reset"), Exit::preflight);
+}
+
 }  // namespace
 
-bool restore_machines(const ClusterRestoreOptions& options, Members& members, Runner& runner) {
-  if (options.restore.undo) return undo_recovery(options, members), false;
-  auto recovery = recovery_to_continue(options, members);
-  if (recovery) {
+std::optional<ApprovedRecovery> restore_machines(const ClusterRestoreOptions& options,
+                                                 Members& members) {
+  refuse_over_rehearsal(options, members);
+  if (options.restore.undo) {
+    undo_recovery(options, members);
+    return std::nullopt;
+  }
+  std::optional<ApprovedRecovery> approved;
+  if (const auto recovery = recovery_to_continue(options, members)) {
     Rows actions;
     for (const auto& name : recovery->machines) actions.push_back({name, "continue the restore"});
     if (!members.approve(actions,
                          "The restore of " + recovery->backup + " was interrupted. Continue it?"))
-      return false;
+      return std::nullopt;
+    approved = ApprovedRecovery{*recovery};
   } else {
-    recovery = begin_cluster_recovery(options, members, runner);
-    if (!recovery) return false;
+    approved = begin_cluster_recovery(options, members);
+    if (!approved) return std::nullopt;
   }
-  RecoveryRun(*recovery, options, members).restore();
-  members.finish("the cluster is restored from " + recovery->backup);
-  return true;
+  const auto& recovery = approved->recovery;
+  RecoveryRun(recovery, options, members).restore();
+  members.refresh_kubeconfig();  // now, in case the closing apply fails
+  members.finish(fmt::format("the {} is restored from {}",
+                             recovery.rehearsal == Rehearsal::none ? "cluster" : "copy",
+                             recovery.backup));
+  return approved;
 }
 
 }  // namespace kcluster

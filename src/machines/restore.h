@@ -1,5 +1,8 @@
 #pragma once
+#include <optional>
+
 #include "machines/members.h"
+#include "machines/restore_forecast.h"
 #include "machines/workflow.h"
 #include "phases/restore/workflow.h"
 
@@ -11,8 +14,15 @@ struct ClusterRestoreOptions {
   ApplyRequest apply;
 };
 
+/// A restore that the user has agreed to.
+struct ApprovedRecovery {
+  ClusterRecovery recovery;
+  RestoreForecast forecast = {};  ///< empty if an earlier run showed it
+};
+
 /// `etcd restore -f`, up to the point where `apply` joins the machines that are in no cluster.
-/// Returns whether that is due: not after a dry run, and not after an undo.
-bool restore_machines(const ClusterRestoreOptions& options, Members& members, Runner& runner);
+/// nullopt if that is not due: after a dry run, and after an undo.
+std::optional<ApprovedRecovery> restore_machines(const ClusterRestoreOptions& options,
+                                                 Members& members);
 
 }  // namespace kcluster

@@ -10,6 +10,7 @@
 #include "host/temporary_file.h"
 #include "kube/client.h"
 #include "kubernetes/names.h"
+#include "machines/old_nodes.h"
 #include "machines/remote.h"
 #include "observe/stored_configuration.h"
 #include "phases/etcd/open_backup.h"
@@ -17,6 +18,7 @@
 #include "phases/reset/remove_node.h"
 #include "plan/endpoint.h"
 #include "plan/machines/documents.h"
+#include "plan/machines/old_nodes.h"
 #include "plan/reset/own_files.h"
 
 namespace kcluster {
@@ -65,12 +67,10 @@ void remove_lost_nodes(const ClusterRecovery& recovery, bool prune, Members& mem
   auto api = members.api();
   for (const auto& node : cluster_nodes(api)) {
     const auto name = string_in(node, "/metadata/name");
-    const bool listed = std::ranges::count(members.file.machines, name, &MachineSpec::name) > 0;
-    const bool lost =
-        listed ? members.survey.machine(name).facts && !members.survey.machine(name).is_member()
-               : prune || value_in(node, "/metadata/labels").contains(names::control_plane_label);
-    if (!lost || recovery.restores(name)) continue;
+    if (!is_lost_node(name, node, recovery, members.survey, prune)) continue;
     members.perform(members.survey.leader, "remove the old node " + name, [&] {
+      if (std::ranges::count(members.file.machines, name, &MachineSpec::name) > 0)
+        save_inheritance(name, inheritance_of(node), api);
       delete_node(name, api);
       delete_managed_pods(name, members);
     });
@@ -92,6 +92,18 @@ void reconnect_nodes(const ClusterRecovery& recovery, Members& members) {
       members.fleet.perform(spec.name, "reconnect the kubelet", [&] { reconnect(spec, remote); });
   });
   for (const auto& name : recovery.machines) await_registration(name, members);
+}
+
+void check_pod_addresses(const ClusterRecovery& recovery, Members& members) {
+  const auto survives = [&](const SeenMachine& each) {
+    return each.is_member() && !recovery.restores(each.spec.name);
+  };
+  if (std::ranges::none_of(members.survey.machines, survives)) return;
+  const auto checked = attempt([&] { return members.control_plane().call("pod-addresses"); });
+  if (!checked)
+    members.fleet.warn(members.survey.leader,
+                       "cannot compare the pods' addresses with the backup: " + checked.why +
+                           "; `kcluster doctor` finds pods that share one");
 }
 
 /// What a machine has already stays as it is.

@@ -35,6 +35,7 @@
 #include "phases/restore/lost_writes.h"
 #include "phases/restore/workflow.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/few_names.h"
 #include "plan/machines/plan.h"
 #include "plan/machines/recovery.h"
 #include "plan/restore/plan.h"
@@ -68,31 +69,43 @@ class LockedBytes : public FileBytes {
 
 class RecoveryStart {
  public:
-  RecoveryStart(const ClusterRestoreOptions& options, Members& members, Runner& runner)
+  RecoveryStart(const ClusterRestoreOptions& options, Members& members)
       : options_(options),
         members_(members),
-        runner_(runner),
+        runner_(members.runner),
         file_(members.file),
         survivors_(surviving_control_planes(members.survey)),
-        staged_(runner.observed().files),
-        pace_([stop = runner.stop()](std::uint64_t, std::uint64_t) {
+        staged_(members.here.files),
+        pace_([stop = members.runner.stop()](std::uint64_t, std::uint64_t) {
           if (stop.stop_requested()) throw Interrupted();
         }) {}
 
-  std::optional<ClusterRecovery> run() {
-    look_at_etcd();
+  std::optional<ApprovedRecovery> run() {
+    const auto& clock = members_.here.clock;
+    const auto start = clock.now();
+    if (!rehearses()) look_at_etcd();
     options_.from_member ? fetch_member() : open_named();
     const auto seen = examine_snapshot(backup_->snapshot(), backup_->digest(), pace_);
     require_sound(seen, name_);
+    stored_ = read_stored_data(backup_->snapshot());
     auto recovery = plan(seen);
-    members_.fleet.refuse_if_unfit(recovery.onto_new_machine ? new_machine_faults(seen)
-                                                             : survivor_faults(recovery));
+    members_.fleet.refuse_if_unfit(recovery.onto_new_machine || rehearses()
+                                       ? new_machine_faults(seen)
+                                       : survivor_faults(recovery));
+    if (recovery.onto_new_machine) plan_preparation_of_machines();
+    auto forecast = forecast_restore(recovery, stored_, options_.apply, members_, runner_);
     report_loss(recovery, seen);
-    if (!members_.approve(actions(recovery), question(recovery))) return std::nullopt;
-    if (recovery.onto_new_machine) prepare_machines();
+    report_differences(recovery, forecast);
+    const auto planning = clock.now() - start;
+    if (!members_.approve(actions(recovery, forecast.plan), question(recovery)))
+      return std::nullopt;
+    recovery.began =
+        std::chrono::floor<Seconds>((clock.now() - planning).time_since_epoch()).count();
+    if (!apply_plan(file_, unprepared_, preparation_, members_.fleet, members_.here))
+      members_.fleet.require_no_failure();
     members_.perform_each(recovery.machines, "receive the data",
                           [&](const std::string& name) { send(recovery, name); });
-    return recovery;
+    return ApprovedRecovery{recovery, std::move(forecast)};
   }
 
  private:
@@ -100,6 +113,8 @@ class RecoveryStart {
                        const std::string& remedy) {
     return {Finding::Weight::error, name, "", what, remedy};
   }
+
+  bool rehearses() const { return options_.restore.choices.rehearsal != Rehearsal::none; }
 
   void look_at_etcd() {
     if (file_.config.cluster.external_etcd)
@@ -161,6 +176,10 @@ class RecoveryStart {
     recovery.backup = name_;
     recovery.spec = {time_stamp(now), seen.sha256, recovery.spec.members, fresh_cluster_token(),
                      bump_of(options_.restore.choices.bump, seen, now)};
+    recovery.rehearsal = options_.restore.choices.rehearsal;
+    recovery.suspends_webhooks =
+        recovery.onto_new_machine || !recovery.left_out.empty() || options_.apply.choices.prune ||
+        !std::ranges::all_of(members_.survey.machines, &SeenMachine::is_member);
     return recovery;
   }
 
@@ -175,12 +194,50 @@ class RecoveryStart {
       if (members_.facts(name).etcd_member.empty())
         faults.push_back(
             fault(name, "it has no manifest for etcd", "there: kcluster init phase etcd local"));
+    if (faults.empty() && !options_.restore.choices.another_cluster && is_of_another_cluster())
+      faults.push_back(
+          fault("backup", "these machines run another cluster, with another CA",
+                "if that one is not needed, delete it with `" + file_.command("reset") +
+                    "` and restore again, which brings back the backup's CA too; --another-cluster "
+                    "replaces only its data"));
     return faults;
+  }
+
+  /// None if it is a plain snapshot.
+  std::vector<std::string> backups_cas() const {
+    const auto pins = attempt([&] {
+      return archived_ ? pins_of(archived_client_ca(*archived_), name_)
+                       : std::vector<std::string>{};
+    });
+    return pins.value.value_or(std::vector<std::string>{});
+  }
+
+  bool shares_ca(const std::vector<std::string>& pins) const {
+    const auto cas = backups_cas();
+    return cas.empty() || std::ranges::find_first_of(cas, pins) != cas.end();
+  }
+
+  /// As each node will judge it: by its present or an earlier CA, else by the cluster's UID.
+  bool is_of_another_cluster() const {
+    if (shares_ca(members_.facts(survivors_.front()).cas)) return false;
+    auto& remote = members_.fleet.at(survivors_.front());
+    const auto previous = attempt([&] { return pins_of(remote.read(paths::previous_ca), name_); });
+    const auto uid = attempt([&] {
+      return string_in(Client(remote.api()).get("/api/v1/namespaces/kube-system").value(),
+                       "/metadata/uid");
+    });
+    return !(previous && shares_ca(*previous)) && !(uid && *uid == stored_.cluster);
   }
 
   std::vector<Finding> new_machine_faults(const SnapshotReport& seen) const {
     const auto config = archived_configuration(*backup_, archived_.get(), members_.here);
+    const auto originals = original_urls(config, seen.contents);
     std::vector<Finding> faults;
+    if (rehearses()) faults = rehearsal_faults(originals, stored_, members_);
+    if (!faults.empty()) return faults;
+    if (config.cluster.external_etcd || file_.config.cluster.external_etcd)
+      faults.push_back(
+          fault("backup", "its cluster's etcd is external", "restore that on its own machines"));
     if (const auto version = config.cluster.kubernetes_version.text(); version != file_.version())
       faults.push_back(fault("kubernetesVersion", "the backup is of " + version,
                              "set that version; you can raise it after the restore"));
@@ -206,12 +263,11 @@ class RecoveryStart {
         faults.push_back(fault(name, "its cluster is still running, at " + machine.facts->server,
                                "add its control planes to the file, or shut them down"));
     }
-    if (!faults.empty()) return faults;
-    if (const auto urls = responding_originals(config, pem, seen.contents, members_.here);
-        !urls.empty())
+    if (!faults.empty() || rehearses()) return faults;
+    if (const auto urls = responding_originals(originals, pem, members_); !urls.empty())
       faults.push_back(fault("backup", "its cluster is still running, at " + join(urls, " and "),
-                             "add its control planes to the file, or shut them down; `kcluster "
-                             "etcd drill` tests a backup without a second cluster"));
+                             "add its control planes to the file, or shut them down; to try a "
+                             "recovery beside the running cluster, add --rehearsal"));
     return faults;
   }
 
@@ -226,7 +282,7 @@ class RecoveryStart {
                           "a backup may have newer data than this member: " + all.why);
       return {};
     }
-    const auto cluster = short_cluster_id(read_stored_data(backup_->snapshot()).cluster);
+    const auto cluster = short_cluster_id(stored_.cluster);
     std::erase_if(*all.value, [&](const StoredBackup& each) {
       return each.position.revision <= revision ||
              (!cluster.empty() && each.position.cluster != cluster);
@@ -240,15 +296,11 @@ class RecoveryStart {
   /// With a quorum, the user goes back on purpose, and is shown the writes that are lost.
   std::string newer_member(std::int64_t revision) const {
     if (value_in(known_, "/hasQuorum") == true) return {};
-    for (const auto& name : survivors_) {
-      auto& remote = members_.fleet.at(name);
-      const auto copy = attempt([&] { return remote.call("etcd-copy"); });
-      if (!copy) continue;
-      remote.run({"rm", "-f", "--", string_in(*copy, "/path")});  // the restore needs the space
-      if (copy->at("revision") > revision)
+    for (const auto& name : survivors_)
+      if (const auto own = attempt([&] { return members_.fleet.at(name).call("etcd-revision"); });
+          own && *own > revision)
         return fmt::format("{} has revision {}; to restore that instead: {} --from-member", name,
-                           copy->at("revision").dump(), file_.command("etcd restore"));
-    }
+                           own->dump(), file_.command("etcd restore"));
     return {};
   }
 
@@ -265,7 +317,8 @@ class RecoveryStart {
     if (taken) {
       result.value["taken"] = rfc3339(*taken);
       result.words +=
-          fmt::format("everything written since {} is lost; that was {} ago\n", rfc3339(*taken),
+          fmt::format("everything written since {} {}; that was {} ago\n", rfc3339(*taken),
+                      rehearses() ? "would be lost in a real recovery" : "is lost",
                       short_span(std::chrono::floor<Seconds>(members_.here.clock.now() - *taken)));
     }
     if (options_.from_member)
@@ -289,8 +342,39 @@ class RecoveryStart {
     members_.here.report.results.push_back(lost);
   }
 
-  Rows actions(const ClusterRecovery& recovery) const {
+  void report_differences(const ClusterRecovery& recovery, const RestoreForecast& forecast) {
+    auto lines = forecast.differences;
+    if (!recovery.onto_new_machine && !shares_ca(members_.facts(survivors_.front()).cas))
+      lines.emplace_back("the backup has another CA than the machines, which keep theirs");
+    if (rehearses())
+      lines.push_back("the copy gets the endpoint " + file_.endpoint() +
+                      ", no virtual IP, no backup timer and none of the original's nodes");
+    if (const auto& names = forecast.survey.suspended_webhooks; !names.empty())
+      lines.push_back(
+          "until the nodes are back, the cluster's own requests skip the webhooks "
+          "that fail closed in " +
+          few_names(names));
+    Result result{"differences", Json::array(), ""};
+    for (const auto& line : lines) {
+      result.value.push_back(printable(line));
+      result.words += printable(line) + "\n";
+    }
+    members_.here.report.results.push_back(result);
+    members_.here.report.results.push_back(planned_settings(forecast.survey));
+  }
+
+  /// In the order in which they run.
+  Rows actions(const ClusterRecovery& recovery, const ApplyPlan& closing) const {
     Rows rows;
+    const auto add = [&](const MachineAction& action) {
+      const std::vector<std::string> row{
+          action.machine,
+          printable(action.summary) +
+              (action.restarts.empty() ? "" : " (restarts " + action.restarts + ")")};
+      if (action.kind != MachineAction::Kind::join && std::ranges::count(rows, row) == 0)
+        rows.push_back(row);
+    };
+    std::ranges::for_each(preparation_.actions(), add);
     for (const auto& machine : members_.survey.machines) {
       const bool restored = recovery.restores(machine.spec.name);
       rows.push_back(
@@ -302,27 +386,32 @@ class RecoveryStart {
                                  : "join the restored cluster"});
     }
     for (const auto& name : recovery.left_out)
-      if (std::ranges::count(file_.machines, name, &MachineSpec::name) == 0)
+      if (!rehearses() && std::ranges::count(file_.machines, name, &MachineSpec::name) == 0)
         rows.push_back({name, "remove from the cluster; it must never start again"});
+    std::ranges::for_each(closing.actions(), add);
     return rows;
   }
 
   std::string question(const ClusterRecovery& recovery) const {
+    if (rehearses())
+      return std::string(file_.holds_workloads
+                             ? "No workload starts in the copy.\n"
+                             : "THE WORKLOADS START, with the original's credentials and jobs.\n") +
+             "Rehearse the recovery on these machines?";
     const auto open = last_recovery(members_.survey);
     return (open && open->stage != ClusterRecovery::Stage::done
                 ? "The unfinished restore of " + open->backup + " is given up.\n"
                 : "") +
            (options_.apply.choices.prune ? "Nodes that are not in the file are removed.\n" : "") +
            (recovery.undoable ? "The current data is kept, so --undo can bring it back.\n" : "") +
-           "Afterwards the file is applied. Restore the cluster?";
+           "Restore the cluster?";
   }
 
-  void prepare_machines() {
-    auto survey = members_.survey;
-    survey.initial_control_planes.clear();
-    survey_file_sets(file_, members_.fleet, survey);
-    if (!apply_plan(file_, survey, plan_preparation(file_, survey), members_.fleet, members_.here))
-      members_.fleet.require_no_failure();
+  void plan_preparation_of_machines() {
+    unprepared_ = members_.survey;
+    unprepared_.initial_control_planes.clear();
+    survey_file_sets(file_, members_.fleet, unprepared_);
+    preparation_ = plan_preparation(file_, unprepared_);
   }
 
   /// A machine that could not use the data says so now, while all are running.
@@ -356,6 +445,9 @@ class RecoveryStart {
   std::optional<BackupFile> backup_;
   std::shared_ptr<const Files> archived_;
   std::string name_;
+  StoredData stored_;
+  Survey unprepared_;
+  ApplyPlan preparation_{.awaits_nodes = false};  ///< of new machines
   std::mutex reading_;
 };
 
@@ -373,9 +465,9 @@ std::vector<std::string> restore_arguments(const ClusterRecovery& recovery) {
   return words;
 }
 
-std::optional<ClusterRecovery> begin_cluster_recovery(const ClusterRestoreOptions& options,
-                                                      Members& members, Runner& runner) {
-  return RecoveryStart(options, members, runner).run();
+std::optional<ApprovedRecovery> begin_cluster_recovery(const ClusterRestoreOptions& options,
+                                                       Members& members) {
+  return RecoveryStart(options, members).run();
 }
 
 }  // namespace kcluster

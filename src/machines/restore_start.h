@@ -10,8 +10,8 @@ namespace kcluster {
 
 /// Chooses the data, checks that they suit the machines, says what will be lost, asks, and puts a
 /// verified copy on each machine that gets them. Nothing has stopped by then. nullopt: a dry run.
-std::optional<ClusterRecovery> begin_cluster_recovery(const ClusterRestoreOptions& options,
-                                                      Members& members, Runner& runner);
+std::optional<ApprovedRecovery> begin_cluster_recovery(const ClusterRestoreOptions& options,
+                                                       Members& members);
 
 /// What ClusterRecovery::asked is for these options.
 std::string asked_backup(const ClusterRestoreOptions& options);

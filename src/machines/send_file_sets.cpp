@@ -145,16 +145,21 @@ class RegistryCheck {
 
 }  // namespace
 
-void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote,
-                        const Fleet& fleet) {
+void preview_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote) {
   for (const std::string name : {kProxySet, kRegistriesSet, kFilesSet}) {
     const auto set = set_named(name, file, machine);
     if (set.files.empty() && std::ranges::count(machine.facts->file_sets, name) == 0) continue;
     const auto preview = remote.call("preview-files", {{"set", file_set_document(set)}});
     // A new machine proves its registries, also if it has their files from an earlier cluster.
     if (preview.at("due") == true || (!set.test_images.empty() && !machine.is_member()))
-      machine.due_file_sets[name] = {preview.at("paths"), preview.at("restarts")};
+      machine.due_file_sets[name] = {preview.at("paths"), preview.at("restarts"),
+                                     preview.at("removed")};
   }
+}
+
+void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote,
+                        const Fleet& fleet) {
+  preview_file_sets(file, machine, remote);
   if (file.setup.proxy && machine.due_file_sets.contains(kProxySet))
     check_proxy(*file.setup.proxy, remote);
   if (!machine.due_file_sets.contains(kRegistriesSet) && !machine.due_file_sets.contains(kProxySet))

@@ -9,6 +9,9 @@
 /// The driver's side of a machine's FileSets (plan/machines/file_sets.h).
 namespace kcluster {
 
+/// Notes in `machine` which sets are due there, and tests nothing.
+void preview_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote);
+
 /// Notes in `machine` which are due. For those, the machine tries the proxy and the registries:
 /// throws Error if the proxy does not work, or all mirrors of a registry fail.
 void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote,

@@ -17,6 +17,7 @@
 #include "machines/backup_changes.h"
 #include "machines/helm.h"
 #include "machines/loss.h"
+#include "machines/old_nodes.h"
 #include "machines/send_file_sets.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
@@ -24,9 +25,11 @@
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/cluster.h"
+#include "phases/restore/webhooks.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/file_sets.h"
+#include "plan/machines/old_nodes.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
 
@@ -77,6 +80,18 @@ void find_unresponsive_members(const MachinesFile& file, Remote& leader, Survey&
       survey.unresponsive_members.insert(name);
 }
 
+/// People cordon a broken node, so `--replace` does not pass that on.
+void find_inheritances(const Client& api, Survey& survey) {
+  survey.inheritances = read_inheritances(api);
+  for (const auto& machine : survey.machines) {
+    const auto old = survey.nodes.find(machine.spec.name);
+    if (old == survey.nodes.end() || !has_predecessor(survey, machine)) continue;
+    auto inheritance = inheritance_of(old->second);
+    inheritance["spec"].erase("unschedulable");
+    if (!inherited_marks(inheritance).empty()) survey.inheritances[old->first] = inheritance;
+  }
+}
+
 void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
   const Client api(leader.api(), {&here.clock, Seconds(30)});
   const auto stored = stored_configuration(api);
@@ -90,16 +105,17 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
     survey.nodes[string_in(node, "/metadata/name")] = node;
   if (needs_etcd_members(survey)) read_etcd_members(leader, survey);
   find_unresponsive_members(file, leader, survey);
+  find_inheritances(api, survey);
+  if (!file.holds_workloads) survey.suspended_webhooks = suspended_webhooks(api);
   if (survey.addons) survey.addon_records = read_addon_records(api);
   if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
     throw Error("a running cluster cannot change to or from the bridge network",
                 "set `podNetwork: none` to leave its network as it is");
-  if (file.has_pod_network() && file.config.cluster.networking.pod_subnet.empty() &&
-      !stored.networking.pod_subnet.empty())
-    file.set_pod_subnet(stored.networking.pod_subnet.text());  // an earlier run took it
+  complete_from_cluster(stored, file);
   if (!file.has_network_manifest()) return;
   const auto receipt = network_receipt(survey.network);
   survey.network_due =
+      !file.holds_workloads &&
       value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") != receipt["data"];
 }
 
@@ -285,6 +301,13 @@ void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& her
 }
 
 }  // namespace
+
+void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& file) {
+  if (file.has_pod_network() && file.config.cluster.networking.pod_subnet.empty() &&
+      !stored.networking.pod_subnet.empty())
+    file.set_pod_subnet(stored.networking.pod_subnet.text());
+  keep_named_file_volumes(stored, file);
+}
 
 Json network_receipt(const PodNetwork& network) {
   std::vector<std::string> digests;

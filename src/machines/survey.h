@@ -29,6 +29,9 @@ void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey);
 void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet, Ports& here,
                     Survey& survey);
 
+/// Adds to the file what earlier runs chose for it: the pod subnet, and the volumes of its files.
+void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& file);
+
 /// The machines whose clocks are more than a few seconds from the median. `offsets`: from any one
 /// clock.
 std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets);

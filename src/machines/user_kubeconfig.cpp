@@ -15,6 +15,7 @@
 #include "kube/merge_kubeconfig.h"
 #include "kubernetes/paths.h"
 #include "phases/reach.h"
+#include "plan/machines/recovery.h"
 #include "report/printable.h"
 
 namespace kcluster {
@@ -57,7 +58,8 @@ Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remo
   const auto admin = admin_kubeconfig(leader);
   const auto uid = string_in(
       Client(leader.api()).get("/api/v1/namespaces/kube-system").value_or(Json()), "/metadata/uid");
-  const ClusterOrigin origin{uid, file.source == "-" ? "" : absolute(file.source)};
+  const ClusterOrigin origin{uid, file.source == "-" ? "" : absolute(file.source),
+                             is_rehearsal(leader.read(kRecoveryJournal))};
   const auto paths = user_kubeconfigs(chosen, ports);
   std::vector<Json> documents;
   for (const auto& path : paths)  // the first was checked before the run; the others are only read

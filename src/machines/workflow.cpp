@@ -8,12 +8,14 @@
 #include "kube/client.h"
 #include "kube/readiness.h"
 #include "machines/apply.h"
+#include "machines/backup_changes.h"
 #include "machines/check.h"
 #include "machines/describe.h"
 #include "machines/inputs.h"
 #include "machines/loss.h"
 #include "machines/remote.h"
 #include "machines/survey.h"
+#include "machines/timer_backup.h"
 #include "machines/user_kubeconfig.h"
 #include "phases/images/bundle.h"
 #include "phases/network/read_manifests.h"
@@ -57,11 +59,8 @@ std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
       }
     ++step;
   }
-  std::vector<SettingChange> settings;
-  for (const auto& each : survey.settings)
-    settings.push_back({string_in(each, "/key"), value_in(each, "/from"), value_in(each, "/to")});
   std::vector<Result> results{
-      settings_result(settings),
+      planned_settings(survey),
       {"plan", list, list.empty() ? "no changes\n" : columns(rows)},
       unlisted_result("unlisted", "in the cluster", plan.unlisted),
       unlisted_result("unlistedAddons", "add-ons in the cluster", plan.unlisted_addons)};
@@ -107,29 +106,35 @@ struct Round {
   bool applied = false, complete = false;
 };
 
+bool ends_restore(const Round& round) {
+  const auto recovery = last_recovery(round.survey);
+  return recovery && recovery->stage == ClusterRecovery::Stage::join;
+}
+
 /// After a restore kube-proxy may sit out a back-off of a minute before it watches again.
 Millis check_timeout(const Round& round) {
-  const auto recovery = last_recovery(round.survey);
-  const bool restored = recovery && recovery->stage == ClusterRecovery::Stage::join;
-  return round.applied || restored ? kCheckAfterChanges : kCheckUnchanged;
+  return round.applied || ends_restore(round) ? kCheckAfterChanges : kCheckUnchanged;
 }
 
 /// If the checks fail because machines were lost, the error names the way back.
-Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Fleet& fleet, Ports& ports) {
+Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Fleet& fleet,
+                      Runner& runner) {
   Survey survey = gather_facts(file, fleet);
   try {
     choose_leader(file, fleet, survey);
     survey.network = request.network;
-    survey.addons = request.addons;
+    if (const auto recovery = last_recovery(survey)) adapt_to_rehearsal(recovery->rehearsal, file);
+    if (!file.holds_workloads) survey.addons = request.addons;
     survey.bundled_images = request.bundled_images;
-    survey_cluster(file, request.choices, fleet, ports, survey);
+    survey_cluster(file, request.choices, fleet, runner.observed(), survey);
+    survey_retention(file, fleet, runner, survey);
     return survey;
   } catch (Error& error) {
     const auto has_failed = [&](const MachineSpec& each) {
       return each.control_plane && fleet.failure(each.name);
     };
     if (!survey.exists || std::ranges::any_of(file.machines, has_failed))
-      add_recovery_remedy(error, file, survey, fleet);
+      add_recovery_remedy(error, file, survey, fleet, runner);
     throw;
   }
 }
@@ -138,14 +143,16 @@ Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Fleet& fl
 Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
                 Fleet& fleet, Runner& runner) {
   auto& ports = runner.observed();
-  Round round{checked_survey(request, file, fleet, ports)};
+  Round round{checked_survey(request, file, fleet, runner)};
   round.plan = plan_apply(file, round.survey, request.choices);
   if (!round.survey.exists) warn_of_backups(file, round.survey.leader, fleet, runner);
   for (const auto& skipped : fleet.failures())
     fleet.warn(skipped.name, "left out: " + skipped.what);
   ports.report.results = plan_results(round.survey, round.plan);
-  round.applied = !round.plan.stages.empty() && hooks.approve("Apply this plan?");
-  round.complete = !round.applied || apply_plan(file, round.survey, round.plan, fleet, ports);
+  round.applied = !round.plan.stages.empty() && hooks.approve(round.survey, round.plan);
+  const auto take_backup = [&] { take_timer_backup(file, round.survey.leader, fleet, runner); };
+  round.complete =
+      !round.applied || apply_plan(file, round.survey, round.plan, fleet, ports, take_backup);
   hooks.round_ended();
   return round;
 }
@@ -205,13 +212,13 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   auto summary = finished ? changes_text(round.plan, fleet) : "";
 
   CheckReport check;
-  if (kubeconfig && !request.skip_check && !fleet.failure(leader) &&
+  if (kubeconfig && !request.skip_check && !file.holds_workloads && !fleet.failure(leader) &&
       has_pod_network(file, fleet.at(leader))) {
     check = check_machines(file, leader, CheckScope::reached_machines, check_timeout(round), fleet,
                            ports.clock);
     results.push_back(check.result);
     if (!check.error) results.back().words.clear();
-    if (!check.error && finished) summary += "check: the cluster works\n";
+    if (!check.error && (finished || ends_restore(round))) summary += "check: the cluster works\n";
   }
   if (kubeconfig) close_run(file, round.survey, fleet);
   auto warnings = warnings_result(fleet);
@@ -224,6 +231,15 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   results.push_back(warnings);
   if (kubeconfig) results.push_back(*kubeconfig);
   return check.error;
+}
+
+Result planned_settings(const Survey& survey) {
+  std::vector<SettingChange> settings;
+  for (const auto& each : survey.settings)
+    settings.push_back({string_in(each, "/key"), value_in(each, "/from"), value_in(each, "/to")});
+  auto result = settings_result(settings);
+  result.words = printable(result.words);
+  return result;
 }
 
 Result failures_result(const Fleet& fleet) {

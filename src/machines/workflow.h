@@ -5,7 +5,6 @@
 
 #include "machines/fleet.h"
 #include "plan/machines/plan.h"
-#include "workflow/confirm.h"
 #include "workflow/runner.h"
 
 namespace kcluster {
@@ -21,7 +20,8 @@ struct ApplyRequest {
 };
 
 struct ApplyHooks {
-  Approve approve;
+  /// Shows the report, which has that plan, and asks. As Approve does otherwise.
+  std::function<bool(const Survey&, const ApplyPlan&)> approve;
   std::function<void()>
       round_ended;  ///< closes the progress display, before the next plan is shown
 };
@@ -35,6 +35,9 @@ void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& po
 /// thrown once the results are shown.
 std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,
                                     MachinesFile& file, Fleet& fleet, Runner& runner);
+
+/// The settings that the plan changes.
+Result planned_settings(const Survey& survey);
 
 /// The machines that have failed, for -o json.
 Result failures_result(const Fleet& fleet);

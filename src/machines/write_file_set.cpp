@@ -78,9 +78,12 @@ bool has_file_set(const std::string& name, const Files& files) {
 
 Json preview_file_set(const FileSet& set, const Ports& ports) {
   const auto edits = plan_edits(set, ports, {});
-  std::vector<std::string> changed, restarts;
-  for (const auto& edit : edits)
-    if (edit.path != file_list_path(set.name)) changed.push_back(edit.path);
+  std::vector<std::string> changed, removed, restarts;
+  for (const auto& edit : edits) {
+    if (edit.path == file_list_path(set.name)) continue;
+    changed.push_back(edit.path);
+    if (edit.after.kind == FileState::Kind::absent) removed.push_back(edit.path);
+  }
   if (restarts_runtime(set, edits, ports)) restarts.push_back(runtime_of_socket(set.cri_socket));
   if (set.name == kFilesSet) {
     for (const auto* component : kControlPlanePods)
@@ -89,6 +92,7 @@ Json preview_file_set(const FileSet& set, const Ports& ports) {
   }
   return {{"due", !edits.empty() || !restarts.empty() || ports.files.look(unfinished_mark(set))},
           {"paths", changed},
+          {"removed", removed},
           {"restarts", restarts}};
 }
 

@@ -67,6 +67,10 @@ std::string recover_service(const std::string& program) {
 
 std::string recover_timer() { return fill_plain("recover.timer", {}); }
 
+std::string virtual_ip_service(const std::string& program, const std::string& config) {
+  return fill_plain("virtual-ip.service", {{"program", unit_word(program)}, {"config", config}});
+}
+
 std::string virtual_ip_sync_service(const std::vector<std::string>& command) {
   return service("virtual-ip-sync.service", command);
 }

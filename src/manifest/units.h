@@ -32,6 +32,8 @@ std::string recover_timer();
 
 /// The service that keeps the virtual IP's peers up to date: it runs those words.
 std::string virtual_ip_sync_service(const std::vector<std::string>& command);
+/// Runs keepalived with that configuration.
+std::string virtual_ip_service(const std::string& program, const std::string& config);
 
 /// The systemd service that keeps this node's part of the bridge network up to date: it runs
 /// `PROGRAM pod-network sync --watch`, allowed to change the network and its own files.

@@ -9,6 +9,7 @@
 #include "observe/examine_parts.h"
 #include "status/backup_timer.h"
 #include "status/components.h"
+#include "status/replaced.h"
 #include "status/virtual_ip.h"
 
 namespace kcluster {
@@ -47,6 +48,8 @@ void look_at_machine(const ReadPorts& ports, Examination& seen) {
   seen.kernel = examine_kernel(ports.files);
   seen.kernel.drops_forwarded = drops_forwarded_packets(ports.system);
   seen.virtual_ip_conflict = virtual_ip_conflict(ports.files, ports.system);
+  seen.foreign_virtual_ip =
+      attempt([&] { return foreign_virtual_ip(ports); }).value.value_or(std::nullopt);
   seen.disks = examine_disks(ports.files, ports.system, seen.unseen);
   if (ports.files.look(paths::rest)) seen.at_rest = paths::rest;
   if (seen.role == Examination::Role::control_plane)

@@ -15,6 +15,7 @@
 #include "status/cluster_faults.h"
 #include "status/health_probes.h"
 #include "status/nodes.h"
+#include "status/replaced.h"
 #include "status/time_left.h"
 
 namespace kcluster {
@@ -127,13 +128,21 @@ void compare_clocks(const ReadPorts& ports, const Endpoint& own,
 struct NodeFaults {
   std::vector<Finding> shared_addresses;
   TriedKubelets kubelets;
+  std::vector<Finding> shared_pod_addresses, returned_control_planes;
 };
 
 /// What cannot be read is left out: the other requests say why.
 NodeFaults find_node_faults(const std::shared_ptr<Http>& http, const ReadPorts& ports) {
   const auto list = attempt([&] { return Client(http).get("/api/v1/nodes").value_or(Json()); });
   const auto nodes = node_statuses(list.value.value_or(Json()));
-  return {shared_addresses(nodes), try_kubelets(nodes, *http, {ports.clock, ports.patience})};
+  const auto in_thread = [](auto look) {
+    return std::async(std::launch::async,
+                      [look] { return attempt(look).value.value_or(std::vector<Finding>{}); });
+  };
+  auto pods = in_thread([&] { return shared_pod_addresses(Client(http)); });
+  auto returned = in_thread([&] { return returned_control_planes(Client(http), ports); });
+  return {shared_addresses(nodes), try_kubelets(nodes, *http, {ports.clock, ports.patience}),
+          pods.get(), returned.get()};
 }
 
 }  // namespace
@@ -158,6 +167,8 @@ ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& no
   examine_objects(api, role, node, ports.clock.now(), found);
   const auto faults = node_faults.get();
   found.api.shared_addresses = faults.shared_addresses;
+  found.api.shared_pod_addresses = faults.shared_pod_addresses;
+  found.api.returned_control_planes = faults.returned_control_planes;
   found.api.unreachable_kubelets = faults.kubelets.faults;
   for (const auto& name : faults.kubelets.late)
     found.late.push_back({"the kubelet of " + name, not_answered_in(ports.patience)});

@@ -149,8 +149,10 @@ Result backup_result(const ClusterStatus& status, Time now) {
            {"ageSeconds", age.count()},
            {"file", backup.file},
            {"revision", backup.revision}},
-          fmt::format("last good backup {} ago (revision {}): {}\n", short_span(age),
-                      backup.revision, backup.file)};
+          fmt::format("last good backup {} ago (revision {}): {}{}\n", short_span(age),
+                      backup.revision, backup.file,
+                      status.backup_gone ? " is gone: moved, deleted, or its disk is not mounted"
+                                         : "")};
 }
 
 std::string expiry_words(const CertificateStatus& certificate, Time now) {

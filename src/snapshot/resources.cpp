@@ -11,7 +11,7 @@ namespace kcluster {
 namespace {
 
 constexpr std::uint64_t kKeyField = 1, kValueField = 5;
-constexpr std::size_t kLongestPrefix = 512, kHeadBytes = 256;
+constexpr std::size_t kLongestPrefix = 512, kHeadBytes = 256, kLargestValue = 8 << 20;
 
 /// The key within a mvccpb.KeyValue; of a long one the fingerprint tells it from others.
 struct KeyRead {
@@ -19,12 +19,15 @@ struct KeyRead {
   Fnv1a fingerprint;
 };
 
-KeyRead read_key(const BoltValue& value) {
+KeyRead read_key(const BoltValue& value, const WantsValue& wants_value = {}) {
   KeyRead made;
+  const auto add_value = [&](std::string_view bytes) {  // the key comes before it
+    const auto limit = wants_value && wants_value(made.begin) ? kLargestValue : kHeadBytes;
+    made.head += bytes.substr(0, limit - std::min(limit, made.head.size()));
+  };
   MessageReader reader([](std::uint64_t, std::uint64_t) {},
                        [&](std::uint64_t field, std::string_view bytes) {
-                         if (field == kValueField)
-                           made.head += bytes.substr(0, kHeadBytes - made.head.size());
+                         if (field == kValueField) add_value(bytes);
                          if (field != kKeyField) return;
                          made.fingerprint.add(bytes);
                          made.begin += bytes.substr(0, kLongestPrefix - made.begin.size());
@@ -51,12 +54,13 @@ class Living : public BoltVisitor {
 
 class Count : public BoltVisitor {
  public:
-  Count(const LiveKeys& live, const VisitKey& visit) : live_(live), visit_(visit) {}
+  Count(const LiveKeys& live, const VisitKey& visit, const WantsValue& wants_value)
+      : live_(live), visit_(visit), wants_value_(wants_value) {}
   void bucket(std::string_view) override {}
   void item(std::string_view, std::string_view, const BoltValue& value) override {
     if (!live_.is_newest(entry_++)) return;
     ++counts.keys;
-    const auto key = read_key(value);
+    const auto key = read_key(value, wants_value_);
     if (visit_) visit_(key.begin, key.head);
     const std::string prefix(resource_prefix(key.begin));
     const auto found = counts.by_prefix.find(prefix);
@@ -71,6 +75,7 @@ class Count : public BoltVisitor {
  private:
   const LiveKeys& live_;
   const VisitKey& visit_;
+  const WantsValue& wants_value_;
   std::uint64_t entry_ = 0;
 };
 
@@ -93,13 +98,14 @@ std::string_view resource_prefix(std::string_view key) {
   return key.substr(0, end + 1);
 }
 
-ResourceCounts count_resources(const BoltFile& file, const VisitKey& visit) {
+ResourceCounts count_resources(const BoltFile& file, const VisitKey& visit,
+                               const WantsValue& wants_value) {
   LiveKeys live;
   do {
     Living more(live);
     walk_bucket(file, "key", more);
   } while (live.again());
-  Count count(live, visit);
+  Count count(live, visit, wants_value);
   walk_bucket(file, "key", count);
   return std::move(count.counts);
 }

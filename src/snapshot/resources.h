@@ -24,7 +24,11 @@ inline constexpr std::size_t most_resources = 5000;
 /// A living key with the first bytes of its value.
 using VisitKey = std::function<void(std::string_view key, std::string_view head)>;
 
+/// Whether the visitor gets all of that key's value.
+using WantsValue = std::function<bool(std::string_view key)>;
+
 /// Of a database that was found sound. Memory does not grow with it.
-ResourceCounts count_resources(const BoltFile& file, const VisitKey& visit = {});
+ResourceCounts count_resources(const BoltFile& file, const VisitKey& visit = {},
+                               const WantsValue& wants_value = {});
 
 }  // namespace kcluster

@@ -8,10 +8,15 @@ namespace kcluster {
 namespace {
 
 constexpr std::string_view kMagic("k8s\0", 4);
-constexpr std::uint64_t kRaw = 2;                 // of runtime.Unknown
-constexpr std::uint64_t kMetadata = 1, kUid = 5;  // of every object, and of its ObjectMeta
-constexpr std::uint64_t kData = 2;                // of a ConfigMap
-constexpr std::uint64_t kKey = 1, kValue = 2;     // of a map's entry
+constexpr std::uint64_t kRaw = 2;                         // of runtime.Unknown
+constexpr std::uint64_t kMetadata = 1, kUid = 5;          // of every object, and of its ObjectMeta
+constexpr std::uint64_t kData = 2;                        // of a ConfigMap
+constexpr std::uint64_t kKey = 1, kValue = 2;             // of a map's entry
+constexpr std::uint64_t kLabels = 11, kAnnotations = 12;  // of ObjectMeta
+constexpr std::uint64_t kSpec = 2, kStatus = 3;           // of a Node and a Pod
+constexpr std::uint64_t kUnschedulable = 4, kTaints = 5, kPodCidrs = 7;  // of NodeSpec
+constexpr std::uint64_t kEffect = 3;                                     // of a Taint
+constexpr std::uint64_t kAddresses = 5, kPodIp = 6;  // of NodeStatus, and of PodStatus
 
 std::vector<std::string> fields(std::string_view message, std::uint64_t number) {
   std::vector<std::string> found;
@@ -32,7 +37,46 @@ std::string object_in(std::string_view value) {
   return value.starts_with(kMagic) ? field(value.substr(kMagic.size()), kRaw) : "";
 }
 
+Json string_map(std::string_view message, std::uint64_t number) {
+  auto map = Json::object();
+  for (const auto& entry : fields(message, number)) map[field(entry, kKey)] = field(entry, kValue);
+  return map;
+}
+
+Json node_spec(std::string_view message) {
+  Json spec{{"podCIDRs", fields(message, kPodCidrs)}};
+  for (const auto& each : fields(message, kTaints)) {
+    Json taint{{"key", field(each, kKey)}, {"effect", field(each, kEffect)}};
+    if (const auto value = field(each, kValue); !value.empty()) taint["value"] = value;
+    spec["taints"].push_back(taint);
+  }
+  const auto take_flag = [&](std::uint64_t number, std::uint64_t value) {
+    if (number == kUnschedulable && value != 0) spec["unschedulable"] = true;
+  };
+  MessageReader(take_flag, [](std::uint64_t, std::string_view) {}).add(message);
+  return spec;
+}
+
 }  // namespace
+
+Json stored_node(std::string_view value) {
+  const auto object = object_in(value);
+  if (object.empty()) return {};
+  const auto metadata = field(object, kMetadata);
+  Json node{{"metadata",
+             {{"labels", string_map(metadata, kLabels)},
+              {"annotations", string_map(metadata, kAnnotations)}}},
+            {"spec", node_spec(field(object, kSpec))}};
+  for (const auto& each : fields(field(object, kStatus), kAddresses))
+    node["status"]["addresses"].push_back(
+        {{"type", field(each, kKey)}, {"address", field(each, kValue)}});
+  // A snapshot's bytes need not be UTF-8.
+  return Json::parse(node.dump(-1, ' ', false, Json::error_handler_t::replace));
+}
+
+std::string stored_pod_address(std::string_view value) {
+  return field(field(object_in(value), kStatus), kPodIp);
+}
 
 std::string stored_uid(std::string_view value) {
   return field(field(object_in(value), kMetadata), kUid);

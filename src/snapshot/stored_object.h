@@ -3,6 +3,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/json.h"
+
 /// Kubernetes objects as API servers store them in etcd: "k8s\0", then a runtime.Unknown in
 /// protobuf (k8s.io/apimachinery/pkg/runtime/generated.proto).
 namespace kcluster {
@@ -12,5 +14,12 @@ std::string stored_uid(std::string_view value);
 
 /// What a ConfigMap has under that key of its data.
 std::optional<std::string> stored_config_map_data(std::string_view value, std::string_view key);
+
+/// A Node as the API would show it, with only its labels, annotations, taints, cordon, pod ranges
+/// and addresses. Null if it is encrypted.
+Json stored_node(std::string_view value);
+
+/// A Pod's status.podIP; "" if it has none.
+std::string stored_pod_address(std::string_view value);
 
 }  // namespace kcluster

@@ -7,6 +7,7 @@
 #include "base/parallel.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "kube/readiness.h"
 
 namespace kcluster {
 namespace {
@@ -39,6 +40,30 @@ std::vector<Finding> shared_addresses(const std::vector<NodeStatus>& nodes) {
                        join(names, ", "), address),
            "on each of them, with the address at which the others reach it: `kcluster "
            "reconfigure address ADDRESS`"});
+  return faults;
+}
+
+bool has_own_address(const Json& pod) {
+  return value_in(pod, "/spec/hostNetwork") != true && !string_in(pod, "/status/podIP").empty() &&
+         value_in(pod, "/metadata/deletionTimestamp").is_null();
+}
+
+// The status of a pod that is not ready may be out of date, as on a node that is down.
+std::vector<Finding> shared_pod_addresses(const Client& api) {
+  std::map<std::string, std::vector<std::string>> by_address;
+  api.for_each("/api/v1/pods?fieldSelector=status.phase%3DRunning", [&](const Json& pod) {
+    if (has_own_address(pod) && readiness(pod).ready)
+      by_address[string_in(pod, "/status/podIP")].push_back(string_in(pod, "/metadata/namespace") +
+                                                            "/" + string_in(pod, "/metadata/name"));
+  });
+  std::vector<Finding> faults;
+  for (const auto& [address, pods] : by_address)
+    if (pods.size() > 1)
+      faults.push_back({Finding::Weight::error, "pod address", "",
+                        fmt::format("the pods {} all have the address {}, so one gets the others' "
+                                    "traffic; a restore can cause that",
+                                    join(pods, ", "), address),
+                        "recreate them, the oldest first: `kubectl -n NAMESPACE delete pod NAME`"});
   return faults;
 }
 

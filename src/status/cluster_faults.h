@@ -11,6 +11,12 @@ namespace kcluster {
 /// One finding for each address under which several ready nodes are registered.
 std::vector<Finding> shared_addresses(const std::vector<NodeStatus>& nodes);
 
+/// Whether it has an address from the pod network, and is not being deleted.
+bool has_own_address(const Json& pod);
+
+/// One finding for each address that several running pods have.
+std::vector<Finding> shared_pod_addresses(const Client& api);
+
 /// The aggregated APIs, such as metrics-server's, that the API server cannot reach.
 std::vector<Finding> unavailable_apis(const Client& api);
 

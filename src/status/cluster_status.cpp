@@ -6,6 +6,7 @@
 #include "base/timed_out.h"
 #include "kube/kubelet_access.h"
 #include "kube/webhooks.h"
+#include "kubernetes/paths.h"
 #include "status/api_status.h"
 #include "status/certificates.h"
 #include "status/cluster_faults.h"
@@ -78,6 +79,11 @@ void look_at_backup(const Files& files, ClusterStatus& status) {
     status.backup = *noted;
   else
     status.unseen.push_back("the last backup: " + noted.why);
+  if (!status.backup || !status.backup->file.starts_with('/')) return;
+  if (status.backup->file.starts_with(std::string(paths::agent_cache) + "/"))
+    return;  // `etcd backup -f` has fetched it
+  const auto missing = attempt([&] { return !files.look(status.backup->file); });
+  status.backup_gone = missing && *missing;
 }
 
 struct ApiSide {

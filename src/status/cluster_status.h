@@ -54,6 +54,7 @@ struct ClusterStatus {
   std::optional<EtcdHealth> etcd;
   std::optional<LastBackup> backup;             ///< taken on this node
   std::string backup_fault = {};                ///< as backup_timer_fault() says it
+  bool backup_gone = false;                     ///< it was a file on this node, which is missing
   std::string virtual_ip_fault = {};            ///< several machines hold it
   std::vector<std::string> request_faults = {};  ///< of kubelets, webhooks and aggregated APIs
   std::vector<CertificateStatus> certificates;  ///< of this node, the first to expire first

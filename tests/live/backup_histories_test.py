@@ -1,6 +1,7 @@
 """Several real etcd servers with one cluster's data, which upload to one prefix in MinIO."""
 
 import itertools
+import re
 import time
 from pathlib import Path
 
@@ -91,10 +92,19 @@ class Histories(Offsite):
         self.assertEqual(len(self.store.backups(self.prefix)), 3)
         self.assert_fails(["verify", self.location, KEY], f"several histories.*{newest}", 3)
 
-    def test_a_run_lists_the_backups_once(self):
+    def test_a_run_lists_ten_thousand_backups_once(self):
+        old = self.root / "old"
+        old.mkdir()
+        for age in range(1, 10_001):
+            taken = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(time.time() - 1200 * age))
+            (old / f"kcluster-{taken}-0123456789ab-1.tar.sealed").touch()
+        self.store.rclone("copy", "--transfers=16", str(old), f"store:{real_servers.BUCKET}/once").check()
         asked = []
         self.variables["AWS_ENDPOINT_URL"] = self.enterContext(proxy_to(self.store, lambda it: asked.append(it.path)))
         self.location = f"s3://{real_servers.BUCKET}/once"
-        self.night(self.original)
-        self.result("verify", self.location, KEY)
-        self.assertEqual(sum(path.endswith("&prefix=once%2F") for path in asked), 2)
+        for words in (["backup", self.location, "--endpoints", self.original], ["verify", self.location]):
+            asked.clear()
+            self.result(*words, KEY)
+            pages = [path for path in asked if re.search("[?&]prefix=once%2F(&|$)", path) and "list-type" in path]
+            self.assertEqual(len(pages), len(set(pages)))
+            self.assertEqual([("continuation-token" in path) for path in pages[:2]], [False, True])

@@ -145,6 +145,9 @@ class Recovery(Guide):
         }
         self.follow("Prepare")
         data = self.site.data()
+        del self.site.machines[self.site.reinstall("spare", "192.168.1.30").name]
+        self.follow("Rehearse")
+        self.site.destroy("spare")
         self.follow("Data was deleted by mistake")
         for title, lost in (
             ("One machine is lost", CONTROL_PLANES[2:]),

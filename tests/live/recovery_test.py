@@ -7,6 +7,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import real_servers
 from kclab import web
+from kclab.parts.images import WEB_TAG
+from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.seed import bring_images, bring_programs
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
 from live.apply_test import spoiled
@@ -20,18 +23,17 @@ from live.strike import at_action, strike
 WORKERS = ("cka-worker1", "cka-worker2")
 TIMER = "systemctl start kcluster-etcd-backup || { journalctl -u kcluster-etcd-backup -n 30 >&2; false; }"
 ANNOTATE = ["annotate", "namespace", "default", "written=later", "--overwrite", "--request-timeout=10s"]
-LOST_WEBHOOK = b"""
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingWebhookConfiguration
-metadata: {name: lost}
-webhooks:
-- name: lost.example.com
-  clientConfig: {service: {namespace: guarded, name: lost}}
-  namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: guarded}}
-  rules: [{operations: [DELETE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]
-  admissionReviewVersions: [v1]
-  sideEffects: None
-"""
+AUDITED = "apiServer:\n  extraArgs: [{name: audit-policy-file, value: /etc/site/audit.yaml}]"
+AUDIT_POLICY = b"apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n"
+
+
+def webhook(resources, operations):
+    """It fails closed, and the web servers behind its Service cannot answer it."""
+    hook = {"name": "lost.example.com", "admissionReviewVersions": ["v1"], "sideEffects": "None", "timeoutSeconds": 2}
+    hook["clientConfig"] = {"service": {"namespace": "default", "name": "web", "port": 80}}
+    hook["rules"] = [{"operations": operations, "apiGroups": [""], "apiVersions": ["v1"], "resources": resources}]
+    kind = {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingWebhookConfiguration"}
+    return kind | {"metadata": {"name": "lost"}, "webhooks": [hook]}
 
 
 class Recovering(unittest.TestCase):
@@ -208,40 +210,66 @@ class RecoveryAndTheStore(Recovering):
 class RecoveryOntoASpare(Recovering):
     @classmethod
     def setUpClass(cls):
-        cls.begin("liverecoverspare", (CONTROL,))
+        cls.begin("liverecoverspare", (CONTROL, WORKERS[0]))
         cls.site.document["backup"]["schedule"] = "yearly"
+        cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
         cls.site.apply()
         cls.old = cls.site.nodes[0]
 
+    def worker(self):
+        return json.loads(self.site.kubectl("get", "node", WORKERS[0], "-o", "json"))
+
     def test_1_a_restore_is_refused_while_the_original_runs(self):
-        self.site.kubectl("create", "namespace", "guarded")
-        self.site.kubectl("-n", "guarded", "create", "deployment", "app", "--image=missing.invalid/app")
-        on_old = json.dumps({"spec": {"template": {"spec": {"nodeName": CONTROL}}}})
-        self.site.kubectl("-n", "guarded", "patch", "deployment", "app", "-p", on_old)
-        wait("its pod", 60, lambda: CONTROL in self.site.kubectl("-n", "guarded", "get", "pods", "-o", "wide"))
-        self.old.push(LOST_WEBHOOK, "/root/webhook.yaml")
-        self.site.kubectl("apply", "-f", "/root/webhook.yaml")
+        kubectl = self.site.kubectl
+        kubectl("label", "node", WORKERS[0], "disk=ssd")
+        kubectl("annotate", "node", WORKERS[0], "example.com/rack=7")
+        kubectl("taint", "node", WORKERS[0], "for=web:PreferNoSchedule")
+        web.bring(self.site.nodes[1])
+        kubectl("create", "deployment", "web", f"--image={WEB_TAG}")
+        kubectl("patch", "deployment", "web", "-p", '{"spec":{"template":{"spec":{"nodeSelector":{"disk":"ssd"}}}}}')
+        kubectl("rollout", "status", "deployment/web", "--timeout=2m")
+        web.service(self.site.first)
+        web.apply(self.site.first, webhook(["pods", "nodes"], ["CREATE", "UPDATE", "DELETE"]))
         type(self).backed_up = self.back_up("first")
         del self.site.machines[CONTROL]
+        self.site.destroy(WORKERS[0])
+        web.bring(self.site.reinstall(WORKERS[0]))
         spare = self.site.reinstall("cka-control2", "192.168.1.30")
-        refused = self.site.run(*RESTORE)
-        self.assertIn(f"still running, at https://{self.old.address}:6443", refused.err)
+        self.assertRegex(self.site.run(*RESTORE).err, f"still running, at .*https://{self.old.address}:6443")
         sh(spare, "test ! -e /etc/kubernetes/pki")
 
-    def test_2_a_webhook_whose_pods_are_lost_does_not_stop_it(self):
+    def test_2_doctor_names_the_restore_on_blank_machines(self):
         self.old.kill()
-        self.addCleanup(self.site.kubectl, "delete", "validatingwebhookconfiguration", "lost")
-        restored = self.site.run(*RESTORE, "--skip-check").check()  # this webhook never comes back
-        self.assertRegex(restored.err, "are left to Kubernetes.*lost.example.com")
-        self.assertEqual(self.site.data(), self.backed_up)
+        self.site.forget_neighbours()
+        for words in (["doctor", *FROM_FILE], ["status", *FROM_FILE]):
+            done = self.site.run(*words)
+            self.assertEqual(done.code, 1)
+            self.assertIn(f"kcluster etcd restore -f {FILE}", done.out)
 
-    def test_3_the_old_machine_comes_back_and_stands_in_for_nothing(self):
+    def test_3_the_workloads_run_again_although_their_webhook_was_lost(self):
+        planned = self.site.run(*RESTORE, "--dry-run").check().out
+        self.assertRegex(planned, r"(?s)skip the webhooks .* lost.*old node: label disk=ssd.*resume the.*take a backup")
+        self.site.run(*RESTORE, "--skip-check").check()  # check would find that this webhook never answers
+        self.assertEqual(self.site.data(), self.backed_up)
+        self.site.kubectl("rollout", "status", "deployment/web", "--timeout=2m")
+        self.assertEqual(self.worker()["metadata"]["annotations"]["example.com/rack"], "7")
+        self.assertEqual(
+            self.worker()["spec"]["taints"], [{"key": "for", "value": "web", "effect": "PreferNoSchedule"}]
+        )
+        self.assertIn("lost.example.com", self.site.first.kubectl("label", "node", WORKERS[0], "a=b").err)
+        self.site.kubectl("delete", "validatingwebhookconfiguration", "lost")
+        self.assert_whole()
+
+    def test_4_the_old_machine_comes_back_and_stands_in_for_nothing(self):
         new = self.site.first.control
-        sh(new, TIMER)
-        self.assertEqual(len(self.site.store.backups(PREFIX)), 2)
+        self.assertEqual(len(self.site.store.backups(PREFIX)), 3)
         self.old.up()
         sh(self.old, "sed -i s/yearly/*:*:*/ /etc/systemd/system/kcluster-etcd-backup.service; systemctl daemon-reload")
         wait("its backup", 180, lambda: self.old.exec(["sh", "-c", TIMER]).ok, 5)
+        self.assertIn("this node was replaced", sh(self.old, "journalctl -b -u kcluster-virtual-ip"))
+        self.assertEqual(self.site.holders(), [new.name])
+        self.assertRegex(self.site.run("doctor", *FROM_FILE).err, rf"{CONTROL}\s+at\s+{self.old.address}")
+        self.assertIn("foreign-virtual-ip", kcluster(self.old, "doctor", "-o", "json").out)
         self.old.kill()
         sh(new, TIMER)
         self.assertRegex(kcluster(new, "status").out, "(?s)degraded.*another history")
@@ -251,6 +279,72 @@ class RecoveryOntoASpare(Recovering):
             self.site.drive("etcd", "backup", *FROM_FILE)
         sh(new, TIMER)
         self.site.await_health()
+
+
+@real_servers.required
+class RecoveryWithAnOldFile(Recovering):
+    @classmethod
+    def setUpClass(cls):
+        cls.site = ProtectedSite(own_lab(cls, "liverecoverold"), (CONTROL,), PREVIOUS)
+        cls.site.protect(cls.enterClassContext)
+        cls.site.laptop.push(AUDIT_POLICY, "/root/audit.yaml")
+        cls.site.document["files"] = [{"path": "/etc/site/audit.yaml", "source": "audit.yaml"}]
+        cls.site.settings = AUDITED
+
+    def backups(self):
+        return [each["file"] for each in self.site.drive("etcd", "backups", "--file", FILE)["backups"]]
+
+    def test_1_apply_takes_a_backup_at_first_and_after_an_upgrade_and_opens_it(self):
+        self.assertRegex(self.site.run(*APPLY).check().err, "s3://.* was downloaded and verified with /root/backup.key")
+        self.site.kubectl("taint", "nodes", "--all", "node-role.kubernetes.io/control-plane-")
+        type(self).backed_up = self.back_up("first")
+        self.site.version = CURRENT
+        bring_images(self.site.nodes[0], CURRENT)
+        bring_programs(self.site.nodes[0], CURRENT)
+        self.assertEqual(self.site.apply("--skip-check")[-1], f"{CONTROL}: take a backup")
+        self.assertEqual((len(self.backups()), self.site.apply("--dry-run")), (3, []))
+
+    def test_2_the_plan_of_a_restore_shows_all_that_follows_it(self):
+        self.addCleanup(setattr, self.site, "settings", AUDITED)
+        self.addCleanup(self.site.document["backup"].pop, "keep")
+        self.addCleanup(self.site.document.update, files=self.site.document.pop("files"))
+        self.site.document["backup"]["keep"], self.site.settings = 1, ""
+        planned = self.site.run(*RESTORE, self.backups()[1], "--dry-run").check().out
+        for part in (
+            f"the backup is of {PREVIOUS}, but the control plane runs {CURRENT}",
+            "apiServer.extraArgs.audit-policy-file",
+            "remove /etc/site/audit.yaml",
+            f"upgrade the control plane to {CURRENT}",
+            "keep from 7 to 1; the next backup deletes 3 backups",
+        ):
+            self.assertIn(part, planned)
+
+    def test_3_a_restore_over_an_empty_cluster_is_refused_before_the_question(self):
+        type(self).wanted = self.backups()[-1]
+        self.site.destroy(CONTROL)
+        self.site.reinstall(CONTROL)
+        self.site.apply("--skip-check")
+        refused = self.site.run(*RESTORE, self.wanted, "--dry-run")
+        self.assertRegex(refused.err, f"(?s)run another cluster.*kcluster reset -f {FILE}")
+        self.site.drive("reset", *FROM_FILE, "--yes")
+
+    def test_4_a_file_that_a_flag_names_comes_back_from_the_archive(self):
+        self.site.destroy(CONTROL)
+        self.site.reinstall(CONTROL)
+        del self.site.document["files"]
+        sh(self.site.laptop, "rm /root/audit.yaml /root/.kube/config")
+        done = self.site.drive(*RESTORE, self.wanted)
+        self.assertEqual((done["settings"], done["apply"]["settings"]), ([], []))
+        self.assertEqual(self.site.first.control.read("/etc/site/audit.yaml"), AUDIT_POLICY)
+        self.assertLessEqual(self.backed_up.items(), self.site.data().items())
+        self.assertNotIn("taints", self.site.first.objects("nodes")[0]["spec"])
+        self.assert_whole()
+
+    def test_5_a_rotation_ends_with_a_backup(self):
+        before = self.backups()
+        rotated = self.site.run("certs", "rotate-ca", "front-proxy", *FROM_FILE, "--yes", "--ignore-workloads")
+        self.assertIn("a new one was taken", rotated.check().out)
+        self.assertEqual(len(set(self.backups()) - set(before)), 1)
 
 
 @real_servers.required
@@ -307,7 +401,7 @@ class RecoveryOfFive(Recovering):
             wait("a write without it", 120, lambda: self.site.first.kubectl(*ANNOTATE).ok, 2)
             self.site.drive("etcd", "backup", *FROM_FILE)
             self.site.destroy(*CONTROL_PLANES[:2])
-        self.assert_all_name(f"-f {FILE} --from-member --destroyed cka-control,cka-control2")
+        self.assert_all_name(f"members that are left: kcluster etcd restore -f {FILE} --destroyed cka-control,")
         for name in CONTROL_PLANES[:2]:
             self.site.reinstall(name)
         for source, newer in (("--from-member", "the backup of"), (older, f"{third.name} has revision")):

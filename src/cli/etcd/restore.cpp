@@ -24,6 +24,7 @@ namespace {
 
 struct RestoreFlags : RestoreOptions {
   bool force = false, yes = false, from_member = false, prune = false, skip_check = false;
+  bool rehearsal = false, start_workloads = false;
   std::string after_file;  ///< the second argument
 };
 
@@ -98,6 +99,29 @@ void add_restore_choices(CLI::App& command, RestoreChoices& choices) {
                    "keep bootstrap tokens restored from the backup");
 }
 
+void add_rehearsal(CLI::App& command, RestoreFlags& options) {
+  auto* rehearsal = command.add_flag(
+      "--rehearsal", options.rehearsal,
+      "with a file of spare machines: restore a copy that leaves the running cluster alone");
+  for (const auto* other : {"--undo", "--from-member", "--destroyed", "--virtual-ip"})
+    rehearsal->excludes(other);
+  command
+      .add_flag("--start-workloads", options.start_workloads,
+                "with --rehearsal: start the workloads too, with the original's credentials")
+      ->needs(rehearsal);
+}
+
+void settle_rehearsal(RestoreFlags& options, const MachinesOptions& machines) {
+  if (!options.rehearsal) return;
+  if (machines.file.empty() && !options.pki)
+    throw Error("a rehearsal needs a file with spare machines",
+                "kcluster etcd restore -f spare.yaml --rehearsal; to test only a backup: kcluster "
+                "etcd drill",
+                Exit::usage);
+  options.choices.rehearsal =
+      options.start_workloads ? Rehearsal::workloads_started : Rehearsal::workloads_held;
+}
+
 void add_pki(CLI::App& command, RestoreFlags& options) {
   auto* pki =
       command.add_flag("--pki", options.pki,
@@ -127,6 +151,7 @@ void add_pki(CLI::App& command, RestoreFlags& options) {
                   "together")
       ->needs(pki)
       ->excludes("--bump-revision");  // the file has it
+  add_suspend_webhooks(command, options.choices)->needs(pki);
   command
       .add_flag("--from-member", options.from_member,
                 "after etcd has lost its quorum: go on with the data of a member that is left")
@@ -158,6 +183,7 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   command->add_flag("--undo", options->undo, "revert to the data from before the restore");
   add_restore_choices(*command, options->choices);
   add_pki(*command, *options);
+  add_rehearsal(*command, *options);
   command->add_flag("-f,--force", options->force,
                     "do not prompt; before a Machines file, -f means --file");
   auto* dry_run = add_dry_run(*command);
@@ -171,6 +197,7 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   runs(*command, session, [&globals = session.globals, options, machines, seal] {
     find_machines_file(*options, *machines, globals);
     check_source(*options);
+    settle_rehearsal(*options, *machines);
     if (machines->file.empty()) return run_restore(globals, *options);
     const ApplyRequest apply{.choices = {.prune = options->prune},
                              .skip_check = options->skip_check};

@@ -29,6 +29,11 @@ void run_step(const Barrier& step, const BarrierOptions& options, const Globals&
 
 }  // namespace
 
+// Hidden, since only the `apply` at the end of a restore from a file resumes them.
+CLI::Option* add_suspend_webhooks(CLI::App& command, RestoreChoices& choices) {
+  return command.add_flag("--suspend-webhooks", choices.suspend_webhooks)->group("");
+}
+
 void add_restore_barriers(CLI::App& restore, Session& session) {
   for (const auto& row : kBarriers) {
     auto options = std::make_shared<BarrierOptions>();
@@ -54,9 +59,11 @@ void add_restore_barriers(CLI::App& restore, Session& session) {
                      "with --undo: discard everything written since the restore")
           ->needs(undo);
     }
-    if (row.run == start_member)
+    if (row.run == start_member) {
       command->add_flag("--keep-tokens", options->choices.keep_tokens,
                         "keep bootstrap tokens restored from the backup");
+      add_suspend_webhooks(*command, options->choices);
+    }
     add_output(*command, session.globals);
     runs(*command, session,
          [&session, &row, options] { run_step(row, *options, session.globals); });

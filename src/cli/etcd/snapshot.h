@@ -19,4 +19,7 @@ void add_etcd_access(CLI::App& command, EtcdSeen& access);
 void add_restore_plan(CLI::App& restore, Session& session);
 void add_restore_barriers(CLI::App& restore, Session& session);
 
+struct RestoreChoices;
+CLI::Option* add_suspend_webhooks(CLI::App& command, RestoreChoices& choices);
+
 }  // namespace kcluster

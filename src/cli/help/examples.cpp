@@ -103,6 +103,7 @@ constexpr Example kExamples[] = {
     {"etcd restore", "-f cluster.yaml", "Restore all machines from the newest off-site backup"},
     {"etcd restore", "-f cluster.yaml --from-member",
      "Recover a lost quorum from the member that is left"},
+    {"etcd restore", "-f spare.yaml --rehearsal", "Try a whole recovery on spare machines"},
     {"etcd restore plan", "monday.tar", "Write restore.json, and print the commands for each node"},
     {"etcd restore stop", "--plan restore.json", "Stop this control plane, and print its receipt"},
     {"etcd restore build", "monday.tar --plan restore.json --receipt $SECOND,$THIRD",

@@ -38,8 +38,10 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
   options.addons = read_addons(driver.file, driver.runner.observed());
   // a plan that is only shown, or that someone is asked about, must be complete
   if (options.yes && !driver.runner.dry_run()) driver.fleet.connect();
-  const ApplyHooks hooks{plan_approval(options.yes, globals, driver.runner),
-                         [&] { driver.board.close(); }};
+  const auto approve = plan_approval(options.yes, globals, driver.runner);
+  const ApplyHooks hooks{
+      [&](const Survey&, const ApplyPlan&) { return approve("Apply this plan?"); },
+      [&] { driver.board.close(); }};
   std::optional<Error> failed_check;
   const auto work = [&] {
     failed_check = plan_and_apply(options, hooks, driver.file, driver.fleet, driver.runner);
@@ -48,8 +50,8 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
     driver.locked(work);
   } catch (Error& error) {
     if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
-      add_recovery_remedy(error, driver.file, gather_facts(driver.file, driver.fleet),
-                          driver.fleet);
+      add_recovery_remedy(error, driver.file, gather_facts(driver.file, driver.fleet), driver.fleet,
+                          driver.runner);
     throw;
   }
   auto& report = driver.runner.observed().report;

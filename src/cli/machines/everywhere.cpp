@@ -41,7 +41,9 @@ void exec_on_machines(const Globals& globals, const MachinesOptions& options,
 
 void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch) {
   Driver driver(globals, options);
-  const auto look = [&] { return status_overview(options.file, driver.file, driver.fleet); };
+  const auto look = [&] {
+    return status_overview(options.file, driver.file, driver.fleet, driver.runner);
+  };
   if (watch)
     return watch_report([&] { return look().report; }, globals.output, driver.runner.stop());
   show(look(), globals, driver);
@@ -49,7 +51,7 @@ void status_of_machines(const Globals& globals, const MachinesOptions& options, 
 
 void doctor_on_machines(const Globals& globals, const MachinesOptions& options) {
   Driver driver(globals, options);
-  show(doctor_overview(driver.file, driver.fleet), globals, driver);
+  show(doctor_overview(driver.file, driver.fleet, driver.runner), globals, driver);
 }
 
 void expiration_on_machines(const Globals& globals, const MachinesOptions& options,

@@ -17,6 +17,7 @@
 #include "machines/maintenance.h"
 #include "machines/members.h"
 #include "machines/reboot.h"
+#include "machines/rehearsal.h"
 #include "machines/remote.h"
 #include "machines/remote_backup.h"
 #include "machines/restore.h"
@@ -57,19 +58,37 @@ void skip_backup_timers_if_unusable(Driver& driver) {
   file.backup.reset();
 }
 
+bool approve_after_restore(bool agreed, const Globals& globals, Driver& driver) {
+  try {
+    return approval(agreed, globals,
+                    driver)("The restore's plan did not show all of this. Apply it?");
+  } catch (const Interrupted&) {
+    throw;
+  } catch (const Error&) {
+    throw Error("the cluster is restored, but the file was not applied",
+                "to finish the recovery: " + driver.file.command("apply"));
+  }
+}
+
 void restore_and_apply(const Globals& globals, const ClusterRestoreOptions& options, bool yes,
                        Driver& driver, std::optional<Error>& failed_check) {
   auto& ports = driver.runner.observed();
-  Members members(driver.file, driver.fleet, ports, approval(yes, globals, driver));
-  if (!restore_machines(options, members, driver.runner)) return;
+  Members members(driver.file, driver.fleet, driver.runner, approval(yes, globals, driver));
+  const auto approved = restore_machines(options, members);
+  if (!approved) return;
   skip_backup_timers_if_unusable(driver);
   auto results = std::exchange(ports.report.results, {});
-  const ApplyHooks hooks{approval(true, globals, driver), [&] { driver.board.close(); }};
+  const auto approve = [&](const Survey& survey, const ApplyPlan& plan) {
+    return approve_after_restore(yes || approved->forecast.covers(survey, plan), globals, driver);
+  };
+  const ApplyHooks hooks{approve, [&] { driver.board.close(); }};
   failed_check = plan_and_apply(options.apply, hooks, driver.file, driver.fleet, driver.runner);
   ports.report.results.push_back(failures_result(driver.fleet));
   Result applied{"apply", object_of(ports.report), ""};
   for (const auto& result : ports.report.results) applied.words += result.words;
   results.push_back(applied);
+  if (approved->recovery.rehearsal != Rehearsal::none && driver.fleet.failures().empty())
+    results.push_back(rehearsal_result(approved->recovery, members));
   ports.report.results = results;
 }
 
@@ -92,7 +111,7 @@ void run_upkeep(const Globals& globals, const MachinesOptions& options, const Up
     drop_machines(driver.file, std::not_fn(&MachineSpec::control_plane));
   check_user_kubeconfig("", ports);
   driver.locked([&] {
-    Members members(driver.file, driver.fleet, ports, approval(scope.yes, globals, driver));
+    Members members(driver.file, driver.fleet, driver.runner, approval(scope.yes, globals, driver));
     members.require_cluster();
     work(members);
   });
@@ -135,6 +154,7 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
     if (backup.file.empty() && !restore.from_member)
       throw Error("no backup specified, and the file has no backup.destination",
                   driver.file.command("etcd restore") + " BACKUP", Exit::usage);
+    adapt_to_rehearsal(restore.restore.choices.rehearsal, driver.file);
     read_local_files(restore.apply, driver.file, ports);
   }
   std::optional<Error> failed_check;

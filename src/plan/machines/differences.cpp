@@ -8,6 +8,7 @@
 #include "kubernetes/names.h"
 #include "plan/endpoint.h"
 #include "plan/images.h"
+#include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
 #include "plan/pods/args.h"
 #include "plan/upgrade/etcd_step.h"
@@ -82,6 +83,22 @@ std::optional<Finding> reinstalled_control_plane(const Survey& survey,
                        " BACKUP`; without one, run "
                        "`kcluster reset` on each worker to start a new cluster");
   }
+  return std::nullopt;
+}
+
+/// A rehearsal has its original's CAs, so only the endpoint tells their nodes apart.
+std::optional<Finding> copy_beside_original(const Survey& survey) {
+  const auto copy = std::ranges::find_if(survey.machines, [](const SeenMachine& each) {
+    return each.is_member() && is_rehearsal(each.facts->recovery);
+  });
+  if (copy == survey.machines.end()) return std::nullopt;
+  for (const auto& other : survey.machines)
+    if (other.is_member() && other.facts->server != copy->facts->server)
+      return fault(copy->spec.name,
+                   fmt::format("it runs a rehearsal, but {} belongs to the cluster at {}",
+                               other.spec.name, other.facts->server),
+                   "keep them in separate files, or remove the copy: `kcluster reset` on " +
+                       copy->spec.name);
   return std::nullopt;
 }
 
@@ -349,6 +366,7 @@ Json marked_node(Json node, const MachineSpec& spec) {
 
 std::vector<Finding> identity_faults(const Survey& survey, const std::string& endpoint) {
   if (const auto empty = reinstalled_control_plane(survey, endpoint)) return {*empty};
+  if (const auto mixed = copy_beside_original(survey)) return {*mixed};
   const auto& cas = survey.machine(survey.leader).facts->cas;
   std::vector<Finding> faults;
   for (const auto& machine : survey.machines) {

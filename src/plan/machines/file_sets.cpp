@@ -67,6 +67,24 @@ std::vector<std::string> files_behind(const Arg& flag, const std::vector<FileSpe
   return found;
 }
 
+/// By their keys in the ClusterConfiguration.
+std::map<std::string, ControlPlaneComponent*> components_of(ClusterConfiguration& cluster) {
+  return {{"apiServer", &cluster.api_server},
+          {"controllerManager", &cluster.controller_manager},
+          {"scheduler", &cluster.scheduler}};
+}
+
+void add_volume(const HostPathMount& volume, const std::string& key,
+                ControlPlaneComponent& component, MachinesFile& file) {
+  component.extra_volumes.push_back(volume);
+  file.documents["ClusterConfiguration"][key]["extraVolumes"].push_back(
+      {{"name", volume.name},
+       {"hostPath", volume.host_path},
+       {"mountPath", volume.mount_path},
+       {"pathType", volume.path_type},
+       {"readOnly", true}});
+}
+
 }  // namespace
 
 Json file_set_document(const FileSet& set) {
@@ -109,24 +127,28 @@ FileSet files_set(const MachinesFile& file, const MachineSpec& machine) {
 
 void add_file_volumes(MachinesFile& file) {
   auto& cluster = file.config.cluster;
-  const std::pair<const char*, ControlPlaneComponent*> components[] = {
-      {"apiServer", &cluster.api_server},
-      {"controllerManager", &cluster.controller_manager},
-      {"scheduler", &cluster.scheduler}};
-  for (const auto& [key, component] : components)
+  for (const auto& [key, component] : components_of(cluster))
     for (const auto& flag : component->extra_args)
       for (const auto& path : files_behind(flag, file.setup.files)) {
         require_on_control_planes(path, flag.name, file);
-        if (is_mounted(path, *component, cluster)) continue;
-        const auto volume = volume_for(path, path == flag.value ? flag.name : "");
-        component->extra_volumes.push_back(volume);
-        file.documents["ClusterConfiguration"][key]["extraVolumes"].push_back(
-            {{"name", volume.name},
-             {"hostPath", volume.host_path},
-             {"mountPath", volume.mount_path},
-             {"pathType", volume.path_type},
-             {"readOnly", true}});
+        if (!is_mounted(path, *component, cluster))
+          add_volume(volume_for(path, path == flag.value ? flag.name : ""), key, *component, file);
       }
+}
+
+void keep_named_file_volumes(const ClusterConfiguration& stored, MachinesFile& file) {
+  auto before = stored;
+  const auto earlier = components_of(before);
+  for (const auto& [key, component] : components_of(file.config.cluster))
+    for (const auto& volume : earlier.at(key)->extra_volumes) {
+      const auto needs_it = [&, &wanted = *component](const Arg& flag) {
+        return (flag.value + "/").starts_with(volume.mount_path + "/") &&
+               !is_mounted(flag.value, wanted, file.config.cluster);
+      };
+      if (volume.name.starts_with(kFileVolumePrefix) &&
+          std::ranges::any_of(component->extra_args, needs_it))
+        add_volume(volume, key, *component, file);
+    }
 }
 
 }  // namespace kcluster

@@ -64,6 +64,9 @@ FileSet files_set(const MachinesFile& file, const MachineSpec& machine);
 /// Gives each control-plane component a read-only volume for every listed file that its flags name,
 /// directly or through another file. Throws Error (exit usage) if a control plane would lack one.
 void add_file_volumes(MachinesFile& file);
+/// Keeps such a volume of the `stored` configuration while a flag still names a file in it,
+/// although that file has left `files`.
+void keep_named_file_volumes(const ClusterConfiguration& stored, MachinesFile& file);
 inline constexpr const char* kFileVolumePrefix = "kcluster-file-";
 
 }  // namespace kcluster

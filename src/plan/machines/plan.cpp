@@ -6,7 +6,9 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/few_names.h"
 #include "plan/machines/file_sets.h"
+#include "plan/machines/old_nodes.h"
 #include "plan/machines/together.h"
 
 namespace kcluster {
@@ -25,10 +27,14 @@ std::string set_up_summary(const std::vector<std::string>& packages,
 
 std::string files_summary(const FileSetPreview& preview) {
   constexpr std::size_t kNamed = 3;
-  const auto& paths = preview.paths;
-  if (paths.empty() || paths.size() > kNamed)
-    return paths.empty() ? "update its files" : "update " + std::to_string(paths.size()) + " files";
-  return "update " + join(paths, ", ");
+  auto paths = preview.paths;
+  std::erase_if(paths, [&](const auto& path) { return std::ranges::count(preview.removed, path); });
+  std::vector<std::string> parts;
+  if (!paths.empty())
+    parts.push_back("update " + (paths.size() > kNamed ? std::to_string(paths.size()) + " files"
+                                                       : join(paths, ", ")));
+  if (!preview.removed.empty()) parts.push_back("remove " + join(preview.removed, ", "));
+  return parts.empty() ? "update its files" : join(parts, "; ");
 }
 
 void add_file_set(const SeenMachine& machine, const std::string& set, Lane& lane) {
@@ -67,6 +73,7 @@ class Planner {
     auto unlisted = unlisted_nodes(file_, survey_);
     std::erase_if(unlisted, [&](const auto& name) { return std::ranges::count(lost, name) > 0; });
     remove(unlisted);
+    close();
     plan_.force = choices_.force;
     return plan_;
   }
@@ -229,7 +236,11 @@ class Planner {
     if (machine.is_member() && machine.facts->bridge_timer)
       lane.push_back({Do::watch_nodes, spec.name, "replace the bridge network's timer"});
     const auto node = machine.is_member() ? survey_.nodes.at(spec.name) : Json::object();
-    if (marked_node(node, spec) != node)
+    if (const auto old = survey_.inheritances.find(spec.name); old != survey_.inheritances.end())
+      lane.push_back({Do::mark, spec.name,
+                      "set labels and taints, also those of its old node: " +
+                          few_names(inherited_marks(old->second))});
+    else if (marked_node(node, spec) != node)
       lane.push_back({Do::mark, spec.name, "set labels and taints"});
     if (machine.backup_due)
       lane.push_back({Do::backup_timer, spec.name,
@@ -248,6 +259,22 @@ class Planner {
                       survey_.leader, change.summary, "", change.name});
     add({.lanes = {lane}, .after_all = true});
     plan_.unlisted_addons = planned.unlisted;
+  }
+
+  /// The backup comes last, so that it has all that the run did.
+  void close() {
+    Lane lane;
+    if (!survey_.suspended_webhooks.empty())
+      lane.push_back({Do::resume_webhooks, survey_.leader,
+                      "resume the webhooks of " + few_names(survey_.suspended_webhooks)});
+    const auto upgrades = [](const MachineAction& each) {
+      return each.kind == Do::upgrade || each.kind == Do::upgrade_node;
+    };
+    const auto& leader = survey_.machine(survey_.leader);
+    if (file_.backup && (leader.backup_untested || leader.facts->owes_backup ||
+                         std::ranges::any_of(plan_.actions(), upgrades)))
+      lane.push_back({Do::backup, survey_.leader, "take a backup"});
+    add({.lanes = {lane}, .after_all = true, .closing = true});
   }
 
   void replace() {

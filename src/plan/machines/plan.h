@@ -40,11 +40,13 @@ struct MachineFacts {
   std::string kubelet_socket = {};  ///< of a member's runtime
   std::vector<std::string> file_sets = {};  ///< the names of those that it has (file_sets.h)
   std::string etcd_image = {};              ///< in its manifest; "": it has no etcd
+  bool owes_backup = false;  ///< an earlier run did not get to the one that it planned
 };
 
 /// What writing a FileSet would do.
 struct FileSetPreview {
   std::vector<std::string> paths, restarts;
+  std::vector<std::string> removed = {};  ///< those of the paths that it deletes
 };
 
 struct SeenMachine {
@@ -54,6 +56,8 @@ struct SeenMachine {
   std::string unsupported_system = {};  ///< why the set-up scripts would refuse it; "": they run
   std::map<std::string, FileSetPreview> due_file_sets = {};
   std::string backup_changes = {};  ///< what a timer that is due changes, besides its schedule
+  bool backup_untested = false;     ///< that timer is new, or has another destination or key
+  bool retention_changes = false;
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -83,7 +87,9 @@ struct Survey {
   std::string file_name = "FILE";                       ///< for remedies
   std::optional<std::vector<ListedAddon>> addons = {};  ///< nullopt: this run leaves them alone
   AddonRecords addon_records = {};
-  std::vector<std::string> bundled_images = {};  ///< the names of those in the file's bundle
+  std::vector<std::string> bundled_images = {};      ///< the names of those in the file's bundle
+  std::map<std::string, Json> inheritances = {};     ///< by machine (plan/machines/old_nodes.h)
+  std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
@@ -117,7 +123,9 @@ struct MachineAction {
     backup_timer,
     addon,
     prune_addon,
-    remove
+    remove,
+    resume_webhooks,
+    backup
   };
   Kind kind;
   std::string machine, summary, restarts;
@@ -131,6 +139,7 @@ struct ApplyStage {
   bool disruptive =
       false;               ///< any failure ends the run, and the cluster must be healthy afterwards
   bool after_all = false;  ///< it waits for all earlier stages
+  bool closing = false;    ///< it also waits until the new nodes are ready
 };
 
 struct ApplyPlan {

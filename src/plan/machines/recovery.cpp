@@ -9,14 +9,24 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "config/machines.h"
+#include "kubernetes/names.h"
 #include "plan/machines/together.h"
 #include "plan/pods/etcd.h"
+#include "plan/pods/static_pod.h"
 
 namespace kcluster {
 namespace {
 
 constexpr const char* kStages[] = {"stop", "build",     "start",      "nodes",      "join",
                                    "done", "undo-stop", "undo-build", "undo-start", "undo-nodes"};
+
+constexpr const char* kRehearsals[] = {"", "workloads-held", "workloads-started"};
+
+Rehearsal rehearsal_in(const Json& root) {
+  const auto* found = std::ranges::find(kRehearsals, string_in(root, "/rehearsal"));
+  return found == std::end(kRehearsals) ? Rehearsal::workloads_held
+                                        : static_cast<Rehearsal>(found - std::begin(kRehearsals));
+}
 
 std::vector<std::string> texts_in(const Json& root, const char* pointer) {
   std::vector<std::string> texts;
@@ -30,6 +40,7 @@ std::optional<ClusterRecovery> parse_recovery(const std::string& text) {
   if (value_in(root, "/version") != 1 || stage == std::end(kStages) ||
       list_in(root, "/machines").empty())
     return std::nullopt;
+  const auto& began = value_in(root, "/began");
   return ClusterRecovery{string_in(root, "/asked"),
                          string_in(root, "/backup"),
                          parse_restore_spec(value_in(root, "/spec").dump(), kRecoveryJournal),
@@ -37,7 +48,10 @@ std::optional<ClusterRecovery> parse_recovery(const std::string& text) {
                          texts_in(root, "/leftOut"),
                          value_in(root, "/ontoNewMachine") == true,
                          value_in(root, "/undoable") == true,
-                         static_cast<ClusterRecovery::Stage>(stage - std::begin(kStages))};
+                         static_cast<ClusterRecovery::Stage>(stage - std::begin(kStages)),
+                         value_in(root, "/suspendsWebhooks") == true,
+                         rehearsal_in(root),
+                         began.is_number_integer() ? began.get<std::int64_t>() : 0};
 }
 
 Finding loss(const std::string& subject, const std::string& what, const std::string& remedy) {
@@ -85,13 +99,35 @@ bool ClusterRecovery::restores(const std::string& machine) const {
 }
 
 std::string recovery_text(const ClusterRecovery& recovery) {
-  const Json root{
-      {"kind", "kcluster-recovery"},    {"version", 1},
-      {"asked", recovery.asked},        {"backup", recovery.backup},
-      {"spec", to_json(recovery.spec)}, {"machines", recovery.machines},
-      {"leftOut", recovery.left_out},   {"ontoNewMachine", recovery.onto_new_machine},
-      {"undoable", recovery.undoable},  {"stage", kStages[static_cast<int>(recovery.stage)]}};
+  Json root{{"kind", "kcluster-recovery"},    {"version", 1},
+            {"asked", recovery.asked},        {"backup", recovery.backup},
+            {"spec", to_json(recovery.spec)}, {"machines", recovery.machines},
+            {"leftOut", recovery.left_out},   {"ontoNewMachine", recovery.onto_new_machine},
+            {"undoable", recovery.undoable},  {"stage", kStages[static_cast<int>(recovery.stage)]}};
+  root.update({{"suspendsWebhooks", recovery.suspends_webhooks},
+               {"rehearsal", kRehearsals[static_cast<int>(recovery.rehearsal)]},
+               {"began", recovery.began}});
   return root.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+bool is_rehearsal(const std::string& journal) {
+  return rehearsal_in(Json::parse(journal, nullptr, false)) != Rehearsal::none;
+}
+
+std::vector<std::string> rehearsal_flags(Rehearsal rehearsal) {
+  if (rehearsal == Rehearsal::none) return {};
+  if (rehearsal == Rehearsal::workloads_held) return {"--rehearsal"};
+  return {"--rehearsal", "--start-workloads"};
+}
+
+void adapt_to_rehearsal(Rehearsal rehearsal, MachinesFile& file) {
+  if (rehearsal == Rehearsal::none) return;
+  file.backup.reset();
+  file.virtual_ip.clear();
+  file.holds_workloads = rehearsal == Rehearsal::workloads_held;
+  const auto own = host_port(file.machines.front().address, file.config.init.local_api.bind_port);
+  file.config.cluster.control_plane_endpoint = own;
+  file.documents["ClusterConfiguration"]["controlPlaneEndpoint"] = own;
 }
 
 std::optional<ClusterRecovery> last_recovery(const Survey& survey) {
@@ -107,8 +143,8 @@ std::optional<ClusterRecovery> last_recovery(const Survey& survey) {
 std::optional<Finding> open_recovery_fault(const MachinesFile& file, const Survey& survey) {
   const auto recovery = last_recovery(survey);
   if (!recovery || !recovery->is_restoring()) return std::nullopt;
-  const auto again =
-      recovery->is_undoing() ? "--undo --discard-writes" : shell_word(recovery->asked);
+  auto again = recovery->is_undoing() ? "--undo --discard-writes" : shell_word(recovery->asked);
+  for (const auto& flag : rehearsal_flags(recovery->rehearsal)) again += " " + flag;
   return loss(
       "restore",
       fmt::format("{} of {} was interrupted",
@@ -150,6 +186,27 @@ ClusterRecovery plan_recovery(const Survey& survey, const std::set<std::string>&
   return recovery;
 }
 
+bool is_lost_node(const std::string& name, const Json& node, const ClusterRecovery& recovery,
+                  const Survey& survey, bool prune) {
+  if (recovery.restores(name)) return false;
+  for (const auto& machine : survey.machines)
+    if (machine.spec.name == name) return machine.facts && !machine.is_member();
+  return prune || value_in(node, "/metadata/labels").contains(names::control_plane_label);
+}
+
+std::optional<Finding> blank_machines_fault(const MachinesFile& file, const Survey& survey) {
+  const auto is_blank = [](const SeenMachine& each) {
+    return each.facts ? !each.is_member() && each.facts->unfinished.empty()
+                      : !each.spec.control_plane;
+  };
+  if (!file.backup || file.backup->destination.empty() ||
+      !std::ranges::all_of(survey.machines, is_blank))
+    return std::nullopt;
+  return loss("machines", "none of them has a cluster",
+              fmt::format("to bring back the cluster of {}: {}; to create an empty one: {}",
+                          file.backup->destination, restore_command(file), file.command("apply")));
+}
+
 bool can_continue(const ClusterRecovery& recovery, const Survey& survey) {
   return std::ranges::all_of(recovery.machines, [&](const std::string& name) {
     return std::ranges::any_of(survey.machines, [&](const SeenMachine& each) {
@@ -161,7 +218,7 @@ bool can_continue(const ClusterRecovery& recovery, const Survey& survey) {
 
 std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& survey,
                                      const std::vector<std::string>& unresponsive_members,
-                                     bool has_quorum) {
+                                     bool has_quorum, bool backup_is_newer) {
   if (auto fault = open_recovery_fault(file, survey)) return fault;
   if (surviving_control_planes(survey).empty()) {
     if (std::ranges::none_of(survey.machines, &SeenMachine::is_member)) return std::nullopt;
@@ -176,8 +233,11 @@ std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& sur
     return loss(
         "etcd",
         "it has no quorum; these members do not respond: " + join(unresponsive_members, ", "),
-        "start them; if they are lost for good: " + file.command("etcd restore") +
-            " --from-member" +
+        "start them; if they are lost for good" +
+            (backup_is_newer ? ", restore the newest backup, which has newer data than the members "
+                               "that are left: " +
+                                   file.command("etcd restore")
+                             : ": " + file.command("etcd restore") + " --from-member") +
             (unreachable.empty() ? "" : " --destroyed " + join(unreachable, ",")));
   }
   for (const auto& name : unresponsive_members)

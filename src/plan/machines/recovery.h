@@ -36,6 +36,9 @@ struct ClusterRecovery {
   bool onto_new_machine = false;      ///< no control plane is left: these start from the archive
   bool undoable = false;              ///< the machines would have a quorum with their old data
   Stage stage = Stage::stop;
+  bool suspends_webhooks = false;  ///< machines were lost, and with them perhaps the webhooks' pods
+  Rehearsal rehearsal = Rehearsal::none;
+  std::int64_t began = 0;  ///< Unix time, not counting the wait for the user's answer
 
   /// While it is, other commands that change the cluster are refused.
   bool is_restoring() const { return stage != Stage::join && stage != Stage::done; }
@@ -44,6 +47,16 @@ struct ClusterRecovery {
 };
 
 std::string recovery_text(const ClusterRecovery& recovery);
+
+/// Whether that text is the journal of a rehearsal.
+bool is_rehearsal(const std::string& journal);
+
+/// None for Rehearsal::none.
+std::vector<std::string> rehearsal_flags(Rehearsal rehearsal);
+
+/// The file as it applies to a copy, which has no backups of its own, and whose endpoint is its
+/// first control plane. So the file may keep the original's.
+void adapt_to_rehearsal(Rehearsal rehearsal, MachinesFile& file);
 
 /// The newest that any machine knows, as far as it has got.
 std::optional<ClusterRecovery> last_recovery(const Survey& survey);
@@ -62,13 +75,22 @@ std::vector<std::string> surviving_control_planes(const Survey& survey);
 ClusterRecovery plan_recovery(const Survey& survey, const std::set<std::string>& members,
                               std::size_t previous);
 
+/// Whether the restore deletes that Node of the backup: its machine will join again, or it is a
+/// control plane that is not in the file; with `prune`, any node that is not.
+bool is_lost_node(const std::string& name, const Json& node, const ClusterRecovery& recovery,
+                  const Survey& survey, bool prune);
+
+/// If no machine has a cluster although the file has off-site backups: how to get one.
+std::optional<Finding> blank_machines_fault(const MachinesFile& file, const Survey& survey);
+
 /// Whether all machines that it restores are still there as they were.
 bool can_continue(const ClusterRecovery& recovery, const Survey& survey);
 
 /// What the cluster has lost, with the one command that brings it back; nullopt: nothing that the
-/// machines show. `has_quorum`: as a surviving control plane sees etcd.
+/// machines show. `has_quorum`: as a surviving control plane sees etcd. `backup_is_newer`: than the
+/// data of every member that is left.
 std::optional<Finding> diagnose_loss(const MachinesFile& file, const Survey& survey,
                                      const std::vector<std::string>& unresponsive_members,
-                                     bool has_quorum);
+                                     bool has_quorum, bool backup_is_newer = false);
 
 }  // namespace kcluster

@@ -94,6 +94,8 @@ EtcdRestorePlan plan_restore(const RestoreSpec& spec, const SeenRestore& seen,
   plan.keep_tokens = choices.keep_tokens;
   plan.discard_writes = choices.discard_writes;
   plan.another_cluster = choices.another_cluster;
+  plan.suspend_webhooks = choices.suspend_webhooks;
+  plan.rehearsal = choices.rehearsal;
   return plan;
 }
 

@@ -39,12 +39,17 @@ struct SeenRestore {
   std::optional<std::vector<std::string>> others;
 };
 
+/// Whether a restore makes a copy that runs beside the original cluster.
+enum class Rehearsal { none, workloads_held, workloads_started };
+
 /// What the command line says beside the file.
 struct RestoreChoices {
   std::vector<std::string> without;  ///< other members that are stopped for good, or are no more
   std::optional<std::int64_t> bump;
   bool keep_tokens = false, discard_writes = false;
   bool another_cluster = false;  ///< the backup may be of one
+  bool suspend_webhooks = false;  ///< until `apply` has brought the nodes back
+  Rehearsal rehearsal = Rehearsal::none;
 };
 
 /// One node's part in a restore.
@@ -60,6 +65,8 @@ struct EtcdRestorePlan {
   ApiPlan api;
   WaitPlan wait;
   bool keep_tokens = false, discard_writes = false, another_cluster = false;
+  bool suspend_webhooks = false;
+  Rehearsal rehearsal = Rehearsal::none;
   const RestoreSource* source = nullptr;     ///< the opened backup; nullptr: none is at hand
   Duration limit = std::chrono::minutes(2);  ///< for etcd to start, and for the node to be Ready
 };

@@ -108,6 +108,18 @@ const Recorded recorded[] = {
      [](auto& s) {
        s.virtual_ip_conflict = {{}, "virtual IP", "", "2 machines hold it", "`fix`"};
      }},
+    {"replaced-control-plane",
+     [](auto& s) {
+       s.api.returned_control_planes = {{{}, "control plane", "", "a runs again", "`fix`"}};
+     }},
+    {"foreign-virtual-ip",
+     [](auto& s) {
+       s.foreign_virtual_ip = {{}, "virtual IP", "", "a stranger holds it", "`fix`"};
+     }},
+    {"shared-pod-address",
+     [](auto& s) {
+       s.api.shared_pod_addresses = {{{}, "pod address", "", "a and b share one", "`fix`"}};
+     }},
     {"shared-address",
      [](auto& s) {
        s.api.shared_addresses = {{{}, "address", "", "a and b share one", "`fix`"}};

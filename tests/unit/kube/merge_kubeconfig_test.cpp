@@ -48,3 +48,25 @@ TEST_CASE("a cluster that is rebuilt from the same file takes its old context ag
   CHECK(merge_kubeconfig(document, {"kubernetes", "admin", "https://b:6443"},
                          {"four", "/lab.yaml"}) == "kubernetes-3");
 }
+
+TEST_CASE("a restored cluster takes its original's context only with its file or its address") {
+  const Kubeconfig original{"kubernetes", "admin", "https://a:6443", "CA"};
+  const Kubeconfig elsewhere{"kubernetes", "admin", "https://b:6443", "CA"};
+  Json document{{"kind", "Config"}};
+  merge_kubeconfig(document, original, {"one", "/prod.yaml"});
+  CHECK(merge_kubeconfig(document, original, {"one", "/moved.yaml"}) == "kubernetes");
+  CHECK(merge_kubeconfig(document, elsewhere, {"one", "/spare.yaml"}) == "kubernetes-2");
+  CHECK(parse_kubeconfig(document, "/config", MemoryFiles()).server == original.server);
+  CHECK(merge_kubeconfig(document, elsewhere, {"one", "/moved.yaml"}) == "kubernetes");
+}
+
+TEST_CASE("a rehearsal gets a context of its own, which never becomes the current one") {
+  const Kubeconfig copy{"kubernetes", "admin", "https://spare:6443", "CA"};
+  const ClusterOrigin rehearsal{"one", "/cluster.yaml", true};
+  Json document{{"kind", "Config"}};
+  CHECK(merge_kubeconfig(document, copy, rehearsal) == "kubernetes-rehearsal");
+  CHECK_FALSE(document.contains("current-context"));
+  CHECK(merge_kubeconfig(document, {"kubernetes", "admin", "https://a:6443", "CA"},
+                         {"one", "/cluster.yaml"}) == "kubernetes");
+  CHECK(merge_kubeconfig(document, copy, rehearsal) == "kubernetes-rehearsal");
+}

@@ -416,3 +416,39 @@ TEST_CASE("the furthest stage of the newest restore counts, whichever machine ha
   CHECK_THROWS_WITH(refuse_open_recovery(site.file, site.survey),
                     "the restore of /b.tar was interrupted");
 }
+
+TEST_CASE("a backup ends a run that upgrades, sets up a timer, or still owes one") {
+  Site site(1, 0);
+  site.file.backup.emplace();
+  auto& leader = site.survey.machines.front();
+  leader.backup_due = true;  // only its schedule has changed
+  CHECK(site.actions_of("c0").back() == "schedule backups: daily");
+  SECTION("a new timer") { leader.backup_untested = true; }
+  SECTION("an earlier run failed") { leader.facts->owes_backup = true; }
+  SECTION("an upgrade") { site.file.config.cluster.kubernetes_version = "v1.37.3"; }
+  CHECK(site.actions_of("c0").back() == "take a backup");
+}
+
+TEST_CASE("the plan calls the removal of a file a removal") {
+  Site site(1, 0);
+  site.survey.machines.front().due_file_sets["files"] = {{"/a", "/b"}, {}, {"/b"}};
+  CHECK(site.actions_of("c0") == std::vector<std::string>{"update /a; remove /b"});
+}
+
+TEST_CASE("a rehearsal's journal makes its file that of a copy") {
+  Site site(2, 0);
+  site.file.backup.emplace();
+  site.file.virtual_ip = "10.0.0.100";
+  ClusterRecovery recovery{
+      .spec = {"20261230T000000Z", std::string(64, 'a'), "c0=https://a:2380", "t"},
+      .machines = {"c0"}};
+  CHECK_FALSE(is_rehearsal(recovery_text(recovery)));
+  recovery.rehearsal = Rehearsal::workloads_started;
+  site.survey.machines.front().facts->recovery = recovery_text(recovery);
+  adapt_to_rehearsal(last_recovery(site.survey).value().rehearsal, site.file);
+  CHECK(site.file.endpoint() == "10.0.0.1:6443");
+  CHECK_FALSE(site.file.backup);
+  CHECK_FALSE(site.file.holds_workloads);
+  CHECK_THAT(open_recovery_fault(site.file, site.survey).value().remedy,
+             Catch::EndsWith("--rehearsal --start-workloads"));
+}

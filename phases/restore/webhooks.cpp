@@ -1,0 +1,99 @@
+#include "phases/restore/webhooks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "config/syntax.h"
+#include "kube/webhooks.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kSuspension = "kcluster.dev/restore";
+constexpr Millis kWebhookStart = std::chrono::minutes(2);
+
+// The webhook is called if this is true.
+constexpr const char* kNotClusterRequest =
+    "!(request.userInfo.username in ['system:kube-controller-manager', 'system:kube-scheduler'] || "
+    "request.userInfo.groups.exists(group, group in ['system:nodes', 'system:bootstrappers', "
+    "'system:masters', 'kubeadm:cluster-admins', 'system:serviceaccounts:kube-system'])) || "
+    "(request.operation == 'CREATE' && request.kind.kind == 'Pod' && "
+    "!(request.namespace in ['kube-system', '{}']) && "
+    "!(has(object.spec.hostNetwork) && object.spec.hostNetwork))";
+
+bool is_suspension(const Json& condition) { return string_in(condition, "/name") == kSuspension; }
+
+bool is_suspended(const Json& webhook) {
+  return std::ranges::any_of(list_in(webhook, "/matchConditions"), is_suspension);
+}
+
+void resume_webhook(Json& webhook) {
+  if (!is_suspended(webhook)) return;
+  auto& conditions = webhook["matchConditions"];
+  conditions.erase(std::find_if(conditions.begin(), conditions.end(), is_suspension));
+}
+
+void suspend_webhook(SuspendedFor scope, Json& webhook) {
+  resume_webhook(webhook);  // the backup may have been taken during another restore
+  const auto space = string_in(webhook, "/clientConfig/service/namespace");
+  const bool all = scope == SuspendedFor::all_requests;
+  if (!all && (!is_dns_label(space) || string_in(webhook, "/failurePolicy") != "Fail")) return;
+  webhook["matchConditions"].push_back(
+      {{"name", kSuspension},
+       {"expression", all ? std::string("false") : fmt::format(kNotClusterRequest, space)}});
+}
+
+void for_each_configuration(
+    const Client& api, const std::function<void(const std::string& path, const Json&)>& visit) {
+  for (const auto* kind : {"mutating", "validating"}) {
+    const auto list =
+        fmt::format("/apis/admissionregistration.k8s.io/v1/{}webhookconfigurations", kind);
+    for (const auto& each : api.list(list))
+      visit(list + "/" + string_in(each, "/metadata/name"), each);
+  }
+}
+
+void change_webhooks(Client& api, const std::function<void(Json& webhook)>& change) {
+  for_each_configuration(api, [&](const std::string& path, const Json&) {
+    api.change(path, [&](Json& configuration) {
+      if (!configuration.contains("webhooks")) return;
+      for (auto& webhook : configuration["webhooks"]) change(webhook);
+    });
+  });
+}
+
+}  // namespace
+
+void suspend_webhooks(SuspendedFor scope, Client& api, const Tell& sink) {
+  change_webhooks(api, [scope](Json& webhook) { suspend_webhook(scope, webhook); });
+  if (const auto names = suspended_webhooks(api); !names.empty())
+    tell(sink, {Event::Kind::did, join(names, ", "), "suspended the webhooks of"});
+}
+
+std::vector<std::string> suspended_webhooks(const Client& api) {
+  std::set<std::string> names;
+  for_each_configuration(api, [&](const std::string&, const Json& configuration) {
+    if (std::ranges::any_of(list_in(configuration, "/webhooks"), is_suspended))
+      names.insert(string_in(configuration, "/metadata/name"));
+  });
+  return {names.begin(), names.end()};
+}
+
+void resume_webhooks(Client& api, const Clock& clock, const Tell& sink) {
+  const auto missing = [&]() -> std::optional<std::string> {
+    const auto dead = dead_webhooks(api);
+    return dead.empty() ? std::nullopt : std::optional(dead.front().what());
+  };
+  const auto started =
+      attempt([&] { return clock.await("the webhooks' pods", kWebhookStart, missing), true; });
+  change_webhooks(api, resume_webhook);
+  if (!started)
+    tell(sink, {Event::Kind::warning, "", "the webhooks are in force again, but: " + started.why});
+}
+
+}  // namespace kcluster
