@@ -1,5 +1,13 @@
 #include "phases/restore/isolate.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/json_in.h"
+#include "base/net.h"
+#include "base/text.h"
 #include "kube/cluster_info.h"
 #include "kubernetes/names.h"
 #include "manifest/template.h"
@@ -7,6 +15,7 @@
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/endpoint.h"
 #include "phases/reset/remove_node.h"
+#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {
@@ -31,7 +40,40 @@ void hold_workloads(Client& api, const Clock& clock) {
   await_hold(api, clock);
 }
 
+/// The garbage collector would take a minute. Meanwhile a joining control plane would find the
+/// original's etcd by its mirror pods, and become a member there.
+void delete_pods_of(const std::string& node, Client& api) {
+  for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
+    api.remove(fmt::format("/api/v1/namespaces/{}/pods/{}?gracePeriodSeconds=0",
+                           string_in(pod, "/metadata/namespace"),
+                           string_in(pod, "/metadata/name")));
+}
+
+/// Also those that were deleted just before the backup, and still have mirror pods.
+std::set<std::string> original_nodes(const IsolationPlan& plan, const Client& api) {
+  std::set<std::string> nodes(plan.nodes.begin(), plan.nodes.end());
+  for (const auto& pod : api.list("/api/v1/namespaces/kube-system/pods"))
+    if (const auto node = string_in(pod, "/spec/nodeName");
+        !node.empty() && !api.get("/api/v1/nodes/" + node) &&
+        std::ranges::count(plan.own_nodes, node) == 0)
+      nodes.insert(node);
+  return nodes;
+}
+
 }  // namespace
+
+std::string foreign_etcd_fault(const ClusterConfiguration& cluster) {
+  if (cluster.external_etcd) return "its etcd is external";
+  for (auto [flag, value] : cluster.api_server.extra_args) {
+    if (!flag.starts_with("etcd-servers")) continue;
+    std::ranges::replace_if(
+        value, [](char c) { return c == ';' || c == '#'; }, ',');
+    for (const auto& url : split(value, ','))
+      if (url.find("://") != std::string::npos && !is_loopback_host(url_host(url)))
+        return fmt::format("its API server's --{} names {}", flag, url);
+  }
+  return {};
+}
 
 void isolate_copy(const IsolationPlan& plan, Client& api, const Clock& clock, const Tell& sink) {
   if (plan.rehearsal == Rehearsal::workloads_held) hold_workloads(api, clock);
@@ -40,8 +82,10 @@ void isolate_copy(const IsolationPlan& plan, Client& api, const Clock& clock, co
   if (api.get(system_config_map(names::kubeadm_config))) name_in_configuration(endpoint, api);
   if (api.get(cluster_info_path)) name_in_cluster_info(endpoint, api);
   name_in_kube_proxy(endpoint, api);
-  for (const auto& node : plan.nodes)
+  for (const auto& node : original_nodes(plan, api)) {
     if (delete_node(node, api)) tell(sink, {Event::Kind::did, node, "removed the original's node"});
+    delete_pods_of(node, api);
+  }
 }
 
 }  // namespace kcluster

@@ -132,8 +132,11 @@ void keep_node_schedulable(const StoredData& stored, MarkControlPlanePlan& mark)
 
 /// The kubelet would start the pods that the backup has for its name.
 void require_separate_copy(const RestoreOptions& options, const std::string& node,
-                           const StoredData& stored) {
+                           const Config& archived, const StoredData& stored) {
   if (options.choices.rehearsal == Rehearsal::none) return;
+  if (const auto fault = foreign_etcd_fault(archived.cluster); !fault.empty())
+    throw Error("the copy would write to the original's etcd: " + fault,
+                "test the backup with `kcluster etcd drill`", Exit::usage);
   if (options.endpoint.empty() || stored.nodes.contains(node))
     throw Error("a rehearsal needs an endpoint and a node name that the original does not use",
                 "set them with --control-plane-endpoint and --node-name", Exit::usage);
@@ -155,7 +158,7 @@ Prepared prepare_node(const RestoreOptions& options, InitOptions init, const Bac
   const auto& from = old.init.local_api.advertise_address;
   const auto& to = own.local_api.advertise_address;
   require_planned(own, init);
-  require_separate_copy(options, own.node.name, stored);
+  require_separate_copy(options, own.node.name, old, stored);
   require_virtual_ip(options.virtual_ip, to, runner.observed());
   put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
   if (!is_first(own.node.name, init))
@@ -177,9 +180,12 @@ void place_data(const BegunRestore& begun, const EtcdRestorePlan& plan, Files& f
   swap_data(plan, files);
 }
 
-IsolationPlan plan_isolation(Rehearsal rehearsal, const Prepared& prepared,
+IsolationPlan plan_isolation(const EtcdRestorePlan& restore, const Prepared& prepared,
                              const StoredData& stored) {
-  IsolationPlan plan{rehearsal, std::string(url_endpoint(prepared.plan.server)), {}};
+  IsolationPlan plan{restore.rehearsal,
+                     std::string(url_endpoint(prepared.plan.server)),
+                     {},
+                     member_names(restore.spec.members)};
   for (const auto& node : stored.nodes) plan.nodes.push_back(node.first);
   return plan;
 }
@@ -196,7 +202,7 @@ void adapt_restored_cluster(const EtcdRestorePlan& plan, const Prepared& prepare
                                                                : SuspendedFor::cluster_requests,
                    api, ports.tell);
   if (plan.rehearsal != Rehearsal::none)
-    isolate_copy(plan_isolation(plan.rehearsal, prepared, stored), api, ports.clock, ports.tell);
+    isolate_copy(plan_isolation(plan, prepared, stored), api, ports.clock, ports.tell);
 }
 
 /// It runs as soon as the API server does. A rehearsal's scheduler starts only after it.

@@ -32,6 +32,7 @@
 #include "phases/etcd/stored_data.h"
 #include "phases/reach.h"
 #include "phases/restore/archived_cluster.h"
+#include "phases/restore/isolate.h"
 #include "phases/restore/lost_writes.h"
 #include "phases/restore/workflow.h"
 #include "plan/machines/differences.h"
@@ -235,9 +236,10 @@ class RecoveryStart {
     std::vector<Finding> faults;
     if (rehearses()) faults = rehearsal_faults(originals, stored_, members_);
     if (!faults.empty()) return faults;
-    if (config.cluster.external_etcd || file_.config.cluster.external_etcd)
-      faults.push_back(
-          fault("backup", "its cluster's etcd is external", "restore that on its own machines"));
+    for (const auto* cluster : {&config.cluster, &file_.config.cluster})
+      if (const auto why = foreign_etcd_fault(*cluster); rehearses() && !why.empty())
+        return {fault("backup", "the copy would write to the original's etcd: " + why,
+                      "test the backup with `kcluster etcd drill`")};
     if (const auto version = config.cluster.kubernetes_version.text(); version != file_.version())
       faults.push_back(fault("kubernetesVersion", "the backup is of " + version,
                              "set that version; you can raise it after the restore"));

@@ -132,6 +132,10 @@ class Etcd(unittest.TestCase):
         noted = json.loads(self.node.exec(["kcluster", "status", "-o", "json"]).check().out)["backup"]
         self.assertEqual((noted["file"], noted["revision"]), (seen["file"], seen["revision"]))
         self.assertLess(noted["ageSeconds"], 600)
+        self.assertNotIn("is gone", self.node.exec(["kcluster", "status"]).check().out)
+        self.node.exec(["mv", seen["file"], "/root/unmounted"]).check()
+        self.assertIn(f"{seen['file']} is gone", self.node.exec(["kcluster", "status"]).check().out)
+        self.node.exec(["mv", "/root/unmounted", seen["file"]]).check()
         sealed = self.show("backup", "/root/backups", "--encrypt", "--key-file", "/root/key")
         file = sealed["snapshot"]["file"]
         self.assertEqual(self.kcluster("verify", file).code, 3)

@@ -116,7 +116,8 @@ class RecoveryOfOne(Recovering):
         self.addCleanup(self.site.document.update, backup=dict(backup))
         backup.update(keep=0, keepFor="48h", destination="s3://backups/other")
         del backup["publicKey"]
-        (step,) = self.site.apply("--dry-run")
+        step, last = self.site.apply("--dry-run")
+        self.assertEqual(last, f"{CONTROL}: take a backup")
         self.assertRegex(step, "from s3://backups/site to s3://backups/other; keep from 7 to none; .*48h.*another key")
         sh(self.site.laptop, "mv /root/.aws /root/.aws-lost")
         self.addCleanup(sh, self.site.laptop, "mv /root/.aws-lost /root/.aws")
@@ -380,6 +381,7 @@ class RecoveryOfFive(Recovering):
         self.assert_pods_ran_on()
 
     def test_3_one_control_plane_is_replaced_only_on_the_users_word(self):
+        self.site.kubectl("label", "node", CONTROL, "rack=7")
         with self.site.writing("one") as acknowledged:
             self.site.destroy(CONTROL)
             self.site.store.rclone("purge", f"store:{real_servers.BUCKET}/{PREFIX}").check()
@@ -388,6 +390,7 @@ class RecoveryOfFive(Recovering):
             self.site.reinstall(CONTROL)
             self.assert_all_name(f"kcluster apply -f {FILE} --replace {CONTROL}")
             self.site.apply("--replace", CONTROL)
+        self.assertIn("rack=7", self.site.kubectl("get", "node", CONTROL, "--show-labels"))
         self.assert_kept(acknowledged)
         self.assert_whole()
 

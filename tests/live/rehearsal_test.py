@@ -68,7 +68,11 @@ class Rehearsal(Recovering):
     def the_originals(self):
         config = json.loads(self.site.kubectl("config", "view", "--minify", "--raw", "-o", "json"))
         nodes = [each["metadata"]["uid"] for each in self.site.first.objects("nodes")]
-        return config, nodes, self.site.holders(), self.site.store.names(PREFIX), self.site.data()
+        members = result(self.original, "etcd", "members")["members"]
+        return config, nodes, members, self.site.holders(), self.site.store.names(PREFIX), self.site.data()
+
+    def assert_nothing_was_sent(self):
+        self.assertRegex(sh(self.original, "iptables -nvxL INPUT | grep spares"), r"^ +0 +0 ")
 
     def test_1_machines_of_the_original_are_refused(self):
         type(self).backed_up = self.back_up("first")
@@ -79,6 +83,12 @@ class Rehearsal(Recovering):
         ):
             self.write_spare_file(*lines)
             self.assertIn(reason, kcluster(self.site.laptop, *REHEARSE).err)
+        self.addCleanup(setattr, self.site, "settings", usual := self.site.settings)
+        servers = f"extraArgs: [{{name: etcd-servers, value: 'https://{self.original.address}:2379'}}, "
+        self.site.settings = usual.replace("extraArgs: [", servers)
+        self.write_spare_file(self.spare_line)
+        self.assertIn("would write to the original's etcd", kcluster(self.site.laptop, *REHEARSE).err)
+        self.site.settings = usual
         self.write_spare_file(self.spare_line)
         self.assertIn("add --rehearsal", kcluster(self.site.laptop, *RESTORE_ON_SPARE).err)
         self.assertIn("no virtual IP", kcluster(self.site.laptop, *REHEARSE, "--dry-run").check().out)
@@ -86,7 +96,7 @@ class Rehearsal(Recovering):
 
     def test_2_the_copy_has_the_data_and_sends_the_original_nothing(self):
         before = self.the_originals()
-        sh(self.original, f"iptables -I INPUT -s {self.spare.address} -p tcp -m comment --comment spare")
+        sh(self.original, "iptables -I INPUT -s 192.168.1.30/31 -p tcp -m comment --comment spares")
         done = result(self.site.laptop, *REHEARSE)
         self.assertEqual(self.the_originals(), before)
         secret = self.copy.objects("secrets")[0]
@@ -100,7 +110,7 @@ class Rehearsal(Recovering):
             wait(f"the refusal of the {kind}", 120, lambda at=events: "rehearsal" in self.copy.kubectl(*at).out, 1)
         wait("kube-proxy", 120, lambda: self.spare.exec(["pgrep", "-x", "kube-proxy"]).ok, 1)
         self.assertFalse(self.spare.exec(["pgrep", "-x", "web"]).ok)
-        self.assertRegex(sh(self.original, "iptables -nvxL INPUT | grep spare"), r"^ +0 +0 ")
+        self.assert_nothing_was_sent()
 
     def test_3_later_commands_keep_the_copy_away_from_the_original(self):
         before = self.the_originals()
@@ -117,15 +127,17 @@ class Rehearsal(Recovering):
         self.assertEqual(sh(self.spare, "find /etc/kubernetes /var/lib/kcluster /var/lib/etcd -type f || true"), "")
         self.assertEqual(self.the_originals(), before)
 
-    def test_4_the_workloads_start_if_asked_for_and_no_machine_takes_the_virtual_ip(self):
+    def test_4_the_workloads_start_if_asked_for_and_a_second_control_plane_joins_only_the_copy(self):
         self.site.kubectl("delete", "validatingwebhookconfiguration", "lost")
         self.site.await_health()
         self.back_up("second")
         second = self.site.reinstall("cka-control3", "192.168.1.31")
         self.write_spare_file(self.spare_line, self.site.machines.pop(second.name))
         before = self.the_originals()
+        sh(self.original, "iptables -Z INPUT")
         done = kcluster(self.site.laptop, *REHEARSE, "--start-workloads").check()
         self.assertRegex(done.out, r"(?s)THE WORKLOADS START.*the cluster works.*the recovery took \d.*to remove it")
         wait("both pods", 120, lambda: self.spare.exec(["pgrep", "-cx", "web"]).out == "2\n", 1)
         self.assertNotRegex(sh(second, "ls /etc/systemd/system"), "virtual-ip|etcd-backup")
+        self.assert_nothing_was_sent()
         self.assertEqual(self.the_originals(), before)

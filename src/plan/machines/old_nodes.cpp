@@ -71,7 +71,10 @@ Json inheritance_of(const Json& node) {
     if (!begins_with_any(string_in(taint, "/key"), kMachineTaints))
       kept["spec"]["taints"].push_back(taint);
   }
-  if (value_in(node, "/spec/unschedulable") == true) kept["spec"]["unschedulable"] = true;
+  // A cordon of `kcluster reboot` would have ended with that reboot.
+  if (value_in(node, "/spec/unschedulable") == true &&
+      !value_in(node, "/metadata/annotations").contains("kcluster/cordoned-for-maintenance"))
+    kept["spec"]["unschedulable"] = true;
   return kept;
 }
 

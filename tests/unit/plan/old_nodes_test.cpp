@@ -40,6 +40,12 @@ TEST_CASE("a new node gets what people set on the old one, and nothing of the ol
         R"([{"effect":"NoSchedule","key":"gpu"}])");
 }
 
+TEST_CASE("a node that was being rebooted at the time of the backup is not cordoned for good") {
+  CHECK(inherited_marks(old_node("{metadata: {annotations: {kcluster/cordoned-for-maintenance: a}},"
+                                 " spec: {unschedulable: true}}"))
+            .empty());
+}
+
 TEST_CASE("a control plane that ran workloads still does, and the role follows the file") {
   const auto old = old_node(kUntaintedControlPlane);
   CHECK(inherited_marks(old) == std::vector<std::string>{"no control-plane taint"});
