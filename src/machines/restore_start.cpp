@@ -351,6 +351,10 @@ class RecoveryStart {
     if (rehearses())
       lines.push_back("the copy gets the endpoint " + file_.endpoint() +
                       ", no virtual IP, no backup timer and none of the original's nodes");
+    if (rehearses())
+      lines.emplace_back(file_.holds_workloads
+                             ? "no workload starts in the copy"
+                             : "THE WORKLOADS START, with the original's credentials and jobs");
     if (const auto& names = forecast.survey.suspended_webhooks; !names.empty())
       lines.push_back(
           "until the nodes are back, the cluster's own requests skip the webhooks "
@@ -395,11 +399,7 @@ class RecoveryStart {
   }
 
   std::string question(const ClusterRecovery& recovery) const {
-    if (rehearses())
-      return std::string(file_.holds_workloads
-                             ? "No workload starts in the copy.\n"
-                             : "THE WORKLOADS START, with the original's credentials and jobs.\n") +
-             "Rehearse the recovery on these machines?";
+    if (rehearses()) return "Rehearse the recovery on these machines?";
     const auto open = last_recovery(members_.survey);
     return (open && open->stage != ClusterRecovery::Stage::done
                 ? "The unfinished restore of " + open->backup + " is given up.\n"
