@@ -13,7 +13,7 @@ namespace {
 
 /// "" for any other key.
 std::string settings_map_name(std::string_view key) {
-  for (const std::string name :
+  for (std::string name :
        {names::kubeadm_config, names::kubelet_config, "kube-proxy", "kcluster-apply"})
     if (key.ends_with("/configmaps/kube-system/" + name)) return name;
   return {};

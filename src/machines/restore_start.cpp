@@ -230,16 +230,21 @@ class RecoveryStart {
     return !(previous && shares_ca(*previous)) && !(uid && *uid == stored_.cluster);
   }
 
+  std::vector<Finding> isolation_faults(const Config& archived,
+                                        const std::vector<std::string>& originals) const {
+    auto faults = rehearsal_faults(originals, stored_, members_);
+    for (const auto* cluster : {&archived.cluster, &file_.config.cluster})
+      if (const auto why = foreign_etcd_fault(*cluster); faults.empty() && !why.empty())
+        faults.push_back(fault("backup", "the copy would write to the original's etcd: " + why,
+                               "test the backup with `kcluster etcd drill`"));
+    return faults;
+  }
+
   std::vector<Finding> new_machine_faults(const SnapshotReport& seen) const {
     const auto config = archived_configuration(*backup_, archived_.get(), members_.here);
     const auto originals = original_urls(config, seen.contents);
-    std::vector<Finding> faults;
-    if (rehearses()) faults = rehearsal_faults(originals, stored_, members_);
+    auto faults = rehearses() ? isolation_faults(config, originals) : std::vector<Finding>{};
     if (!faults.empty()) return faults;
-    for (const auto* cluster : {&config.cluster, &file_.config.cluster})
-      if (const auto why = foreign_etcd_fault(*cluster); rehearses() && !why.empty())
-        return {fault("backup", "the copy would write to the original's etcd: " + why,
-                      "test the backup with `kcluster etcd drill`")};
     if (const auto version = config.cluster.kubernetes_version.text(); version != file_.version())
       faults.push_back(fault("kubernetesVersion", "the backup is of " + version,
                              "set that version; you can raise it after the restore"));

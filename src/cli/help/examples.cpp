@@ -101,8 +101,6 @@ constexpr Example kExamples[] = {
     {"etcd drill", "monday.tar", "Test a restore without touching the cluster"},
     {"etcd restore", "monday.tar", "Restore a cluster with one control plane"},
     {"etcd restore", "-f cluster.yaml", "Restore all machines from the newest off-site backup"},
-    {"etcd restore", "-f cluster.yaml --from-member",
-     "Recover a lost quorum from the member that is left"},
     {"etcd restore", "-f spare.yaml --rehearsal", "Try a whole recovery on spare machines"},
     {"etcd restore plan", "monday.tar", "Write restore.json, and print the commands for each node"},
     {"etcd restore stop", "--plan restore.json", "Stop this control plane, and print its receipt"},
