@@ -37,7 +37,12 @@ void make_data(const DrillPlan& plan, const FileBytes& snapshot, const DrillRoom
   Damages none;
   const auto file = bytes ? open_bolt(*bytes, bytes->size(), none) : std::nullopt;
   if (!file) throw Error("the restored database cannot be read");
-  seen.file = count_resources(*file);
+  // A restore raises the revision by an entry with an empty key, which no range of etcd includes.
+  std::uint64_t unnamed = 0;
+  seen.file = count_resources(*file, [&](std::string_view key, std::string_view) {
+    if (key.empty()) ++unnamed;
+  });
+  seen.file.keys -= unnamed;
 }
 
 std::vector<std::string> etcd_argv(const std::string& binary, const DrillRoom& room, unsigned uid) {

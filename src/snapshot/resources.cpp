@@ -59,9 +59,8 @@ class Count : public BoltVisitor {
   void bucket(std::string_view) override {}
   void item(std::string_view, std::string_view, const BoltValue& value) override {
     if (!live_.is_newest(entry_++)) return;
-    const auto key = read_key(value, wants_value_);
-    if (key.begin.empty()) return;  // a restore raises the revision by it, and no range includes it
     ++counts.keys;
+    const auto key = read_key(value, wants_value_);
     if (visit_) visit_(key.begin, key.head);
     const std::string prefix(resource_prefix(key.begin));
     const auto found = counts.by_prefix.find(prefix);

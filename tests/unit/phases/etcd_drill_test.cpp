@@ -8,6 +8,7 @@
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "snapshot/revision.h"
 #include "tests/support/full_disk.h"
 #include "tests/support/mortal_ports.h"
 #include "tests/support/snapshot_maker.h"
@@ -55,9 +56,10 @@ struct EtcdDrillWorld {
   };
   Tell tell;
   DrillPlan plan;
-  MemoryBytes snapshot{make_snapshot(etcd_buckets(kKeys))};
+  MemoryBytes snapshot;
 
-  EtcdDrillWorld() {
+  explicit EtcdDrillWorld(const std::vector<BoltEntry>& keys = kKeys)
+      : snapshot(make_snapshot(etcd_buckets(keys))) {
     files.make_dir("/var/lib/kcluster", 0700);
     plan.name = "/backup.db";
     plan.work_folder = "/var/lib/kcluster";
@@ -78,6 +80,12 @@ bool has(const std::vector<std::string>& argv, const std::string& word) {
 }
 
 }  // namespace
+
+TEST_CASE("a backup of a cluster that was restored passes its drill") {
+  auto keys = kKeys;
+  keys.push_back({revision_bytes(1000, 0), "", 0});
+  CHECK(EtcdDrillWorld(keys).run().faults.empty());
+}
 
 TEST_CASE("a good backup passes its drill, and nothing of it is left") {
   EtcdDrillWorld world;

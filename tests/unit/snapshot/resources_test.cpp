@@ -3,7 +3,6 @@
 #include <catch2/catch.hpp>
 
 #include "snapshot/key_entries.h"
-#include "snapshot/revision.h"
 #include "snapshot/verify.h"
 #include "tests/support/snapshot_maker.h"
 
@@ -45,11 +44,6 @@ TEST_CASE("only living keys are counted, each once, by their prefix") {
   CHECK(counts.keys == 4);
   CHECK(counts.by_prefix ==
         std::map<std::string, std::uint64_t>{{"/registry/pods/", 1}, {"/registry/secrets/", 1}});
-}
-
-TEST_CASE("the entry by which a restore raised the revision is not a key") {
-  const Made made({put_entry("/registry/pods/a/1", "v", 2), {revision_bytes(1000, 0), "", 0}});
-  CHECK(count_resources(made.file).keys == 1);
 }
 
 TEST_CASE("a database with very many kinds of keys does not take memory for all of them") {
