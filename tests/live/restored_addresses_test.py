@@ -1,6 +1,7 @@
 """A pod network that keeps its addresses in etcd, as Calico does, through a restore."""
 
 import json
+import re
 import unittest
 
 from kclab import web
@@ -50,7 +51,7 @@ class RestoredAddresses(unittest.TestCase):
         wait(what, 120, lambda: len(pods := self.pods()) == 2 and fits(pods), 1)
         return self.pods()
 
-    def test_a_pod_whose_address_the_backup_calls_free_is_recreated_or_named(self):
+    def test_1_a_pod_whose_address_the_backup_calls_free_is_recreated_or_named(self):
         web.serve(self.cluster, "bare", self.node)
         self.cluster.kubectl("create", "deployment", "managed", f"--image={WEB_TAG}").check()
         backed_up = self.await_pods("both pods", lambda pods: all(each.startswith("10.245.") for each in pods.values()))
@@ -71,3 +72,12 @@ class RestoredAddresses(unittest.TestCase):
         for words in (["doctor"], ["check", "--timeout=5s"]):
             found = kcluster(self.node, *words)
             self.assertRegex(found.out + found.err, r"default/bare,\s+(default/managed\S+,\s+)?default/twin")
+
+    def test_2_with_the_bridge_a_pod_outside_its_nodes_range_is_recreated(self):
+        sh(self.node, "rm /etc/cni/net.d/00-counted.conflist")
+        self.cluster.kubectl("delete", "pod", "bare", "twin").check()
+        (outside,) = self.pods()
+        kcluster(self.node, "etcd", "backup", "/root/bridge.tar").check()
+        restored = kcluster(self.node, "etcd", "restore", "/root/bridge.tar", "--force").check()
+        self.assertEqual(re.findall(r"pod (\S+): recreated", restored.err), [f"default/{outside}"])
+        wait("its successor", 120, lambda: [each[:7] for each in self.pods().values()] == ["10.244."], 1)
