@@ -152,6 +152,8 @@ def chosen_names(options: argparse.Namespace) -> list[str]:
         names += [*suites.WITHOUT_NODES, *shards.CORE]
     if options.full and not options.shard:
         options.shard = shard_of_ci()
+        if os.environ.get("CI"):
+            os.environ["KCLUSTER_SHARD_DEADLINE"] = str(time.time() + shards.CI_SHARD_MINUTES * 60)
     if options.shard:
         _, shard = shards.shards()[options.shard]
         say(f"shard {options.shard} of {shards.COUNT}: {', '.join(name.rpartition('.')[2] for name in shard)}")

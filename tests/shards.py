@@ -12,6 +12,8 @@ COUNT = 8
 WORKERS = 3  # live classes that run side by side; they keep two cores busy
 DURATIONS = REPOSITORY / "tests/live/durations.json"
 UNRECORDED = 400  # seconds that a class counts for until `scripts/test --record` has timed it
+# CI is stopped after 90 minutes. Its shard's classes have to end earlier, since the suites without nodes yield to them.
+CI_SHARD_MINUTES = 72
 CORE = (
     "live.journey_test.OnPrebuilt",
     "live.laws_test.Laws",
@@ -107,6 +109,11 @@ def shards() -> dict[int, tuple[float, list[str]]]:
     others = [name for name in live_classes() if name not in (*CORE, *ON_REQUEST)]
     minutes = {(name,): seconds.get(name, UNRECORDED) / 60 * machine_share(name) for name in others}
     return dict(enumerate(reversed(balance({**minutes, **LONG_SUITES}, COUNT)), 1))
+
+
+def would_end_late(live_class: str, seconds_left: float) -> bool:
+    """Whether CI leaves it out. It never leaves out the core."""
+    return live_class not in CORE and json.loads(DURATIONS.read_text()).get(live_class, UNRECORDED) > seconds_left
 
 
 def of_time(seconds: float) -> int:

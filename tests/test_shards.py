@@ -29,6 +29,16 @@ class Shards(unittest.TestCase):
         self.assertEqual(len({workers[shards.pytest_name(name)] for name in shards.LARGE}), 1)
         self.assertEqual(len(set(workers.values())), shards.WORKERS)
 
+    def test_past_its_deadline_ci_names_the_shards_classes_that_it_leaves_out_but_never_the_core(self):
+        late = {**os.environ, "KCLUSTER_SHARD_DEADLINE": "0"}
+        token = "tests/live/token_test.py::Token"
+        run = [sys.executable, "-m", "pytest", "-rs", token]
+        output = subprocess.check_output(run, cwd=REPOSITORY, env=late, text=True)
+        self.assertIn(f"no time was left; run scripts/test {token}", output)
+        self.assertNotIn("passed", output)
+        self.assertFalse(shards.would_end_late("live.token_test.Token", 3600))
+        self.assertFalse(any(shards.would_end_late(name, 0) for name in shards.CORE))
+
     def test_no_other_live_test_is_marked_long(self):
         texts = "".join(path.read_text() for path in (REPOSITORY / "tests/live").glob("*.py"))
         marked = re.findall(r"@long\s+(?:@\S+\s+)*(?:class|def) (\w+)", texts)
