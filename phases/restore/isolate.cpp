@@ -52,10 +52,11 @@ void delete_pods_of(const std::string& node, Client& api) {
 /// Also those that were deleted just before the backup, and still have mirror pods.
 std::set<std::string> original_nodes(const IsolationPlan& plan, const Client& api) {
   std::set<std::string> nodes(plan.nodes.begin(), plan.nodes.end());
+  std::set<std::string> known(plan.own_nodes.begin(), plan.own_nodes.end());
+  for (const auto& node : api.list("/api/v1/nodes"))
+    known.insert(string_in(node, "/metadata/name"));
   for (const auto& pod : api.list("/api/v1/namespaces/kube-system/pods"))
-    if (const auto node = string_in(pod, "/spec/nodeName");
-        !node.empty() && !api.get("/api/v1/nodes/" + node) &&
-        std::ranges::count(plan.own_nodes, node) == 0)
+    if (const auto node = string_in(pod, "/spec/nodeName"); !node.empty() && !known.contains(node))
       nodes.insert(node);
   return nodes;
 }

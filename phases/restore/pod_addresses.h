@@ -15,6 +15,10 @@ namespace kcluster {
 void recreate_misaddressed_pods(const std::string& restore_id, Millis window, const Files& files,
                                 Client& api, const Clock& clock, const Tell& sink);
 
+/// For the plan, before the question.
+inline constexpr const char* kStaleAddressesNotice =
+    "a running pod whose address the backup may give to another one is deleted and recreated";
+
 /// After a kubelet has restarted; and if it has yet to notice that the API is back.
 inline constexpr Seconds kRestartedKubeletReports{15}, kRunningKubeletReports{60};
 

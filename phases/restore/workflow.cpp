@@ -18,6 +18,7 @@
 #include "phases/rest.h"
 #include "phases/restore/keys.h"
 #include "phases/restore/notes.h"
+#include "phases/restore/pod_addresses.h"
 #include "pki/certificate.h"
 #include "status/health_probes.h"
 
@@ -46,8 +47,9 @@ BegunRestore chosen(const RestoreOptions& options, const BackupFile& backup, con
 std::string question(const EtcdRestorePlan& plan) {
   return fmt::format(
       "This stops the control plane and restores etcd from {}.\nEverything written since that "
-      "backup is lost; the current data is kept in {}.\nAre you sure you want to proceed?",
-      plan.file, plan.old);
+      "backup is lost; the current data is kept in {}.\nAfterwards, {}.\nAre you sure you want to "
+      "proceed?",
+      plan.file, plan.old, kStaleAddressesNotice);
 }
 
 std::string client_ca_path(const Files& archived) {

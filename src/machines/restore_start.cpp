@@ -34,6 +34,7 @@
 #include "phases/restore/archived_cluster.h"
 #include "phases/restore/isolate.h"
 #include "phases/restore/lost_writes.h"
+#include "phases/restore/pod_addresses.h"
 #include "phases/restore/workflow.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/few_names.h"
@@ -360,6 +361,8 @@ class RecoveryStart {
       lines.emplace_back(file_.holds_workloads
                              ? "no workload starts in the copy"
                              : "THE WORKLOADS START, with the original's credentials and jobs");
+    if (std::ranges::any_of(members_.survey.machines, &SeenMachine::is_member))
+      lines.emplace_back(kStaleAddressesNotice);
     if (const auto& names = forecast.survey.suspended_webhooks; !names.empty())
       lines.push_back(
           "until the nodes are back, the cluster's own requests skip the webhooks "

@@ -2,10 +2,12 @@
 
 import json
 import random
+import subprocess
 import tarfile
 
 import real_servers
-from kclab.settings import KUBERNETES
+from bench.storage import TOOLS
+from kclab.settings import KCLUSTER, KUBERNETES
 from kclab.shell import run
 from live.offsite_test import Offsite
 
@@ -93,6 +95,11 @@ class BackupKeys(Offsite):
         name = self.back_up("--public-key=/recipients")
         self.write_file(publicKey="recipients", keyFile="spare")
         self.assertIn(name, self.result("verify", "-f", "/cluster.yaml")["snapshot"]["file"])
+        drill = ["etcd", "drill", "-f", f"{self.root}/cluster.yaml", f"--work-dir={self.root}"]
+        done = subprocess.run(
+            [KCLUSTER, *drill, f"--etcd-binary={TOOLS}/etcd"], env=self.variables, capture_output=True
+        )
+        self.assertIn(b"the backup can be restored", done.stdout, done.stderr)
         self.assertIn(name, self.result("decrypt", "-f", "/cluster.yaml", "--to=/plain")["decrypted"]["backup"])
 
     def test_two_keys_that_are_not_a_pair_are_refused(self):

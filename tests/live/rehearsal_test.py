@@ -43,20 +43,21 @@ WAITING = {
 class Rehearsal(Recovering):
     @classmethod
     def setUpClass(cls):
-        cls.begin("liverehearsal", (CONTROL,))
+        cls.begin("liverehearsal", (CONTROL, "cka-worker1"))
         site = cls.site
         site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
         site.document["backup"]["keep"] = 2
         site.settings = ENCRYPTED.replace("apiServer:", f"apiServer:\n  certSANs: [{VIRTUAL_IP}]")
         site.apply()
-        cls.original = site.nodes[0]
+        cls.original, cls.worker = site.nodes
         cls.spare = site.reinstall("cka-control2", "192.168.1.30")
         cls.spare_line = site.machines.pop(cls.spare.name)
         cls.copy = Cluster(site.lab, cls.spare)
-        for node in (cls.original, cls.spare):
+        for node in (*site.nodes, cls.spare):
             web.bring(node)
         for item in (EVERYWHERE, WAITING, webhook(["nodes"], ["DELETE"])):
             web.apply(site.first, item)
+        wait("the worker's pod", 120, lambda: cls.worker.exec(["pgrep", "-x", "web"]).ok, 1)
 
     def write_spare_file(self, *lines):
         """The original's file, with its virtual IP and its bucket, but other machines."""
@@ -69,10 +70,12 @@ class Rehearsal(Recovering):
         config = json.loads(self.site.kubectl("config", "view", "--minify", "--raw", "-o", "json"))
         nodes = [each["metadata"]["uid"] for each in self.site.first.objects("nodes")]
         members = result(self.original, "etcd", "members")["members"]
-        return config, nodes, members, self.site.holders(), self.site.store.names(PREFIX), self.site.data()
+        worker = sh(self.worker, "pgrep -x 'kubelet|web'; sha256sum /etc/kubernetes/kubelet.conf")
+        return config, nodes, members, worker, self.site.holders(), self.site.store.names(PREFIX), self.site.data()
 
     def assert_nothing_was_sent(self):
-        self.assertRegex(sh(self.original, "iptables -nvxL INPUT | grep spares"), r"^ +0 +0 ")
+        for node in (self.original, self.worker):
+            self.assertRegex(sh(node, "iptables -nvxL INPUT | grep spares"), r"^ +0 +0 ")
 
     def test_1_machines_of_the_original_are_refused(self):
         type(self).backed_up = self.back_up("first")
@@ -96,7 +99,8 @@ class Rehearsal(Recovering):
 
     def test_2_the_copy_has_the_data_and_sends_the_original_nothing(self):
         before = self.the_originals()
-        sh(self.original, "iptables -I INPUT -s 192.168.1.30/31 -p tcp -m comment --comment spares")
+        for node in (self.original, self.worker):
+            sh(node, "iptables -I INPUT -s 192.168.1.30/31 -p tcp -m comment --comment spares")
         done = result(self.site.laptop, *REHEARSE)
         self.assertEqual(self.the_originals(), before)
         secret = self.copy.objects("secrets")[0]
