@@ -40,7 +40,12 @@ OpenBundle open_bundle_file(const BundleChoice& choice, const Files& files,
 void import_images(const OpenBundle& from, const std::vector<std::string>& names, ImageStore& store,
                    const Cri& cri, const Clock& clock, const Tell& tell);
 
-/// `bundle load`: every image that the store does not have just so. Returns their names.
+/// Pins those of the bundle's images that the store has: an offline node cannot get them again once
+/// the kubelet has collected them. The version before stays pinned for a rollback, older ones not.
+void pin_images(const Bundle& bundle, ImageStore& store);
+
+/// `bundle load`: every image that the store does not have just so, and pins all. Returns the names
+/// of those that it has loaded.
 std::vector<std::string> load_bundle(const OpenBundle& from, ImageStore& store, const Cri& cri,
                                      const Clock& clock, const Tell& tell);
 

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/platform.h"
 #include "bundle/oci.h"
+#include "kubernetes/versions.h"
 #include "phases/images/bundle.h"
 
 namespace kcluster {
@@ -88,6 +89,24 @@ void import_images(const OpenBundle& from, const Names& names, ImageStore& store
   for (const auto& name : names) tell(sink, {Event::Kind::did, name, "loaded"});
 }
 
+void pin_images(const Bundle& bundle, ImageStore& store) {
+  const auto& version = bundle.about.kubernetes_version;
+  auto pins = store.pins();
+  for (const auto& image : bundle.layout.images)
+    if (pins[image.name] != version && store.find(image.name))
+      store.pin(image.name, pins[image.name] = version);
+  const auto current = Version::parse(version);
+  std::optional<Version> previous;
+  for (const auto& pin : pins)
+    if (const auto other = Version::parse(pin.second); other < current)
+      previous = std::max(previous, other);
+  // The runtime may still make its sandboxes from an old pause image.
+  for (const auto& [image, pinned_for] : pins)
+    if (const auto other = Version::parse(pinned_for);
+        other && other < previous && image.find("/pause:") == std::string::npos)
+      store.pin(image, "");
+}
+
 Names load_bundle(const OpenBundle& from, ImageStore& store, const Cri& cri, const Clock& clock,
                   const Tell& sink) {
   need_architecture(from.bundle);
@@ -96,6 +115,7 @@ Names load_bundle(const OpenBundle& from, ImageStore& store, const Cri& cri, con
     if (store.find(image.name) != image.target || !cri.has_image(image.name))
       due.push_back(image.name);
   import_images(from, due, store, cri, clock, sink);
+  pin_images(from.bundle, store);
   return due;
 }
 

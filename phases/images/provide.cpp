@@ -123,6 +123,8 @@ void provide_images(const PullPlan& wished, const std::string& socket, Ports& po
   need_all(wanted, from.bundle);
   if (!wanted.empty()) refuse_to_load(plan.bundle.file, wanted, *cri);
   import_images(from, wanted, *ports.images(socket), *cri, ports.clock, ports.tell);
+  if (!wanted.empty() || cri->version().name == "containerd")
+    pin_images(from.bundle, *ports.images(socket));
 }
 
 void pull_deferred_images(const PullPlan& plan, const std::string& socket, Ports& ports) {

@@ -10,6 +10,7 @@ namespace {
 namespace calls = store_calls;
 
 constexpr std::chrono::seconds kIdle{60};
+constexpr const char *kPinnedLabel = "io.cri-containerd.pinned", *kPinnedFor = "kcluster.dev/pinned-for";
 
 class ContainerdStore : public ImageStore {
  public:
@@ -44,6 +45,30 @@ class ContainerdStore : public ImageStore {
 
   std::unique_ptr<ImageImport> begin(Time until) override {
     return std::make_unique<ContainerdImport>(socket_, stop_, until);
+  }
+
+  std::map<std::string, std::string> pins() const override {
+    calls::images::ListImagesResponse answer;
+    line_.must(calls::image_list, {}, answer, "list images");
+    std::map<std::string, std::string> found;
+    for (const auto& image : answer.images())
+      if (const auto label = image.labels().find(kPinnedFor); label != image.labels().end())
+        found[image.name()] = label->second;
+    return found;
+  }
+
+  /// containerd drops a label whose value is empty.
+  void pin(const std::string& image, const std::string& version) override {
+    const auto found = named_image(line_, image);
+    if (!found) return;
+    calls::images::UpdateImageRequest asked;
+    *asked.mutable_image() = *found;
+    auto& labels = *asked.mutable_image()->mutable_labels();
+    labels[kPinnedLabel] = version.empty() ? "" : "pinned";
+    labels[kPinnedFor] = version;
+    asked.mutable_update_mask()->add_paths("labels");
+    calls::images::UpdateImageResponse answer;
+    line_.must(calls::image_update, asked, answer, "pin image " + image);
   }
 
  private:

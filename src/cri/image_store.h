@@ -51,6 +51,11 @@ class ImageStore {
   virtual void read(const std::string& digest, const Take& take) const = 0;
   /// Whatever is left of an import that was killed goes after `until`.
   virtual std::unique_ptr<ImageImport> begin(Time until) = 0;
+
+  /// The images that kcluster has pinned, each with the Kubernetes version that it is pinned for.
+  virtual std::map<std::string, std::string> pins() const = 0;
+  /// Keeps an image from the kubelet's garbage collection. An empty version takes the pin off.
+  virtual void pin(const std::string& image, const std::string& version) = 0;
 };
 
 }  // namespace kcluster

@@ -58,6 +58,13 @@ void MemoryImageStore::read(const std::string& digest, const Take& take) const {
   below_->read(digest, take);
 }
 
+std::map<std::string, std::string> MemoryImageStore::pins() const {
+  auto all = pins_;
+  if (below_) all.merge(below_->pins());
+  std::erase_if(all, [](const auto& each) { return each.second.empty(); });
+  return all;
+}
+
 std::unique_ptr<ImageImport> MemoryImageStore::begin(Time) {
   return std::make_unique<Import>(*this);
 }

@@ -21,6 +21,8 @@ class MemoryImageStore : public ImageStore {
   std::optional<std::uint64_t> size(const std::string& digest) const override;
   void read(const std::string& digest, const Take& take) const override;
   std::unique_ptr<ImageImport> begin(Time until) override;
+  std::map<std::string, std::string> pins() const override;
+  void pin(const std::string& image, const std::string& version) override { pins_[image] = version; }
 
   const std::vector<std::string>& imported() const { return imported_; }
 
@@ -34,6 +36,7 @@ class MemoryImageStore : public ImageStore {
   std::shared_ptr<const ImageStore> below_;
   Named named_;
   std::vector<std::string> imported_;
+  std::map<std::string, std::string> pins_;
 };
 
 }  // namespace kcluster

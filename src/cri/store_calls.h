@@ -24,6 +24,8 @@ inline constexpr Rpc<content::AbortRequest, content::AbortResponse> content_abor
 
 inline constexpr Rpc<images::GetImageRequest, images::GetImageResponse> image_get{
     "/containerd.services.images.v1.Images/Get"};
+inline constexpr Rpc<images::ListImagesRequest, images::ListImagesResponse> image_list{
+    "/containerd.services.images.v1.Images/List"};
 inline constexpr Rpc<images::CreateImageRequest, images::CreateImageResponse> image_create{
     "/containerd.services.images.v1.Images/Create", Effect::changes};
 inline constexpr Rpc<images::UpdateImageRequest, images::UpdateImageResponse> image_update{

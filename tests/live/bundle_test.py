@@ -109,6 +109,8 @@ class Bundles(unittest.TestCase):
         self.assertEqual(named(self.control), {name: wanted[name] for name in named(self.control)})
         again = self.control.exec(LOAD, timeout=LIMIT).check()
         self.assertIn("already has every image of the bundle", again.out)
+        pinned = ctr(self.control, "images", "ls", "-q", 'labels."io.cri-containerd.pinned"==pinned').check().out
+        self.assertLessEqual(set(wanted), set(pinned.split()))
         self.assertNotIn("kcluster", ctr(self.control, "leases", "ls", "-q").check().out)
 
     def test_5b_a_dry_run_on_a_running_cluster_changes_nothing(self) -> None:

@@ -260,3 +260,18 @@ TEST_CASE("no bundle is made from CRI-O's images, but skopeo's line is told") {
 }
 
 }  // namespace kcluster
+
+TEST_CASE("a bundle's images are pinned, and so stay those of the version before") {
+  BundleWorld world;
+  world.save();
+  auto& store = *world.empty;
+  store.pin("k8s/apiserver:before", "v1.35.10");
+  store.pin("k8s/apiserver:older", "v1.35.9");
+  store.pin("k8s/pause:older", "v1.35.9");
+  world.provide(kBoth);
+  const auto pins = store.pins();
+  CHECK(pins.at("docker.io/k8s/apiserver:1") == "v1.36.3");
+  CHECK(pins.contains("k8s/apiserver:before"));
+  CHECK(pins.contains("k8s/pause:older"));
+  CHECK_FALSE(pins.contains("k8s/apiserver:older"));
+}
