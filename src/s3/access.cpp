@@ -15,6 +15,14 @@ namespace {
 
 using Profile = std::map<std::string, std::string>;
 
+/// No key or secret contains a blank, so after one a comment may begin.
+std::size_t comment_start(std::string_view line) {
+  std::size_t start = line.npos;
+  for (const auto* mark : {" #", "\t#", " ;", "\t;"})
+    start = std::min(start, line.find(mark, line.find_first_not_of(" \t", line.find('=') + 1)));
+  return start;
+}
+
 /// Settings that are indented below `s3 =` come before the section's own; those of other services
 /// are left out.
 Profile read_section(const std::string& path, const std::string& name, const Files& files) {
@@ -34,7 +42,7 @@ Profile read_section(const std::string& path, const std::string& name, const Fil
     const auto equals = line.find('='), indent = raw.find_first_not_of(" \t");
     if (!inside || equals == line.npos || line.find_first_of("#;[") == 0) continue;
     const auto key = lower(trim(line.substr(0, equals)));
-    const auto value = trim(line.substr(equals + 1));
+    const auto value = trim(line.substr(0, comment_start(line)).substr(equals + 1));
     if (service.empty() || indent <= outer_indent) {
       own[key] = value;
       service = value.empty() ? key : "";

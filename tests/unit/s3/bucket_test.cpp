@@ -145,6 +145,17 @@ TEST_CASE("a location is a bucket and a prefix, and nothing else") {
   CHECK_THROWS_WITH(S3Location::parse("s3://id:secret@b"), !Contains("secret"));
 }
 
+TEST_CASE("a comment behind a key is not part of it") {
+  MemoryFiles files;
+  files.write("/own",
+              "[default]\naws_access_key_id = k ; old\naws_secret_access_key = #s#1\t# new\n",
+              {0600});
+  const auto unset = [](const std::string&) { return std::optional<std::string>(); };
+  const auto identity = resolve_s3_access({.credentials_file = "/own"}, files, unset).identity;
+  CHECK(identity->key_id == "k");
+  CHECK(identity->secret_key.reveal() == "#s#1");
+}
+
 TEST_CASE("a credentials file that is named comes before the variables") {
   MemoryFiles files;
   files.write("/own", "[default]\naws_access_key_id = filed\naws_secret_access_key = s\n", {0600});
