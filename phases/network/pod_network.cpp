@@ -5,6 +5,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "kube/rollout.h"
+#include "kube/server_side.h"
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
 #include "phases/network/address_check.h"
@@ -13,15 +14,6 @@
 
 namespace kcluster {
 namespace {
-
-constexpr const char* manager = "kcluster";
-constexpr const char* definition = "CustomResourceDefinition";
-
-/// What others need: their kinds, then their namespaces.
-int rank(const Json& object) {
-  const auto kind = object.value("kind", "");
-  return kind == definition ? 0 : kind == "Namespace" ? 1 : 2;
-}
 
 /// Only a group with a dot can be that of a custom resource; any other unknown kind is a mistake.
 bool must_wait(const Json& object, const Client& api) {
@@ -48,7 +40,7 @@ std::vector<Finding> troubled_network_pods(const Client& api) {
 void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clock,
                        const Tell& sink) {
   try {
-    apply_objects(plan.manifests, plan.limit, api, clock, sink);
+    apply_objects(plan.manifests, kFieldManager, plan.limit, api, clock, sink);
     if (plan.limit != Duration::zero()) await_pod_address(plan, api, clock);
   } catch (Error& error) {
     if (!error.remedy.empty()) throw;
@@ -63,12 +55,17 @@ void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clo
 
 }  // namespace
 
-void apply_objects(const std::vector<NetworkManifest>& manifests, Duration limit, Client& api,
-                   const Clock& clock, const Tell& sink) {
+int apply_rank(const Json& object) {
+  const auto kind = object.value("kind", "");
+  return kind == "CustomResourceDefinition" ? 0 : kind == "Namespace" ? 1 : 2;
+}
+
+void apply_objects(const std::vector<NetworkManifest>& manifests, const std::string& manager,
+                   Duration limit, Client& api, const Clock& clock, const Tell& sink) {
   std::vector<const Json*> objects, waiting;
   for (const auto& manifest : manifests)
     for (const auto& object : manifest.objects) objects.push_back(&object);
-  std::ranges::stable_sort(objects, {}, [](const Json* object) { return rank(*object); });
+  std::ranges::stable_sort(objects, {}, [](const Json* object) { return apply_rank(*object); });
   for (const auto* object : objects)
     must_wait(*object, api) ? waiting.push_back(object) : api.apply(*object, manager);
   for (const auto* object : waiting) {

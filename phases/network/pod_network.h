@@ -7,8 +7,11 @@ namespace kcluster {
 
 /// Server-side: definitions and namespaces first, the others in their order. An object waits up to
 /// `limit` for its kind, which an operator may create; with a limit of 0 it is only named.
-void apply_objects(const std::vector<NetworkManifest>& manifests, Duration limit, Client& api,
-                   const Clock& clock, const Tell& tell);
+void apply_objects(const std::vector<NetworkManifest>& manifests, const std::string& manager,
+                   Duration limit, Client& api, const Clock& clock, const Tell& tell);
+
+/// Objects with a lower rank are applied first, because others need them: kinds, then namespaces.
+int apply_rank(const Json& object);
 
 /// none: nothing. bridge: shares in the cluster that its pods are bridged and does this node's part
 /// (phases/network/bridge.h); waits for the node's range. manifest: applies the objects

@@ -59,6 +59,25 @@ std::string text_of(const ManifestSource& source, const Ports& ports) {
               Exit::usage);
 }
 
+/// What `kubectl get -o yaml` prints besides the object. The owners of such an export may be gone,
+/// and the garbage collector would then delete it at once.
+void drop_server_fields(Json& object) {
+  auto& metadata = object["metadata"];
+  if (metadata.contains("uid")) {
+    metadata.erase("ownerReferences");
+    if (metadata.contains("annotations") && metadata["annotations"].is_object())
+      for (const auto* key :
+           {"kubectl.kubernetes.io/last-applied-configuration", "deployment.kubernetes.io/revision",
+            "deprecated.daemonset.template.generation"})
+        metadata["annotations"].erase(key);
+    object.erase("status");
+  }
+  for (const auto* key : {"uid", "resourceVersion", "generation", "managedFields", "selfLink",
+                          "deletionTimestamp", "deletionGracePeriodSeconds"})
+    metadata.erase(key);
+  if (value_in(metadata, "/creationTimestamp").is_string()) metadata.erase("creationTimestamp");
+}
+
 /// `place`: "FILE:LINE"
 void add_object(Json object, const std::string& place, std::vector<Json>& objects) {
   if (string_in(object, "/kind").ends_with("List") && object.contains("items")) {
@@ -71,12 +90,15 @@ void add_object(Json object, const std::string& place, std::vector<Json>& object
     if (string_in(object, pointer).empty())
       throw Error(fmt::format("{}: this is not a Kubernetes object: it has no {}", place, key),
                   "check that this is the manifest itself", Exit::usage);
+  drop_server_fields(object);
   if (object.dump(-1, ' ', false, Json::error_handler_t::replace).size() > kLargestRequest)
     throw Error(fmt::format("{}: {} is larger than the {} MiB that the API server accepts", place,
                             object_title(object), kLargestRequest >> 20),
                 "make that object smaller", Exit::usage);
   objects.push_back(std::move(object));
 }
+
+}  // namespace
 
 NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports) {
   const auto text = text_of(source, ports);
@@ -90,12 +112,8 @@ NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports) 
                 "use the link to the raw file; on GitHub that is raw.githubusercontent.com",
                 Exit::usage);
   manifest.objects = parse_objects(text, manifest.name);
-  if (manifest.objects.empty())
-    throw Error(manifest.name + " contains no objects", "download it again", Exit::usage);
   return manifest;
 }
-
-}  // namespace
 
 std::vector<Json> parse_objects(std::string_view text, const std::string& name) {
   std::vector<Json> objects;
@@ -106,8 +124,11 @@ std::vector<Json> parse_objects(std::string_view text, const std::string& name) 
 
 PodNetwork read_pod_network(const PodNetworkChoice& choice, const Ports& ports) {
   PodNetwork network{choice, {}};
-  for (const auto& source : choice.sources)
+  for (const auto& source : choice.sources) {
     network.manifests.push_back(read_manifest(source, ports));
+    if (network.manifests.back().objects.empty())
+      throw Error(source.name() + " contains no objects", "download it again", Exit::usage);
+  }
   return network;
 }
 

@@ -4,12 +4,16 @@
 
 namespace kcluster {
 
-/// The API objects in a manifest's text, with lists unpacked. Throws Error for anything else.
+/// The API objects in a manifest's text, with lists unpacked and without the fields that a server
+/// adds. Of a key that stands twice the last one counts. Throws Error for anything but objects.
 std::vector<Json> parse_objects(std::string_view text, const std::string& name);
 
-/// Reads or downloads the manifests of the choice, if it has any. A download uses the proxy of the
-/// environment, and the system's CAs or those of SSL_CERT_FILE or CURL_CA_BUNDLE. Throws Error for
-/// one that cannot be had, has another checksum, or holds anything but API objects.
+/// Reads or downloads it. A download uses the proxy of the environment, and the system's CAs or
+/// those of SSL_CERT_FILE or CURL_CA_BUNDLE. Throws Error if it cannot be had, has another
+/// checksum, or holds anything but API objects.
+NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports);
+
+/// The manifests of the choice, if it has any. None of them may be empty.
 PodNetwork read_pod_network(const PodNetworkChoice& choice, const Ports& ports);
 
 }  // namespace kcluster

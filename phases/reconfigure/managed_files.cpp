@@ -66,6 +66,34 @@ FileState list_state(const Json& entries) {
   return {FileState::Kind::file, std::make_shared<const Secret>(root.dump(2) + "\n"), 0600};
 }
 
+/// /lib/x and /usr/lib/x are one file.
+const Json* entry_for(const std::string& path, const Json& list, const Files& files) {
+  const Path wanted(path);
+  for (const auto& entry : list.items())
+    if (const Path other(entry.key());
+        other.filename() == wanted.filename() &&
+        files.resolved(other.parent_path()) == files.resolved(wanted.parent_path()))
+      return &entry.value();
+  return nullptr;
+}
+
+void plan_release_of_file(const std::string& path, const Json& entry, const Files& files,
+                          const Tell& sink, std::vector<FileEdit>& edits) {
+  auto present = file_state(files, path);
+  const auto original = parse_state(value_in(entry, "/original"));
+  const bool edited = present.kind != FileState::Kind::absent && present != original &&
+                      hex(sha256(present.content->reveal())) != string_in(entry, "/sha256");
+  if (edited && original.kind == FileState::Kind::absent)
+    return tell(sink, {Event::Kind::warning, path, "not removed: it was edited on the machine"});
+  if (edited) {
+    const auto copy = edited_copy_path(path);
+    add_edit({copy, file_state(files, copy), {present.kind, present.content, 0600}}, edits);
+    tell(sink,
+         {Event::Kind::warning, path, "it was edited on the machine; that is saved as " + copy});
+  }
+  add_edit({path, std::move(present), original}, edits);
+}
+
 }  // namespace
 
 std::string file_list_path(const std::string& set) {
@@ -79,29 +107,39 @@ FileSet read_file_set(const std::string& path, const Files& files) {
               Exit::usage);
 }
 
+std::string edited_copy_path(const std::string& path) {
+  return fmt::format("{}/managed/edited{}", paths::machine_setup, path);
+}
+
+bool is_in_file_list(const std::string& path, const std::string& set, const Files& files) {
+  return entry_for(path, read_list(file_list_path(set), files), files) != nullptr;
+}
+
 std::vector<FileEdit> plan_managed_files(const FileSet& set, const ReadPorts& ports,
                                          const Tell& sink) {
+  const auto& files = ports.files;
   const auto list_path = file_list_path(set.name);
-  const auto listed = read_list(list_path, ports.files);
+  const auto listed = read_list(list_path, files);
+  Json of_others = Json::object(), entries = Json::object();
+  for (const auto* other : {kProxySet, kRegistriesSet, kFilesSet})
+    if (other != set.name) of_others.update(read_list(file_list_path(other), files));
   std::vector<FileEdit> edits, writes;
-  Json entries = Json::object();
   for (const auto& file : set.files) {
-    const auto present = file_state(ports.files, file.path);
+    if (entry_for(file.path, entries, files))
+      throw Error(file.path + " is listed twice: a link leads another listed path to it",
+                  "list it once", Exit::usage);
+    const auto present = file_state(files, file.path);
     add_edit({file.path, present, wanted_state(file, ports)}, writes);
+    const auto* known = entry_for(file.path, listed, files);
+    if (!known) known = entry_for(file.path, of_others, files);
     entries[file.path] = {
         {"sha256", hex(sha256(file.content->reveal()))},
-        {"original", listed.contains(file.path) ? value_in(listed[file.path], "/original")
-                                                : state_document(present)}};
+        {"original", known ? value_in(*known, "/original") : state_document(present)}};
   }
-  for (const auto& entry : listed.items()) {
-    const auto present = file_state(ports.files, entry.key());
-    if (entries.contains(entry.key()) || present.kind == FileState::Kind::absent) continue;
-    if (hex(sha256(present.content->reveal())) == string_in(entry.value(), "/sha256"))
-      add_edit({entry.key(), present, parse_state(value_in(entry.value(), "/original"))}, edits);
-    else
-      tell(sink, {Event::Kind::warning, entry.key(), "not removed: it was edited on the machine"});
-  }
-  add_edit({list_path, file_state(ports.files, list_path), list_state(entries)}, edits);
+  for (const auto& entry : listed.items())
+    if (!entry_for(entry.key(), entries, files) && !entry_for(entry.key(), of_others, files))
+      plan_release_of_file(entry.key(), entry.value(), files, sink, edits);
+  add_edit({list_path, file_state(files, list_path), list_state(entries)}, edits);
   std::ranges::move(writes, std::back_inserter(edits));
   return edits;
 }

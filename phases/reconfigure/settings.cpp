@@ -21,6 +21,7 @@
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/configure.h"
 #include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/file_readers.h"
 #include "phases/reconfigure/followers.h"
 #include "phases/reconfigure/journal.h"
 #include "phases/reconfigure/managed_files.h"
@@ -109,7 +110,8 @@ NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions
     change.files =
         plan_managed_files(read_file_set(options.files, ports.files), read_only(ports), ports.tell);
   write_edits(change.files, draft);
-  change.kubelet = configure_kubelet(before, after, view.around, draft);
+  change.kubelet = configure_kubelet(before, after, view.around, draft) ||
+                   kubelet_reads_edit(change.files, draft);
   if (change.control_plane) {
     configure_control_plane(before, after, view.around, draft, ports.clock.now());
     refuse_removal_of_named_files(change.files, draft);

@@ -18,6 +18,7 @@
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/file_readers.h"
 #include "phases/reconfigure/followers.h"
 #include "phases/reconfigure/full_etcd.h"
 #include "phases/reset/leave_etcd.h"
@@ -81,14 +82,21 @@ void check_etcd(const NodeChange& change, Ports& ports) {
     spare_member(look_at_health(*etcd), *etcd, ports.tell);
 }
 
+/// The runtime comes first, because it has to stop the static pods.
 void swap_files(const NodeChange& change, Ports& ports) {
+  const auto& socket = change.restarts.cri_socket;
+  if (const auto edits = edits_for_runtime(change.files, socket); !edits.empty()) {
+    write_edits(edits, ports.files);
+    restart_runtime(socket, ports);
+    await_runtime(socket, ports);
+  }
   const auto put = [&] {
     write_edits(change.files, ports.files);
     for (const auto& pod : change.restarts.pods)
       if (!change.writes(manifest_path(pod))) put_back(change.restarts, pod, ports.files);
     if (change.kubelet) ports.system.unit(kKubelet, UnitAction::refresh);
   };
-  const auto runtime = [&] { return ports.cri(change.restarts.cri_socket); };
+  const auto runtime = [&] { return ports.cri(socket); };
   if (!change.restarts.pods.empty())
     return exchange(change.restarts, put, runtime, ports.files, ports.system, ports.tell);
   put();

@@ -42,10 +42,13 @@ std::string escape(std::string_view key) {
   return out;
 }
 
+/// kubectl and Helm take the last value of a key that stands twice.
+enum class RepeatedKey { refuse, last_wins };
+
 /// Builds the tree from yaml-cpp's events, so that depth and aliases are bounded while it reads.
 class Builder : public YAML::EventHandler {
  public:
-  explicit Builder(std::string_view source) : source_(source) {}
+  Builder(std::string_view source, RepeatedKey repeated) : source_(source), repeated_(repeated) {}
   std::vector<YamlDocument> documents;
 
   void OnDocumentStart(const YAML::Mark& mark) override {
@@ -106,6 +109,7 @@ class Builder : public YAML::EventHandler {
   }
 
   std::string_view source_;
+  RepeatedKey repeated_;
   int document_at_ = -1;  // where the last document began, in bytes
   YamlDocument document_;
   std::vector<Level> levels_;
@@ -165,7 +169,7 @@ void Builder::take_key(const YAML::Mark& mark, const Json& key) {
   if (key.is_null() || key.is_structured()) fail_at(mark, "a key must be a string");
   auto& level = levels_.back();
   level.key = key.is_string() ? key.get<std::string>() : key.dump();
-  if (level.value.contains(*level.key))
+  if (repeated_ == RepeatedKey::refuse && level.value.contains(*level.key))
     fail_at(mark, fmt::format("key \"{}\" is already set in this mapping", *level.key));
   path_ += '/' + escape(*level.key);
   note_line(mark);
@@ -270,14 +274,14 @@ void check_text(std::string_view text, std::string_view source, std::size_t larg
 }
 
 std::vector<YamlDocument> read_stream(std::string_view given, std::string_view source,
-                                      std::size_t largest) {
+                                      std::size_t largest, RepeatedKey repeated) {
   const auto decoded = from_utf16(given);
   std::string text(decoded ? *decoded : given);
   // YAML allows CR alone as a line break; yaml-cpp does not know it
   if (text.find('\n') == text.npos) std::ranges::replace(text, '\r', '\n');
   check_text(text, source, largest);
   std::istringstream stream{text};
-  Builder builder(source);
+  Builder builder(source, repeated);
   try {
     YAML::Parser parser(stream);
     while (parser.HandleNextDocument(builder)) continue;
@@ -290,11 +294,11 @@ std::vector<YamlDocument> read_stream(std::string_view given, std::string_view s
 }  // namespace
 
 std::vector<YamlDocument> read_yaml(std::string_view text, std::string_view source) {
-  return read_stream(text, source, kLargestRequest);
+  return read_stream(text, source, kLargestRequest, RepeatedKey::refuse);
 }
 
 std::vector<YamlDocument> read_manifest_yaml(std::string_view text, std::string_view source) {
-  return read_stream(text, source, kLargestManifest);
+  return read_stream(text, source, kLargestManifest, RepeatedKey::last_wins);
 }
 
 std::optional<Json> first_mapping(std::string_view text, std::string_view source) {

@@ -23,6 +23,10 @@ class LocalMachine {
 class LocalRunner : private LocalMachine, public Runner {
  public:
   explicit LocalRunner(const Globals& globals);
+
+  /// Real ones, also in a dry run. They are for the programs that a plan needs, such as helm, and
+  /// for the temporary files of those.
+  Ports ports_for_tools() { return platform().ports; }
 };
 
 /// Makes the command call `workflow(*options, runner)` and print its results.

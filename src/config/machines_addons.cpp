@@ -56,9 +56,12 @@ class AddonsDecoder : MachinesReader {
       if (!value_in(yaml_.root, pointer + key).is_null())
         faults_.error(yaml_, pointer + key, "is only for a chart", "remove it");
     try {
-      for (const auto& word : texts_at(pointer + "/manifests"))
-        spec.manifests.push_back(
-            parse_manifest_source(word, std::filesystem::path(faults_.source()).parent_path()));
+      for (const auto& word : texts_at(pointer + "/manifests")) {
+        const bool at_home = word.starts_with("~/");
+        spec.manifests.push_back(parse_manifest_source(
+            word, at_home ? "/" : std::filesystem::path(faults_.source()).parent_path()));
+        if (at_home) spec.manifests.back().location.erase(0, 1);  // expanded when it is read
+      }
     } catch (const Error& error) {
       faults_.error(yaml_, pointer + "/manifests", error.what(), error.remedy);
     }
@@ -70,7 +73,8 @@ class AddonsDecoder : MachinesReader {
     const auto host = url.find("://");
     if (host != std::string::npos && url.find('@', host) < url.find('/', host + 3))
       faults_.error(yaml_, pointer, "the URL contains a user name or password",
-                    "give them to `helm repo add` or `helm registry login` instead");
+                    "give them to `helm repo add NAME URL` and write `chart: NAME/CHART`, or to "
+                    "`helm registry login`");
   }
 
   void chart(const std::string& pointer, AddonSpec& spec) {
@@ -83,7 +87,8 @@ class AddonsDecoder : MachinesReader {
     const bool is_archive = spec.chart.ends_with(".tgz");
     if (spec.chart.starts_with('.') || (is_archive && spec.chart.find("://") == std::string::npos))
       spec.chart = beside_file(spec.chart);
-    if (spec.version.empty() && !spec.has_local_chart() && !is_archive)
+    if (spec.version.empty() && !spec.has_local_chart() && !spec.chart.starts_with("~/") &&
+        !is_archive)
       invalid(pointer + "/version", "",
               "add the chart's version; for a chart in a directory, begin its path with ./");
     if (const auto& values = value_in(yaml_.root, pointer + "/values"); values.is_object())

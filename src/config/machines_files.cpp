@@ -8,6 +8,7 @@
 #include "config/machines_reader.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/quantity.h"
 
 namespace kcluster {
 namespace {
@@ -21,7 +22,8 @@ bool is_cluster_key_or_certificate(const std::string& path, const ClusterConfigu
       etcd && (path == etcd->ca_file || path == etcd->cert_file || path == etcd->key_file))
     return false;
   return std::ranges::any_of(
-      std::array{"/ca.", "/sa.", "/apiserver", "/front-proxy-", "/etcd/"},
+      std::array{"/ca.", "/sa.", "/apiserver.", "/apiserver-kubelet-client.",
+                 "/apiserver-etcd-client.", "/front-proxy-ca.", "/front-proxy-client.", "/etcd/"},
       [&](const char* start) { return path.starts_with(cluster.certificates_dir + start); });
 }
 
@@ -68,6 +70,9 @@ class NodeFilesDecoder : MachinesReader {
       if (std::ranges::count(file_.machines, name, &MachineSpec::name) == 0)
         faults_.error(yaml_, pointer + "/machines", "there is no machine \"" + name + "\"",
                       "use a name from the list of machines");
+    if (found.empty())
+      faults_.warning(yaml_, pointer, "matches no machine",
+                      "check its role, machines and labels; only the labels in this file count");
     return found;
   }
 
@@ -83,6 +88,9 @@ class NodeFilesDecoder : MachinesReader {
 
   void check_path(const std::string& pointer, const FileSpec& spec) {
     const std::filesystem::path path = spec.path;
+    if (std::ranges::any_of(spec.path, [](unsigned char each) { return each < ' '; }))
+      return faults_.error(yaml_, pointer, "the path contains a line break or a control character",
+                           "write it on one line");
     if (!path.is_absolute() || !path.has_filename() ||
         path.lexically_normal().string() != spec.path)
       return invalid(pointer, "path", "use the absolute path of a file on the machines");
@@ -117,11 +125,27 @@ class NodeFilesDecoder : MachinesReader {
     file_.setup.files.push_back(std::move(spec));
   }
 
+  void check_quantities(const std::string& settings) {
+    for (const std::string key : {"/systemReserved", "/kubeReserved", "/evictionHard",
+                                  "/evictionSoft", "/evictionMinimumReclaim"}) {
+      const auto& amounts = value_in(yaml_.root, settings + key);
+      if (!amounts.is_object()) continue;
+      for (const auto& each : amounts.items())
+        if (const auto text = string_in(each.value(), "");
+            !text.empty() && !is_quantity(text) &&
+            !(key.starts_with("/eviction") && text.ends_with('%')))
+          faults_.error(yaml_, settings + key,
+                        fmt::format("invalid quantity \"{}\" for {}", text, each.key()),
+                        "use one such as 500m, 1G or 1Gi");
+    }
+  }
+
   void kubelet(const std::string& pointer) {
     const auto names = selected(pointer);
     const auto& settings = value_in(yaml_.root, pointer + "/settings");
     if (!settings.is_object())
       return invalid(pointer + "/settings", "", "add fields of a KubeletConfiguration");
+    check_quantities(pointer + "/settings");
     for (auto& machine : file_.machines)
       if (std::ranges::count(names, machine.name) > 0) machine.kubelet.merge_patch(settings);
   }

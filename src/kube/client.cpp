@@ -5,7 +5,9 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "http/api_path.h"
+#include "kube/discovery.h"
 #include "kube/refusal.h"
+#include "kube/server_side.h"
 #include "kube/webhooks.h"
 
 namespace kcluster {
@@ -216,11 +218,9 @@ bool Client::rewrite_once(const std::string& path) {
 
 void Client::apply(const Json& object, const std::string& manager) {
   persist(*http_, patience_, "applying " + object_title(object), [&] {
-    auto patch =
-        request("PATCH", path_of(object) + "?fieldManager=" + manager + "&force=true", object);
-    patch.content_type = "application/apply-patch+yaml";  // JSON is YAML
-    const auto response = http_->send(patch);
-    if (!response.ok()) refuse_write(response, "apply " + object_title(object));
+    const auto response = http_->send(apply_request(path_of(object), object, manager));
+    if (!response.ok())
+      refuse_write(readable_refusal(response, object), "apply " + object_title(object));
   });
 }
 
@@ -247,16 +247,7 @@ std::optional<Resource> Client::find_resource(const std::string& version,
   if (auto known = known_resource(version, kind)) return known;
   const auto response = get_once(group_path(version));
   if (!response.ok()) return std::nullopt;
-  const auto served = parse(response, version);
-  for (const auto& row : list_in(served, "/resources")) {
-    const auto name = string_in(row, "/name");
-    if (string_in(row, "/kind") != kind || name.find('/') != std::string::npos) continue;
-    const auto namespaced = "/namespaced"_json_pointer;
-    const bool inside = row.contains(namespaced) && row.at(namespaced) == true;
-    return Resource{version, kind, name,
-                    inside ? Resource::Scope::namespaced : Resource::Scope::cluster};
-  }
-  return std::nullopt;
+  return resource_in(parse(response, version), version, kind);
 }
 
 Resource Client::resource_of(const Json& object) const {

@@ -1,6 +1,7 @@
 #include "kube/refusal.h"
 
 #include "base/json_in.h"
+#include "kube/server_side.h"
 #include "kube/webhooks.h"
 
 namespace kcluster {
@@ -54,6 +55,8 @@ bool passing(int status, const Status& said) {
 void refuse(const Response& response, const std::string& doing) {
   const auto said = read_status(response);
   const auto what = words_of(response, said, doing);
+  if (is_schema_error(said.message))
+    throw Refusal(response.status, said.reason, what, "correct the object");
   if (passing(response.status, said))
     throw Silence(
         what,

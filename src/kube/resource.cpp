@@ -1,6 +1,7 @@
 #include "kube/resource.h"
 
 #include "base/error.h"
+#include "base/text.h"
 
 namespace kcluster {
 namespace {
@@ -35,6 +36,9 @@ std::string metadata(const Json& object, const char* key) {
   return value != found->end() && value->is_string() ? value->get<std::string>() : std::string();
 }
 
+/// The name of a role may contain almost anything.
+std::string path_segment(std::string_view name) { return percent_encoded(name, "-._:@~+=,"); }
+
 }  // namespace
 
 std::optional<Resource> known_resource(std::string_view api_version, std::string_view kind) {
@@ -51,7 +55,7 @@ std::string group_path(std::string_view api_version) {
 std::string collection_path(const Resource& resource, std::string_view namespace_) {
   auto path = group_path(resource.api_version);
   if (resource.scope == Resource::Scope::namespaced)
-    path += "/namespaces/" + std::string(namespace_.empty() ? "default" : namespace_);
+    path += "/namespaces/" + path_segment(namespace_.empty() ? "default" : namespace_);
   return path + "/" + resource.plural;
 }
 
@@ -59,7 +63,7 @@ std::string object_path(const Resource& resource, const Json& object) {
   const auto name = metadata(object, "name");
   if (name.empty())
     throw Error("an object of kind " + resource.kind + " has no name", "set metadata.name");
-  return collection_path(resource, metadata(object, "namespace")) + "/" + name;
+  return collection_path(resource, metadata(object, "namespace")) + "/" + path_segment(name);
 }
 
 std::string object_title(const Json& object) {

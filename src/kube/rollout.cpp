@@ -88,22 +88,63 @@ const RolloutRule* rule_of(const Json& object) {
   return rule == std::end(kRollouts) ? nullptr : rule;
 }
 
-/// "; pod NAME: WHY" for one of a workload's pods, or why none was created; else "".
-std::string failing_pod(const Json& live, const Client& api) {
+std::vector<Json> pods_of_workload(const Json& live, const Client& api) {
   std::vector<std::string> labels;
   for (const auto& label : value_in(live, "/spec/selector/matchLabels").items())
     labels.push_back(label.key() + "=" + string_in(label.value(), ""));
-  if (labels.empty()) return pod_trouble(live).empty() ? "" : "; " + pod_trouble(live);
-  for (const auto& pod : api.list(fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}",
-                                              string_in(live, "/metadata/namespace"),
-                                              percent_encoded(join(labels, ","))))) {
+  if (labels.empty()) return {};
+  return api.list(fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}",
+                              string_in(live, "/metadata/namespace"),
+                              percent_encoded(join(labels, ","))));
+}
+
+/// Only a Deployment has this in a condition. The other controllers report it in events.
+std::string why_no_pod_is_created(const Json& live, const Client& api) {
+  if (const auto* refused = of_type(list_in(live, "/status/conditions"), "ReplicaFailure"))
+    return string_in(*refused, "/message");
+  const auto events = api.list(fmt::format(
+      "/api/v1/namespaces/{}/events?fieldSelector={}", string_in(live, "/metadata/namespace"),
+      percent_encoded("reason=FailedCreate,involvedObject.uid=" +
+                      string_in(live, "/metadata/uid"))));
+  const auto last = std::ranges::max_element(
+      events, {}, [](const Json& event) { return string_in(event, "/lastTimestamp"); });
+  return last == events.end() ? "" : string_in(*last, "/message");
+}
+
+/// "; pod NAME: WHY" for one of a workload's pods, or why none was created; else "".
+std::string failing_pod(const Json& live, const Client& api) {
+  if (!value_in(live, "/spec").contains("template"))
+    return pod_trouble(live).empty() ? "" : "; " + pod_trouble(live);
+  for (const auto& pod : pods_of_workload(live, api)) {
     const auto state = readiness(pod);
     if (state.ready || !value_in(pod, "/metadata/deletionTimestamp").is_null()) continue;
     return fmt::format("; pod {}: {}", string_in(pod, "/metadata/name"),
                        pod_trouble(pod).empty() ? state.why : pod_trouble(pod));
   }
-  const auto* refused = of_type(list_in(live, "/status/conditions"), "ReplicaFailure");
-  return refused ? "; " + string_in(*refused, "/message") : "";
+  const auto refused = why_no_pod_is_created(live, api);
+  return refused.empty() ? "" : "; " + refused;
+}
+
+/// A share is rounded down for a Deployment, and up for a DaemonSet.
+long long max_unavailable(const Json& live, long long all) {
+  const bool is_deployment = string_in(live, "/kind") == "Deployment";
+  const auto& limit =
+      value_in(live, is_deployment ? "/spec/strategy/rollingUpdate/maxUnavailable"
+                                   : "/spec/updateStrategy/rollingUpdate/maxUnavailable");
+  if (!limit.is_string()) return count_in(limit, "");
+  const auto percent = Json::parse(split(string_in(limit, ""), '%').front(), nullptr, false);
+  return (all * count_in(percent, "") + (is_deployment ? 0 : 99)) / 100;
+}
+
+bool has_no_working_node(const Json& pod, const Client& api) {
+  const auto node = string_in(pod, "/spec/nodeName");
+  if (node.empty()) {
+    const auto* scheduled = of_type(list_in(pod, "/status/conditions"), "PodScheduled");
+    return scheduled && string_in(*scheduled, "/reason") == "Unschedulable";
+  }
+  const auto found = api.get("/api/v1/nodes/" + node).value_or(Json());
+  const auto* ready = of_type(list_in(found, "/status/conditions"), "Ready");
+  return ready && string_in(*ready, "/status") == "Unknown";
 }
 
 }  // namespace
@@ -129,11 +170,41 @@ Reason unfinished_rollout(const Json& object, const Client& api) {
   if (!live)  // a Job may be deleted as soon as it has ended
     return is_job ? Reason() : object_title(object) + " does not exist";
   const auto reason = rule_of(object)->missing(*live);
-  if (!reason) return std::nullopt;
+  if (!reason || value_in(object, "/spec/paused") == true ||
+      value_in(object, "/spec/suspend") == true)
+    return std::nullopt;
+  if (string_in(*live, "/status/phase") == "Failed")
+    throw Error(object_title(*live) + " has failed",
+                "check its log, delete the pod, and run the same command again");
   if (is_job && has_condition(*live, "Failed"))
     throw Error(object_title(*live) + " has failed" + failing_pod(*live, api),
                 "check its log, delete the Job, and run the same command again");
   return fmt::format("{}: {}{}", object_title(*live), *reason, failing_pod(*live, api));
+}
+
+bool is_within_max_unavailable(const Json& object, const Client& api) {
+  const auto kind = string_in(object, "/kind");
+  if (kind != "Deployment" && kind != "DaemonSet") return false;
+  const auto live = api.get(api.path_of(object)).value_or(Json());
+  const auto count = [&](const char* of_deployment, const char* of_daemon_set) {
+    return count_in(live, kind == "Deployment" ? of_deployment : of_daemon_set);
+  };
+  const auto all = count("/spec/replicas", "/status/desiredNumberScheduled"),
+             updated = count("/status/updatedReplicas", "/status/updatedNumberScheduled"),
+             ready = count("/status/availableReplicas", "/status/numberAvailable");
+  if (count_in(live, "/status/observedGeneration") < count_in(live, "/metadata/generation") ||
+      ready == 0 || all - ready > max_unavailable(live, all) || updated < ready ||
+      count_in(live, "/status/replicas") > updated)
+    return false;
+  const auto stuck = std::ranges::count_if(pods_of_workload(live, api), [&](const Json& pod) {
+    return !readiness(pod).ready && has_no_working_node(pod, api);
+  });
+  return stuck > 0 && ready + stuck >= all;
+}
+
+bool is_finished_job(const Json& live) {
+  return string_in(live, "/kind") == "Job" &&
+         (has_condition(live, "Complete") || has_condition(live, "Failed"));
 }
 
 }  // namespace kcluster

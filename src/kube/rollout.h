@@ -14,7 +14,14 @@ std::string pod_trouble(const Json& pod);
 bool has_rollout(const Json& object);
 
 /// What such an object still lacks in the cluster, with one of its pods that is not ready; nullopt:
-/// it is ready. Throws Error for a Job that has failed.
+/// it is ready, or paused by its manifest. Throws Error if it can never become ready.
 std::optional<std::string> unfinished_rollout(const Json& object, const Client& api);
+
+/// Whether a workload that is not ready is as ready as this cluster allows: its new pods run, but
+/// for up to maxUnavailable that fit no node or whose node is down.
+bool is_within_max_unavailable(const Json& object, const Client& api);
+
+/// Whether it is a Job that has completed or failed.
+bool is_finished_job(const Json& live);
 
 }  // namespace kcluster

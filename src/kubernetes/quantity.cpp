@@ -82,6 +82,18 @@ std::optional<std::string> canonical(const Number& n) {
 
 }  // namespace
 
+bool is_quantity(std::string_view text) {
+  if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
+  const auto number = text.substr(0, text.find_first_not_of("0123456789."));
+  auto suffix = text.substr(number.size());
+  if (std::ranges::count(number, '.') > 1 || number.find_first_not_of('.') == number.npos)
+    return false;
+  if (std::ranges::count(kDecimal, suffix) + std::ranges::count(kBinary, suffix) > 0) return true;
+  if (suffix[0] != 'e' && suffix[0] != 'E') return false;
+  suffix.remove_prefix(suffix.find_first_of("+-") == 1 ? 2 : 1);
+  return !suffix.empty() && suffix.find_first_not_of("0123456789") == suffix.npos;
+}
+
 std::string canonical_quantity(std::string_view text) {
   const auto number = parse(text);
   return (number ? canonical(*number) : std::nullopt).value_or(std::string(text));

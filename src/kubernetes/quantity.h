@@ -8,4 +8,7 @@ namespace kcluster {
 /// "1k". What is no quantity, or too long or too fine to be exact, comes back as it is.
 std::string canonical_quantity(std::string_view text);
 
+/// Whether Kubernetes accepts it: "1Gi" and "1G", but not "1GB".
+bool is_quantity(std::string_view text);
+
 }  // namespace kcluster

@@ -44,7 +44,7 @@ namespace {
 
 constexpr const char* kLock = "/run/kcluster/apply.lock";
 constexpr Seconds kProbe{3};
-constexpr std::size_t kProbesAtOnce = 64;
+constexpr std::size_t kProbesAtOnce = 64, kRequestsAtOnce = 4;
 
 Json outcome_json(const Outcome& outcome) {
   return {{"exit", outcome.exit}, {"out", outcome.out}, {"err", outcome.err}};
@@ -124,6 +124,7 @@ class Agent {
         {"hand-over", &Agent::hand_over},
         {"attach", &Agent::attach},
         {"api", &Agent::api},
+        {"api-batch", &Agent::api_batch},
         {"read", &Agent::read},
         {"write", &Agent::write},
         {"install", &Agent::install},
@@ -327,17 +328,41 @@ class Agent {
     return follow({});
   }
 
-  Json api(const Json& request) {
+  std::shared_ptr<Http> own_api(const Json& request) const {
     auto server = own_endpoint(ports_.files);
     server.timeout = Millis(request.at("timeout").get<Millis::rep>());
-    const auto peer = ports_.http(server);
-    const auto websocket = string_in(request, "/websocket");
-    const auto response =
-        request.at("method") == "GET" && websocket.empty()
-            ? peer->get(request.at("path"))
-            : peer->send({request.at("method"), request.at("path"), request.at("body"),
-                          request.at("type"), Secrecy::secret, websocket});
+    return ports_.http(server);
+  }
+
+  static Response forward(const Json& request, Http& server) {
+    const auto websocket = string_in(request, "/websocket"), accept = string_in(request, "/accept");
+    if (request.at("method") == "GET" && websocket.empty() && accept.empty())
+      return server.get(request.at("path"));
+    return server.send({request.at("method"), request.at("path"), request.at("body"),
+                        request.at("type"), Secrecy::secret, websocket, accept});
+  }
+
+  Json api(const Json& request) {
+    const auto response = forward(request, *own_api(request));
     return {{"status", response.status}, {"body", response.body}};
+  }
+
+  Json api_batch(const Json& batch) {
+    const auto& requests = batch.at("requests");
+    const auto server = own_api(requests.at(0));
+    std::vector<Response> responses(requests.size());
+    in_parallel(requests.size(), kRequestsAtOnce, [&](std::size_t i) {
+      auto response = attempt([&] { return forward(requests[i], *server); });
+      responses[i] = response ? *std::move(response.value) : Response{0, response.why};
+    });
+    Json result = Json::array();
+    std::string bodies;
+    for (const auto& response : responses) {
+      result.push_back({{"status", response.status}, {"size", response.body.size()}});
+      bodies += response.body;
+    }
+    write_all(output_, message_line({{"bytes", bodies.size()}}) + bodies);
+    return result;
   }
 
   Json preview_files(const Json& request) {
@@ -367,6 +392,7 @@ class Agent {
     });
     if (!response) return {{"failure", response.why}, {"unreachable", response.silence}};
     return {{"status", response->status},
+            {"body", response->body.substr(0, kTransferPiece)},
             {"challenge", response.value->headers["www-authenticate"]}};
   }
 

@@ -12,7 +12,8 @@
 #include "kube/bootstrap_token.h"
 #include "kube/client.h"
 #include "kube/readiness.h"
-#include "machines/addons.h"
+#include "machines/addons/prune.h"
+#include "machines/addons/run.h"
 #include "machines/login.h"
 #include "machines/old_nodes.h"
 #include "machines/protocol.h"
@@ -176,8 +177,8 @@ class Applier {
         {Do::mark, [&] { mark(seen(name).spec); }},
         {Do::backup_timer,
          [&] { schedule_backups(file_, seen(name).facts->program, fleet_.at(name), here_); }},
-        {Do::addon, [&] { addon(action.member); }},
-        {Do::prune_addon, [&] { prune(action.member); }},
+        {Do::addon, [&] { addon(action); }},
+        {Do::prune_addon, [&] { addon(action); }},
         {Do::remove, [&] { remove(action); }},
         {Do::resume_webhooks, [&] { resume(); }},
         {Do::backup, take_backup_}};
@@ -276,16 +277,14 @@ class Applier {
     command(action, words, leads ? settings_documents(file_) : "");
   }
 
-  void addon(const std::string& name) {
-    const auto has_name = [&](const ListedAddon& each) { return each.spec.name == name; };
-    apply_addon(*std::ranges::find_if(*survey_.addons, has_name), file_, survey_.leader, leader(),
-                here_);
-  }
-
-  void prune(const std::string& addon) {
-    auto client = api();
-    for (const auto& kept : prune_addon(addon, file_, survey_.network.manifests, client))
-      fleet_.warn(survey_.leader, kept);
+  void addon(const MachineAction& action) {
+    const auto& plan = survey_.addon_plan;
+    const auto& step = *std::ranges::find(plan.changes, action.summary, &AddonChange::summary);
+    const bool listed = std::ranges::count(file_.setup.addons, step.name, &AddonSpec::name) > 0;
+    for (const auto& warning : action.kind == Do::addon
+                                   ? apply_addon(step, file_, survey_, leader(), here_)
+                                   : prune_addon(step, listed, plan, leader(), here_.clock))
+      fleet_.warn(survey_.leader, warning);
   }
 
   void replace_bridge_timer(const MachineAction& action) {

@@ -81,6 +81,12 @@ std::string logins_text(const std::string& table, const FileSet& set) {
 
 }  // namespace
 
+bool names_hosts_directory(const std::string& text) {
+  return std::ranges::any_of(bare_lines(text), [](const std::string& line) {
+    return line.starts_with(std::string("config_path=") + kContainerdHosts);
+  });
+}
+
 std::optional<FileEdit> plan_containerd_config(const FileSet& set, const ReadPorts& ports) {
   const std::string path = ports.files.resolved(kContainerdConfig);
   const auto before = file_state(ports.files, path);

@@ -14,4 +14,7 @@ inline constexpr const char* kContainerdConfig = "/etc/containerd/config.toml";
 /// way.
 std::optional<FileEdit> plan_containerd_config(const FileSet& set, const ReadPorts& ports);
 
+/// Whether a config.toml has containerd read the directory that `registries` writes to.
+bool names_hosts_directory(const std::string& text);
+
 }  // namespace kcluster

@@ -7,12 +7,18 @@
 /// What a Machines file refers to on the machine that reads it.
 namespace kcluster {
 
-/// Throws Error (exit usage) that names `key` if there is no such file. "~/" is the user's home.
+/// With the user's home in place of a leading "~/".
+std::string with_home(std::string path, const Ports& ports);
+
+/// Throws Error (exit usage) that names `key` if there is no such file, or if it is too large.
 std::string read_input(const std::string& path, const std::string& key, const Ports& ports);
 
 /// Reads the passwords, CAs and sources of `registries`, `proxy` and `files` into the file, and
 /// adds the volumes that the control plane needs for them. Throws Error (exit usage).
 void read_setup_inputs(MachinesFile& file, const Ports& ports);
+
+/// A new name for a directory with a tool's input and output, which may be secret.
+Path private_scratch_path(const std::string& tool, const Ports& ports);
 
 /// Whether the file's proxy applies to this machine's downloads: the user's own comes first.
 bool downloads_through_file_proxy(const MachinesFile& file, const Ports& ports);

@@ -20,6 +20,13 @@ Outcome outcome_of(const Json& result) {
   return {result.at("exit"), result.at("out"), result.at("err")};
 }
 
+Json api_request(const Request& request, Millis timeout) {
+  return {{"method", request.method},       {"path", request.path},
+          {"body", request.body},           {"type", request.content_type},
+          {"websocket", request.websocket}, {"accept", request.accept},
+          {"timeout", timeout.count()}};
+}
+
 class RemoteApi : public Http {
  public:
   RemoteApi(Remote& remote, Millis timeout) : remote_(remote), timeout_(timeout) {}
@@ -28,12 +35,7 @@ class RemoteApi : public Http {
 
  private:
   Response forward(const Request& request) const {
-    const auto result = remote_.call("api", {{"method", request.method},
-                                             {"path", request.path},
-                                             {"body", request.body},
-                                             {"type", request.content_type},
-                                             {"websocket", request.websocket},
-                                             {"timeout", timeout_.count()}});
+    const auto result = remote_.call("api", api_request(request, timeout_));
     return {result.at("status"), result.at("body")};
   }
 
@@ -146,6 +148,25 @@ void Remote::download(const std::string& path, const std::function<void(std::str
 
 std::shared_ptr<Http> Remote::api(Millis timeout) {
   return std::make_shared<RemoteApi>(*this, timeout);
+}
+
+/// Each response follows as bytes, since an object may have megabytes and a line is limited.
+std::vector<Response> Remote::send_to_api(const std::vector<Request>& requests) {
+  constexpr std::size_t kAtOnce = 64;
+  constexpr Millis kTimeout = Seconds(35);  // an admission webhook may take 30 s
+  std::vector<Response> responses;
+  for (std::size_t first = 0; first < requests.size(); first += kAtOnce) {
+    Json batch = Json::array();
+    for (auto i = first; i < std::min(first + kAtOnce, requests.size()); ++i)
+      batch.push_back(api_request(requests[i], kTimeout));
+    std::string bodies;
+    std::size_t offset = 0;
+    for (const auto& each : exchange("api-batch", {{"requests", batch}}, bodies)) {
+      responses.push_back({each.at("status"), bodies.substr(offset, each.at("size"))});
+      offset += responses.back().body.size();
+    }
+  }
+  return responses;
 }
 
 }  // namespace kcluster

@@ -45,6 +45,9 @@ class Remote {
   void download(const std::string& path, const std::function<void(std::string_view)>& take);
   /// The machine's own API server, as its administrator.
   std::shared_ptr<Http> api(Millis timeout = Endpoint().timeout);
+  /// The same for requests that do not depend on each other, which the machine sends side by side.
+  /// One that gets no response has the status 0, and the reason as its body.
+  std::vector<Response> send_to_api(const std::vector<Request>& requests);
 
  private:
   /// Sends `bytes` after the request, and replaces them by those that follow the result.

@@ -13,11 +13,12 @@ namespace kcluster {
 void preview_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote);
 
 /// Notes in `machine` which are due. For those, the machine tries the proxy and the registries:
-/// throws Error if the proxy does not work, or all mirrors of a registry fail.
+/// throws Error if the proxy does not work, if all mirrors of a registry fail, or if two keys write
+/// one file.
 void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote,
                         const Fleet& fleet);
 
-/// Has the machine write that set. If a test pull fails, the Error says how each endpoint responds.
+/// Has the machine write that set, and pull its test images.
 void send_file_set(const std::string& name, const MachinesFile& file, const SeenMachine& machine,
                    Remote& remote);
 

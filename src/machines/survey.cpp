@@ -13,9 +13,8 @@
 #include "kube/objects.h"
 #include "kubernetes/names.h"
 #include "kubernetes/ports.h"
-#include "machines/addons.h"
+#include "machines/addons/plan.h"
 #include "machines/backup_changes.h"
-#include "machines/helm.h"
 #include "machines/loss.h"
 #include "machines/old_nodes.h"
 #include "machines/send_file_sets.h"
@@ -26,6 +25,7 @@
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/restore/webhooks.h"
+#include "plan/cilium_pool.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/file_sets.h"
@@ -107,7 +107,6 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
   find_unresponsive_members(file, leader, survey);
   find_inheritances(api, survey);
   if (!file.holds_workloads) survey.suspended_webhooks = suspended_webhooks(api);
-  if (survey.addons) survey.addon_records = read_addon_records(api);
   if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
     throw Error("a running cluster cannot change to or from the bridge network",
                 "set `podNetwork: none` to leave its network as it is");
@@ -119,29 +118,30 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
       value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") != receipt["data"];
 }
 
-void fit_network(std::vector<NetworkManifest>& manifests, MachinesFile& file, const Fleet& fleet,
-                 const Survey& survey) {
+std::vector<Cidr> machine_networks(const MachinesFile& file, const Survey& survey) {
   std::vector<Cidr> networks;
   for (const auto& machine : survey.machines)
     for (const auto& text : machine.facts ? machine.facts->networks : std::vector<std::string>{})
       if (const auto network = parse_cidr(text)) networks.push_back(*network);
   for (const auto& machine : file.machines)  // an unreachable one may be in another network
     if (const auto ip = parse_ip(machine.address)) networks.push_back({*ip, ip->bits()});
+  return networks;
+}
+
+void fit_network(std::vector<NetworkManifest>& manifests, MachinesFile& file, const Fleet& fleet,
+                 const Survey& survey) {
   if (!survey.exists) require_complete_network(manifests);
-  const auto fitted =
-      fit_ranges(manifests, file.config.cluster.networking.pod_subnet, PodSubnetIs::open, networks);
+  const auto fitted = fit_ranges(manifests, file.config.cluster.networking.pod_subnet,
+                                 PodSubnetIs::open, machine_networks(file, survey));
   if (!fitted.pod_subnet.empty()) file.set_pod_subnet(fitted.pod_subnet);
   for (const auto& notice : fitted.notices) fleet.notify(survey.leader, notice);
 }
 
-void prepare_addons(MachinesFile& file, const Fleet& fleet, Ports& here, Survey& survey) {
+void fit_network_addon(MachinesFile& file, const Fleet& fleet, Survey& survey) {
   if (!survey.addons) return;
-  for (auto& addon : *survey.addons) {
+  for (auto& addon : *survey.addons)
     if (addon.spec.pod_network && !addon.manifests.empty())
       fit_network(addon.manifests, file, fleet, survey);
-    const auto changes = plan_addons({addon}, survey.addon_records, false).changes;
-    if (!addon.spec.chart.empty() && !changes.empty()) Helm(file, here).check_chart(addon.spec);
-  }
 }
 
 /// By the scripts' own test, so that none of them refuses after other machines have changed.
@@ -389,10 +389,24 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
                      [&] { read_cluster(file, fleet.at(survey.leader), here, survey); });
   fleet.refuse_if_unfit();
   if (survey.network_due) fit_network(survey.network.manifests, file, fleet, survey);
-  prepare_addons(file, fleet, here, survey);
+  fit_network_addon(file, fleet, survey);
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
   survey_file_sets(file, fleet, survey);
   check_all_machines(file, fleet, here, survey);
+}
+
+void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet& fleet, Ports& here,
+                   Survey& survey) {
+  auto& plan = survey.addon_plan =
+      plan_addons(file, survey, choices, fleet.at(survey.leader), here);
+  const auto networks = machine_networks(file, survey);
+  for (const auto& step : plan.changes)
+    for (const auto& each : step.objects)
+      if (each.kind == ObjectChange::Kind::add)
+        if (auto warning = check_cilium_pool(each.object, networks, file.machines.size()))
+          plan.warnings.push_back(*warning);
+  for (const auto& text : plan.warnings) fleet.warn(survey.leader, text);
+  for (const auto& text : plan.notices) fleet.notify(survey.leader, text);
 }
 
 }  // namespace kcluster

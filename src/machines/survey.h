@@ -29,6 +29,10 @@ void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey);
 void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet, Ports& here,
                     Survey& survey);
 
+/// Adds the plan of its add-ons, once it has its cluster.
+void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet& fleet, Ports& here,
+                   Survey& survey);
+
 /// Adds to the file what earlier runs chose for it: the pod subnet, and the volumes of its files.
 void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& file);
 

@@ -24,6 +24,7 @@
 #include "plan/machines/plan.h"
 #include "plan/reconfigure/settings.h"
 #include "ports/ports.h"
+#include "report/apply_changes.h"
 #include "report/columns.h"
 #include "report/printable.h"
 #include "report/reconfigure.h"
@@ -44,7 +45,8 @@ Result unlisted_result(const char* key, const std::string& what,
               : what + ", but not in the file: " + join(names, ", ") + "; --prune removes them\n"};
 }
 
-std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
+std::vector<Result> plan_results(const ApplyRequest& request, const Survey& survey,
+                                 const ApplyPlan& plan) {
   Json list = Json::array();
   Rows rows{{"STEP", "MACHINE", "ACTION", "RESTARTS"}};
   for (std::size_t step = 1; const auto& stage : plan.stages) {
@@ -59,8 +61,11 @@ std::vector<Result> plan_results(const Survey& survey, const ApplyPlan& plan) {
       }
     ++step;
   }
+  const auto diffs = request.diff ? Diffs::shown : Diffs::left_out;
   std::vector<Result> results{
       planned_settings(survey),
+      file_changes_result(survey, diffs),
+      addon_changes_result(survey.addon_plan, diffs),
       {"plan", list, list.empty() ? "no changes\n" : columns(rows)},
       unlisted_result("unlisted", "in the cluster", plan.unlisted),
       unlisted_result("unlistedAddons", "add-ons in the cluster", plan.unlisted_addons)};
@@ -127,6 +132,7 @@ Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Fleet& fl
     if (!file.holds_workloads) survey.addons = request.addons;
     survey.bundled_images = request.bundled_images;
     survey_cluster(file, request.choices, fleet, runner.observed(), survey);
+    if (survey.addons) survey_addons(file, request.choices.addons, fleet, *request.tools, survey);
     survey_retention(file, fleet, runner, survey);
     return survey;
   } catch (Error& error) {
@@ -148,7 +154,7 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   if (!round.survey.exists) warn_of_backups(file, round.survey.leader, fleet, runner);
   for (const auto& skipped : fleet.failures())
     fleet.warn(skipped.name, "left out: " + skipped.what);
-  ports.report.results = plan_results(round.survey, round.plan);
+  ports.report.results = plan_results(request, round.survey, round.plan);
   round.applied = !round.plan.stages.empty() && hooks.approve(round.survey, round.plan);
   const auto take_backup = [&] { take_timer_backup(file, round.survey.leader, fleet, runner); };
   round.complete =
@@ -168,10 +174,13 @@ void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
 }
 
 /// The text has shown each round's plan before it ran; JSON gets both as one.
-void add_round(Round& first, const Round& second, std::vector<Result>& results) {
+void add_round(const ApplyRequest& request, Round& first, const Round& second,
+               std::vector<Result>& results) {
   std::ranges::copy(second.plan.stages, std::back_inserter(first.plan.stages));
+  std::ranges::copy(second.survey.addon_plan.changes,
+                    std::back_inserter(first.survey.addon_plan.changes));
   first.applied |= second.applied;
-  results = plan_results(first.survey, first.plan);
+  results = plan_results(request, first.survey, first.plan);
   if (first.applied)
     for (auto& result : results) result.words.clear();
 }
@@ -180,6 +189,12 @@ void add_round(Round& first, const Round& second, std::vector<Result>& results) 
 
 void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& ports) {
   batch_size(options.choices.batch, 1);
+  for (const auto& name : options.choices.addons.allowed_deletions)
+    if (const auto parts = split(name, '/');
+        parts.size() < 2 || parts.size() > 3 || std::ranges::count(parts, "") > 0)
+      throw Error("invalid --allow-delete \"" + name + "\"",
+                  "use KIND/NAMESPACE/NAME, or KIND/NAME for an object without a namespace",
+                  Exit::usage);
   check_user_kubeconfig(options.kubeconfig, ports);
   if (!file.bundle.empty()) {
     const auto opened = open_bundle_file({file.bundle}, ports.files, {});
@@ -206,7 +221,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   if (round.complete && !runner.dry_run())
     kubeconfig = save_kubeconfig(request.kubeconfig, file, fleet.at(leader), ports);
   if (round.complete && fleet.admit_latecomers())
-    add_round(round, run_round(request, hooks, file, fleet, runner), results);
+    add_round(request, round, run_round(request, hooks, file, fleet, runner), results);
   const bool finished = round.complete && round.applied;
   results.push_back({"applied", round.applied, ""});
   auto summary = finished ? changes_text(round.plan, fleet) : "";

@@ -17,6 +17,8 @@ struct ApplyRequest {
   /// nullopt for a restore, whose data has them already.
   std::optional<std::vector<ListedAddon>> addons = {};
   std::vector<std::string> bundled_images = {};  ///< as in Survey
+  Ports* tools = nullptr;  ///< with `addons`: they run helm, also in a dry run
+  bool diff = false;       ///< the plan shows fields and file contents
 };
 
 struct ApplyHooks {

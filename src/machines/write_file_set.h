@@ -9,7 +9,7 @@ namespace kcluster {
 /// Whether this machine has files of that set, or was interrupted in writing it.
 bool has_file_set(const std::string& name, const Files& files);
 
-/// Whether it is "due", the "paths" that would change, and what "restarts" for them.
+/// Whether it is "due", the members of its FileSetPreview, and "warnings".
 Json preview_file_set(const FileSet& set, const Ports& ports);
 
 /// Writes it, restarts the runtime if that has to read it, and pulls the test images. After a

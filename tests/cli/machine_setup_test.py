@@ -37,6 +37,8 @@ FAULTS = (
     ("files: [{path: /etc/a, content: a, mode: '4755'}]", 'invalid mode "4755"'),
     ("files: [{path: /etc/a, content: a, machines: d}]", 'there is no machine "d"'),
     ("files: [{path: /etc/a, content: a}, {path: /etc/a, content: b, role: control-plane}]", "c already gets /etc/a"),
+    ('files: [{path: "/etc/a\\nb", content: a}]', "contains a line break"),
+    ("kubelet: [{settings: {systemReserved: {memory: 1GB}}}]", 'invalid quantity "1GB" for memory'),
     ("kubelet: [{settings: {maxPod: 3}}]", "did you mean maxPods?"),
     ("addons: [{name: a}]", "exactly one of manifests and chart"),
     ("addons: [{name: a, chart: cilium/cilium}]", "add the chart's version"),
@@ -83,14 +85,23 @@ class MachineSetup(RootTest):
                 self.assertNotRegex(done.stderr, "hunter2|remove the quotes")
                 self.assertEqual(done.returncode, 3)
 
+    def test_a_ca_beside_the_clusters_is_valid_and_an_entry_for_no_machine_is_a_warning(self):
+        keys = "files: [{path: /etc/kubernetes/pki/apiserver-oidc-ca.crt, content: a, labels: {only: on-the-node}}]"
+        done = self.validate(file_with(keys))
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("matches no machine", done.stderr)
+
     def test_what_the_file_refers_to_is_missed_before_any_machine_is_asked(self):
         (self.root / "kustomized").mkdir()
         (self.root / "kustomized/kustomization.yaml").touch()
+        with (self.root / "huge").open("wb") as huge:
+            huge.truncate(1 << 40)
         flag = "apiServer: {extraArgs: [{name: audit-policy-file, value: /etc/a}]}"
         for keys, says in (
             (f"registries: [{{name: r, {LOGIN}}}]", "NOT_SET_ANYWHERE of passwordEnv is not set"),
             ("registries: [{name: r, caFile: /none.crt}]", "the caFile /none.crt does not exist"),
             ("files: [{path: /etc/b, source: /kustomized}]", "the source /kustomized is a directory"),
+            ("files: [{path: /etc/b, source: /huge}]", "the source /huge is larger than 8 MiB"),
             ("files: [{path: /etc/a, content: a, role: worker}]", "which `files` does not give to c"),
             ("addons: [{name: a, manifests: /none.yaml}]", "the manifest /none.yaml does not exist"),
             ("addons: [{name: a, manifests: /kustomized}]", "kubectl kustomize"),

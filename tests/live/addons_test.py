@@ -86,7 +86,7 @@ class Addons(WithAddons):
         self.publish("tool/1.yaml", config_map("first", "2"), foreign)
         self.shop["values"] = {}
         changes = [
-            "update the add-on tool: add ServiceAccount default; change ConfigMap first",
+            "update the add-on tool: change ConfigMap first; take over ServiceAccount default",
             "update the add-on shop: its chart or its values have changed",
         ]
         self.assertEqual(self.apply("--dry-run"), (changes, ["tool: ConfigMap second"]))

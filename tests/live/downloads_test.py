@@ -113,9 +113,9 @@ class BehindAProxy(unittest.TestCase):
         self.assertRegex(variables, r"NO_PROXY=.*10\.96\.0\.0/12,10\.244\.0\.0/16,192\.168\.1\.0/24")
         self.assertEqual(self.site.apply("--skip-check"), [])
 
-    def test_4_a_mirror_without_the_images_is_named_and_rolled_back(self):
+    def test_4_a_mirror_without_the_images_is_named(self):
         self.mirror["url"] += "-typo"
-        self.assert_refused(f"(?s)rolled back.*{self.mirror['url']} does not have registry.k8s.io/pause")
+        self.assert_refused(f"{self.mirror['url']} does not have registry.k8s.io/pause")
 
     def test_5_a_second_mirror_restarts_nothing_and_a_new_exception_only_the_runtime(self):
         self.site.document["registries"][0]["mirrors"].insert(0, {"url": f"http://{GATEWAY}:5999"})

@@ -13,7 +13,7 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "config/json_schema.h"
-#include "machines/addons.h"
+#include "machines/addons/sources.h"
 #include "machines/describe.h"
 #include "machines/loss.h"
 #include "machines/remote_backup.h"
@@ -28,14 +28,30 @@ namespace kcluster {
 namespace {
 
 struct ApplyOptions : ApplyRequest {
-  bool yes = false;
+  bool yes = false, prune_all = false, exit_code = false;
 };
+
+/// 1 to 3 are taken by failures.
+constexpr int kChangesPending = 4;
+
+void exit_if_changes_are_pending(const Report& report) {
+  const auto plan = std::ranges::find(report.results, "plan", &Result::name);
+  if (!plan->value.empty())
+    throw Error("the cluster differs from the file", "run the command without --dry-run",
+                static_cast<Exit>(kChangesPending));
+}
 
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
   Driver driver(globals, machines);
+  if (options.exit_code && !driver.runner.dry_run())
+    throw Error("--exit-code is only for a dry run", "add --dry-run", Exit::usage);
+  options.choices.prune |= options.prune_all;
+  options.choices.addons.prune |= options.prune_all;
   read_local_files(options, driver.file, driver.runner.observed());
   if (driver.file.backup) check_backup_keys(*driver.file.backup, driver.runner.observed().files);
-  options.addons = read_addons(driver.file, driver.runner.observed());
+  auto tools = driver.runner.ports_for_tools();
+  options.tools = &tools;
+  options.addons = read_addons(driver.file, tools);
   // a plan that is only shown, or that someone is asked about, must be complete
   if (options.yes && !driver.runner.dry_run()) driver.fleet.connect();
   const auto approve = plan_approval(options.yes, globals, driver.runner);
@@ -58,9 +74,12 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
   report.results.push_back(failures_result(driver.fleet));
   print_results(report, globals.output);
   std::fflush(stdout);
-  if (!failed_check) return driver.fleet.require_no_failure();
-  std::ranges::copy(driver.fleet.failures(), std::back_inserter(failed_check->findings));
-  throw Error(*failed_check);
+  if (failed_check) {
+    std::ranges::copy(driver.fleet.failures(), std::back_inserter(failed_check->findings));
+    throw Error(*failed_check);
+  }
+  driver.fleet.require_no_failure();
+  if (options.exit_code) exit_if_changes_are_pending(report);
 }
 
 void print_machines(const Globals& globals) {
@@ -76,8 +95,21 @@ void add_apply(CLI::App& command, Session& session) {
   const auto options = std::make_shared<ApplyOptions>();
   command.add_flag("-y,--yes", options->yes, "do not prompt");
   add_dry_run(command, "check the machines and show the plan; change nothing");
-  command.add_flag("--prune", options->choices.prune,
-                   "drain, remove and reset nodes that are not in the file");
+  command.add_flag("--diff", options->diff,
+                   "show how objects and files change; Secrets and private files are masked");
+  command.add_flag("--exit-code", options->exit_code,
+                   "with --dry-run: exit with 4 if anything would change");
+  command.add_flag("--prune", options->prune_all,
+                   "remove the nodes and the add-ons that are not in the file");
+  command.add_flag("--prune-nodes", options->choices.prune,
+                   "only drain, remove and reset such nodes");
+  command.add_flag("--prune-addons", options->choices.addons.prune,
+                   "only remove such add-ons, and the objects that have left an add-on");
+  command.add_option("--allow-delete", options->choices.addons.allowed_deletions,
+                     "KIND/NAMESPACE/NAME or KIND/NAME of a protected object that may be deleted, "
+                     "such as a volume claim; may be repeated");
+  command.add_flag("--force-conflicts", options->choices.addons.force_conflicts,
+                   "also set those fields of add-ons that a controller has changed");
   command.add_option("--replace", options->choices.replace,
                      "node whose machine was reinstalled or is lost: remove it and its etcd member "
                      "first; may be repeated");

@@ -10,6 +10,7 @@
 #include "cli/local_runner.h"
 #include "host/fd.h"
 #include "machines/agent.h"
+#include "machines/inputs.h"
 #include "phases/read_configuration.h"
 
 namespace kcluster {
@@ -40,7 +41,7 @@ MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
   if (auto& backup = file.backup)
     for (auto* path : {&backup->key_file, &backup->public_key, &backup->store.ca_file,
                        &backup->store.credentials_file})
-      if (path->starts_with("~/")) path->replace(0, 1, ports.environment("HOME").value_or("/root"));
+      *path = with_home(*path, ports);
   return file;
 }
 

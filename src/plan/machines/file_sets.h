@@ -52,6 +52,8 @@ std::string test_image(const Registry& registry, const MachinesFile& file);
 
 /// Its mirrors, or the registry itself if it has none.
 std::vector<RegistryEndpoint> configured_servers(const Registry& registry);
+/// "/v2/PROJECT". A path that has its own /v2, as Nexus's /repository/NAME/v2, stays as it is.
+std::string registry_api_path(const RegistryEndpoint& server);
 Secret basic_login(const Credentials& credentials);  ///< "USER:PASSWORD"
 
 /// Each is empty if the file lacks its key.

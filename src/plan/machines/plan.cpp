@@ -28,11 +28,15 @@ std::string set_up_summary(const std::vector<std::string>& packages,
 std::string files_summary(const FileSetPreview& preview) {
   constexpr std::size_t kNamed = 3;
   auto paths = preview.paths;
-  std::erase_if(paths, [&](const auto& path) { return std::ranges::count(preview.removed, path); });
+  std::erase_if(paths, [&](const auto& path) {
+    return std::ranges::count(preview.removed, path) > 0 || preview.notes.contains(path);
+  });
   std::vector<std::string> parts;
   if (!paths.empty())
     parts.push_back("update " + (paths.size() > kNamed ? std::to_string(paths.size()) + " files"
                                                        : join(paths, ", ")));
+  for (const auto& [path, note] : preview.notes)
+    parts.push_back("update " + path + " (" + note + ")");
   if (!preview.removed.empty()) parts.push_back("remove " + join(preview.removed, ", "));
   return parts.empty() ? "update its files" : join(parts, "; ");
 }
@@ -252,7 +256,7 @@ class Planner {
   /// Their pods may need any node, and its labels.
   void addons() {
     if (!survey_.addons) return;
-    const auto planned = plan_addons(*survey_.addons, survey_.addon_records, choices_.prune);
+    const auto& planned = survey_.addon_plan;
     Lane lane;
     for (const auto& change : planned.changes)
       lane.push_back({change.kind == AddonChange::Kind::apply ? Do::addon : Do::prune_addon,

@@ -47,6 +47,10 @@ struct MachineFacts {
 struct FileSetPreview {
   std::vector<std::string> paths, restarts;
   std::vector<std::string> removed = {};  ///< those of the paths that it deletes
+  /// By path: what is more than a change of content, such as a new mode.
+  std::map<std::string, std::string> notes = {};
+  std::map<std::string, std::string> diffs = {};  ///< by path; masked
+  std::vector<std::string> warnings = {};
 };
 
 struct SeenMachine {
@@ -86,7 +90,7 @@ struct Survey {
   std::set<std::string> unresponsive_members = {};
   std::string file_name = "FILE";                       ///< for remedies
   std::optional<std::vector<ListedAddon>> addons = {};  ///< nullopt: this run leaves them alone
-  AddonRecords addon_records = {};
+  AddonPlan addon_plan = {};
   std::vector<std::string> bundled_images = {};      ///< the names of those in the file's bundle
   std::map<std::string, Json> inheritances = {};     ///< by machine (plan/machines/old_nodes.h)
   std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
@@ -156,6 +160,7 @@ struct ApplyChoices {
   std::string batch = "10%";  ///< of the workers, or a number
   bool prune = false, force = false;
   std::vector<std::string> replace = {};  ///< nodes whose machines were reinstalled or are lost
+  AddonChoices addons = {};
 };
 
 /// At least 1. Throws Error (exit usage) for an invalid --batch.

@@ -35,7 +35,7 @@ void add_for_containerd(const Registry& registry, FileSet& set) {
   // Some releases of containerd 1 reject a file without a host.
   for (const auto& server : configured_servers(registry))
     text += fmt::format("\n[host.\"{}{}\"]\ncapabilities = [\"pull\", \"resolve\"]\n{}{}",
-                        server.origin(), server.path.empty() ? "" : "/v2" + server.path,
+                        server.origin(), server.path.empty() ? "" : registry_api_path(server),
                         server.path.empty() ? "" : "override_path = true\n",
                         containerd_ca(server, directory, set));
   add_file(set, directory + "/hosts.toml", text);
@@ -51,6 +51,10 @@ void add_for_crio(const std::vector<Registry>& registries, FileSet& set) {
   std::string text = kWrittenBy;
   Json logins = Json::object();
   const auto add_server = [&](const char* table, const RegistryEndpoint& server) {
+    if (registry_api_path(server) == server.path)
+      throw Error("CRI-O cannot use " + server.origin() + server.path +
+                      ", because it always puts /v2 first",
+                  "use an address at which the mirror has /v2 right after its host");
     text += fmt::format("\n[[{}]]\nlocation = \"{}{}\"\ninsecure = {}\n", table, server.host,
                         server.path, server.plain_http);
     if (!server.ca.empty())
@@ -81,6 +85,10 @@ std::string test_image(const Registry& registry, const MachinesFile& file) {
 
 std::vector<RegistryEndpoint> configured_servers(const Registry& registry) {
   return registry.mirrors.empty() ? std::vector{registry.upstream} : registry.mirrors;
+}
+
+std::string registry_api_path(const RegistryEndpoint& server) {
+  return (server.path + "/").find("/v2/") == std::string::npos ? "/v2" + server.path : server.path;
 }
 
 Secret basic_login(const Credentials& credentials) {

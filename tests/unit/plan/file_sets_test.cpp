@@ -150,3 +150,13 @@ TEST_CASE("a volume is added for each file that a flag leads to, and no wider th
   CHECK(join(mounted, " ") ==
         "/etc/admission.yaml /opt/limits.yaml /etc/kubernetes/authn.yaml /etc/kubernetes/auth");
 }
+
+TEST_CASE("a mirror whose path has its own /v2 keeps it, which CRI-O cannot") {
+  const auto file = file_with_keys(
+      R"(registries: [{name: docker.io, mirrors: [{url: "https://nexus/repository/hub/v2"}]}])");
+  CHECK_THAT(text_in(registries_set(file, socket_of_runtime("containerd")),
+                     "/etc/containerd/certs.d/docker.io/hosts.toml"),
+             Catch::Contains(R"([host."https://nexus/repository/hub/v2"])"));
+  CHECK_THROWS_WITH(registries_set(file, socket_of_runtime("cri-o")),
+                    Catch::Contains("always puts /v2 first"));
+}
