@@ -30,17 +30,18 @@ bool is_item(const Json& item, const std::string& step) {
   return true;
 }
 
-bool erase_below(Json& parent, std::span<const std::string> steps) {
+std::optional<Json> erase_below(Json& parent, std::span<const std::string> steps) {
   const auto& step = steps.front();
   auto found = parent.end();
   if (parent.is_object() && step.starts_with("f:")) found = parent.find(step.substr(2));
   if (parent.is_array())
     found = std::find_if(parent.begin(), parent.end(),
                          [&](const Json& item) { return is_item(item, step); });
-  if (found == parent.end()) return false;
+  if (found == parent.end()) return std::nullopt;
   if (steps.size() > 1) return erase_below(*found, steps.subspan(1));
+  std::optional<Json> value(std::in_place, std::move(*found));
   parent.erase(found);
-  return true;
+  return value;
 }
 
 std::string item_name(const std::string& step) {
@@ -77,8 +78,8 @@ bool reaches_into(const FieldSet& fields, const FieldPath& path) {
          std::equal(path.begin(), path.end(), next->begin());
 }
 
-bool erase_field(Json& object, const FieldPath& path) {
-  return !path.empty() && erase_below(object, path);
+std::optional<Json> erase_field(Json& object, const FieldPath& path) {
+  return path.empty() ? std::optional<Json>() : erase_below(object, path);
 }
 
 /// A client that names no manager is recorded by the first word of its User-Agent.

@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -21,8 +22,8 @@ std::string field_name(const FieldPath& path);
 /// Whether the set has that field, or one inside it.
 bool reaches_into(const FieldSet& fields, const FieldPath& path);
 
-/// Returns whether the object had the field.
-bool erase_field(Json& object, const FieldPath& path);
+/// Returns the value that the field had; nullopt: the object lacks it.
+std::optional<Json> erase_field(Json& object, const FieldPath& path);
 
 /// Whether that manager is a controller, which sets a field again after someone else has changed
 /// it. The others are tools that people run.

@@ -48,6 +48,8 @@ Response readable_refusal(Response refusal, const Json& object) {
   if (string_in(status, "/kind") != "Status") return refusal;
   auto message = string_in(status, "/message");
   shorten_quotes(message, list_in(status, "/details/causes"));
+  if (message.starts_with("Pod \""))  // a diff of its whole spec follows
+    message.erase(std::min(message.find('\n'), message.size()));
   if (string_in(object, "/kind") == "Secret") mask_values(message, object);
   status["message"] = message;
   refusal.body = status.dump(-1, ' ', false, Json::error_handler_t::replace);

@@ -47,8 +47,7 @@ std::string shown_text(const Json& object, const Json& other, const char* differ
 std::string object_diff(const ObjectChange& change) {
   if (change.kind == Effect::keep || change.kind == Effect::run_hook || change.implied) return {};
   // Without the server's answer, its defaults would all look removed.
-  const auto& before =
-      change.after.is_null() && change.kind != Effect::remove ? Json() : change.before;
+  const auto& before = change.after.is_null() && !change.deletes() ? Json() : change.before;
   const auto& after =
       change.after.is_null() && change.kind != Effect::remove ? change.object : change.after;
   const auto title = object_title(change.object);

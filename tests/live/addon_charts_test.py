@@ -91,7 +91,7 @@ class Charts(LivedIn):
         self.assertEqual(len(json.loads(self.helm("history shop -o json"))), 1)
 
         self.kubectl("scale", "deployment", "app", "--replicas=1")
-        self.chart("shop", settings("own", b="2"), workload("app"))
+        self.chart("shop", settings("own", b="2", **({"a": None} if self.major == 3 else {})), workload("app"))
         changes = ["change Deployment/app", "change ConfigMap/own", "delete Secret/random", "delete ConfigMap/twice"]
         self.assertIn("takes spec.replicas from kubectl", json.dumps(self.assert_does(changes)))
         self.assertEqual(

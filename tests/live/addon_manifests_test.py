@@ -25,7 +25,7 @@ def secret(**texts):
 class Manifests(LivedIn):
     @classmethod
     def setUpClass(cls):
-        cls.begin("livemanifests")
+        cls.begin("liveaddonfiles")
         cls.settle()
 
     def own(self, name, owner):
@@ -140,6 +140,15 @@ class Manifests(LivedIn):
         self.assertEqual(self.field("deploy/app", "{.spec.replicas} {.metadata.generation}"), "2 3")
         self.assertIn("takes data.a from injector", json.dumps(self.run_apply("--force-conflicts")))
         self.assertEqual(self.field("cm/own", "{.data.a}"), "1")
+
+    def test_a_placeholder_for_a_controller_and_an_odd_name_cause_no_noise(self):
+        rbac, selector = "rbac.authorization.k8s.io/v1", {"rbac.authorization.k8s.io/aggregate-to-view": "true"}
+        rule = {"clusterRoleSelectors": [{"matchLabels": selector}]}
+        self.manifests("app", item("ClusterRole", "a b#c?d", rbac, aggregationRule=rule, rules=[]))
+        self.run_apply()
+        wait("its rules", 30, lambda: self.field("clusterrole/a b#c?d", "{.rules[0]}"), 0.3)
+        again = self.site.run(*APPLY, "--dry-run")
+        self.assertEqual((again.out, again.err), ("no changes\n", ""))
 
     def test_objects_from_kubectl_apply_lose_what_the_manifest_drops(self):
         variables = [{"name": name, "value": "1"} for name in "AB"]

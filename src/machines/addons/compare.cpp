@@ -99,8 +99,11 @@ class Comparer {
       const auto still = fields_where(one.result, std::bind_front(is_same_entry, entry));
       for (const auto& field : owned_fields(entry)) {
         if (still.contains(field) || !own.contains(field)) continue;
-        const bool left = is_left_to(manager, one.wanted) && erase_field(one.wanted, field);
-        (left ? one.left : one.taken)[manager].push_back(field_name(field));
+        const auto given = is_left_to(manager, one.wanted) ? erase_field(one.wanted, field)
+                                                           : std::optional<Json>();
+        auto& fields = (given ? one.left : one.taken)[manager];
+        // An empty value, such as `caBundle: ""`, is only there for the controller to fill in.
+        if (!given || !(given->empty() || *given == "")) fields.push_back(field_name(field));
       }
     }
     if (!one.left.empty()) ask_again(one);

@@ -34,6 +34,15 @@ WantedObject wanted_object(const Json& given, const std::string& origin, AddonCl
   return wanted;
 }
 
+/// In Helm 3's patches, null removes a field. Server-side apply would set it to an empty value.
+void drop_nulls(Json& node) {
+  if (!node.is_structured()) return;
+  for (auto child = node.begin(); child != node.end();) {
+    drop_nulls(*child);
+    child = node.is_object() && child->is_null() ? node.erase(child) : std::next(child);
+  }
+}
+
 /// Other failures may come from what a template looks up in the cluster.
 bool is_broken_chart(const Error& error) {
   const std::string_view message = error.what();
@@ -43,7 +52,6 @@ bool is_broken_chart(const Error& error) {
 
 void render(const AddonSpec& spec, AddonCluster* cluster, Helm& helm, AddonContent& content) {
   if (cluster) helm.log_in(cluster->leader());
-  content.server_side = helm.applies_server_side(content.installed);
   try {
     content.rendered = cluster ? helm.render(content.installed) : helm.render_templates({});
   } catch (const Interrupted&) {
@@ -55,6 +63,7 @@ void render(const AddonSpec& spec, AddonCluster* cluster, Helm& helm, AddonConte
     return;
   }
   if (!content.installed) content.definitions = helm.definitions();
+  content.rendered.server_side = helm.applies_server_side(content.installed);
   content.objects = objects_of_release(content.rendered, spec, cluster);
 }
 
@@ -110,6 +119,7 @@ std::vector<WantedObject> objects_of_release(const Release& release, const Addon
   std::vector<WantedObject> objects;
   for (const auto& object : release.objects) {
     auto& wanted = objects.emplace_back(wanted_object(object, spec.chart, cluster));
+    if (!release.server_side) drop_nulls(wanted.object);
     wanted.object = owned_by_release(std::move(wanted.object), spec.name, spec.namespace_);
   }
   return objects;

@@ -25,7 +25,7 @@ struct AddonContent {
 
   /// Helm runs only if the release is not what the file says. Otherwise `objects` are the installed
   /// ones, so that a chart with random values stays as it is.
-  bool runs_helm = false, server_side = false;
+  bool runs_helm = false;
   Release rendered = {};
   std::vector<Json> definitions = {};  ///< as Helm::definitions(), for a new release
   std::optional<Error> render_failure = {};

@@ -50,7 +50,7 @@ bool belongs_to_a_pod(const Json& live) {
 }  // namespace
 
 std::string DeletionVerdict::text() const {
-  return flags.empty() ? objection : objection + "; to allow that, add " + flags;
+  return flags.empty() ? objection : objection + "; to allow the deletion, add " + flags;
 }
 
 DeletionVerdict DeletionGuard::judge(const Json& live, Purpose purpose, bool existed) {
@@ -59,9 +59,9 @@ DeletionVerdict DeletionGuard::judge(const Json& live, Purpose purpose, bool exi
   if (purpose == Purpose::removal && listed_.contains(key)) return {"the file still lists it"};
   if (const auto* kind = guarded_kind(live); !is_named(live)) {
     const auto flag = allow_delete_flag(live);
-    if (kind) return {fmt::format("a {} is not deleted unasked", kind->noun), flag};
+    if (kind) return {fmt::format("a {} is protected", kind->noun), flag};
     if (purpose != Purpose::hook && (existed || kept_.contains(key)))
-      return {"what existed before, or is marked to be kept, is not deleted unasked", flag};
+      return {"it existed before the add-on, or is marked to be kept", flag};
   }
   find_dependents();
   DeletionVerdict verdict;

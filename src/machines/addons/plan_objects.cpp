@@ -142,7 +142,7 @@ class ObjectPlanner {
         }};
     if (spec_.chart.empty())
       rules.is_predecessor = is_kubectl_apply;
-    else if (content_.runs_helm && !content_.server_side)
+    else if (content_.runs_helm && !content_.rendered.server_side)
       rules.is_predecessor = [](const Json& entry) {
         return string_in(entry, "/manager") == kHelmManager &&
                string_in(entry, "/operation") == "Update";
@@ -206,6 +206,7 @@ class ObjectPlanner {
   void note_what_stays(const Comparison& compared) {
     const auto title = object_title(compared.wanted);
     for (const auto& [manager, fields] : compared.left)
+      if (!fields.empty())
       change_.notes.push_back(
           fmt::format("{}: {} stays as {} has set it, unless you add "
                       "--force-conflicts",
@@ -292,7 +293,7 @@ class ObjectPlanner {
 
   /// Helm 3 sends plain patches, in which an unknown field is only a warning.
   bool is_accepted_by_helm(const Comparison& compared) const {
-    return content_.runs_helm && !content_.server_side &&
+    return content_.runs_helm && !content_.rendered.server_side &&
            compared.refusal_message().starts_with("failed to create typed patch object");
   }
 
@@ -310,7 +311,7 @@ class ObjectPlanner {
           fmt::format("{} of the add-on {} is left as it is, since it could not be compared: {}",
                       object_title(wanted.object), spec_.name, why));
     if (is_undecided(compared) || may_be_settled_earlier(compared) ||
-        is_accepted_by_helm(compared) || (settled && !content_.server_side))
+        is_accepted_by_helm(compared) || (settled && !content_.rendered.server_side))
       return add(exists ? Effect::unknown : Effect::add, compared, {"not checked: " + why});
     refuse(wanted, why,
            is_invalid(compared) ? "correct the object" : "correct the object, or what denies it");

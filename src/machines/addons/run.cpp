@@ -157,7 +157,7 @@ class AddonRun {
     const auto release = read_release(spec_.name, spec_.namespace_, api_);
     content.objects = objects_of_release(release.value_or(content.rendered), spec_, &cluster_);
     note_objects(content.objects, Existing::are_own);
-    if (!content.server_side) correct_custom_resources(step, content);
+    if (!content.rendered.server_side) correct_custom_resources(step, content);
   }
 
   /// For a custom resource, Helm 3 sends only what has changed in the chart.
