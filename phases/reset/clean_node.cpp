@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <future>
+#include <map>
 #include <set>
 
 #include "base/attempt.h"
+#include "base/parallel.h"
+#include "base/text.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/pod_networks.h"
 #include "phases/encryption/keys.h"
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
@@ -42,36 +45,86 @@ std::string remove_pod(const Sandbox& pod, const Containers& containers, Cri& cr
   return removed ? "" : removed.why;
 }
 
-void remove_some(std::span<const Sandbox> pods, const Containers& containers, Cri& cri,
-                 const Tell& sink) {
-  std::vector<std::future<std::string>> running;
-  for (const auto& pod : pods)
-    running.push_back(
-        std::async(std::launch::async, [&] { return remove_pod(pod, containers, cri); }));
-  for (std::size_t i = 0; i < pods.size(); ++i) {
-    const auto why = running[i].get();
-    if (why.empty())
-      tell(sink, {Event::Kind::did, title(pods[i]), "removed the pod"});
-    else
-      warn(sink, title(pods[i]), "the pod cannot be removed: " + why);
-  }
+/// It sorts before every other name, so the runtime takes it.
+Path loopback_file() { return Path(cni::directory) / "0-kcluster-reset.conflist"; }
+
+bool network_needs_the_api(const Files& files) {
+  return std::ranges::any_of(
+      files.list(cni::directory).value_or(std::vector<std::string>{}), [&](const std::string& name) {
+        const auto text = attempt([&] { return files.read(Path(cni::directory) / name); });
+        return text && text->value_or("").find("\"kubeconfig\"") != std::string::npos;
+      });
 }
 
-/// Whether the runtime listed any pod of a kubelet that had not been `tried` yet.
-bool remove_new_pods(Cri& cri, std::set<std::string>& tried, const Tell& sink) {
-  auto pods = cri.pods();
-  std::erase_if(pods, [&](const Sandbox& pod) {
-    return !pod.labels.contains(kOfKubelet) || tried.contains(pod.id);
-  });
-  if (pods.empty()) return false;
-  for (const auto& pod : pods) tried.insert(pod.id);
-  // without them the pods are removed all the same
-  const auto containers = attempt([&] { return cri.containers(); }).value.value_or(Containers{});
-  const std::span<const Sandbox> all(pods);
-  for (std::size_t from = 0; from < all.size(); from += kAtOnce)
-    remove_some(all.subspan(from, std::min(kAtOnce, all.size() - from)), containers, cri, sink);
-  return true;
+bool blames_the_network(const std::string& failure) {
+  const auto text = lower(failure);
+  return text.find("network") != std::string::npos || text.find("cni") != std::string::npos;
 }
+
+class PodRemoval {
+ public:
+  PodRemoval(Cri& cri, Files& files, const Clock& clock, const Tell& sink)
+      : cri_(cri), files_(files), clock_(clock), sink_(sink) {}
+
+  /// Whether the runtime listed any pod of a kubelet that had not been tried yet.
+  bool remove_new_pods(bool bypass_network) {
+    auto pods = cri_.pods();
+    std::erase_if(pods, [&](const Sandbox& pod) {
+      return !pod.labels.contains(kOfKubelet) || !tried_.insert(pod.id).second;
+    });
+    if (pods.empty()) return false;
+    if (bypass_network) use_loopback();
+    remove_all(pods);
+    if (is_held_by_network(pods)) remove_without_network(pods);
+    for (const auto& pod : pods) warn(sink_, title(pod), "the pod cannot be removed: " + why_[pod.id]);
+    return true;
+  }
+
+ private:
+  void use_loopback() {
+    files_.write(loopback_file(),
+                 R"({"cniVersion": "0.3.1", "name": "kcluster-reset", "plugins": [{"type": "loopback"}]})",
+                 {0644});
+  }
+
+  bool is_held_by_network(const std::vector<Sandbox>& pods) {
+    return std::ranges::any_of(pods, [&](const Sandbox& pod) { return blames_the_network(why_[pod.id]); });
+  }
+
+  void remove_without_network(std::vector<Sandbox>& pods) {
+    constexpr Seconds kReload{10};  // until the runtime has read the file
+    tell(sink_, {Event::Kind::notice, "pod network",
+                 "it does not release the pods, so they are removed without it: " + why_[pods.front().id]});
+    use_loopback();
+    attempt([&] {
+      clock_.await("the pods to be removed", kReload, [&]() -> std::optional<std::string> {
+        remove_all(pods);
+        return is_held_by_network(pods) ? std::optional(why_[pods.front().id]) : std::nullopt;
+      });
+      return true;
+    });
+  }
+
+  /// Leaves those that stay.
+  void remove_all(std::vector<Sandbox>& pods) {
+    // without them the pods are removed all the same
+    const auto containers = attempt([&] { return cri_.containers(); }).value.value_or(Containers{});
+    std::vector<std::string> failures(pods.size());
+    in_parallel(pods.size(), kAtOnce,
+                [&](std::size_t i) { failures[i] = remove_pod(pods[i], containers, cri_); });
+    for (std::size_t i = 0; i < pods.size(); ++i)
+      if ((why_[pods[i].id] = failures[i]).empty())
+        tell(sink_, {Event::Kind::did, title(pods[i]), "removed the pod"});
+    std::erase_if(pods, [&](const Sandbox& pod) { return why_[pod.id].empty(); });
+  }
+
+  Cri& cri_;
+  Files& files_;
+  const Clock& clock_;
+  const Tell& sink_;
+  std::set<std::string> tried_;
+  std::map<std::string, std::string> why_;  ///< by pod: its last failure
+};
 
 UnmountFlags flags_of(const std::vector<std::string>& names) {
   const auto given = [&](const char* name) {
@@ -107,15 +160,17 @@ void stop_kubelet(System& system, const Tell& sink) {
   warn(sink, kUnit, "there is no kubelet unit: stop the kubelet yourself");
 }
 
-void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, const Tell& sink) {
+void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, bool cluster_goes_on, Files& files,
+                 const Clock& clock, const Tell& sink) {
   const auto answered = attempt([&] {
     const auto cri = open();
     // The runtime may still be creating a pod that the kubelet asked for before it stopped.
-    std::set<std::string> tried;
+    PodRemoval removal(*cri, files, clock, sink);
     for (int round = 0; round < kRounds; ++round)
-      if (!remove_new_pods(*cri, tried, sink)) break;
+      if (!removal.remove_new_pods(!cluster_goes_on && network_needs_the_api(files))) break;
     return true;
   });
+  if (files.look(loopback_file())) files.remove(loopback_file());
   if (!answered) warn(sink, "pods", "they cannot be stopped: " + answered.why);
 }
 

@@ -16,7 +16,11 @@ void stop_kubelet(System& system, const Tell& tell);
 
 /// Removes the pods that a kubelet made, several at once. A pod that stays, or a runtime that does
 /// not answer, is warned of: what is left is told at the end.
-void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, const Tell& tell);
+///
+/// A network such as Calico needs the API to release a pod. Where it does not, and from the start if
+/// the cluster ends with this node, the runtime gets a network that is only `loopback` for a moment.
+void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, bool cluster_goes_on, Files& files,
+                 const Clock& clock, const Tell& tell);
 
 /// Takes this node's part in the bridge network away (remove_bridge()); what fails is warned of.
 void leave_bridge(Files& files, System& system, const Tell& tell);

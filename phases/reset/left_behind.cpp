@@ -49,16 +49,18 @@ std::vector<Left> left_etcd(const LeftPlan& plan, const ReadPorts&) {
                " del --prefix /registry/"}};
 }
 
-// Routes come before the links that they go with.
+// Routes come before the links that they go with, and rules before their ipsets.
 constexpr LeftRow kRows[] = {
     {"mounts", left_mounts},
     {"pods", left_pods},
     {"files", left_files},
     {"network-state", left_network_state},
     {"kubeconfigs", left_kubeconfigs},
+    {"registry-logins", left_logins},
     {"iptables", left_rules},
     {"ip6tables", left_rules_of_ipv6},
     {"nftables", left_tables},
+    {"ipsets", left_ipsets},
     {"ipvs", left_balancing},
     {"routes", left_routes},
     {"links", left_links},

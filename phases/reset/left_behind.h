@@ -48,6 +48,8 @@ std::vector<Left> left_rules(const LeftPlan& plan, const ReadPorts& look);
 std::vector<Left> left_rules_of_ipv6(const LeftPlan& plan, const ReadPorts& look);
 std::vector<Left> left_tables(const LeftPlan& plan, const ReadPorts& look);
 std::vector<Left> left_balancing(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_logins(const LeftPlan& plan, const ReadPorts& look);
+std::vector<Left> left_ipsets(const LeftPlan& plan, const ReadPorts& look);
 std::vector<Left> left_routes(const LeftPlan& plan, const ReadPorts& look);
 std::vector<Left> left_links(const LeftPlan& plan, const ReadPorts& look);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/text.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/pod_networks.h"
@@ -50,7 +51,7 @@ bool is_pod_networks_file(const Path& path) {
 }
 
 /// What Calico and flannel remember of the node, and the addresses that they handed out.
-constexpr const char* kNetworkState[] = {"/run/flannel", "/var/lib/calico", "/var/lib/cni/flannel",
+constexpr const char* kNetworkState[] = {"/run/flannel", "/run/calico", "/var/log/calico", "/var/lib/calico", "/var/lib/cni/flannel",
                                          "/var/lib/cni/networks/cbr0",
                                          "/var/lib/cni/networks/k8s-pod-network"};
 
@@ -110,6 +111,22 @@ std::vector<Left> left_network_state(const LeftPlan&, const ReadPorts& look) {
   for (const auto* path : kNetworkState)
     if (look.files.look(path))
       found.push_back(network_file(path, ", the state of a pod network", look.files));
+  return found;
+}
+
+/// They stay with the machine's other settings, but people should know before they give it away.
+std::vector<Left> left_logins(const LeftPlan&, const ReadPorts& look) {
+  std::vector<Left> found;
+  const auto has = [&](const char* path, std::string_view mark) {
+    const auto text = attempt([&] { return look.files.read(path); });
+    return text && *text && (*text)->find(mark) != std::string::npos;
+  };
+  if (has("/etc/crio/kcluster-auth.json", "auth"))
+    found.push_back({"/etc/crio/kcluster-auth.json, with the passwords of registries",
+                     "rm /etc/crio/kcluster-auth.json /etc/crio/crio.conf.d/90-kcluster-registries.conf"});
+  if (has("/etc/containerd/config.toml", "# BEGIN logins written by kcluster"))
+    found.push_back({"the passwords of registries in /etc/containerd/config.toml",
+                     "sed -i '/# BEGIN logins/,/# END logins/d' /etc/containerd/config.toml"});
   return found;
 }
 

@@ -138,6 +138,14 @@ std::vector<Left> left_tables(const LeftPlan&, const ReadPorts& look) {
   return found;
 }
 
+std::vector<Left> left_ipsets(const LeftPlan&, const ReadPorts& look) {
+  std::vector<Left> found;
+  for (const auto& name : split(ask(look.system, {"ipset", "list", "-name"}), '\n'))
+    if ((name.starts_with("cali40") || name.starts_with("cali60")) && is_plain(name))
+      found.push_back(removable("Calico's ipset " + name, "ipset destroy " + name));
+  return found;
+}
+
 std::vector<Left> left_balancing(const LeftPlan&, const ReadPorts& look) {
   const auto text = attempt([&] { return look.files.read("/proc/net/ip_vs").value_or(""); });
   const auto lines = text ? split(trim(*text), '\n') : std::vector<std::string>{};
