@@ -1,10 +1,13 @@
 #include "phases/reach.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/attempt.h"
 #include "base/error.h"
 #include "kube/find_kubeconfig.h"
+#include "kubernetes/paths.h"
 #include "observe/etcd.h"
 
 namespace kcluster {
@@ -32,7 +35,15 @@ std::string absolute(const std::string& path) {
 }
 
 Path kubeconfig_path(const std::string& given, const Ports& here) {
-  return absolute(find_kubeconfig(absolute(given), here.environment, here.files).string());
+  const auto found =
+      absolute(find_kubeconfig(absolute(given), here.environment, here.files).string());
+  if (!given.empty() || !is_stale_admin_copy(found, here.files, here.clock.now())) return found;
+  tell(here.tell,
+       {Event::Kind::warning, found,
+        fmt::format("it is an old copy of {0} that the cluster no longer accepts, so {0} is "
+                    "used; for kubectl, copy it again",
+                    paths::admin_conf)});
+  return paths::admin_conf;
 }
 
 Reached reach(const std::string& kubeconfig, Runner& runner, Millis patience) {

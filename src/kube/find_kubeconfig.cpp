@@ -1,7 +1,12 @@
 #include "kube/find_kubeconfig.h"
 
+#include <algorithm>
+
+#include "base/attempt.h"
 #include "base/text.h"
+#include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
+#include "pki/certificate.h"
 
 namespace kcluster {
 
@@ -20,6 +25,22 @@ Path find_kubeconfig(const std::string& given,
   for (const auto& place : places)
     if (files.look(place)) return place;
   return places.front();
+}
+
+bool is_stale_admin_copy(const Path& path, const Files& files, Time now) {
+  const auto stale = attempt([&] {
+    if (files.resolved(path) == files.resolved(paths::admin_conf)) return false;
+    const auto copy = read_kubeconfig(path, files), admin = read_kubeconfig(paths::admin_conf, files);
+    if (copy.server != admin.server || copy.certificate == admin.certificate) return false;
+    const auto chain = Certificate::parse(copy.certificate, path.string());
+    const auto current = Certificate::parse(admin.certificate, paths::admin_conf).front();
+    const auto has_signed = [&](const Certificate& ca) { return !signature_fault(chain, ca); };
+    return chain.front().subject().common_name == current.subject().common_name &&
+           !period_fault(current, now) &&
+           (period_fault(chain.front(), now) ||
+            std::ranges::none_of(Certificate::parse(admin.authorities, paths::admin_conf), has_signed));
+  });
+  return stale && *stale;
 }
 
 }  // namespace kcluster

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "host/clock.h"
 #include "host/files.h"
 
 namespace kcluster {
@@ -13,5 +14,9 @@ namespace kcluster {
 Path find_kubeconfig(const std::string& given,
                      const std::function<std::optional<std::string>(const std::string&)>& variable,
                      const Files& files);
+
+/// Whether it is a copy of this node's admin.conf that no longer works: after a rotation of the CA,
+/// its certificate's expiry, or a reset and a new init.
+bool is_stale_admin_copy(const Path& path, const Files& files, Time now);
 
 }  // namespace kcluster

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <set>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/text.h"
 #include "base/yaml.h"
+#include "pki/certificate.h"
 
 namespace kcluster {
 namespace {
@@ -59,7 +62,31 @@ std::string free_name(const std::string& wanted, const std::vector<Json>& docume
   return name;
 }
 
+bool share_a_certificate(const std::string& bundle, const std::string& other) {
+  const auto certificates = attempt([&] { return Certificate::parse(bundle, "a kubeconfig"); });
+  return certificates && std::ranges::any_of(*certificates, [&](const Certificate& each) {
+           return other.find(each.pem()) != std::string::npos;
+         });
+}
+
 }  // namespace
+
+void refresh_copies(Json& document, const Kubeconfig& admin) {
+  const auto fresh = kubeconfig_json(admin);
+  for (const auto& context : Json(list_in(document, "/contexts"))) {
+    auto* cluster = find_entry(document["clusters"], string_in(context, "/context/cluster"));
+    auto* user = find_entry(document["users"], string_in(context, "/context/user"));
+    if (!cluster || !user || string_in(*user, "/name") != admin.user ||
+        !value_in(*user, "/user").contains("client-certificate-data") ||
+        string_in(*cluster, "/cluster/server") != admin.server ||
+        !share_a_certificate(
+            unbase64(string_in(*cluster, "/cluster/certificate-authority-data")).value_or(""),
+            admin.authorities))
+      continue;
+    (*cluster)["cluster"].update(fresh["clusters"][0]["cluster"]);
+    (*user)["user"] = fresh["users"][0]["user"];
+  }
+}
 
 Json read_user_kubeconfig(const Path& path, const Files& files) {
   const auto documents = read_yaml(files.read(path).value_or(""), path.string());

@@ -28,4 +28,8 @@ bool has_own_entry(const Json& document, const Kubeconfig& cluster, const Cluste
 std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const ClusterOrigin& origin,
                              const std::vector<Json>& others = {});
 
+/// Brings plain copies of that admin.conf up to date, such as the one that `init` tells people to
+/// make. Their cluster has the same server and one of its CAs.
+void refresh_copies(Json& document, const Kubeconfig& admin);
+
 }  // namespace kcluster

@@ -39,6 +39,17 @@ std::vector<Path> user_kubeconfigs(const std::string& chosen, const Ports& ports
   return paths;
 }
 
+/// The node's own commands keep it up to date, under the node's lock.
+Result nodes_own_kubeconfig(const Path& path, const Json& document, const Kubeconfig& admin) {
+  const bool is_this_cluster = string_in(document, "/clusters/0/cluster/server") == admin.server;
+  return {"kubeconfig",
+          {{"file", path.string()}, {"context", string_in(document, "/current-context")}},
+          is_this_cluster ? ""
+                          : path.string() +
+                                " belongs to this node, and was not changed; to save "
+                                "the cluster's credentials, add --kubeconfig FILE\n"};
+}
+
 }  // namespace
 
 void check_user_kubeconfig(const std::string& chosen, const Ports& ports) {
@@ -71,7 +82,11 @@ Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remo
                          ? paths.front()
                          : *(paths.begin() + (own - documents.begin()));
   const auto before = read_user_kubeconfig(path, ports.files);
+  if (path.parent_path() == ports.files.resolved(Path(paths::admin_conf).parent_path()) &&
+      before.contains("current-context"))
+    return nodes_own_kubeconfig(path, before, admin);
   auto merged = before;
+  refresh_copies(merged, admin);
   const auto context = merge_kubeconfig(merged, admin, origin, documents);
   Result result{"kubeconfig", {{"file", path.string()}, {"context", context}}, ""};
   if (merged == before) return result;
