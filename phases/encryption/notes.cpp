@@ -75,11 +75,11 @@ void refuse_during_encryption_change(const Client& api) {
   const auto change = encryption_change_name(api);
   if (!change) return;
   throw Error(
-      "the encryption of Secrets is being changed: no control plane can join until that is "
-      "complete",
+      "the encryption of Secrets is being changed: no control plane can join or change until that "
+      "is complete",
       std::string("finish it on the existing control planes: kcluster encryption ") +
           name_of(wish_of(*change)) +
-          "; then: kcluster join-command --control-plane (if a join has already started, run "
+          "; for a join, then: kcluster join-command --control-plane (if a join has already started, run "
           "kcluster reset on that node first)");
 }
 

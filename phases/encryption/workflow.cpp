@@ -4,6 +4,7 @@
 
 #include "base/attempt.h"
 #include "kube/kubelet_access.h"
+#include "kube/manifest_folder.h"
 #include "kube/pod_command.h"
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
@@ -105,6 +106,7 @@ void report_encryption(Runner& runner) {
 void encrypt_cluster(EncryptionWish wish, const std::string& kind, Runner& runner) {
   auto& ports = runner.ports();
   auto plan = plan_here(wish, kind, ports);
+  refuse_copied_manifests(ports.files);
   plan.rehearsal = runner.dry_run();
   runner.reach(local_endpoint(plan.api, plan.api.admin_conf, ports.files));
   runner.begin_transaction();

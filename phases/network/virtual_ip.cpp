@@ -116,6 +116,13 @@ std::string virtual_ip_interface(const std::string& address, const std::string& 
   for (const auto& each : system.facts().addresses) {
     if (each.ip != own) continue;
     const auto subnet = *parse_cidr(fmt::format("{}/{}", each.ip, each.prefix));
+    const bool is_reserved =  // the network's own address, or its broadcast address
+        subnet.host_bits() > 1 && ip->family == Ip::Family::v4 &&
+        (*ip == subnet.network || ip == nth_ip(subnet, (1ULL << subnet.host_bits()) - 1));
+    if (is_reserved)
+      throw Error(
+          fmt::format("{} is the network or broadcast address of {}", address, subnet.text()),
+          "use a free host address as the virtual IP", Exit::usage);
     if (subnet.contains(*ip) && ip->text() != own) return each.interface;
     throw Error(fmt::format("{} cannot be the virtual IP of a control plane at {}", address, own),
                 "use a free address in " + subnet.text(), Exit::usage);

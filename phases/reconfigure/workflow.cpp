@@ -45,9 +45,7 @@ std::optional<NodeChange> resume_change(const ChangeOptions& options, Runner& ru
 
 NodeChange new_change(const ChangeOptions& options, std::size_t control_planes, Runner& runner) {
   const auto& ports = runner.observed();
-  for (const auto& stray : stray_manifests(ports.files))
-    if (stray.kind == StrayManifest::Kind::copy)
-      throw Error(stray.what(), stray.remedy(), Exit::preflight);
+  refuse_copied_manifests(ports.files);
   const auto member = observe_membership(ports.files);
   NodeChange change{runner.command(), time_stamp(ports.clock.now()), member.node.name,
                     member.control_plane.has_value(), change_limit(options)};

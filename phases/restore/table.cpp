@@ -2,6 +2,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "kube/manifest_folder.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/table.h"
 #include "phases/rest.h"
@@ -18,6 +19,7 @@ namespace {
 using Part = Phase<EtcdRestorePlan>;
 
 void take_off(const EtcdRestorePlan& plan, Ports& ports) {
+  refuse_copied_manifests(ports.files);
   set_aside(
       plan.aside, [&] { return ports.cri(plan.aside.cri_socket); }, ports.files, ports.system,
       ports.tell);

@@ -27,24 +27,36 @@ std::string last_value_in(const std::string& text, std::string_view flag) {
   return value;
 }
 
+void add_environment_files(const std::string& unit, std::vector<std::string>& paths) {
+  constexpr std::string_view kKey = "EnvironmentFile=";
+  for (const auto& raw : split(unit, '\n')) {
+    const auto line = trim(raw);
+    if (line == kKey) paths.clear();
+    if (line.starts_with(kKey) && line.find('/') != line.npos)
+      paths.emplace_back(line.substr(line.find('/')));
+  }
+}
+
 }  // namespace
 
 KubeletFlag kubelet_flag(const Files& files, std::string_view flag) {
   KubeletFlag last;
+  std::vector<std::string> named;
   const auto read = [&](const std::string& path) {
-    const auto text = attempt([&] { return files.read(path).value_or(""); });
-    if (const auto found = text ? last_value_in(*text, flag) : ""; !found.empty())
-      last = {found, path};
+    auto text = attempt([&] { return files.read(path).value_or(""); }).value.value_or("");
+    if (const auto found = last_value_in(text, flag); !found.empty()) last = {found, path};
+    return text;
   };
   for (const std::string unit : kUnits) {
-    read(unit);
+    add_environment_files(read(unit), named);
     const Path folder = unit + ".d";
     const auto drop_ins = attempt([&] { return files.list(folder); });
     if (!drop_ins || !*drop_ins) continue;
     for (const auto& name : **drop_ins)
-      if (name.ends_with(".conf")) read(folder / name);
+      if (name.ends_with(".conf")) add_environment_files(read(folder / name), named);
   }
   for (const auto* path : kFlagFiles) read(path);
+  for (const auto& path : named) read(path);  // of one variable, systemd takes the last
   return last;
 }
 

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "base/attempt.h"
+#include "base/error.h"
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/yaml.h"
@@ -141,6 +142,12 @@ std::vector<StrayManifest> stray_manifests(const Files& files) {
     strays.push_back({path, StrayManifest::Kind::copy, each.pod, path_of(original), alone, ""});
   }
   return strays;
+}
+
+void refuse_copied_manifests(const Files& files) {
+  for (const auto& stray : stray_manifests(files))
+    if (stray.kind == StrayManifest::Kind::copy)
+      throw Error(stray.what(), stray.remedy(), Exit::preflight);
 }
 
 }  // namespace kcluster

@@ -31,4 +31,8 @@ struct StrayManifest {
 /// cannot be read.
 std::vector<StrayManifest> stray_manifests(const Files& files);
 
+/// Before a static pod is stopped or replaced, which a copy of its manifest would defeat. Throws
+/// Error (exit preflight).
+void refuse_copied_manifests(const Files& files);
+
 }  // namespace kcluster

@@ -33,8 +33,14 @@ struct Complaint {
   std::string_view says;
   const char *what, *remedy;
   bool promptable = false;
+  bool after_login = false;  ///< before it, these words can only be those of a banner
 };
+constexpr const char* kAllowSudo = "allow it in /etc/sudoers.d, or log in as root";
 constexpr Complaint kComplaints[] = {
+    {"password has expired", "the user's password has expired",
+     "log in with ssh, and set a new one"},
+    {"password is expired", "the user's password has expired",
+     "log in with ssh, and set a new one"},
     {"IDENTIFICATION HAS CHANGED", "its host key has changed",
      "if the machine was reinstalled, remove the old key with `ssh-keygen -R HOST`"},
     {"Host key verification failed", "its host key is not known",
@@ -49,18 +55,23 @@ constexpr Complaint kComplaints[] = {
     {"Unmatched '", "the user's login shell is csh or tcsh",
      "there: chsh -s /bin/bash; or set ssh.user to another user"},
     {"sudo: not found", "sudo is not installed", "install it, or log in as root"},
-    {"sudoers", "the user may not use sudo", "allow it in /etc/sudoers.d, or log in as root"},
-    {"I'm afraid I can't do that", "the user may not use sudo",  // sudo-rs
-     "allow it in /etc/sudoers.d, or log in as root"},
-    {"not allowed to", "the user may not use sudo for every command",
-     "allow it in /etc/sudoers.d, or log in as root"},
+    {"sudoers", "the user may not use sudo", kAllowSudo, false, true},
+    {"I'm afraid I can't do that", "the user may not use sudo", kAllowSudo, false,
+     true},  // sudo-rs
+    {"not allowed to", "the user may not use sudo for every command", kAllowSudo, false, true},
+    {"is mounted noexec", "kcluster cannot start there",
+     "install this version's package there, or remount that file system with exec", false, true},
     {"shared libraries", "kcluster cannot start there", "apt-get install -y libcurl4"},
 };
 
-const Complaint* complaint_in(const std::vector<std::string>& lines) {
+enum class Stage { connecting, logged_in };
+
+const Complaint* complaint_in(const std::vector<std::string>& lines,
+                              Stage stage = Stage::connecting) {
   const auto text = join(lines, "\n");
-  const auto* found = std::ranges::find_if(
-      kComplaints, [&](const Complaint& row) { return text.find(row.says) != text.npos; });
+  const auto* found = std::ranges::find_if(kComplaints, [&](const Complaint& row) {
+    return (stage == Stage::logged_in || !row.after_login) && text.find(row.says) != text.npos;
+  });
   return found == std::end(kComplaints) ? nullptr : found;
 }
 
@@ -68,8 +79,8 @@ std::string last_line(const std::vector<std::string>& lines) {
   return lines.empty() ? "the connection was closed" : lines.back();
 }
 
-void refuse_known(const std::vector<std::string>& lines) {
-  const auto* known = complaint_in(lines);
+void refuse_known(const std::vector<std::string>& lines, Stage stage) {
+  const auto* known = complaint_in(lines, stage);
   if (!known) return;
   const auto line = std::ranges::find_if(
       lines, [&](const std::string& each) { return each.find(known->says) != each.npos; });
@@ -261,7 +272,7 @@ void Login::start_agent(Dialog& dialog) {
       said.push_back(*line);
     }
   }
-  refuse_known(said);
+  refuse_known(said, Stage::logged_in);
   if (dialog.timed_out())
     throw Error("sudo did not start kcluster within " + in_words(options_.timeout),
                 "check that `sudo true` works there over ssh, without a second factor");
@@ -273,7 +284,7 @@ std::unique_ptr<Dialog> Login::open(const SshTarget& target,
                                     const std::function<void()>& responds) {
   auto session = log_in_with_retries(target, responds);
   if (!session.connected) {
-    refuse_known(session.said);
+    refuse_known(session.said, Stage::connecting);
     if (session.dialog->timed_out())
       throw Unreachable("the ssh login did not finish within " + in_words(options_.timeout),
                         "check that `ssh HOST true` works; a login script, PAM or a home "

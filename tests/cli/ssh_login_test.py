@@ -47,5 +47,12 @@ class Login(unittest.TestCase):
         said, tries = self.log_in(f"echo 'channel 0: open failed: connect failed: No route to host' >&2; {DROPPED}")
         self.assertEqual(("unreachable" in said, tries), (True, 1), said)
 
+    def test_an_expired_password_is_named_and_a_banner_is_no_error(self):
+        banner = "echo 'You are not allowed to use this system without permission.' >&2"
+        self.assertIn(
+            "password has expired", self.log_in(f"{banner}; echo 'WARNING: Your password has expired.' >&2")[0]
+        )
+        self.assertNotIn("sudo", self.log_in(banner)[0])
+
     def test_tcsh_is_named(self):
         self.assertIn("tcsh", self.log_in("echo \"Unmatched '''.\" >&2")[0])

@@ -24,6 +24,7 @@ bool allows_swap(const MachinesFile& file) {
 
 }  // namespace
 
+/// Through bash, since the directory may be mounted noexec.
 std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
                                        const std::string& directory) {
   const auto version = file.version();
@@ -31,14 +32,18 @@ std::vector<std::string> setup_command(const MachinesFile& file, const std::stri
     return {"bash", "-c", ". \"$0\" && require_system && apt_install keepalived",
             directory + "/setup-common.sh"};
   if (package == "kubelet") {
-    std::vector<std::string> command{directory + "/setup-kubetools.sh", version};
+    std::vector<std::string> command{"bash", directory + "/setup-kubetools.sh", version};
     if (allows_swap(file)) command.emplace_back("--keep-swap");
     return command;
   }
   const auto minor = "v1." + std::to_string(file.config.cluster.kubernetes_version.value()->minor);
-  std::vector<std::string> command{
-      directory + "/setup-container.sh", package, "--version", minor, "--sandbox-image",
-      pause_image(file.config.cluster)};
+  std::vector<std::string> command{"bash",
+                                   directory + "/setup-container.sh",
+                                   package,
+                                   "--version",
+                                   minor,
+                                   "--sandbox-image",
+                                   pause_image(file.config.cluster)};
   if (uses_ipv6(file)) command.emplace_back("--ipv6");
   return command;
 }

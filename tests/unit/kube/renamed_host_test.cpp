@@ -71,6 +71,14 @@ TEST_CASE("an override that names another node is what is to be corrected") {
   CHECK_THAT(found->remedy(), Catch::Contains("--hostname-override=node-1"));
 }
 
+TEST_CASE("an override is found in a file that the user's own drop-in names") {
+  Registered node;
+  node.flags("/etc/systemd/system/kubelet.service.d/20-mine.conf",
+             "EnvironmentFile=-/etc/mine.env\n");
+  node.flags("/etc/mine.env", "KUBELET_EXTRA_ARGS=--hostname-override=node-2\n");
+  CHECK(renamed_host(node.files, "node-1").value().now == "node-2");
+}
+
 TEST_CASE("with another's kubelet.conf the rotated certificate says the node's name") {
   Registered node("kubernetes-admin");
   CHECK_FALSE(registered_name(node.files));

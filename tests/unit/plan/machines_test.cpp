@@ -275,10 +275,10 @@ networking: {podSubnet: "10.244.0.0/16,fd00::/56", serviceSubnet: "10.96.0.0/16,
 )",
                                   "m.yaml");
   CHECK_THAT(join(setup_command(file, "cri-o", "/s"), " "),
-             Catch::StartsWith("/s/setup-container.sh cri-o --version v1.37 ") &&
+             Catch::StartsWith("bash /s/setup-container.sh cri-o --version v1.37 ") &&
                  Catch::EndsWith(" --ipv6"));
   CHECK(join(setup_command(file, "kubelet", "/s"), " ") ==
-        "/s/setup-kubetools.sh v1.37.3 --keep-swap");
+        "bash /s/setup-kubetools.sh v1.37.3 --keep-swap");
   CHECK_THAT(init_documents(file, file.machines[0]), Catch::Contains("/crio/crio.sock"));
 }
 
