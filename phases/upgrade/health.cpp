@@ -71,7 +71,11 @@ std::vector<std::string> arguments(const Container& container, const ReadPorts& 
 
 void prove_pod(const UpgradedPod& wanted, const RunningPod& running, const ReadPorts& ports) {
   const auto image = pod_image(wanted.pod, wanted.component);
-  const auto& asked = running.container.asked_image;
+  auto asked = running.container.asked_image;
+  // CRI-O names only one of the image's tags. No two versions of Kubernetes share an image.
+  if (const auto& tag = running.container.image;
+      asked.empty() && wanted.component != "etcd" && tag.starts_with(image.substr(0, image.rfind(':') + 1)))
+    asked = tag;
   if (!asked.empty() && asked != image)
     throw differs(wanted.component, "its image is " + asked + ", not " + image);
   const auto command = pod_command(wanted.pod, wanted.component);

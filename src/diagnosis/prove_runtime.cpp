@@ -45,9 +45,11 @@ MaybeProof prove_runtime_down(const Examination& seen) {
                   unit)};
 }
 
+// CRI-O goes on reporting NetworkReady once it has had a configuration.
 bool lacks_pod_network(const Examination& seen) {
   return seen.role != Examination::Role::none && seen.cni.configuration.empty() &&
-         !seen.runtime.network_ready && seen.runtime.silence.empty();
+         (!seen.runtime.network_ready || unit_of(seen.runtime.socket) == "crio") &&
+         seen.runtime.silence.empty();
 }
 
 // One is installed when the API server answers; before that it is not missing.
@@ -55,7 +57,8 @@ MaybeProof prove_cni_unconfigured(const Examination& seen) {
   if (!lacks_pod_network(seen) || (!seen.cni.used && seen.api.server.empty())) return std::nullopt;
   return Proof{"/etc/cni/net.d",
                "it contains no CNI configuration, so no pod gets a network",
-               {"the runtime reports: " + seen.runtime.reason},
+               {seen.runtime.network_ready ? "CRI-O still reports that the network is ready"
+                                           : "the runtime reports: " + seen.runtime.reason},
                "install a pod network (`kubectl apply -f MANIFEST`), or `kcluster pod-network "
                "install` where the cluster uses kcluster's bridge"};
 }

@@ -206,7 +206,7 @@ void take_status(const ClusterStatus& status, SeenUpgrade& seen) {
   for (const auto& node : status.nodes) {
     const bool control_plane =
         std::find(node.roles.begin(), node.roles.end(), "control-plane") != node.roles.end();
-    seen.nodes.push_back({node.name, control_plane, node.ready, node.cordoned, node.why});
+    seen.nodes.push_back({node.name, control_plane, node.ready, node.cordoned, node.why, node.runtime});
     seen.versions.kubelets.push_back({node.name, node.version});
   }
   for (const auto& component : status.components)

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "plan/machines/few_names.h"
 #include "report/columns.h"
 #include "report/manual_changes.h"
 #include "report/preflight.h"
@@ -58,7 +59,22 @@ std::string pre_release_flag(const Version& version) {
                                        : " --allow-experimental-upgrades";
 }
 
-std::string offer_words(const UpgradeOffer& offer) {
+/// CRI-O's minor versions follow those of Kubernetes.
+std::string runtime_note(const SeenUpgrade& seen, const Version& target) {
+  constexpr std::string_view kCrio = "cri-o://";
+  std::vector<std::string> behind;
+  for (const auto& node : seen.nodes)
+    if (node.runtime.starts_with(kCrio) &&
+        Version::parse(node.runtime.substr(kCrio.size())).value_or(target).minor < target.minor)
+      behind.push_back(node.name);
+  if (behind.empty()) return {};
+  return fmt::format(
+      "\nCRI-O has to follow to 1.{0} on {1}. While a node is drained for its kubelet, change\n"
+      "the version in CRI-O's package source to v1.{0}, and upgrade the package cri-o.\n",
+      target.minor, few_names(behind));
+}
+
+std::string offer_words(const UpgradeOffer& offer, const SeenUpgrade& seen) {
   const auto version = offer.upgrade.version.text();
   std::string out = fmt::format("To {} ({}):\n\n{}", version, offer.upgrade.description,
                                 component_table(offer, Which::others));
@@ -66,7 +82,7 @@ std::string offer_words(const UpgradeOffer& offer) {
   if (!kubelets.empty())
     out +=
         "\nKubelets, each by its package once the control plane runs that version:\n\n" + kubelets;
-  out += "\n" + table(report_of(offer));
+  out += runtime_note(seen, offer.upgrade.version) + "\n" + table(report_of(offer));
   if (!offer.manual_changes.empty())
     out += "\nManual changes of static pod manifests:\n\n" + change_lines(offer.manual_changes);
   out += "\nThe order:\n\n" + turns_table(offer.turns);
@@ -87,7 +103,7 @@ Result available(const SeenUpgrade& seen, const std::vector<UpgradeOffer>& offer
   auto words = cluster_words(seen);
   for (const auto& offer : offers) {
     list.push_back(offer_json(offer));
-    words += "\n" + offer_words(offer);
+    words += "\n" + offer_words(offer, seen);
   }
   if (offers.empty())
     words += "There is no newer version to upgrade to. Specify a version from " + known +

@@ -29,6 +29,7 @@ struct SeenUpgradeNode {
   std::string name;
   bool control_plane = false, ready = false, cordoned = false;
   std::string why;  ///< it is not ready
+  std::string runtime = {};  ///< "cri-o://1.36.3"
 };
 
 /// A component of some node that is not well.

@@ -108,14 +108,40 @@ class FakeImages : public v1::ImageService::Service {
   }
 };
 
-struct Server {
+/// Where CRI-O 1.36.3 answers differently.
+class CrioRuntime : public FakeRuntime {
+ public:
+  grpc::Status Version(ServerContext*, const v1::VersionRequest*, v1::VersionResponse* answer) override {
+    answer->set_runtime_name("cri-o");
+    answer->set_runtime_version("1.36.3");
+    answer->set_runtime_api_version("v1");
+    return grpc::Status::OK;
+  }
+  grpc::Status Status(ServerContext*, const v1::StatusRequest*, v1::StatusResponse* answer) override {
+    (*answer->mutable_info())["config"] = R"({"crio":{},"sandboxImage":"pause:3.10.1"})";
+    return grpc::Status::OK;
+  }
+  grpc::Status RemovePodSandbox(ServerContext*, const v1::RemovePodSandboxRequest*, v1::RemovePodSandboxResponse*) override {
+    return grpc::Status::OK;  // also for an unknown ID
+  }
+};
+
+class CrioImages : public FakeImages {
+ public:
+  grpc::Status PullImage(ServerContext*, const v1::PullImageRequest*, v1::PullImageResponse*) override {
+    return {grpc::StatusCode::UNKNOWN, "(Mirrors also failed: [mirror]): manifest unknown"};
+  }
+};
+
+template <class RuntimeService, class ImageService>
+struct ServerOf {
   TempFolder temp;
   std::string socket = "unix://" + (temp.path() / "cri.sock").string();
-  FakeRuntime runtime;
-  FakeImages images;
+  RuntimeService runtime;
+  ImageService images;
   std::unique_ptr<grpc::Server> server;
 
-  Server() {
+  ServerOf() {
     grpc::ServerBuilder builder;
     builder.AddListeningPort(socket, grpc::InsecureServerCredentials());
     builder.RegisterService(&runtime);
@@ -123,8 +149,9 @@ struct Server {
     server = builder.BuildAndStart();
     REQUIRE(server);
   }
-  ~Server() { server->Shutdown(); }
+  ~ServerOf() { server->Shutdown(); }
 };
+using Server = ServerOf<FakeRuntime, FakeImages>;
 
 }  // namespace
 
@@ -183,6 +210,17 @@ TEST_CASE("its sandbox image and the size of images are told, also through patie
   CHECK(settings_of(*cri).sandbox_image == "pause:3.6");
   CHECK(image_size_of(*cri, "there:1") == 1234);
   CHECK(image_size_of(*cri, "absent:1") == 0);
+}
+
+TEST_CASE("CRI-O's answers are understood") {
+  const ServerOf<CrioRuntime, CrioImages> server;
+  const auto cri = make_cri(server.socket, {});
+  CHECK(cri->version().version == "1.36.3");
+  CHECK(settings_of(*cri).sandbox_image == "pause:3.10.1");
+  CHECK_NOTHROW(cri->remove_pod("unknown"));
+  const auto pulled = attempt([&] { return cri->pull("absent:1"), true; });
+  CHECK_THAT(pulled.why, Catch::Contains("manifest unknown"));
+  CHECK_FALSE(pulled.silence);
 }
 
 TEST_CASE("a runtime that takes a call and does not answer is told from one that is not there") {

@@ -175,6 +175,13 @@ TEST_CASE("a missing pod network explains itself, and not what else is wrong") {
   CHECK(roots(seen) == Names{"cni-unconfigured", "dns"});
 }
 
+TEST_CASE("a lost CNI file is found although CRI-O still calls the network ready") {
+  auto seen = healthy_node();
+  seen.runtime.socket = "unix:///var/run/crio/crio.sock";
+  seen.cni.configuration.clear();
+  CHECK(roots(seen) == Names{"cni-unconfigured"});
+}
+
 TEST_CASE("an old crun is named as what CRI-O cannot start containers with") {
   auto seen = healthy_node();
   seen.told.containers.pop_back();

@@ -121,6 +121,23 @@ TEST_CASE("another image than was planned is no success") {
   CHECK_THROWS_WITH(w.upgrade(w.files, w.system), Catch::Contains("registry.k8s.io/other:v1"));
 }
 
+TEST_CASE("an old image is also noticed on CRI-O, which names only a tag") {
+  UpgradeWorld w;
+  struct Crio : LivingCri {
+    using LivingCri::LivingCri;
+    std::vector<Container> containers() const override {
+      auto all = LivingCri::containers();
+      for (auto& each : all) {
+        each.image = "registry.k8s.io/" + each.name + ":v1.0.0";
+        each.asked_image.clear();
+      }
+      return all;
+    }
+  };
+  w.cri = std::make_shared<Crio>(w.files, w.clock);
+  CHECK_THROWS_WITH(w.upgrade(w.files, w.system), Catch::Contains("kube-apiserver:v1.0.0"));
+}
+
 TEST_CASE("what an upgrade was begun with is read back as it was written") {
   UpgradeWorld w;
   const auto begun = *read_upgrade(w.files);

@@ -60,6 +60,16 @@ TEST_CASE("the plan has kubeadm's keys, and ours beside them") {
   CHECK(plan["etcdMembers"][0]["name"] == "cp");
 }
 
+TEST_CASE("the plan says where CRI-O has to follow") {
+  auto seen = cluster();
+  seen.nodes = {{.name = "behind", .runtime = "cri-o://1.35.3"},
+                {.name = "ahead", .runtime = "cri-o://1.36.0"},
+                {.name = "other", .runtime = "containerd://1.6.20"}};
+  CHECK_THAT(words(upgrade_plan_results(seen, {offer("v1.36.3")}, "")),
+             Catch::Contains("CRI-O has to follow to 1.36 on behind."));
+  CHECK_THAT(words(upgrade_plan_results(seen, {offer("v1.35.9")}, "")), !Catch::Contains("CRI-O"));
+}
+
 TEST_CASE("the words show the tables and the command to begin with") {
   const auto text = words(upgrade_plan_results(cluster(), {offer("v1.36.3")}, "v1.34 to v1.36"));
   CHECK_THAT(text, Catch::Contains("COMPONENT       NODE  CURRENT  TARGET\n"
