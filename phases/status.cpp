@@ -19,10 +19,9 @@ Path asking_kubeconfig(const std::string& given, const Ports& ports) {
 }
 
 /// Who asks the cluster; a node without a kubeconfig still tells of itself.
-std::optional<Kubeconfig> asker(const std::string& kubeconfig, const Ports& ports,
+std::optional<Kubeconfig> asker(const Path& kubeconfig, const Ports& ports,
                                 std::vector<std::string>& unseen) {
-  auto config =
-      attempt([&] { return read_kubeconfig(asking_kubeconfig(kubeconfig, ports), ports.files); });
+  auto config = attempt([&] { return read_kubeconfig(kubeconfig, ports.files); });
   if (!config) unseen.push_back("the cluster: " + config.why);
   return config.value;
 }
@@ -43,7 +42,10 @@ void report_virtual_ip(const Ports& ports, std::vector<Result>& results) {
 ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeRows rows,
                             const ShowSoon& soon, Ports& ports) {
   std::vector<std::string> unseen;
-  const auto cluster = asker(kubeconfig, ports, unseen);
+  const auto kubeconfig_file = attempt([&] {
+                                 return asking_kubeconfig(kubeconfig, ports);
+                               }).value.value_or(Path(paths::admin_conf));
+  const auto cluster = asker(kubeconfig_file, ports, unseen);
   StatusQuery query{read_only(ports), cluster, etcd_here(ports, unseen)};
   query.patience = timeout;
   query.try_requests = true;
@@ -52,6 +54,10 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeR
   if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
     status.virtual_ip_fault = conflict->what;
   status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
+  if (cluster && !status.endpoint.empty() && status.nodes.empty() && !status.late.empty())
+    status.warnings.push_back(
+        fmt::format("the cluster was asked with {}; to use another: --kubeconfig FILE",
+                    kubeconfig_file.string()));
   ports.report.results = cluster_status_results(status, ports.clock.now(), rows);
   report_virtual_ip(ports, ports.report.results);
   return status;

@@ -15,7 +15,7 @@ UNRECORDED = 400  # seconds that a class counts for until `scripts/test --record
 # CI is stopped after 90 minutes. Its shard's classes have to end earlier, since the suites without nodes yield to them.
 CI_SHARD_MINUTES = 72
 CORE = (
-    "live.journey_test.OnPrebuilt",
+    "live.journey_test.OnAnApiNetwork",
     "live.laws_test.Laws",
     "live.laws_test.LawsFromAFile",
     "live.harmless_test.Harmless",
@@ -60,7 +60,7 @@ ON_REQUEST = (  # hours, or 40 GB of disk
 # Suites that share a build, and an estimate of their minutes on 2 cores. Most of that is compiling, which no test's
 # duration records.
 LONG_SUITES = {
-    ("arm64-unit", "arm64-cli", "packages-all"): 22,
+    ("arm64-unit", "arm64-cli", "packages-all"): 35,
     ("standalone",): 25,
     ("compare-all",): 10,
     ("faults-all",): 14,

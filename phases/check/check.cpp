@@ -14,6 +14,7 @@
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
 #include "observe/stored_configuration.h"
+#include "phases/check/excuses.h"
 #include "phases/check/objects.h"
 #include "phases/check/on_node.h"
 #include "phases/network/bridge.h"
@@ -22,6 +23,7 @@
 #include "plan/images.h"
 #include "status/cluster_faults.h"
 #include "status/nodes.h"
+#include "status/pod_network.h"
 
 namespace kcluster {
 namespace {
@@ -36,6 +38,10 @@ constexpr Millis kShortestPodStart = std::chrono::minutes(1);
 /// After the virtual IP has moved, kube-proxy takes 45 s to give up its connection. After a restart
 /// of the API server it backs off for up to a minute. Until then it learns of no new Service.
 constexpr Millis kProxyReconnect = std::chrono::minutes(1);
+/// Where a NetworkPolicy isolates the test pods, waiting is unlikely to help.
+constexpr Millis kIsolated = Seconds(5);
+constexpr const char* kAllowObjects =
+    "allow objects with the label kcluster.dev/check in kube-system";
 constexpr std::size_t kNodesAtOnce = 64;
 /// A node tries its share of the others, and at least that many, so the work grows linearly.
 constexpr std::size_t kPeersOfEach = 3;
@@ -47,6 +53,11 @@ bool is_done(const CheckedNode& node) {
 
 bool has_passed(const CheckedNode& node) {
   return is_done(node) && node.kubelet_error.empty() && node.exec_error.empty();
+}
+
+bool is_still_starting(const Finding& finding) {
+  return finding.weight == Finding::Weight::warning &&
+         (finding.name == "network pod" || finding.name == "aggregated API");
 }
 
 /// The API's Service is an old one.
@@ -80,8 +91,11 @@ class ClusterCheck {
     explain_pending_pods();
     plan_probes();
     if (!passes()) diagnose();
-    for (const auto& faults : {shared_, virtual_ip_, extensions_, pod_addresses_})
-      std::ranges::copy(faults, std::back_inserter(seen_.cluster_faults));
+    excuse_what_could_not_work();
+    for (const auto& faults :
+         {network_.findings, shared_, virtual_ip_, extensions_, pod_addresses_})
+      for (const auto& each : faults)
+        (is_still_starting(each) ? seen_.not_checked : seen_.cluster_faults).push_back(each);
     return std::move(seen_);
   }
 
@@ -91,8 +105,11 @@ class ClusterCheck {
 
   bool passes() {
     const auto missing = [&] { return try_all(); };
+    if (policy_)
+      return repeat("the cluster to pass the checks", std::min(timeout_, kIsolated), missing);
     return repeat("the cluster to pass the checks", timeout_, missing) ||
-           (std::ranges::any_of(seen_.nodes, lacks_new_service) &&
+           (!has_network_findings(Finding::Weight::error) &&
+            std::ranges::any_of(seen_.nodes, lacks_new_service) &&
             repeat("kube-proxy to learn of the new Service", proxy_timeout(), missing));
   }
 
@@ -115,7 +132,45 @@ class ClusterCheck {
     }
   }
 
+  /// A user may not be allowed to see it.
+  void read_pod_network() {
+    const auto found =
+        attempt([&] { return look_at_pod_network(api_, logs_through(*quick_), clock_.now()); });
+    if (!found) return;
+    network_ = *found;
+    seen_.uses_bgp = network_.uses_bgp;
+    seen_.has_kube_proxy = network_.has_kube_proxy;
+  }
+
+  bool has_network_findings(Finding::Weight weight) const {
+    return std::ranges::count(network_.findings, weight, &Finding::weight) > 0;
+  }
+
+  /// A failure under an isolating policy, or while the network starts, says nothing.
+  void excuse_what_could_not_work() {
+    const bool starts = has_network_findings(Finding::Weight::warning) &&
+                        !has_network_findings(Finding::Weight::error);
+    bool excused = false;
+    for (auto& node : seen_.nodes) {
+      if (starts && !node.pod_error.empty() &&
+          std::ranges::count(network_.findings, node.name, &Finding::place) > 0)
+        node.not_checked = "its pod network is still starting", node.pod_error.clear();
+      for (auto& probe : node.tried.probes)
+        if ((starts || policy_) && !probe.passed()) {
+          probe.result = ProbeResult::not_tried;
+          excused = true;
+        }
+    }
+    if (excused && policy_) seen_.not_checked.push_back(*policy_);
+  }
+
   void read_cluster() {
+    read_pod_network();
+    for (const auto role : {Role::client, Role::server})
+      if (network_.enforces_policies && !policy_)
+        policy_ = attempt([&] {
+                    return isolating_policy(objects_.pod_labels(role), api_);
+                  }).value.value_or(std::nullopt);
     const auto stored = stored_configuration(api_);
     const auto image = pause_image(stored);
     seen_.pod_subnet = stored.networking.pod_subnet.text();
@@ -148,25 +203,38 @@ class ClusterCheck {
     const auto deadline = pod_timeout() + timeout_ + proxy_timeout() + Seconds(20) +
                           kQuickTimeout * std::ssize(seen_.nodes);
     objects_.create_owner(image, std::chrono::ceil<Seconds>(deadline), api_);
+    create_service();
+  }
+
+  void create_service() {
     const auto service = attempt([&] { return objects_.create_service(api_); });
     service_ = service.value.value_or("");
-    if (!service)
+    if (!service && is_denied_by_policy(service.why))
+      seen_.not_checked.push_back({Finding::Weight::warning, "not checked", "",
+                                   "Services could not be checked: " + service.why, kAllowObjects});
+    else if (!service)
       seen_.cluster_faults.push_back({Finding::Weight::error, "Service", "",
                                       "a Service cannot be created: " + service.why,
                                       "`kcluster doctor`"});
   }
 
-  /// "" once it runs. Creates it if it is not there.
+  /// "" once it runs, or if it is not allowed to. Creates it if it is not there.
   std::string pod_problem(Role role, std::size_t index) {
+    auto& not_checked = seen_.nodes[index].not_checked;
+    if (!not_checked.empty()) return "";
     const auto pod = pods_.find(objects_.pod_name(role, index));
     if (pod == pods_.end()) {
       const auto created = attempt([&] {
         return objects_.create_pod(role, index, seen_.nodes[index].name, images_[index], api_),
                true;
       });
-      return created ? "it was only just created" : created.why;
+      if (created || !is_denied_by_policy(created.why))
+        return created ? "it was only just created" : created.why;
+      not_checked = created.why;
+      return "";
     }
-    if (readiness(pod->second).ready) return "";
+    not_checked = why_test_pod_is_not_run(pod->second);
+    if (readiness(pod->second).ready || !not_checked.empty()) return "";
     const auto message = string_in(pod->second, "/status/message");
     return message.empty() ? "it is " + string_in(pod->second, "/status/phase") : message;
   }
@@ -177,7 +245,7 @@ class ClusterCheck {
     for (std::size_t i = 0; auto& node : seen_.nodes) {
       const auto server = pod_problem(Role::server, i);
       const auto client = node.probing ? pod_problem(Role::client, i) : "";
-      node.pod_error = server.empty() ? client : server;
+      node.pod_error = !node.not_checked.empty() ? "" : server.empty() ? client : server;
       if (!node.pod_error.empty() && !waiting) waiting = node.name + ": " + node.pod_error;
       ++i;
     }
@@ -188,7 +256,8 @@ class ClusterCheck {
     for (std::size_t i = 0; i < seen_.nodes.size(); ++i)
       for (const auto role : {Role::client, Role::server})
         if (const auto pod = pods_.find(objects_.pod_name(role, i));
-            pod != pods_.end() && !readiness(pod->second).ready)
+            pod != pods_.end() && !readiness(pod->second).ready &&
+            seen_.nodes[i].not_checked.empty())
           seen_.nodes[i].pod_error =
               last_warning(pod->second, api_).value_or(seen_.nodes[i].pod_error);
   }
@@ -201,7 +270,7 @@ class ClusterCheck {
         node.tried.virtual_ip = seen_.virtual_ip;
         for (const auto& webhook : at_urls_) node.tried.urls.push_back(webhook.service);
       }
-      if (!node.pod_error.empty()) continue;
+      if (!node.pod_error.empty() || !node.not_checked.empty()) continue;
       for (const auto& each :
            list_in(pods_.at(objects_.pod_name(Role::server, index)), "/status/podIPs"))
         node.pod_addresses.push_back(string_in(each, "/ip"));
@@ -240,7 +309,7 @@ class ClusterCheck {
 
   /// Only the kubelet that runs the pod has its log, so this also proves the Node's address.
   void try_kubelet(CheckedNode& node, std::size_t index) const {
-    if (node.kubelet_responded || !node.pod_error.empty()) return;
+    if (node.kubelet_responded || !node.pod_error.empty() || !node.not_checked.empty()) return;
     const auto answer = attempt([&] {
       return quick_->get("/api/v1/namespaces/kube-system/pods/" +
                          objects_.pod_name(Role::server, index) + "/log");
@@ -282,7 +351,7 @@ class ClusterCheck {
   }
 
   std::vector<Finding> extension_faults() {
-    auto faults = unavailable_apis(api_);
+    auto faults = unavailable_apis(api_, clock_.now());
     auto webhooks = failing_webhooks(api_, *quick_);
     for (auto webhook : at_urls_) {
       const auto node = std::ranges::find_if(seen_.nodes, [&](const CheckedNode& each) {
@@ -302,7 +371,8 @@ class ClusterCheck {
   }
 
   bool has_extension_errors() const {
-    return std::ranges::count(extensions_, Finding::Weight::error, &Finding::weight) > 0;
+    return std::ranges::count(extensions_, Finding::Weight::error, &Finding::weight) > 0 ||
+           std::ranges::any_of(extensions_, is_still_starting);
   }
 
   /// Whatever has passed once is not tried again.
@@ -313,6 +383,7 @@ class ClusterCheck {
       try_exec(node, index);
     });
     virtual_ip_ = virtual_ip_faults();
+    if (first_round_ || !network_.findings.empty()) read_pod_network();
     if (first_round_ || !pod_addresses_.empty())  // a user may not be allowed to list all pods
       pod_addresses_ = attempt([&] {
                          return shared_pod_addresses(api_);
@@ -321,6 +392,7 @@ class ClusterCheck {
       extensions_ = extension_faults();
     for (const auto& node : seen_.nodes)
       if (!has_passed(node)) return node.name + " has not passed yet";
+    if (!network_.findings.empty()) return network_.findings.front().what;
     if (!virtual_ip_.empty()) return virtual_ip_.front().what;
     if (!pod_addresses_.empty()) return pod_addresses_.front().what;
     return has_extension_errors() ? Reason("a webhook or an aggregated API does not respond")
@@ -375,6 +447,8 @@ class ClusterCheck {
   std::string service_, api_service_;
   std::vector<BlockingWebhook> at_urls_;
   std::vector<Finding> shared_, virtual_ip_, extensions_, pod_addresses_;
+  SeenPodNetwork network_;
+  std::optional<Finding> policy_;  ///< that isolates the test pods
   bool first_round_ = true;
 };
 

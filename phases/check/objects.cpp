@@ -58,11 +58,15 @@ std::string CheckObjects::create_service(Client& api) const {
                      {"kind", "Service"},
                      {"metadata", metadata(name_)},
                      {"spec",
-                      {{"selector", {{kRunLabel, name_}, {kRoleLabel, word_for(Role::server)}}},
+                      {{"selector", pod_labels(Role::server)},
                        {"internalTrafficPolicy", "Local"},
                        {"ports", Json::array({{{"port", kCheckPort}}})}}}};
   api.create_or_keep(service);
   return string_in(api.get(api.path_of(service)).value_or(Json()), "/spec/clusterIP");
+}
+
+Json CheckObjects::pod_labels(Role role) const {
+  return {{kRunLabel, name_}, {kRoleLabel, word_for(role)}};
 }
 
 std::string CheckObjects::pod_name(Role role, std::size_t index) const {
@@ -73,7 +77,7 @@ void CheckObjects::create_pod(Role role, std::size_t index, const std::string& n
                               const std::string& image, Client& api) const {
   auto pod = pause_pod(pod_name(role, index), node, image, deadline_);
   pod["metadata"] = metadata(pod_name(role, index));
-  pod["metadata"]["labels"][kRoleLabel] = word_for(role);
+  pod["metadata"]["labels"] = pod_labels(role);
   api.create_or_keep(pod);
 }
 

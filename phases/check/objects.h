@@ -23,6 +23,7 @@ class CheckObjects {
   /// Throws Refusal.
   void create_pod(Role role, std::size_t index, const std::string& node, const std::string& image,
                   Client& api) const;
+  Json pod_labels(Role role) const;
   std::string pod_name(Role role, std::size_t index) const;
   /// By name.
   std::map<std::string, Json> pods(const Client& api) const;

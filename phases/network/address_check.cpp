@@ -4,8 +4,11 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "host/rfc3339.h"
 #include "kube/pause_pod.h"
+#include "kube/readiness.h"
 #include "kube/refusal.h"
+#include "status/pod_network.h"
 
 namespace kcluster {
 namespace {
@@ -62,6 +65,24 @@ class AddressCheck {
   std::vector<Cidr> ranges_;
 };
 
+/// A container without a readiness probe counts as ready in the moment before it crashes.
+bool has_only_just_started(const Json& pod, Time now) {
+  constexpr Seconds kStable{4};
+  const auto& containers = list_in(pod, "/status/containerStatuses");
+  return std::any_of(containers.begin(), containers.end(), [&](const Json& container) {
+    const auto started = parse_time(string_in(container, "/state/running/startedAt"));
+    return started && now >= *started && now - *started < kStable;
+  });
+}
+
+std::optional<std::string> unready_agent(const std::string& node, const Client& api, Time now) {
+  for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
+    if (is_network_agent(pod) && value_in(pod, "/metadata/deletionTimestamp").is_null() &&
+        (!readiness(pod).ready || has_only_just_started(pod, now)))
+      return object_title(pod) + " is not ready";
+  return std::nullopt;
+}
+
 }  // namespace
 
 void await_pod_address(const PodNetworkPlan& plan, Client& api, const Clock& clock) {
@@ -75,6 +96,9 @@ void await_pod_address(const PodNetworkPlan& plan, Client& api, const Clock& clo
     throw;
   }
   check.remove_pod();
+  clock.await("the pod network to be ready on " + plan.node,
+              std::chrono::duration_cast<Millis>(plan.limit),
+              [&] { return unready_agent(plan.node, api, clock.now()); });
 }
 
 }  // namespace kcluster

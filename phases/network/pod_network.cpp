@@ -22,12 +22,17 @@ bool must_wait(const Json& object, const Client& api) {
 }
 
 /// A network's own pods use the host's network; the others only wait for them.
-std::vector<Finding> troubled_network_pods(const Client& api) {
+std::vector<Finding> troubled_network_pods(const Client& api, const LastLogLine& logs, Time now) {
   constexpr std::size_t kMost = 5;
   std::vector<Finding> found;
   for (const auto& pod : api.list("/api/v1/pods")) {
-    const auto trouble = pod_trouble(pod);
-    if (value_in(pod, "/spec/hostNetwork") != true || trouble.empty()) continue;
+    if (value_in(pod, "/spec/hostNetwork") != true) continue;
+    const auto finding = is_network_agent(pod) || !pod_trouble(pod).empty()
+                             ? network_pod_finding(pod, logs, now)
+                             : std::nullopt;
+    const auto trouble =
+        finding && finding->weight == Finding::Weight::error ? finding->what : pod_trouble(pod);
+    if (trouble.empty()) continue;
     const auto space = string_in(pod, "/metadata/namespace"),
                name = string_in(pod, "/metadata/name");
     found.push_back({Finding::Weight::error, space + "/" + name, "", trouble,
@@ -38,13 +43,13 @@ std::vector<Finding> troubled_network_pods(const Client& api) {
 }
 
 void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clock,
-                       const Tell& sink) {
+                       const LastLogLine& logs, const Tell& sink) {
   try {
     apply_objects(plan.manifests, kFieldManager, plan.limit, api, clock, sink);
     if (plan.limit != Duration::zero()) await_pod_address(plan, api, clock);
   } catch (Error& error) {
     if (!error.remedy.empty()) throw;
-    if (const auto pods = attempt([&] { return troubled_network_pods(api); }))
+    if (const auto pods = attempt([&] { return troubled_network_pods(api, logs, clock.now()); }))
       error.findings = *pods;
     error.remedy =
         "check that all manifests of the network are named and that its pods start (kubectl get "
@@ -85,7 +90,7 @@ void apply_objects(const std::vector<NetworkManifest>& manifests, const std::str
   }
 }
 
-void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports) {
+void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports, const LastLogLine& logs) {
   const auto& clock = ports.clock;
   if (plan.kind == PodNetworkPlan::Kind::bridge) {
     const bool first = !ports.files.look(paths::cni_config);
@@ -94,7 +99,8 @@ void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports) {
     bridge_network(plan.bridge, api, ports.files, ports.system, clock, ports.tell);
     if (first) hasten_dns(api, clock);
   }
-  if (plan.kind == PodNetworkPlan::Kind::manifest) install_manifests(plan, api, clock, ports.tell);
+  if (plan.kind == PodNetworkPlan::Kind::manifest)
+    install_manifests(plan, api, clock, logs ? logs : logs_in(ports.files), ports.tell);
 }
 
 }  // namespace kcluster

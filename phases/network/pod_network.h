@@ -2,6 +2,7 @@
 #include "kube/client.h"
 #include "plan/cluster.h"
 #include "ports/ports.h"
+#include "status/pod_network.h"
 
 namespace kcluster {
 
@@ -16,6 +17,9 @@ int apply_rank(const Json& object);
 /// none: nothing. bridge: shares in the cluster that its pods are bridged and does this node's part
 /// (phases/network/bridge.h); waits for the node's range. manifest: applies the objects
 /// server-side, each once the cluster serves its kind, and waits until a pod gets an address.
-void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports);
+/// A failure names the network's pods that do not run, with their last words from `logs`; by
+/// default from this node's files.
+void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports,
+                 const LastLogLine& logs = {});
 
 }  // namespace kcluster

@@ -67,6 +67,8 @@ const AilmentRow kAilments[] = {
      prove_runtime_down,
      {"runtime-silent", "kubelet-down", "not-ready", "etcd-down", "api-down", "managers"}},
     {"runtime-silent", "", nullptr, {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
+    {"network-pod", "a pod of the pod network fails", prove_network_pods,
+     {"cni-plugin", "cni-unconfigured", "not-ready", "dns", "pods", "aggregated-api"}},
     {"cni-plugin", "a CNI plugin is missing", prove_cni_plugin, {"not-ready", "dns", "pods"}},
     {"cni-unreadable",
      "the CNI configuration cannot be read",
@@ -344,6 +346,7 @@ const AilmentRow kAilments[] = {
     {"pods", "a pod in kube-system is not ready", prove_other_pods, {"aggregated-api"}},
     {"kubelet-access", "the API server cannot reach a kubelet", prove_kubelet_access},
     {"aggregated-api", "an aggregated API is not available", prove_unavailable_apis},
+    {"policies-ignored", "NetworkPolicies are not enforced", prove_unenforced_policies, {}, kRisk},
     {"backup-failing", "scheduled backups are failing", prove_backup_failing},
 };
 

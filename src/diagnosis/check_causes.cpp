@@ -13,6 +13,9 @@ namespace {
 using Cause = std::optional<Finding>;
 using Kind = Probe::Kind;
 
+constexpr std::string_view kEffectsOfTheNetwork[] = {"route",         "pod network", "kube-proxy",
+                                                     "Service proxy", "API",         "DNS"};
+
 Finding cause(std::string name, std::string node, std::string what, std::string remedy) {
   return {Finding::Weight::error, std::move(name), std::move(node), std::move(what),
           std::move(remedy)};
@@ -55,6 +58,12 @@ class Explainer {
         for (const auto& probe : node.tried.probes)
           if (probe.kind == kind && probe.result != ProbeResult::not_tried && !probe.passed())
             add(explain_probe(node, probe));
+    // The pod network's own failure is the root of these.
+    if (std::ranges::count(found_, "network pod", &Finding::name) > 0)
+      std::erase_if(found_, [](const Finding& each) {
+        return std::ranges::count(kEffectsOfTheNetwork, each.name) > 0;
+      });
+    std::ranges::copy(seen_.not_checked, std::back_inserter(found_));
     return std::move(found_);
   }
 
@@ -73,6 +82,12 @@ class Explainer {
                             join(node.tried.addresses, ", ")),
                 "with the address at which the others reach it: `kcluster reconfigure address "
                 "ADDRESS`"));
+    if (!node.not_checked.empty())
+      add(Finding{
+          Finding::Weight::warning, "not checked", node.name,
+          node.name + " could not be checked, as no test pod runs there: " + node.not_checked,
+          "make room for two pods with the label kcluster.dev/check in kube-system, or allow "
+          "them"});
     if (!node.pod_error.empty())
       add(cause("pod", node.name,
                 node.not_ready.empty() ? "a pod does not start: " + node.pod_error
@@ -160,10 +175,12 @@ class Explainer {
     if (!node.network || std::ranges::find_first_of(node.network->unrouted, to.pod_addresses) ==
                              node.network->unrouted.end())
       return std::nullopt;
-    return cause("route", node.name, "it has no route to the pods of " + to.name,
-                 seen_.bridge ? "`kcluster pod-network install`"
-                              : "restart the pod network's pod on this node and read its log; "
-                                "Calico's BGP needs TCP port 179 between the nodes");
+    return cause(
+        "route", node.name, "it has no route to the pods of " + to.name,
+        seen_.bridge
+            ? "`kcluster pod-network install`"
+            : std::string("restart the pod network's pod on this node and read its log") +
+                  (seen_.uses_bgp ? "; Calico's BGP needs TCP port 179 between the nodes" : ""));
   }
 
   static Finding explain_mtu(const CheckedNode& from, const CheckedNode& to) {
@@ -205,13 +222,16 @@ class Explainer {
                             : "`kcluster doctor`; kcluster check -f FILE examines both nodes");
   }
 
-  static Finding explain_service(const CheckedNode& node) {
+  Finding explain_service(const CheckedNode& node) const {
     if (node.network && node.network->bypasses_iptables)
       return cause("br_netfilter", node.name,
                    "bridged traffic bypasses kube-proxy's rules, so pods cannot reach Services on "
                    "the same node",
                    "`modprobe br_netfilter; sysctl -w net.bridge.bridge-nf-call-iptables=1`, and "
                    "the same in /etc/modules-load.d and /etc/sysctl.d");
+    if (!seen_.has_kube_proxy)
+      return cause("Service proxy", "", "a new Service does not work on " + node.name,
+                   "there is no kube-proxy, so read the log of the pod network's pod on that node");
     return cause(
         "kube-proxy", "", "a new Service does not work on " + node.name,
         fmt::format("`kubectl -n kube-system delete pod -l k8s-app=kube-proxy "

@@ -67,6 +67,7 @@ struct CheckedNode {
   NodeProbes tried = {};
   /// Its drop_rules are those that counted packets while the failed probes were repeated.
   std::optional<NodeNetwork> network = {};
+  std::string not_checked = {};  ///< why no test pod can run there, if that is no fault
 
   bool failed(Probe::Kind kind) const;
   /// False only if the machine was asked and lacks it.
@@ -82,8 +83,12 @@ struct CheckEvidence {
   std::string dns_service;   ///< its address; "": the cluster has none
   bool dns_has_pods = true;  ///< that are ready
   bool dns_scaled_to_zero = false;
-  /// Findings that need no further explanation: shared addresses, the virtual IP, webhooks, APIs.
+  /// Findings that need no further explanation: shared addresses, the virtual IP, webhooks, APIs,
+  /// and the pod network's own pods.
   std::vector<Finding> cluster_faults;
+  bool uses_bgp = false, has_kube_proxy = true;
+  /// Warnings of what could not be checked, besides the nodes' own.
+  std::vector<Finding> not_checked = {};
 
   const CheckedNode& node(const std::string& name) const;
 };

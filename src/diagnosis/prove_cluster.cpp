@@ -146,6 +146,12 @@ MaybeProof prove_unavailable_apis(const Examination& seen) {
   return proof_of(seen.api.unavailable_apis);
 }
 
+MaybeProof prove_network_pods(const Examination& seen) { return proof_of(seen.api.network_pods); }
+
+MaybeProof prove_unenforced_policies(const Examination& seen) {
+  return proof_of(seen.api.unenforced_policies);
+}
+
 MaybeProof prove_kubelet_access(const Examination& seen) {
   return proof_of(seen.api.unreachable_kubelets);
 }

@@ -13,7 +13,11 @@ Json pause_pod(const std::string& name, const std::string& node, const std::stri
                       {"allowPrivilegeEscalation", false},
                       {"capabilities", {{"drop", {"ALL"}}}},
                       {"seccompProfile", {{"type", "RuntimeDefault"}}}};
+  // Quotas and policies demand both. Without requests it also fits on a node that is fully booked.
+  const Json resources{{"requests", {{"cpu", "0"}, {"memory", "0"}}},
+                       {"limits", {{"cpu", "500m"}, {"memory", "64Mi"}}}};
   const Json container{{"name", "pause"},
+                       {"resources", resources},
                        {"image", image},
                        {"imagePullPolicy", "IfNotPresent"},
                        {"securityContext", security}};

@@ -89,13 +89,7 @@ const RolloutRule* rule_of(const Json& object) {
 }
 
 std::vector<Json> pods_of_workload(const Json& live, const Client& api) {
-  std::vector<std::string> labels;
-  for (const auto& label : value_in(live, "/spec/selector/matchLabels").items())
-    labels.push_back(label.key() + "=" + string_in(label.value(), ""));
-  if (labels.empty()) return {};
-  return api.list(fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}",
-                              string_in(live, "/metadata/namespace"),
-                              percent_encoded(join(labels, ","))));
+  return pods_matching(value_in(live, "/spec/selector/matchLabels"), live, api);
 }
 
 /// Only a Deployment has this in a condition. The other controllers report it in events.
@@ -160,6 +154,16 @@ std::string pod_trouble(const Json& pod) {
         return message.empty() ? reason : reason + ": " + message;
       }
   return {};
+}
+
+std::vector<Json> pods_matching(const Json& labels, const Json& owner, const Client& api) {
+  std::vector<std::string> terms;
+  for (const auto& label : labels.items())
+    terms.push_back(label.key() + "=" + string_in(label.value(), ""));
+  if (terms.empty()) return {};
+  return api.list(fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}",
+                              string_in(owner, "/metadata/namespace"),
+                              percent_encoded(join(terms, ","))));
 }
 
 bool has_rollout(const Json& object) { return rule_of(object) != nullptr; }

@@ -1,6 +1,7 @@
 #pragma once
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/json.h"
 #include "kube/client.h"
@@ -9,6 +10,9 @@ namespace kcluster {
 
 /// Why a pod does not run; "" if it does.
 std::string pod_trouble(const Json& pod);
+
+/// Those that the labels of a selector match, in the namespace of its owner.
+std::vector<Json> pods_matching(const Json& labels, const Json& owner, const Client& api);
 
 /// Whether objects of its kind take time to become ready: workloads, CRDs and API services.
 bool has_rollout(const Json& object);

@@ -78,6 +78,10 @@ bool concerns_cluster(const Json& hook) {
          });
 }
 
+bool blocks_cluster(const Json& hook) {
+  return string_in(hook, "/failurePolicy") != "Ignore" && concerns_cluster(hook);
+}
+
 std::string service_of(const Json& hook) {
   const auto name = string_in(hook, "/clientConfig/service/name");
   if (name.empty()) return string_in(hook, "/clientConfig/url");
@@ -224,7 +228,7 @@ std::vector<BlockingWebhook> unreachable_webhooks(const Client& api, const Http&
   std::set<std::string> tried;
   each_webhook(api, [&](const char* kind, const std::string& name, const Json& hook) {
     const auto& service = value_in(hook, "/clientConfig/service");
-    const bool blocks = string_in(hook, "/failurePolicy") != "Ignore";
+    const bool blocks = blocks_cluster(hook);
     if (!service.is_object() ||
         !tried.insert(fmt::format("{} {} {} {}", kind, name, service_of(hook), blocks)).second)
       return;
@@ -245,7 +249,7 @@ std::vector<BlockingWebhook> webhooks_at_urls(const Client& api) {
   std::vector<BlockingWebhook> found;
   each_webhook(api, [&](const char* kind, const std::string& name, const Json& hook) {
     if (const auto url = string_in(hook, "/clientConfig/url"); !url.empty())
-      found.push_back({kind, name, url, "", string_in(hook, "/failurePolicy") != "Ignore"});
+      found.push_back({kind, name, url, "", blocks_cluster(hook)});
   });
   return found;
 }

@@ -37,7 +37,8 @@ std::vector<BlockingWebhook> dead_webhooks(const Client& api);
 std::vector<BlockingWebhook> blocking_webhooks(Client& api);
 
 /// Those behind a Service to which the API server cannot connect, whatever their rules. `quick` is
-/// the API server with a short timeout. `concerns_cluster` is false if its failures are ignored.
+/// the API server with a short timeout. `concerns_cluster` is also false if its failures are
+/// ignored.
 std::vector<BlockingWebhook> unreachable_webhooks(const Client& api, const Http& quick);
 
 /// The same, and one that the API server fails to call in a dry run. One that denies it has

@@ -360,7 +360,8 @@ class Applier {
     config.init.node.name = survey_.leader;
     Ports quiet = here_;
     quiet.tell = {};
-    pod_network(plan_pod_network(config, survey_.network, ""), client, quiet);
+    const auto http = leader().api();
+    pod_network(plan_pod_network(config, survey_.network, ""), client, quiet, logs_through(*http));
     client.create_or_update(network_receipt(survey_.network));
   }
 

@@ -31,7 +31,8 @@ CheckReport check_machines(const MachinesFile& file, const std::string& leader, 
     attempt([&] { return fleet.at(leader).call("check-end"); });
   });
   if (!ran) fleet.require_no_failure();
-  for (const auto& warning : report.warnings) fleet.warn(leader, warning.what);
+  for (const auto& warning : report.warnings)
+    fleet.warn(leader, warning.what + (warning.name == "not checked" ? "; " + warning.remedy : ""));
   return report;
 }
 

@@ -233,7 +233,10 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
                            ports.clock);
     results.push_back(check.result);
     if (!check.error) results.back().words.clear();
-    if (!check.error && (finished || ends_restore(round))) summary += "check: the cluster works\n";
+    if (!check.error && !check.complete)
+      summary += "check: nothing is broken, but not everything could be checked\n";
+    else if (!check.error && (finished || ends_restore(round)))
+      summary += "check: the cluster works\n";
   }
   if (kubeconfig) close_run(file, round.survey, fleet);
   auto warnings = warnings_result(fleet);

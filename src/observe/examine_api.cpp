@@ -161,10 +161,18 @@ ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& no
   auto node_faults = std::async(std::launch::async, [&] {
     return role == Role::control_plane ? find_node_faults(http, ports) : NodeFaults{};
   });
+  ApiFindings network;
+  auto network_seen = std::async(std::launch::async, [&] {
+    examine_pod_network(http, role, node, ports, network);
+  });
   if (role == Role::control_plane)
     if (const auto others = attempt([&] { return other_servers(api, node); }))
       compare_clocks(ports, *server, *others, found.api);
   examine_objects(api, role, node, ports.clock.now(), found);
+  network_seen.get();
+  found.api.network_pods = network.api.network_pods;
+  found.api.unenforced_policies = network.api.unenforced_policies;
+  found.unseen.insert(found.unseen.end(), network.unseen.begin(), network.unseen.end());
   const auto faults = node_faults.get();
   found.api.shared_addresses = faults.shared_addresses;
   found.api.shared_pod_addresses = faults.shared_pod_addresses;

@@ -7,6 +7,7 @@
 #include "observe/examine_parts.h"
 #include "observe/stored_configuration.h"
 #include "status/cluster_faults.h"
+#include "status/pod_network.h"
 
 namespace kcluster {
 namespace {
@@ -58,7 +59,7 @@ bool has_settled(const Json& pod, Time now) {
 
 /// Static pods are told by the node itself.
 void add_pod(const Json& pod, Time now, std::vector<Examination::Pod>& pods) {
-  if (string_in(pod, "/metadata/labels/tier") == "control-plane" || !has_settled(pod, now)) return;
+  if (string_in(pod, "/metadata/labels/tier") == "control-plane" || is_network_agent(pod) || !has_settled(pod, now)) return;
   const auto phase = string_in(pod, "/status/phase");
   if (phase == "Succeeded" || pod.contains(Json::json_pointer("/metadata/deletionTimestamp")))
     return;
@@ -95,6 +96,12 @@ Looked<std::vector<Examination::Webhook>> look_at_webhooks(Client& api) {
   return seen;
 }
 
+/// What is still starting is neither a cause nor known to work.
+void sort_out(const std::vector<Finding>& findings, std::vector<Finding>& errors, Unseen& unseen) {
+  for (const auto& each : findings)
+    each.weight == Finding::Weight::error ? errors.push_back(each) : unseen.push_back(each.what);
+}
+
 template <class Part>
 Part taken(Looked<Part>&& seen, Unseen& unseen) {
   unseen.insert(unseen.end(), seen.unseen.begin(), seen.unseen.end());
@@ -114,13 +121,37 @@ void examine_objects(Client& api, Role role, const std::string& node, Time now,
   });
   if (role == Role::control_plane) {
     auto apis =
-        std::async(in_thread, [&] { return attempt([&] { return unavailable_apis(api); }); });
+        std::async(in_thread, [&] { return attempt([&] { return unavailable_apis(api, now); }); });
     found.api.dead_webhooks = taken(look_at_webhooks(api), found.unseen);
-    found.api.unavailable_apis = apis.get().value.value_or(std::vector<Finding>{});
+    sort_out(apis.get().value.value_or(std::vector<Finding>{}), found.api.unavailable_apis, found.unseen);
   }
   found.api.pod_subnet = stored.get().value.value_or("");
   found.api.node = taken(object.get(), found.unseen);
   found.api.pods = taken(pods.get(), found.unseen);
+}
+
+/// A kubelet may list only its own node's pods.
+void examine_pod_network(const std::shared_ptr<Http>& http, Role role, const std::string& node, const ReadPorts& ports,
+                         ApiFindings& found) {
+  const Client api(http);
+  const auto now = ports.clock.now();
+  const auto looked = attempt([&] {
+    SeenPodNetwork seen;
+    if (role == Role::control_plane) {
+      seen = look_at_pod_network(api, logs_through(*http), now);
+      if (const auto warning = unenforced_policies(seen, api))
+        found.api.unenforced_policies.push_back(*warning);
+      return seen;
+    }
+    for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
+      if (const auto finding = is_network_agent(pod) ? network_pod_finding(pod, logs_in(ports.files), now) : std::nullopt)
+        seen.findings.push_back(*finding);
+    return seen;
+  });
+  if (looked)
+    sort_out(looked->findings, found.api.network_pods, found.unseen);
+  else
+    found.unseen.push_back("the pod network: " + looked.why);
 }
 
 }  // namespace kcluster

@@ -39,7 +39,8 @@ std::vector<Column> columns_of(const CheckedNode& node, const CheckEvidence& see
   const bool shared = std::ranges::count(seen.cluster_faults, "address", &Finding::name) > 0 &&
                       std::ranges::count(seen.nodes, node.address, &CheckedNode::address) > 1;
   return {
-      {"POD", "pod", mark_of(true, !node.pod_error.empty() || !node.probe_error.empty())},
+      {"POD", "pod",
+       mark_of(node.not_checked.empty(), !node.pod_error.empty() || !node.probe_error.empty())},
       {"POD-TO-POD", "podToPod", probes_mark(node, Kind::pod)},
       {"SERVICE", "service", probes_mark(node, Kind::service)},
       {"API", "api", probes_mark(node, Kind::api)},
@@ -120,7 +121,8 @@ Result cluster_line(const CheckEvidence& seen, const std::vector<Finding>& error
   const bool counted_holders = std::ranges::any_of(
       seen.nodes, [](const CheckedNode& node) { return !node.tried.holders.empty(); });
   const auto virtual_ip = part("virtual IP", counted_holders), webhooks = part("webhook", true),
-             apis = part("aggregated API", true);
+             apis = part("aggregated API", std::ranges::count(seen.not_checked, "aggregated API",
+                                                              &Finding::name) == 0);
   const auto first =
       seen.virtual_ip.empty() ? "" : fmt::format("virtual IP: {}; ", cell(virtual_ip));
   return {"cluster",
@@ -147,7 +149,12 @@ CheckReport check_report(const CheckEvidence& seen) {
                         {"remedy", finding.remedy}});
     (fails ? error.findings : report.warnings).push_back(finding);
   }
-  report.result = {"check", {{"passed", error.findings.empty()}, {"findings", findings}}, ""};
+  report.complete = seen.not_checked.empty() &&
+                    std::ranges::all_of(seen.nodes, &std::string::empty, &CheckedNode::not_checked);
+  report.result = {
+      "check",
+      {{"passed", error.findings.empty()}, {"complete", report.complete}, {"findings", findings}},
+      ""};
   for (const auto& part :
        {node_table(seen), cluster_line(seen, error.findings), path_table(seen)}) {
     report.result.value[part.name] = part.value;

@@ -12,6 +12,7 @@ struct CheckReport {
   Result result;               ///< "check": docs/schemas/v1/check.json, and the tables
   std::optional<Error> error;  ///< with every cause, if it failed
   std::vector<Finding> warnings;
+  bool complete = true;  ///< nothing was left unchecked
 };
 
 CheckReport check_report(const CheckEvidence& seen);

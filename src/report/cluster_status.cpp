@@ -200,6 +200,12 @@ Result unseen_result(const std::vector<std::string>& unseen) {
   return {"unseen", unseen, words};
 }
 
+Result warnings_result(const std::vector<std::string>& warnings) {
+  std::string words;
+  for (const auto& each : warnings) words += "warning: " + printable(each) + "\n";
+  return {"warnings", warnings, words};
+}
+
 }  // namespace
 
 std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now, NodeRows rows) {
@@ -212,6 +218,7 @@ std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now
           certificates_result(status.certificates, now),
           tokens_result(status.tokens),
           unseen_result(status.unseen),
+          warnings_result(status.warnings),
           {"unchecked", status.unseen, ""}};
 }
 

@@ -110,6 +110,7 @@ ApiStatus ask_api(const StatusQuery& query, const std::optional<std::string>& ow
     seen.fault.clear();
     seen.nodes = nodes ? nodes->value_or(std::vector<NodeStatus>{}) : own_node_alone(api, own_node);
     seen.all_nodes = nodes && nodes->has_value();
+    if (!nodes && seen.nodes.empty()) seen.late.push_back(seen.unseen.back());  // as after a 401
     look_around(api, query.clock.now(), seen);
     return seen;
   }

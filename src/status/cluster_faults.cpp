@@ -1,6 +1,7 @@
 #include "status/cluster_faults.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 #include <map>
 
 #include "base/json_in.h"
@@ -8,6 +9,8 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "kube/readiness.h"
+#include "kube/rollout.h"
+#include "status/pod_network.h"
 
 namespace kcluster {
 namespace {
@@ -22,6 +25,17 @@ std::string proxy_error(const Response& response) {
   if (message.find("error trying to reach service") != message.npos) return message;
   const bool denied = response.status == kUnauthorized || response.status == kForbidden;
   return denied && !body.is_object() ? std::string(trim(response.body.substr(0, 200))) : "";
+}
+
+bool has_starting_pods(const Json& api_service, const Client& api, Time now) {
+  const auto name = string_in(api_service, "/spec/service/name");
+  if (name.empty()) return false;
+  const auto service = api.get(fmt::format("/api/v1/namespaces/{}/services/{}",
+                                           string_in(api_service, "/spec/service/namespace"), name))
+                           .value_or(Json());
+  return std::ranges::any_of(
+      pods_matching(value_in(service, "/spec/selector"), service, api),
+      [&](const Json& pod) { return !readiness(pod).ready && is_starting(pod, now); });
 }
 
 }  // namespace
@@ -67,12 +81,18 @@ std::vector<Finding> shared_pod_addresses(const Client& api) {
   return faults;
 }
 
-std::vector<Finding> unavailable_apis(const Client& api) {
+std::vector<Finding> unavailable_apis(const Client& api, Time now) {
   std::vector<Finding> faults;
   for (const auto& each : api.list("/apis/apiregistration.k8s.io/v1/apiservices")) {
     const auto* available = of_type(list_in(each, "/status/conditions"), "Available");
     if (!available || string_in(*available, "/status") == "True") continue;
     const auto name = string_in(each, "/metadata/name");
+    if (has_starting_pods(each, api, now)) {
+      faults.push_back({Finding::Weight::warning, "aggregated API", "",
+                        "the pods of the aggregated API " + name + " are still starting",
+                        "wait until they are ready"});
+      continue;
+    }
     faults.push_back(
         {Finding::Weight::error, "aggregated API", "",
          fmt::format("the aggregated API {} is not available: {}", name,

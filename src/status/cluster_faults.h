@@ -17,8 +17,9 @@ bool has_own_address(const Json& pod);
 /// One finding for each address that several running pods have.
 std::vector<Finding> shared_pod_addresses(const Client& api);
 
-/// The aggregated APIs, such as metrics-server's, that the API server cannot reach.
-std::vector<Finding> unavailable_apis(const Client& api);
+/// The aggregated APIs, such as metrics-server's, that the API server cannot reach. One whose pods
+/// are still starting is only a warning.
+std::vector<Finding> unavailable_apis(const Client& api, Time now);
 
 struct TriedKubelets {
   std::vector<Finding> faults;    ///< a finding's place is the node

@@ -11,6 +11,7 @@
 #include "status/certificates.h"
 #include "status/cluster_faults.h"
 #include "status/components.h"
+#include "status/pod_network.h"
 #include "status/time_left.h"
 
 namespace kcluster {
@@ -117,8 +118,23 @@ void take(const ApiSide& side, ClusterStatus& status) {
 }
 
 struct RequestSide {
-  std::vector<std::string> faults, late;
+  std::vector<std::string> faults, late, warnings;
+
+  /// A warning here is about something that is still starting.
+  void add(const std::vector<Finding>& findings) {
+    for (const auto& each : findings)
+      (each.weight == Finding::Weight::error ? faults : late).push_back(each.what);
+  }
 };
+
+void try_pod_network(const Client& api, const Http& http, Time now, RequestSide& side) {
+  const auto network = attempt([&] { return look_at_pod_network(api, logs_through(http), now); });
+  if (network.silence) side.late.push_back("the pod network: " + network.why);
+  if (!network) return;
+  side.add(network->findings);
+  if (const auto found = attempt([&] { return unenforced_policies(*network, api); }); found && *found)
+    side.warnings.push_back((*found)->what + "; " + (*found)->remedy);
+}
 
 /// What the user may not read is left out.
 RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const TimeLeft& time) {
@@ -133,22 +149,23 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   auto hooks = std::async(std::launch::async, [&] {
     return attempt([&] { return unreachable_webhooks(api, *http); });
   });
-  const auto apis = attempt([&] { return unavailable_apis(api); });
-  const auto kubelets = asked.get();
+  const auto apis = attempt([&] { return unavailable_apis(api, query.clock.now()); });
   RequestSide side;
+  try_pod_network(api, *http, query.clock.now(), side);
+  const auto kubelets = asked.get();
   for (const auto& fault : kubelets.faults) side.faults.push_back(fault.what);
   for (const auto& node : kubelets.late)
     side.late.push_back("the kubelet of " + node +
                         ", through the API server: " + not_answered_in(server.timeout));
   for (const auto& hook : hooks.get().value.value_or(std::vector<BlockingWebhook>{}))
     if (hook.concerns_cluster) side.faults.push_back(hook.what());
-  for (const auto& fault : apis.value.value_or(std::vector<Finding>{}))
-    side.faults.push_back(fault.what);
+  side.add(apis.value.value_or(std::vector<Finding>{}));
   return side;
 }
 
 void take(const RequestSide& side, ClusterStatus& status) {
   status.request_faults = side.faults;
+  status.warnings = side.warnings;
   for (auto* list : {&status.unseen, &status.late})
     list->insert(list->end(), side.late.begin(), side.late.end());
 }

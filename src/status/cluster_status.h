@@ -56,11 +56,12 @@ struct ClusterStatus {
   std::string backup_fault = {};                ///< as backup_timer_fault() says it
   bool backup_gone = false;                     ///< it was a file on this node, which is missing
   std::string virtual_ip_fault = {};            ///< several machines hold it
-  std::vector<std::string> request_faults = {};  ///< of kubelets, webhooks and aggregated APIs
+  std::vector<std::string> request_faults = {};  ///< of kubelets, webhooks, APIs, network pods
+  std::vector<std::string> warnings = {};        ///< that do not change the verdict
   std::vector<CertificateStatus> certificates;  ///< of this node, the first to expire first
   std::vector<TokenSecret> tokens;              ///< without their secrets
   std::vector<std::string> unseen;              ///< what could not be seen, and why
-  std::vector<std::string> late;     ///< of what is unseen, what has not answered in time
+  std::vector<std::string> late;     ///< of what is unseen, what keeps it from being healthy
   std::string api_fault;             ///< why no API server can be reached, for certain
   std::string etcd_fault;            ///< why etcd cannot be asked, for certain
   std::vector<std::string> pending;  ///< parts that are still waited for: "etcd"

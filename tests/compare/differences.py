@@ -30,7 +30,7 @@ ROWS = [
                "in the whole cluster."),
     Difference("all", "Commands of kcluster's own: apply, exec, reboot, agent, virtual-ip, "
                "preflight, status, check, doctor, audit, etcd, encryption, pod-network, "
-               "join-command, node remove, reconfigure, bundle, recover, upgrade status and rollback, certs recover, "
+               "join-command, node remove, reconfigure, bundle, history, recover, upgrade status and rollback, certs recover, "
                "rotate-ca and approve-serving, config diff."),
     Difference("all", "-o go-template has no define, template, break, continue, slice or escaping functions. Templates "
                "print whole numbers without an exponent."),
@@ -57,7 +57,7 @@ ROWS = [
                "the same since 1.38."),
     Difference("init, join", "The binding kubeadm:apiserver-kubelet-client is created for every version, also by a "
                "control-plane join."),
-    Difference("init, join", "A joining node takes its address on the way to the cluster, also as its default "
+    Difference("init, join", "A joining node uses the address from which it reaches the cluster, also as its default "
                "advertise address. If that, or init's advertise address, is not the address of the "
                "default route, the kubelet gets it as --node-ip. With kubeadm all nodes behind a NAT "
                "interface, as in VirtualBox, register the same address."),

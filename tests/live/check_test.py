@@ -45,7 +45,7 @@ WEBHOOK = {
             "admissionReviewVersions": ["v1"],
             "sideEffects": "None",
             "clientConfig": {"service": ABSENT_SERVICE},
-            "rules": [{"apiGroups": ["x.org"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}],
+            "rules": [{"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["DELETE"], "resources": ["roles"]}],
         }
     ],
 }

@@ -109,13 +109,18 @@ class NetworkManifests(unittest.TestCase):
         for files, kind, name in (
             ([f"{old}/tigera-operator.yaml", f"{old}/custom-resources.yaml"], "apiserver", "default"),
             ([f"{new}/operator-crds.yaml", *operator], "whisker", "default"),
-            ([f"{new}/calico.yaml"], "daemonset", "calico-node"),
-            (["flannel-v0.28.9/kube-flannel.yml"], "namespace", "kube-flannel"),
         ):
             with self.subTest(files[0]):
                 kcluster(self.control, *PHASE, *networks(*files)).check()
                 self.get(kind, name, "-n", "kube-system")
                 self.assertEqual(self.pool(), "10.244.0.0/16")
+        for file, pod in (
+            (f"{new}/calico.yaml", "kube-system/calico-node-"),
+            ("flannel-v0.28.9/kube-flannel.yml", "kube-flannel/kube-flannel-ds-"),
+        ):
+            with self.subTest(file):
+                waited = kcluster(self.control, *PHASE, "--config=impatient.yaml", *networks(file))
+                self.assertRegex(waited.err, f"(?s)the pod network to be ready on {CONTROL}: timed out.*{pod}")
 
     def test_5_what_the_network_leaves_is_named_and_then_removed(self):
         sh(

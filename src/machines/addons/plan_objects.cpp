@@ -207,10 +207,10 @@ class ObjectPlanner {
     const auto title = object_title(compared.wanted);
     for (const auto& [manager, fields] : compared.left)
       if (!fields.empty())
-      change_.notes.push_back(
-          fmt::format("{}: {} stays as {} has set it, unless you add "
-                      "--force-conflicts",
-                      title, few_names(fields), manager));
+        change_.notes.push_back(
+            fmt::format("{}: {} stays as {} has set it, unless you add "
+                        "--force-conflicts",
+                        title, few_names(fields), manager));
     if (!value_in(compared.live, "/metadata/deletionTimestamp").is_null())
       planning_.plan.warnings.push_back(fmt::format(
           "{} of the add-on {} is being deleted; apply creates it again once it is gone", title,

@@ -116,6 +116,10 @@ const Recorded recorded[] = {
      [](auto& s) {
        s.foreign_virtual_ip = {{}, "virtual IP", "", "a stranger holds it", "`fix`"};
      }},
+    {"network-pod",
+     [](auto& s) { s.api.network_pods = {{{}, "network pod", "a", "it crashes", "`fix`"}}; }},
+    {"policies-ignored",
+     [](auto& s) { s.api.unenforced_policies = {{{}, "NetworkPolicy", "", "it blocks nothing", "`fix`"}}; }},
     {"shared-pod-address",
      [](auto& s) {
        s.api.shared_pod_addresses = {{{}, "pod address", "", "a and b share one", "`fix`"}};

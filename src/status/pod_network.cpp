@@ -1,0 +1,181 @@
+#include "status/pod_network.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "diagnosis/evidence.h"
+#include "diagnosis/mask.h"
+#include "host/rfc3339.h"
+#include "kube/readiness.h"
+#include "kube/rollout.h"
+#include "kubernetes/names.h"
+
+namespace kcluster {
+namespace {
+
+/// Calico's API server is probed only once a minute.
+constexpr Seconds kTimeToGetReady{150};
+constexpr std::size_t kPodsOfEachWorkload = 3, kLongestWords = 300;
+/// These hold nothing but a pod network.
+constexpr std::string_view kOwnNamespaces[] = {"calico-system", "kube-flannel", "cilium"};
+
+bool configures_cni(const Json& pod_spec) {
+  const auto& volumes = list_in(pod_spec, "/volumes");
+  return value_in(pod_spec, "/hostNetwork") == true &&
+         std::any_of(volumes.begin(), volumes.end(), [](const Json& volume) {
+           return string_in(volume, "/hostPath/path").starts_with("/etc/cni");
+         });
+}
+
+/// Init containers first. nullptr: they are all ready.
+const Json* unready_container(const Json& pod) {
+  for (const auto* list : {"/status/initContainerStatuses", "/status/containerStatuses"})
+    for (const auto& container : list_in(pod, list))
+      if (value_in(container, "/ready") != true) return &container;
+  return nullptr;
+}
+
+std::string last_words(const Json& pod, const Json& container, const LastLogLine& logs) {
+  if (!value_in(container, "/state/waiting").is_null() &&
+      value_in(container, "/lastState/terminated").is_null())
+    return {};
+  auto text = attempt([&] { return logs(pod, container); }).value.value_or("");
+  if (text.empty()) text = string_in(container, "/lastState/terminated/message");
+  return mask_text(trim(text)).substr(0, kLongestWords);
+}
+
+std::string state_of(const Json& pod, const Json* container) {
+  if (container && !value_in(*container, "/state/terminated").is_null())
+    return "it has exited with code " + value_in(*container, "/state/terminated/exitCode").dump();
+  const auto reason = container ? string_in(*container, "/state/waiting/reason") : "";
+  if (reason == "CrashLoopBackOff") return reason;
+  return pod_trouble(pod).empty() ? "it is not ready" : pod_trouble(pod);
+}
+
+void add_findings(const Json& workload, const Client& api, const LastLogLine& logs, Time now,
+                  std::vector<Finding>& findings) {
+  auto pods = pods_matching(value_in(workload, "/spec/selector/matchLabels"), workload, api);
+  std::ranges::stable_partition(pods, [&](const Json& pod) { return !is_starting(pod, now); });
+  const auto most = findings.size() + kPodsOfEachWorkload;
+  for (auto pod = pods.begin(); pod != pods.end() && findings.size() < most; ++pod)
+    if (auto finding = network_pod_finding(*pod, logs, now)) findings.push_back(*finding);
+}
+
+bool mentions_any(const std::string& name, std::initializer_list<const char*> words) {
+  return std::ranges::any_of(
+      words, [&](const char* word) { return name.find(word) != std::string::npos; });
+}
+
+}  // namespace
+
+bool is_network_agent(const Json& pod) {
+  return string_in(pod, "/metadata/ownerReferences/0/kind") == "DaemonSet" &&
+         configures_cni(value_in(pod, "/spec"));
+}
+
+bool is_starting(const Json& pod, Time now) {
+  const auto is_recent = [&](const std::string& time) {
+    const auto parsed = parse_time(time);
+    return parsed && now - *parsed < kTimeToGetReady;
+  };
+  const auto* container = unready_container(pod);
+  if (!container) return is_recent(string_in(pod, "/metadata/creationTimestamp"));
+  const auto waiting = string_in(*container, "/state/waiting/reason");
+  if (waiting == "ContainerCreating" || waiting == "PodInitializing")
+    return value_in(pod, "/spec/hostNetwork") == true ||  // else it may never get an address
+           is_recent(string_in(pod, "/metadata/creationTimestamp"));
+  // One restart is normal after a reboot.
+  const bool crashes = value_in(*container, "/restartCount") > 1 &&
+                       is_recent(string_in(*container, "/lastState/terminated/finishedAt"));
+  return !crashes && is_recent(string_in(*container, "/state/running/startedAt"));
+}
+
+/// Of a container that waits for its restart, the kubelet serves the last run.
+LastLogLine logs_through(const Http& api) {
+  return [&api](const Json& pod, const Json& container) {
+    const auto log =
+        api.get(fmt::format("/api/v1/namespaces/{}/pods/{}/log?tailLines=1&container={}",
+                            string_in(pod, "/metadata/namespace"), string_in(pod, "/metadata/name"),
+                            string_in(container, "/name")));
+    return log.ok() && !log.body.starts_with("unable to retrieve") ? log.body : "";
+  };
+}
+
+LastLogLine logs_in(const Files& files) {
+  return [&files](const Json& pod, const Json& status) {
+    Container container;
+    container.log_path =
+        fmt::format("/var/log/pods/{}_{}_{}/{}/{}.log", string_in(pod, "/metadata/namespace"),
+                    string_in(pod, "/metadata/name"), string_in(pod, "/metadata/uid"),
+                    string_in(status, "/name"), value_in(status, "/restartCount").dump());
+    const auto lines = log_of(container, files);
+    return lines.empty() ? "" : lines.back();
+  };
+}
+
+std::optional<Finding> network_pod_finding(const Json& pod, const LastLogLine& logs, Time now) {
+  const auto* container = unready_container(pod);
+  const auto node = string_in(pod, "/spec/nodeName");
+  const bool lost_its_node = !container && !list_in(pod, "/status/containerStatuses").empty();
+  if (readiness(pod).ready || lost_its_node || node.empty() ||
+      !value_in(pod, "/metadata/deletionTimestamp").is_null() ||
+      string_in(pod, "/status/phase") == "Failed")
+    return std::nullopt;
+  const auto space = string_in(pod, "/metadata/namespace"), name = string_in(pod, "/metadata/name");
+  const auto title = fmt::format("the pod network's pod {}/{} on {}", space, name, node);
+  if (is_starting(pod, now))
+    return Finding{Finding::Weight::warning, "network pod", node, title + " is still starting",
+                   "wait until it is ready"};
+  const auto words = container ? last_words(pod, *container, logs) : "";
+  return Finding{Finding::Weight::error, "network pod", node,
+                 fmt::format("{} fails: {}{}", title, state_of(pod, container),
+                             words.empty() ? "" : "; its last words: " + words),
+                 fmt::format("`kubectl -n {0} logs {1} --all-containers` and `kubectl -n {0} "
+                             "describe pod {1}` show more",
+                             space, name)};
+}
+
+SeenPodNetwork look_at_pod_network(const Client& api, const LastLogLine& logs, Time now) {
+  SeenPodNetwork seen;
+  std::vector<std::string> spaces{"tigera-operator"};
+  for (const auto& set : api.list("/apis/apps/v1/daemonsets")) {
+    const auto name = string_in(set, "/metadata/name"),
+               space = string_in(set, "/metadata/namespace");
+    const auto& spec = value_in(set, "/spec/template/spec");
+    seen.has_kube_proxy |= name == "kube-proxy";
+    seen.enforces_policies |= mentions_any(name, {"network-polic", "kube-router"});
+    if (!configures_cni(spec)) continue;
+    seen.enforces_policies |= !mentions_any(name, {"flannel", "multus"});
+    seen.uses_bgp |= spec.dump().find("-bird-ready") != std::string::npos;
+    if (std::ranges::count(kOwnNamespaces, space) > std::ranges::count(spaces, space))
+      spaces.push_back(space);
+    if (value_in(set, "/status/numberUnavailable") > 0)
+      add_findings(set, api, logs, now, seen.findings);
+  }
+  for (const auto& space : spaces)
+    for (const auto& each : api.list("/apis/apps/v1/namespaces/" + space + "/deployments"))
+      if (value_in(each, "/status/unavailableReplicas") > 0 &&
+          value_in(each, "/spec/template/spec/hostNetwork") == true)
+        add_findings(each, api, logs, now, seen.findings);
+  return seen;
+}
+
+std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const Client& api) {
+  if (network.enforces_policies ||
+      !api.get(fmt::format("/api/v1/namespaces/kube-system/configmaps/{}", names::pod_network)))
+    return std::nullopt;
+  const auto policies = api.list("/apis/networking.k8s.io/v1/networkpolicies?limit=1");
+  if (policies.empty()) return std::nullopt;
+  return Finding{Finding::Weight::warning, "NetworkPolicy", "",
+                 fmt::format("the bridge network does not enforce NetworkPolicies such as {}/{}, "
+                             "so they block nothing",
+                             string_in(policies.front(), "/metadata/namespace"),
+                             string_in(policies.front(), "/metadata/name")),
+                 "if you rely on them, use a pod network that does, such as Calico"};
+}
+
+}  // namespace kcluster

@@ -1,0 +1,45 @@
+#pragma once
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/finding.h"
+#include "host/files.h"
+#include "kube/client.h"
+
+/// The pods that make up a pod network, in whichever namespace they run.
+namespace kcluster {
+
+/// Whether it is a DaemonSet's pod that configures its node's CNI.
+bool is_network_agent(const Json& pod);
+
+/// Whether a pod that is not ready may only need more time: nothing in it has failed, and it is
+/// pulling its images or has not run for long.
+bool is_starting(const Json& pod, Time now);
+
+/// The last line that a container has logged; "" if it cannot be read.
+using LastLogLine = std::function<std::string(const Json& pod, const Json& container_status)>;
+LastLogLine logs_through(const Http& api);
+/// For the pods of this node.
+LastLogLine logs_in(const Files& files);
+
+/// For a pod that is not ready: an error with its last words, or a warning while it is starting.
+/// The finding's place is its node. nullopt: it is ready, or its node is to blame.
+std::optional<Finding> network_pod_finding(const Json& pod, const LastLogLine& logs, Time now);
+
+struct SeenPodNetwork {
+  /// As network_pod_finding(), for its agents and for what they need, such as Calico's Typha.
+  std::vector<Finding> findings = {};
+  bool uses_bgp = false, has_kube_proxy = false;
+  bool enforces_policies = false;  ///< something runs that is likely to
+};
+
+/// Reads pods only of the workloads that are not fully available. Throws as Client does.
+SeenPodNetwork look_at_pod_network(const Client& api, const LastLogLine& logs, Time now);
+
+/// A warning if the cluster has NetworkPolicies, and its bridge network has nothing that enforces
+/// them.
+std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const Client& api);
+
+}  // namespace kcluster
