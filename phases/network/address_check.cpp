@@ -79,7 +79,8 @@ std::optional<std::string> unready_agent(const std::string& node, const Client& 
   for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
     if (is_network_agent(pod) && value_in(pod, "/metadata/deletionTimestamp").is_null() &&
         (!readiness(pod).ready || has_only_just_started(pod, now)))
-      return object_title(pod) + " is not ready";
+      return fmt::format("the pod {}/{} is not ready", string_in(pod, "/metadata/namespace"),
+                         string_in(pod, "/metadata/name"));
   return std::nullopt;
 }
 

@@ -53,6 +53,9 @@ std::string state_of(const Json& pod, const Json* container) {
     return "it has exited with code " + value_in(*container, "/state/terminated/exitCode").dump();
   const auto reason = container ? string_in(*container, "/state/waiting/reason") : "";
   if (reason == "CrashLoopBackOff") return reason;
+  if (container && reason.empty() && value_in(*container, "/restartCount") > 1)
+    return fmt::format("it is not ready after {} restarts",
+                       value_in(*container, "/restartCount").dump());
   return pod_trouble(pod).empty() ? "it is not ready" : pod_trouble(pod);
 }
 
@@ -94,26 +97,34 @@ bool is_starting(const Json& pod, Time now) {
   return !crashes && is_recent(string_in(*container, "/state/running/startedAt"));
 }
 
-/// Of a container that waits for its restart, the kubelet serves the last run.
+/// A container that has only just restarted has logged nothing yet, so both fall back on its last
+/// run.
 LastLogLine logs_through(const Http& api) {
-  return [&api](const Json& pod, const Json& container) {
-    const auto log =
-        api.get(fmt::format("/api/v1/namespaces/{}/pods/{}/log?tailLines=1&container={}",
-                            string_in(pod, "/metadata/namespace"), string_in(pod, "/metadata/name"),
-                            string_in(container, "/name")));
-    return log.ok() && !log.body.starts_with("unable to retrieve") ? log.body : "";
+  return [&api](const Json& pod, const Json& container) -> std::string {
+    for (const bool previous : {false, true}) {
+      const auto log = api.get(
+          fmt::format("/api/v1/namespaces/{}/pods/{}/log?tailLines=1&container={}&previous={}",
+                      string_in(pod, "/metadata/namespace"), string_in(pod, "/metadata/name"),
+                      string_in(container, "/name"), previous));
+      if (log.ok() && !log.body.empty() && !log.body.starts_with("unable to retrieve"))
+        return log.body;
+    }
+    return "";
   };
 }
 
 LastLogLine logs_in(const Files& files) {
-  return [&files](const Json& pod, const Json& status) {
-    Container container;
-    container.log_path =
-        fmt::format("/var/log/pods/{}_{}_{}/{}/{}.log", string_in(pod, "/metadata/namespace"),
-                    string_in(pod, "/metadata/name"), string_in(pod, "/metadata/uid"),
-                    string_in(status, "/name"), value_in(status, "/restartCount").dump());
-    const auto lines = log_of(container, files);
-    return lines.empty() ? "" : lines.back();
+  return [&files](const Json& pod, const Json& status) -> std::string {
+    const auto run = status.value("restartCount", 0);
+    for (const int each : {run, run - 1, run + 1}) {  // the status may lag behind
+      Container container;
+      container.log_path =
+          fmt::format("/var/log/pods/{}_{}_{}/{}/{}.log", string_in(pod, "/metadata/namespace"),
+                      string_in(pod, "/metadata/name"), string_in(pod, "/metadata/uid"),
+                      string_in(status, "/name"), each);
+      if (const auto lines = log_of(container, files); !lines.empty()) return lines.back();
+    }
+    return "";
   };
 }
 

@@ -102,6 +102,8 @@ class OnAnApiNetwork(Journey, Life):
 
     def test_2a_a_crashing_network_is_named_with_its_last_words(self):
         self.cluster.kubectl("set", "env", *AGENT, "CRASH=1").check()
+        self.addCleanup(self.cluster.kubectl, "rollout", "status", *AGENT)
+        self.addCleanup(self.cluster.kubectl, "set", "env", *AGENT, "CRASH-")
         wait("the agents to crash", 120, self.agents_have_crashed_twice, 1)
         self.control.push(IMPATIENT, "/root/impatient.yaml")
         for node, *words in (
@@ -116,8 +118,6 @@ class OnAnApiNetwork(Journey, Life):
                 self.assertRegex(failed.out + failed.err, "(?s)" + LAST_WORDS.format(node.name))
                 self.assertNotIn("BGP", failed.out + failed.err)
                 self.assertEqual(failed.code, 5 if words[0] == "status" else 1)
-        self.cluster.kubectl("set", "env", *AGENT, "CRASH-").check()
-        self.cluster.kubectl("rollout", "status", *AGENT).check()
 
     def test_2b_default_deny_is_no_fault_and_the_remedy_lets_the_check_run(self):
         """The stand-in enforces no policy, so a rule drops the packets."""

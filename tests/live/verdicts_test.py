@@ -59,7 +59,7 @@ class Verdicts(unittest.TestCase):
         sh(self.control, "mount --bind /var/cache /var/cache; mount -o remount,bind,noexec /var/cache")
         self.addCleanup(sh, self.control, "umount /var/cache; mv /root/kcluster /usr/bin")
         self.site.run(*APPLY, "--dry-run").check()
-        sh(self.control, "mv /usr/bin/kcluster /root")
+        sh(self.control, "mv /usr/bin/kcluster /root; rm /usr/local/bin/kcluster")
         self.assertIn("is mounted noexec", self.site.refused())
 
     def test_5_a_rotation_refreshes_the_users_copy_of_admin_conf(self):
