@@ -349,7 +349,7 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   Decoder(documents.front(), file, faults).decode();
   take_kubeadm_documents(source_text, documents.front(), file, faults);
   check_endpoint(documents.front(), file, faults);
-  faults.settle();
+  const auto earlier = faults.settle();
 
   auto loaded = load_init(source_text, source);
   std::erase_if(loaded.warnings, [](const Finding& each) {
@@ -360,7 +360,9 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   check_endpoint_port(documents.front(), file, faults);
   settle_runtime(documents.front(), file, faults);
   decode_node_files(documents.front(), file, faults);
-  faults.settle();
+  // load_init() has found the earlier warnings too.
+  for (const auto& each : faults.settle())
+    if (std::ranges::count(earlier, each.what, &Finding::what) == 0) file.warnings.push_back(each);
   if (file.has_bridge() && file.config.cluster.networking.pod_subnet.empty())
     file.set_pod_subnet("10.244.0.0/16");
   return file;

@@ -51,7 +51,7 @@ std::string last_words(const Json& pod, const Json& container, const LastLogLine
 std::string state_of(const Json& pod, const Json* container) {
   if (container && !value_in(*container, "/state/terminated").is_null())
     return "it has exited with code " + value_in(*container, "/state/terminated/exitCode").dump();
-  const auto reason = container ? string_in(*container, "/state/waiting/reason") : "";
+  auto reason = container ? string_in(*container, "/state/waiting/reason") : "";
   if (reason == "CrashLoopBackOff") return reason;
   if (container && reason.empty() && value_in(*container, "/restartCount") > 1)
     return fmt::format("it is not ready after {} restarts",

@@ -105,9 +105,11 @@ void add_apply(CLI::App& command, Session& session) {
                    "only drain, remove and reset such nodes");
   command.add_flag("--prune-addons", options->choices.addons.prune,
                    "only remove such add-ons, and the objects that have left an add-on");
-  command.add_option("--allow-delete", options->choices.addons.allowed_deletions,
-                     "KIND/NAMESPACE/NAME or KIND/NAME of a protected object that may be deleted, "
-                     "such as a volume claim; may be repeated");
+  command
+      .add_option("--allow-delete", options->choices.addons.allowed_deletions,
+                  "KIND/NAMESPACE/NAME or KIND/NAME of a protected object that may be deleted, "
+                  "such as a volume claim; may be repeated")
+      ->type_name("OBJECT");
   command.add_flag("--force-conflicts", options->choices.addons.force_conflicts,
                    "also set those fields of add-ons that a controller has changed");
   command.add_option("--replace", options->choices.replace,

@@ -103,7 +103,7 @@ class Comparer {
                                                            : std::optional<Json>();
         auto& fields = (given ? one.left : one.taken)[manager];
         // An empty value, such as `caBundle: ""`, is only there for the controller to fill in.
-        if (!given || !(given->empty() || *given == "")) fields.push_back(field_name(field));
+        if (!given || !(given->empty() || *given == Json(""))) fields.push_back(field_name(field));
       }
     }
     if (!one.left.empty()) ask_again(one);
@@ -145,7 +145,7 @@ bool Comparison::differs() const {
 }
 
 std::string Comparison::refusal_message() const {
-  const auto message = string_in(Json::parse(refusal.body, nullptr, false), "/message");
+  auto message = string_in(Json::parse(refusal.body, nullptr, false), "/message");
   if (!message.empty()) return message;
   return refusal.status == 0 ? refusal.body : "HTTP status " + std::to_string(refusal.status);
 }

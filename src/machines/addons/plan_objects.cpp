@@ -317,7 +317,7 @@ class ObjectPlanner {
            is_invalid(compared) ? "correct the object" : "correct the object, or what denies it");
   }
 
-  void plan_replacement(const WantedObject& wanted, Comparison compared) {
+  void plan_replacement(const WantedObject& wanted, const Comparison& compared) {
     const auto& live = compared.live;
     if (!is_finished_job(live) && !planning_.guard.is_named(live))
       return refuse(wanted, compared.refusal_message(),

@@ -35,7 +35,8 @@ Json stored_release(const Json& secret) {
         unbase64(unbase64(string_in(secret, "/data/release")).value()).value());
     std::string text;
     gunzip(packed, name, [&](std::string_view piece) {
-      if ((text += piece).size() > kLargestManifest) throw Error("it is too large");
+      text += piece;
+      if (text.size() > kLargestManifest) throw Error("it is too large");
     });
     return Json::parse(text);
   });

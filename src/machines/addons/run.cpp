@@ -182,6 +182,7 @@ class AddonRun {
       for (; !objects.empty(); objects.pop_back()) {
         auto reason = unfinished_rollout(objects.back(), api_);
         if (reason && !is_within_max_unavailable(objects.back(), api_)) return reason;
+        if (reason) reason = unfinished_rollout(objects.back(), api_);  // it may have gone on since
         if (reason) warnings_.push_back("counted as ready by its maxUnavailable: " + *reason);
       }
       return std::nullopt;

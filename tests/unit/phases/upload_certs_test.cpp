@@ -68,7 +68,7 @@ TEST_CASE("no certificates are shared while how Secrets are stored is being chan
     upload_certs(kShared, Secret(kKey), c.files, c.api, c.clock);
     FAIL("they were shared");
   } catch (const Error& refused) {
-    CHECK_THAT(refused.remedy, Catch::Contains("kcluster encryption rotate; then: "));
+    CHECK_THAT(refused.remedy, Catch::Contains("kcluster encryption rotate; for a join, then: "));
   }
   CHECK_FALSE(c.http->object(kSecrets + "kubeadm-certs"));
 }
