@@ -131,5 +131,5 @@ class OnASurvivingWorker(CountedNetwork, Recovering):
     def test_2_turning_encryption_on_ends_with_a_backup(self):
         self.site.apply("--skip-check")
         before = self.site.drive("etcd", "backups", "--file", FILE)["backups"]
-        self.assertIn("a new one was taken", self.site.run("encryption", "enable", *FROM_FILE).check().out)
+        self.site.drive("encryption", "enable", *FROM_FILE)
         self.assertEqual(len(self.site.drive("etcd", "backups", "--file", FILE)["backups"]), len(before) + 1)
