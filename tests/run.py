@@ -153,7 +153,7 @@ def chosen_names(options: argparse.Namespace) -> list[str]:
     if options.full and not options.shard:
         options.shard = shard_of_ci()
         if os.environ.get("CI"):
-            os.environ["KCLUSTER_SHARD_DEADLINE"] = str(time.time() + shards.CI_SHARD_MINUTES * 60)
+            os.environ["KCLUSTER_SHARD_DEADLINE"] = str(time.time() + shards.minutes_for_classes(options.shard) * 60)
     if options.shard:
         _, shard = shards.shards()[options.shard]
         say(f"shard {options.shard} of {shards.COUNT}: {', '.join(name.rpartition('.')[2] for name in shard)}")

@@ -111,6 +111,12 @@ def shards() -> dict[int, tuple[float, list[str]]]:
     return dict(enumerate(reversed(balance({**minutes, **LONG_SUITES}, COUNT)), 1))
 
 
+def minutes_for_classes(number: int) -> int:
+    """By when that shard's live classes have to end in CI. A long suite may only get its turn after them."""
+    _, names = shards()[number]
+    return CI_SHARD_MINUTES - sum(minutes for suites, minutes in LONG_SUITES.items() if suites[0] in names)
+
+
 def would_end_late(live_class: str, seconds_left: float) -> bool:
     """Whether CI leaves it out. It never leaves out the core."""
     return live_class not in CORE and json.loads(DURATIONS.read_text()).get(live_class, UNRECORDED) > seconds_left

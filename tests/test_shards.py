@@ -39,6 +39,10 @@ class Shards(unittest.TestCase):
         self.assertFalse(shards.would_end_late("live.token_test.Token", 3600))
         self.assertFalse(any(shards.would_end_late(name, 0) for name in shards.CORE))
 
+    def test_classes_leave_time_for_the_long_suites_of_their_shard(self):
+        reserved = sum(shards.CI_SHARD_MINUTES - shards.minutes_for_classes(number) for number in shards.shards())
+        self.assertEqual(reserved, sum(shards.LONG_SUITES.values()))
+
     def test_no_other_live_test_is_marked_long(self):
         texts = "".join(path.read_text() for path in (REPOSITORY / "tests/live").glob("*.py"))
         marked = re.findall(r"@long\s+(?:@\S+\s+)*(?:class|def) (\w+)", texts)
