@@ -13,6 +13,7 @@ from typing import Any
 
 from compare.tree import pem_text, tree
 from kclab.cluster import Cluster
+from kclab.shell import wait
 
 KINDS = ["configmaps", "secrets", "serviceaccounts", "services", "roles", "rolebindings", "clusterroles",
          "clusterrolebindings", "deployments", "daemonsets", "nodes", "namespaces", "priorityclasses"]
@@ -66,8 +67,17 @@ def plain_object(item: dict) -> tuple[str, dict]:
     return "/".join(filter(None, [kind, meta.get("namespace", ""), made["metadata"]["name"]])), made
 
 
+def controllers_have_caught_up(cluster: Cluster) -> bool:
+    """kubeadm's upgrade returns before the new controller manager leads. That creates all its service accounts before
+    it looks at the first Deployment."""
+    return all(each["status"].get("observedGeneration") == each["metadata"]["generation"]
+               and "deployment.kubernetes.io/revision" in each["metadata"].get("annotations", {})
+               for each in json.loads(cluster.kubectl("get", "deployments", "-A", "-o", "json").check().out)["items"])
+
+
 def objects(cluster: Cluster) -> dict[str, str]:
     """Kind, namespace and name -> the object as JSON."""
+    wait("the controllers", 180, lambda: controllers_have_caught_up(cluster), 0.5)
     listed = cluster.kubectl("get", ",".join(KINDS), "-A", "-o", "json").check()
     made = dict(plain_object(item) for item in json.loads(listed.out)["items"])
     return {path: json.dumps(item, indent=1, sort_keys=True) for path, item in made.items()}
