@@ -92,6 +92,11 @@ class ClusterCheck {
     plan_probes();
     if (!passes()) diagnose();
     excuse_what_could_not_work();
+    if (!unread_network_.empty())
+      seen_.not_checked.push_back(
+          {Finding::Weight::warning, "not checked", "",
+           "the pod network's own pods could not be read: " + unread_network_,
+           "use a kubeconfig that may list DaemonSets in all namespaces"});
     for (const auto& faults :
          {network_.findings, shared_, virtual_ip_, extensions_, pod_addresses_})
       for (const auto& each : faults)
@@ -136,6 +141,7 @@ class ClusterCheck {
   void read_pod_network() {
     const auto found =
         attempt([&] { return look_at_pod_network(api_, logs_through(*quick_), clock_.now()); });
+    unread_network_ = found.why;
     if (!found) return;
     network_ = *found;
     seen_.uses_bgp = network_.uses_bgp;
@@ -383,7 +389,7 @@ class ClusterCheck {
       try_exec(node, index);
     });
     virtual_ip_ = virtual_ip_faults();
-    if (first_round_ || !network_.findings.empty()) read_pod_network();
+    if (first_round_ || !network_.findings.empty() || !unread_network_.empty()) read_pod_network();
     if (first_round_ || !pod_addresses_.empty())  // a user may not be allowed to list all pods
       pod_addresses_ = attempt([&] {
                          return shared_pod_addresses(api_);
@@ -448,6 +454,7 @@ class ClusterCheck {
   std::vector<BlockingWebhook> at_urls_;
   std::vector<Finding> shared_, virtual_ip_, extensions_, pod_addresses_;
   SeenPodNetwork network_;
+  std::string unread_network_;     ///< why it could not be read
   std::optional<Finding> policy_;  ///< that isolates the test pods
   bool first_round_ = true;
 };

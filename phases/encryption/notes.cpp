@@ -79,8 +79,8 @@ void refuse_during_encryption_change(const Client& api) {
       "is complete",
       std::string("finish it on the existing control planes: kcluster encryption ") +
           name_of(wish_of(*change)) +
-          "; for a join, then: kcluster join-command --control-plane (if a join has already started, run "
-          "kcluster reset on that node first)");
+          "; for a join, then: kcluster join-command --control-plane (if a join has already "
+          "started, run kcluster reset on that node first)");
 }
 
 std::optional<EncryptionChange> read_encryption_change(const Client& api, const Secret& key) {

@@ -7,6 +7,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "host/random.h"
+#include "kube/manifest_folder.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
@@ -180,6 +181,7 @@ SettledRestore settle_restore(const RestoreOptions& options, const BackupFile& b
   settled.plan = plan_restore(settled.begun.spec, seen, options.choices);
   settled.plan.file = backup.name();
   settled.plan.source = &source;
+  refuse_copied_manifests(ports.files);
   refuse_others(seen, settled.plan);
   refuse_another_cluster(settled.plan, ports);
   return settled;

@@ -64,9 +64,9 @@ struct ApiFindings {
 };
 ApiFindings examine_api(const ReadPorts& ports, Examination::Role role, const std::string& node);
 // examine_objects.cpp
-/// The node's own object, pods, webhooks, as far as whoever asks may see them.
 void examine_pod_network(const std::shared_ptr<Http>& http, Examination::Role role,
                          const std::string& node, const ReadPorts& ports, ApiFindings& found);
+/// The node's own object, pods, webhooks, as far as whoever asks may see them.
 void examine_objects(Client& api, Examination::Role role, const std::string& node, Time now,
                      ApiFindings& found);
 

@@ -14,6 +14,7 @@
 #include "phases/certs/authority.h"
 #include "phases/certs/rotate_cluster.h"
 #include "phases/rest.h"
+#include "phases/restore/workflow.h"
 #include "status/health_probes.h"
 #include "tests/unit/phases/life_operations.h"
 
@@ -235,6 +236,18 @@ TEST_CASE("a restore blocks other transactions only while it has the control pla
     seen.insert(stopped);
   }
   CHECK(seen.size() == 2);
+}
+
+TEST_CASE("a restore beside a copied manifest is refused before its question") {
+  ModelledCluster model;
+  live_through(model, {"etcd backup"});
+  auto& files = model.cluster.files;
+  files.write(manifest_path("etcd") + ".bak", *files.read(manifest_path("etcd")), {0600});
+  const auto restore = [](Runner& runner) {
+    restore_here(
+        {.backup = {kLifeBackup}}, [](const auto&) { FAIL("it asked"); }, runner);
+  };
+  CHECK_THROWS_WITH(model.cluster.run("etcd restore", restore), Catch::Contains("etcd.yaml.bak"));
 }
 
 TEST_CASE("a CA rotation can be finished after a restore of any backup") {

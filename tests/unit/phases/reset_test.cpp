@@ -135,6 +135,18 @@ TEST_CASE("a reset takes away what is ours and tells what it left") {
              !Catch::Contains("delete lo") && !Catch::Contains("rm -r /etc/kubernetes/pki\n"));
 }
 
+TEST_CASE("a reset lists Calico's ipsets and the passwords of registries, and nobody else's") {
+  ResetNode n;
+  n.system.machine.programs["ipset"] = {0, "cali40all-ipam-pools\nfail2ban-sshd\n", ""};
+  n.files.write("/etc/crio/kcluster-auth.json", R"({"auths": {"r.test": {"auth": "c2VjcmV0"}}})", {});
+  n.files.write("/etc/containerd/config.toml", "# BEGIN logins written by kcluster\n", {});
+  n.reset();
+  for (const char* word : {"ipset destroy cali40all-ipam-pools", "rm /etc/crio/kcluster-auth.json",
+                           "the passwords of registries in /etc/containerd/config.toml"})
+    CHECK_THAT(n.told(), Catch::Contains(word));
+  CHECK_THAT(n.told(), !Catch::Contains("fail2ban") && !Catch::Contains("c2VjcmV0"));
+}
+
 TEST_CASE("the holder of a virtual IP hands it over before a reset stops anything") {
   ResetNode n;
   n.files.write("/var/lib/kcluster/virtual-ip.json",

@@ -107,35 +107,24 @@ TEST_CASE("CoreDNS and kube-proxy wait for the last control plane") {
   CHECK(behind(w.plan, Client(w.api)) == std::vector<std::string>{"cka-control2"});
 }
 
-TEST_CASE("another image than was planned is no success") {
-  UpgradeWorld w;
+TEST_CASE("another image than was planned is no success, also on CRI-O, which names only a tag") {
   struct Other : LivingCri {
     using LivingCri::LivingCri;
     std::vector<Container> containers() const override {
       auto all = LivingCri::containers();
-      for (auto& each : all) each.asked_image = "registry.k8s.io/other:v1";
-      return all;
-    }
-  };
-  w.cri = std::make_shared<Other>(w.files, w.clock);
-  CHECK_THROWS_WITH(w.upgrade(w.files, w.system), Catch::Contains("registry.k8s.io/other:v1"));
-}
-
-TEST_CASE("an old image is also noticed on CRI-O, which names only a tag") {
-  UpgradeWorld w;
-  struct Crio : LivingCri {
-    using LivingCri::LivingCri;
-    std::vector<Container> containers() const override {
-      auto all = LivingCri::containers();
       for (auto& each : all) {
-        each.image = "registry.k8s.io/" + each.name + ":v1.0.0";
         each.asked_image.clear();
+        (is_crio ? each.image : each.asked_image) = "registry.k8s.io/" + each.name + ":v1.0.0";
       }
       return all;
     }
+    bool is_crio = false;
   };
-  w.cri = std::make_shared<Crio>(w.files, w.clock);
-  CHECK_THROWS_WITH(w.upgrade(w.files, w.system), Catch::Contains("kube-apiserver:v1.0.0"));
+  UpgradeWorld w;
+  const auto runtime = std::make_shared<Other>(w.files, w.clock);
+  runtime->is_crio = GENERATE(false, true);
+  w.cri = runtime;
+  CHECK_THROWS_WITH(w.upgrade(w.files, w.system), Catch::Contains(":v1.0.0"));
 }
 
 TEST_CASE("what an upgrade was begun with is read back as it was written") {
