@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "kube/eviction.h"
 #include "kube/refusal.h"
+#include "kubernetes/maintenance.h"
 
 namespace kcluster {
 namespace {
@@ -169,6 +170,29 @@ void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& s
                       "the node is not responding: its pods are deleted without being stopped"});
                 return std::nullopt;
               });
+}
+
+bool is_cordoned_for_maintenance(const Json& node) {
+  return value_in(node, "/metadata/annotations").contains(kOwnCordon);
+}
+
+void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& clock,
+                           const Tell& sink) {
+  refuse_unmanaged(plan, api);
+  api.change(node_path(plan.node), [](Json& node) {
+    if (value_in(node, "/spec/unschedulable") == true) return;
+    node["spec"]["unschedulable"] = true;
+    node["metadata"]["annotations"][kOwnCordon] = "true";
+  });
+  drain(plan, api, clock, sink);
+}
+
+void uncordon_after_maintenance(const std::string& node, Client& api) {
+  api.change(node_path(node), [](Json& live) {
+    if (!is_cordoned_for_maintenance(live)) return;
+    live["metadata"]["annotations"].erase(kOwnCordon);
+    live["spec"].erase("unschedulable");
+  });
 }
 
 }  // namespace kcluster

@@ -21,4 +21,12 @@ void refuse_unmanaged(const DrainPlan& plan, const Client& api);
 /// pods that are left and the budgets that keep them. Pods with emptyDir volumes are named first.
 void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& tell);
 
+/// Whether kcluster has cordoned the Node for maintenance. An annotation says so, so that any later
+/// command, on any machine, can tell that from a user's cordon.
+bool is_cordoned_for_maintenance(const Json& node);
+/// drain(), with that annotation if the node was open.
+void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& tell);
+/// Leaves a user's cordon as it is.
+void uncordon_after_maintenance(const std::string& node, Client& api);
+
 }  // namespace kcluster

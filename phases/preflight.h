@@ -24,4 +24,11 @@ void settle_findings(std::vector<Finding> findings, std::span<const std::string>
 std::vector<Finding> try_pulls(const PullPlan& plan, Cri& cri, const Clock& clock,
                                const Tell& tell);
 
+/// These rows, then the checks that the user has declared for a command such as "upgrade apply".
+std::vector<Checked> run_all_checks(const std::string& command, std::span<const Check> rows,
+                                    const CheckPlan& plan, const ReadPorts& look);
+/// preflight() with those.
+void preflight(const std::string& command, const PreflightPlan& plan, std::span<const Check> rows,
+               const ReadPorts& look, const Tell& tell);
+
 }  // namespace kcluster

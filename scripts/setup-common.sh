@@ -21,6 +21,7 @@ fi
 fail() { # ERROR REMEDY [STATUS]
   echo "error: $1" >&2
   echo "  try: $2" >&2
+  [ -z "${KCLUSTER_ERROR_FILE:-}" ] || printf '%s\0%s' "$1" "$2" >"$KCLUSTER_ERROR_FILE" # for kcluster apply
   exit "${3:-1}"
 }
 

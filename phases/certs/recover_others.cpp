@@ -9,18 +9,20 @@
 #include "phases/certs/recover_node.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/join/invite.h"
+#include "workflow/node_lock.h"
 
 namespace kcluster {
 namespace {
 
 constexpr const char* kTokenLife = "2h";
 
-std::string line_for_workers(const Files& files, Client& api, const Clock& clock) {
+std::string line_for_workers(Client& api, const Ports& ports) {
   TokenFlags flags;
   flags.ttl = kTokenLife;
   InvitePlan plan{token_wish(flags), std::nullopt, nullptr};
   draw_if_missing(plan.token);
-  return recover_command_line(invite(plan, files, api, clock).words);
+  if (ports.environment(kFleetRunVariable)) plan.token.description = kFleetTokenDescription;
+  return recover_command_line(invite(plan, ports.files, api, ports.clock).words);
 }
 
 std::string words_of(const std::vector<SilentNode>& nodes, const std::string& worker) {
@@ -47,7 +49,7 @@ void tell_silent_nodes(Ports& ports) {
   const auto nodes = silent_nodes(api, ports.clock);
   const bool workers = std::any_of(nodes.begin(), nodes.end(),
                                    [](const SilentNode& one) { return !one.control_plane; });
-  const auto line = workers ? line_for_workers(ports.files, api, ports.clock) : std::string();
+  const auto line = workers ? line_for_workers(api, ports) : std::string();
   Json list = Json::array();
   for (const auto& one : nodes)
     list.push_back(

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "observe/node.h"
+#include "phases/user/steps.h"
 #include "workflow/own_control_plane.h"
 
 namespace kcluster {
@@ -38,7 +39,11 @@ void renew_node(const RenewRequest& request, Runner& runner) {
                           ports.files, ports.clock.now());
   plan.restarts = plan_restarts(plan.certificates, plan.names, ports);
   plan.restarts.enabled = !request.no_restart && !runner.dry_run();
-  runner.run(renew_table(), plan, request.phases, {.show_skipped = false});
+  const UserPhases user({"certs renew"}, request.phases, runner);
+  // The timer runs every day, mostly with nothing to renew.
+  runner.run(plan.names.empty() ? due_steps(renew_table(), plan, ports, request.phases)
+                                : user.steps(renew_table(), plan, ports),
+             {.show_skipped = false});
   auto components = plan.restarts.static_pods();
   if (plan.restarts.kubelet) components.emplace_back("kubelet");
   report_restarts(plan.restarts, components, request.phases, ports.report);

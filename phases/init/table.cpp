@@ -153,7 +153,7 @@ constexpr Row kAddons[] = {
 };
 
 void check_and_pull(const InitPlan& plan, Ports& ports) {
-  preflight(plan.preflight, init_checks(), read_only(ports), ports.tell);
+  preflight("init", plan.preflight, init_checks(), read_only(ports), ports.tell);
   provide_images(plan.pull, plan.cri_socket, ports);
 }
 

@@ -6,6 +6,8 @@
 #include "config/node_range.h"
 #include "phases/init/table.h"
 #include "phases/network/virtual_ip_commands.h"
+#include "phases/preflight.h"
+#include "phases/user/steps.h"
 #include "preflight/run.h"
 #include "workflow/journalled.h"
 
@@ -25,7 +27,11 @@ Journal journal_of(const Prepared& prepared, const InitOptions& options) {
 std::vector<Step> init_steps(const Prepared& prepared, const std::string& phase, Runner& runner) {
   const auto& settled = prepared.settled;
   runner.expect(settled.init.node.name, first_node_ranges(settled.cluster));
-  return due_steps(init_table(), prepared.plan, runner.ports(), prepared.selection(phase));
+  const PhaseFacts facts{"init", settled.init.node.name, "control-plane",
+                         prepared.plan.wait.advertise_address,
+                         settled.cluster.kubernetes_version.text()};
+  return UserPhases(facts, prepared.selection(phase), runner)
+      .steps(init_table(), prepared.plan, runner.ports());
 }
 
 }  // namespace
@@ -36,7 +42,8 @@ PreflightReport check_before_init(const InitOptions& options, Ports& observed) {
   const Prepared prepared = prepare_init(options, Scope::part, observed);
   require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, observed);
   const auto& plan = prepared.plan.preflight;
-  PreflightReport report{"init", run_checks(init_checks(), plan.checks, read_only(observed))};
+  PreflightReport report{"init",
+                         run_all_checks("init", init_checks(), plan.checks, read_only(observed))};
   apply_ignores(report.checks, plan.ignored);
   return report;
 }

@@ -6,6 +6,7 @@
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/upload_certs.h"
 #include "phases/reach.h"
+#include "workflow/node_lock.h"
 
 namespace kcluster {
 namespace {
@@ -56,8 +57,9 @@ InvitePlan plan_invitation(const InviteRequest& options, const Client& api, cons
 Invitation invite_node(const InviteRequest& request, Runner& runner) {
   auto& ports = runner.ports();
   auto cluster = reach(request.kubeconfig, runner, api_patience);
-  return invite(plan_invitation(request, cluster.api, ports.files), ports.files, cluster.api,
-                ports.clock);
+  auto plan = plan_invitation(request, cluster.api, ports.files);
+  if (ports.environment(kFleetRunVariable)) plan.token.description = kFleetTokenDescription;
+  return invite(plan, ports.files, cluster.api, ports.clock);
 }
 
 }  // namespace kcluster

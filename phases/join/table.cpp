@@ -113,7 +113,7 @@ void pod_network(const JoinPlan& plan, Ports& ports) {
 
 constexpr Row kPreflight[] = {
     {"node", "run preflight checks that need no cluster",
-     [](auto& p, auto& w) { preflight(p.node_checks, join_checks(), read_only(w), w.tell); }},
+     [](auto& p, auto& w) { preflight("join", p.node_checks, join_checks(), read_only(w), w.tell); }},
     {"cluster", "run preflight checks against the cluster and pull images", check_cluster},
 };
 

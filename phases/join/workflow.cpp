@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/program.h"
 #include "phases/init/together.h"
+#include "phases/user/steps.h"
 #include "workflow/journalled.h"
 
 namespace kcluster {
@@ -16,12 +19,11 @@ using Steps = std::vector<Step>;
 /// Before the cluster is looked for, and after.
 enum class Stage { first, second };
 
-Steps stage_steps(const Selection& selection, const PreparedJoin& prepared, Ports& ports,
-                  Stage stage) {
-  Steps out;
-  for (auto& step : due_steps<JoinPlan>(join_table(), prepared.plan, ports, selection))
-    if ((step.name == kFirst) == (stage == Stage::first)) out.push_back(std::move(step));
-  return out;
+Steps stage_steps(const UserPhases& user, const PreparedJoin& prepared, Ports& ports, Stage stage) {
+  auto steps = user.steps(join_table(), prepared.plan, ports);
+  const auto first = std::ranges::find(steps, kFirst, &Step::name);
+  const auto second = first == steps.end() ? steps.begin() : first + 1;
+  return stage == Stage::first ? Steps(steps.begin(), second) : Steps(second, steps.end());
 }
 
 Journal journal_of(const PreparedJoin& prepared) {
@@ -59,11 +61,13 @@ void run_join_phases(PreparedJoin& prepared, const std::string& phase, Runner& r
                      const std::function<void()>& show_result) {
   if (prepared.settled.dry_run) runner.begin_dry_run();
   runner.lock_node();
-  const Selection selection{phase, prepared.settled.skip_phases};
-  runner.run(stage_steps(selection, prepared, runner.ports(), Stage::first));
+  const auto* role = prepared.plan.role == NodeRole::worker ? "worker" : "control-plane";
+  const UserPhases user({"join", prepared.settled.node.name, role},
+                        {phase, prepared.settled.skip_phases}, runner);
+  runner.run(stage_steps(user, prepared, runner.ports(), Stage::first));
   if (phase == kFirst) return;
   find_cluster(prepared, runner);
-  const auto rest = stage_steps(selection, prepared, runner.ports(), Stage::second);
+  const auto rest = stage_steps(user, prepared, runner.ports(), Stage::second);
   if (!phase.empty()) return runner.run(rest), show_result();
   tell_joined(prepared, runner.ports().report);
   run_journalled(rest, journal_of(prepared), runner, [&] {

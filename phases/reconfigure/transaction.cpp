@@ -7,6 +7,7 @@
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/table.h"
 #include "phases/rest.h"
+#include "phases/user/steps.h"
 
 namespace kcluster {
 namespace {
@@ -21,7 +22,9 @@ bool roll_back(const ChangeJournal& journal, Runner& runner) {
   const auto notify = [&](const char* text) {
     tell(ports.tell, {Event::Kind::notice, journal.change.node, text});
   };
-  if (journal.phase.empty() || journal.change.undoing) return false;
+  if (journal.change.undoing) return false;
+  if (journal.phase.empty())
+    return runner.run(user_undo_steps(journal.change.id, {}, runner)), false;
   if (journal.change.forward_only) {
     notify("not rolled back; run the same command again to continue");
     return false;
@@ -32,6 +35,20 @@ bool roll_back(const ChangeJournal& journal, Runner& runner) {
   run_change(reverse, runner);
   notify("rolled back: it runs as before");
   return true;
+}
+
+std::vector<Step> steps_left(const ChangeJournal& journal, Runner& runner) {
+  const auto& change = journal.change;
+  auto steps = due_steps(change_table(), change, runner.ports(), {});
+  if (!change.undoing && change.command.starts_with("kcluster reconfigure ")) {
+    const PhaseFacts facts{change.command.substr(change.command.find(' ') + 1), change.node};
+    steps = UserPhases(facts, {}, runner, change.id).among(steps, row_names(change_table()));
+  }
+  if (!journal.phase.empty())
+    steps.erase(steps.begin(), std::ranges::find(steps, journal.phase, &Step::name));
+  if (change.undoing)
+    std::ranges::move(user_undo_steps(change.id, {}, runner), std::back_inserter(steps));
+  return steps;
 }
 
 }  // namespace
@@ -51,9 +68,7 @@ ChangeJournal rollback_of(const ChangeJournal& journal, const Files& files) {
 void run_change(ChangeJournal journal, Runner& runner) {
   auto& ports = runner.ports();
   recover(ports.files, ports.system);
-  auto steps = due_steps(change_table(), journal.change, ports, {});
-  if (!journal.phase.empty())
-    steps.erase(steps.begin(), std::ranges::find(steps, journal.phase, &Step::name));
+  const auto steps = steps_left(journal, runner);
   const auto record = [&](const std::string& phase) {
     journal.phase = phase;
     write_change(journal, ports.files);

@@ -12,6 +12,7 @@
 #include "observe/reset.h"
 #include "phases/reach.h"
 #include "phases/reset/remove_node.h"
+#include "phases/user/steps.h"
 #include "workflow/steps.h"
 
 namespace kcluster {
@@ -70,7 +71,8 @@ void tell_cordoned(const NodeRemovePlan& plan, const Ports& ports) {
 void remove_from_cluster(const RemoveOptions& options, Runner& runner) {
   const auto plan = prepare(options, runner);
   Ports& ports = runner.ports();
-  const auto steps = due_steps<NodeRemovePlan>(node_remove_table(), plan, ports, {});
+  const auto steps =
+      UserPhases({"node remove", plan.node}, {}, runner).steps(node_remove_table(), plan, ports);
   const auto warn = [&] {
     if (plan.drained) tell_cordoned(plan, ports);
     return false;

@@ -3,6 +3,7 @@
 #include "base/warnings.h"
 #include "observe/reset.h"
 #include "phases/read_configuration.h"
+#include "phases/user/steps.h"
 
 namespace kcluster {
 namespace {
@@ -27,10 +28,11 @@ void reset_this_node(const ResetOptions& options, const std::string& phase, cons
   Ports& ports = runner.ports();
   const auto seen = observe_reset(ports.files, ports.system, ports.etcd);
   const auto plan = plan_reset(wanted, seen, options.choices);
+  const auto steps = UserPhases({"reset"}, selection, runner).steps(reset_table(), plan, ports);
   // As in kubeadm, whose preflight asks: any other single phase does not.
   if (!wanted.force && !runner.dry_run() && selected(selection, "preflight"))
     confirm(plan.losses + "Are you sure you want to proceed?");
-  runner.run(reset_table(), plan, selection);
+  runner.run(steps);
 }
 
 }  // namespace kcluster

@@ -8,9 +8,11 @@
 #include "phases/reach.h"
 #include "phases/rest.h"
 #include "phases/upgrade/pods.h"
+#include "phases/user/steps.h"
 #include "report/manual_changes.h"
 #include "workflow/undo_ports.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace kcluster {
@@ -84,6 +86,13 @@ void end_journal(const Selection& selection, Files& files) {
   write_upgrade(begun, files);
 }
 
+PhaseFacts facts_of(const BegunUpgrade& begun, const UpgradePlan& plan) {
+  return {.command = plan.whole ? "upgrade apply" : "upgrade node",
+          .node = plan.node,
+          .version = begun.spec.to,
+          .previous_version = begun.spec.from};
+}
+
 }  // namespace
 
 void run_upgrade(const BegunUpgrade& begun, const UpgradePlan& plan, const Selection& selection,
@@ -101,12 +110,15 @@ void run_upgrade(const BegunUpgrade& begun, const UpgradePlan& plan, const Selec
   };
   // A single phase that fails after the upgrade has finished does not undo the upgrade.
   const auto roll_back = [&] {
-    if (begun.state == State::finished || !is_noted(begun, ports.files)) return false;
+    if (begun.state == State::finished) return false;
+    if (!is_noted(begun, ports.files))
+      return runner.run(user_undo_steps(begun.spec.id, facts_of(begun, plan), runner)), false;
     roll_back_control_plane(*read_upgrade(ports.files), plan, runner);
     return true;
   };
   UndoPorts undoable(ports, paths::upgrade);
-  runner.run_transaction(due_steps(upgrade_table(), plan, undoable.ports(), selection),
+  const UserPhases user(facts_of(begun, plan), selection, runner, begun.spec.id);
+  runner.run_transaction(user.steps(upgrade_table(), plan, undoable.ports()),
                          {.record = record, .commit = finish, .roll_back = roll_back});
   const auto now = *read_upgrade(ports.files);
   if (selection.only.empty()) return tell_end(now, plan, ports.report);
@@ -124,10 +136,13 @@ void roll_back_control_plane(BegunUpgrade begun, const UpgradePlan& plan, Runner
     set_state(State::undone);
     forget_before(ports.files);
   };
-  if (!changed) return finish();
+  auto steps = changed ? due_steps(rollback_table(), plan, ports, {}) : std::vector<Step>();
+  std::ranges::move(user_undo_steps(begun.spec.id, facts_of(begun, plan), runner),
+                    std::back_inserter(steps));
   runner.run_transaction(
-      due_steps(rollback_table(), plan, ports, {}),
+      steps,
       {.record = [&](const std::string&) { set_state(State::going_back); }, .commit = finish});
+  if (!changed) return;
   tell(ports.tell, {Event::Kind::notice, "upgrade",
                     fmt::format("rolled back: {} runs {} again", plan.node, begun.spec.from)});
 }
@@ -142,9 +157,10 @@ void upgrade_control_plane(const UpgradeRequest& wanted, const Confirm& confirm,
     plan.preflight = checks_of(wanted, begun, runner.observed());
   if (selected(selection, kPreflight) || plan.here.reset)
     tell_manual_changes(plan, runner.observed().tell);
+  const UserPhases user(facts_of(begun, plan), selection, runner);  // refuses before the question
   if (runner.dry_run()) reach(wanted.kubeconfig, runner, api_patience);
   if (runner.dry_run() || wanted.phase == kPreflight)
-    return runner.run(upgrade_table(), plan, selection);
+    return runner.run(user.steps(upgrade_table(), plan, runner.ports()));
   if (wanted.which == UpgradeCommand::apply && !wanted.apply.force_upgrade && wanted.phase.empty())
     confirm(fmt::format("Upgrade {} from {} to {}?", plan.node, begun.spec.from, begun.spec.to));
   if (selected(selection, "backup")) add_node_to_backup(begun, runner.observed(), plan.backup);

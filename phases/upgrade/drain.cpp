@@ -150,11 +150,12 @@ void drain_for_upgrade(const UpgradeDrainPlan& plan, Files& files, Client& api, 
                        const Tell& sink) {
   with_words(plan, [&] {
     SeenNode seen;
-    seen.cordoned = is_cordoned(node_of(plan, api));
+    const auto node = node_of(plan, api);
+    seen.cordoned = is_cordoned(node) && !is_cordoned_for_maintenance(node);
     refuse_unmanaged(plan.drain, api);  // before anything is noted of the node
     note({plan.drain.node, plan.version, cordon_is_ours(seen, read_drained(files), plan.version)},
          files);
-    drain(plan.drain, api, clock, sink);
+    drain_for_maintenance(plan.drain, api, clock, sink);
   });
 }
 
@@ -188,7 +189,10 @@ void end_drain(const UpgradeDrainPlan& plan, Files& files, Client& api, const Te
   const auto drained = read_drained(files);
   if (!drained) return;
   if (drained->ours)
-    with_words(plan, [&] { uncordon(plan.drain.node, api); });
+    with_words(plan, [&] {
+      uncordon_after_maintenance(plan.drain.node, api);
+      uncordon(plan.drain.node, api);  // 0.2.0 noted its cordon only on the node
+    });
   else
     tell(sink, {Event::Kind::warning, plan.drain.node,
                 "is still cordoned, as it was before; to uncordon it: kubectl uncordon " +

@@ -4,11 +4,13 @@
 
 #include "base/error.h"
 #include "kube/kubelet_access.h"
+#include "manifest/static_pod.h"
 #include "observe/cluster_node.h"
 #include "observe/membership.h"
 #include "observe/node.h"
 #include "phases/reach.h"
 #include "phases/upgrade/drain.h"
+#include "phases/user/steps.h"
 
 namespace kcluster {
 namespace {
@@ -73,15 +75,33 @@ void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, R
   auto& ports = runner.ports();
   const auto seen = look_at(plan, ports);
   auto& results = ports.report.results;
-  if (!upgrade.due && !drain_is_due(seen, read_drained(ports.files), plan))
+  const UserPhases user({"upgrade node", plan.drain.node, "", "", plan.version},
+                        {"", wanted.apply.skip_phases}, runner);
+  const auto run = [&](std::span<const Phase<UpgradeDrainPlan>> table) {
+    runner.run(user.among(due_steps(table, plan, ports, {}), row_names(table)));
+  };
+  if (!upgrade.due && !drain_is_due(seen, read_drained(ports.files), plan)) {
+    // The last run may have ended between its last phase and the user's after that.
+    runner.run(user.among({}, row_names(upgrade_return_table().last(1))));
     return results.push_back(standing(plan));
+  }
   kubelet_is_replaced(seen, plan);  // one that is too new is refused before anything is done
-  runner.run(upgrade_drain_table(), plan);
+  run(upgrade_drain_table());
   if (upgrade.due) upgrade.run();
   plan.installed = kubelet_version(ports.system).value_or("");
   if (!kubelet_is_replaced(seen, plan)) return results.push_back(waiting(plan));
-  runner.run(upgrade_return_table(), plan);
+  run(upgrade_return_table());
   results.push_back(returned(plan));
+}
+
+void restart_installed_kubelet(Runner& runner) {
+  runner.lock_node();
+  auto& ports = runner.ports();
+  const NodeUpgrade installed{kubelet_version(ports.system).value_or(""),
+                              ports.files.look(manifest_path("kube-apiserver")).has_value()};
+  const auto plan = plan_of({}, installed, ports);
+  runner.run(upgrade_return_table(), plan);
+  ports.report.results.push_back(returned(plan));
 }
 
 }  // namespace kcluster

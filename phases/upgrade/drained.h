@@ -18,4 +18,8 @@ struct NodeUpgrade {
 /// afterwards; as far as that when the new kubelet is not installed yet.
 void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, Runner& runner);
 
+/// For `upgrade rollback -f`, on a drained node: restarts the kubelet that is installed now, and
+/// ends a drain that an upgrade has left unfinished.
+void restart_installed_kubelet(Runner& runner);
+
 }  // namespace kcluster

@@ -57,7 +57,7 @@ UpgradeOffer offer(const PossibleUpgrade& upgrade, const SeenUpgrade& seen,
   UpgradeOffer made{upgrade,
                     {},
                     {},
-                    run_checks(upgrade_checks(), checks, read_only(ports)),
+                    run_all_checks("upgrade apply", upgrade_checks(), checks, read_only(ports)),
                     changes_here(seen, upgrade.version, ports)};
   apply_ignores(made.checks, wishes.ignore_preflight_errors);
   made.components =

@@ -26,6 +26,11 @@ struct UpgradeRequest {
   UpgradeApplyConfig apply;  ///< the file and the flags merged; set by settle_request()
 };
 
+/// "upgrade apply" or "upgrade node"
+inline std::string command_of(const UpgradeRequest& request) {
+  return request.which == UpgradeCommand::node ? "upgrade node" : "upgrade apply";
+}
+
 /// The configuration file with the flags laid over this command's part. Prints warnings, and throws
 /// Error (exit usage).
 UpgradeConfig read_upgrade_config(const UpgradeRequest& request, const Ports& ports);

@@ -80,7 +80,7 @@ constexpr Row kAddons[] = {
 };
 
 void check_and_pull_images(const UpgradePlan& plan, Ports& ports) {
-  if (plan.preflight) preflight(*plan.preflight, upgrade_checks(), read_only(ports), ports.tell);
+  if (plan.preflight) preflight("upgrade apply", *plan.preflight, upgrade_checks(), read_only(ports), ports.tell);
   provide_images(images_of_pods(plan), plan.aside.cri_socket, ports);
 }
 

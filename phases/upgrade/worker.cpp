@@ -8,6 +8,7 @@
 #include "phases/images/bundle.h"
 #include "phases/kubelet.h"
 #include "phases/reach.h"
+#include "phases/user/steps.h"
 #include "plan/images.h"
 #include "plan/join/settle.h"
 
@@ -28,11 +29,14 @@ constexpr Phase<WorkerUpgrade> kWorker[] = {
 
 /// The user may name any phase of a control plane: one command line serves every node.
 std::vector<Step> worker_steps(const WorkerUpgrade& worker, const UpgradeRequest& wanted,
-                               Ports& ports) {
+                               Runner& runner) {
   const Selection selection{wanted.phase, wanted.apply.skip_phases};
-  auto steps = due_steps(std::span<const Phase<WorkerUpgrade>>(kWorker), worker, ports, {});
+  const std::span<const Phase<WorkerUpgrade>> table(kWorker);
+  auto steps = due_steps(table, worker, runner.ports(), {});
   std::erase_if(steps,
                 [&](const Step& step) { return !step.wanted || !selected(selection, step.name); });
+  steps = UserPhases({.command = "upgrade node", .version = worker.version}, selection, runner)
+              .among(std::move(steps), row_names(table));
   if (!steps.empty()) return steps;
   return {{wanted.phase.empty() ? "kubelet-config" : wanted.phase, "does not apply to workers",
            nullptr, false}};
@@ -59,7 +63,7 @@ WorkerUpgrade look_at_worker(const UpgradeRequest& wanted, const Ports& observed
 
 void upgrade_worker(const WorkerUpgrade& worker, const UpgradeRequest& wanted, Runner& runner) {
   auto& ports = runner.ports();
-  runner.run(worker_steps(worker, wanted, ports));
+  runner.run(worker_steps(worker, wanted, runner));
   if (!wanted.phase.empty()) return;
   ports.report.results.push_back(
       {"upgraded",

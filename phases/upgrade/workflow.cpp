@@ -81,8 +81,8 @@ void check_node(const UpgradeRequest& wanted, const Ports& ports) {
   const bool urgent =
       has_copied_manifests(ports.files) || renamed_host(ports.files, ports.system.facts().hostname);
   if (wanted.which != UpgradeCommand::node && !urgent) return;
-  preflight({{}, wanted.apply.ignore_preflight_errors}, upgrade_node_checks(), read_only(ports),
-            ports.tell);
+  preflight(command_of(wanted), {{}, wanted.apply.ignore_preflight_errors}, upgrade_node_checks(),
+            read_only(ports), ports.tell);
 }
 
 }  // namespace

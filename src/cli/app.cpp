@@ -4,9 +4,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <span>
 #include <string_view>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/program.h"
 #include "base/text.h"
@@ -22,6 +24,9 @@
 #include "cli/slip.h"
 #include "cli/terminal.h"
 #include "cli/typed_words.h"
+#include "host/real_files.h"
+#include "machines/transport/protocol.h"
+#include "phases/user/declared.h"
 
 namespace kcluster {
 namespace {
@@ -45,7 +50,7 @@ constexpr Command kCommands[] = {
     {"status", "show the health of nodes, components, etcd and certificates", add_status, kInspect},
     {"check", "test that pods, the network, Services, DNS and logs work", add_check, kInspect},
     {"doctor", "diagnose this node: root causes first, each with a fix", add_doctor, kInspect},
-    {"history", "show the commands that changed this node, and how they ended", add_history,
+    {"history", "show who ran which changing command, and how it ended", add_history,
      kInspect},
     {"recover", "restart static pods and kubelet after an interrupted command", add_recover,
      kInspect},
@@ -145,16 +150,38 @@ void put_command_first(const CLI::App& app, std::vector<std::string>& words) {
               }));
 }
 
+/// For the agent that has started this command.
+void write_error_file(const Error& error, std::span<char* const> argv) {
+  if (const char* path = ::secure_getenv(kErrorFileVariable))
+    attempt([&] { return RealFiles("/").write(path, conceal(error_file_text(error), argv), {0600}); });
+}
+
 int fail(const Error& error, std::span<char* const> argv, CommandLog& log) {
   log.failed(error);
   print_text(conceal(render(error), argv), stderr);
+  write_error_file(error, argv);
   return static_cast<int>(called_as_kubeadm() ? Exit::failed : error.exit);
 }
 
-std::string help_for_chosen(const CLI::App& app) {
+/// A faulty declaration is for the command itself to report.
+void add_user_phases(CLI::App& command, std::vector<std::string> names, const Globals& globals) {
+  if (names.back() == "phase") names.pop_back();
+  const auto rows = attempt(
+      [&] { return user_phase_rows(declared_phases(join(names, " "), RealFiles(globals.rootfs))); });
+  if (!rows || rows->size() == 1) return;
+  auto footer = command.get_footer();
+  for (const auto& row : *rows) footer += fmt::format("  {} {}\n", row.path, row.summary);
+  command.footer(footer);
+}
+
+std::string help_for_chosen(CLI::App& app, const Globals& globals) {
   std::vector<std::string> names;
-  for (auto below = app.get_subcommands(); !below.empty(); below = below.front()->get_subcommands())
-    names.push_back(below.front()->get_name());
+  auto* chosen = &app;
+  while (!chosen->get_subcommands().empty()) {
+    chosen = chosen->get_subcommands().front();
+    names.push_back(chosen->get_name());
+  }
+  if (!names.empty()) add_user_phases(*chosen, names, globals);
   return help_text(outline_of(app), names, terminal_size(stdout).columns);
 }
 
@@ -165,7 +192,7 @@ void read_command_line(CLI::App& app, Session& session, std::vector<std::string>
   try {
     app.parse(reversed_words(app, words));
   } catch (const CLI::Success&) {
-    session.run = [&app] { fmt::print("{}", help_for_chosen(app)); };
+    session.run = [&] { fmt::print("{}", help_for_chosen(app, session.globals)); };
   } catch (const CLI::ParseError& slip) {
     throw slip_of(app, slip);
   }
@@ -178,6 +205,14 @@ std::string chosen_command(std::vector<std::string> words) {
   Session session;
   read_command_line(app, session, std::move(words));
   return session.globals.command;
+}
+
+void run_command(std::vector<std::string> words, CommandHost& host) {
+  CLI::App app(kSummary, "kcluster");
+  Session session;
+  session.globals.host = &host;
+  read_command_line(app, session, std::move(words));
+  session.run();
 }
 
 Outline whole_program() {

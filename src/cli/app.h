@@ -14,4 +14,8 @@ std::string chosen_command(std::vector<std::string> words);
 /// All commands with all their flags, for completions and manual pages.
 Outline whole_program();
 
+class CommandHost;
+/// Runs the command line on that host. Throws its Error instead of printing it.
+void run_command(std::vector<std::string> words, CommandHost& host);
+
 }  // namespace kcluster

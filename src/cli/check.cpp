@@ -7,7 +7,7 @@
 #include "cli/machines/driver.h"
 #include "cli/output.h"
 #include "cli/terminal.h"
-#include "machines/check.h"
+#include "machines/commands/check.h"
 #include "phases/check/check.h"
 
 namespace kcluster {

@@ -142,13 +142,12 @@ void CommandLog::show_requests() {
 }
 
 void CommandLog::event(const Event& event) {
-  using Kind = Event::Kind;
   const std::lock_guard guard(state_->lock);
-  if (event.kind == Kind::amount) return;
-  if (event.kind == Kind::waiting &&
+  if (event.kind == Event::Kind::amount) return;
+  if (event.kind == Event::Kind::waiting &&
       std::exchange(state_->waiting[event.subject], event.text) == event.text)
     return;
-  const bool bad = event.kind == Kind::warning || event.kind == Kind::failed;
+  const bool bad = event.kind == Event::Kind::warning || event.kind == Event::Kind::failed;
   auto line = fmt::format("{} [{}] {}", event_name(event.kind), event.subject, event.text);
   if (event.to != std::chrono::steady_clock::time_point()) {
     const auto seconds = [&](auto at) { return std::chrono::duration<double>(at - state_->began); };

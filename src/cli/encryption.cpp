@@ -4,8 +4,8 @@
 #include "cli/local_runner.h"
 #include "cli/machines/commands.h"
 #include "cli/output.h"
-#include "machines/credentials.h"
-#include "machines/members.h"
+#include "machines/commands/credentials.h"
+#include "machines/executor/members.h"
 #include "manifest/encryption.h"
 #include "phases/encryption/workflow.h"
 
@@ -46,11 +46,11 @@ void add_change(CLI::App& command, Session& session, const EncryptionCommand& ro
   }
   add_dry_run(*c, "show the first step; change nothing");
   add_output(*c, session.globals);
-  const auto machines = add_machines_file(*c, {"--provider"});
+  const auto machines = add_changed_machines(*c, {"--provider"});
   runs(*c, session, [&session, &row, kind, machines] {
     if (machines->file.empty()) return change(session.globals, row.wish, *kind);
-    run_upkeep(session.globals, *machines, {.control_planes_only = true}, [&](Members& members) {
-      change_cluster_encryption(name_of(row.wish), *kind, members);
+    run_upkeep(session.globals, *machines, {.control_planes_only = true}, [&](Executor& executor, Members& members) {
+      change_cluster_encryption(name_of(row.wish), *kind, executor, members);
     });
   });
 }

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "base/program.h"
+#include "cli/command_host.h"
 #include "cli/command_log.h"
 #include "cli/render.h"
 #include "cri/containerd_store.h"
@@ -108,7 +109,8 @@ struct LocalMachine::Parts {
 };
 
 LocalMachine::LocalMachine(const Globals& globals)
-    : parts_(std::make_unique<Parts>(globals, renderer_for(globals))) {
+    : host_(globals.host),
+      parts_(host_ ? nullptr : std::make_unique<Parts>(globals, renderer_for(globals))) {
   if (globals.log && globals.verbosity >= 2 && globals.progress != "json")
     globals.log->show_requests();
 }
@@ -116,6 +118,7 @@ LocalMachine::LocalMachine(const Globals& globals)
 LocalMachine::~LocalMachine() = default;
 
 Platform LocalMachine::platform() {
+  if (host_) return host_->platform();
   Parts* parts = parts_.get();
   const auto clear_interrupt = [parts] {
     parts->interrupt.rearm();
@@ -135,6 +138,7 @@ LocalRunner::LocalRunner(const Globals& globals)
                           .pid = ::getpid(),
                           .dry_run = globals.dry_run,
                           .changes_cluster = globals.has_dry_run,
-                          .keeps_history = is_about_this_node(globals)}) {}
+                          .keeps_history = is_about_this_node(globals) && !globals.drives_fleet,
+                          .drives_fleet = globals.drives_fleet}) {}
 
 }  // namespace kcluster

@@ -16,6 +16,7 @@ class LocalMachine {
 
  private:
   struct Parts;
+  CommandHost* host_;
   std::unique_ptr<Parts> parts_;
 };
 

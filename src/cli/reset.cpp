@@ -42,7 +42,7 @@ void add_flags(CLI::App& c, ResetOptions& o) {
 /// -f means --force here, as in kubeadm. Followed by a file it means --file, and skips no prompt.
 void add_reset_of_machines(CLI::App& command, Session& session,
                            const std::shared_ptr<ResetOptions>& options) {
-  const auto machines = add_machines_file(command, {"--force", "--clean-network"});
+  const auto machines = add_changed_machines(command, {"--force", "--clean-network"});
   auto* file = command.get_option("--file");
   auto* word = command.add_option("machines", machines->file, "after -f: the same as --file")
                    ->check(CLI::ExistingFile)

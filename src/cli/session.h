@@ -8,6 +8,7 @@
 
 namespace kcluster {
 
+class CommandHost;
 class CommandLog;
 
 /// Options that every command has.
@@ -22,6 +23,8 @@ struct Globals {
   bool dry_run = false;         ///< it was given; runs() sets both, whoever declared the flag
   std::string vmodule;          ///< taken for kubeadm's sake
   std::shared_ptr<CommandLog> log;  ///< null: nothing is logged
+  CommandHost* host = nullptr;      ///< null: this machine
+  bool drives_fleet = false;        ///< as in Invocation
 };
 
 /// What the command line chose; the parse only notes it, run_app runs it.

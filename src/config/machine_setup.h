@@ -8,6 +8,7 @@
 #include "base/secret.h"
 #include "config/pod_network.h"
 #include "config/types.h"
+#include "config/user_phase.h"
 
 /// What a Machines file adds to a bare cluster. Members marked "read later" come from other files
 /// and from variables, and only the commands that apply them read those (machines/inputs.h).
@@ -70,6 +71,7 @@ struct MachineSetup {
   std::optional<ProxySettings> proxy;
   std::vector<FileSpec> files;
   std::vector<AddonSpec> addons;
+  std::vector<Hook> hooks;
   /// These keys and `kubelet` as the user wrote them, for `config print machines`.
   Json written = Json::object();
 };

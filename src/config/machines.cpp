@@ -68,7 +68,7 @@ class Decoder : MachinesReader {
     if (value_in(yaml_.root, "/backup").is_object()) backup(file_.backup.emplace());
     decode_downloads(yaml_, file_, faults_);
     decode_addons(yaml_, file_, faults_);
-    for (const auto* key : {"registries", "proxy", "files", "kubelet", "addons"})
+    for (const auto* key : {"registries", "proxy", "files", "kubelet", "addons", "hooks"})
       if (const auto& value = take::child(yaml_.root, key); !value.empty())
         file_.setup.written[key] = value;
   }

@@ -47,6 +47,7 @@ class NodeFilesDecoder : MachinesReader {
   void decode() {
     for (const auto& pointer : items_of("/files")) node_file(pointer);
     for (const auto& pointer : items_of("/kubelet")) kubelet(pointer);
+    for (const auto& pointer : items_of("/hooks")) hook(pointer);
   }
 
  private:
@@ -148,6 +149,21 @@ class NodeFilesDecoder : MachinesReader {
     check_quantities(pointer + "/settings");
     for (auto& machine : file_.machines)
       if (std::ranges::count(names, machine.name) > 0) machine.kubelet.merge_patch(settings);
+  }
+
+  void hook(const std::string& pointer) {
+    using enum Hook::Moment;
+    constexpr Hook::Moment kMoments[] = {before_join, before_drain, after_ready};
+    Hook made{decode_user_program(yaml_, pointer, faults_)};
+    const auto* moment = std::ranges::find(kMoments, at(pointer + "/when"), moment_name);
+    if (moment == std::end(kMoments))
+      return invalid(pointer + "/when", "value", "use beforeJoin, beforeDrain or afterReady");
+    made.moment = *moment;
+    made.local = value_in(yaml_.root, pointer + "/local") == true;
+    made.machines = selected(pointer);
+    if (std::ranges::count(file_.setup.hooks, made.name, &Hook::name) > 0)
+      faults_.error(yaml_, pointer + "/name", "another hook has this name", "use each name once");
+    file_.setup.hooks.push_back(std::move(made));
   }
 };
 

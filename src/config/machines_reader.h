@@ -34,7 +34,7 @@ class MachinesReader {
 
 /// `registries` and `proxy`.
 void decode_downloads(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
-/// `files` and `kubelet`, once the machines and kubeadm's documents are known.
+/// `files`, `kubelet` and `hooks`, once the machines and kubeadm's documents are known.
 void decode_node_files(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 void decode_addons(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 

@@ -59,5 +59,8 @@ std::span<const Kind> kinds_v1beta3();
 std::span<const Kind> component_kinds();
 /// kcluster's own, which is not among the known kinds: only commands with --file read it.
 const Kind& machines_kind();
+/// The documents in /etc/kcluster/phases.d.
+const Kind& phase_kind();
+const Kind& preflight_check_kind();
 
 }  // namespace kcluster

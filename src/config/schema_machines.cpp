@@ -2,6 +2,7 @@
 
 #include "config/machines.h"
 #include "config/schema.h"
+#include "config/user_phase.h"
 
 namespace kcluster {
 namespace {
@@ -101,6 +102,45 @@ constexpr Field kNodeFile[] = {
     kByLabels,
     kByNames,
 };
+constexpr Field kProgramName{"name", text, {}, "name in plans, errors and flags"};
+constexpr Field kProgramSummary{"summary", text, {}, "what it does, in a few words"};
+constexpr Field kProgramRun{
+    "run", text_or_texts, {}, "shell command, or a program and its arguments"};
+constexpr Field kProgramUndo{"undo", text_or_texts, {}, "the same, to undo it after a failure"};
+constexpr Field kProgramTimeout{"timeout", duration, {}, "how long it may take; default: 5m"};
+constexpr Field kProgramRetry{
+    "retry", boolean, {}, "repeat it until it succeeds or the timeout has passed"};
+constexpr Field kProgramCommand{"command", text_or_texts, {}, "the commands that run it"};
+constexpr Field kUserPhase[] = {
+    kProgramName,
+    kProgramSummary,
+    kProgramCommand,
+    {"before", text, {}, "the phase before which it runs"},
+    {"after", text, {}, "the phase after which it runs"},
+    kProgramRun,
+    kProgramUndo,
+    kProgramTimeout,
+    kProgramRetry,
+};
+constexpr Field kUserCheck[] = {
+    kProgramName,
+    kProgramSummary,
+    kProgramCommand,
+    kProgramRun,
+    {"timeout", duration, {}, "how long it may take, 50s at most; default: 30s"}};
+constexpr Field kHook[] = {
+    kProgramName,
+    kProgramSummary,
+    {"when", text, {}, "beforeJoin, beforeDrain or afterReady"},
+    kProgramRun,
+    kProgramUndo,
+    kProgramTimeout,
+    kProgramRetry,
+    {"local", boolean, {}, "run it on this computer, in the file's directory, not on the machine"},
+    kByRole,
+    kByLabels,
+    kByNames,
+};
 constexpr Field kAddon[] = {
     {"name", text, {}, "name of the add-on, and of its Helm release"},
     {"namespace", text, {}, "namespace for objects that name none; it is created"},
@@ -151,8 +191,19 @@ const Kind& machines_kind() {
       {"kubelet", objects, kubelet,
        "kubelet settings for some machines; a later entry overrides an earlier one"},
       {"addons", objects, kAddon, "manifests and Helm charts, applied in this order"},
+      {"hooks", objects, kHook, "your own steps for each machine, in this order"},
   };
   static const Kind kind{{}, kMachinesApi, "Machines", fields};
+  return kind;
+}
+
+const Kind& phase_kind() {
+  static const Kind kind{{}, kMachinesApi, "Phase", kUserPhase};
+  return kind;
+}
+
+const Kind& preflight_check_kind() {
+  static const Kind kind{{}, kMachinesApi, "PreflightCheck", kUserCheck};
   return kind;
 }
 

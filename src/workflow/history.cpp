@@ -32,38 +32,22 @@ std::string_view command_in(std::string_view name) {
 }
 
 std::optional<HistoryEntry> read_entry(const std::string& name, const Files& files) {
-  const auto root = Json::parse(files.read(kHistoryDirectory / name).value_or(""), nullptr, false);
-  const auto* state = std::ranges::find(kStateNames, string_in(root, "/state"));
-  const auto started = parse_time(string_in(root, "/started"));
-  const auto& pid = value_in(root, "/pid");
-  if (state == std::end(kStateNames) || !started || !pid.is_number_integer()) return std::nullopt;
-  HistoryEntry entry{.command = string_in(root, "/command"),
-                     .pid = pid.get<long>(),
-                     .started = *started,
-                     .ended = parse_time(string_in(root, "/ended")),
-                     .state = static_cast<HistoryEntry::State>(state - std::begin(kStateNames)),
-                     .phase = string_in(root, "/phase")};
-  for (const auto& id : list_in(root, "/invalidates"))
-    if (id.is_string()) entry.invalidates.push_back(id.get<std::string>());
-  return entry;
+  return parse_history_entry(
+      Json::parse(files.read(kHistoryDirectory / name).value_or(""), nullptr, false));
 }
 
 void write_entry(const Path& file, const HistoryEntry& entry, Files& files) {
-  const Json root{{"command", entry.command},
-                  {"pid", entry.pid},
-                  {"started", rfc3339(entry.started)},
-                  {"ended", entry.ended ? Json(rfc3339(*entry.ended)) : Json()},
-                  {"state", state_name(entry.state)},
-                  {"phase", entry.phase},
-                  {"invalidates", entry.invalidates}};
-  files.write(file, root.dump(2) + "\n", {0600});
+  files.write(file,
+              history_document(entry).dump(2, ' ', false, Json::error_handler_t::replace) + "\n",
+              {0600});
 }
 
 /// After a reboot another program may have the PID, so its arguments have to match too.
 bool is_alive(const HistoryEntry& entry, const Files& files) {
   const auto text =
       attempt([&] { return files.read(fmt::format("/proc/{}/cmdline", entry.pid)).value_or(""); });
-  return text && std::ranges::count(split(*text, '\0'), split(entry.command, ' ').back()) > 0;
+  const auto word = entry.is_fleet_run() ? "agent" : split(entry.command, ' ').back();
+  return text && std::ranges::count(split(*text, '\0'), word) > 0;
 }
 
 void prune(const std::vector<std::string>& names, std::string_view command, Files& files) {
@@ -79,6 +63,36 @@ void prune(const std::vector<std::string>& names, std::string_view command, File
 
 std::string_view state_name(HistoryEntry::State state) {
   return kStateNames[static_cast<std::size_t>(state)];
+}
+
+Json history_document(const HistoryEntry& entry) {
+  return {{"command", entry.command},
+          {"pid", entry.pid},
+          {"started", rfc3339(entry.started)},
+          {"ended", entry.ended ? Json(rfc3339(*entry.ended)) : Json()},
+          {"state", state_name(entry.state)},
+          {"phase", entry.phase},
+          {"invalidates", entry.invalidates},
+          {"by", entry.by},
+          {"partOf", entry.part_of}};
+}
+
+std::optional<HistoryEntry> parse_history_entry(const Json& document) {
+  const auto* state = std::ranges::find(kStateNames, string_in(document, "/state"));
+  const auto started = parse_time(string_in(document, "/started"));
+  const auto& pid = value_in(document, "/pid");
+  if (state == std::end(kStateNames) || !started || !pid.is_number_integer()) return std::nullopt;
+  HistoryEntry entry{.command = string_in(document, "/command"),
+                     .pid = pid.get<long>(),
+                     .started = *started,
+                     .ended = parse_time(string_in(document, "/ended")),
+                     .state = static_cast<HistoryEntry::State>(state - std::begin(kStateNames)),
+                     .phase = string_in(document, "/phase"),
+                     .by = string_in(document, "/by"),
+                     .part_of = string_in(document, "/partOf")};
+  for (const auto& id : list_in(document, "/invalidates"))
+    if (id.is_string()) entry.invalidates.push_back(id.get<std::string>());
+  return entry;
 }
 
 std::vector<HistoryEntry> read_history(const Files& files) {
@@ -108,6 +122,15 @@ Path append_history(const HistoryEntry& entry, Files& files) {
 
 void update_history(const Path& file, const HistoryEntry& entry, Files& files) {
   if (files.look(file)) write_entry(file, entry, files);
+}
+
+void record_fleet_run(const HistoryEntry& entry, Files& files) {
+  for (const auto& name : entry_names(files))
+    if (const auto known = read_entry(name, files); known && !known->ended &&
+                                                    known->started == entry.started &&
+                                                    known->command == entry.command)
+      return write_entry(kHistoryDirectory / name, entry, files);
+  if (!entry.ended) append_history(entry, files);
 }
 
 }  // namespace kcluster

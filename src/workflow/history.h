@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/json.h"
 #include "host/clock.h"
 #include "host/files.h"
 #include "kubernetes/paths.h"
@@ -25,10 +26,19 @@ struct HistoryEntry {
   std::string phase;  ///< the last one that began; empty if the command has no phases
   /// IDs of earlier transactions that can no longer be rolled back because of this command.
   std::vector<std::string> invalidates;
+  std::string by = {};       ///< the user; for a command with -f, "USER@HOST"
+  std::string part_of = {};  ///< the command with -f that started it, and by whom
+
+  /// Whether it stands for a whole command with -f.
+  bool is_fleet_run() const { return command.ends_with(" -f"); }
 };
 
 /// "running", "succeeded", "failed", "rolled back" or "interrupted"
 std::string_view state_name(HistoryEntry::State state);
+
+/// As its file has it, and the reverse; nullopt if that is no entry.
+Json history_document(const HistoryEntry& entry);
+std::optional<HistoryEntry> parse_history_entry(const Json& document);
 
 /// Oldest first. A running command whose process is gone counts as interrupted. Files that cannot
 /// be parsed are left out.
@@ -40,5 +50,9 @@ Path append_history(const HistoryEntry& entry, Files& files);
 
 /// Does nothing if the file is gone: `reset` removes the history while it runs.
 void update_history(const Path& file, const HistoryEntry& entry, Files& files);
+
+/// For the run of a command with -f, whose entry outlasts agents and reboots. Only a run that has
+/// not ended gets a new entry, so that `reset` leaves none.
+void record_fleet_run(const HistoryEntry& entry, Files& files);
 
 }  // namespace kcluster

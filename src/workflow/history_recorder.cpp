@@ -6,10 +6,8 @@
 
 namespace kcluster {
 
-HistoryRecorder::HistoryRecorder(std::string command, long pid, Files& files, const Clock& clock)
-    : files_(files),
-      clock_(clock),
-      entry_{.command = std::move(command), .pid = pid, .started = clock.now()} {}
+HistoryRecorder::HistoryRecorder(HistoryEntry entry, Files& files, const Clock& clock)
+    : files_(files), clock_(clock), entry_(std::move(entry)) {}
 
 void HistoryRecorder::save() {
   if (file_.empty())

@@ -11,7 +11,7 @@ namespace kcluster {
 /// invalidate() fails if the entry cannot be written: a repair has to work on a full disk.
 class HistoryRecorder {
  public:
-  HistoryRecorder(std::string command, long pid, Files& files, const Clock& clock);
+  HistoryRecorder(HistoryEntry entry, Files& files, const Clock& clock);
 
   /// Appends the entry. Only the first call counts.
   void begin();

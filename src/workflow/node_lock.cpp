@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/attempt.h"
 #include "base/json.h"
 #include "base/json_in.h"
@@ -87,6 +89,25 @@ std::unique_ptr<HeldLock> hold_node(Ports& ports, Millis patience) {
                       return std::nullopt;
                     });
   return held;
+}
+
+/// It waits at least a moment, for the agent of a run that has only just ended.
+void await_fleet_run(Ports& ports, Millis patience) {
+  const auto holder = [&] {
+    const auto note = attempt([&] {
+      const auto text = ports.files.read(kFleetLock).value_or("");
+      return text.empty() || ports.system.lock(kFleetLock) ? "" : text;
+    });
+    return note.value.value_or("");
+  };
+  const auto first = holder();
+  if (first.empty()) return;
+  tell(ports.tell, {Event::Kind::notice, "waiting", first});
+  ports.clock.await("the command with -f to finish", std::max<Millis>(patience, Seconds(3)),
+                    [&]() -> std::optional<std::string> {
+                      if (const auto note = holder(); !note.empty()) throw Silence(note, kRemedy);
+                      return std::nullopt;
+                    });
 }
 
 }  // namespace kcluster

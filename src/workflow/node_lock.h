@@ -28,4 +28,12 @@ std::string words_of(const std::optional<NodeHolder>& holder, Time now);
 /// user who may not lock may not change the node either, and goes on without.
 std::unique_ptr<HeldLock> hold_node(Ports& ports, Millis patience);
 
+/// The agent of a command with -f holds it, and writes into it who that is.
+inline constexpr const char* kFleetLock = "/run/kcluster/apply.lock";
+/// Set for whatever such a command starts on a machine: "USER@HOST (COMMAND)".
+inline constexpr const char* kFleetRunVariable = "KCLUSTER_RUN";
+
+/// Waits while a command with -f works on this machine; then throws Error that names it.
+void await_fleet_run(Ports& ports, Millis patience);
+
 }  // namespace kcluster

@@ -24,6 +24,8 @@ constexpr NodeLockPolicy kPolicies[] = {
     {"virtual-ip sync", kAMoment, By::itself},
     {"agent", kAMoment, By::itself},     // the steps that it starts take the lock
     {"recover", Millis(0), By::itself},  // its timer looks every few seconds
+    {"certs approve-serving", kAMoment, By::first_change, false},  // joining kubelets wait for it
+    {"token", kAMoment, By::first_change, false},
 };
 
 constexpr std::string_view kFolders[] = {paths::kubernetes, paths::kubelet, paths::state,

@@ -13,6 +13,8 @@ struct NodeLockPolicy {
   /// first_change: the runner takes the lock before the first change at the latest. itself: the
   /// command needs no lock, or takes it only where it does.
   enum class By { first_change, itself } by = By::first_change;
+  /// False for what timers and users may do beside a command with -f.
+  bool waits_for_fleet = by == By::first_change;
 };
 
 /// The default, then its exceptions. A new command needs no row.

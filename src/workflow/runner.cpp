@@ -1,6 +1,7 @@
 #include "workflow/runner.h"
 
 #include <algorithm>
+#include <atomic>
 #include <exception>
 
 #include "base/attempt.h"
@@ -16,15 +17,8 @@
 #include "workflow/read_only_ports.h"
 #include "workflow/schedule.h"
 #include "workflow/transact.h"
-#include "workflow/undo_ports.h"
 
 namespace kcluster {
-namespace {
-
-/// Has a directory for each unfinished run_undoable(), named after its command.
-Path undo_root() { return Path(paths::state) / "undo"; }
-
-}  // namespace
 
 struct Runner::State {
   State(Platform given, Invocation call)
@@ -32,7 +26,7 @@ struct Runner::State {
         invocation(std::move(call)),
         below(platform.ports),
         policy(node_lock_policy(invocation.command)),
-        history(invocation.command, invocation.pid, below.files, below.clock),
+        history(first_entry(), below.files, below.clock),
         locked_files(below.files, node_folders(), [this] { before_file_change(); }),
         told_files(locked_files, [this](const Event& event) { on_event(event); }),
         real{told_files,
@@ -47,6 +41,27 @@ struct Runner::State {
              [this](const Event& event) { on_event(event); },
              below.etcd,
              below.images} {}
+
+  std::string variable(const char* name) const {
+    return below.environment ? below.environment(name).value_or("") : "";
+  }
+
+  HistoryEntry first_entry() const {
+    const auto user = variable("SUDO_USER");
+    return {.command = invocation.command,
+            .pid = invocation.pid,
+            .started = below.clock.now(),
+            .by = user.empty() ? variable("USER") : user,
+            .part_of = variable(kFleetRunVariable)};
+  }
+
+  void respect_fleet_run() {
+    if (fleet_awaited || !policy.waits_for_fleet || invocation.drives_fleet ||
+        !variable(kFleetRunVariable).empty())
+      return;
+    await_fleet_run(below, policy.patience);
+    fleet_awaited = true;
+  }
 
   void on_event(const Event& event) const {
     if (!dry && (event.kind == Event::Kind::began || event.kind == Event::Kind::did))
@@ -68,6 +83,7 @@ struct Runner::State {
   /// A machine that only talks to the cluster, such as a laptop, gets no history.
   void record_change() {
     if (dry) return;
+    if (invocation.changes_cluster) respect_fleet_run();
     platform.keep_log();
     if (invocation.keeps_history && (node_lock || is_node())) history.begin();
   }
@@ -78,7 +94,9 @@ struct Runner::State {
   }
 
   void lock_node() {
-    if (!node_lock && !dry) node_lock = hold_node(real, policy.patience);
+    if (node_lock || dry) return;
+    respect_fleet_run();
+    node_lock = hold_node(real, policy.patience);
   }
 
   void lock_cluster(const RunOptions& options) {
@@ -120,6 +138,7 @@ struct Runner::State {
   std::unique_ptr<DryRun> dry;
   std::string reached_url;
 
+  std::atomic<bool> fleet_awaited = false;  ///< a command that has begun goes on
   std::unique_ptr<HeldLock> node_lock;
   std::unique_ptr<ClusterLock> cluster_lock;
   int exceptions_before = std::uncaught_exceptions();
@@ -146,6 +165,11 @@ const std::string& Runner::command() const { return state_->invocation.command; 
 void Runner::lock_node() { state_->lock_node(); }
 void Runner::record_change() { state_->record_change(); }
 
+void Runner::record_phase(const std::string& name) {
+  state_->history.set_phase(name);
+  record_change();
+}
+
 void Runner::run_phases(std::span<const Step> steps, const Transaction& transaction) {
   const auto& options = transaction.options;
   std::vector<Step> shown;
@@ -155,8 +179,7 @@ void Runner::run_phases(std::span<const Step> steps, const Transaction& transact
   const auto before = [&](const Step& step) {
     step.needs_cluster_lock ? state_->lock_cluster(options) : state_->unlock_cluster(options);
     if (step.read_only) return;
-    state_->history.set_phase(step.name);
-    record_change();
+    record_phase(step.name);
     transaction.record(step.name);
   };
   const auto cancel = [this](const std::function<void()>& join) {
@@ -183,28 +206,6 @@ void Runner::run_transaction(std::span<const Step> steps, const Transaction& tra
   transaction.commit();
 }
 
-void Runner::run_undoable(const std::function<std::vector<Step>(Ports&)>& bind) {
-  begin_transaction();
-  if (dry_run()) return run(bind(ports()));
-  const Path directory = undo_root() / command();
-  auto& files = ports().files;
-  UndoPorts undoable(ports(), directory);
-  // Renamed first: after a crash, half of the saved state must not pass for all of it.
-  const auto forget = [&] {
-    files.remove_tree(undo_root() / ".finished");
-    if (files.look(directory)) files.move(directory, undo_root() / ".finished");
-    files.remove_tree(undo_root() / ".finished");
-  };
-  const auto roll_back = [&] {
-    restore_saved_state(directory, ports());
-    return forget(), true;
-  };
-  run_transaction(bind(undoable.ports()),
-                  {.record = [&](auto&) { files.make_dir(directory, 0700); },
-                   .commit = forget,
-                   .roll_back = roll_back});
-}
-
 void Runner::begin_transaction(std::string_view own_journal) {
   lock_node();
   require_finished(own_journal);
@@ -214,9 +215,6 @@ void Runner::require_finished(std::string_view except) {
   const auto& files = observed().files;
   for (const auto& journal : state_->platform.journals)
     if (journal.name != except) journal.require_finished(files);
-  for (const auto& other : files.list(undo_root()).value_or(std::vector<std::string>{}))
-    if (other != command() && !other.starts_with('.'))
-      throw Error("`" + other + "` was interrupted on this node", "run it again", Exit::usage);
 }
 
 void Runner::with_cluster_lock(const std::function<void()>& work) {

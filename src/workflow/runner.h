@@ -42,6 +42,7 @@ struct Invocation {
   /// Whether its API writes count as changes. Commands that only check may create a test object.
   bool changes_cluster = true;
   bool keeps_history = true;  ///< false with --rootfs, which is not this node
+  bool drives_fleet = false;  ///< it has -f, so the fleet's lock on this node is its own
 };
 
 struct RunOptions {
@@ -81,14 +82,6 @@ class Runner {
   std::stop_token stop() const;
   const std::string& command() const;
 
-  /// Runs a table as a transaction, with no code of the command's own. If a phase fails, the files
-  /// and objects that it and earlier ones changed are restored. If the process is killed, other
-  /// transactions are refused until the same command has run again.
-  template <class Plan>
-  void run_undoable(std::span<const Phase<Plan>> table, const Plan& plan,
-                    const Selection& selection = {}) {
-    run_undoable([&](Ports& undoable) { return due_steps(table, plan, undoable, selection); });
-  }
   /// Runs a table that is repeated, not rolled back, after a failure.
   template <class Plan>
   void run(std::span<const Phase<Plan>> table, const Plan& plan, const Selection& selection = {},
@@ -110,6 +103,8 @@ class Runner {
   void with_cluster_lock(const std::function<void()>& work);
   /// Starts the log and the history entry. Phases, files and API writes do this by themselves.
   void record_change();
+  /// The same for a phase that no journal records.
+  void record_phase(const std::string& name);
 
   /// Call it before replacing credentials or addresses that an earlier rollback would bring back.
   void invalidate_rollbacks();
@@ -127,7 +122,6 @@ class Runner {
   DryRunChanges dry_run_changes() const;
 
  private:
-  void run_undoable(const std::function<std::vector<Step>(Ports&)>& bind);
   void run_phases(std::span<const Step> steps, const Transaction& transaction);
 
   struct State;

@@ -10,6 +10,9 @@ namespace kcluster {
 namespace {
 
 void check_name(const std::string& name, const std::vector<RowName>& rows) {
+  if (name.substr(0, name.find('/')) == kUserPhases &&
+      std::ranges::count(rows, kUserPhases, &RowName::path) == 0)
+    return;
   std::vector<std::string> known;
   for (const auto& row : rows) {
     known.push_back(row.path);

@@ -14,6 +14,9 @@ struct Selection {
   std::vector<std::string> skip;  ///< --skip-phases
 };
 
+/// The group of the phases that users declare (phases/user). No table has it.
+inline constexpr std::string_view kUserPhases = "user";
+
 /// A leaf that is due, bound to its plan and ports.
 struct Step {
   std::string name, summary;  ///< "certs/ca"
@@ -39,7 +42,7 @@ bool names_phase(const std::string& name, const std::string& path);
 bool selected(const Selection& selection, const std::string& path);
 
 /// Throws Error (exit usage) for a selected or skipped name that is in no table, with the nearest
-/// one.
+/// one. Names in kUserPhases pass.
 void check_names(const Selection& selection, const std::vector<RowName>& rows);
 
 /// Every row of a table, groups before their children.

@@ -16,8 +16,4 @@ class UndoPorts {
   Ports ports_;
 };
 
-/// Restores the files and objects saved in the directory. An object that somebody else has changed
-/// since stays as it is, with a warning.
-void restore_saved_state(const Path& directory, Ports& ports);
-
 }  // namespace kcluster

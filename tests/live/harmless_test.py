@@ -21,6 +21,7 @@ MODES = {
     "join phase": [],
     "apply": [],  # in apply_test.py, which has machines to log in to
     "reboot": [],  # likewise, in upkeep_test.py
+    "upgrade rollback": ["!--yes"],  # it has one only with a file, in tests/fleet
     "status": ["--install-timer --textfile /root/kcluster.prom", "--remove-timer"],
     "bundle load": [],  # in bundle_test.py, which has a bundle
     "preflight": ["--config /root/cluster.yaml"],

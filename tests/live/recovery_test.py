@@ -344,7 +344,7 @@ class RecoveryWithAnOldFile(Recovering):
     def test_5_a_rotation_ends_with_a_backup(self):
         before = self.backups()
         rotated = self.site.run("certs", "rotate-ca", "front-proxy", *FROM_FILE, "--yes", "--ignore-workloads")
-        self.assertIn("a new one was taken", rotated.check().out)
+        self.assertRegex(rotated.check().err, f"{CONTROL}: take a backup\n(.*\n)*{CONTROL}: done")
         self.assertEqual(len(set(self.backups()) - set(before)), 1)
 
 

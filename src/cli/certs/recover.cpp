@@ -7,7 +7,7 @@
 #include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/tables.h"
-#include "machines/credentials.h"
+#include "machines/commands/credentials.h"
 #include "phases/certs/recover.h"
 #include "phases/certs/recover_node.h"
 
@@ -47,7 +47,7 @@ void add_certs_recover(CLI::App& certs, Session& session) {
   c->footer(phase_list(recover_table()));
   add_dry_run(*c);
   add_output(*c, session.globals);
-  const auto machines = add_machines_file(*c);
+  const auto machines = add_changed_machines(*c);
   runs(*c, session, [&session, options, machines] {
     if (machines->file.empty()) return recover(session.globals, *options);
     run_upkeep(session.globals, *machines, {}, recover_certificates);

@@ -11,8 +11,8 @@
 #include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/tables.h"
-#include "machines/credentials.h"
-#include "machines/members.h"
+#include "machines/commands/credentials.h"
+#include "machines/executor/members.h"
 #include "phases/certs/renewal_timer.h"
 #include "phases/timer_unit.h"
 
@@ -85,7 +85,7 @@ void add_certs_renew(CLI::App& certs, Session& session) {
   c->footer(phase_list(renew_table()));
   add_dry_run(*c);
   add_output(*c, session.globals);
-  const auto machines = add_machines_file(*c, {"name", "--within-days"});
+  const auto machines = add_changed_machines(*c, {"name", "--within-days"});
   runs(*c, session, [&session, options, machines] {
     if (machines->file.empty()) return renew(session.globals, *options);
     auto words = options->names;
@@ -94,7 +94,7 @@ void add_certs_renew(CLI::App& certs, Session& session) {
     if (options->within_days)
       words.push_back(fmt::format("--within-days={}", *options->within_days));
     run_upkeep(session.globals, *machines, {.control_planes_only = true},
-               [&](Members& members) { renew_cluster_certificates(words, members); });
+               std::bind_front(renew_cluster_certificates, words));
   });
 }
 

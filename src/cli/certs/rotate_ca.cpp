@@ -2,8 +2,8 @@
 
 #include "cli/machines/commands.h"
 #include "cli/reconfigure/command.h"
-#include "machines/credentials.h"
-#include "machines/members.h"
+#include "machines/commands/credentials.h"
+#include "machines/executor/members.h"
 #include "phases/certs/rotate_ca.h"
 
 namespace kcluster {
@@ -42,7 +42,7 @@ void add_rotate_ca(CLI::App& certs, Session& session) {
   const auto options = std::make_shared<RotateCaOptions>();
   add_rotation_flags(command, *options);
   add_change_options(command, *options, session.globals);
-  const auto machines = add_machines_file(
+  const auto machines = add_changed_machines(
       command, {"ca", "--status", "--rollback", "--compromised", "--restart-workloads",
                 "--ignore-workloads", "--yes", "--timeout"});
   runs(command, session, [&session, options, machines] {
@@ -53,8 +53,14 @@ void add_rotate_ca(CLI::App& certs, Session& session) {
     }
     if (options->status)
       return run_on_control_plane(session.globals, *machines, {"certs", "rotate-ca", "--status"});
-    run_upkeep(session.globals, *machines, {.yes = options->yes},
-               [&](Members& members) { rotate_cluster_cas(*options, members); });
+    const RotationChoices choices{options->parts,
+                                  options->rollback,
+                                  options->compromised,
+                                  options->restart_workloads,
+                                  options->ignore_workloads,
+                                  options->timeout};
+    run_upkeep(session.globals, *machines, {.yes = options->yes, .rotates_cas = true},
+               std::bind_front(rotate_cluster_cas, choices));
   });
 }
 

@@ -13,7 +13,7 @@
 #include "config/duration.h"
 #include "host/fault.h"
 #include "host/fd.h"
-#include "machines/remote_backup.h"
+#include "machines/commands/remote_backup.h"
 #include "phases/etcd/backup_timer.h"
 #include "phases/etcd/commands.h"
 #include "phases/timer_unit.h"
@@ -158,9 +158,10 @@ void add_etcd_backup(CLI::App& etcd, Session& session) {
   add_etcd_access(*command, options->access);
   add_dry_run(*command, "show what would be saved; save nothing");
   add_output(*command, session.globals);
-  const auto machines = add_machines_file(
-      *command, {"place", "--snapshot-only", "--encrypt", "--no-encrypt", "--key-file",
-                 "--public-key", "--passphrase-fd", "--keep", "--keep-for", "--drill"});
+  const auto machines =
+      add_machines_file(*command, {"place", "--snapshot-only", "--encrypt", "--no-encrypt",
+                                   "--key-file", "--public-key", "--passphrase-fd", "--keep",
+                                   "--keep-for", "--drill", "--dry-run"});
   add_store_options(*command, options->store);
   runs(*command, session, [&session, options, machines, place] {
     if (machines->file.empty()) return run_backup(session.globals, *options);

@@ -132,7 +132,7 @@ void add_etcd(CLI::App& command, Session& session) {
     row.add(*made, *options);
     add_shared(*made, *options, row.effect);
     add_output(*made, session.globals);
-    const auto machines = row.effect == EtcdEffect::pauses ? add_machines_file(*made) : nullptr;
+    const auto machines = row.effect == EtcdEffect::pauses ? add_machines_file(*made, {"--dry-run"}) : nullptr;
     runs(*made, session, [&session, &row, options, machines] {
       if (!machines || machines->file.empty())
         return run_etcd_command(session.globals, row, *options);

@@ -12,8 +12,8 @@
 #include "cli/tables.h"
 #include "config/machines.h"
 #include "host/real_files.h"
-#include "machines/restore.h"
-#include "machines/workflow.h"
+#include "machines/commands/apply/workflow.h"
+#include "machines/commands/restore/restore.h"
 #include "phases/reach.h"
 #include "phases/read_configuration.h"
 #include "phases/restore/survivor.h"
@@ -168,7 +168,7 @@ std::shared_ptr<MachinesOptions> add_restore_of_machines(CLI::App& command, Rest
                    "with a file: do not end with kcluster check");
   std::vector<std::string> all;
   for (const auto* option : command.get_options()) all.push_back(option->get_name());
-  return add_machines_file(command, all);
+  return add_changed_machines(command, all, Hooks::run);
 }
 
 }  // namespace

@@ -46,6 +46,7 @@ constexpr Example kExamples[] = {
     {"audit", "--failed", "List only the checks that need attention"},
     {"audit", "--fail-on fail -o json", "Fail a pipeline if a check fails"},
     {"history", "", "List the commands that changed this node"},
+    {"history", "-f cluster.yaml", "Show who ran what on all machines"},
     {"recover", "", "Start the kubelet again after a command was killed"},
     {"upgrade", "", "Show which node to upgrade next"},
     {"upgrade", "apply v1.37.3", "Upgrade the first control plane"},

@@ -32,6 +32,7 @@ Option option_of(const CLI::Option& option) {
   made.value = option.get_items_expected_max() > 0;
   made.several = option.get_items_expected_max() > 1;
   made.required = option.get_required();
+  for (const auto* other : option.get_excludes()) made.excludes_file |= other->get_name() == "--file";
   return made;
 }
 

@@ -17,6 +17,7 @@ struct Outline {
     bool value = false;                ///< a word follows it (always so for an argument)
     bool several = false;              ///< it may be given more than once, or with many words
     bool required = false;
+    bool excludes_file = false;  ///< it is refused together with a Machines file
     bool operator==(const Option&) const = default;
   };
   struct Phase {

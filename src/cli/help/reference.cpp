@@ -56,7 +56,8 @@ std::string command_sections(const Outline& command, std::vector<Outline::Option
   for (const auto& each : command.flags)
     if (!command.inherits_flags || std::ranges::count(inherited, each) == 0)
       options.push_back(
-          {code_span(term_of(each)), each.help + (each.required ? " (required)" : "")});
+          {code_span(term_of(each)), each.help + (each.required ? " (required)" : "") +
+                                         (each.excludes_file ? " (not with `--file`)" : "")});
   if (name_of(command) != "phase")
     for (const auto& each : command.phases) phases.push_back({code_span(each.path), each.summary});
   text += markdown_table(options) + markdown_table(phases);
@@ -138,10 +139,12 @@ std::string configuration_page() {
   auto text = page_head("Configuration keys",
                         "A file has one or more of these YAML documents. `Machines` is kcluster's "
                         "own, for [`kcluster "
-                        "apply`](../apply.md); its relative paths start at the file.\nThe keys of "
-                        "the other documents "
+                        "apply`](../apply.md); its relative paths start at the file.\n`Phase` and "
+                        "`PreflightCheck` declare [your own phases](../guides/own-phases.md). The "
+                        "keys of the other documents "
                         "mean what they mean to kubeadm, the kubelet and kube-proxy.");
-  text += kind_section(machines_kind(), {{"key", "type", "meaning"}});
+  for (const auto* own : {&machines_kind(), &phase_kind(), &preflight_check_kind()})
+    text += kind_section(*own, {{"key", "type", "meaning"}});
   for (const auto& kind : known_kinds())
     if (kind.api_version != kOldApi) text += kind_section(kind, Rows(1, {"key", "type"}));
   return text;

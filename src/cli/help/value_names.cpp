@@ -40,6 +40,7 @@ constexpr ValueName kValueNames[] = {
     {"NAME", "client-name node-name only profile replace s3-profile s3-region"},
     {"NAMES", "apiserver-cert-extra-sans destroyed"},
     {"PHASES", "skip-phases"},
+    {"HOOKS", "skip-hooks"},
     {"PORT", "apiserver-bind-port"},
     {"PROVIDER", "encrypt-secrets provider"},
     {"RECEIPT", "receipt"},

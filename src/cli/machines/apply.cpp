@@ -14,11 +14,11 @@
 #include "cli/session.h"
 #include "config/json_schema.h"
 #include "machines/addons/sources.h"
-#include "machines/describe.h"
-#include "machines/loss.h"
-#include "machines/remote_backup.h"
-#include "machines/survey.h"
-#include "machines/workflow.h"
+#include "machines/commands/apply/describe.h"
+#include "machines/commands/apply/survey.h"
+#include "machines/commands/apply/workflow.h"
+#include "machines/commands/remote_backup.h"
+#include "machines/commands/restore/loss.h"
 #include "manifest/template.h"
 #include "phases/reach.h"
 #include "plan/machines/plan.h"
@@ -42,7 +42,7 @@ void exit_if_changes_are_pending(const Report& report) {
 }
 
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
-  Driver driver(globals, machines);
+  Driver driver(globals, machines, options.yes);
   if (options.exit_code && !driver.runner.dry_run())
     throw Error("--exit-code is only for a dry run", "add --dry-run", Exit::usage);
   options.choices.prune |= options.prune_all;
@@ -54,13 +54,10 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
   options.addons = read_addons(driver.file, tools);
   // a plan that is only shown, or that someone is asked about, must be complete
   if (options.yes && !driver.runner.dry_run()) driver.fleet.connect();
-  const auto approve = plan_approval(options.yes, globals, driver.runner);
-  const ApplyHooks hooks{
-      [&](const Survey&, const ApplyPlan&) { return approve("Apply this plan?"); },
-      [&] { driver.board.close(); }};
+  const ApplyHooks hooks{[&] { driver.board.close(); }};
   std::optional<Error> failed_check;
   const auto work = [&] {
-    failed_check = plan_and_apply(options, hooks, driver.file, driver.fleet, driver.runner);
+    failed_check = plan_and_apply(options, hooks, driver.file, driver.executor);
   };
   try {
     driver.locked(work);
@@ -90,7 +87,7 @@ void print_machines(const Globals& globals) {
 }  // namespace
 
 void add_apply(CLI::App& command, Session& session) {
-  const auto machines = add_machines_file(command);
+  const auto machines = add_changed_machines(command, {}, Hooks::run);
   command.get_option("--file")->required();
   const auto options = std::make_shared<ApplyOptions>();
   command.add_flag("-y,--yes", options->yes, "do not prompt");

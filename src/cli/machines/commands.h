@@ -13,18 +13,28 @@ struct BackupOptions;
 struct ResetChoices;
 struct ClusterRestoreOptions;
 struct DrainChoices;
+class Executor;
 class Members;
 
 struct MachinesOptions {
   std::string file;  ///< "": the command is about this node
   bool accept_new_host_keys = false;
   int sudo_password_fd = -1;
+  std::vector<std::string> skip_hooks;  ///< as in RunChoices
+  bool allow_downgrade = false;
 };
 
 /// Adds --file, and -f where that is free. It excludes the command's flags so far, but for those
 /// named and --output.
 std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
                                                    const std::vector<std::string>& compatible = {});
+
+enum class Hooks { none, run };
+/// The same for a command that changes machines: its --dry-run works with --file, and it gets the
+/// flags of the executor.
+std::shared_ptr<MachinesOptions> add_changed_machines(CLI::App& command,
+                                                      std::vector<std::string> compatible = {},
+                                                      Hooks hooks = Hooks::none);
 
 void add_apply(CLI::App& command, Session& session);
 void add_exec(CLI::App& command, Session& session);
@@ -33,6 +43,7 @@ void add_agent(CLI::App& command, Session& session);
 void add_print_machines(CLI::App& print, Session& session);
 
 void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch);
+void history_of_machines(const Globals& globals, const MachinesOptions& options);
 void doctor_on_machines(const Globals& globals, const MachinesOptions& options);
 void expiration_on_machines(const Globals& globals, const MachinesOptions& options,
                             std::optional<unsigned> warn_days);
@@ -47,14 +58,15 @@ std::vector<CLI::Option*> add_drain_choices(CLI::App& command, DrainChoices& cho
 struct UpkeepScope {
   bool control_planes_only = false;  ///< the workers are not even connected to
   bool yes = false;                  ///< --yes
+  bool rotates_cas = false;          ///< so the nodes may be half way through that
 };
 
 /// Runs the work with the file's machines locked, if they are one cluster, and prints its results.
 void run_upkeep(const Globals& globals, const MachinesOptions& options, const UpkeepScope& scope,
-                const std::function<void(Members&)>& work);
+                const std::function<void(Executor&, Members&)>& work);
 
 /// For a command that covers the cluster from any control plane: runs it on one, and prints what it
-/// printed.
+/// printed. --dry-run is passed on.
 void run_on_control_plane(const Globals& globals, const MachinesOptions& options,
                           std::vector<std::string> words);
 

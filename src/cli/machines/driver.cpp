@@ -6,10 +6,13 @@
 #include <algorithm>
 
 #include "base/warnings.h"
+#include "cli/command_host.h"
+#include "cli/confirm.h"
 #include "cli/etcd/seal_source.h"
 #include "cli/local_runner.h"
 #include "host/fd.h"
-#include "machines/agent.h"
+#include "machines/agent/hook.h"
+#include "machines/agent/serve.h"
 #include "machines/inputs.h"
 #include "phases/read_configuration.h"
 
@@ -20,6 +23,38 @@ namespace {
 Globals without_progress(Globals globals) {
   globals.progress = "none";
   return globals;
+}
+
+Globals for_driver(const Globals& globals) {
+  auto own = without_progress(globals);
+  own.drives_fleet = true;
+  return own;
+}
+
+Fleet::OpenAgent agent_opener(CommandHost* host, Login& login) {
+  if (host == nullptr) return std::bind_front(&Login::open, &login);
+  return [host](const SshTarget& target, const auto& responds) {
+    auto connection = host->connect(target);
+    responds();
+    return connection;
+  };
+}
+
+MachineEvents progress_sink(CommandHost* host, Board& board) {
+  if (host != nullptr) return std::bind_front(&CommandHost::show, host);
+  return std::bind_front(&Board::show, &board);
+}
+
+/// The prompt comes after the board's last line. `reset` has always asked, whatever its output.
+Approve approval(bool yes, const Globals& globals, Driver& driver) {
+  return [yes, &globals, &driver](const std::string& question) {
+    driver.board.close();
+    const bool answered = yes || question.empty();
+    if (globals.command != "kcluster reset" || globals.output == "text" || driver.runner.dry_run())
+      return plan_approval(answered, globals, driver.runner)(question);
+    prompt_unless(answered, "--yes", driver.runner)(question);
+    return true;
+  };
 }
 
 LoginOptions login_options(const MachinesOptions& options, const std::stop_token& stop) {
@@ -45,13 +80,14 @@ MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
   return file;
 }
 
-Driver::Driver(const Globals& globals, const MachinesOptions& options)
-    : runner(without_progress(globals)),
+Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes)
+    : runner(for_driver(globals)),
       file(read_machines_file(options.file, runner.observed())),
       board(choose_progress(globals.progress), globals.verbosity),
       login(login_options(options, runner.stop()), runner.observed(), runner.stop()),
-      fleet(file, std::bind_front(&Login::open, &login),
-            [this](const std::string& machine, const Json& event) { board.show(machine, event); }) {
+      fleet(file, agent_opener(globals.host, login), progress_sink(globals.host, board)),
+      executor(file, fleet, runner, approval(yes, globals, *this),
+               {options.skip_hooks, options.allow_downgrade}) {
   raise_open_file_limit();
   runner.observed().tell = [show = progress_renderer(choose_progress(globals.progress), 0,
                                                      PhaseLines::brief)](const Event& event) {
@@ -61,14 +97,11 @@ Driver::Driver(const Globals& globals, const MachinesOptions& options)
 }
 
 void Driver::locked(const std::function<void()>& work) {
-  if (runner.dry_run()) return work();
-  const auto& ports = runner.ports();
-  const auto host = ports.system.facts();
-  const auto user = ports.environment("USER").value_or("user " + std::to_string(host.uid));
   try {
-    fleet.lock(fmt::format("{}@{} ({})", user, host.hostname, runner.command()));
-    board.close();
-    work();
+    executor.locked([&] {
+      board.close();
+      work();
+    });
     board.close();
   } catch (Interrupted& stop) {
     for (const auto& action : board.running())
@@ -102,8 +135,30 @@ std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
   return options;
 }
 
+std::shared_ptr<MachinesOptions> add_changed_machines(CLI::App& command,
+                                                      std::vector<std::string> compatible,
+                                                      Hooks hooks) {
+  compatible.emplace_back("--dry-run");
+  auto options = add_machines_file(command, compatible);
+  command.add_flag("--allow-downgrade", options->allow_downgrade,
+                   "with a file: go on although a machine has a newer kcluster");
+  if (hooks == Hooks::run)
+    command
+        .add_option("--skip-hooks", options->skip_hooks,
+                    "hooks of the file to skip, comma-separated")
+        ->delimiter(',')
+        ->allow_extra_args(false);
+  return options;
+}
+
 void add_agent(CLI::App& command, Session& session) {
-  runs(command, session, [&session] {
+  const auto* hook = command.add_option("--hook")->group("");
+  runs(command, session, [&session, hook] {
+    if (hook->count() > 0) {
+      LocalRunner runner(session.globals);
+      const auto request = read_configuration(hook->as<std::string>(), runner.ports().files);
+      return run_requested_hook(Json::parse(request), runner);
+    }
     auto globals = without_progress(session.globals);
     globals.log.reset();  // its steps keep their own
     LocalRunner runner(globals);

@@ -6,8 +6,8 @@
 #include "cli/machines/commands.h"
 #include "cli/session.h"
 #include "config/machines.h"
-#include "machines/fleet.h"
-#include "machines/login.h"
+#include "machines/executor/executor.h"
+#include "machines/transport/login.h"
 
 namespace kcluster {
 
@@ -15,10 +15,10 @@ MachinesFile read_machines_file(const std::string& name, const Ports& ports);
 
 /// This end of a command over several machines. Connections open at their first use.
 struct Driver {
-  Driver(const Globals& globals, const MachinesOptions& options);
+  /// `yes` answers the question of a plan.
+  Driver(const Globals& globals, const MachinesOptions& options, bool yes = false);
 
-  /// Runs work that changes machines, with all of them locked. An interruption says what goes on.
-  /// A dry run takes no lock.
+  /// As the executor's. An interruption also says what goes on.
   void locked(const std::function<void()>& work);
 
   LocalRunner runner;
@@ -26,6 +26,7 @@ struct Driver {
   Board board;
   Login login;
   Fleet fleet;
+  Executor executor;
 };
 
 }  // namespace kcluster

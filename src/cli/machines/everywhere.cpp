@@ -13,8 +13,8 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "cli/watch.h"
-#include "machines/overview.h"
-#include "machines/remote_backup.h"
+#include "machines/commands/overview.h"
+#include "machines/commands/remote_backup.h"
 #include "phases/reach.h"
 
 namespace kcluster {
@@ -49,6 +49,11 @@ void status_of_machines(const Globals& globals, const MachinesOptions& options, 
   show(look(), globals, driver);
 }
 
+void history_of_machines(const Globals& globals, const MachinesOptions& options) {
+  Driver driver(globals, options);
+  show(history_overview(driver.file, driver.fleet), globals, driver);
+}
+
 void doctor_on_machines(const Globals& globals, const MachinesOptions& options) {
   Driver driver(globals, options);
   show(doctor_overview(driver.file, driver.fleet, driver.runner), globals, driver);
@@ -63,7 +68,7 @@ void expiration_on_machines(const Globals& globals, const MachinesOptions& optio
 void back_up_from_machines(const Globals& globals, const MachinesOptions& options,
                            BackupOptions backup) {
   Driver driver(globals, options);
-  auto& ports = driver.runner.ports();
+  auto& ports = driver.runner.observed();
   auto& key = backup.seal;
   use_store_of(driver.file, backup.place, backup.store);
   if (backup.place.empty()) backup.place = ".";
@@ -77,6 +82,10 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
   }
   backup.drill |= driver.file.backup && driver.file.backup->drill;
   settle_backup_options(backup, globals);
+  if (driver.runner.dry_run()) {
+    try_backup_remotely(backup.place, driver.file, driver.fleet, ports.report);
+    return print_results(ports.report, globals.output);
+  }
   const auto seal = backup.encrypt ? read_backup_key(backup, driver.runner) : SealSource();
   const bool is_public = !key.public_key.empty();
   const auto input =
@@ -90,12 +99,9 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
 
 void reset_all_machines(const Globals& globals, const MachinesOptions& options,
                         const ResetChoices& choices, bool yes) {
-  Driver driver(globals, options);
+  Driver driver(globals, options, yes);
   Overview overview;
-  driver.locked([&] {
-    overview =
-        reset_all(choices, prompt_unless(yes, "--yes", driver.runner), driver.file, driver.fleet);
-  });
+  driver.locked([&] { overview = reset_all(choices, driver.file, driver.executor); });
   show(overview, globals, driver);
 }
 

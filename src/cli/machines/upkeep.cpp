@@ -14,15 +14,15 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "config/machines.h"
-#include "machines/maintenance.h"
-#include "machines/members.h"
-#include "machines/reboot.h"
-#include "machines/rehearsal.h"
-#include "machines/remote.h"
-#include "machines/remote_backup.h"
-#include "machines/restore.h"
-#include "machines/user_kubeconfig.h"
-#include "machines/workflow.h"
+#include "machines/commands/apply/workflow.h"
+#include "machines/commands/reboot.h"
+#include "machines/commands/remote_backup.h"
+#include "machines/commands/restore/rehearsal.h"
+#include "machines/commands/restore/restore.h"
+#include "machines/executor/members.h"
+#include "machines/executor/user_kubeconfig.h"
+#include "machines/transport/remote.h"
+#include "plan/machines/differences.h"
 #include "report/printable.h"
 #include "workflow/confirm.h"
 
@@ -34,15 +34,6 @@ void drop_machines(MachinesFile& file, const std::function<bool(const MachineSpe
   if (file.machines.empty() || !file.machines.front().control_plane)
     throw Error("no control plane is left in the file", "add a new machine with that role",
                 Exit::usage);
-}
-
-/// The prompt comes after the board's last line.
-Approve approval(bool yes, const Globals& globals, Driver& driver) {
-  return
-      [approve = plan_approval(yes, globals, driver.runner), &driver](const std::string& question) {
-        driver.board.close();
-        return approve(question);
-      };
 }
 
 /// A recovery must not wait for the credentials or the key that only future backups need.
@@ -58,10 +49,10 @@ void skip_backup_timers_if_unusable(Driver& driver) {
   file.backup.reset();
 }
 
-bool approve_after_restore(bool agreed, const Globals& globals, Driver& driver) {
+bool approve_after_restore(bool agreed, FleetPlan plan, Driver& driver) {
+  plan.question = agreed ? "" : "The restore's plan did not show all of this. Apply it?";
   try {
-    return approval(agreed, globals,
-                    driver)("The restore's plan did not show all of this. Apply it?");
+    return driver.executor.approve(plan);
   } catch (const Interrupted&) {
     throw;
   } catch (const Error&) {
@@ -70,19 +61,19 @@ bool approve_after_restore(bool agreed, const Globals& globals, Driver& driver) 
   }
 }
 
-void restore_and_apply(const Globals& globals, const ClusterRestoreOptions& options, bool yes,
-                       Driver& driver, std::optional<Error>& failed_check) {
+void restore_and_apply(const ClusterRestoreOptions& options, Driver& driver,
+                       std::optional<Error>& failed_check) {
   auto& ports = driver.runner.observed();
-  Members members(driver.file, driver.fleet, driver.runner, approval(yes, globals, driver));
-  const auto approved = restore_machines(options, members);
+  auto members = driver.executor.members();
+  const auto approved = restore_machines(options, driver.executor, members);
   if (!approved) return;
   skip_backup_timers_if_unusable(driver);
   auto results = std::exchange(ports.report.results, {});
-  const auto approve = [&](const Survey& survey, const ApplyPlan& plan) {
-    return approve_after_restore(yes || approved->forecast.covers(survey, plan), globals, driver);
+  const auto approve = [&](const Survey& survey, const FleetPlan& plan) {
+    return approve_after_restore(approved->forecast.covers(survey, plan), plan, driver);
   };
-  const ApplyHooks hooks{approve, [&] { driver.board.close(); }};
-  failed_check = plan_and_apply(options.apply, hooks, driver.file, driver.fleet, driver.runner);
+  const ApplyHooks hooks{[&] { driver.board.close(); }, approve};
+  failed_check = plan_and_apply(options.apply, hooks, driver.file, driver.executor);
   ports.report.results.push_back(failures_result(driver.fleet));
   Result applied{"apply", object_of(ports.report), ""};
   for (const auto& result : ports.report.results) applied.words += result.words;
@@ -104,16 +95,17 @@ std::vector<CLI::Option*> add_drain_choices(CLI::App& command, DrainChoices& cho
 }
 
 void run_upkeep(const Globals& globals, const MachinesOptions& options, const UpkeepScope& scope,
-                const std::function<void(Members&)>& work) {
-  Driver driver(globals, options);
+                const std::function<void(Executor&, Members&)>& work) {
+  Driver driver(globals, options, scope.yes);
   auto& ports = driver.runner.observed();
   if (scope.control_planes_only)
     drop_machines(driver.file, std::not_fn(&MachineSpec::control_plane));
   check_user_kubeconfig("", ports);
   driver.locked([&] {
-    Members members(driver.file, driver.fleet, driver.runner, approval(scope.yes, globals, driver));
+    auto members = driver.executor.members();
+    if (scope.rotates_cas) accept_changing_cas(members.survey);
     members.require_cluster();
-    work(members);
+    work(driver.executor, members);
   });
   print_results(ports.report, globals.output);
   std::fflush(stdout);
@@ -123,25 +115,25 @@ void run_upkeep(const Globals& globals, const MachinesOptions& options, const Up
 void run_on_control_plane(const Globals& globals, const MachinesOptions& options,
                           std::vector<std::string> words) {
   Driver driver(globals, options);
-  words.insert(words.begin(), "kcluster");
   words.push_back("--output=" + globals.output);
+  if (globals.dry_run) words.emplace_back("--dry-run");
   for (const auto& machine : driver.file.machines) {
     const auto is_member = [&] {
       if (driver.fleet.at(machine).facts().control_plane.empty())
         throw Error("it is not a control plane of any cluster", driver.file.command("apply"));
     };
     if (!machine.control_plane || !driver.fleet.attempt_on(machine.name, is_member)) continue;
-    const auto outcome = driver.fleet.at(machine).run(words);
-    fmt::print("{}", printable(outcome.out));
-    require_success(outcome);
-    return fmt::print(stderr, "{}", printable(outcome.err));
+    const auto ending = driver.fleet.at(machine).relay(words);
+    fmt::print("{}", printable(ending.out));
+    require_success(ending);
+    return fmt::print(stderr, "{}", printable(ending.err));
   }
   driver.fleet.require_no_failure();
 }
 
 void restore_from_file(const Globals& globals, const MachinesOptions& options,
                        ClusterRestoreOptions restore, std::string& key_file, bool yes) {
-  Driver driver(globals, options);
+  Driver driver(globals, options, yes);
   auto& ports = driver.runner.observed();
   auto& backup = restore.restore.backup;
   const auto& destroyed = restore.restore.choices.without;
@@ -159,7 +151,7 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
   }
   std::optional<Error> failed_check;
   try {
-    driver.locked([&] { restore_and_apply(globals, restore, yes, driver, failed_check); });
+    driver.locked([&] { restore_and_apply(restore, driver, failed_check); });
   } catch (Error& error) {
     if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
       error.remedy =
@@ -174,7 +166,7 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
 }
 
 void add_reboot(CLI::App& command, Session& session) {
-  const auto machines = add_machines_file(command);
+  const auto machines = add_changed_machines(command, {}, Hooks::run);
   command.get_option("--file")->required();
   const auto options = std::make_shared<RebootOptions>();
   command.add_flag("--if-needed", options->if_needed,
@@ -184,11 +176,11 @@ void add_reboot(CLI::App& command, Session& session) {
       "shell command for each drained machine before its reboot, such as \"apt-get -y upgrade\"");
   add_drain_choices(command, options->drain);
   const auto* yes = command.add_flag("-y,--yes")->description("do not prompt");
-  add_dry_run(command, "show the plan; change nothing");
+  add_dry_run(command, "check the machines and show the plan; change nothing");
   add_output(command, session.globals);
   runs(command, session, [&session, machines, options, yes] {
     run_upkeep(session.globals, *machines, {.yes = yes->count() > 0 && yes->as<bool>()},
-               [&](Members& members) { reboot_machines(*options, members); });
+               std::bind_front(reboot_machines, *options));
   });
 }
 

@@ -33,18 +33,52 @@ std::string AddonCluster::key_of(const Json& object) {
 }
 
 std::vector<Json> AddonCluster::read_all(const std::vector<Json>& objects) {
+  std::vector<std::string> paths;
+  for (const auto& object : objects) paths.push_back(locate(object).value_or(""));
+  const auto listed = list_collections_of(paths);
+  std::vector<Json> found(objects.size());
   std::vector<Request> requests;
   std::vector<std::size_t> places;
-  for (std::size_t i = 0; i < objects.size(); ++i)
-    if (const auto path = locate(objects[i])) {
-      requests.push_back({"GET", *path});
+  for (std::size_t i = 0; i < paths.size(); ++i) {
+    if (listed.contains(paths[i])) {
+      found[i] = listed.at(paths[i]);
+    } else if (!paths[i].empty()) {
+      requests.push_back({"GET", paths[i]});
       places.push_back(i);
     }
-  std::vector<Json> found(objects.size());
+  }
   const auto responses = leader_.send_to_api(requests);
   for (std::size_t i = 0; i < responses.size(); ++i)
     found[places[i]] = object_in(responses[i], requests[i].path);
   return found;
+}
+
+/// The limit keeps a few objects in a huge collection cheap. Secrets are never listed, so that
+/// those of others stay in the cluster.
+std::map<std::string, Json> AddonCluster::list_collections_of(
+    const std::vector<std::string>& paths) {
+  constexpr std::size_t kWorthAList = 10;
+  std::map<std::string, std::size_t> counts;
+  for (const auto& path : paths) ++counts[path.substr(0, path.rfind('/'))];
+  std::vector<Request> requests;
+  for (const auto& [collection, count] : counts)
+    if (count >= kWorthAList && !collection.empty() && !collection.ends_with("/secrets"))
+      requests.push_back({"GET", collection + "?limit=" + std::to_string(2 * count)});
+  std::map<std::string, Json> listed;
+  const auto responses = leader_.send_to_api(requests);
+  for (std::size_t i = 0; i < responses.size(); ++i) {
+    const auto list = Json::parse(responses[i].body, nullptr, false);
+    const auto collection = requests[i].path.substr(0, requests[i].path.find('?'));
+    const auto kind = string_in(list, "/kind");
+    for (auto item : list_in(list, "/items")) {
+      // The items of Kubernetes' own kinds lack these two.
+      item.emplace("apiVersion", string_in(list, "/apiVersion"));
+      item.emplace("kind", kind.substr(0, kind.rfind("List")));
+      const auto path = collection + "/" + string_in(item, "/metadata/name");
+      listed[path] = std::move(item);
+    }
+  }
+  return listed;
 }
 
 Json AddonCluster::object_in(const Response& response, const std::string& path) {

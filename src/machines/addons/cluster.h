@@ -1,11 +1,12 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "kube/client.h"
 #include "kube/discovery.h"
-#include "machines/remote.h"
+#include "machines/transport/remote.h"
 
 namespace kcluster {
 
@@ -40,6 +41,10 @@ class AddonCluster {
   std::vector<Json> list_metadata(const std::string& path);
 
  private:
+  /// By their paths: the objects of those collections of which many are wanted. Some may be
+  /// missing.
+  std::map<std::string, Json> list_collections_of(const std::vector<std::string>& paths);
+
   Remote& leader_;
   Client api_;
   ServedKinds kinds_;

@@ -32,13 +32,14 @@ class Comparer {
   Comparer(const FieldRules& rules, AddonCluster& cluster) : rules_(rules), cluster_(cluster) {}
 
   std::vector<Comparison> compare(const std::vector<Json>& objects) {
+    auto live = cluster_.read_all(objects);
     std::vector<Request> requests;
-    for (const auto& object : objects) add_requests(object, requests);
+    for (const auto& object : objects) requests.push_back(dry_run_of(object));
     const auto responses = cluster_.leader().send_to_api(requests);
     std::vector<Comparison> all;
     for (std::size_t i = 0; i < objects.size(); ++i) {
-      auto& one = all.emplace_back(Comparison{objects[i]});
-      take_responses(responses[2 * i], responses[2 * i + 1], one);
+      auto& one = all.emplace_back(Comparison{objects[i], std::move(live[i])});
+      take_dry_run(responses[i], one);
       if (one.live.is_null() || one.result.is_null()) continue;
       if (one.live != one.result) {
         if (is_torn(one)) ask_again(one);
@@ -50,15 +51,13 @@ class Comparer {
   }
 
  private:
-  void add_requests(const Json& object, std::vector<Request>& requests) {
-    const auto path = cluster_.path_of(object).value();
-    requests.push_back({"GET", path});
-    requests.push_back(apply_request(path, object, rules_.manager));
-    requests.back().path += "&dryRun=All";
+  Request dry_run_of(const Json& object) {
+    auto request = apply_request(cluster_.path_of(object).value(), object, rules_.manager);
+    request.path += "&dryRun=All";
+    return request;
   }
 
-  void take_responses(const Response& read, const Response& dry_run, Comparison& one) {
-    one.live = cluster_.object_in(read, cluster_.path_of(one.wanted).value());
+  static void take_dry_run(const Response& dry_run, Comparison& one) {
     one.result = dry_run.ok() ? Json::parse(dry_run.body) : Json();
     one.refusal = dry_run.ok() ? Response() : readable_refusal(dry_run, one.wanted);
   }
@@ -71,11 +70,12 @@ class Comparer {
 
   void ask_again(Comparison& one) {
     constexpr int kTries = 5;
-    std::vector<Request> requests;
-    add_requests(one.wanted, requests);
+    const std::vector<Request> requests{{"GET", cluster_.path_of(one.wanted).value()},
+                                        dry_run_of(one.wanted)};
     for (int tries = 0; tries == 0 || (tries < kTries && is_torn(one)); ++tries) {
       const auto responses = cluster_.leader().send_to_api(requests);
-      take_responses(responses[0], responses[1], one);
+      one.live = cluster_.object_in(responses[0], requests[0].path);
+      take_dry_run(responses[1], one);
     }
   }
 

@@ -11,8 +11,8 @@
 #include "config/duration.h"
 #include "diagnosis/mask.h"
 #include "kube/kubeconfig.h"
+#include "machines/executor/user_kubeconfig.h"
 #include "machines/inputs.h"
-#include "machines/user_kubeconfig.h"
 #include "phases/network/read_manifests.h"
 #include "plan/machines/file_sets.h"
 

@@ -5,7 +5,7 @@
 #include "config/machines.h"
 #include "host/scratch_folder.h"
 #include "machines/addons/release.h"
-#include "machines/remote.h"
+#include "machines/transport/remote.h"
 #include "ports/ports.h"
 
 namespace kcluster {

@@ -1,6 +1,6 @@
 #pragma once
 #include "config/machines.h"
-#include "machines/remote.h"
+#include "machines/transport/remote.h"
 #include "plan/machines/plan.h"
 #include "ports/ports.h"
 

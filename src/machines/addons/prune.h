@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "machines/addons/planning.h"
-#include "machines/remote.h"
+#include "machines/transport/remote.h"
 
 namespace kcluster {
 

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "config/machines.h"
-#include "machines/remote.h"
+#include "machines/transport/remote.h"
 #include "plan/machines/plan.h"
 #include "ports/ports.h"
 

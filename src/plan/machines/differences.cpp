@@ -42,6 +42,23 @@ void replace_taints(const Json& before, const Json& wanted, Json& node) {
   if (taints != present) node["spec"]["taints"] = taints;
 }
 
+bool share_a_pin(const std::vector<std::string>& some, const std::vector<std::string>& others) {
+  return std::ranges::find_first_of(some, others) != some.end();
+}
+
+std::optional<Finding> half_rotated_cluster(const Survey& survey) {
+  for (const auto& leader : survey.machines) {
+    if (!leader.facts || leader.facts->changing_cas.empty()) continue;
+    for (const auto& machine : survey.machines)
+      if (machine.facts && share_a_pin(machine.facts->cas, leader.facts->changing_cas) &&
+          !share_a_pin(machine.facts->cas, leader.facts->cas))
+        return fault(
+            machine.spec.name, "it still has the CA that an unfinished rotation replaces",
+            "finish that first: kcluster certs rotate-ca all --compromised -f " + survey.file_name);
+  }
+  return std::nullopt;
+}
+
 std::optional<Finding> identity_fault(const SeenMachine& machine,
                                       const std::vector<std::string>& cas) {
   const auto& spec = machine.spec;
@@ -51,7 +68,7 @@ std::optional<Finding> identity_fault(const SeenMachine& machine,
                  "use one of " + join(facts.addresses, ", ") +
                      "; an address only for ssh goes into ssh.host");
   if (facts.node.empty()) return std::nullopt;
-  if (std::ranges::find_first_of(facts.cas, cas) == facts.cas.end())
+  if (!share_a_pin(facts.cas, cas))
     return fault(spec.name,
                  fmt::format("it is node {} of another cluster, at {}", facts.node, facts.server),
                  "check its address, or run `kcluster reset` there");
@@ -364,7 +381,16 @@ Json marked_node(Json node, const MachineSpec& spec) {
   return node;
 }
 
+void accept_changing_cas(Survey& survey) {
+  for (const auto& leader : survey.machines)
+    for (auto& machine : survey.machines)
+      if (leader.facts && machine.facts &&
+          share_a_pin(machine.facts->cas, leader.facts->changing_cas))
+        machine.facts->cas = leader.facts->changing_cas;
+}
+
 std::vector<Finding> identity_faults(const Survey& survey, const std::string& endpoint) {
+  if (const auto rotation = half_rotated_cluster(survey)) return {*rotation};
   if (const auto empty = reinstalled_control_plane(survey, endpoint)) return {*empty};
   if (const auto mixed = copy_beside_original(survey)) return {*mixed};
   const auto& cas = survey.machine(survey.leader).facts->cas;

@@ -43,6 +43,10 @@ Json marked_node(Json node, const MachineSpec& spec);
 /// That annotation: labels and taints.
 Json applied_marks(const Json& node);
 
+/// Half way through `certs rotate-ca --compromised`, the nodes of one cluster share no CA. This
+/// gives each of them both.
+void accept_changing_cas(Survey& survey);
+
 /// Machines that are not what the file calls them, or are of another cluster than the leader.
 /// `endpoint` is the file's; "": it has none.
 std::vector<Finding> identity_faults(const Survey& survey, const std::string& endpoint = {});

@@ -1,9 +1,7 @@
 #include "plan/machines/plan.h"
 
 #include <algorithm>
-#include <charconv>
 
-#include "base/error.h"
 #include "base/text.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/few_names.h"
@@ -15,7 +13,7 @@ namespace kcluster {
 namespace {
 
 using Do = MachineAction::Kind;
-using Lane = std::vector<MachineAction>;
+using Lane = FleetLane;
 
 std::string set_up_summary(const std::vector<std::string>& packages,
                            const std::vector<std::string>& missing) {
@@ -41,6 +39,15 @@ std::string files_summary(const FileSetPreview& preview) {
   return parts.empty() ? "update its files" : join(parts, "; ");
 }
 
+std::string program_summary(const MachineFacts& facts) {
+  auto summary = "install kcluster as " + facts.program;
+  if (!facts.newer_kcluster.empty())
+    summary += ", although the machine has " + facts.newer_kcluster;
+  if (!facts.packaged_program.empty())
+    summary += "; " + facts.packaged_program + " belongs to its package, and stays";
+  return summary;
+}
+
 void add_file_set(const SeenMachine& machine, const std::string& set, Lane& lane) {
   const auto due = machine.due_file_sets.find(set);
   if (due == machine.due_file_sets.end()) return;
@@ -59,7 +66,7 @@ class Planner {
                           [&](const auto& each) { return each.spec.name == survey.leader; });
   }
 
-  ApplyPlan plan() {
+  FleetPlan plan() {
     side_by_side(&Planner::prepare);
     create_cluster();
     const auto lost = lost_control_planes(file_, survey_);
@@ -78,49 +85,63 @@ class Planner {
     std::erase_if(unlisted, [&](const auto& name) { return std::ranges::count(lost, name) > 0; });
     remove(unlisted);
     close();
+    check_upgrade_first();
     plan_.force = choices_.force;
+    plan_.awaits_nodes = true;
+    plan_.question = "Apply this plan?";
     return plan_;
   }
 
-  ApplyPlan preparation() {
+  FleetPlan preparation() {
     std::erase_if(reached_, [](const SeenMachine& each) { return each.is_member(); });
     side_by_side(&Planner::prepare);
-    plan_.awaits_nodes = false;
     return plan_;
   }
 
  private:
   using Rule = Lane (Planner::*)(const SeenMachine&) const;
 
-  void add(ApplyStage stage) {
-    std::erase_if(stage.lanes, [](const Lane& lane) { return lane.empty(); });
-    if (!stage.lanes.empty()) plan_.stages.push_back(std::move(stage));
+  void add(FleetStage stage) { plan_.add(std::move(stage)); }
+
+  /// Unless an earlier step changes what the upgrade's preflight would find.
+  void check_upgrade_first() {
+    const auto is_unfinished = [](const SeenMachine& each) {
+      return each.facts->unfinished.starts_with("upgrade");
+    };
+    if (std::ranges::any_of(reached_, is_unfinished)) return;
+    bool before_etcd_step = false;
+    for (auto& stage : plan_.stages) {
+      auto& action = stage.lanes.front().front();
+      if (action.kind == Do::upgrade)
+        action.check = node_command::upgrade_preflight(file_, before_etcd_step);
+      if (action.kind == Do::upgrade_etcd)
+        before_etcd_step = true;
+      else if (stage.disruptive || action.kind == Do::replace || action.kind == Do::remove_member)
+        return;
+    }
   }
 
+  std::string rollback_hint() const { return "to roll back: " + file_.command("upgrade rollback"); }
+
   void side_by_side(Rule rule) {
-    ApplyStage stage;
+    FleetStage stage;
     for (const auto& machine : reached_) stage.lanes.push_back((this->*rule)(machine));
     add(stage);
   }
 
   /// Members only: control planes one by one, then workers in batches.
   void rolling(Rule rule) {
-    const auto workers = std::ranges::count(file_.machines, false, &MachineSpec::control_plane);
-    const auto size = batch_size(choices_.batch, static_cast<std::size_t>(workers));
-    std::vector<Lane> batch;
-    for (const auto& machine : reached_) {
-      if (auto lane = machine.is_member() ? (this->*rule)(machine) : Lane(); !lane.empty())
-        batch.push_back(lane);
-      if (machine.spec.control_plane || batch.size() == size) add({std::exchange(batch, {}), true});
-    }
-    add({batch, true});
+    FleetStage stage{.disruptive = true};
+    for (const auto& machine : reached_)
+      if (machine.is_member()) stage.lanes.push_back((this->*rule)(machine));
+    plan_.add_rolling(std::move(stage), survey_, choices_.batch);
   }
 
   Lane prepare(const SeenMachine& machine) const {
     const auto& name = machine.spec.name;
     Lane lane;
     if (!machine.facts->same_program)
-      lane.push_back({Do::send_program, name, "install kcluster as " + machine.facts->program});
+      lane.push_back({Do::send_program, name, program_summary(*machine.facts)});
     add_file_set(machine, kProxySet, lane);
     if (const auto packages = packages_to_set_up(file_, machine); !packages.empty())
       lane.push_back(
@@ -140,7 +161,7 @@ class Planner {
   /// that waits long for etcd's quorum exits, and sits out a back-off.
   void create_cluster() {
     Lane cas;
-    ApplyStage start;
+    FleetStage start;
     if (!survey_.exists)
       start.lanes.push_back({{Do::init, survey_.leader, "create the cluster, " + version_}});
     for (const auto& machine : reached_) {
@@ -179,8 +200,12 @@ class Planner {
         if (join(restarts, ", ").find(each) == std::string::npos) restarts.push_back(each);
     }
     if (parts.empty()) return {};
-    return {{name == survey_.leader ? Do::reconfigure : Do::follow, name, join(parts, "; "),
-             join(restarts, ", ")}};
+    const bool leads = name == survey_.leader;
+    return {{.kind = leads ? Do::reconfigure : Do::follow,
+             .machine = name,
+             .summary = join(parts, "; "),
+             .restarts = join(restarts, ", "),
+             .failure_hint = leads ? "" : "to roll back: apply the previous file"}};
   }
 
   Lane endpoint(const SeenMachine& machine) const {
@@ -207,20 +232,27 @@ class Planner {
     if (!machine.spec.control_plane ||
         (!first && facts.control_plane == version_ && facts.unfinished != "upgrade node"))
       return {};
-    return {{first ? Do::upgrade : Do::upgrade_node, machine.spec.name,
-             "upgrade the control plane to " + version_, "etcd, control plane"}};
+    return {{.kind = first ? Do::upgrade : Do::upgrade_node,
+             .machine = machine.spec.name,
+             .summary = "upgrade the control plane to " + version_,
+             .restarts = "etcd, control plane",
+             .failure_hint = first ? "" : rollback_hint()}};
   }
 
   Lane upgrade_kubelet(const SeenMachine& machine) const {
     if (running_kubelet(survey_, machine) == version_ && machine.facts->unfinished != "drain")
       return {};
-    return {{Do::upgrade_kubelet, machine.spec.name, "drain, upgrade the kubelet to " + version_,
-             "kubelet, pods"}};
+    return {{.kind = Do::upgrade_kubelet,
+             .machine = machine.spec.name,
+             .summary = "drain, upgrade the kubelet to " + version_,
+             .restarts = "kubelet, pods",
+             .drains = true,
+             .failure_hint = rollback_hint()}};
   }
 
   /// etcd takes one learner at a time, so the control planes share a lane.
   void joins() {
-    ApplyStage stage{{Lane()}};
+    FleetStage stage{{Lane()}};
     for (const auto& machine : reached_) {
       if (machine.is_member() || machine.spec.name == survey_.leader) continue;
       if (machine.spec.control_plane)
@@ -307,39 +339,16 @@ class Planner {
   const ApplyChoices& choices_;
   std::string version_;
   std::vector<SeenMachine> reached_;  ///< the leader first
-  ApplyPlan plan_;
+  FleetPlan plan_;
 };
 
 }  // namespace
 
-const SeenMachine& Survey::machine(const std::string& name) const {
-  return *std::ranges::find_if(machines,
-                               [&](const SeenMachine& each) { return each.spec.name == name; });
-}
-
-std::vector<MachineAction> ApplyPlan::actions() const {
-  std::vector<MachineAction> all;
-  for (const auto& stage : stages)
-    for (const auto& lane : stage.lanes) all.insert(all.end(), lane.begin(), lane.end());
-  return all;
-}
-
-std::size_t batch_size(const std::string& batch, std::size_t workers) {
-  std::size_t number = 0;
-  const std::string_view unit =
-      std::from_chars(batch.data(), batch.data() + batch.size(), number).ptr;
-  if (number > 0 && unit.empty()) return number;
-  if (number > 0 && number <= 100 && unit == "%")
-    return std::max<std::size_t>(1, workers * number / 100);
-  throw Error("invalid --batch \"" + batch + "\"",
-              "use a number of workers such as 2, or a share such as 10%", Exit::usage);
-}
-
-ApplyPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices) {
+FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices) {
   return Planner(file, survey, choices).plan();
 }
 
-ApplyPlan plan_preparation(const MachinesFile& file, const Survey& survey) {
+FleetPlan plan_preparation(const MachinesFile& file, const Survey& survey) {
   return Planner(file, survey, {}).preparation();
 }
 

@@ -7,6 +7,7 @@
 
 #include "config/machines.h"
 #include "plan/machines/addons.h"
+#include "plan/machines/node_commands.h"
 #include "plan/network_manifest.h"
 
 namespace kcluster {
@@ -40,7 +41,12 @@ struct MachineFacts {
   std::string kubelet_socket = {};  ///< of a member's runtime
   std::vector<std::string> file_sets = {};  ///< the names of those that it has (file_sets.h)
   std::string etcd_image = {};              ///< in its manifest; "": it has no etcd
-  bool owes_backup = false;  ///< an earlier run did not get to the one that it planned
+  bool owes_backup = false;           ///< an earlier run did not get to the one that it planned
+  std::string newer_kcluster = {};    ///< the version that it has, if that is newer than this one
+  std::string packaged_program = {};  ///< another build that belongs to dpkg, and so stays
+  bool needs_reboot = false;
+  /// While it leads `certs rotate-ca --compromised`: the pins of the old and the new cluster CA.
+  std::vector<std::string> changing_cas = {};
 };
 
 /// What writing a FileSet would do.
@@ -62,6 +68,7 @@ struct SeenMachine {
   std::string backup_changes = {};  ///< what a timer that is due changes, besides its schedule
   bool backup_untested = false;     ///< that timer is new, or has another destination or key
   bool retention_changes = false;
+  Json upgrade = {};  ///< of `kcluster upgrade status`
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -69,7 +76,12 @@ struct SeenMachine {
   }
 };
 
-/// The machines of a file and their cluster.
+struct PerformedAction {
+  std::string machine, summary;
+  Json output = {};  ///< what its command has printed as JSON
+};
+
+/// The machines of a file and their cluster. Each command fills in what its planner needs.
 struct Survey {
   std::vector<SeenMachine> machines;
   std::string leader;  ///< the control plane through which the cluster is managed
@@ -94,13 +106,23 @@ struct Survey {
   std::vector<std::string> bundled_images = {};      ///< the names of those in the file's bundle
   std::map<std::string, Json> inheritances = {};     ///< by machine (plan/machines/old_nodes.h)
   std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
+  Json rotation = {};                                ///< of the CAs; null: none is under way
+  std::vector<std::string> rebooted = {};            ///< by an interrupted run of the same command
+  std::vector<PerformedAction> performed = {};       ///< by this run so far
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
+  std::vector<std::string> control_planes() const;  ///< the leader first
+  std::vector<std::string> workers() const;         ///< those that were reached
 };
 
 struct MachineAction {
   enum class Kind {
+    // The executor's own. Any other needs a handler.
+    command,
+    hook,
+    end_maintenance,
+    // apply
     send_program,
     install,
     write_files,
@@ -129,31 +151,75 @@ struct MachineAction {
     prune_addon,
     remove,
     resume_webhooks,
-    backup
+    backup,
+    // reboot, upgrade rollback, certs
+    reboot,
+    downgrade_kubelet,
+    recover_worker,
+    begin_compromised,
+    end_compromised,
+    take_over_keys,
+    // etcd restore
+    receive_data,
+    stop_for_restore,
+    start_restored,
+    restore_onto_new_machine,
+    remove_lost_nodes,
+    reconnect,
+    complete_restore
   };
   Kind kind;
   std::string machine, summary, restarts;
-  std::string member = {};  ///< the name of the member, node, set of files or add-on; etcd's tag
+  std::string member = {};  ///< the name of the member, node, set of files, add-on or hook; a tag
+  std::optional<NodeCommand> command = {};
+  /// Changes nothing, and fails if the action would be refused. It runs in a dry run and before a
+  /// question, so it must not depend on earlier steps.
+  std::optional<NodeCommand> check = {};
+  /// The executor drains the node before, and uncordons it once it is ready again.
+  bool drains = false;
+  /// Nothing on the node looks after etcd's quorum and the cluster lock, so the executor does.
+  bool stops_machine = false;
+  std::string failure_hint = {};  ///< is added to the remedy
 };
 
-/// Lanes run side by side, the actions of a lane in order. Unless a stage is disruptive, its lanes
-/// wait only for earlier work on their own machines and on the leader.
-struct ApplyStage {
-  std::vector<std::vector<MachineAction>> lanes;
-  bool disruptive =
-      false;               ///< any failure ends the run, and the cluster must be healthy afterwards
-  bool after_all = false;  ///< it waits for all earlier stages
-  bool closing = false;    ///< it also waits until the new nodes are ready
+using FleetLane = std::vector<MachineAction>;
+
+/// Lanes run side by side, the actions of a lane in order. By default a lane waits only for earlier
+/// work on its own machines and on the leader, and a worker's failure ends only its own actions.
+struct FleetStage {
+  std::vector<FleetLane> lanes;
+  bool disruptive = false;  ///< as `essential`, and the cluster must be healthy afterwards
+  bool after_all = false;   ///< it waits for all earlier stages, and its failure ends no other
+  bool closing = false;     ///< it also waits until the new nodes are ready
+  bool essential = false;   ///< it runs alone, and any failure ends the run
+  /// Afterwards the command surveys and plans again; the later stages only say what is to come.
+  bool plans_again = false;
+  bool refreshes_kubeconfig = false;  ///< the user's, afterwards
+  std::string checkpoint = {};        ///< the command writes it down before the stage begins
+
+  bool runs_alone() const { return disruptive || essential; }
 };
 
-struct ApplyPlan {
-  std::vector<ApplyStage> stages;
+/// What a command with -f does. Its planner is a pure function of the file and a survey, and
+/// machines/executor carries it out.
+struct FleetPlan {
+  std::vector<FleetStage> stages;
   std::vector<std::string> unlisted;              ///< nodes that are not in the file, and stay
   bool force = false;                             ///< drains also evict pods without a controller
-  bool awaits_nodes = true;                       ///< at its end, until the new ones are ready
+  bool awaits_nodes = false;                      ///< at its end, until the new ones are ready
   std::vector<std::string> unlisted_addons = {};  ///< as in AddonPlan
+  Duration timeout = std::chrono::minutes(5);     ///< for a drain, and again for the node's return
+  std::string question = {};                      ///< "": the command asks nothing
+  std::string summary = {};                       ///< its last words
+  /// Shown with the actions: what becomes of a machine that has none.
+  std::vector<std::pair<std::string, std::string>> remarks = {};
 
   std::vector<MachineAction> actions() const;
+  /// Leaves out empty lanes, and a stage that is then empty.
+  void add(FleetStage stage);
+  /// The same with one stage for each control plane's lane and for each batch of workers' lanes.
+  /// Nodes whose maintenance was interrupted come first in their role.
+  void add_rolling(FleetStage stage, const Survey& survey, const std::string& batch);
 };
 
 struct ApplyChoices {
@@ -166,9 +232,13 @@ struct ApplyChoices {
 /// At least 1. Throws Error (exit usage) for an invalid --batch.
 std::size_t batch_size(const std::string& batch, std::size_t workers);
 
-ApplyPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices);
+/// An action that runs this command.
+MachineAction command_action(const std::string& machine, const std::string& summary,
+                             const NodeCommand& command);
+
+FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices);
 
 /// Only what the machines that are in no cluster need before they can join one.
-ApplyPlan plan_preparation(const MachinesFile& file, const Survey& survey);
+FleetPlan plan_preparation(const MachinesFile& file, const Survey& survey);
 
 }  // namespace kcluster

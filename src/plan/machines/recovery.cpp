@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/shell.h"
@@ -40,10 +41,13 @@ std::optional<ClusterRecovery> parse_recovery(const std::string& text) {
   if (value_in(root, "/version") != 1 || stage == std::end(kStages) ||
       list_in(root, "/machines").empty())
     return std::nullopt;
+  const auto spec =
+      attempt([&] { return parse_restore_spec(value_in(root, "/spec").dump(), kRecoveryJournal); });
+  if (!spec) return std::nullopt;
   const auto& began = value_in(root, "/began");
   return ClusterRecovery{string_in(root, "/asked"),
                          string_in(root, "/backup"),
-                         parse_restore_spec(value_in(root, "/spec").dump(), kRecoveryJournal),
+                         *spec,
                          texts_in(root, "/machines"),
                          texts_in(root, "/leftOut"),
                          value_in(root, "/ontoNewMachine") == true,
@@ -98,12 +102,21 @@ bool ClusterRecovery::restores(const std::string& machine) const {
   return std::ranges::count(machines, machine) > 0;
 }
 
+std::string recovery_stage_name(ClusterRecovery::Stage stage) {
+  return kStages[static_cast<int>(stage)];
+}
+
+ClusterRecovery::Stage recovery_stage_named(const std::string& name) {
+  return static_cast<ClusterRecovery::Stage>(std::ranges::find(kStages, name) -
+                                             std::begin(kStages));
+}
+
 std::string recovery_text(const ClusterRecovery& recovery) {
   Json root{{"kind", "kcluster-recovery"},    {"version", 1},
             {"asked", recovery.asked},        {"backup", recovery.backup},
             {"spec", to_json(recovery.spec)}, {"machines", recovery.machines},
             {"leftOut", recovery.left_out},   {"ontoNewMachine", recovery.onto_new_machine},
-            {"undoable", recovery.undoable},  {"stage", kStages[static_cast<int>(recovery.stage)]}};
+            {"undoable", recovery.undoable},  {"stage", recovery_stage_name(recovery.stage)}};
   root.update({{"suspendsWebhooks", recovery.suspends_webhooks},
                {"rehearsal", kRehearsals[static_cast<int>(recovery.rehearsal)]},
                {"began", recovery.began}});
@@ -123,6 +136,7 @@ std::vector<std::string> rehearsal_flags(Rehearsal rehearsal) {
 void adapt_to_rehearsal(Rehearsal rehearsal, MachinesFile& file) {
   if (rehearsal == Rehearsal::none) return;
   file.backup.reset();
+  file.setup.hooks.clear();  // they may work on the original's balancers and storage
   file.virtual_ip.clear();
   file.holds_workloads = rehearsal == Rehearsal::workloads_held;
   const auto own = host_port(file.machines.front().address, file.config.init.local_api.bind_port);
@@ -140,7 +154,20 @@ std::optional<ClusterRecovery> last_recovery(const Survey& survey) {
   return last;
 }
 
+std::optional<Finding> unreadable_recovery_fault(const Survey& survey) {
+  for (const auto& machine : survey.machines)
+    if (machine.facts && !machine.facts->recovery.empty() &&
+        !parse_recovery(machine.facts->recovery))
+      return loss(machine.spec.name,
+                  fmt::format("{} on {} is damaged, or from a newer kcluster; a restore may be "
+                              "unfinished",
+                              kRecoveryJournal, machine.spec.name),
+                  "use that newer kcluster; if there is none, delete the file there");
+  return std::nullopt;
+}
+
 std::optional<Finding> open_recovery_fault(const MachinesFile& file, const Survey& survey) {
+  if (auto unreadable = unreadable_recovery_fault(survey)) return unreadable;
   const auto recovery = last_recovery(survey);
   if (!recovery || !recovery->is_restoring()) return std::nullopt;
   auto again = recovery->is_undoing() ? "--undo --discard-writes" : shell_word(recovery->asked);

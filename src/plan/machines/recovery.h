@@ -46,6 +46,10 @@ struct ClusterRecovery {
   bool restores(const std::string& machine) const;
 };
 
+/// As the journal has it, and the reverse.
+std::string recovery_stage_name(ClusterRecovery::Stage stage);
+ClusterRecovery::Stage recovery_stage_named(const std::string& name);
+
 std::string recovery_text(const ClusterRecovery& recovery);
 
 /// Whether that text is the journal of a rehearsal.
@@ -61,7 +65,10 @@ void adapt_to_rehearsal(Rehearsal rehearsal, MachinesFile& file);
 /// The newest that any machine knows, as far as it has got.
 std::optional<ClusterRecovery> last_recovery(const Survey& survey);
 
-/// The fault that names the command which finishes it; nullopt unless one is restoring.
+/// A journal that is damaged, or of a newer kcluster. It may stand for an unfinished restore.
+std::optional<Finding> unreadable_recovery_fault(const Survey& survey);
+
+/// That, or the fault that names the command which finishes it; nullopt unless one is restoring.
 std::optional<Finding> open_recovery_fault(const MachinesFile& file, const Survey& survey);
 
 /// Throws Error (exit preflight) with that fault.

@@ -1,4 +1,4 @@
-#include "machines/connector.h"
+#include "machines/transport/connector.h"
 
 #include <catch2/catch.hpp>
 #include <latch>

@@ -1,4 +1,4 @@
-#include "machines/queues.h"
+#include "machines/executor/queues.h"
 
 #include <catch2/catch.hpp>
 #include <latch>

@@ -2,9 +2,9 @@
 
 #include "host/dialog.h"
 #include "host/interrupt.h"
-#include "machines/login.h"
-#include "machines/remote.h"
-#include "machines/survey.h"
+#include "machines/commands/apply/survey.h"
+#include "machines/transport/login.h"
+#include "machines/transport/remote.h"
 
 using namespace kcluster;
 
@@ -12,10 +12,8 @@ namespace {
 
 /// A machine that answers the first request with these lines, and hangs up.
 Remote scripted(const std::string& lines, const std::function<void(const Json&)>& events = {}) {
-  return {std::make_unique<Dialog>(
-              std::vector<std::string>{"sh", "-c", "read -r request; printf '%s\\n' \"$0\"", lines},
-              std::stop_token()),
-          events};
+  const std::vector<std::string> argv{"sh", "-c", "read -r request; printf '%s\\n' \"$0\"", lines};
+  return {connection_over(std::make_unique<Dialog>(argv, std::stop_token())), events};
 }
 
 }  // namespace
@@ -26,20 +24,25 @@ TEST_CASE("lines that are no message are skipped, and a hang-up is no verdict") 
   auto remote =
       scripted("sudo: unable to resolve host\n[1]\n{\"event\": \"began\"}\n{\"result\": 7}",
                [&](const Json&) { ++events; });
-  CHECK(remote.call("time") == 7);
+  CHECK(remote.etcd_revision() == 7);
   CHECK(events == 1);
-  CHECK_THROWS_AS(remote.call("time"), Unreachable);
+  CHECK_THROWS_AS(remote.etcd_revision(), Unreachable);
 }
 
 TEST_CASE("a command's error arrives with its remedy and without secrets") {
   try {
-    require_success(
-        {1, "", "warning: first\nerror: bad token abcdef.0123456789abcdef\n  try: again\n"});
+    const Error failure("bad token abcdef.0123456789abcdef", "again");
+    require_success(ending_of({1, "", "error: not this one\n"}, error_file_text(failure)));
     FAIL("it succeeded");
   } catch (const Error& error) {
     CHECK_THAT(error.what(), Catch::StartsWith("bad token") && !Catch::Contains("0123456789"));
     CHECK(error.remedy == "again");
   }
+}
+
+TEST_CASE("a program without an error file is quoted, whatever its output looks like") {
+  CHECK_THROWS_WITH(require_success(ending_of({3, "", "error: one\n  try: two\n"}, "")),
+                    "exit code 3:\nerror: one\n  try: two");
 }
 
 TEST_CASE("clocks are compared with each other, not with the driver's") {

@@ -1,4 +1,4 @@
-#include "machines/restore_forecast.h"
+#include "machines/commands/restore/restore_forecast.h"
 
 #include <catch2/catch.hpp>
 
@@ -7,7 +7,7 @@ namespace kcluster {
 TEST_CASE("after a restore, the user is asked again about whatever disrupts and was not shown") {
   using Kind = MachineAction::Kind;
   const auto plan_of = [](const MachineAction& action) {
-    ApplyPlan plan;
+    FleetPlan plan;
     plan.stages.emplace_back().lanes.emplace_back().push_back(action);
     return plan;
   };

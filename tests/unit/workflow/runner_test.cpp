@@ -2,7 +2,6 @@
 
 #include <catch2/catch.hpp>
 
-#include "base/attempt.h"
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
@@ -10,9 +9,9 @@
 #include "kube/client.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/names.h"
-#include "tests/support/mortal_ports.h"
 #include "workflow/dry_run.h"
 #include "workflow/history.h"
+#include "workflow/node_lock.h"
 
 #include <future>
 
@@ -75,7 +74,13 @@ struct RunnerNode {
   }
 
   Platform platform(Files& disk, const std::shared_ptr<Http>& server) {
-    return {{disk, system, clock, report, [server](const Endpoint&) { return server; }},
+    return {{disk,
+             system,
+             clock,
+             report,
+             [server](const Endpoint&) { return server; },
+             {},
+             [this](const std::string& name) { return environment[name]; }},
             journals,
             [this] { return stop.get_token(); },
             [this] { stop = {}; }};
@@ -83,16 +88,10 @@ struct RunnerNode {
   Runner runner(const std::string& command = "kcluster banner", bool dry_run = false) {
     return {platform(files, api), {.command = command, .dry_run = dry_run}};
   }
-  void run(const BannerPlan& plan) { runner().run_undoable<BannerPlan>(kBanner, plan); }
-
-  /// Whether the process died at that change.
-  bool is_killed(const BannerPlan& plan, unsigned change) {
-    const auto life = std::make_shared<Life>(change, Tear::after);
-    MortalFiles disk(files, life);
-    return crashes([&] {
-      Runner dying(platform(disk, std::make_shared<MortalHttp>(api, life)), {"kcluster banner"});
-      dying.run_undoable<BannerPlan>(kBanner, plan);
-    });
+  void run(const BannerPlan& plan) {
+    auto one = runner();
+    one.begin_transaction();
+    one.run<BannerPlan>(kBanner, plan);
   }
 
   /// "file/object"
@@ -112,6 +111,7 @@ struct RunnerNode {
   Report report;
   std::shared_ptr<MemoryHttp> api = std::make_shared<MemoryHttp>();
   std::vector<JournalKind> journals;
+  std::map<std::string, std::string> environment;
   std::stop_source stop;
 };
 
@@ -128,34 +128,28 @@ TEST_CASE("a table runs, and the history says that it succeeded") {
   CHECK_NOTHROW(node.runner("kcluster other").begin_transaction());
 }
 
-TEST_CASE("a failed table is rolled back without any code of its own") {
+TEST_CASE("the history says at which phase a table failed, and who ran it") {
   RunnerNode node;
+  node.environment["SUDO_USER"] = "anna";
   CHECK_THROWS_WITH(node.run({"new", true}), "the banner is wrong");
-  CHECK(node.banners() == "old/old");
-  CHECK(read_history(node.files).back().state == Ending::rolled_back);
-  CHECK(read_history(node.files).back().phase == "verify");
-  CHECK_NOTHROW(node.runner("kcluster other").begin_transaction());
+  const auto entry = read_history(node.files).back();
+  CHECK(entry.state == Ending::failed);
+  CHECK(entry.phase == "verify");
+  CHECK(entry.by == "anna");
 }
 
-TEST_CASE("a killed table blocks other transactions until it is continued or rolled back") {
-  const bool fails = GENERATE(false, true);
-  unsigned half_done = 0;
-  for (unsigned change = 1;; ++change) {
-    CAPTURE(fails, change);
-    RunnerNode node;
-    if (!node.is_killed({"new"}, change)) break;
-    if (node.banners() == "new/old") {
-      ++half_done;
-      CHECK(read_history(node.files).back().state == Ending::interrupted);
-      CHECK_THROWS_WITH(node.runner("kcluster other").begin_transaction(),
-                        Contains("`kcluster banner` was interrupted"));
-    }
-    const bool committed = attempt([&] { return node.runner("x").require_finished(), true; }) &&
-                           node.banners() == "new/new";
-    CHECK(static_cast<bool>(attempt([&] { return node.run({"new", fails}), true; })) == !fails);
-    CHECK(node.banners() == (fails && !committed ? "old/old" : "new/new"));
-  }
-  CHECK(half_done > 0);
+TEST_CASE("while a command with -f works on the node, only its own steps change anything") {
+  RunnerNode node;
+  node.files.write(kFleetLock, "anna@laptop (kcluster reboot) has been working", {0600});
+  node.system.machine.locked = {kFleetLock};
+  CHECK_THROWS_WITH(node.run({"new"}), Contains("anna@laptop (kcluster reboot)"));
+  CHECK_THROWS_WITH(publish_banner({"new"}, node.runner().ports()), Contains("anna@laptop"));
+  CHECK(node.banners() == "old/old");
+  CHECK_NOTHROW(node.runner("kcluster recover").lock_node());
+  SECTION("a step of that run") { node.environment[kFleetRunVariable] = "anna@laptop"; }
+  SECTION("after its agent was killed") { node.system.machine.locked.clear(); }
+  node.run({"new"});
+  CHECK(node.banners() == "new/new");
 }
 
 TEST_CASE("the cluster lock is held across the phases that ask for it, and no others") {
@@ -181,7 +175,7 @@ TEST_CASE("a dry run takes no lock, and no port of it reaches the node or the cl
   {
     auto runner = node.runner("kcluster banner", true);
     runner.reach({"https://192.168.1.20:6443"});
-    runner.run_undoable<BannerPlan>(kBanner, {"new"});
+    runner.run<BannerPlan>(kBanner, {"new"});
     CHECK(runner.dry_run_changes().files.size() == 1);
     CHECK(runner.dry_run_changes().requests.size() == 1);
     runner.observed().files.remove(kBannerFile);
@@ -222,7 +216,7 @@ TEST_CASE("the history keeps 20 runs of a command, and what made a rollback unsa
   node.journals = {{"upgrade", [](const Files&) {}, [](const Files&) { return std::string("7"); }}};
   CHECK(node.runner().rollback_blocker("7").empty());
   node.runner().invalidate_rollbacks();
-  node.runner("kcluster other").run_undoable<BannerPlan>(kBanner, {"other"});
+  node.runner("kcluster other").run<BannerPlan>(kBanner, {"other"});
   for (int run = 0; run < 25; ++run) node.run({"new"});
   CHECK(read_history(node.files).size() == 22);
   CHECK(node.runner("kcluster other").rollback_blocker("7") == "kcluster banner");

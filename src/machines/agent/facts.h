@@ -1,0 +1,14 @@
+#pragma once
+#include <string>
+
+#include "host/system.h"
+#include "plan/machines/plan.h"
+#include "ports/ports.h"
+
+namespace kcluster {
+
+/// What this machine says of itself to `kcluster apply`. Changes nothing and asks no cluster.
+MachineFacts observe_machine(const Files& files, const System& system,
+                             const std::string& own_program);
+
+}  // namespace kcluster

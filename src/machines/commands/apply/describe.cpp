@@ -1,0 +1,67 @@
+#include "machines/commands/apply/describe.h"
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "kube/objects.h"
+#include "kubernetes/names.h"
+#include "observe/membership.h"
+#include "observe/settings.h"
+#include "phases/network/bridge.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/reconfigure/table.h"
+#include "plan/machines/documents.h"
+#include "plan/machines/file_sets.h"
+
+namespace kcluster {
+
+namespace {
+
+// A Secret, since the text of a file and a chart's values may be confidential.
+constexpr const char* kSetupKeys = "kcluster-setup";
+
+std::string setup_keys_path() {
+  return std::string("/api/v1/namespaces/kube-system/secrets/") + kSetupKeys;
+}
+
+/// `files` brings them back.
+Json without_file_volumes(Json settings) {
+  for (const auto* component : {"apiServer", "controllerManager", "scheduler"}) {
+    Json volumes = Json::array();
+    for (const auto& volume : list_in(settings, std::string("/") + component + "/extraVolumes"))
+      if (!string_in(volume, "/name").starts_with(kFileVolumePrefix)) volumes.push_back(volume);
+    if (settings[component].is_object()) settings[component].erase("extraVolumes");
+    if (!volumes.empty()) settings[component]["extraVolumes"] = volumes;
+  }
+  return settings;
+}
+
+}  // namespace
+
+void save_setup_keys(const MachinesFile& file, Client& api) {
+  if (!file.setup.written.empty())
+    api.create_or_update(
+        secret_object(names::kube_system, kSetupKeys, "keys", file.setup.written.dump()));
+  else if (api.get(setup_keys_path()))
+    api.remove(setup_keys_path());
+}
+
+std::string describe_own_cluster(Ports& ports) {
+  const auto member = observe_membership(ports.files);
+  if (!member.control_plane)
+    throw Error("this node is not a control plane", "run the command on one", Exit::usage);
+  const auto api = own_client(ports);
+  Json machines{{"podNetwork", bridge_wanted(api) ? "bridge" : "none"}};
+  if (const auto address = shared_virtual_ip(api); !address.empty())
+    machines["endpoint"]["virtualIP"] = address;
+  if (const auto user = ports.environment("SUDO_USER")) machines["ssh"]["user"] = *user;
+  const auto stored = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");
+  const auto keys = Json::parse(unbase64(stored).value_or(""), nullptr, false);
+  auto settings = observe_settings(api, member);
+  if (keys.is_object()) machines.update(keys);
+  if (machines.contains("files")) settings = without_file_volumes(settings);
+  return describe_cluster(machines, cluster_nodes(api), settings, member);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,373 @@
+#include "machines/commands/apply/survey.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/shell.h"
+#include "base/text.h"
+#include "config/syntax.h"
+#include "host/await.h"
+#include "kube/client.h"
+#include "kube/objects.h"
+#include "kubernetes/names.h"
+#include "kubernetes/ports.h"
+#include "machines/addons/plan.h"
+#include "machines/commands/apply/backup_changes.h"
+#include "machines/commands/apply/old_nodes.h"
+#include "machines/commands/apply/send_file_sets.h"
+#include "machines/commands/restore/loss.h"
+#include "manifest/template.h"
+#include "manifest/units.h"
+#include "observe/stored_configuration.h"
+#include "phases/network/bridge.h"
+#include "phases/network/virtual_ip.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/restore/webhooks.h"
+#include "plan/cilium_pool.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/documents.h"
+#include "plan/machines/file_sets.h"
+#include "plan/machines/old_nodes.h"
+#include "plan/machines/recovery.h"
+#include "plan/machines/together.h"
+
+namespace kcluster {
+namespace {
+
+constexpr Seconds kClockSkew{5};
+
+void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
+  const auto files = send_files_for_reconfigure(file, survey.machine(survey.leader), leader);
+  const auto plan = leader.query(node_command::plan_settings(file, files));
+  const auto note = [&](const Json& node) {
+    survey.reconfigured[node.at("node")] =
+        join(node.at("restarts").get<std::vector<std::string>>(), ", ");
+  };
+  survey.settings = plan.at("settings");
+  if ((files.empty() && !list_in(plan, "/change/files").empty()) ||
+      !list_in(plan, "/change/objects").empty())
+    note(plan["change"]);
+  for (const auto& node : list_in(plan, "/behind")) note(node);
+}
+
+void read_etcd_members(Remote& leader, Survey& survey) {
+  const auto listed = leader.query(node_command::etcd_members());
+  for (const auto& member : list_in(listed, "/members"))
+    survey.etcd_members[string_in(member, "/name")] = !list_in(member, "/clientURLs").empty();
+}
+
+void find_unresponsive_members(const MachinesFile& file, Remote& leader, Survey& survey) {
+  const auto is_new = [](const SeenMachine& each) {
+    return each.spec.control_plane && !each.is_member();
+  };
+  if (file.config.cluster.external_etcd || std::ranges::none_of(survey.machines, is_new)) return;
+  const auto silent = attempt([&] { return unresponsive_members(leader.etcd_members()); });
+  for (const auto& name : silent.value.value_or(std::vector<std::string>{}))
+    if (!survey.etcd_members.contains(name) ||
+        survey.etcd_members.at(name))  // else it has never run
+      survey.unresponsive_members.insert(name);
+}
+
+/// People cordon a broken node, so `--replace` does not pass that on.
+void find_inheritances(const Client& api, Survey& survey) {
+  survey.inheritances = read_inheritances(api);
+  for (const auto& machine : survey.machines) {
+    const auto old = survey.nodes.find(machine.spec.name);
+    if (old == survey.nodes.end() || !has_predecessor(survey, machine)) continue;
+    auto inheritance = inheritance_of(old->second);
+    inheritance["spec"].erase("unschedulable");
+    if (!inherited_marks(inheritance).empty()) survey.inheritances[old->first] = inheritance;
+  }
+}
+
+void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
+  const Client api(leader.api(), {&here.clock, Seconds(30)});
+  const auto stored = stored_configuration(api);
+  survey.version = stored.kubernetes_version.text();
+  auto endpoint = parse_host_port(stored.control_plane_endpoint);
+  if (endpoint && endpoint->port.empty())
+    endpoint->port = std::to_string(file.config.init.local_api.bind_port);
+  survey.endpoint = endpoint ? endpoint->text() : "";
+  survey.virtual_ip = shared_virtual_ip(api);
+  for (const auto& node : cluster_nodes(api))
+    survey.nodes[string_in(node, "/metadata/name")] = node;
+  if (needs_etcd_members(survey)) read_etcd_members(leader, survey);
+  find_unresponsive_members(file, leader, survey);
+  find_inheritances(api, survey);
+  if (!file.holds_workloads) survey.suspended_webhooks = suspended_webhooks(api);
+  if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
+    throw Error("a running cluster cannot change to or from the bridge network",
+                "set `podNetwork: none` to leave its network as it is");
+  complete_from_cluster(stored, file);
+  if (!file.has_network_manifest()) return;
+  const auto receipt = network_receipt(survey.network);
+  survey.network_due =
+      !file.holds_workloads &&
+      value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") != receipt["data"];
+}
+
+std::vector<Cidr> machine_networks(const MachinesFile& file, const Survey& survey) {
+  std::vector<Cidr> networks;
+  for (const auto& machine : survey.machines)
+    for (const auto& text : machine.facts ? machine.facts->networks : std::vector<std::string>{})
+      if (const auto network = parse_cidr(text)) networks.push_back(*network);
+  for (const auto& machine : file.machines)  // an unreachable one may be in another network
+    if (const auto ip = parse_ip(machine.address)) networks.push_back({*ip, ip->bits()});
+  return networks;
+}
+
+void fit_network(std::vector<NetworkManifest>& manifests, MachinesFile& file, const Fleet& fleet,
+                 const Survey& survey) {
+  if (!survey.exists) require_complete_network(manifests);
+  const auto fitted = fit_ranges(manifests, file.config.cluster.networking.pod_subnet,
+                                 PodSubnetIs::open, machine_networks(file, survey));
+  if (!fitted.pod_subnet.empty()) file.set_pod_subnet(fitted.pod_subnet);
+  for (const auto& notice : fitted.notices) fleet.notify(survey.leader, notice);
+}
+
+void fit_network_addon(MachinesFile& file, const Fleet& fleet, Survey& survey) {
+  if (!survey.addons) return;
+  for (auto& addon : *survey.addons)
+    if (addon.spec.pod_network && !addon.manifests.empty())
+      fit_network(addon.manifests, file, fleet, survey);
+}
+
+/// By the scripts' own test, so that none of them refuses after other machines have changed.
+std::string unsupported_system(Remote& remote) {
+  const auto outcome = remote.run_program({"bash", "-c", ". ./input && require_system"},
+                                          find_template("setup-common.sh").text);
+  return attempt([&] { return require_success(outcome), true; }).why;
+}
+
+/// The findings that setup-container.sh fixes.
+constexpr const char* kFixedBySetup[] = {"CRI", "CgroupDriver", "ContainerRuntimeVersion",
+                                         "FileContent--proc-sys-net-ipv4-ip_forward",
+                                         "FileContent--proc-sys-net-ipv6-conf-default-forwarding"};
+
+/// The file as it would be if the machine's runtime were set up already.
+MachinesFile with_runtime_set_up(MachinesFile file, const SeenMachine& machine) {
+  const auto runtime = runtime_to_set_up(file, machine);
+  if (std::ranges::count(packages_to_set_up(file, machine), runtime) == 0) return file;
+  auto& node = file.documents["InitConfiguration"]["nodeRegistration"];
+  if (file.config.init.node.cri_socket.empty()) node["criSocket"] = socket_of_runtime(runtime);
+  const auto& ignored = file.config.init.node.ignore_preflight_errors;
+  if (std::ranges::count(ignored, "all", lower) == 0)
+    for (const auto* check : kFixedBySetup) node["ignorePreflightErrors"].push_back(check);
+  return file;
+}
+
+/// The same once it has the files that it is about to get.
+MachinesFile with_files_written(MachinesFile file, const SeenMachine& machine) {
+  if (!machine.due_file_sets.contains(kFilesSet)) return file;
+  const auto& etcd = file.config.cluster.external_etcd;
+  const auto& patches = file.config.init.patches_directory;
+  const bool ignores_all =
+      std::ranges::count(file.config.init.node.ignore_preflight_errors, "all", lower) > 0;
+  auto& init = file.documents["InitConfiguration"];
+  for (const auto& path : machine.due_file_sets.at(kFilesSet).paths) {
+    if (!patches.empty() && path.starts_with(patches) && init.is_object()) init.erase("patches");
+    if (etcd && !ignores_all &&
+        (path == etcd->ca_file || path == etcd->cert_file || path == etcd->key_file))
+      for (const auto* check : {"ExternalEtcdClientCertificates", "ExternalEtcdVersion"})
+        init["nodeRegistration"]["ignorePreflightErrors"].push_back(check);
+  }
+  if (init.is_null()) file.documents.erase("InitConfiguration");
+  return file;
+}
+
+/// Before its packages are installed, only the machine itself can be judged.
+bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
+  return check == "Disk" || check == "Clock" ||
+         (spec.control_plane &&
+          (check == "NumCPU" || check == "Mem" || check == "Port" || check == "NetworkRanges"));
+}
+
+void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote& remote,
+                   const Fleet& fleet) {
+  auto missing = missing_packages(file, machine);
+  std::erase(missing, "keepalived");
+  const auto assumed = with_files_written(with_runtime_set_up(file, machine), machine);
+  const auto warn = [&](const std::string& check, const std::string& text) {
+    const auto is_fixed = [&](const char* each) { return check == each; };
+    const bool sets_up = assumed.documents != file.documents;
+    if (!sets_up || std::ranges::none_of(kFixedBySetup, is_fixed))
+      fleet.warn(machine.spec.name, check + ": " + text);
+  };
+  if (missing.empty() && !machine.spec.control_plane)
+    return remote.run(node_command::join_preflight(assumed, machine.spec),
+                      [&](const Event& event) { warn(event.subject, event.text); });
+  const auto report = remote.query(node_command::preflight(assumed, machine.spec));
+  std::string faults;
+  for (const auto& check : list_in(report, "/checks"))
+    for (const auto& finding : list_in(check, "/findings")) {
+      if (!missing.empty() && !is_about_hardware(check.at("name"), machine.spec)) continue;
+      const auto name = string_in(finding, "/name"), remedy = string_in(finding, "/remedy");
+      const auto text = string_in(finding, "/what") + (remedy.empty() ? "" : "; " + remedy);
+      if (finding.at("weight") == "error")
+        faults += fmt::format("\n  {}: {}", name, text);
+      else
+        warn(name, text);
+    }
+  if (!faults.empty()) throw Error("preflight failed" + faults, kIgnoreInFile);
+}
+
+/// Between members, the cluster's health says more.
+void check_ports(const MachinesFile& file, const Survey& survey, const SeenMachine& from,
+                 Remote& remote) {
+  std::vector<TcpTarget> targets;
+  for (const auto& to : survey.machines) {
+    if (!to.facts || &to == &from || (to.is_member() && from.is_member())) continue;
+    const auto add = [&](unsigned port) {
+      targets.push_back({to.spec.name, to.spec.address, port});
+    };
+    if (to.spec.control_plane) add(file.config.init.local_api.bind_port);
+    if (from.spec.control_plane) add(ports::kubelet);
+    if (!from.spec.control_plane || !to.spec.control_plane || file.config.cluster.external_etcd)
+      continue;
+    add(ports::etcd_client);
+    add(ports::etcd_peer);
+  }
+  std::vector<std::string> blocked;
+  for (const auto& target : remote.blocked(targets))
+    blocked.push_back(fmt::format("{} port {}", target.name, target.port));
+  if (!blocked.empty())
+    throw Error("it cannot reach " + join(blocked, ", "),
+                "open these TCP ports in the firewalls between them");
+}
+
+/// Only as much as the time of the call cannot explain.
+Millis clock_offset(Remote& remote, const Clock& clock) {
+  const auto before = clock.now();
+  const auto there = remote.now();
+  return std::chrono::duration_cast<Millis>(
+      there - std::clamp(there, before, std::max(before, clock.now())));
+}
+
+void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
+                   Remote& remote, const Fleet& fleet) {
+  if (file.install_packages && !machine.unsupported_system.empty() &&
+      (!missing_packages(file, machine).empty() || needs_new_kubelet(file, survey, machine)))
+    throw Error(machine.unsupported_system,
+                "install its packages yourself, and set `install: nothing`");
+  if (!machine.is_member() && machine.facts->unfinished.empty())
+    run_preflight(file, machine, remote, fleet);
+  check_ports(file, survey, machine, remote);
+  if (machine.spec.control_plane && !file.virtual_ip.empty())
+    remote.check_virtual_ip(file.virtual_ip, machine.spec.address,
+                            machine.spec.name == survey.leader && survey.virtual_ip.empty());
+  if (machine.backup_due &&
+      remote.run_program({"systemd-analyze", "calendar", "--", file.backup->schedule}).exit != 0)
+    throw Error("invalid backup.schedule \"" + file.backup->schedule + "\"",
+                "use one such as daily; see systemd.time(7)");
+}
+
+void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& here, Survey& survey) {
+  std::mutex lock;
+  std::map<std::string, Millis> offsets;
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    const auto& machine = survey.machine(spec.name);
+    check_machine(file, survey, machine, remote, fleet);
+    // settings come before an upgrade, so an unfinished one has them already
+    if (survey.exists && spec.name == survey.leader &&
+        !machine.facts->unfinished.starts_with("upgrade"))
+      plan_settings(file, remote, survey);
+    const auto offset = clock_offset(remote, here.clock);
+    const std::lock_guard held(lock);
+    offsets[spec.name] = offset;
+  });
+  fleet.refuse_if_unfit(clock_faults(offsets));
+}
+
+}  // namespace
+
+void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& file) {
+  if (file.has_pod_network() && file.config.cluster.networking.pod_subnet.empty() &&
+      !stored.networking.pod_subnet.empty())
+    file.set_pod_subnet(stored.networking.pod_subnet.text());
+  keep_named_file_volumes(stored, file);
+}
+
+Json network_receipt(const PodNetwork& network) {
+  std::vector<std::string> digests;
+  for (const auto& manifest : network.manifests) digests.push_back("sha256:" + manifest.sha256);
+  return config_map(names::kube_system, "kcluster-apply", {{"podNetwork", join(digests, ",")}});
+}
+
+std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) {
+  std::vector<Millis> sorted;
+  for (const auto& entry : offsets) sorted.push_back(entry.second);
+  std::sort(sorted.begin(), sorted.end());
+  std::vector<Finding> faults;
+  for (const auto& [name, offset] : offsets)
+    if (const auto skew = offset - sorted[sorted.size() / 2]; std::chrono::abs(skew) > kClockSkew)
+      faults.push_back(
+          {Finding::Weight::error, name, "",
+           fmt::format("its clock is {} {} the others", in_words(std::chrono::abs(skew)),
+                       skew > Millis(0) ? "ahead of" : "behind"),
+           "on every machine: timedatectl set-ntp true"});
+  return faults;
+}
+
+void survey_systems(const MachinesFile& file, Fleet& fleet, Survey& survey) {
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    machine.unsupported_system = unsupported_system(remote);
+  });
+}
+
+void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey) {
+  const auto is_upgrading = [](const SeenMachine& each) {
+    return each.facts && each.facts->unfinished.starts_with("upgrade");
+  };
+  const bool upgrading = std::ranges::any_of(survey.machines, is_upgrading);
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    find_due_file_sets(file, machine, remote, fleet);
+    if (upgrading && machine.is_member() && machine.due_file_sets.erase(kFilesSet) > 0)
+      fleet.warn(spec.name, "the interrupted upgrade comes first; run apply again for its files");
+  });
+  fleet.refuse_if_unfit();
+}
+
+void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet, Ports& here,
+                    Survey& survey) {
+  refuse_open_recovery(file, survey);
+  fleet.refuse_if_unfit(identity_faults(survey, file.endpoint()));
+  if (const auto& leader = survey.machine(survey.leader);
+      survey.exists && has_lost_address(leader) &&
+      !attempt([&] { return fleet.at(leader.spec).api()->get("/readyz"); }))
+    fleet.refuse_if_unfit({{Finding::Weight::error, survey.leader, "",
+                            "its control plane still uses " + leader.facts->advertise_address +
+                                ", which the machine no longer has",
+                            "there: kcluster reconfigure address " + leader.spec.address +
+                                "; it prints what the other nodes have to run"}});
+  survey_backup_timers(file, here, fleet, survey);
+  survey.network_due = file.has_network_manifest();
+  if (survey.exists)
+    fleet.attempt_on(survey.leader,
+                     [&] { read_cluster(file, fleet.at(survey.leader), here, survey); });
+  fleet.refuse_if_unfit();
+  if (survey.network_due) fit_network(survey.network.manifests, file, fleet, survey);
+  fit_network_addon(file, fleet, survey);
+  fleet.refuse_if_unfit(apply_faults(file, survey, choices));
+  survey_file_sets(file, fleet, survey);
+  check_all_machines(file, fleet, here, survey);
+}
+
+void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet& fleet, Ports& here,
+                   Survey& survey) {
+  auto& plan = survey.addon_plan =
+      plan_addons(file, survey, choices, fleet.at(survey.leader), here);
+  const auto networks = machine_networks(file, survey);
+  for (const auto& step : plan.changes)
+    for (const auto& each : step.objects)
+      if (each.kind == ObjectChange::Kind::add)
+        if (auto warning = check_cilium_pool(each.object, networks, file.machines.size()))
+          plan.warnings.push_back(*warning);
+  for (const auto& text : plan.warnings) fleet.warn(survey.leader, text);
+  for (const auto& text : plan.notices) fleet.notify(survey.leader, text);
+}
+
+}  // namespace kcluster

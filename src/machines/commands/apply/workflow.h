@@ -1,0 +1,47 @@
+#pragma once
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "machines/executor/executor.h"
+#include "plan/machines/plan.h"
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+struct ApplyRequest {
+  ApplyChoices choices;
+  std::string kubeconfig;  ///< to add the cluster to; empty: the one that kubectl uses
+  bool skip_check = false;
+  PodNetwork network;
+  /// nullopt for a restore, whose data has them already.
+  std::optional<std::vector<ListedAddon>> addons = {};
+  std::vector<std::string> bundled_images = {};  ///< as in Survey
+  Ports* tools = nullptr;  ///< with `addons`: they run helm, also in a dry run
+  bool diff = false;       ///< the plan shows fields and file contents
+};
+
+struct ApplyHooks {
+  /// Closes the progress display, before the next plan is shown.
+  std::function<void()> round_ended;
+  /// Shows the report, which has that plan, and asks; by default as the executor does.
+  std::function<bool(const Survey&, FleetPlan)> approve = {};
+};
+
+/// Reads what the file refers to, except for add-ons and backups. Throws Error for what is wrong on
+/// the machine that runs `apply`, before any other is asked.
+void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& ports);
+
+/// Checks the machines, reports the plan, carries it out, saves the kubeconfig and checks the
+/// cluster. Workers that respond late get a second round. Returns the failure of that check, to be
+/// thrown once the results are shown.
+std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,
+                                    MachinesFile& file, Executor& executor);
+
+/// The settings that the plan changes.
+Result planned_settings(const Survey& survey);
+
+/// The machines that have failed, for -o json.
+Result failures_result(const Fleet& fleet);
+
+}  // namespace kcluster

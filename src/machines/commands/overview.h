@@ -1,0 +1,33 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+#include "base/report.h"
+#include "machines/executor/executor.h"
+#include "plan/reset/plan.h"
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+/// One table with the answers of all machines of a file. Those that failed are in it, too.
+struct Overview {
+  Report report;
+  std::optional<Error> error = {};  ///< to be thrown once the table is shown
+};
+
+/// `file_name` is for the remedy.
+Overview status_overview(const std::string& file_name, const MachinesFile& file, Fleet& fleet,
+                         Runner& runner);
+Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner);
+Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFile& file,
+                             Fleet& fleet);
+/// Runs a program on every machine, without a shell.
+Overview exec_overview(std::vector<std::string> argv, const MachinesFile& file, Fleet& fleet);
+/// Who has run what, with -f or on a node.
+Overview history_overview(const MachinesFile& file, Fleet& fleet);
+/// Deletes the cluster on every machine. The fleet has to be locked.
+Overview reset_all(const ResetChoices& choices, const MachinesFile& file, Executor& executor);
+
+}  // namespace kcluster

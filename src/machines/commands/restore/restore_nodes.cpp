@@ -1,0 +1,136 @@
+#include "machines/commands/restore/restore_nodes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "config/machines.h"
+#include "host/temporary_file.h"
+#include "kube/client.h"
+#include "kubernetes/names.h"
+#include "machines/commands/apply/old_nodes.h"
+#include "machines/transport/remote.h"
+#include "observe/stored_configuration.h"
+#include "phases/etcd/open_backup.h"
+#include "phases/reconfigure/cluster.h"
+#include "phases/reset/remove_node.h"
+#include "plan/endpoint.h"
+#include "plan/machines/documents.h"
+#include "plan/machines/old_nodes.h"
+#include "plan/reset/own_files.h"
+
+namespace kcluster {
+namespace {
+
+/// The garbage collector would take a minute, and CoreDNS may be among them. This only saves time,
+/// so a webhook whose own pods were lost must neither stop the restore nor hold it up.
+void delete_managed_pods(const std::string& node, Members& members) {
+  auto pods = members.api().list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
+  std::ranges::partition(pods, [](const Json& pod) {  // most webhooks spare these
+    return string_in(pod, "/metadata/namespace") == names::kube_system;
+  });
+  const auto deleted = attempt([&] {
+    Client without_retries(members.control_plane().api());
+    for (const auto& pod : pods)
+      if (!list_in(pod, "/metadata/ownerReferences").empty())
+        without_retries.remove(fmt::format("/api/v1/namespaces/{}/pods/{}?gracePeriodSeconds=0",
+                                           string_in(pod, "/metadata/namespace"),
+                                           string_in(pod, "/metadata/name")));
+    return true;
+  });
+  if (!deleted)
+    members.fleet.warn(members.survey.leader,
+                       "the old pods of " + node + " are left to Kubernetes: " + deleted.why);
+}
+
+/// A node that joined after the backup registers again, without its role.
+void await_registration(const std::string& name, Members& members) {
+  Json node;
+  members.here.clock.await(
+      "its kubelet to register", std::chrono::minutes(2), [&]() -> std::optional<std::string> {
+        node = members.api().get("/api/v1/nodes/" + name).value_or(Json());
+        return node.is_null() ? std::optional<std::string>("the cluster has no such node")
+                              : std::nullopt;
+      });
+  const auto& spec = members.survey.machine(name).spec;
+  if (spec.control_plane &&
+      !value_in(node, "/metadata/labels").contains(names::control_plane_label))
+    members.fleet.at(name).step("mark the control plane",
+                                node_command::init_phase("mark-control-plane", members.file, spec));
+}
+
+void check_pod_addresses(const ClusterRecovery& recovery, Members& members) {
+  const auto survives = [&](const SeenMachine& each) {
+    return each.is_member() && !recovery.restores(each.spec.name);
+  };
+  if (std::ranges::none_of(members.survey.machines, survives)) return;
+  const auto checked =
+      attempt([&] { return members.control_plane().recreate_misaddressed_pods(), true; });
+  if (!checked)
+    members.fleet.warn(members.survey.leader,
+                       "cannot compare the pods' addresses with the backup: " + checked.why +
+                           "; `kcluster doctor` finds pods that share one");
+}
+
+/// What a machine has already stays as it is.
+void copy_cluster_files(const ClusterRecovery& recovery, Members& members) {
+  auto joining = members.survey.control_planes();
+  std::erase_if(joining, [&](const std::string& name) { return recovery.restores(name); });
+  Members::Names paths;
+  for (const auto& file : files_to_copy(stored_configuration(members.api())))
+    paths.push_back(file.path);
+  if (joining.empty() || paths.empty()) return;
+  auto& leader = members.control_plane();
+  const auto packed = leader.spool() / "files.tar";
+  paths.insert(paths.begin(), {"tar", "--create", "--dereference", "--ignore-failed-read", "--file",
+                               packed, "--"});
+  require_success(leader.run_program(paths));
+  TemporaryFile archive(temporary_directory(members.here));
+  leader.download(packed, [&](std::string_view piece) { archive.append(piece); });
+  for (const auto& name : joining) {
+    auto& remote = members.fleet.at(name);
+    const auto path = remote.spool() / "files.tar";
+    remote.upload(archive, path);
+    require_success(remote.run_program(
+        {"tar", "--extract", "--skip-old-files", "--directory=/", "--file", path}));
+    members.fleet.notify(name, "it has received the files that the control plane's flags name");
+  }
+}
+
+}  // namespace
+
+void remove_lost_nodes(const ClusterRecovery& recovery, bool prune, Members& members) {
+  auto api = members.api();
+  for (const auto& node : cluster_nodes(api)) {
+    const auto name = string_in(node, "/metadata/name");
+    if (!is_lost_node(name, node, recovery, members.survey, prune)) continue;
+    if (std::ranges::count(members.file.machines, name, &MachineSpec::name) > 0)
+      save_inheritance(name, inheritance_of(node), api);
+    delete_node(name, api);
+    delete_managed_pods(name, members);
+    members.fleet.notify(members.survey.leader, "removed the old node " + name);
+  }
+}
+
+void reconnect_node(const std::string& name, const ClusterRecovery& recovery, Members& members) {
+  auto& remote = members.fleet.at(name);
+  const auto server = recovery.onto_new_machine ? members.control_plane().facts().server : "";
+  if (!server.empty() && members.facts(name).server != server)
+    remote.step("follow the cluster",
+                node_command::follow_cluster(std::string(url_endpoint(server))));
+  else
+    remote.step_of_program("restart the kubelet", {"systemctl", "restart", "kubelet"});
+  await_registration(name, members);
+}
+
+void complete_restore(const ClusterRecovery& recovery, Members& members) {
+  if (recovery.rehearsal == Rehearsal::none)
+    for (const auto& name : recovery.machines) await_registration(name, members);
+  if (recovery.is_undoing()) return;
+  if (recovery.rehearsal == Rehearsal::none) check_pod_addresses(recovery, members);
+  copy_cluster_files(recovery, members);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,224 @@
+#include "machines/executor/executor.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "kube/readiness.h"
+#include "machines/executor/queues.h"
+#include "machines/executor/user_kubeconfig.h"
+#include "plan/machines/maintenance.h"
+#include "report/columns.h"
+#include "report/printable.h"
+
+namespace kcluster {
+namespace {
+
+/// More than any change needs; a guard against a step that reports no progress.
+constexpr std::size_t kMostPlansEach = 12;
+
+std::string user_and_host(const Ports& ports) {
+  const auto host = ports.system.facts();
+  auto user = ports.environment("SUDO_USER");
+  if (!user) user = ports.environment("USER");
+  return user.value_or("user " + std::to_string(host.uid)) + "@" + host.hostname;
+}
+
+/// The actions before the command plans again.
+std::vector<MachineAction> settled_actions(const FleetPlan& plan) {
+  const auto last = std::ranges::find(plan.stages, true, &FleetStage::plans_again);
+  return FleetPlan{{plan.stages.begin(), last == plan.stages.end() ? last : last + 1}}.actions();
+}
+
+bool evicts_pods(const MachineAction& action, const Survey& survey) {
+  return action.drains || (action.kind == MachineAction::Kind::remove &&
+                           readiness(survey.nodes.at(action.machine)).ready);
+}
+
+}  // namespace
+
+Executor::Executor(const MachinesFile& file, Fleet& fleet, Runner& runner, Approve approve,
+                   RunChoices choices)
+    : file_(file),
+      fleet_(fleet),
+      runner_(runner),
+      approve_(std::move(approve)),
+      choices_(std::move(choices)),
+      entry_{.command = runner.command() + " -f",
+             .started = runner.observed().clock.now(),
+             .by = user_and_host(runner.observed())} {}
+
+void Executor::locked(const std::function<void()>& work) {
+  if (runner_.dry_run()) return work();
+  fleet_.lock(fmt::format("{} ({})", entry_.by, runner_.command()));
+  try {
+    work();
+  } catch (const Interrupted&) {
+    throw;  // an entry whose agent is gone counts as interrupted
+  } catch (const Error&) {
+    end_record(true);
+    throw;
+  }
+  end_record(!failure_.empty() || !fleet_.failures().empty());
+}
+
+/// On the control planes. A run must also work with a full disk, so a failure does not count.
+void Executor::record() {
+  Queues queues;
+  for (const auto& machine : file_.machines)
+    if (machine.control_plane && !fleet_.is_unreachable(machine.name))
+      queues.add({machine.name},
+                 [&] { attempt([&] { return fleet_.at(machine).record(entry_), true; }); });
+  queues.await_all();
+}
+
+void Executor::end_record(bool failed) {
+  if (!recorded_) return;
+  entry_.ended = runner_.observed().clock.now();
+  entry_.state = failed ? HistoryEntry::State::failed : HistoryEntry::State::succeeded;
+  const auto failures = fleet_.failures();
+  entry_.phase = failures.empty() ? failure_ : "on " + failures.front().name;
+  record();
+}
+
+Survey Executor::gather() {
+  auto survey = gather_facts(file_, fleet_);
+  std::vector<Finding> newer;
+  for (const auto& machine : survey.machines)
+    if (machine.facts && !machine.facts->newer_kcluster.empty() && !choices_.allow_downgrade)
+      newer.push_back({Finding::Weight::error, machine.spec.name, "",
+                       fmt::format("it has kcluster {}, and this is v{}",
+                                   machine.facts->newer_kcluster, KCLUSTER_VERSION),
+                       "upgrade kcluster on this computer; to go back on purpose, add "
+                       "--allow-downgrade"});
+  if (!newer.empty()) fleet_.refuse_if_unfit(newer);
+  return survey;
+}
+
+Members Executor::members() {
+  auto survey = gather();
+  choose_leader(file_, fleet_, survey);
+  return {file_, fleet_, runner_, std::move(survey)};
+}
+
+void Executor::prepare(FleetPlan& plan, Members& members) {
+  for (const auto& name : end_interrupted_maintenance(members.survey, plan))
+    fleet_.warn(name,
+                "an interrupted run has left it out of service, and it is not ready; once it "
+                "is, run: " +
+                    file_.command("apply"));
+  add_hooks(file_, members.survey, choices_.skip_hooks, plan);
+  if (members.survey.performed.empty() && (runner_.dry_run() || !plan.question.empty()))
+    refuse_what_would_fail(plan, members);
+}
+
+void Executor::refuse_what_would_fail(const FleetPlan& plan, Members& members) {
+  Maintenance maintenance(plan, members);
+  const auto actions = settled_actions(plan);
+  Queues queues;
+  for (const auto& action : actions) {
+    const bool evicts = evicts_pods(action, members.survey);
+    const auto check = [&, evicts] {
+      if (evicts) maintenance.check(action);
+      if (action.check) fleet_.at(action.machine).run(*action.check);
+    };
+    if (evicts || action.check)
+      queues.add({action.machine}, [&, check] { fleet_.attempt_on(action.machine, check); });
+  }
+  queues.await_all();
+  auto unlisted = fleet_.failures();  // refuse_if_unfit() only knows the file's machines
+  std::erase_if(unlisted, [this](const Finding& each) {
+    return std::ranges::count(file_.machines, each.name, &MachineSpec::name) > 0;
+  });
+  fleet_.refuse_if_unfit(unlisted);
+}
+
+void Executor::report_plan(const FleetPlan& plan) {
+  auto& results = runner_.observed().report.results;
+  auto result = std::ranges::find(results, "plan", &Result::name);
+  if (result == results.end()) result = results.insert(result, {"plan", Json::array(), ""});
+  Rows rows{{"MACHINE", "ACTION"}};
+  const auto add = [&](const std::string& machine, const std::string& action) {
+    result->value.push_back({{"machine", machine}, {"action", action}});
+    rows.push_back({machine, action});
+  };
+  for (const auto& action : plan.actions())
+    add(action.machine,
+        action.summary + (action.restarts.empty() ? "" : " (restarts " + action.restarts + ")"));
+  for (const auto& [machine, remark] : plan.remarks) add(machine, remark);
+  result->words = printable(columns(rows));
+}
+
+bool Executor::approve(const FleetPlan& plan) {
+  if (!approve_(printable(plan.question))) return false;
+  for (const auto& action : plan.actions()) shown_.emplace(action.machine, action.summary);
+  return true;
+}
+
+void Executor::approve_changes(const FleetPlan& plan) {
+  FleetPlan added;
+  for (auto stage : plan.stages) {
+    for (auto& lane : stage.lanes)
+      std::erase_if(lane, [this](const MachineAction& action) {
+        return shown_.contains({action.machine, action.summary});
+      });
+    stage.checkpoint.clear();
+    added.add(std::move(stage));
+  }
+  if (added.stages.empty()) return;
+  if (!plan.question.empty() && std::ranges::any_of(added.stages, &FleetStage::runs_alone))
+    added.question = "The plan did not show these steps. Go on?";
+  report_plan(added);
+  try {
+    approve(added);
+  } catch (const Interrupted&) {
+    throw;
+  } catch (const Error&) {
+    throw Error("stopped before the new steps", "run the same command again to continue");
+  }
+}
+
+RunOutcome Executor::execute(const FleetPlan& plan, const Handlers& handlers, Members& members) {
+  const auto actions = plan.actions();
+  for (const auto& action : actions)
+    if (!shown_.contains({action.machine, action.summary}))
+      throw Error(
+          fmt::format("the plan did not show \"{}\" for {}", action.summary, action.machine),
+          "this is a bug in kcluster; please report it");
+  if (!actions.empty() && !std::exchange(recorded_, true)) record();
+  return run_stages(plan, handlers, members, [&] {
+    auto saved = save_kubeconfig("", file_, members.control_plane(), members.here);
+    if (!kubeconfig_ || !saved.words.empty()) kubeconfig_ = std::move(saved);
+  });
+}
+
+void Executor::report_end(const std::string& summary, const Members& members) {
+  Result performed{"performed", Json::array(), summary.empty() ? "" : printable(summary) + "\n"};
+  for (const auto& each : members.survey.performed)
+    performed.value.push_back({{"machine", each.machine}, {"action", each.summary}});
+  auto& results = runner_.observed().report.results;
+  results.push_back(performed);
+  if (kubeconfig_) results.push_back(*kubeconfig_);
+}
+
+bool Executor::run(const FleetCommand& command, Members& members) {
+  const auto most = kMostPlansEach * (members.survey.control_planes().size() + 1);
+  for (std::size_t round = 0; round < most; ++round) {
+    command.survey();
+    auto plan = command.plan(members.survey);
+    prepare(plan, members);
+    if (round > 0) {
+      approve_changes(plan);
+    } else if (!plan.stages.empty()) {
+      report_plan(plan);
+      if (!approve(plan)) return false;
+    }
+    const auto outcome = execute(plan, command.handlers, members);
+    if (outcome == RunOutcome::stopped) fleet_.require_no_failure();
+    if (outcome == RunOutcome::complete) return report_end(plan.summary, members), true;
+  }
+  throw Error("the change is not making progress", "check its state: " + file_.command("doctor"));
+}
+
+}  // namespace kcluster

@@ -1,0 +1,86 @@
+#pragma once
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "machines/executor/stages.h"
+#include "workflow/confirm.h"
+
+namespace kcluster {
+
+/// The flags that every changing command with -f has.
+struct RunChoices {
+  std::vector<std::string> skip_hooks;
+  bool allow_downgrade = false;  ///< go on although a machine has a newer kcluster
+};
+
+/// All that a command with -f has to bring.
+struct FleetCommand {
+  /// Pure. It is called again after a stage that plans again.
+  std::function<FleetPlan(const Survey&)> plan;
+  /// Before each planning: adds to the survey what the planner needs. It changes nothing.
+  std::function<void()> survey = [] {};
+  Handlers handlers = {};
+};
+
+/// Carries out the plans of one command with -f. It owns the lock, the dry run, the question, the
+/// order of the steps, drains, hooks, and the run's entry in the machines' history.
+class Executor {
+ public:
+  /// `approve` shows the report so far; with an empty question it does not ask.
+  Executor(const MachinesFile& file, Fleet& fleet, Runner& runner, Approve approve,
+           RunChoices choices);
+
+  /// Runs the work with all machines locked, and records how it has ended. A dry run does neither.
+  void locked(const std::function<void()>& work);
+
+  /// The machines' facts. Throws Error (exit preflight) if one has a newer kcluster.
+  Survey gather();
+  /// The same, with a leader.
+  Members members();
+
+  /// Plans, checks, asks and executes until nothing is left, then reports. False in a dry run.
+  /// Throws Error if a step has stopped the run.
+  bool run(const FleetCommand& command, Members& members);
+
+  // The parts of run(), for commands that show more than a list of actions.
+
+  /// Adds the hooks and what an interrupted run has left. If the plan has a question, and in a dry
+  /// run, throws Error (exit preflight) for all that the machines would refuse.
+  void prepare(FleetPlan& plan, Members& members);
+  /// Adds the plan's table to the report.
+  void report_plan(const FleetPlan& plan);
+  /// Shows the report, which has the plan, and asks the plan's question. False in a dry run.
+  bool approve(const FleetPlan& plan);
+  /// It refuses any action that approve() has not shown.
+  RunOutcome execute(const FleetPlan& plan, const Handlers& handlers, Members& members);
+  /// Adds what was performed to the report.
+  void report_end(const std::string& summary, const Members& members);
+  /// For a failure that the command reports only after its results.
+  void note_failure(const std::string& what) { failure_ = what; }
+
+  Fleet& fleet() { return fleet_; }
+  Runner& runner() { return runner_; }
+
+ private:
+  void refuse_what_would_fail(const FleetPlan& plan, Members& members);
+  /// Shows what the earlier plans did not have, and asks if that is disruptive.
+  void approve_changes(const FleetPlan& plan);
+  void record();
+  void end_record(bool failed);
+
+  const MachinesFile& file_;
+  Fleet& fleet_;
+  Runner& runner_;
+  Approve approve_;
+  RunChoices choices_;
+  std::set<std::pair<std::string, std::string>> shown_;  ///< machine and action
+  HistoryEntry entry_;
+  bool recorded_ = false;
+  std::string failure_;
+  std::optional<Result> kubeconfig_;
+};
+
+}  // namespace kcluster

@@ -1,0 +1,47 @@
+#pragma once
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "machines/executor/members.h"
+
+namespace kcluster {
+
+/// The one drain of all commands with -f.
+class Maintenance {
+ public:
+  Maintenance(const FleetPlan& plan, Members& members) : plan_(plan), members_(members) {}
+
+  /// Throws Error if the drain would be refused, or etcd would lose its quorum. Changes nothing.
+  void check(const MachineAction& action);
+
+  /// Drains the node, does the work, and uncordons the node once it is ready; after a failure at
+  /// once. A user's cordon stays. With `hooks_follow`, the Node says that they are due.
+  void service(const MachineAction& action, bool hooks_follow, const std::function<void()>& work);
+  /// The last part of that, for an interrupted run.
+  void end(const std::string& name, bool hooks_follow);
+  void note_hooks_due(const std::string& name, bool due);
+
+  /// Until `missing` has nothing more to say of the Node, and it is Ready.
+  void await_node(const std::string& name,
+                  const std::function<std::optional<std::string>(const Json& node)>& missing = {});
+
+  Millis timeout() const { return std::chrono::duration_cast<Millis>(plan_.timeout); }
+
+ private:
+  bool is_control_plane(const std::string& name) const;
+
+  const FleetPlan& plan_;
+  Members& members_;
+};
+
+/// Frees the cluster lock if a run that was killed still has it. The machines must be locked.
+void release_abandoned_lock(Members& members);
+
+/// Of the control planes in the file and of these machines, as `control_plane` sees them; other
+/// workers may be down. nullopt: all are healthy.
+std::optional<std::string> unhealthy_component(const MachinesFile& file,
+                                               const std::vector<std::string>& machines,
+                                               Remote& control_plane);
+
+}  // namespace kcluster

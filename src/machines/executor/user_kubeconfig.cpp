@@ -1,0 +1,101 @@
+#include "machines/executor/user_kubeconfig.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/secret.h"
+#include "base/text.h"
+#include "base/yaml.h"
+#include "host/memory_files.h"
+#include "kube/client.h"
+#include "kube/kubeconfig.h"
+#include "kube/merge_kubeconfig.h"
+#include "kubernetes/paths.h"
+#include "phases/reach.h"
+#include "plan/machines/recovery.h"
+#include "report/printable.h"
+
+namespace kcluster {
+namespace {
+
+/// The files that kubectl merges, in its order.
+std::vector<Path> user_kubeconfigs(const std::string& chosen, const Ports& ports) {
+  std::vector<Path> paths;
+  const auto add = [&](const std::string& name) {
+    const auto path = ports.files.resolved(absolute(name));
+    if (std::ranges::count(paths, path) == 0) paths.push_back(path);
+  };
+  for (const auto& name : split(ports.environment("KUBECONFIG").value_or(""), ':'))
+    if (!name.empty()) add(name);
+  if (!chosen.empty()) {
+    const auto named = ports.files.resolved(absolute(chosen));
+    if (std::erase(paths, named) == 0) paths.clear();
+    paths.insert(paths.begin(), named);
+  }
+  if (paths.empty()) add(ports.environment("HOME").value_or(".") + "/.kube/config");
+  return paths;
+}
+
+/// The node's own commands keep it up to date, under the node's lock.
+Result nodes_own_kubeconfig(const Path& path, const Json& document, const Kubeconfig& admin) {
+  const bool is_this_cluster = string_in(document, "/clusters/0/cluster/server") == admin.server;
+  return {"kubeconfig",
+          {{"file", path.string()}, {"context", string_in(document, "/current-context")}},
+          is_this_cluster ? ""
+                          : path.string() +
+                                " belongs to this node, and was not changed; to save "
+                                "the cluster's credentials, add --kubeconfig FILE\n"};
+}
+
+}  // namespace
+
+void check_user_kubeconfig(const std::string& chosen, const Ports& ports) {
+  read_user_kubeconfig(user_kubeconfigs(chosen, ports).front(), ports.files);
+}
+
+/// Takes only certificates and keys from the machine: a kubeconfig can name files and programs.
+Kubeconfig admin_kubeconfig(Remote& leader) {
+  std::string text;
+  leader.download(paths::admin_conf, [&](std::string_view piece) { text += piece; });
+  return parse_kubeconfig(one_mapping(text, paths::admin_conf).value_or(Json()), paths::admin_conf,
+                          MemoryFiles());
+}
+
+Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,
+                       Ports& ports) {
+  const auto admin = admin_kubeconfig(leader);
+  const auto uid = string_in(
+      Client(leader.api()).get("/api/v1/namespaces/kube-system").value_or(Json()), "/metadata/uid");
+  const ClusterOrigin origin{uid, file.source == "-" ? "" : absolute(file.source),
+                             is_rehearsal(leader.read(kRecoveryJournal))};
+  const auto paths = user_kubeconfigs(chosen, ports);
+  std::vector<Json> documents;
+  for (const auto& path : paths)  // the first was checked before the run; the others are only read
+    documents.push_back(
+        attempt([&] { return read_user_kubeconfig(path, ports.files); }).value.value_or(Json()));
+  const auto own = std::ranges::find_if(
+      documents, [&](const Json& each) { return has_own_entry(each, admin, origin); });
+  const auto& path = own == documents.end() || !chosen.empty()
+                         ? paths.front()
+                         : *(paths.begin() + (own - documents.begin()));
+  const auto before = read_user_kubeconfig(path, ports.files);
+  if (path.parent_path() == ports.files.resolved(Path(paths::admin_conf).parent_path()) &&
+      before.contains("current-context"))
+    return nodes_own_kubeconfig(path, before, admin);
+  auto merged = before;
+  refresh_copies(merged, admin);
+  const auto context = merge_kubeconfig(merged, admin, origin, documents);
+  Result result{"kubeconfig", {{"file", path.string()}, {"context", context}}, ""};
+  if (merged == before) return result;
+  ports.files.write(path, write_yaml(merged), {0600, Secrecy::secret});
+  const bool selected =
+      string_in(merged, "/current-context") != string_in(before, "/current-context");
+  result.words = printable(fmt::format("saved as context {} in {}{}\n", context, path.string(),
+                                       selected ? ", now your current context" : ""));
+  return result;
+}
+
+}  // namespace kcluster

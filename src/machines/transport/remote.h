@@ -1,0 +1,139 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "host/stream.h"
+#include "http/http.h"
+#include "machines/transport/connection.h"
+#include "machines/transport/protocol.h"
+#include "phases/restore/lost_writes.h"
+#include "plan/machines/file_sets.h"
+#include "workflow/history.h"
+
+namespace kcluster {
+
+/// A request to a registry or a proxy.
+struct Fetch {
+  std::string url, path;
+  std::string ca = {}, accept = {};
+  std::vector<std::string> headers = {};
+  std::shared_ptr<const Secret> proxy = {};
+};
+
+/// A machine, through its agent. Calls from several threads take turns. They throw Unreachable once
+/// the connection is lost, and Error for what fails on the machine.
+class Remote {
+ public:
+  using Words = std::vector<std::string>;
+
+  /// `events` gets the progress of its steps, as `--progress json` has it.
+  Remote(std::unique_ptr<Connection> connection, Connection::Events events);
+
+  /// Until the connection ends, no other command with -f, and none that is typed there, changes it.
+  void lock(const std::string& who);
+  /// Waits for a step of an earlier run.
+  void attach();
+  /// Notes a run in its history, or the end of that run.
+  void record(const HistoryEntry& run);
+  MachineFacts facts();
+  Time now();
+
+  /// For what only reads, or is brief: it ends with the connection. Its input is also the file
+  /// "input" in its working directory.
+  Ending run_program(const Words& argv, std::string_view input = {});
+  /// The same for kcluster. Throws its error, and passes its warnings on.
+  void run(const NodeCommand& command, const Tell& warn = {});
+  /// What it prints with -o json, whatever its exit code.
+  Json query(const NodeCommand& command);
+  /// With its output as a user would see it.
+  Ending relay(Words words);
+
+  /// As a systemd unit, which goes on without the connection. Throws Error if it fails.
+  void step_of_program(const std::string& summary, const Words& argv);
+  /// The same for kcluster. Returns what it prints, if that is JSON.
+  Json step(const std::string& summary, const NodeCommand& command);
+  /// The same in two halves, with other calls between.
+  void begin_step(const std::string& summary, const NodeCommand& command);
+  bool is_step_running();
+  void end_step();
+
+  /// A small file; "" if there is none.
+  std::string read(const std::string& path);
+  bool has(const std::string& path);
+  Words list(const std::string& directory);
+  void remove(const Words& paths);
+  /// Only for root. One that exists stays as it is.
+  void make_directory(const std::string& path);
+  /// A directory on its disk that ends with the connection.
+  Path spool();
+  void upload(const FileBytes& file, const std::string& path);
+  void download(const std::string& path, const std::function<void(std::string_view)>& take);
+  /// The last messages of a systemd unit.
+  Words journal(const std::string& unit);
+
+  /// Installs the driver's kcluster at that path, and its set-up scripts in kAgentCache.
+  void install_kcluster(const std::string& path);
+  /// nullopt: the machine has the files already.
+  std::optional<FileSetPreview> preview_files(const FileSet& set, bool even_if_current);
+  void write_files(const FileSet& set);
+  Json export_cas(const std::vector<SharedFile>& files, const Secret& key);
+  void import_cas(const std::vector<SharedFile>& files, const Secret& key, const Json& sealed);
+
+  /// Those that do not answer from there.
+  std::vector<TcpTarget> blocked(const std::vector<TcpTarget>& targets);
+  /// Throws unless it can hold the address and, if that is new, nobody else does.
+  void check_virtual_ip(const std::string& address, const std::string& own, bool is_new);
+  /// "status", "body" and "challenge"; or "failure" and "unreachable".
+  Json fetch(const Fetch& request);
+  /// Those of the API servers that respond with a certificate of that CA.
+  Words responding(const Words& urls, const std::string& ca);
+
+  KnownMembers etcd_members();
+  LiveData etcd_data();
+  std::int64_t etcd_revision();
+  /// The path of a copy of its member's database, and the revision of that.
+  std::pair<std::string, std::int64_t> copy_etcd();
+  /// Before its control plane stops. Throws if etcd would lose its quorum; a dry run only does
+  /// that.
+  void hand_over(bool dry_run = false);
+  /// How many of each kind the backup of its last restore had.
+  std::map<std::string, std::uint64_t> restored_objects();
+  void recreate_misaddressed_pods();
+
+  /// The agent removes that run's objects if the connection ends before end_check().
+  void begin_check(const std::string& run);
+  NodeProbes probe_from_pod(const NodeProbes& task);
+  NodeNetwork describe_network(const std::string& address, const Words& destinations);
+  void end_check();
+
+  /// The machine's own API server, as its administrator.
+  std::shared_ptr<Http> api(Millis timeout = Endpoint().timeout);
+  /// The same for requests that do not depend on each other, which the machine sends side by side.
+  /// One that gets no response has the status 0, and the reason as its body.
+  std::vector<Response> send_to_api(const std::vector<Request>& requests);
+
+ private:
+  class Api;
+
+  Json call(const std::string& operation, Json request = Json::object());
+  /// Sends `bytes` after the request, and replaces them by those that follow the result.
+  Json exchange(const std::string& operation, Json request, std::string& bytes);
+
+  std::unique_ptr<Connection> connection_;
+  Connection::Events events_;
+  std::mutex calling_;
+};
+
+/// The remedy for a failed preflight check; `kcluster apply` has no flag for it.
+inline constexpr const char* kIgnoreInFile =
+    "fix that, or list the check in nodeRegistration.ignorePreflightErrors of an InitConfiguration";
+
+/// Throws the program's error or last words, unless it succeeded.
+void require_success(const Ending& ending);
+
+}  // namespace kcluster

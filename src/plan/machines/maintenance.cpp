@@ -1,0 +1,119 @@
+#include "plan/machines/maintenance.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "config/duration.h"
+#include "kubernetes/maintenance.h"
+
+namespace kcluster {
+namespace {
+
+using Moment = Hook::Moment;
+
+bool is_ready_node(const Json& node) {
+  const auto* ready = of_type(list_in(node, "/status/conditions"), "Ready");
+  return ready != nullptr && string_in(*ready, "/status") == "True";
+}
+
+class HookPlanner {
+ public:
+  HookPlanner(const MachinesFile& file, const Survey& survey,
+              const std::vector<std::string>& skipped)
+      : file_(file), survey_(survey), skipped_(skipped) {}
+
+  FleetLane with_hooks(const FleetLane& given) {
+    using Kind = MachineAction::Kind;
+    FleetLane lane;
+    for (const auto& action : given) {
+      const bool joins = action.kind == Kind::init || action.kind == Kind::join ||
+                         action.kind == Kind::restore_onto_new_machine;
+      if (joins && joining_.insert(action.machine).second)
+        add(Moment::before_join, action.machine, lane);
+      if (action.drains) add(Moment::before_drain, action.machine, lane);
+      lane.push_back(action);
+      if (action.drains || action.kind == Kind::end_maintenance)
+        add(Moment::after_ready, action.machine, lane);
+    }
+    return lane;
+  }
+
+ private:
+  void add(Moment moment, const std::string& machine, FleetLane& lane) const {
+    for (const auto& hook : file_.setup.hooks) {
+      if (hook.moment != moment || std::ranges::count(hook.machines, machine) == 0 ||
+          std::ranges::count(skipped_, hook.name) > 0)
+        continue;
+      lane.push_back(
+          {.kind = MachineAction::Kind::hook,
+           .machine = machine,
+           .summary = fmt::format("run the hook {}{}{}{}", hook.name, hook.local ? " locally" : "",
+                                  hook.summary.empty() ? "" : ": ", hook.summary),
+           .member = hook.name,
+           .failure_hint = "to do without it: --skip-hooks " + hook.name});
+      // The same run may bring its program.
+      if (!hook.local && survey_.machine(machine).due_file_sets.empty())
+        lane.back().check = node_command::hook(hook, "check", Json::object());
+    }
+  }
+
+  const MachinesFile& file_;
+  const Survey& survey_;
+  const std::vector<std::string>& skipped_;
+  std::set<std::string> joining_;  ///< control planes that start together run init, then join
+};
+
+}  // namespace
+
+FleetPlan plan_with_drains(const DrainChoices& choices) {
+  batch_size(choices.batch, 1);
+  return {.force = choices.force, .timeout = positive_timeout(choices.timeout, "10m")};
+}
+
+bool is_in_maintenance(const Survey& survey, const std::string& node) {
+  if (!survey.nodes.contains(node)) return false;
+  const auto& annotations = value_in(survey.nodes.at(node), "/metadata/annotations");
+  return annotations.contains(kOwnCordon) || annotations.contains(kHooksDue);
+}
+
+std::vector<std::string> end_interrupted_maintenance(const Survey& survey, FleetPlan& plan) {
+  std::set<std::string> drained;
+  for (const auto& action : plan.actions())
+    if (action.drains) drained.insert(action.machine);
+  FleetStage stage{.essential = true};
+  std::vector<std::string> left;
+  for (const auto& machine : survey.machines) {
+    const auto& name = machine.spec.name;
+    // `upgrade node --drain` waits there for its new kubelet.
+    if (!machine.is_member() || !is_in_maintenance(survey, name) || drained.contains(name) ||
+        machine.facts->unfinished == "drain")
+      continue;
+    if (is_ready_node(survey.nodes.at(name)))
+      stage.lanes.push_back({{MachineAction::Kind::end_maintenance, name,
+                              "bring it back into service after an interrupted run"}});
+    else
+      left.push_back(name);
+  }
+  if (!stage.lanes.empty()) plan.stages.insert(plan.stages.begin(), std::move(stage));
+  return left;
+}
+
+void add_hooks(const MachinesFile& file, const Survey& survey,
+               const std::vector<std::string>& skipped, FleetPlan& plan) {
+  for (const auto& name : skipped)
+    if (std::ranges::count(file.setup.hooks, name, &Hook::name) == 0)
+      throw Error("the file has no hook \"" + name + "\"", "check --skip-hooks", Exit::usage);
+  HookPlanner planner(file, survey, skipped);
+  for (auto& stage : plan.stages)
+    for (auto& lane : stage.lanes) lane = planner.with_hooks(lane);
+}
+
+const Hook& hook_of(const MachineAction& action, const MachinesFile& file) {
+  return *std::ranges::find(file.setup.hooks, action.member, &Hook::name);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,34 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "plan/machines/plan.h"
+
+/// What the executor adds to every command's plan.
+namespace kcluster {
+
+struct DrainChoices {
+  std::string batch = "10%";    ///< of the workers, or a number
+  bool force = false;           ///< also evicts pods without a controller
+  std::string timeout = "10m";  ///< for a drain, and again for the node to come back
+};
+
+/// A plan without stages. Throws Error (exit usage) for invalid choices.
+FleetPlan plan_with_drains(const DrainChoices& choices);
+
+/// Whether an interrupted run has left the node cordoned, or its afterReady hooks undone.
+bool is_in_maintenance(const Survey& survey, const std::string& node);
+
+/// First brings such nodes back into service, if they are ready and the plan does not drain them
+/// anyway. Returns those that are not ready, and stay as they are.
+std::vector<std::string> end_interrupted_maintenance(const Survey& survey, FleetPlan& plan);
+
+/// Puts the file's hooks around the actions that join or drain a machine. Throws Error (exit usage)
+/// for a skipped name that the file does not have.
+void add_hooks(const MachinesFile& file, const Survey& survey,
+               const std::vector<std::string>& skipped, FleetPlan& plan);
+
+/// The hook of an action of that kind.
+const Hook& hook_of(const MachineAction& action, const MachinesFile& file);
+
+}  // namespace kcluster

@@ -1,0 +1,276 @@
+#include "plan/machines/node_commands.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "plan/machines/documents.h"
+#include "plan/machines/recovery.h"
+#include "plan/restore/receipt.h"
+
+namespace kcluster::node_command {
+namespace {
+
+NodeCommand with_input(Words words, std::string input, bool prints_json = false) {
+  return {std::move(words), std::make_shared<const Secret>(std::move(input)), prints_json};
+}
+
+NodeCommand printing_json(Words words) { return {std::move(words), {}, true}; }
+
+Words appended(Words words, const Words& more) {
+  words.insert(words.end(), more.begin(), more.end());
+  return words;
+}
+
+Words flag_if(bool wanted, const std::string& flag) { return wanted ? Words{flag} : Words{}; }
+
+Words option_if_set(const std::string& flag, const std::string& value) {
+  return flag_if(!value.empty(), flag + "=" + value);
+}
+
+NodeCommand upgrade_with(const Words& first, const MachinesFile& file) {
+  auto words = appended({"upgrade"}, first);
+  const auto& settings = file.config.init;
+  for (const auto& check : settings.node.ignore_preflight_errors)
+    words.push_back("--ignore-preflight-errors=" + check);
+  return {appended(words, option_if_set("--patches", settings.patches_directory))};
+}
+
+Words rotation_with(const RotationChoices& choices, const Words& more) {
+  return appended({"certs", "rotate-ca", "--yes", "--timeout=" + choices.timeout}, more);
+}
+
+/// The backup's SHA-256 is in the restore file.
+Words sent_backup(const Words& destroyed) {
+  return appended({kSentBackup, "--skip-hash-check"},
+                  option_if_set("--destroyed", kcluster::join(destroyed, ",")));
+}
+
+Words restore_step(const char* step) {
+  return {"etcd", "restore", step, "--plan", kSentRestoreFile};
+}
+
+}  // namespace
+
+NodeCommand dry_run(NodeCommand command) {
+  command.words.emplace_back("--dry-run");
+  return command;
+}
+
+NodeCommand status() { return printing_json({"status"}); }
+NodeCommand doctor() { return printing_json({"doctor"}); }
+NodeCommand history() { return printing_json({"history"}); }
+NodeCommand etcd_members() { return printing_json({"etcd", "members"}); }
+NodeCommand upgrade_status() { return printing_json({"upgrade", "status"}); }
+
+NodeCommand preflight(const MachinesFile& file, const MachineSpec& machine) {
+  return with_input({"preflight", "--config=-"}, init_documents(file, machine), true);
+}
+
+NodeCommand join_preflight(const MachinesFile& file, const MachineSpec& machine) {
+  return with_input({"join", "phase", "preflight", "node", "--config=-"},
+                    join_document(file, machine, nullptr));
+}
+
+NodeCommand pull_images(const Words& images, const MachinesFile& file, const MachineSpec& machine) {
+  Words words{"config", "images", "pull", "--config=-"};
+  for (const auto& image : images) words.push_back("--image=" + image);
+  return with_input(words, init_documents(file, machine));
+}
+
+NodeCommand load_bundle(const std::string& path, const MachinesFile& file) {
+  return {{"bundle", "load", path, "--cri-socket=" + file.config.init.node.cri_socket}};
+}
+
+NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together) {
+  auto words = appended({"init", "--config=-", "--skip-token-print"},
+                        flag_if(file.has_bridge(), "--pod-network=bridge"));
+  words = appended(words, option_if_set("--virtual-ip", file.virtual_ip));
+  words = appended(words, option_if_set("--initial-control-planes", kcluster::join(together, ",")));
+  return with_input(words, init_documents(file, machine));
+}
+
+NodeCommand init_phase(const std::string& phase, const MachinesFile& file,
+                       const MachineSpec& machine) {
+  return with_input(split("init phase " + phase + " --config=-", ' '),
+                    init_documents(file, machine));
+}
+
+NodeCommand invite(bool control_planes) {
+  return printing_json(
+      appended({"join-command", "--ttl=2h"}, flag_if(control_planes, "--control-plane")));
+}
+
+NodeCommand join(const MachinesFile& file, const MachineSpec& machine, const Json& invitation) {
+  return with_input({"join", "--config=-"}, join_document(file, machine, invitation));
+}
+
+NodeCommand install_pod_network() { return {{"pod-network", "install"}}; }
+
+NodeCommand remove_etcd_member(const std::string& name) {
+  return {{"etcd", "remove-member", name}};
+}
+
+NodeCommand remove_node(const std::string& name, bool force) {
+  return {appended({"node", "remove", name}, flag_if(force, "--force"))};
+}
+
+NodeCommand reset(bool clean_network) {
+  return {appended({"reset", "--force", "--allow-quorum-loss"},
+                   flag_if(clean_network, "--clean-network"))};
+}
+
+NodeCommand reset_preflight() {
+  return dry_run({{"reset", "phase", "preflight", "--force", "--allow-quorum-loss"}});
+}
+
+NodeCommand plan_settings(const MachinesFile& file, const std::string& files) {
+  return with_input(
+      appended({"reconfigure", "plan", "--config=-"}, option_if_set("--files", files)),
+      settings_documents(file), true);
+}
+
+NodeCommand apply_settings(const MachinesFile& file, const std::string& files) {
+  return with_input(
+      appended({"reconfigure", "apply", "--yes", "--config=-"}, option_if_set("--files", files)),
+      settings_documents(file));
+}
+
+NodeCommand follow_settings(const std::string& files) {
+  return {appended({"reconfigure", "node"}, option_if_set("--files", files))};
+}
+
+NodeCommand upgrade_etcd(const std::string& tag) {
+  return {appended({"reconfigure", "node"}, option_if_set("--etcd-image-tag", tag))};
+}
+
+NodeCommand move_node(const std::string& address) {
+  return {{"reconfigure", "address", address, "--yes"}};
+}
+
+NodeCommand follow_cluster(const std::string& endpoint) {
+  return {{"reconfigure", "address", "--yes", "--endpoint=" + endpoint}};
+}
+
+NodeCommand set_endpoint(const MachinesFile& file, const MachineSpec& machine) {
+  const bool shares = machine.control_plane && !file.virtual_ip.empty();
+  return {
+      {"reconfigure", "endpoint", shares ? "--virtual-ip=" + file.virtual_ip : file.endpoint()}};
+}
+
+NodeCommand upgrade_cluster(const MachinesFile& file) {
+  return upgrade_with({"apply", file.version(), "--yes"}, file);
+}
+
+NodeCommand upgrade_preflight(const MachinesFile& file, bool before_etcd_step) {
+  const bool ignores_all =
+      std::ranges::count(file.config.init.node.ignore_preflight_errors, "all", lower) > 0;
+  return dry_run(upgrade_with(appended({"apply", "phase", "preflight", file.version(), "--yes"},
+                                       flag_if(before_etcd_step && !ignores_all,
+                                               "--ignore-preflight-errors=EtcdVersionSkew")),
+                              file));
+}
+
+NodeCommand upgrade_node(const MachinesFile& file) { return upgrade_with({"node"}, file); }
+
+NodeCommand upgrade_drained_node(const MachinesFile& file, bool force) {
+  return upgrade_with(appended({"node", "--drain"}, flag_if(force, "--force")), file);
+}
+
+NodeCommand restart_kubelet() { return {{"upgrade", "rollback", "--restart-kubelet"}}; }
+NodeCommand roll_back_upgrade() { return {{"upgrade", "rollback", "--yes"}}; }
+
+NodeCommand renew_certificates(const Words& arguments) {
+  return {appended({"certs", "renew"}, arguments)};
+}
+
+NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine) {
+  return with_input({"certs", "recover", "--config=-"}, init_documents(file, machine), true);
+}
+
+NodeCommand recover_worker(const MachinesFile& file, const MachineSpec& machine,
+                           const Json& invitation) {
+  return with_input({"certs", "recover", "--join-config=-"},
+                    join_document(file, machine, invitation));
+}
+
+NodeCommand rotation_status() { return printing_json({"certs", "rotate-ca", "--status"}); }
+
+NodeCommand lead_rotation(const RotationChoices& choices) {
+  auto words = rotation_with(choices, choices.parts);
+  for (const auto& [wanted, flag] :
+       {std::pair{choices.restart_workloads || !choices.ignore_workloads, "--restart-workloads"},
+        {choices.ignore_workloads, "--ignore-workloads"},
+        {choices.rollback, "--rollback"},
+        {choices.compromised, "--compromised"}})
+    if (wanted) words.emplace_back(flag);
+  return printing_json(words);
+}
+
+NodeCommand follow_rotation(const RotationChoices& choices, const std::string& handover) {
+  return printing_json(rotation_with(choices, option_if_set("--from", handover)));
+}
+
+NodeCommand change_encryption(const std::string& change, const std::string& provider) {
+  return printing_json(appended({"encryption", change}, option_if_set("--provider", provider)));
+}
+
+NodeCommand take_backup(const std::string& path, const Words& flags, const Secret& key) {
+  return with_input(appended({"etcd", "backup", path}, flags), key.reveal(), true);
+}
+
+NodeCommand install_backup_timer(Words arguments, const std::string& schedule) {
+  return {appended(std::move(arguments), {"--install-timer", "--schedule=" + schedule})};
+}
+
+NodeCommand try_restore(const ClusterRecovery& recovery, bool another_cluster) {
+  const auto others = appended(recovery.left_out, member_names(recovery.spec.members));
+  return dry_run({appended(appended({"etcd", "restore", "--bump-revision=0"}, sent_backup(others)),
+                           flag_if(another_cluster, "--another-cluster"))});
+}
+
+NodeCommand stop_for_restore() { return {restore_step("stop")}; }
+
+/// The stage before has ended on every machine, which is what the receipts say.
+NodeCommand build_data(const ClusterRecovery& recovery, bool undo) {
+  auto words = appended(restore_step("build"), undo ? Words{"--undo", "--discard-writes"}
+                                                    : sent_backup(recovery.left_out));
+  for (const auto& member : member_names(recovery.spec.members))
+    words.push_back("--receipt=" + restore_receipt(recovery.spec, member, RestoreStep::stopped));
+  return {words};
+}
+
+NodeCommand start_restored(const ClusterRecovery& recovery, bool keep_tokens) {
+  return {appended(appended(restore_step("start"), flag_if(keep_tokens, "--keep-tokens")),
+                   flag_if(recovery.suspends_webhooks, "--suspend-webhooks"))};
+}
+
+/// Only the first holds the virtual IP, until all of them run.
+NodeCommand restore_onto_new_machine(const ClusterRecovery& recovery, const MachinesFile& file,
+                                     const MachineSpec& machine) {
+  auto words = appended({"etcd", "restore", kSentBackup, "--pki", "--config=-"},
+                        flag_if(recovery.suspends_webhooks, "--suspend-webhooks"));
+  words = appended(words, rehearsal_flags(recovery.rehearsal));
+  words.push_back(recovery.machines.size() > 1
+                      ? std::string("--plan=") + kSentRestoreFile
+                      : "--bump-revision=" + std::to_string(recovery.spec.bump));
+  if (!file.virtual_ip.empty())
+    words.push_back((machine.name == recovery.machines.front() ? "--virtual-ip="
+                                                               : "--control-plane-endpoint=") +
+                    file.virtual_ip);
+  else if (!file.endpoint().empty())
+    words.push_back("--control-plane-endpoint=" + file.config.cluster.control_plane_endpoint);
+  return with_input(words, node_document(file, machine));
+}
+
+NodeCommand hook(const UserProgram& program, const std::string& action, const Json& facts) {
+  const Json request{{"name", program.name},
+                     {"run", program.run},
+                     {"undo", program.undo},
+                     {"seconds", std::chrono::ceil<std::chrono::seconds>(program.timeout).count()},
+                     {"retry", program.retry},
+                     {"action", action},
+                     {"facts", facts}};
+  return with_input({"agent", "--hook=-"}, request.dump());
+}
+
+}  // namespace kcluster::node_command

@@ -1,0 +1,109 @@
+#pragma once
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/secret.h"
+#include "config/machines.h"
+
+namespace kcluster {
+
+/// A kcluster command for a machine. Only the functions below spell one out; the machine's agent
+/// chooses the program.
+struct NodeCommand {
+  std::vector<std::string> words;
+  std::shared_ptr<const Secret> input = {};
+  bool prints_json = false;  ///< it gets -o json
+};
+
+struct RotationChoices {
+  std::vector<std::string> parts;
+  bool rollback = false, compromised = false;
+  bool restart_workloads = false, ignore_workloads = false;
+  std::string timeout;
+};
+
+struct ClusterRecovery;
+
+/// Where a machine has the backup, decrypted, until its data are built; and the restore file.
+inline constexpr const char* kSentBackup = "/var/lib/kcluster/etcd-restore/backup";
+inline constexpr const char* kSentRestoreFile = "/var/lib/kcluster/etcd-restore/plan.json";
+
+namespace node_command {
+
+using Words = std::vector<std::string>;
+
+NodeCommand dry_run(NodeCommand command);
+
+NodeCommand status();
+NodeCommand doctor();
+NodeCommand history();
+NodeCommand etcd_members();
+NodeCommand upgrade_status();
+
+/// All checks of init, as a report.
+NodeCommand preflight(const MachinesFile& file, const MachineSpec& machine);
+/// Those of a worker's join that need no cluster.
+NodeCommand join_preflight(const MachinesFile& file, const MachineSpec& machine);
+NodeCommand pull_images(const Words& images, const MachinesFile& file, const MachineSpec& machine);
+NodeCommand load_bundle(const std::string& path, const MachinesFile& file);
+NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together);
+/// `phase` is "certs ca", say.
+NodeCommand init_phase(const std::string& phase, const MachinesFile& file,
+                       const MachineSpec& machine);
+NodeCommand invite(bool control_planes);
+/// `invitation` is what invite() has printed.
+NodeCommand join(const MachinesFile& file, const MachineSpec& machine, const Json& invitation);
+NodeCommand install_pod_network();
+NodeCommand remove_etcd_member(const std::string& name);
+NodeCommand remove_node(const std::string& name, bool force);
+NodeCommand reset(bool clean_network);
+NodeCommand reset_preflight();
+
+/// `files` is the path of the set of files that changes with the settings; "": none does.
+NodeCommand plan_settings(const MachinesFile& file, const std::string& files);
+NodeCommand apply_settings(const MachinesFile& file, const std::string& files);
+NodeCommand follow_settings(const std::string& files);
+/// Without a tag, it only finishes its interrupted change.
+NodeCommand upgrade_etcd(const std::string& tag);
+NodeCommand move_node(const std::string& address);
+NodeCommand follow_cluster(const std::string& endpoint);
+NodeCommand set_endpoint(const MachinesFile& file, const MachineSpec& machine);
+
+NodeCommand upgrade_cluster(const MachinesFile& file);
+/// With `before_etcd_step`, what that step will put right is no error.
+NodeCommand upgrade_preflight(const MachinesFile& file, bool before_etcd_step);
+NodeCommand upgrade_node(const MachinesFile& file);
+NodeCommand upgrade_drained_node(const MachinesFile& file, bool force);
+NodeCommand restart_kubelet();
+NodeCommand roll_back_upgrade();
+
+/// `arguments` are the names and flags of `certs renew`.
+NodeCommand renew_certificates(const Words& arguments);
+NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine);
+NodeCommand recover_worker(const MachinesFile& file, const MachineSpec& machine,
+                           const Json& invitation);
+NodeCommand rotation_status();
+/// Begins a rotation, its rollback or its next stage.
+NodeCommand lead_rotation(const RotationChoices& choices);
+/// `handover` is the path of the leader's file after a compromise.
+NodeCommand follow_rotation(const RotationChoices& choices, const std::string& handover = {});
+NodeCommand change_encryption(const std::string& change, const std::string& provider);
+
+/// `flags` are those of `etcd backup`; `key` is its input.
+NodeCommand take_backup(const std::string& path, const Words& flags, const Secret& key);
+/// `arguments` are those of the timer's own command.
+NodeCommand install_backup_timer(Words arguments, const std::string& schedule);
+NodeCommand try_restore(const ClusterRecovery& recovery, bool another_cluster);
+NodeCommand stop_for_restore();
+/// Of the restored data, or while it is undone, of the previous data.
+NodeCommand build_data(const ClusterRecovery& recovery, bool undo);
+NodeCommand start_restored(const ClusterRecovery& recovery, bool keep_tokens);
+NodeCommand restore_onto_new_machine(const ClusterRecovery& recovery, const MachinesFile& file,
+                                     const MachineSpec& machine);
+
+/// `action` is run, undo or check; `facts` are those of a PhaseFacts.
+NodeCommand hook(const UserProgram& program, const std::string& action, const Json& facts);
+
+}  // namespace node_command
+}  // namespace kcluster
