@@ -76,9 +76,16 @@ void check_etcd(const NodeChange& change, Ports& ports) {
     throw Error("this node's etcd does not respond: " + own.why,
                 "find the cause first: kcluster doctor");
   if (!own || own->leader == 0) return;
-  refuse_while_full(change, *etcd);
-  note_etcd_identity(etcd_notes::change, *etcd, ports.files);
-  if (change.restarts_pod("etcd") && !splits_etcd(change, ports.files))
+  const bool splits = splits_etcd(change, ports.files);  // so the leader may go at any moment
+  try {
+    refuse_while_full(change, *etcd);
+    note_etcd_identity(etcd_notes::change, *etcd, ports.files);
+  } catch (const EtcdRefusal&) {
+    if (!splits) throw;
+  } catch (const Silence&) {
+    if (!splits) throw;
+  }
+  if (change.restarts_pod("etcd") && !splits)
     spare_member(look_at_health(*etcd), *etcd, ports.tell);
 }
 

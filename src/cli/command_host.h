@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -13,7 +14,9 @@ class CommandHost {
  public:
   virtual ~CommandHost() = default;
   virtual Platform platform() = 0;
-  virtual std::unique_ptr<Connection> connect(const SshTarget& target) = 0;
+  /// As Login::open.
+  virtual std::unique_ptr<Connection> connect(const SshTarget& target,
+                                              const std::function<void()>& responds) = 0;
   /// Gets the progress of a command with -f, from any thread.
   virtual void show(const std::string& machine, const Json& event) = 0;
 };

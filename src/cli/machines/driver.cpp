@@ -33,11 +33,7 @@ Globals for_driver(const Globals& globals) {
 
 Fleet::OpenAgent agent_opener(CommandHost* host, Login& login) {
   if (host == nullptr) return std::bind_front(&Login::open, &login);
-  return [host](const SshTarget& target, const auto& responds) {
-    auto connection = host->connect(target);
-    responds();
-    return connection;
-  };
+  return std::bind_front(&CommandHost::connect, host);
 }
 
 MachineEvents progress_sink(CommandHost* host, Board& board) {
