@@ -63,7 +63,7 @@ LONG_SUITES = {
     ("arm64-unit", "arm64-cli", "packages-all"): 35,
     ("standalone",): 25,
     ("compare-all",): 10,
-    ("faults-all",): 14,
+    ("faults-all", "fleet-all"): 14,
 }
 
 

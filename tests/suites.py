@@ -64,6 +64,7 @@ _EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kclus
 # qemu-user passes no nftables messages on, and its posix_spawn() reports no failure.
 _BEYOND_QEMU = "the kernel takes the rules of both|nft shows the rule|a missing program is exit status 127"
 _LIVE_PARTS = ("core", "etcds", "upgrade")
+_SIMULATOR = ("release", "release:simulated_fleet")
 _LONG = {"KCLUSTER_TEST_ALL": "1"}
 
 
@@ -78,6 +79,7 @@ SUITES = {
     "journey": _journey(),
     "live": live(["tests/live"]),
     "cli": Suite("release", pytest("tests/cli"), RELEASE),
+    "fleet": Suite("release", pytest("tests/fleet"), _SIMULATOR),
     "packages": Suite("release", pytest("tests/packages"), RELEASE),
     "compare": Suite("release", pytest("tests/compare"), RELEASE, ("compare",)),
     "unit": Suite("unit", ctest("dev", "unit"), DEV),
@@ -90,11 +92,12 @@ SUITES = {
     "packages-all": Suite("release", pytest("tests/packages"), (*RELEASE, *CROSS), (), _LONG),
     "compare-all": Suite("release", pytest("tests/compare"), RELEASE, ("compare", "minors"), _LONG),
     "faults-all": Suite("unit", ctest("dev", "faults"), DEV, (), _LONG),
+    "fleet-all": Suite("release", pytest("tests/fleet"), _SIMULATOR, (), _LONG),
     "machine": Suite("live", pytest("tests/machine"), RELEASE, ("core", "machine")),
     "hosts": Suite("live", pytest("--capture=no", "--timeout=0", "tests/hosts")),
 }
 QUICK = ("architecture", "lab", "lint", "journey", "cli", "unit")
-WITHOUT_NODES = ("architecture", "lab", "lint", "cli", "packages", "compare", "unit", "faults", "tidy", "etcd")
+WITHOUT_NODES = ("architecture", "lab", "lint", "cli", "fleet", "packages", "compare", "unit", "faults", "tidy", "etcd")
 ALL = ("live", *WITHOUT_NODES, *(name for names in shards.LONG_SUITES for name in names))
 NEED_ROOT_FILE_SYSTEMS = ("journey", "live", "packages", "packages-all", "machine", "hosts")
 

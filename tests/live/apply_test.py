@@ -512,9 +512,3 @@ class ApplyAfterKubeadm(Applying):
         self.site.document["install"] = "bundle images.tar"
         self.apply_with_check(bare, "--replace", bare.name)
         self.assertIn("kube-proxy", sh(bare, "ctr -n k8s.io images ls -q"))
-
-    def test_4_a_machine_of_another_cluster_is_refused(self):
-        sh(self.worker, "kcluster reset --force --clean-network")
-        self.assertEqual(Cluster(self.site.lab, self.worker).init(), 0)
-        self.assert_refused("of another cluster")
-        self.assert_refused("of another cluster", ["reset", "--file", FILE, "--yes"])

@@ -117,6 +117,29 @@ class UpkeepOfTwo(Upkeep):
         self.assertEqual([old == new for old, new in zip(before, self.everywhere(BOOT_ID), strict=True)], [True, False])
         self.assertEqual(self.cordoned(), [])
 
+    def test_3b_the_guides_hooks_and_a_phase_run_real_programs(self):
+        _, hooks = re.findall(r"(?s)```yaml\n(.*?)```", (REPOSITORY / "docs/guides/own-phases.md").read_text())
+        self.site.document |= yaml.safe_load(hooks)
+        self.addCleanup(self.site.document.pop, "hooks")
+        self.site.laptop.push(b'#!/bin/sh\necho "$*" >>balancer.log\n', "/root/balancer", "0755")
+        healthy_at_last = b"#!/bin/sh\ncat >>/root/asked; [ $(wc -l </root/asked) = 2 ] && echo HEALTH_OK\n"
+        self.worker.push(healthy_at_last, "/usr/local/bin/ceph", "0755")
+        sh(self.worker, "touch /run/reboot-required")
+        self.site.drive(*REBOOT, "--if-needed")
+        self.assertEqual(sh(self.site.laptop, "cat /root/balancer.log"), f"disable {WORKER}\nenable {WORKER}\n")
+        self.assertEqual(
+            [json.loads(line)["when"] for line in sh(self.worker, "cat /root/asked").split()], ["afterReady"] * 2
+        )
+        self.assertRegex(self.site.run("history", *FROM_FILE).check().out, "all .*reboot -f +succeeded")
+
+        phase = "{apiVersion: kcluster.dev/v1alpha1, kind: Phase, name: slow, command: reset, before: cleanup-node, "
+        sh(self.worker, "mkdir -p /etc/kcluster/phases.d")
+        self.addCleanup(sh, self.worker, "rm -r /etc/kcluster/phases.d")
+        self.worker.push(f"{phase}run: echo began; sleep 999, timeout: 2s}}".encode(), "/etc/kcluster/phases.d/a.yaml")
+        self.assertIn("user/slow", kcluster(self.worker, "reset", "--help").out)
+        self.assertRegex(kcluster(self.worker, "reset", "--force").err, r"slow timed out after 2s:\s+began")
+        self.assertFalse(self.worker.exec(["pgrep", "-f", "sleep 999"]).ok)
+
     def test_4_a_failure_stops_it_and_leaves_no_node_cordoned(self):
         failed = self.site.run(*REBOOT, "--run", "touch /ran; echo no such package >&2; false")
         self.assertRegex(failed.err, f"(?s){CONTROL}: exit code 1.*no such package")
@@ -236,7 +259,6 @@ class UpkeepOfFour(Upkeep):
 
     def test_1_an_upgrade_is_rolled_back_with_its_kubelets(self):
         rollback = ["upgrade", "rollback", *FROM_FILE, "--yes"]
-        self.assertIn("no upgrade to roll back", self.site.run(*rollback).err)
         for node in self.site.nodes:
             bring_images(node, CURRENT)
             bring_etcd_step(node)

@@ -1,0 +1,124 @@
+"""The laws of laws.py, for each command of cases.py: undisturbed, as a dry run, and with a fault at each call."""
+
+import os
+import random
+import unittest
+from contextlib import contextmanager
+from itertools import product
+
+from cli.help_pages import commands, flags_in
+from extent import ALL
+from fleet.cases import CASES
+from fleet.laws import broken_laws, changing_calls, leftovers
+from fleet.simulation import SimulationError, kill_driver, lose_machine
+
+SEED = int(os.environ.get("KCLUSTER_FLEET_SEED", "1"))
+FAULTS_EACH, PAIRS = (None, 150) if ALL else (6, 12)
+# They leave the members and the version alone, so any of them can follow any other.
+PAIRED = ("reconfigure", "reboot", "renew", "rotate", "encrypt", "back_up", "restore", "upgrade", "grow")
+
+
+@contextmanager
+def naming(scenario):
+    try:
+        yield
+    except (AssertionError, SimulationError) as failure:
+        raise AssertionError(f"{scenario}: {failure}") from failure
+
+
+class Laws(unittest.TestCase):
+    def assert_lawful(self, run, case):
+        self.assertEqual(broken_laws(run, case.stops_etcd), [], run.out)
+
+    def assert_done(self, fleet, case, before):
+        now = case.observe(fleet)
+        if case.goal is None:
+            self.assertEqual([name for name in before if now[name] == before[name]], [])
+        else:
+            self.assertEqual(now, case.goal)
+        self.assertEqual(leftovers(fleet), [])
+
+    def run_to_the_end(self, fleet, case):
+        run = fleet.run(*case.words)
+        self.assertTrue(run.exit == 0 or case.nothing_left in run.error, f"{run.error}\n{run.remedy}\n{run.out}")
+        self.assert_lawful(run, case)
+        return run
+
+    @contextmanager
+    def prepared(self, case):
+        with case.start().scenario() as fleet:
+            case.prepare(fleet)
+            yield fleet, case.observe(fleet) if case.goal is None else None
+
+
+class EachCommand:
+    """The tests of one case."""
+
+    def test_a_dry_run_changes_nothing_and_shows_what_the_run_then_does(self):
+        with self.prepared(self.case) as (fleet, before):
+            untouched = fleet.changes()
+            dry = fleet.run(*self.case.words, "--dry-run").check()
+            self.assertEqual((fleet.changes(), dry.actions()), (untouched, []))
+            self.assertEqual([call for call in changing_calls(dry) if call[1].startswith(("api", "step"))], [])
+            run = self.run_to_the_end(fleet, self.case)
+            self.assertEqual(run.exit, 0)
+            self.assert_done(fleet, self.case, before)
+            if run.actions():
+                self.assertEqual(plan_rows(run.out)[: len(plan_rows(dry.out))], plan_rows(dry.out))
+                self.assertNotEqual(plan_rows(dry.out), [])
+
+    def test_after_a_fault_at_any_call_a_second_run_finishes(self):
+        with self.prepared(self.case) as (fleet, before):
+            with fleet.scenario():
+                calls = sorted(changing_calls(fleet.run(*self.case.words)))
+            faults = [*map(kill_driver, calls), *(lose_machine(call, call[0]) for call in calls)]
+            for fault in random.Random(SEED).sample(faults, min(FAULTS_EACH or len(faults), len(faults))):
+                with naming(fault), fleet.scenario():
+                    first = fleet.run(*self.case.words, fault=fault)
+                    self.assertTrue(first.struck, f"{first.error}\n{first.calls}")
+                    self.assert_lawful(first, self.case)
+                    fleet.power(fault["call"][0], "on")
+                    self.run_to_the_end(fleet, self.case)
+                    self.assert_done(fleet, self.case, before)
+
+
+def plan_rows(text):
+    return [line for line in text.splitlines() if "  " in line and line.split()[0][-1].isdigit()]
+
+
+globals().update(
+    (name.title().replace("_", ""), type(name.title().replace("_", ""), (EachCommand, Laws), {"case": case}))
+    for name, case in CASES.items()
+)
+
+
+class Pairs(Laws):
+    def test_another_command_between_a_kill_and_the_second_run_is_refused_or_does_no_harm(self):
+        draw = random.Random(SEED)
+        pairs = [(first, second) for first, second in product(PAIRED, PAIRED[:-2]) if first != second]
+        for names in draw.choices(pairs, k=PAIRS):
+            first, second = (CASES[name] for name in names)
+            with self.prepared(first) as (fleet, before):
+                with fleet.scenario():
+                    call = draw.choice(sorted(changing_calls(fleet.run(*first.words))))
+                second.prepare(fleet)
+                with naming((names, call)):
+                    self.assert_lawful(fleet.run(*first.words, fault=kill_driver(call)), first)
+                    between = fleet.run(*second.words)
+                    self.assert_lawful(between, second)
+                    self.run_to_the_end(fleet, first)
+                    if between.exit != 0:
+                        self.run_to_the_end(fleet, second)
+                    if names[1] != "restore":  # that may have undone the first
+                        self.assert_done(fleet, first, before)
+                    self.assertEqual(leftovers(fleet), [])
+
+
+class EveryCommand(unittest.TestCase):
+    def test_each_that_changes_machines_from_a_file_has_a_case_and_a_dry_run(self):
+        flags = {tuple(words): flags_in(text) for words, text in commands([]) if "phase" not in words}
+        changing = {words for words, own in flags.items() if "--allow-downgrade" in own}
+        self.assertGreater(len(changing), 10)
+        self.assertEqual([words for words in changing if "--dry-run" not in flags[words]], [])
+        covered = {case.words[:length] for case in CASES.values() for length in (1, 2)}
+        self.assertEqual({words[:2] for words in changing} - covered, set())

@@ -1,0 +1,297 @@
+#include "tests/fleet/simulator/computer.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/text.h"
+#include "base/yaml.h"
+#include "host/memory_system.h"
+#include "kube/kubeconfig.h"
+#include "kube/kubelet_access.h"
+#include "kube/pod_command.h"
+#include "kubernetes/paths.h"
+#include "phases/metrics.h"
+#include "pki/digest.h"
+#include "plan/pods/mounts.h"
+#include "tests/fleet/simulator/site.h"
+#include "tests/support/sound_machine.h"
+
+namespace kcluster::simulated {
+namespace {
+
+constexpr Seconds kPodStart{2}, kBootTime{30};
+constexpr const char* kInstallPaths[] = {"/usr/local/bin/kcluster", "/usr/bin/kcluster"};
+
+/// Files in memory have no sockets.
+class Disk : public MemoryFiles {
+ public:
+  std::optional<Stat> look(const Path& path) const override {
+    if (path == "/run/containerd/containerd.sock") return Stat{Stat::Kind::other};
+    return MemoryFiles::look(path);
+  }
+};
+
+class FileLock : public HeldLock {
+ public:
+  FileLock(Computer& computer, std::string path)
+      : computer_(computer), path_(std::move(path)), boots_(computer.boots) {}
+  ~FileLock() override {
+    const std::lock_guard held(computer_.site.mutex);
+    if (computer_.boots == boots_) computer_.locks.erase(path_);
+  }
+
+ private:
+  Computer& computer_;
+  std::string path_;
+  unsigned boots_;
+};
+
+class Systemd : public MemorySystem {
+ public:
+  explicit Systemd(Computer& computer) : MemorySystem(sound_machine()), computer_(computer) {
+    machine.facts.hostname = computer.name;
+    machine.facts.addresses.back().ip = computer.address;
+    machine.hosts = {{computer.name, {computer.address}}};
+    machine.unit_files["containerd"] = "enabled";
+    machine.active.insert("containerd");
+  }
+
+  Facts facts() const override {
+    auto facts = machine.facts;
+    facts.program = computer_.agent_program();
+    return facts;
+  }
+  Outcome ask(const Words& argv) const override { return computer_.execute(argv); }
+  Outcome run(const Words& argv) override { return computer_.execute(argv); }
+
+  std::unique_ptr<HeldLock> lock(const std::string& path) override {
+    const std::lock_guard held(computer_.site.mutex);
+    if (!computer_.locks.insert(path).second) return nullptr;
+    return std::make_unique<FileLock>(computer_, path);
+  }
+
+  void unit(const std::string& name, UnitAction action) override {
+    const std::lock_guard held(computer_.site.mutex);
+    computer_.reconcile();
+    MemorySystem::unit(name, action);
+    computer_.reconcile();
+  }
+
+ private:
+  Computer& computer_;
+};
+
+class Containerd : public Cri {
+ public:
+  explicit Containerd(Computer& computer) : computer_(computer) {}
+
+  RuntimeVersion version() const override { return {"containerd", "2.2.0", "v1"}; }
+  RuntimeState state() const override { return {true, true, "", "systemd"}; }
+  std::optional<unsigned> process(const std::string&) const override { return std::nullopt; }
+  std::string image_root() const override { return "/var/lib/containerd"; }
+
+  std::vector<Sandbox> pods() const override {
+    const auto held = reconciled();
+    std::vector<Sandbox> all;
+    for (const auto& [component, pod] : computer_.pods)
+      all.push_back({.id = pod.container.pod_id,
+                     .name = pod.container.pod_name,
+                     .namespace_ = "kube-system",
+                     .ready = true,
+                     .created = pod.container.created,
+                     .annotations = {{"kubernetes.io/config.hash", pod.text}},
+                     .labels = {{"component", component}}});
+    return all;
+  }
+
+  std::vector<Container> containers() const override {
+    const auto held = reconciled();
+    std::vector<Container> all;
+    for (const auto& entry : computer_.pods) all.push_back(entry.second.container);
+    return all;
+  }
+
+  bool has_image(const std::string& image) const override {
+    const auto held = reconciled();
+    return computer_.images.contains(image);
+  }
+
+  Words images() const override {
+    const auto held = reconciled();
+    return {computer_.images.begin(), computer_.images.end()};
+  }
+
+  void pull(const std::string& image) override {
+    const auto held = reconciled();
+    computer_.images.insert(image);
+  }
+
+  void stop(const std::string& id, unsigned) override { remove_pod(id); }
+
+  void remove_pod(const std::string& id) override {
+    const auto held = reconciled();
+    const auto pod = computer_.pods.find(id.substr(0, id.find('#')));
+    if (pod != computer_.pods.end() && pod->second.container.id == id)
+      computer_.stop(std::string(pod->first));
+  }
+
+ private:
+  std::unique_lock<std::recursive_mutex> reconciled() const {
+    std::unique_lock held(computer_.site.mutex);
+    computer_.reconcile();
+    return held;
+  }
+
+  Computer& computer_;
+};
+
+}  // namespace
+
+std::string StaticPod::flag(const std::string& name) const {
+  return flag_value(command, name).value_or("");
+}
+
+Computer::Computer(Site& its_site, std::string its_name, std::string its_address)
+    : site(its_site),
+      name(std::move(its_name)),
+      address(std::move(its_address)),
+      files(std::make_unique<Disk>()),
+      system(std::make_unique<Systemd>(*this)),
+      runtime(std::make_shared<Containerd>(*this)) {
+  furnish(*files);
+  files->write("/etc/os-release", "ID=debian\nVERSION_ID=12\n", {0644});
+  files->write(kCachedProgram, kOwnBuild, {0755});
+  files->write("/proc/sys/kernel/random/boot_id", name + "-0\n", {0644});
+}
+
+void Computer::start_kubelet(Time since) {
+  const auto access = attempt([&] { return kubelet_access(*files); });
+  if (!access || !files->look(paths::kubelet_config)) return;
+  if (!last_kubelet_.empty() && last_kubelet_ != kubelet_package)
+    site.require_drained(*this, "got another kubelet");
+  last_kubelet_ = kubelet_package;
+  kubelet = {kubelet_package, access->node, access->endpoint.url, since};
+  const Path current = "/var/lib/kubelet/pki/kubelet-client-current.pem";
+  if (files->look(current)) return;
+  const auto first = current.parent_path() / "kubelet-client-first.pem";
+  files->write(first, access->endpoint.client_certificate + access->endpoint.client_key->reveal(),
+               {0600});
+  files->link(first, current);
+}
+
+void Computer::start_pod(const std::string& component, const std::string& text) {
+  auto& pod = pods[component] = {text, first_mapping(text, component).value()};
+  pod.command = pod_command(pod.manifest, component).value();
+  const auto now = site.clock.now();
+  pod.ready = now + kPodStart;
+  auto& container = pod.container;
+  container.created = container.started = now.time_since_epoch().count();
+  container.id = container.pod_id = fmt::format("{}#{}", component, container.created);
+  container.name = component;
+  container.pod_name = component + "-" + name;
+  container.pod_namespace = "kube-system";
+  container.image = container.asked_image = pod_image(pod.manifest, component);
+  container.state = Container::State::running;
+  site.control_planes.insert(this);
+}
+
+void Computer::reconcile() {
+  if (!is_up()) return;
+  const auto since = system->running_since("kubelet");
+  if (kubelet && kubelet->since != since) {
+    kubelet.reset();
+    kubelet_stopped = site.clock.now();
+  }
+  if (since && !kubelet) start_kubelet(*since);
+  if (!kubelet) return;
+  for (const std::string component :
+       {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}) {
+    const auto text = files->read(fmt::format("{}/{}.yaml", paths::manifests, component));
+    if (pods.contains(component) && pods[component].text != text) stop(component);
+    if (text && !pods.contains(component)) start_pod(component, *text);
+  }
+  if (pods.contains("etcd") && datastore == nullptr) start_etcd(*this);
+}
+
+const StaticPod* Computer::serving(const std::string& component) const {
+  const auto pod = pods.find(component);
+  return pod != pods.end() && site.clock.now() >= pod->second.ready ? &pod->second : nullptr;
+}
+
+void Computer::stop(const std::string& component) {
+  if (component == "etcd" && datastore != nullptr) datastore->stop_member(*this, true);
+  pods.erase(component);
+}
+
+void Computer::power_off() {
+  pods.clear();
+  locks.clear();
+  if (std::exchange(kubelet, std::nullopt)) kubelet_stopped = site.clock.now();
+  ++boots;
+}
+
+void Computer::lose_power() {
+  if (datastore != nullptr) datastore->stop_member(*this, false);
+  power_off();
+  off_until_ = Time::max();
+}
+
+void Computer::reboot() {
+  site.require_drained(*this, "rebooted");
+  stop("etcd");
+  power_off();
+  off_until_ = site.clock.now() + kBootTime;
+}
+
+void Computer::boot() {
+  if (!std::exchange(off_until_, std::nullopt)) return;
+  files->remove_tree("/run/kcluster");
+  files->remove(kRebootRequired);
+  files->write("/proc/sys/kernel/random/boot_id", fmt::format("{}-{}\n", name, boots), {0644});
+  system->unit("kubelet", UnitAction::restart);
+}
+
+bool Computer::is_up() {
+  if (off_until_ && site.clock.now() >= *off_until_) boot();
+  return !off_until_;
+}
+
+Words Computer::changes() const {
+  Words all;
+  for (const auto& each : dynamic_cast<const Disk&>(*files).changes()) all.push_back(each.path);
+  for (const auto& each : dynamic_cast<const Systemd&>(*system).changes())
+    all.push_back(each.subject);
+  return all;
+}
+
+std::string Computer::agent_program() const {
+  for (const auto* path : kInstallPaths)
+    if (const auto build = files->read(path)) return build == kOwnBuild ? path : kCachedProgram;
+  return kCachedProgram;
+}
+
+Outcome Computer::execute(const Words& argv) {
+  const std::lock_guard held(site.mutex);
+  const auto line = join(argv, " ");
+  if (line == "kubelet --version") return {0, "Kubernetes " + kubelet_package + "\n"};
+  if (line == "sh -c command -v kcluster") {
+    const auto* path = std::ranges::find_if(
+        kInstallPaths, [&](const char* each) { return files->look(each).has_value(); });
+    return path == std::end(kInstallPaths) ? Outcome{1} : Outcome{0, *path};
+  }
+  if (line.ends_with("kcluster version --output=short")) return {0, *files->read(argv.front())};
+  if (argv.front() == "sha256sum") return {0, hex(sha256(files->read(argv.back()).value()))};
+  if (argv.front() == "dpkg-query") return {argv.back().starts_with("/usr/bin/") ? 0 : 1};
+  if (std::ranges::count(Words{"bash", "env", "systemctl", "timeout"}, argv.front()) == 0)
+    return {127, "", argv.front() + ": no such program"};
+  if (const auto scripted = site.note_program(*this, line)) return *scripted;
+  if (line.find("setup-kubetools.sh") != std::string::npos && argv.back() != "--download-only")
+    kubelet_package = argv.at(2);
+  if (line == "systemctl restart kubelet") system->unit("kubelet", UnitAction::restart);
+  if (line == "systemctl reboot") reboot();
+  return {line.starts_with("systemctl is-failed") ? 1 : 0};
+}
+
+}  // namespace kcluster::simulated

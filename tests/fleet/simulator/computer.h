@@ -1,0 +1,93 @@
+#pragma once
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/json.h"
+#include "cri/cri.h"
+#include "host/clock.h"
+#include "host/memory_files.h"
+#include "host/system.h"
+
+namespace kcluster::simulated {
+
+struct Site;
+class Datastore;
+using Words = std::vector<std::string>;
+
+inline constexpr const char* kCachedProgram = "/var/cache/kcluster/kcluster";
+/// The content of a kcluster program on a simulated disk is its version.
+inline constexpr const char* kOwnBuild = "v" KCLUSTER_VERSION;
+
+struct StaticPod {
+  std::string text;  ///< of its manifest
+  Json manifest;
+  Words command;
+  Container container;
+  Time ready;
+
+  std::string flag(const std::string& name) const;
+};
+
+/// What a kubelet has read when it started.
+struct Kubelet {
+  std::string version, node, server;
+  Time since;
+  bool registered = false;
+};
+
+/// A machine with systemd, a container runtime and a kubelet that runs its static pods. Whoever
+/// touches it holds the site's mutex, except for its files, its system and its runtime.
+class Computer {
+ public:
+  Computer(Site& its_site, std::string its_name, std::string its_address);
+
+  /// Lets the kubelet act on what has changed.
+  void reconcile();
+  /// nullptr until that static pod is ready.
+  const StaticPod* serving(const std::string& component) const;
+  /// Ends that static pod's container. A running kubelet starts another.
+  void stop(const std::string& component);
+
+  /// As a fault: it stays off until boot().
+  void lose_power();
+  void reboot();
+  void boot();
+  bool is_up();
+
+  /// Any program but kcluster.
+  Outcome execute(const Words& argv);
+  /// All that was ever done to its files and units, in words.
+  Words changes() const;
+  /// The build that an agent would run as.
+  std::string agent_program() const;
+
+  Site& site;
+  const std::string name, address;
+  const std::unique_ptr<Files> files;
+  const std::unique_ptr<System> system;
+  const std::shared_ptr<Cri> runtime;
+
+  std::string kubelet_package;  ///< the installed version
+  std::optional<Kubelet> kubelet;
+  Time kubelet_stopped;
+  std::map<std::string, StaticPod> pods;  ///< by component
+  std::set<std::string> locks, images;
+  unsigned boots = 0;              ///< connections and locks end when it changes
+  Datastore* datastore = nullptr;  ///< of its running etcd
+  std::uint64_t member = 0;        ///< likewise
+  Words etcd_cas;                  ///< the pins of those that it trusted at its start
+
+ private:
+  void start_kubelet(Time since);
+  void start_pod(const std::string& component, const std::string& text);
+  void power_off();
+
+  std::optional<Time> off_until_;
+  std::string last_kubelet_;  ///< the version that ran last
+};
+
+}  // namespace kcluster::simulated

@@ -1,0 +1,167 @@
+#include "tests/fleet/simulator/controllers.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "base/text.h"
+#include "host/rfc3339.h"
+#include "kube/readiness.h"
+#include "pki/certificate.h"
+#include "tests/fleet/simulator/site.h"
+
+namespace kcluster::simulated {
+namespace {
+
+constexpr Seconds kNodeGrace{40};
+constexpr const char* kLeaseBase = "/apis/coordination.k8s.io/v1/namespaces/";
+
+Json ready_condition(const char* status) {
+  return Json::array({{{"type", "Ready"}, {"status", status}}});
+}
+
+std::string pod_path(const Json& pod) {
+  return fmt::format("/api/v1/namespaces/{}/pods/{}", string_in(pod, "/metadata/namespace"),
+                     string_in(pod, "/metadata/name"));
+}
+
+bool reports_to(Computer& computer, const Datastore& store) {
+  if (!computer.kubelet) return false;
+  const auto* server = computer.site.api_server(computer.kubelet->server, computer);
+  return server != nullptr && server->datastore == &store;
+}
+
+void report_node(Computer& computer, Datastore& store) {
+  const auto path = "/api/v1/nodes/" + computer.name;
+  const auto now = computer.site.clock.now();
+  computer.reconcile();
+  auto node = store.objects.find(path);
+  if (!reports_to(computer, store)) {
+    if (node.is_null() || now < computer.kubelet_stopped + kNodeGrace) return;
+    node["status"]["conditions"] = ready_condition("Unknown");
+    return void(store.objects.put(path, node));
+  }
+  if (std::exchange(computer.kubelet->registered, true) && node.is_null()) return;
+  if (node.is_null())
+    node = {{"apiVersion", "v1"},
+            {"kind", "Node"},
+            {"metadata", {{"labels", {{"kubernetes.io/hostname", computer.name}}}}},
+            {"spec", Json::object()}};
+  node["status"] = {
+      {"conditions", ready_condition("True")},
+      {"addresses", {{{"type", "InternalIP"}, {"address", computer.address}}}},
+      {"nodeInfo",
+       {{"kubeletVersion", computer.kubelet->version},
+        {"bootID", trim(computer.files->read("/proc/sys/kernel/random/boot_id").value())}}}};
+  store.objects.put(path, node);
+  store.objects.put(fmt::format("{}kube-node-lease/leases/{}", kLeaseBase, computer.name),
+                    {{"spec", {{"renewTime", rfc3339(now)}}}});
+}
+
+void report_static_pods(Computer& computer, Datastore& store) {
+  report_node(computer, store);
+  if (!reports_to(computer, store) ||
+      store.objects.find("/api/v1/nodes/" + computer.name).is_null())
+    return;
+  for (const auto* component :
+       {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}) {
+    const auto path =
+        fmt::format("/api/v1/namespaces/kube-system/pods/{}-{}", component, computer.name);
+    if (!computer.pods.contains(component)) {
+      store.objects.erase(path);
+      continue;
+    }
+    const auto& pod = computer.pods.at(component);
+    const Json status{
+        {"phase", "Running"},
+        {"message", pod.container.id},
+        {"conditions", ready_condition(computer.serving(component) ? "True" : "False")}};
+    if (value_in(store.objects.find(path), "/status") == status) continue;
+    auto mirror = pod.manifest;
+    mirror["metadata"]["annotations"]["kubernetes.io/config.mirror"] = pod.container.id;
+    mirror["spec"]["nodeName"] = computer.name;
+    mirror["status"] = status;
+    store.objects.put(path, mirror);
+  }
+}
+
+void schedule_pods(Datastore& store, Site& site) {
+  for (auto pod : store.objects.list("/api/v1/pods?fieldSelector=status.phase%3DPending"))
+    for (auto& [address, computer] : site.computers) {
+      const auto& node = store.objects.find("/api/v1/nodes/" + computer.name);
+      if (!readiness(node).ready || value_in(node, "/spec/unschedulable") == true) continue;
+      pod["spec"]["nodeName"] = computer.name;
+      pod["status"] = {{"phase", "Running"},
+                       {"startTime", rfc3339(site.clock.now())},
+                       {"conditions", ready_condition("True")}};
+      store.objects.put(pod_path(pod), pod);
+      if (list_in(node, "/spec/taints").empty()) break;
+    }
+}
+
+void renew_leadership(const std::string& component, Datastore& store, const Site& site) {
+  const auto now = site.clock.now();
+  for (const auto* each : site.control_planes)
+    if (each->datastore == &store && each->serving(component))
+      return void(store.objects.put(fmt::format("{}kube-system/leases/{}", kLeaseBase, component),
+                                    {{"spec",
+                                      {{"holderIdentity", each->name + "_1"},
+                                       {"acquireTime", rfc3339(each->pods.at(component).ready)},
+                                       {"renewTime", rfc3339(now)}}}}));
+}
+
+void sign(Json& request, const Computer& server) {
+  const auto& manager = server.pods.at("kube-controller-manager");
+  const auto read = [&](const char* flag) {
+    return server.files->read(manager.flag(flag)).value();
+  };
+  const auto key = Key::parse(read("cluster-signing-key-file"), "the CA's key");
+  const auto now = std::chrono::floor<Seconds>(server.site.clock.now());
+  const CertificateSpec spec{
+      {}, {}, {Usage::client_auth}, now - Seconds(300), now + std::chrono::days(365)};
+  for (const auto& ca : Certificate::parse(read("cluster-signing-cert-file"), "the CA"))
+    if (ca.matches(key))
+      request["status"]["certificate"] = base64(
+          Certificate::for_request(*unbase64(string_in(request, "/spec/request")), spec, ca, key)
+              .pem());
+}
+
+}  // namespace
+
+void catch_up(const ApiPath& path, Datastore& store, Site& site) {
+  if (path.resource == "pods") {
+    for (auto* each : site.control_planes) report_static_pods(*each, store);
+    schedule_pods(store, site);
+  } else if (path.resource == "leases" && path.namespace_ == "kube-system") {
+    renew_leadership(path.name, store, site);
+  } else if (path.resource == "nodes" || path.resource == "leases") {
+    for (auto& [address, computer] : site.computers)
+      if (path.name.empty() || path.name == computer.name) report_node(computer, store);
+  }
+}
+
+void react_to_write(const ApiPath& path, Json& object, const Computer& server) {
+  if (path.resource == "certificatesigningrequests") sign(object, server);
+  if (path.resource == "daemonsets" || path.resource == "deployments")
+    for (const auto* field : {"replicas", "updatedReplicas", "availableReplicas", "readyReplicas"})
+      object["status"][field] = object["spec"].value("replicas", 0);
+}
+
+void react_to_deletion(const ApiPath& path, const Json& object, Datastore& store) {
+  if (path.resource == "nodes")
+    for (const auto& pod :
+         store.objects.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + path.name)) {
+      store.objects.erase(pod_path(pod));
+      react_to_deletion(ApiPath::parse(pod_path(pod)).value(), pod, store);
+    }
+  if (string_in(object, "/metadata/ownerReferences/0/kind") != "ReplicaSet") return;
+  auto replacement = object;
+  replacement["metadata"]["name"] = fmt::format(
+      "{}-{}", string_in(object, "/metadata/ownerReferences/0/name"), store.objects.revision);
+  replacement["spec"].erase("nodeName");
+  replacement["status"] = {{"phase", "Pending"}};
+  store.objects.put(pod_path(replacement), replacement);
+}
+
+}  // namespace kcluster::simulated

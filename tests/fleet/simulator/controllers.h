@@ -1,0 +1,16 @@
+#pragma once
+#include "tests/fleet/simulator/datastore.h"
+
+/// What Kubernetes' controllers and the kubelets write to the API.
+namespace kcluster::simulated {
+
+/// Before a request for that path: only what it can see is brought up to date.
+void catch_up(const ApiPath& path, Datastore& store, Site& site);
+
+/// Completes an object that is being written: it signs a request, or rolls a workload out.
+void react_to_write(const ApiPath& path, Json& object, const Computer& server);
+
+/// A ReplicaSet replaces its pod, and a Node takes its pods along.
+void react_to_deletion(const ApiPath& path, const Json& object, Datastore& store);
+
+}  // namespace kcluster::simulated

@@ -1,0 +1,58 @@
+#include "tests/fleet/simulator/objects.h"
+
+#include <fmt/format.h>
+
+#include "base/json_in.h"
+#include "http/selectors.h"
+
+namespace kcluster::simulated {
+
+std::string etcd_key(const ApiPath& path) {
+  return fmt::format("/registry/{}/{}{}", path.resource == "nodes" ? "minions" : path.resource,
+                     path.namespace_.empty() ? "" : path.namespace_ + "/", path.name);
+}
+
+const Json& ObjectStore::find(const std::string& path) const {
+  static const Json none;
+  const auto found = by_key.find(etcd_key(ApiPath::parse(path).value()));
+  return found == by_key.end() ? none : *found->second;
+}
+
+std::vector<Json> ObjectStore::list(const std::string& path) const {
+  const auto parsed = ApiPath::parse(path).value();
+  const auto prefix = etcd_key(parsed);
+  std::vector<Json> items;
+  for (auto each = by_key.lower_bound(prefix);
+       each != by_key.end() && each->first.starts_with(prefix); ++each)
+    if (selected(*each->second, parsed.query)) items.push_back(*each->second);
+  return items;
+}
+
+Response ObjectStore::get(const ApiPath& path) const {
+  if (path.name.empty()) {
+    const Json metadata{{"resourceVersion", std::to_string(revision)}};
+    return {200, Json{{"metadata", metadata}, {"items", list(path.listing())}}.dump()};
+  }
+  if (const auto& object = find(path.object()); !object.is_null()) return {200, object.dump()};
+  return {404, R"({"kind": "Status", "reason": "NotFound", "message": "not found"})"};
+}
+
+const Json& ObjectStore::put(const std::string& path, Json object) {
+  const auto parsed = ApiPath::parse(path).value();
+  auto& stored = by_key[etcd_key(parsed)];
+  auto& metadata = object["metadata"];
+  metadata["name"] = parsed.name;
+  if (!parsed.namespace_.empty()) metadata["namespace"] = parsed.namespace_;
+  metadata["uid"] = stored ? string_in(*stored, "/metadata/uid")
+                           : fmt::format("00000000-0000-4000-8000-{:012}", revision);
+  if (stored) metadata["resourceVersion"] = stored->at("metadata").at("resourceVersion");
+  if (stored && *stored == object) return *stored;
+  metadata["resourceVersion"] = std::to_string(++revision);
+  return *(stored = std::make_shared<const Json>(std::move(object)));
+}
+
+void ObjectStore::erase(const std::string& path) {
+  if (by_key.erase(etcd_key(ApiPath::parse(path).value())) > 0) ++revision;
+}
+
+}  // namespace kcluster::simulated

@@ -1,0 +1,79 @@
+#include "tests/fleet/simulator/session.h"
+
+#include "base/text.h"
+#include "tests/fleet/simulator/site.h"
+#include "workflow/node_lock.h"
+
+namespace kcluster::simulated {
+namespace {
+
+/// All processes share one standard input and one working directory, "/".
+Ending launch_on(Computer& computer, const Launch& launch) {
+  if (!launch.is_kcluster) return ending_of(computer.execute(launch.argv), "");
+  Words words(launch.argv.begin() + 1, launch.argv.end());
+  for (auto& word : words)
+    if (word.ends_with("=-")) word.replace(word.size() - 1, 1, "/input");
+  if (!launch.input.empty()) computer.files->write("/input", launch.input.reveal(), {0600});
+  auto ending = Process(computer, {{"HOME", "/root"},
+                                   {"PATH", "/usr/sbin:/usr/bin"},
+                                   {kFleetRunVariable, launch.fleet_run}})
+                    .run(words);
+  if (!launch.input.empty()) computer.files->remove("/input");
+  return ending;
+}
+
+}  // namespace
+
+AgentSession::AgentSession(Computer& computer)
+    : computer_(computer),
+      boots_(computer.boots),
+      process_(computer, {{"HOME", "/root"}}),
+      platform_(process_.platform()),
+      agent_(make_agent(*this, platform_.ports)) {
+  require_machine();
+}
+
+void AgentSession::require_machine() const {
+  const std::lock_guard held(computer_.site.mutex);
+  if (!computer_.is_up() || computer_.boots != boots_)
+    throw Unreachable("the connection was lost",
+                      "run the same command again once the machine is reachable");
+}
+
+Json AgentSession::answer(const Json& request, std::string& bytes,
+                          const Connection::Events& events) {
+  require_machine();
+  events_ = events;
+  auto response = agent_->answer(request, bytes);
+  require_machine();
+  return response;
+}
+
+std::unique_ptr<HeldLock> AgentSession::lock(const std::string& note) {
+  auto held = computer_.system->lock(kFleetLock);
+  if (held) computer_.files->write(kFleetLock, note, {0600});
+  return held;
+}
+
+Ending AgentSession::run(const Launch& launch) { return launch_on(computer_, launch); }
+
+void AgentSession::start_step(const Launch& launch) {
+  summary_ = launch.summary;
+  step_ = std::async(std::launch::async, launch_on, std::ref(computer_),
+                     Launch{launch.summary, launch.argv, launch.input.clone(), launch.fleet_run,
+                            launch.is_kcluster});
+}
+
+std::optional<std::string> AgentSession::running_step() const {
+  const bool runs = step_.valid() && step_.wait_for(Seconds(0)) != std::future_status::ready;
+  return runs ? std::optional(summary_) : std::nullopt;
+}
+
+Ending AgentSession::follow_step() {
+  auto ending = step_.get();
+  for (const auto& line : split(ending.err, '\n'))
+    if (const auto event = Json::parse(line, nullptr, false); event.is_object()) say(event);
+  return ending;
+}
+
+}  // namespace kcluster::simulated
