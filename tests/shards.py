@@ -13,7 +13,7 @@ WORKERS = 3  # live classes that run side by side; they keep two cores busy
 DURATIONS = REPOSITORY / "tests/live/durations.json"
 UNRECORDED = 400  # seconds that a class counts for until `scripts/test --record` has timed it
 # CI is stopped after 90 minutes. Its shard's classes have to end earlier, since the suites without nodes yield to them.
-CI_SHARD_MINUTES = 72
+CI_SHARD_MINUTES = 62
 CORE = (
     "live.journey_test.OnAnApiNetwork",
     "live.laws_test.Laws",
