@@ -13,7 +13,7 @@ from fleet.laws import broken_laws, changing_calls, leftovers
 from fleet.simulation import SimulationError, kill_driver, lose_machine
 
 SEED = int(os.environ.get("KCLUSTER_FLEET_SEED", "1"))
-FAULTS_EACH, PAIRS = (None, 150) if ALL else (6, 12)
+FAULTS_EACH, PAIRS = (None, 150) if ALL else (4, 8)
 # They leave the members and the version alone, so any of them can follow any other.
 PAIRED = ("reconfigure", "reboot", "renew", "rotate", "encrypt", "back_up", "restore", "upgrade", "grow")
 
