@@ -83,7 +83,8 @@ std::string help_text(const Outline& top, std::span<const std::string> names, st
   std::vector<Outline::Option> inherited;
   for (const auto& name : names) {
     inherited.insert(inherited.begin(), command->flags.begin(), command->flags.end());
-    command = &*std::ranges::find(command->commands, name, name_of);
+    command = &*std::ranges::find(command->commands, name,
+                                  [](const Outline& each) { return name_of(each); });
     if (!command->inherits_flags) inherited = top.flags;
   }
   HelpPage page(width);

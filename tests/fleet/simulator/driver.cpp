@@ -14,7 +14,7 @@ namespace {
 
 /// Without what differs from run to run, such as the name of a pod.
 std::string call_title(const Json& request) {
-  const auto operation = string_in(request, "/op");
+  auto operation = string_in(request, "/op");
   if (request.contains("summary")) return operation + " " + string_in(request, "/summary");
   if (operation == "api")
     return fmt::format("api {} {}", string_in(request, "/method"),

@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "base/error.h"
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
