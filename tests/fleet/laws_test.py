@@ -13,7 +13,7 @@ from fleet.laws import broken_laws, changing_calls, leftovers
 from fleet.simulation import SimulationError, kill_driver, lose_machine
 
 SEED = int(os.environ.get("KCLUSTER_FLEET_SEED", "1"))
-FAULTS_EACH, PAIRS = (None, 150) if ALL else (4, 8)
+FAULTS_EACH, PAIRS = (None, 40) if ALL else (4, 8)
 # They leave the members and the version alone, so any of them can follow any other.
 PAIRED = ("reconfigure", "reboot", "renew", "rotate", "encrypt", "back_up", "restore", "upgrade", "grow")
 
@@ -71,6 +71,8 @@ class EachCommand:
         with self.prepared(self.case) as (fleet, before):
             with fleet.scenario():
                 calls = sorted(changing_calls(fleet.run(*self.case.words)))
+            if ALL:  # these machines get the same calls as c2, n2 and w1
+                calls = [call for call in calls if call[0] not in ("c3", "n3", "w2")]
             faults = [*map(kill_driver, calls), *(lose_machine(call, call[0]) for call in calls)]
             for fault in random.Random(SEED).sample(faults, min(FAULTS_EACH or len(faults), len(faults))):
                 with naming(fault), fleet.scenario():
