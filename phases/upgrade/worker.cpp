@@ -1,5 +1,7 @@
 #include "phases/upgrade/worker.h"
 
+#include <fmt/format.h>
+
 #include "host/environment.h"
 #include "kube/kubelet_access.h"
 #include "observe/cluster.h"
