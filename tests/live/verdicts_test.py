@@ -49,6 +49,23 @@ class Verdicts(unittest.TestCase):
         self.assert_not_checked("exceeded quota")
         self.assertIn("not everything could be checked", self.site.run(*APPLY).check().out)
 
+    def test_2b_a_pod_network_that_the_user_may_not_read_is_named(self):
+        rules = [
+            {"apiGroups": ["", "networking.k8s.io", "discovery.k8s.io"], "resources": ["*"], "verbs": ["*"]},
+            {
+                "apiGroups": ["admissionregistration.k8s.io", "apiregistration.k8s.io"],
+                "resources": ["*"],
+                "verbs": ["list"],
+            },
+        ]
+        role = {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": {"name": "no-apps"}}
+        web.apply(self.cluster, role | {"rules": rules})
+        self.cluster.kubectl("create", "clusterrolebinding", "ana", "--clusterrole=no-apps", "--user=ana").check()
+        sh(self.control, "kcluster kubeconfig user --client-name=ana >/root/ana.conf")
+        checked = result(self.control, "check", "--kubeconfig=/root/ana.conf")
+        self.assertEqual((checked["passed"], checked["complete"]), (True, False))
+        self.assertRegex(checked["findings"][0]["what"], "the pod network's own pods could not be read: .*forbidden")
+
     def test_3_policies_that_the_bridge_ignores_are_a_warning(self):
         web.apply(self.cluster, POLICY)
         status = result(self.control, "status", "--exit-code")
