@@ -1,6 +1,6 @@
 """What the executor does for every command: order, refusals, cordons, locks, versions and the history."""
 
-from fleet.cases import CASES
+from fleet.cases import BACKUP, CASES, back_up_and_write
 from fleet.laws import leftovers
 from fleet.simulation import APPLY, NEW, FleetTest, command, kill_driver, lose_machine, meanwhile
 
@@ -53,6 +53,22 @@ class Refusals(FleetTest):
         self.assertIn("there is no key to rotate", self.refused("encryption", "rotate", "--dry-run"))
         self.assertIn("nonsense", self.refused("certs", "renew", "nonsense", "--dry-run"))
         self.assertIn("no upgrade to roll back", self.refused("upgrade", "rollback", "--yes"))
+
+    def test_a_restore_that_a_control_plane_would_refuse_is_refused_before_the_question(self):
+        back_up_and_write(self.fleet)
+        self.fleet.run("etcd", "restore", BACKUP, "--dry-run").check()
+        manifest = "/etc/kubernetes/manifests/etcd.yaml"
+        self.fleet.write("c2", manifest + ".orig", self.fleet.read("c2", manifest))
+        for flags in (["--dry-run"], []):
+            run = self.fleet.run("etcd", "restore", BACKUP, *flags)
+            self.assertRegex(run.error, "(?s)nothing was changed.*c2: .*etcd.yaml.orig")
+            self.assertEqual(run.actions(), [])
+
+    def test_a_dry_run_of_a_command_on_one_control_plane_is_one_there(self):
+        dry, real = (self.fleet.run("etcd", "defrag", *flags).check() for flags in (["--dry-run"], []))
+        self.assertIn("would", dry.out)
+        self.assertNotIn("would", real.out)
+        self.assertEqual(self.fleet.run("history", on="c1").out.count("etcd defrag"), 1)
 
     def test_without_an_answer_nothing_is_changed(self):
         for words in (("reboot",), ("reset",), ("certs", "rotate-ca", "all")):

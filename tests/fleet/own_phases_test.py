@@ -79,6 +79,16 @@ class PhasesOfARunningNode(FleetTest):
         self.assertEqual((facts["previousKubernetesVersion"], facts["kubernetesVersion"]), (OLD, self.version()))
         self.assertEqual(ran(self.fleet.run("upgrade", "rollback", "--yes", on="c1").check()), ["c1: undo mine"])
 
+    def test_reconfigure_renewal_and_removal_run_them_too(self):
+        for name, before, words in (
+            ("reconfigure apply", "swap", ("--yes", "--set=apiServer.extraArgs.audit-log-maxage=7")),
+            ("certs renew", "etcd", ("all",)),
+            ("node remove", "drain", ("w2",)),
+        ):
+            self.fleet.write("c1", DECLARED, phase(command=name, before=before))
+            ((machine, facts),) = inputs(self.fleet.run(*name.split(), *words, on="c1").check())
+            self.assertEqual((machine, facts["command"]), ("c1", name))
+
     def test_it_runs_alone_or_is_skipped_by_its_name(self):
         self.fleet.write("w1", DECLARED, phase(command="reset", before="cleanup-node"))
         self.assertEqual(ran(self.fleet.run("reset", "phase", "user/mine", on="w1").check()), ["w1: run mine"])

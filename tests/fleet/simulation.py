@@ -159,13 +159,21 @@ class Fleet:
         return self.request(do="state")["machines"]
 
     def changes(self) -> dict[str, list[str]]:
-        """All that was ever done to each machine's files and units. /input stands for a standard input."""
-        return {name: [each for each in self.request(do="changes", on=name) if each != "/input"] for name in self.names}
+        """All that was ever done to each machine's files and units, but for what ends with a connection."""
+        passing = re.compile(r"/input|/var/cache/kcluster/agent-\w{8}(/.*)?")
+        every = {name: self.request(do="changes", on=name) for name in self.names}
+        return {name: [each for each in done if not passing.fullmatch(each)] for name, done in every.items()}
 
-    def start_pod(self, name: str, node: str, owner: str | None = "web") -> None:
+    def pods(self, app: str) -> list[Any]:
+        return self.api(f"/api/v1/namespaces/default/pods?labelSelector=app%3D{app}")["items"]
+
+    def start_pod(self, name: str, node: str, owner: str | None = "web", start: int = 10) -> None:
+        """Its replacements take `start` seconds to become ready."""
         owners = [{"kind": "ReplicaSet", "name": owner, "uid": owner, "controller": True}] if owner else []
         status = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
-        pod = {"metadata": {"name": name, "ownerReferences": owners}, "spec": {"nodeName": node}, "status": status}
+        metadata = {"name": name, "ownerReferences": owners, "labels": {"app": owner or name}}
+        metadata["annotations"] = {"seconds-to-start": str(start)}
+        pod = {"metadata": metadata, "spec": {"nodeName": node}, "status": status}
         self.api("/api/v1/namespaces/default/pods", "POST", pod)
 
 

@@ -23,7 +23,7 @@ from live.ended import count_of_ended, end_kubelet, kubelet_is_well, make_short_
 from live.internet import Internet
 from live.protected_site import FROM_FILE, ProtectedSite
 from live.ssh_site import VIRTUAL_IP
-from live.strike import at_action, strike
+from live.strike import at_action, at_phase, strike
 
 WORKER = "cka-worker1"
 REBOOT = ["reboot", *FROM_FILE, "--yes"]
@@ -139,6 +139,25 @@ class UpkeepOfTwo(Upkeep):
         self.assertIn("user/slow", kcluster(self.worker, "reset", "--help").out)
         self.assertRegex(kcluster(self.worker, "reset", "--force").err, r"slow timed out after 2s:\s+began")
         self.assertFalse(self.worker.exec(["pgrep", "-f", "sleep 999"]).ok)
+
+    def test_3c_a_command_that_is_killed_in_a_users_phase_runs_it_again(self):
+        work = "echo ran >>/root/runs; [ -e /root/go ] || sleep 60"
+        phase = {"apiVersion": "kcluster.dev/v1alpha1", "kind": "Phase", "name": "slow", "run": work}
+        phase |= {"command": "reconfigure apply", "after": "swap"}
+        self.control.push(json.dumps(phase).encode(), "/etc/kcluster/phases.d/slow.yaml")
+        self.addCleanup(sh, self.control, "rm /etc/kcluster/phases.d/slow.yaml")
+        change = ["reconfigure", "apply", "--yes", "--set=scheduler.extraArgs.v=1"]
+
+        def is_running(event):
+            return at_phase("user/slow")(event) and not wait(
+                "it", 30, lambda: self.control.exec(["ls", "/root/runs"]).ok
+            )
+
+        self.assertTrue(strike(self.control, ["kcluster", *change, "--progress=json"], is_running).killed)
+        sh(self.control, "touch /root/go")
+        self.assertIn("continuing the interrupted change", kcluster(self.control, *change).check().err)
+        self.assertEqual(sh(self.control, "cat /root/runs"), "ran\nran\n")
+        kcluster(self.control, "reconfigure", "rollback", "--yes").check()
 
     def test_4_a_failure_stops_it_and_leaves_no_node_cordoned(self):
         failed = self.site.run(*REBOOT, "--run", "touch /ran; echo no such package >&2; false")

@@ -135,6 +135,7 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
                        ClusterRestoreOptions restore, std::string& key_file, bool yes) {
   Driver driver(globals, options, yes);
   auto& ports = driver.runner.observed();
+  restore.unattended = yes;
   auto& backup = restore.restore.backup;
   const auto& destroyed = restore.restore.choices.without;
   drop_machines(driver.file, [&](const MachineSpec& each) {

@@ -42,10 +42,6 @@ void replace_taints(const Json& before, const Json& wanted, Json& node) {
   if (taints != present) node["spec"]["taints"] = taints;
 }
 
-bool share_a_pin(const std::vector<std::string>& some, const std::vector<std::string>& others) {
-  return std::ranges::find_first_of(some, others) != some.end();
-}
-
 std::optional<Finding> half_rotated_cluster(const Survey& survey) {
   for (const auto& leader : survey.machines) {
     if (!leader.facts || leader.facts->changing_cas.empty()) continue;
@@ -387,6 +383,10 @@ void accept_changing_cas(Survey& survey) {
       if (leader.facts && machine.facts &&
           share_a_pin(machine.facts->cas, leader.facts->changing_cas))
         machine.facts->cas = leader.facts->changing_cas;
+}
+
+bool share_a_pin(const std::vector<std::string>& some, const std::vector<std::string>& others) {
+  return std::ranges::find_first_of(some, others) != some.end();
 }
 
 std::vector<Finding> identity_faults(const Survey& survey, const std::string& endpoint) {

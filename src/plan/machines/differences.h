@@ -66,4 +66,7 @@ std::optional<EtcdStep> etcd_step(const MachinesFile& file, const Survey& survey
 std::vector<std::string> images_to_pull(const MachinesFile& file, const Survey& survey,
                                         const SeenMachine& machine);
 
+/// Whether two lists of CA pins have one in common.
+bool share_a_pin(const std::vector<std::string>& some, const std::vector<std::string>& others);
+
 }  // namespace kcluster

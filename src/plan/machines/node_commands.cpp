@@ -40,8 +40,8 @@ Words rotation_with(const RotationChoices& choices, const Words& more) {
 }
 
 /// The backup's SHA-256 is in the restore file.
-Words sent_backup(const Words& destroyed) {
-  return appended({kSentBackup, "--skip-hash-check"},
+Words sent_backup(const Words& destroyed, const std::string& path = kSentBackup) {
+  return appended({path, "--skip-hash-check"},
                   option_if_set("--destroyed", kcluster::join(destroyed, ",")));
 }
 
@@ -222,10 +222,12 @@ NodeCommand install_backup_timer(Words arguments, const std::string& schedule) {
   return {appended(std::move(arguments), {"--install-timer", "--schedule=" + schedule})};
 }
 
-NodeCommand try_restore(const ClusterRecovery& recovery, bool another_cluster) {
+NodeCommand try_restore(const ClusterRecovery& recovery, const std::string& backup,
+                        bool another_cluster) {
   const auto others = appended(recovery.left_out, member_names(recovery.spec.members));
-  return dry_run({appended(appended({"etcd", "restore", "--bump-revision=0"}, sent_backup(others)),
-                           flag_if(another_cluster, "--another-cluster"))});
+  return dry_run(
+      {appended(appended({"etcd", "restore", "--bump-revision=0"}, sent_backup(others, backup)),
+                flag_if(another_cluster, "--another-cluster"))});
 }
 
 NodeCommand stop_for_restore() { return {restore_step("stop")}; }

@@ -94,7 +94,8 @@ NodeCommand change_encryption(const std::string& change, const std::string& prov
 NodeCommand take_backup(const std::string& path, const Words& flags, const Secret& key);
 /// `arguments` are those of the timer's own command.
 NodeCommand install_backup_timer(Words arguments, const std::string& schedule);
-NodeCommand try_restore(const ClusterRecovery& recovery, bool another_cluster);
+NodeCommand try_restore(const ClusterRecovery& recovery, const std::string& backup,
+                        bool another_cluster);
 NodeCommand stop_for_restore();
 /// Of the restored data, or while it is undone, of the previous data.
 NodeCommand build_data(const ClusterRecovery& recovery, bool undo);

@@ -12,6 +12,7 @@ struct ClusterRestoreOptions {
   RestoreOptions restore;  ///< of these the backup, `undo` and the choices count
   bool from_member = false;
   ApplyRequest apply;
+  bool unattended = false;  ///< --yes: no question comes between the plan and the run
 };
 
 /// A restore that the user has agreed to.

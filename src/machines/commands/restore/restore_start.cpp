@@ -205,7 +205,7 @@ class RecoveryStart {
 
   bool shares_ca(const std::vector<std::string>& pins) const {
     const auto cas = backups_cas();
-    return cas.empty() || std::ranges::find_first_of(cas, pins) != cas.end();
+    return cas.empty() || share_a_pin(cas, pins);
   }
 
   /// As each node will judge it: by its present or an earlier CA, else by the cluster's UID.
@@ -248,7 +248,7 @@ class RecoveryStart {
         faults.push_back(
             fault(name, "it has begun another cluster or restore", "run `kcluster reset` there"));
       if (!machine.is_member()) continue;
-      if (std::ranges::find_first_of(machine.facts->cas, cas) == machine.facts->cas.end())
+      if (!share_a_pin(machine.facts->cas, cas))
         faults.push_back(
             fault(name,
                   "it does not trust the backup's CA: the backup is of another cluster, or from "
@@ -385,6 +385,7 @@ class RecoveryStart {
     auto plan = plan_new_recovery(file_, members_.survey, recovery,
                                   options_.restore.choices.keep_tokens, preparation, forecast.plan);
     plan.question = question(recovery);
+    if (runner_.dry_run() || !options_.unattended) try_on_survivors(recovery);
     executor_.prepare(plan, members_);
     executor_.report_plan(plan);
     const auto planning = clock.now() - start;
@@ -406,6 +407,25 @@ class RecoveryStart {
     return plan_preparation(file_, unprepared);
   }
 
+  /// The run's first step does the same, so an unattended run spares itself the second upload. A
+  /// machine with an unfinished restore would refuse until that step has given it up.
+  void try_on_survivors(const ClusterRecovery& recovery) {
+    if (recovery.onto_new_machine) return;
+    members_.fleet.each([&](const MachineSpec& spec, Remote& remote) {
+      const auto& facts = members_.facts(spec.name);
+      if (std::ranges::count(recovery.machines, spec.name) == 0 ||
+          (!facts.restore.empty() && !facts.restore_finished))
+        return;
+      const auto path = remote.spool() / "backup";
+      remote.upload(LockedBytes(backup_->bytes(), reading_), path);
+      const auto trial =
+          node_command::try_restore(recovery, path, options_.restore.choices.another_cluster);
+      remote.run(trial);
+      remote.remove({path});
+    });
+    members_.fleet.refuse_if_unfit();
+  }
+
   /// A machine that could not use the data says so now, while all are running.
   void send(const ClusterRecovery& recovery, const std::string& name) {
     auto& remote = members_.fleet.at(name);
@@ -417,7 +437,7 @@ class RecoveryStart {
     if (!facts.restore.empty() && !facts.restore_finished)  // the data that it set aside stay
       remote.remove({Path(paths::etcd_restore) / "restore.json"});
     const auto trial =
-        node_command::try_restore(recovery, options_.restore.choices.another_cluster);
+        node_command::try_restore(recovery, kSentBackup, options_.restore.choices.another_cluster);
     transact([&] { remote.run(trial); }, [&] { remote.remove({kSentBackup}); });
   }
 
