@@ -92,19 +92,6 @@ std::vector<Json> pods_of_workload(const Json& live, const Client& api) {
   return pods_matching(value_in(live, "/spec/selector/matchLabels"), live, api);
 }
 
-/// Only a Deployment has this in a condition. The other controllers report it in events.
-std::string why_no_pod_is_created(const Json& live, const Client& api) {
-  if (const auto* refused = of_type(list_in(live, "/status/conditions"), "ReplicaFailure"))
-    return string_in(*refused, "/message");
-  const auto events = api.list(fmt::format(
-      "/api/v1/namespaces/{}/events?fieldSelector={}", string_in(live, "/metadata/namespace"),
-      percent_encoded("reason=FailedCreate,involvedObject.uid=" +
-                      string_in(live, "/metadata/uid"))));
-  const auto last = std::ranges::max_element(
-      events, {}, [](const Json& event) { return string_in(event, "/lastTimestamp"); });
-  return last == events.end() ? "" : string_in(*last, "/message");
-}
-
 /// "; pod NAME: WHY" for one of a workload's pods, or why none was created; else "".
 std::string failing_pod(const Json& live, const Client& api) {
   if (!value_in(live, "/spec").contains("template"))
@@ -142,6 +129,19 @@ bool has_no_working_node(const Json& pod, const Client& api) {
 }
 
 }  // namespace
+
+/// Only a Deployment has this in a condition. The other controllers report it in events.
+std::string why_no_pod_is_created(const Json& live, const Client& api) {
+  if (const auto* refused = of_type(list_in(live, "/status/conditions"), "ReplicaFailure"))
+    return string_in(*refused, "/message");
+  const auto events = api.list(fmt::format(
+      "/api/v1/namespaces/{}/events?fieldSelector={}", string_in(live, "/metadata/namespace"),
+      percent_encoded("reason=FailedCreate,involvedObject.uid=" +
+                      string_in(live, "/metadata/uid"))));
+  const auto last = std::ranges::max_element(
+      events, {}, [](const Json& event) { return string_in(event, "/lastTimestamp"); });
+  return last == events.end() ? "" : string_in(*last, "/message");
+}
 
 std::string pod_trouble(const Json& pod) {
   const auto* scheduled = of_type(list_in(pod, "/status/conditions"), "PodScheduled");
@@ -204,6 +204,12 @@ bool is_within_max_unavailable(const Json& object, const Client& api) {
     return !readiness(pod).ready && has_no_working_node(pod, api);
   });
   return stuck > 0 && ready + stuck >= all;
+}
+
+bool has_ready_new_pod(const Json& live) {
+  return count_in(live, "/status/updatedNumberScheduled") >
+             count_in(live, "/status/numberUnavailable") &&
+         count_in(live, "/status/observedGeneration") >= count_in(live, "/metadata/generation");
 }
 
 bool is_finished_job(const Json& live) {

@@ -14,6 +14,9 @@ std::string pod_trouble(const Json& pod);
 /// Those that the labels of a selector match, in the namespace of its owner.
 std::vector<Json> pods_matching(const Json& labels, const Json& owner, const Client& api);
 
+/// What its controller last said when it failed to create a pod; "": nothing.
+std::string why_no_pod_is_created(const Json& live, const Client& api);
+
 /// Whether objects of its kind take time to become ready: workloads, CRDs and API services.
 bool has_rollout(const Json& object);
 
@@ -24,6 +27,9 @@ std::optional<std::string> unfinished_rollout(const Json& object, const Client& 
 /// Whether a workload that is not ready is as ready as this cluster allows: its new pods run, but
 /// for up to maxUnavailable that fit no node or whose node is down.
 bool is_within_max_unavailable(const Json& object, const Client& api);
+
+/// Whether a DaemonSet has a ready pod of its current template.
+bool has_ready_new_pod(const Json& live);
 
 /// Whether it is a Job that has completed or failed.
 bool is_finished_job(const Json& live);

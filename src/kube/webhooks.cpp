@@ -200,6 +200,15 @@ std::optional<BlockingWebhook> find_blamed_webhook(const Client& api, const Resp
   return found;
 }
 
+std::vector<Json> fail_closed_webhooks(const Client& api) {
+  std::vector<Json> found;
+  for (const auto& configurations : kConfigurations)
+    for (const auto& configuration : api.list(configurations.path))
+      for (const auto& hook : list_in(configuration, "/webhooks"))
+        if (string_in(hook, "/failurePolicy") != "Ignore") found.push_back(hook);
+  return found;
+}
+
 std::vector<BlockingWebhook> dead_webhooks(const Client& api) {
   std::vector<BlockingWebhook> dead;
   each_webhook(api, [&](const char* kind, const std::string& name, const Json& hook) {

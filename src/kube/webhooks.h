@@ -29,6 +29,9 @@ std::string blamed_webhook(const std::string& message);
 /// cannot be read with these rights stays empty.
 std::optional<BlockingWebhook> find_blamed_webhook(const Client& api, const Response& answer);
 
+/// The entries with failurePolicy Fail of all validating and mutating configurations.
+std::vector<Json> fail_closed_webhooks(const Client& api);
+
 /// Those with failurePolicy Fail whose service has no endpoints. Throws as Client does.
 std::vector<BlockingWebhook> dead_webhooks(const Client& api);
 

@@ -40,6 +40,8 @@ inline constexpr const char* client_ca_file = "client-ca-file";
 inline constexpr const char* tls_cert_file = "tls-cert-file";
 inline constexpr const char* etcd_servers = "etcd-servers";
 inline constexpr const char* encryption_config = "encryption-provider-config";
+inline constexpr const char* shutdown_delay = "shutdown-delay-duration";
+inline constexpr const char* watch_grace = "shutdown-watch-termination-grace-period";
 // etcd
 inline constexpr const char* data_dir = "data-dir";
 }  // namespace flag_names

@@ -7,5 +7,7 @@ namespace kcluster {
 inline constexpr const char* kOwnCordon = "kcluster/cordoned-for-maintenance";
 /// Its afterReady hooks have yet to succeed.
 inline constexpr const char* kHooksDue = "kcluster/after-ready-hooks-due";
+/// How many replicas of its workloads were ready before its drain; gone once they are again.
+inline constexpr const char* kReadyBefore = "kcluster/ready-before-maintenance";
 
 }  // namespace kcluster

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <cstdint>
+#include <cstdlib>
 #include <iterator>
 #include <optional>
 
@@ -92,6 +94,18 @@ bool is_quantity(std::string_view text) {
   if (suffix[0] != 'e' && suffix[0] != 'E') return false;
   suffix.remove_prefix(suffix.find_first_of("+-") == 1 ? 2 : 1);
   return !suffix.empty() && suffix.find_first_not_of("0123456789") == suffix.npos;
+}
+
+double quantity_value(std::string_view text) {
+  const auto number = parse(text);
+  if (!number || !is_quantity(text)) return 0;
+  const auto value = static_cast<double>(number->digits) / std::pow(10, number->fraction) *
+                     (number->negative ? -1 : 1);
+  if (const auto* two = std::ranges::find(kBinary, number->suffix); two != std::end(kBinary))
+    return value * std::pow(1024, two - kBinary);
+  if (const auto* ten = std::ranges::find(kDecimal, number->suffix); ten != std::end(kDecimal))
+    return value * std::pow(10, kNano + 3 * (ten - kDecimal));
+  return value * std::strtod(("1" + std::string(number->suffix)).c_str(), nullptr);
 }
 
 std::string canonical_quantity(std::string_view text) {

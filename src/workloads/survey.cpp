@@ -1,0 +1,111 @@
+#include "workloads/survey.h"
+
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "base/text.h"
+#include "kube/rollout.h"
+#include "kube/webhooks.h"
+
+namespace kcluster {
+namespace {
+
+Json get_or_null(const std::string& path, const Client& api) {
+  return api.get(path).value_or(Json());
+}
+
+std::vector<ServedWebhook> served_webhooks(const Client& api) {
+  std::vector<ServedWebhook> found;
+  for (const auto& hook : fail_closed_webhooks(api)) {
+    const auto space = string_in(hook, "/clientConfig/service/namespace");
+    if (space.empty()) continue;
+    const auto path = "/api/v1/namespaces/" + percent_encoded(space);
+    const auto service = get_or_null(
+        path + "/services/" + percent_encoded(string_in(hook, "/clientConfig/service/name")), api);
+    if (const auto& selector = value_in(service, "/spec/selector"); !selector.empty())
+      found.push_back({hook, space, Json{{"matchLabels", selector}},
+                       value_in(get_or_null(path, api), "/metadata/labels")});
+  }
+  return found;
+}
+
+std::map<std::string, Json> volume_terms(const Client& api) {
+  std::map<std::string, Json> terms;
+  api.for_each("/api/v1/persistentvolumes", [&](const Json& volume) {
+    if (const auto& own = list_in(volume, "/spec/nodeAffinity/required/nodeSelectorTerms");
+        !own.empty())
+      terms[string_in(volume, "/spec/claimRef/namespace") + "/" +
+            string_in(volume, "/spec/claimRef/name")] = own;
+  });
+  return terms;
+}
+
+/// The pod as its controller would create it again.
+Json replacement_of(const Json& pod) {
+  Json copy{{"apiVersion", "v1"}, {"kind", "Pod"}, {"spec", value_in(pod, "/spec")}};
+  for (const auto* key : {"namespace", "labels", "annotations", "ownerReferences"})
+    if (value_in(pod, "/metadata").contains(key)) copy["metadata"][key] = pod["metadata"][key];
+  copy["metadata"]["generateName"] = "replacement-";
+  for (const auto* key :
+       {"nodeName", "priority", "preemptionPolicy", "overhead", "ephemeralContainers"})
+    copy["spec"].erase(key);
+  return copy;
+}
+
+/// A quota has room again once the old pod is gone. A copy that is merely invalid, as when a
+/// webhook adds its sidecar a second time, says nothing about the real replacement.
+std::optional<Finding> refused_replacement(const Json& pod, Client& api) {
+  constexpr int kForbidden = 403;
+  const auto id = PodSummary(pod).workload;
+  const auto response = api.post(
+      "/api/v1/namespaces/" + percent_encoded(id.space) + "/pods?dryRun=All", replacement_of(pod));
+  const auto why = string_in(Json::parse(response.body, nullptr, false), "/message");
+  const auto says = [&](const char* words) { return why.find(words) != std::string::npos; };
+  if (response.ok() || says("exceeded quota") || says("is being terminated") ||
+      says("cannot create resource") || says("does not support dry run") ||
+      (response.status != kForbidden && !says("ValidatingAdmissionPolicy") &&
+       blamed_webhook(why).empty()))
+    return std::nullopt;
+  return Finding{Finding::Weight::error, id.title(), "", "its new pods would be refused: " + why,
+                 "change the workload, or exempt it from that policy"};
+}
+
+}  // namespace
+
+std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Client& api) {
+  std::set<std::string> drained;
+  for (const auto& drain : drains) drained.insert(drain.node);
+  WorkloadSurvey survey;
+  std::map<WorkloadId, Json> examples;
+  api.for_each("/api/v1/pods", [&](const Json& item) {
+    PodSummary pod(item);
+    if (pod.finished || pod.terminating) return;
+    if (pod.ready && pod.is_evicted_by_drain() && drained.contains(pod.node))
+      examples.try_emplace(pod.workload, item);
+    survey.placement.pods.push_back(std::move(pod));
+  });
+  if (examples.empty()) return {};
+  api.for_each("/api/v1/nodes", [&](Json node) {
+    node["status"].erase("images");
+    survey.placement.nodes[string_in(node, "/metadata/name")] = node;
+  });
+  survey.placement.volume_terms = volume_terms(api);
+  survey.budgets = api.list("/apis/policy/v1/poddisruptionbudgets");
+  survey.webhooks = served_webhooks(api);
+  auto findings = forecast_impact(survey, drains);
+  for (const auto& [id, pod] : examples)
+    if (const auto refused = id.keeps_replicas() ? refused_replacement(pod, api) : std::nullopt) {
+      findings.push_back(*refused);
+      findings.back().place = string_in(pod, "/spec/nodeName");
+    }
+  return findings;
+}
+
+std::optional<Finding> refused_update(const WorkloadId& workload, Client& api) {
+  const auto live = get_or_null(workload.path(), api);
+  if (live.is_null()) return std::nullopt;
+  const auto pods = pods_matching(value_in(live, "/spec/selector/matchLabels"), live, api);
+  return pods.empty() ? std::nullopt : refused_replacement(pods.front(), api);
+}
+
+}  // namespace kcluster
