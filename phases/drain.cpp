@@ -6,18 +6,23 @@
 #include <map>
 #include <set>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "base/warnings.h"
 #include "kube/eviction.h"
 #include "kube/refusal.h"
 #include "kubernetes/maintenance.h"
+#include "workloads/redundancy.h"
+#include "workloads/survey.h"
 
 namespace kcluster {
 namespace {
 
 constexpr Seconds kBetweenTries{2};  // a budget changes with its pods, not faster
-constexpr const char* kMirror = "kubernetes.io/config.mirror";
+constexpr const char* kWithoutWaiting =
+    "fix that workload and run the same command again; to go on without it: --workload-timeout=0";
 
 std::string node_path(const std::string& node) { return "/api/v1/nodes/" + node; }
 
@@ -27,20 +32,6 @@ std::string title(const Json& pod) {
 
 std::string uid_of(const Json& pod) { return string_in(pod, "/metadata/uid"); }
 
-/// The kind of the controller that would make it anew; "" without one.
-std::string controller(const Json& pod) {
-  for (const auto& owner : list_in(pod, "/metadata/ownerReferences"))
-    if (value_in(owner, "/controller") == true) return string_in(owner, "/kind");
-  return {};
-}
-
-bool stays(const Json& pod) {
-  const auto phase = string_in(pod, "/status/phase");
-  const auto& annotations = value_in(pod, "/metadata/annotations");
-  return phase == "Succeeded" || phase == "Failed" || controller(pod) == "DaemonSet" ||
-         (annotations.is_object() && annotations.contains(kMirror));
-}
-
 /// Whether the cluster has given up waiting for a word of the node's kubelet.
 bool silent(const std::string& node, const Client& api) {
   const auto live = api.get(node_path(node));
@@ -49,18 +40,21 @@ bool silent(const std::string& node, const Client& api) {
 }
 
 std::vector<Json> due_pods(const std::string& node, const Client& api) {
-  const auto list = api.get("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
-  std::vector<Json> due;
-  for (const auto& pod : list ? list_in(*list, "/items") : Json::array())
-    if (!stays(pod)) due.push_back(pod);
+  auto due = pods_on(node, api);
+  std::erase_if(due, [](const Json& pod) { return !PodSummary(pod).is_evicted_by_drain(); });
   return due;
+}
+
+/// A kubelet may only list the pods of its own node.
+bool sees_all_pods(const Client& api) {
+  return api.look("/api/v1/pods?limit=1") != Presence::forbidden;
 }
 
 /// The evictions of one drain: who was asked when, and what stands against it.
 class Evictions {
  public:
-  Evictions(Client& api, const Clock& clock, const Tell& sink)
-      : api_(api), clock_(clock), tell_(sink) {}
+  Evictions(Client& api, const Clock& clock, const Tell& sink, ReplicaGuard* guard)
+      : api_(api), clock_(clock), tell_(sink), guard_(guard) {}
 
   /// nullopt: no pod is left.
   std::optional<std::string> go_on(const std::vector<Json>& pods) {
@@ -98,7 +92,8 @@ class Evictions {
     }
     if (tried.at != Time{} && clock_.now() < tried.at + kBetweenTries) return tried.why;
     try {
-      tried = {clock_.now(), evict(pod, api_).value_or(""), std::nullopt};
+      const auto refused = guard_ ? guard_->evict(pod, api_, clock_.now()) : evict(pod, api_);
+      tried = {clock_.now(), refused.value_or(""), std::nullopt};
     } catch (const Refusal& refusal) {
       tried = {clock_.now(), refusal.what(), refusal};
     }
@@ -108,16 +103,14 @@ class Evictions {
   Client& api_;
   const Clock& clock_;
   const Tell& tell_;
+  ReplicaGuard* guard_;
   std::map<std::string, Tried> tried_;
   std::size_t total_ = 0, left_ = 0;
 };
 
 void warn_of_local_data(const std::vector<Json>& pods, const Tell& sink) {
   for (const auto& pod : pods) {
-    std::vector<std::string> volumes;
-    for (const auto& volume : list_in(pod, "/spec/volumes"))
-      if (volume.contains("emptyDir")) volumes.push_back(string_in(volume, "/name"));
-    if (!volumes.empty())
+    if (const auto volumes = PodSummary(pod).empty_dirs; !volumes.empty())
       tell(sink, {Event::Kind::warning, title(pod),
                   "evicting it deletes the data in its emptyDir volumes: " + join(volumes, ", ")});
   }
@@ -139,16 +132,43 @@ bool cordon(const std::string& node, Client& api) { return mark_schedulable(node
 void uncordon(const std::string& node, Client& api) { mark_schedulable(node, api, true); }
 
 void refuse_unmanaged(const DrainPlan& plan, const Client& api) {
-  if (plan.unmanaged == DrainPlan::Unmanaged::evicted) return;
+  if (plan.is_forced()) return;
   std::vector<std::string> lost;
   for (const auto& pod : due_pods(plan.node, api))
-    if (controller(pod).empty()) lost.push_back(title(pod));
+    if (PodSummary(pod).workload.kind == "Pod") lost.push_back(title(pod));
   if (lost.empty()) return;
   throw Error("these pods have no controller that would recreate them: " + join(lost, ", "),
               "move or delete them first, or evict them with --force");
 }
 
-void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& sink) {
+std::vector<Finding> take_refusals(std::vector<Finding>& findings, bool force) {
+  std::vector<Finding> refusals;
+  for (auto& each : findings) {
+    if (each.weight == Finding::Weight::error && !force) {
+      refusals.push_back(each);
+      refusals.back().remedy += "; --force tries it anyway";
+    }
+    each.weight = Finding::Weight::warning;
+  }
+  return refusals;
+}
+
+void check_drain_impact(const DrainPlan& plan, const PlannedDrain& planned, Client& api,
+                        const Tell& sink) {
+  if (due_pods(plan.node, api).empty() || !sees_all_pods(api)) return;
+  refuse_unmanaged(plan, api);
+  auto findings = attempt([&] { return survey_impact({planned}, api); });
+  if (!findings)
+    return tell(sink, {Event::Kind::warning, plan.node,
+                       "cannot tell which workloads will notice the drain: " + findings.why});
+  Error error("the node cannot be drained; nothing was changed", "", Exit::preflight);
+  error.findings = take_refusals(*findings.value, plan.is_forced());
+  if (!error.findings.empty()) throw error;
+  tell_warnings(sink, *findings);
+}
+
+void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& sink,
+           ReplicaGuard* guard) {
   refuse_unmanaged(plan, api);
   warn_of_local_data(due_pods(plan.node, api), sink);
   cordon(plan.node, api);
@@ -160,16 +180,20 @@ void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& s
     std::erase_if(pods, [&](const Json& pod) { return !at_cordon.contains(uid_of(pod)); });
     return pods;
   };
-  Evictions evictions(api, clock, sink);
+  Evictions evictions(api, clock, sink, guard);
+  const auto missing = [&]() -> std::optional<std::string> {
+    auto left = evictions.go_on(remaining());
+    if (!left) return std::nullopt;
+    if (silent(plan.node, api)) {
+      tell(sink, {Event::Kind::warning, plan.node,
+                  "the node is not responding: its pods are deleted without being stopped"});
+      return std::nullopt;
+    }
+    if (left->find(kLastReplica) != std::string::npos) throw Silence(*left, kWithoutWaiting);
+    return left;
+  };
   clock.await("node " + plan.node + " to be drained",
-              std::chrono::duration_cast<Millis>(plan.limit), [&]() -> std::optional<std::string> {
-                auto missing = evictions.go_on(remaining());
-                if (!missing || !silent(plan.node, api)) return missing;
-                tell(sink,
-                     {Event::Kind::warning, plan.node,
-                      "the node is not responding: its pods are deleted without being stopped"});
-                return std::nullopt;
-              });
+              std::chrono::duration_cast<Millis>(plan.limit), missing);
 }
 
 bool is_cordoned_for_maintenance(const Json& node) {
@@ -177,14 +201,23 @@ bool is_cordoned_for_maintenance(const Json& node) {
 }
 
 void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& clock,
-                           const Tell& sink) {
+                           const Tell& sink, ReplicaGuard& guard) {
   refuse_unmanaged(plan, api);
-  api.change(node_path(plan.node), [](Json& node) {
+  const bool guards = plan.waits_for_workloads() && sees_all_pods(api);
+  if (plan.waits_for_workloads() && !guards && !due_pods(plan.node, api).empty())
+    tell(sink, {Event::Kind::warning, plan.node,
+                "these credentials cannot see the pods of other nodes, so the drain does not wait "
+                "for replacements; an administrator's can: --kubeconfig FILE"});
+  auto counts = guards ? count_ready(plan.node, api) : ReadyCounts();
+  api.change(node_path(plan.node), [&](Json& node) {
+    merge_counts(noted_counts(node), counts);
+    note_counts(counts, node);
     if (value_in(node, "/spec/unschedulable") == true) return;
     node["spec"]["unschedulable"] = true;
     node["metadata"]["annotations"][kOwnCordon] = "true";
   });
-  drain(plan, api, clock, sink);
+  guard.expect(counts);
+  drain(plan, api, clock, sink, guards ? &guard : nullptr);
 }
 
 void uncordon_after_maintenance(const std::string& node, Client& api) {
@@ -193,6 +226,50 @@ void uncordon_after_maintenance(const std::string& node, Client& api) {
     live["metadata"]["annotations"].erase(kOwnCordon);
     live["spec"].erase("unschedulable");
   });
+}
+
+void uncordon_on_failure(const std::string& node, Client& api, const std::function<void()>& work) {
+  try {
+    work();
+  } catch (const Interrupted&) {
+    throw;
+  } catch (const Error&) {
+    attempt([&] { return uncordon_after_maintenance(node, api), true; });
+    throw;
+  }
+}
+
+void await_replicas(const DrainPlan& plan, const ReadyCounts& before, NodeState state,
+                    const Client& api, const Clock& clock) {
+  if (!plan.waits_for_workloads()) return;
+  const auto missing = [&]() -> std::optional<std::string> {
+    if (const auto why = missing_replica(before, plan.node, state, api))
+      throw Silence(*why, kWithoutWaiting);
+    return std::nullopt;
+  };
+  clock.await("the workloads of " + plan.node + " to be ready again",
+              std::chrono::duration_cast<Millis>(plan.workload_limit), missing);
+}
+
+void await_moved_workloads(const DrainPlan& plan, NodeState state, Client& api, const Clock& clock,
+                           const Tell& sink) {
+  const bool sees = sees_all_pods(api);
+  if (sees)
+    await_replicas(plan, noted_counts(api.get(node_path(plan.node)).value_or(Json())), state, api,
+                   clock);
+  if (state == NodeState::closed) return;
+  forget_moved_workloads(plan.node, api);
+  if (sees) try_to_spread_dns(api, clock, sink);
+}
+
+void forget_moved_workloads(const std::string& node, Client& api) {
+  api.change(node_path(node), [](Json& live) { note_counts({}, live); });
+}
+
+void try_to_spread_dns(Client& api, const Clock& clock, const Tell& sink) {
+  if (const auto spread = attempt([&] { return spread_dns(api, clock), true; }); !spread)
+    tell(sink,
+         {Event::Kind::warning, "CoreDNS", "it was not spread over two nodes: " + spread.why});
 }
 
 }  // namespace kcluster

@@ -5,6 +5,7 @@
 #include "kubernetes/paths.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
+#include "observe/reboot.h"
 #include "phases/restore/table.h"
 #include "phases/timer_unit.h"
 #include "phases/upgrade/drain.h"
@@ -35,7 +36,7 @@ NodeUpkeep observe_upkeep(Runner& runner) {
   };
   return {last(BackupEvent::upload), last(BackupEvent::drill),
           attempt([&] { return has_unfinished_command(runner); }).value.value_or(false),
-          files.look(kRebootRequired).has_value()};
+          needs_reboot(files, runner.observed().system)};
 }
 
 void install_metrics_timer(const Path& textfile, Ports& ports) {

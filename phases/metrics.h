@@ -5,7 +5,6 @@
 namespace kcluster {
 
 /// Debian's and Ubuntu's packages create it when an update needs a reboot.
-inline constexpr const char* kRebootRequired = "/run/reboot-required";
 
 /// Where the package prometheus-node-exporter looks.
 inline constexpr const char* kDefaultTextfile = "/var/lib/prometheus/node-exporter/kcluster.prom";

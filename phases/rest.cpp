@@ -10,6 +10,8 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/units.h"
+#include "phases/api_shutdown.h"
+#include "phases/network/api_forwarding.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/static_pods.h"
 #include "phases/stop_pod.h"
@@ -78,12 +80,16 @@ void disarm(Files& files, System& system) {
 }
 
 /// With the kubelet at rest.
-void take_off(const AsidePlan& plan, Cri& cri, Files& files, const Tell& sink) {
+void stop_in_order(const AsidePlan& plan, Cri& cri, const Files& files, const Tell& sink) {
   auto first = plan.pods;
   std::erase(first, kLast);
-  stop_pods(first, plan.grace, cri, sink);
+  stop_pods(first, api_server_grace(plan.grace, files), cri, sink);
   if (first.size() < plan.pods.size())
     stop_pods({kLast}, std::max(plan.grace, kLastGrace), cri, sink);
+}
+
+void take_off(const AsidePlan& plan, Cri& cri, Files& files, const Tell& sink) {
+  stop_in_order(plan, cri, files, sink);
   for (const auto& pod : plan.pods)
     if (files.look(manifest(pod))) carry(manifest(pod), aside(plan.folder, pod), files);
 }
@@ -112,16 +118,19 @@ void end_rest(const Note& note, Files& files, System& system) {
   if (system.unit_file_state(kKubelet)) system.unit(kKubelet, UnitAction::begin);
 }
 
-/// Stops the kubelet, with all armed that starts it again.
+using MakeWay = std::function<void(Files&, System&, const Tell&)>;
+
+/// Stops the kubelet, with all armed that starts it again. `make_way` is for the virtual IP.
 std::shared_ptr<Cri> lay_to_rest(const AsidePlan& plan,
                                  const std::function<std::shared_ptr<Cri>()>& runtime, Files& files,
-                                 System& system, const Tell& sink) {
+                                 System& system, const Tell& sink,
+                                 const MakeWay& make_way) {
   if (!system.unit_file_state(kKubelet))
     throw Error("this node's kubelet is not managed by systemd, so it cannot be stopped",
                 "run the command on the node itself, with kubelet.service installed");
   auto cri = runtime();
   cri->version();  // it has to answer before the kubelet rests
-  if (std::ranges::any_of(plan.pods, is_needed_for_api)) hand_over_virtual_ip(files, system, sink);
+  if (std::ranges::any_of(plan.pods, is_needed_for_api)) make_way(files, system, sink);
   arm(plan, files, system, sink);
   system.unit(kKubelet, UnitAction::stop);
   return cri;
@@ -134,10 +143,21 @@ void set_aside(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()
   const bool done = std::none_of(plan.pods.begin(), plan.pods.end(),
                                  [&](const auto& pod) { return files.look(manifest(pod)); });
   if (done && !files.look(paths::rest)) return;
-  const auto cri = lay_to_rest(plan, runtime, files, system, sink);
+  const auto cri = lay_to_rest(plan, runtime, files, system, sink, hand_over_virtual_ip);
   take_off(plan, *cri, files, sink);
   system.unit(kKubelet, UnitAction::start);
   disarm(files, system);
+}
+
+void stop_for_reboot(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()>& runtime,
+                     Files& files, System& system, const Tell& sink) {
+  // The server closes its connections while it still has the address; else a watch on one of them
+  // would see nothing for 30 s.
+  const auto cri = lay_to_rest(plan, runtime, files, system, sink,
+                               std::bind_front(forward_virtual_ip, NewConnections::held));
+  stop_in_order(plan, *cri, files, sink);
+  hand_over_virtual_ip(files, system, sink);
+  stop_forwarding(files, system);
 }
 
 bool restart_server_with_etcd(std::vector<std::string>& pods) {
@@ -151,7 +171,9 @@ void exchange(AsidePlan plan, const std::function<void()>& put,
               const std::function<std::shared_ptr<Cri>()>& runtime, Files& files, System& system,
               const Tell& sink) {
   const bool with_server = files.look(manifest(kServer)) && restart_server_with_etcd(plan.pods);
-  const auto cri = lay_to_rest(plan, runtime, files, system, sink);
+  const auto cri = lay_to_rest(plan, runtime, files, system, sink, divert_virtual_ip);
+  if (plan.grace == kNoGrace && std::ranges::count(plan.pods, kServer) > 0)
+    hold_new_connections(plan.program, files, system);
   take_off(plan, *cri, files, sink);
   put();
   if (with_server && !files.look(manifest(kServer))) bring_back(plan.folder, kServer, files);

@@ -19,6 +19,11 @@ namespace kcluster {
 void set_aside(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()>& runtime,
                Files& files, System& system, const Tell& tell);
 
+/// Before a reboot: stops the kubelet, then these pods with etcd last, as no shutdown would.
+/// The manifests stay. If no reboot follows, the kubelet starts again when the command is gone.
+void stop_for_reboot(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()>& runtime,
+                     Files& files, System& system, const Tell& tell);
+
 /// Adds the API server to pods that include etcd, and returns whether it was missing. An API server
 /// that outlives its etcd needs minutes to recover; a new one is ready in seconds.
 bool restart_server_with_etcd(std::vector<std::string>& pods);

@@ -29,6 +29,8 @@ bool names_file(const std::vector<std::string>& command, const std::string& path
 
 }  // namespace
 
+CertificateUser api_server_user() { return {kRows[1].component, {}, kRows[1].grace_seconds}; }
+
 std::vector<CertificateUser> certificate_users(const RenewalPlan& plan,
                                                std::span<const std::string> names,
                                                const Files& files) {

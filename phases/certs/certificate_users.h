@@ -27,6 +27,9 @@ std::vector<CertificateUser> certificate_users(const RenewalPlan& plan,
                                                std::span<const std::string> names,
                                                const Files& files);
 
+/// The API server, with no file that has changed.
+CertificateUser api_server_user();
+
 /// The components that have to restart to read their new certificates.
 struct RestartPlan {
   std::vector<CertificateUser> users;
@@ -34,6 +37,7 @@ struct RestartPlan {
   bool enabled = false;  ///< false: only files change (--no-restart, --dry-run, --rootfs)
   std::string cri_socket;
   ReopenEtcd etcd;  ///< with this node's member as its first endpoint
+  std::vector<std::string> skipped = {};  ///< components whose phases the user leaves out
 
   std::vector<std::string> static_pods() const;
   /// nullptr: that static pod is not restarted.
@@ -47,8 +51,12 @@ struct RestartPlan {
 /// quorum meanwhile, unless it has two members, which always does; and as wait_components does.
 bool restart_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports);
 
-/// The first half of it: what is stopped the kubelet starts anew, nobody waits. Whether anything
-/// had to be stopped.
+/// restart_user for etcd. The API server stops before it and starts after it, and the other users
+/// restart with them, so that their own turns find nothing left to stop.
+void restart_with_etcd(const RestartPlan& plan, Ports& ports);
+
+/// The first half of restart_user: what is stopped the kubelet starts anew, nobody waits. Whether
+/// anything had to be stopped.
 bool stop_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports);
 
 /// wanting: a member of several that runs and serves its certificate, but finds too few others.

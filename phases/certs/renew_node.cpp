@@ -5,7 +5,9 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
+#include "manifest/static_pod.h"
 #include "observe/node.h"
+#include "phases/rest.h"
 #include "phases/user/steps.h"
 #include "workflow/own_control_plane.h"
 
@@ -39,12 +41,17 @@ void renew_node(const RenewRequest& request, Runner& runner) {
                           ports.files, ports.clock.now());
   plan.restarts = plan_restarts(plan.certificates, plan.names, ports);
   plan.restarts.enabled = !request.no_restart && !runner.dry_run();
+  for (const auto& component : plan.restarts.static_pods())
+    if (!selected(request.phases, component)) plan.restarts.skipped.push_back(component);
   const UserPhases user({"certs renew"}, request.phases, runner);
   // The timer runs every day, mostly with nothing to renew.
   runner.run(plan.names.empty() ? due_steps(renew_table(), plan, ports, request.phases)
                                 : user.steps(renew_table(), plan, ports),
              {.show_skipped = false});
   auto components = plan.restarts.static_pods();
+  if (plan.restarts.enabled && selected(request.phases, "etcd") &&
+      ports.files.look(manifest_path("kube-apiserver")))
+    restart_server_with_etcd(components);
   if (plan.restarts.kubelet) components.emplace_back("kubelet");
   report_restarts(plan.restarts, components, request.phases, ports.report);
 }

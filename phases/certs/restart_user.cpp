@@ -9,9 +9,11 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
+#include "manifest/static_pod.h"
+#include "phases/api_shutdown.h"
 #include "phases/certs/authority.h"
 #include "phases/certs/certificate_users.h"
-#include "phases/network/virtual_ip.h"
+#include "phases/rest.h"
 #include "phases/restart.h"
 #include "status/health_probes.h"
 
@@ -21,7 +23,6 @@ namespace {
 using Reason = std::optional<std::string>;
 
 constexpr Millis kAnswer{10000};
-constexpr unsigned kGraceAlone = 5;  // seconds
 constexpr Seconds kElection{15};     // members that can be reached elect in one or two
 constexpr const char* kEtcd = "etcd";
 constexpr const char* kApiServer = "kube-apiserver";
@@ -50,11 +51,12 @@ std::vector<Container> running(const CertificateUser& user, const Cri& cri) {
 }
 
 /// An API server that is alone drains in vain: nobody else would answer what it refuses meanwhile.
-unsigned grace_of(const CertificateUser& user, const RestartPlan& plan) {
+unsigned grace_of(const CertificateUser& user, const RestartPlan& plan, const Files& files) {
   if (user.component != kApiServer) return user.grace_seconds;
   const auto members =
       attempt([&] { return plan.etcd()->members(Etcd::Reading::serializable).size(); });
-  return members && *members > 1 ? user.grace_seconds : kGraceAlone;
+  const bool alone = (!members || *members == 1) && files.look(manifest_path(kEtcd));
+  return api_server_grace(alone ? kNoGrace : user.grace_seconds, files);
 }
 
 /// Who serves with that pair is trusted, and nobody else.
@@ -153,8 +155,10 @@ bool stop_older(const CertificateUser& user, std::int64_t since, const RestartPl
   if (!old.empty() && user.component == kEtcd)
     spare_member_if_running(*plan.etcd(), ports.tell, loss);
   if (!old.empty() && is_needed_for_api(user.component))
-    hand_over_virtual_ip(ports.files, ports.system, ports.tell);
-  const auto grace = old.empty() ? 0 : grace_of(user, plan);
+    divert_virtual_ip(ports.files, ports.system, ports.tell);
+  const auto grace = old.empty() ? 0 : grace_of(user, plan, ports.files);
+  if (!old.empty() && grace == kNoGrace)
+    hold_new_connections(ports.system.facts().program, ports.files, ports.system);
   for (const auto& one : old) {
     ports.cri(plan.cri_socket)->stop(one.id, grace);
     tell(ports.tell, {Event::Kind::did, user.component, "stopped; it will be started again"});
@@ -176,6 +180,29 @@ bool restart_user(const CertificateUser& user, const RestartPlan& plan, Ports& p
     return look(user, since, plan, ports);
   });
   return stopped;
+}
+
+void restart_with_etcd(const RestartPlan& plan, Ports& ports) {
+  const auto& etcd = *plan.find(kEtcd);
+  const auto is_stale = [&](const CertificateUser& user) {
+    return std::ranges::any_of(running(user, *ports.cri(plan.cri_socket)), [&](const auto& one) {
+      return one.created < changed(user, ports.files);
+    });
+  };
+  if (is_stale(etcd)) {
+    AsidePlan aside{{}, std::string(paths::state) + "/restart-aside", plan.cri_socket,
+                    ports.system.facts().program, grace_of(api_server_user(), plan, ports.files)};
+    for (const auto& user : plan.users)
+      if (std::ranges::count(plan.skipped, user.component) == 0 && is_stale(user))
+        aside.pods.push_back(user.component);
+    spare_member_if_running(*plan.etcd(), ports.tell);
+    const auto runtime = [&] { return ports.cri(plan.cri_socket); };
+    const auto put = [&] { put_all_back(aside, ports.files); };
+    exchange(aside, put, runtime, ports.files, ports.system, ports.tell);
+  }
+  restart_user(etcd, plan, ports);
+  if (!plan.find(kApiServer) && ports.files.look(manifest_path(kApiServer)))
+    restart_user(api_server_user(), plan, ports);  // only waits for it
 }
 
 Leader restart_member(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {

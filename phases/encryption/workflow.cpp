@@ -20,7 +20,7 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kApiServer = "kube-apiserver";
-constexpr unsigned kGraceAlone = 5, kGrace = 30;  // seconds
+constexpr unsigned kGrace = 30;  // seconds
 
 SecretStore secret_store(const Ports& ports) {
   const auto command = component_command(kApiServer, ports.files);
@@ -51,7 +51,7 @@ EncryptionPlan plan_here(EncryptionWish wish, const std::string& kind, const Por
                 std::string(paths::state) + "/encryption-aside",
                 kubelet_socket(files),
                 ports.system.facts().program,
-                kGraceAlone};
+                kNoGrace};
   return plan;
 }
 
@@ -114,7 +114,8 @@ void encrypt_cluster(EncryptionWish wish, const std::string& kind, Runner& runne
   const auto store = secret_store(ports);
   const auto members =
       attempt([&] { return store.etcd->members(Etcd::Reading::serializable).size(); });
-  if (members && *members > 1) plan.aside.grace = kGrace;
+  if (!members || *members > 1 || !ports.files.look(manifest_path("etcd")))
+    plan.aside.grace = kGrace;
   const auto locked = [&](const auto& work) { runner.with_cluster_lock(work); };
   const auto outcome = change_encryption(plan, {ports, runner.observed().http, store, locked});
   if (!runner.dry_run())

@@ -19,6 +19,7 @@
 #include "kubernetes/paths.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
+#include "phases/network/api_forwarding.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/timer_unit.h"
 #include "status/health_probes.h"
@@ -85,6 +86,7 @@ void run_keepalived(const VirtualIp& ip, Files& files, System& system) {
 }
 
 void stop_keepalived(Files& files, System& system) {
+  stop_forwarding(files, system);
   if (files.look(unit_path()) && system.unit_file_state(kUnit)) {
     system.unit(kUnit, UnitAction::stop);
     system.unit(kUnit, UnitAction::disable);

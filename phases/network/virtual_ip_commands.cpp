@@ -6,6 +6,7 @@
 #include "kubernetes/ports.h"
 #include "manifest/static_pod.h"
 #include "observe/membership.h"
+#include "phases/network/api_forwarding.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/table.h"
 #include "plan/pods/static_pod.h"
@@ -23,10 +24,18 @@ bool is_ready(const Endpoint& server, const Ports& ports) {
 
 }  // namespace
 
-void require_ready_api_server(const Ports& ports) {
+void require_ready_api_server(Ports& ports) {
   auto server = own_endpoint(ports.files);
   server.timeout = kAnswer;
-  if (!is_ready(server, ports))
+  // Without its manifest, which a restart sets aside, that endpoint may be the virtual IP.
+  const bool own_is_ready =
+      ports.files.look(manifest_path("kube-apiserver")) && is_ready(server, ports);
+  const auto peer_is_ready = [&](const std::string& url) {
+    server.url = url;
+    return is_ready(server, ports);
+  };
+  if (!tend_forwarding(own_is_ready, peer_is_ready, ports.clock.now(), ports.files, ports.system) &&
+      !own_is_ready)
     throw Error("this node's API server is not ready", "kcluster doctor");
 }
 

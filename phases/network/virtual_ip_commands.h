@@ -6,7 +6,7 @@
 namespace kcluster {
 
 /// `virtual-ip check`: throws Error unless this node's API server is ready.
-void require_ready_api_server(const Ports& ports);
+void require_ready_api_server(Ports& ports);
 
 /// `virtual-ip check --before-start`: throws Error if a machine outside this node's cluster holds
 /// the address.

@@ -12,6 +12,7 @@
 #include "cri/exec.h"
 #include "host/memory_files.h"
 #include "kube/client.h"
+#include "kubernetes/paths.h"
 #include "observe/membership.h"
 #include "observe/settings.h"
 #include "observe/surroundings.h"
@@ -34,6 +35,8 @@
 #include "ports/ports.h"
 #include "report/manual_changes.h"
 #include "report/reconfigure.h"
+#include "workloads/kubelet_settings.h"
+#include "workloads/replicas.h"
 
 namespace kcluster {
 namespace {
@@ -98,6 +101,15 @@ RunComponent in_containers(const std::string& socket, Runner& runner) {
   };
 }
 
+void refuse_pushed_out_pods(const View& view, const Files& before, const Files& after) {
+  const auto config_in = [](const Files& files) {
+    return kubelet_settings_in(files.read(paths::kubelet_config).value_or(""));
+  };
+  if (const auto fault = pushed_out_pods(config_in(before), config_in(after), view.own_node(),
+                                         pods_on(view.member.node.name, view.api)))
+    throw Error(fault->what, fault->remedy, Exit::preflight);
+}
+
 /// What brings this node from the settings it runs with to `wanted`.
 NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions& options,
                      Runner& runner) {
@@ -112,6 +124,7 @@ NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions
   write_edits(change.files, draft);
   change.kubelet = configure_kubelet(before, after, view.around, draft) ||
                    kubelet_reads_edit(change.files, draft);
+  if (change.kubelet) refuse_pushed_out_pods(view, ports.files, draft);
   if (change.control_plane) {
     configure_control_plane(before, after, view.around, draft, ports.clock.now());
     refuse_removal_of_named_files(change.files, draft);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <set>
 
 #include "base/attempt.h"
 #include "base/text.h"
@@ -9,6 +10,7 @@
 #include "etcd/refusal.h"
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_access.h"
+#include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "manifest/static_pod.h"
@@ -29,6 +31,7 @@
 #include "pki/digest.h"
 #include "plan/cluster.h"
 #include "status/health_probes.h"
+#include "workloads/kubelet_settings.h"
 
 namespace kcluster {
 namespace {
@@ -89,6 +92,15 @@ void check_etcd(const NodeChange& change, Ports& ports) {
     spare_member(look_at_health(*etcd), *etcd, ports.tell);
 }
 
+void remove_outdated_checkpoints(const NodeChange& change, Files& files) {
+  const auto edit = std::ranges::find(change.files, paths::kubelet_config, &FileEdit::path);
+  if (edit == change.files.end()) return;
+  const auto root = kubelet_flag(files, "--root-dir").value;
+  for (const auto& name : outdated_checkpoints(kubelet_settings_in(edit->before.content->reveal()),
+                                               kubelet_settings_in(edit->after.content->reveal())))
+    files.remove(Path(root.empty() ? paths::kubelet : root) / name);
+}
+
 /// The runtime comes first, because it has to stop the static pods.
 void swap_files(const NodeChange& change, Ports& ports) {
   const auto& socket = change.restarts.cri_socket;
@@ -102,6 +114,7 @@ void swap_files(const NodeChange& change, Ports& ports) {
     for (const auto& pod : change.restarts.pods)
       if (!change.writes(manifest_path(pod))) put_back(change.restarts, pod, ports.files);
     if (change.kubelet) ports.system.unit(kKubelet, UnitAction::refresh);
+    remove_outdated_checkpoints(change, ports.files);
   };
   const auto runtime = [&] { return ports.cri(socket); };
   if (!change.restarts.pods.empty())
@@ -148,10 +161,24 @@ Reason unanswered(const Endpoint& peer, const std::string& path, const Ports& po
   return answer->ok() ? Reason() : fmt::format("{} returns {}", path, answer->status);
 }
 
-void await_kubelet(const NodeChange& change, const Ports& ports) {
+/// One that keeps exiting is not waited for if the change can be rolled back.
+void await_stable_kubelet(const NodeChange& change, const Ports& ports) {
+  constexpr std::size_t kExitsToGiveUp = 3;
+  std::set<Time> starts;
   const auto missing = [&]() -> Reason {
     const auto since = ports.system.running_since(kKubelet);
-    if (!since || ports.clock.now() - *since < kKubeletStable) return "it is starting";
+    if (since) starts.insert(*since);
+    if (starts.size() - (since ? 1 : 0) >= kExitsToGiveUp && !change.undoing &&
+        !change.forward_only)
+      throw Error("it keeps exiting");
+    return since && ports.clock.now() - *since >= kKubeletStable ? Reason() : "it is starting";
+  };
+  await_explained("the kubelet to start", change.limit, missing, "kubelet",
+                  read_only(ports, change.restarts.cri_socket));
+}
+
+void await_kubelet(const NodeChange& change, const Ports& ports) {
+  const auto missing = [&] {
     return unanswered(kubelet_access(ports.files).endpoint, "/api/v1/nodes/" + change.node, ports);
   };
   await_explained("the kubelet to reach the cluster", change.limit, missing, "kubelet",
@@ -178,6 +205,7 @@ void await_reread(const NodeChange& change, const Endpoint& server, const Ports&
 
 void await_health(const NodeChange& change, Ports& ports) {
   const auto view = read_only(ports, change.restarts.cri_socket);
+  if (change.kubelet) await_stable_kubelet(change, ports);
   wait_kubelet({.kubelet_limit = change.limit}, view);
   if (!change.restarts.pods.empty()) await_etcd(change, ports);
   if (change.control_plane) {

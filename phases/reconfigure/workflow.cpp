@@ -16,8 +16,8 @@
 namespace kcluster {
 namespace {
 
-// Seconds to finish requests in. An API server that is alone has nowhere to send its clients.
-constexpr unsigned kGraceAlone = 2, kGraceTogether = 20;
+constexpr unsigned kGraceTogether = 20;  // seconds to finish requests in
+
 }  // namespace
 
 Duration change_limit(const ChangeOptions& options) {
@@ -53,7 +53,7 @@ NodeChange new_change(const ChangeOptions& options, std::size_t control_planes, 
                      kChangeFolder / "aside",
                      member.node.cri_socket,
                      ports.system.facts().program,
-                     control_planes > 1 ? kGraceTogether : kGraceAlone};
+                     control_planes > 1 ? kGraceTogether : kNoGrace};
   return change;
 }
 

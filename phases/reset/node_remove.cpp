@@ -16,6 +16,15 @@ Client admin(const NodeRemovePlan& plan, Ports& ports) {
                 {&ports.clock, kPatience});
 }
 
+void drain_for_removal(const NodeRemovePlan& plan, Ports& ports) {
+  auto api = admin(plan, ports);
+  ReplicaGuard guard;
+  uncordon_on_failure(plan.node, api, [&] {
+    drain_for_maintenance(plan.drain, api, ports.clock, ports.tell, guard);
+    await_moved_workloads(plan.drain, NodeState::closed, api, ports.clock, ports.tell);
+  });
+}
+
 void leave_member(const NodeRemovePlan& plan, Ports& ports) {
   const auto access = etcd_access_of(plan.etcd, ports.files);
   if (!access)
@@ -28,15 +37,13 @@ void forget(const NodeRemovePlan& plan, Ports& ports) {
   auto api = admin(plan, ports);
   forget_cluster_status(plan.node, api);
   delete_node(plan.node, api);
+  if (plan.drain.waits_for_workloads()) try_to_spread_dns(api, ports.clock, ports.tell);
 }
 
 constexpr Row kRemoveRows[] = {
     {"drain",
      "evict the node's pods",
-     [](auto& p, auto& w) {
-       auto api = admin(p, w);
-       drain(p.drain, api, w.clock, w.tell);
-     },
+     drain_for_removal,
      {},
      nullptr,
      [](auto& p) { return p.drained; }},

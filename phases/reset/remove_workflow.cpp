@@ -10,6 +10,7 @@
 #include "observe/cluster_node.h"
 #include "observe/etcd.h"
 #include "observe/reset.h"
+#include "phases/drain.h"
 #include "phases/reach.h"
 #include "phases/reset/remove_node.h"
 #include "phases/user/steps.h"
@@ -37,6 +38,8 @@ bool has_member(const std::string& name, const EtcdFiles& client, const Ports& p
 NodeRemovePlan prepare(const RemoveOptions& options, Runner& runner) {
   auto choices = options.choices;
   choices.timeout = positive_timeout(options.timeout, "5m");
+  choices.workload_timeout = workload_timeout(options.workload_timeout);
+  if (runner.dry_run()) choices.workload_timeout = {};  // no replacement would ever start
   const auto cluster = reach(options.kubeconfig, runner);
   const Ports& ports = runner.ports();
   const auto here = observe_reset(ports.files, ports.system, ports.etcd);
@@ -48,6 +51,10 @@ NodeRemovePlan prepare(const RemoveOptions& options, Runner& runner) {
   if (seen && !seen->ready)
     tell(ports.tell, {Event::Kind::warning, options.node,
                       "the node is not responding: its pods are deleted without being stopped"});
+  if (plan.drained) {
+    Client api(runner.observed().http(endpoint(read_kubeconfig(plan.kubeconfig, ports.files))));
+    check_drain_impact(plan.drain, {.node = plan.node, .permanent = true}, api, ports.tell);
+  }
   return plan;
 }
 

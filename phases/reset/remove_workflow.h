@@ -7,7 +7,7 @@
 namespace kcluster {
 
 struct RemoveOptions {
-  std::string node, kubeconfig, timeout = "5m";
+  std::string node, kubeconfig, timeout = "5m", workload_timeout = {};
   NodeRemoveChoices choices;
 };
 

@@ -16,6 +16,7 @@
 #include "phases/etcd/archive.h"
 #include "phases/reach.h"
 #include "phases/upgrade/inspect.h"
+#include "plan/pods/shutdown.h"
 #include "workflow/steps.h"
 
 namespace kcluster {
@@ -131,7 +132,9 @@ BegunUpgrade chosen(const UpgradeRequest& wanted, Runner& runner) {
 UpgradePlan plan_of(const BegunUpgrade& begun, const Ports& observed) {
   auto [seen, choices] = begun.saved;
   seen.manifests = manifests_of(begun, manifests_here(observed.files), observed.files);
-  const Config settled = upgraded_config(seen, begun.spec.to, choices);
+  Config settled = upgraded_config(seen, begun.spec.to, choices);
+  if (choices.whole && begun.spec.from != begun.spec.to && !seen.other_control_planes.empty())
+    add_graceful_shutdown(settled.cluster);
   const auto around = observe_surroundings(settled, observed.files, observed.system, environment());
   return plan_upgrade(begun.spec, settled, seen, around, choices);
 }

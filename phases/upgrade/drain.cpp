@@ -10,12 +10,16 @@
 #include "kube/readiness.h"
 #include "kube/refusal.h"
 #include "kube/webhooks.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/versions.h"
 #include "manifest/static_pod.h"
 #include "observe/etcd.h"
+#include "phases/api_shutdown.h"
 #include "phases/drain.h"
 #include "phases/etcd/spare.h"
 #include "phases/network/virtual_ip.h"
+#include "phases/rest.h"
 
 namespace kcluster {
 namespace {
@@ -81,12 +85,38 @@ std::optional<std::string> unready_static_pod(const Json& pods) {
   return "the kubelet has not read the manifests yet";
 }
 
+bool changes_minor(const UpgradeDrainPlan& plan, Ports& ports) {
+  const auto running = attempt([&] {
+    const Client api(ports.http(drain_access(plan, ports.files)));
+    return Version::parse(string_in(node_of(plan, api), "/status/nodeInfo/kubeletVersion"));
+  });
+  const auto installed = Version::parse(plan.installed);
+  return running && *running && installed && (*running)->minor != installed->minor;
+}
+
+/// The new kubelet would stop them all at once, and so etcd under an API server that is draining.
+void restart_with_static_pods(const UpgradeDrainPlan& plan, Ports& ports) {
+  AsidePlan aside{{}, std::string(paths::upgrade) + "/aside", plan.cri_socket, plan.program};
+  for (const auto* component : kControlPlanePods)
+    if (ports.files.look(manifest_path(component))) aside.pods.emplace_back(component);
+  const auto put = [&] {
+    put_all_back(aside, ports.files);
+    ports.system.unit(kKubelet, UnitAction::refresh);
+  };
+  const auto runtime = [&] { return ports.cri(plan.cri_socket); };
+  exchange(aside, put, runtime, ports.files, ports.system, ports.tell);
+  wait_kubelet(plan.wait, read_only(ports, plan.cri_socket));
+}
+
 void restart_kubelet(const UpgradeDrainPlan& plan, Ports& ports) {
   if (plan.control_plane) {
     const auto etcd = observe_etcd(ports.files);
     if (etcd && ports.files.look(manifest_path("etcd")))
       spare_member_if_running(*ports.etcd(etcd_access(*etcd, ports.files)), ports.tell);
-    hand_over_virtual_ip(ports.files, ports.system, ports.tell);
+    if (shutdown_seconds(ports.files) > 0 && changes_minor(plan, ports))
+      return restart_with_static_pods(plan, ports);
+    if (shutdown_seconds(ports.files) == 0)
+      hand_over_virtual_ip(ports.files, ports.system, ports.tell);
   }
   restart_drained_kubelet(plan, ports.system, read_only(ports, plan.cri_socket));
 }
@@ -120,10 +150,12 @@ constexpr Row kReturn[] = {
      .run = await_node,
      .needs_cluster_lock = is_control_plane,
      .skip_in_dry_run = true},
-    {"uncordon", "uncordon the node",
+    {"uncordon", "uncordon the node and wait for its workloads",
      [](auto& p, auto& w) {
        auto api = client(p, w);
        end_drain(p, w.files, api, w.tell);
+       if (p.drain.waits_for_workloads())
+         await_moved_workloads(p.drain, NodeState::open, api, w.clock, w.tell);
      }},
 };
 
@@ -155,7 +187,9 @@ void drain_for_upgrade(const UpgradeDrainPlan& plan, Files& files, Client& api, 
     refuse_unmanaged(plan.drain, api);  // before anything is noted of the node
     note({plan.drain.node, plan.version, cordon_is_ours(seen, read_drained(files), plan.version)},
          files);
-    drain_for_maintenance(plan.drain, api, clock, sink);
+    ReplicaGuard guard;
+    uncordon_on_failure(plan.drain.node, api,
+                        [&] { drain_for_maintenance(plan.drain, api, clock, sink, guard); });
   });
 }
 

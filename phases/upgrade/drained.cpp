@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include "base/error.h"
+#include "host/system.h"
 #include "kube/kubelet_access.h"
 #include "manifest/static_pod.h"
 #include "observe/cluster_node.h"
 #include "observe/membership.h"
 #include "observe/node.h"
+#include "phases/drain.h"
 #include "phases/reach.h"
 #include "phases/upgrade/drain.h"
 #include "phases/user/steps.h"
@@ -20,12 +22,14 @@ UpgradeDrainPlan plan_of(const UpgradeRequest& wanted, const NodeUpgrade& upgrad
   UpgradeDrainPlan plan;
   plan.drain = {kubelet_access(here.files).node, drain_limit(wanted.drain)};
   if (wanted.drain.force) plan.drain.unmanaged = DrainPlan::Unmanaged::evicted;
+  plan.drain.workload_limit = workload_timeout(wanted.drain.workload_timeout);
   plan.version = upgrade.version;
   plan.control_plane = upgrade.control_plane;
   plan.installed = kubelet_version(here.system).value_or("");
   if (upgrade.control_plane || !wanted.kubeconfig.empty())
     plan.kubeconfig = kubeconfig_path(wanted.kubeconfig, here);
   plan.cri_socket = observe_membership(here.files).node.cri_socket;
+  plan.program = here.system.facts().program;
   plan.wait.kubelet_limit = wanted.settings.limit;
   return plan;
 }
@@ -71,6 +75,7 @@ Result returned(const UpgradeDrainPlan& plan) {
 
 void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, Runner& runner) {
   auto plan = plan_of(wanted, upgrade, runner.observed());
+  if (runner.dry_run()) plan.drain.workload_limit = {};  // no replacement would ever start
   runner.reach(drain_access(plan, runner.observed().files));
   auto& ports = runner.ports();
   const auto seen = look_at(plan, ports);
@@ -86,6 +91,8 @@ void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, R
     return results.push_back(standing(plan));
   }
   kubelet_is_replaced(seen, plan);  // one that is too new is refused before anything is done
+  Client observed(runner.observed().http(drain_access(plan, ports.files)));
+  check_drain_impact(plan.drain, {plan.drain.node}, observed, ports.tell);
   run(upgrade_drain_table());
   if (upgrade.due) upgrade.run();
   plan.installed = kubelet_version(ports.system).value_or("");
@@ -99,7 +106,8 @@ void restart_installed_kubelet(Runner& runner) {
   auto& ports = runner.ports();
   const NodeUpgrade installed{kubelet_version(ports.system).value_or(""),
                               ports.files.look(manifest_path("kube-apiserver")).has_value()};
-  const auto plan = plan_of({}, installed, ports);
+  auto plan = plan_of({}, installed, ports);
+  plan.drain.workload_limit = {};  // whoever has drained the node waits for its workloads
   runner.run(upgrade_return_table(), plan);
   ports.report.results.push_back(returned(plan));
 }

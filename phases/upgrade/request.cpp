@@ -5,6 +5,7 @@
 #include "config/duration.h"
 #include "phases/reach.h"
 #include "phases/read_configuration.h"
+#include "plan/drain.h"
 
 namespace kcluster {
 namespace {
@@ -43,9 +44,13 @@ UpgradeRequest settle_request(UpgradeRequest request, const Ports& ports) {
 }
 
 Duration drain_limit(const DrainOptions& drain) {
-  if (!drain.wanted && (drain.force || !drain.timeout.empty()))
-    throw Error(std::string(drain.force ? "--force" : "--drain-timeout") + " needs --drain",
-                "add --drain, or remove that flag", Exit::usage);
+  for (const auto& [given, flag] : {std::pair{drain.force, "--force"},
+                                    {!drain.timeout.empty(), "--drain-timeout"},
+                                    {!drain.workload_timeout.empty(), "--workload-timeout"}})
+    if (given && !drain.wanted)
+      throw Error(std::string(flag) + " needs --drain", "add --drain, or remove that flag",
+                  Exit::usage);
+  workload_timeout(drain.workload_timeout);
   if (drain.timeout.empty()) return kDrainTimeout;
   const auto limit = parse_duration(drain.timeout);
   if (!limit || *limit <= Duration::zero())

@@ -12,6 +12,7 @@ struct DrainOptions {
   bool wanted = false;
   bool force = false;  ///< also evict pods without a controller
   std::string timeout;
+  std::string workload_timeout = {};
 };
 
 /// What the user asks of one of upgrade's commands. The flags are bound to its fields.

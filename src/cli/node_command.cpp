@@ -1,5 +1,6 @@
 #include <CLI/App.hpp>
 
+#include "cli/drain_help.h"
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
@@ -22,7 +23,8 @@ void add_node(CLI::App& command, Session& session) {
   auto options = std::make_shared<RemoveOptions>();
   c->add_option("name", options->node, "node name")->required();
   c->add_option("--timeout", options->timeout, "timeout for draining the node (default 5m)");
-  c->add_flag("--force", options->choices.force, "also evict pods without a controller");
+  c->add_option("--workload-timeout", options->workload_timeout, kWorkloadTimeoutHelp);
+  c->add_flag("--force", options->choices.force, kForceDrainHelp);
   c->add_flag("--allow-quorum-loss", options->choices.allow_quorum_loss,
               "remove its etcd member even if the others lose their quorum");
   add_kubeconfig(*c, options->kubeconfig);

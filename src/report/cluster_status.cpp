@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "host/rfc3339.h"
+#include "plan/machines/few_names.h"
 #include "report/columns.h"
 #include "report/etcd.h"
 #include "report/printable.h"
@@ -200,6 +201,20 @@ Result unseen_result(const std::vector<std::string>& unseen) {
   return {"unseen", unseen, words};
 }
 
+Result single_points_result(const ClusterStatus& status) {
+  constexpr std::size_t kShown = 5;
+  Result result{"singlePointsOfFailure", Json::array(), ""};
+  for (const auto& [node, lost] : single_points_of_failure(status)) {
+    result.value.push_back({{"node", node}, {"stops", lost}});
+    if (result.value.size() <= kShown)
+      result.words += printable(fmt::format("losing {} would stop {}\n", node, few_names(lost)));
+  }
+  if (result.value.size() > kShown)
+    result.words += fmt::format("and so for {} more nodes; -o json lists all\n",
+                                result.value.size() - kShown);
+  return result;
+}
+
 Result warnings_result(const std::vector<std::string>& warnings) {
   std::string words;
   for (const auto& each : warnings) words += "warning: " + printable(each) + "\n";
@@ -218,6 +233,7 @@ std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now
           certificates_result(status.certificates, now),
           tokens_result(status.tokens),
           unseen_result(status.unseen),
+          single_points_result(status),
           warnings_result(status.warnings),
           {"unchecked", status.unseen, ""}};
 }

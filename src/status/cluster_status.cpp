@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <future>
 
+#include "base/json_in.h"
 #include "base/timed_out.h"
 #include "kube/kubelet_access.h"
 #include "kube/webhooks.h"
@@ -13,6 +14,7 @@
 #include "status/components.h"
 #include "status/pod_network.h"
 #include "status/time_left.h"
+#include "workloads/redundancy.h"
 
 namespace kcluster {
 namespace {
@@ -119,6 +121,7 @@ void take(const ApiSide& side, ClusterStatus& status) {
 
 struct RequestSide {
   std::vector<std::string> faults, late, warnings;
+  std::map<std::string, std::vector<std::string>> confined;
 
   /// A warning here is about something that is still starting.
   void add(const std::vector<Finding>& findings) {
@@ -134,6 +137,26 @@ void try_pod_network(const Client& api, const Http& http, Time now, RequestSide&
   side.add(network->findings);
   if (const auto found = attempt([&] { return unenforced_policies(*network, api); }); found && *found)
     side.warnings.push_back((*found)->what + "; " + (*found)->remedy);
+}
+
+/// In a cluster with more pods than one page has, only CoreDNS is looked at.
+void find_confined_workloads(const Client& api, RequestSide& side) {
+  const auto page = api.get("/api/v1/pods?limit=500").value_or(Json());
+  const auto& items = list_in(page, "/items");
+  const auto pods = string_in(page, "/metadata/continue").empty()
+                        ? std::vector<PodSummary>(items.begin(), items.end())
+                        : dns_pods(api);
+  for (const auto& [node, workloads] : confined_workloads(pods))
+    for (const auto& each : workloads) {
+      auto& names = side.confined[node];
+      if (each == kCoreDns)
+        names.emplace(names.begin(), "cluster DNS");
+      else
+        names.push_back(each.title());
+    }
+  if (const auto pod = crowded_dns_pod(api))
+    side.warnings.push_back("all pods of CoreDNS run on " + pod->node +
+                            "; to move one: kubectl -n kube-system delete pod " + pod->name);
 }
 
 /// What the user may not read is left out.
@@ -152,6 +175,7 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   const auto apis = attempt([&] { return unavailable_apis(api, query.clock.now()); });
   RequestSide side;
   try_pod_network(api, *http, query.clock.now(), side);
+  if (seen.nodes.size() > 1) attempt([&] { return find_confined_workloads(api, side), true; });
   const auto kubelets = asked.get();
   for (const auto& fault : kubelets.faults) side.faults.push_back(fault.what);
   for (const auto& node : kubelets.late)
@@ -166,6 +190,7 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
 void take(const RequestSide& side, ClusterStatus& status) {
   status.request_faults = side.faults;
   status.warnings = side.warnings;
+  status.confined = side.confined;
   for (auto* list : {&status.unseen, &status.late})
     list->insert(list->end(), side.late.begin(), side.late.end());
 }

@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -65,6 +66,8 @@ struct ClusterStatus {
   std::string api_fault;             ///< why no API server can be reached, for certain
   std::string etcd_fault;            ///< why etcd cannot be asked, for certain
   std::vector<std::string> pending;  ///< parts that are still waited for: "etcd"
+  /// By node: "cluster DNS", and the workloads whose ready replicas all run there.
+  std::map<std::string, std::vector<std::string>> confined = {};
 };
 
 /// When what has arrived so far is shown.

@@ -2,6 +2,7 @@
 #include "status/cluster_faults.h"
 
 #include <algorithm>
+#include <set>
 
 namespace kcluster {
 namespace {
@@ -81,6 +82,27 @@ ClusterVerdict judge(const ClusterStatus& status, Time now) {
     return {ClusterHealth::degraded, std::move(why)};
   if (auto why = unknown(status); !why.empty()) return {ClusterHealth::unknown, std::move(why)};
   return {};
+}
+
+std::map<std::string, std::vector<std::string>> single_points_of_failure(
+    const ClusterStatus& status) {
+  if (status.nodes.size() < 2) return {};
+  const auto healthy_on = [&](const std::string& component) {
+    std::vector<std::string> nodes;
+    for (const auto& each : status.components)
+      if (each.name == component && (each.well || each.late)) nodes.push_back(each.node);
+    return nodes;
+  };
+  std::set<std::string> needed;
+  if (const auto servers = healthy_on(kServer); servers.size() == 1) needed.insert(servers.front());
+  if (status.etcd && status.etcd->quorum().margin() == 0)
+    for (const auto& each : status.etcd->members)
+      if (quorum_fault(each, "").empty() && !each.member.learner &&
+          std::ranges::count(status.nodes, each.member.name, &NodeStatus::name) > 0)
+        needed.insert(each.member.name);
+  auto lost = status.confined;
+  for (const auto& node : needed) lost[node].emplace(lost[node].begin(), "the API");
+  return lost;
 }
 
 std::string health_name(ClusterHealth health) {

@@ -22,4 +22,9 @@ std::string health_name(ClusterHealth health);  ///< "healthy", "unknown", "degr
 /// Those that belong to no single node, component or etcd member.
 std::vector<std::string> cluster_wide_faults(const ClusterStatus& status);
 
+/// By node, what the cluster would be without if that one machine were lost. Empty for a single
+/// node.
+std::map<std::string, std::vector<std::string>> single_points_of_failure(
+    const ClusterStatus& status);
+
 }  // namespace kcluster

@@ -22,6 +22,7 @@ constexpr NodeLockPolicy kPolicies[] = {
     {"etcd drill", kAMoment, By::itself},        // in a folder of its own, with a lock of its own
     {"pod-network sync", kAMoment, By::itself},  // pods need their routes during an upgrade, too
     {"virtual-ip sync", kAMoment, By::itself},
+    {"virtual-ip check", kAMoment, By::itself},
     {"agent", kAMoment, By::itself},     // the steps that it starts take the lock
     {"recover", Millis(0), By::itself},  // its timer looks every few seconds
     {"certs approve-serving", kAMoment, By::first_change, false},  // joining kubelets wait for it

@@ -9,9 +9,10 @@ LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kcluster-con
 # Calls that change nothing. A fault there leaves what a fault at the changing call before it leaves.
 READING = re.compile(
     r"(attach|facts|time|probe|has|list|read.*|journal|spool|responding|preview-files|check-quorum|step-running|"
-    r"etcd-(members|data|revision)|api GET .*|run bash .*|run kcluster .*(status|plan|preflight|members|--dry-run).*)"
+    r"etcd-(members|data|revision)|api GET .*|api POST .*dryRun.*|run bash .*|"
+    r"run kcluster .*(status|plan|preflight|members|--dry-run).*)"
 )
-UNPLANNED = ("wait until the node is ready",)  # it does nothing
+UNPLANNED = ("wait until the node is ready", "wait until its workloads are ready")
 
 
 def changing_calls(run: Run) -> list:

@@ -379,7 +379,7 @@ class ApplyFive(Applying):
         self.assert_ready()
         self.assertEqual(self.site.apply(), [])
         logs = "".join(sh(node, "cat /var/log/kcluster/*upgrade*") for node in self.site.nodes[:3])
-        self.assertIn("handed over the virtual IP", logs)
+        self.assertIn("forwarded the virtual IP", logs)
 
     def test_3_the_address_leaves_an_api_server_that_hangs(self):
         (name,) = self.site.holders()
@@ -410,7 +410,11 @@ class ApplyFive(Applying):
             times += map(float, client.stdout)
         print(f"{occasion}: no answer for {max(after - before for before, after in pairwise(times)):.1f} s")
 
-    def test_3b_the_holder_hands_the_address_over_before_it_restarts_its_api_server(self):
+    def test_3b_the_holder_hands_the_address_over_if_its_api_server_has_no_shutdown_delay(self):
+        without = "--set=apiServer.extraArgs.shutdown-delay-duration=0s"
+        kcluster(self.site.nodes[0], "reconfigure", "apply", "-y", without).check()
+        for node in self.site.nodes[1:3]:
+            kcluster(node, "reconfigure", "node").check()
         for words in (["certs", "renew", "apiserver"], ["reconfigure", "apply", "-y", f"--set={AUDIT}=7"]):
             holder = self.holder()
             with self.client(" ".join(words[:2])):
@@ -446,6 +450,11 @@ class ApplyStops(Applying):
             bring_images(node, CURRENT)
             bring_programs(node, CURRENT)
         self.site.version = CURRENT
+        self.assertRegex(self.site.refused(), "(?s)nothing was changed.*cka-worker1: .*default/unmanaged")
+        kubectl = "kubectl --kubeconfig=/etc/kubernetes/admin.conf"
+        sh(self.site.nodes[0], f"{kubectl} get pod unmanaged -o yaml >/root/pod.yaml; {kubectl} delete pod unmanaged")
+        comes_back = f"{kubectl} create -f /root/pod.yaml"  # once the run is under way
+        self.site.document["hooks"] = [{"name": "pod", "when": "beforeDrain", "machines": [CONTROL], "run": comes_back}]
         self.assertRegex(self.site.run(*APPLY).err, "(?s)cka-worker1: .*default/unmanaged.*kcluster upgrade rollback")
         self.assertEqual(self.node(WORKERS[1])["status"]["nodeInfo"]["kubeletVersion"], PREVIOUS)
         self.site.apply("--force")

@@ -183,10 +183,13 @@ class Remove(unittest.TestCase):
                    {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "keep"},
                     "spec": {"minAvailable": 2, "selector": {"matchLabels": {"app": "web"}}}})
         self.cluster.kubectl("rollout", "status", "deployment/web", "--timeout=600s").check()
-        kept = self.control.exec(["kcluster", "node", "remove", "cka-worker1", "--timeout", "5s"])
+        remove = ["kcluster", "node", "remove", "cka-worker1"]
+        self.assertIn("default/keep: it needs 2 of 2 pods", self.control.exec(remove).err)
+        remove.append("--force")
+        kept = self.control.exec([*remove, "--timeout", "5s"])
         self.assertEqual(kept.code, 1)
         self.assertRegex(kept.err, r"default/web-\S+: The disruption budget keep needs 2")
-        remove = ["kcluster", "node", "remove", "cka-worker1"]
+        self.assertNotIn("unschedulable", self.cluster.kubectl("get", "node", "cka-worker1", "-o", "json").out)
         struck = strike(self.control, [*remove, "--progress", "json"],
                         lambda event: "disruption budget" in event.get("text", ""), signal.SIGINT)
         self.assertEqual(struck.code, 130, struck.words)

@@ -74,7 +74,7 @@ constexpr Example kExamples[] = {
     {"reconfigure rollback", "", "Undo the last change"},
     {"reconfigure status", "", "List the nodes that still have the old settings"},
     {"reboot", "-f cluster.yaml", "Reboot all machines in turn"},
-    {"reboot", "-f cluster.yaml --if-needed --run 'apt-get -y upgrade'",
+    {"reboot", "-f cluster.yaml --if-needed --run 'apt-get -y --with-new-pkgs upgrade'",
      "Install updates, and reboot where they require it"},
     {"exec", "-f cluster.yaml -- uptime", "Run a program on all machines"},
     {"etcd", "status", "Show the members' health and sizes"},

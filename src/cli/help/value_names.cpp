@@ -20,7 +20,7 @@ constexpr ValueName kValueNames[] = {
     {"COMMAND", "run"},
     {"DIRECTORY", "cert-dir kubeconfig-dir output-dir patches rootfs work-dir"},
     {"DOMAIN", "service-dns-domain"},
-    {"DURATION", "drain-timeout keep-for timeout token-ttl ttl validity-period"},
+    {"DURATION", "drain-timeout keep-for timeout token-ttl ttl validity-period workload-timeout"},
     {"FD", "passphrase-fd sign-passphrase-fd sudo-password-fd"},
     {"FILE",
      "bundle bundle-key cacert cert config discovery-file etcd-binary file from join-config key "

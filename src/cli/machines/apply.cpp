@@ -112,11 +112,8 @@ void add_apply(CLI::App& command, Session& session) {
   command.add_option("--replace", options->choices.replace,
                      "node whose machine was reinstalled or is lost: remove it and its etcd member "
                      "first; may be repeated");
-  command.add_flag("--force", options->choices.force,
-                   "let drains also evict pods without a controller");
   command.add_flag("--skip-check", options->skip_check, "do not end with kcluster check");
-  command.add_option("--batch", options->choices.batch,
-                     "how many workers restart at once: a number or a share (default 10%)");
+  add_drain_choices(command, options->choices.drain);
   command.add_option("--kubeconfig", options->kubeconfig,
                      "kubeconfig to add the cluster to; default: $KUBECONFIG, ~/.kube/config");
   add_output(command, session.globals);

@@ -14,6 +14,7 @@
 #include "machines/agent/hook.h"
 #include "machines/agent/serve.h"
 #include "machines/inputs.h"
+#include "phases/api_shutdown.h"
 #include "phases/read_configuration.h"
 
 namespace kcluster {
@@ -149,7 +150,10 @@ std::shared_ptr<MachinesOptions> add_changed_machines(CLI::App& command,
 
 void add_agent(CLI::App& command, Session& session) {
   const auto* hook = command.add_option("--hook")->group("");
-  runs(command, session, [&session, hook] {
+  const auto* restart = command.add_flag("--await-api-restart")->group("");
+  runs(command, session, [&session, hook, restart] {
+    if (restart->count() > 0)
+      return await_api_restart(read_only(LocalRunner(session.globals).observed()));
     if (hook->count() > 0) {
       LocalRunner runner(session.globals);
       const auto request = read_configuration(hook->as<std::string>(), runner.ports().files);

@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "cli/cli11.h"
 #include "cli/confirm.h"
+#include "cli/drain_help.h"
 #include "cli/machines/driver.h"
 #include "cli/output.h"
 #include "cli/session.h"
@@ -87,9 +88,11 @@ void restore_and_apply(const ClusterRestoreOptions& options, Driver& driver,
 
 std::vector<CLI::Option*> add_drain_choices(CLI::App& command, DrainChoices& choices) {
   return {
-      command.add_option("--batch", choices.batch,
-                         "how many workers are drained at once: a number or a share (default 10%)"),
-      command.add_flag("--force", choices.force, "let drains also evict pods without a controller"),
+      command.add_option(
+          "--batch", choices.batch,
+          "how many workers are drained or restarted at once: a number or a share (default 10%)"),
+      command.add_flag("--force", choices.force, kForceDrainHelp),
+      command.add_option("--workload-timeout", choices.workload_timeout, kWorkloadTimeoutHelp),
       command.add_option("--timeout", choices.timeout,
                          "for a node's drain, and again for its return (default 10m)")};
 }
@@ -170,11 +173,12 @@ void add_reboot(CLI::App& command, Session& session) {
   const auto machines = add_changed_machines(command, {}, Hooks::run);
   command.get_option("--file")->required();
   const auto options = std::make_shared<RebootOptions>();
-  command.add_flag("--if-needed", options->if_needed,
-                   "reboot only machines that have /run/reboot-required");
-  command.add_option(
-      "--run", options->run,
-      "shell command for each drained machine before its reboot, such as \"apt-get -y upgrade\"");
+  command.add_flag(
+      "--if-needed", options->if_needed,
+      "reboot only machines that have a newer kernel installed, or /run/reboot-required");
+  command.add_option("--run", options->run,
+                     "shell command for each drained machine before its reboot, such as \"apt-get "
+                     "-y --with-new-pkgs upgrade\"");
   add_drain_choices(command, options->drain);
   const auto* yes = command.add_flag("-y,--yes")->description("do not prompt");
   add_dry_run(command, "check the machines and show the plan; change nothing");

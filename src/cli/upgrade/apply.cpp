@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "cli/confirm.h"
+#include "cli/drain_help.h"
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
@@ -40,7 +41,10 @@ void add_drain_flags(CLI::App& command, DrainOptions& drain) {
                    "installed, wait until the node is ready and uncordon it");
   command.add_option("--drain-timeout", drain.timeout,
                      "with --drain: timeout for draining the node (default 5m)");
-  command.add_flag("--force", drain.force, "with --drain: also evict pods without a controller");
+  const std::string with_drain = "with --drain: ";
+  command.add_option("--workload-timeout", drain.workload_timeout,
+                     with_drain + kWorkloadTimeoutHelp);
+  command.add_flag("--force", drain.force, with_drain + kForceDrainHelp);
 }
 
 void add_flags(CLI::App& command, Options& options, UpgradeCommand which) {

@@ -19,6 +19,8 @@
 #include "machines/transport/protocol.h"
 #include "manifest/static_pod.h"
 #include "manifest/template.h"
+#include "observe/node.h"
+#include "phases/api_shutdown.h"
 #include "phases/check/objects.h"
 #include "phases/check/on_node.h"
 #include "phases/etcd/spare.h"
@@ -27,6 +29,7 @@
 #include "phases/network/virtual_ip.h"
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/table.h"
+#include "phases/rest.h"
 #include "phases/restore/lost_writes.h"
 #include "phases/restore/notes.h"
 #include "phases/restore/pod_addresses.h"
@@ -243,12 +246,20 @@ class NodeAgent : public Agent {
     return {};
   }
 
-  /// Before a control plane stops. Throws if etcd would lose its quorum.
-  Json hand_over(const Json&) {
-    const auto warn = warnings();
+  /// Throws if etcd would lose its quorum.
+  Json prepare_reboot(const Json&) {
     if (ports_.files.look(manifest_path("etcd")))
-      spare_member_if_running(*own_etcd(ports_)(), warn);
-    hand_over_virtual_ip(ports_.files, ports_.system, warn);
+      spare_member_if_running(*own_etcd(ports_)(), warnings());
+    if (shutdown_seconds(ports_.files) == 0) {
+      hand_over_virtual_ip(ports_.files, ports_.system, warnings());
+      return {};
+    }
+    const AsidePlan plan{{"etcd", "kube-apiserver"},
+                         Path(paths::state) / "restart-aside",
+                         kubelet_socket(ports_.files),
+                         ports_.system.facts().program};
+    const auto runtime = [&] { return ports_.cri(plan.cri_socket); };
+    stop_for_reboot(plan, runtime, ports_.files, ports_.system, warnings());
     return {};
   }
 
@@ -417,7 +428,7 @@ class NodeAgent : public Agent {
       {"pod-addresses", &NodeAgent::pod_addresses},
       {"responding", &NodeAgent::responding},
       {"check-quorum", &NodeAgent::check_quorum},
-      {"hand-over", &NodeAgent::hand_over},
+      {"prepare-reboot", &NodeAgent::prepare_reboot},
       {"api", &NodeAgent::api},
       {"api-batch", &NodeAgent::api_batch},
       {"read", &NodeAgent::read},

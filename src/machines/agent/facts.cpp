@@ -20,6 +20,7 @@
 #include "manifest/static_pod.h"
 #include "observe/etcd.h"
 #include "observe/node.h"
+#include "observe/reboot.h"
 #include "observe/reset.h"
 #include "phases/certs/handover.h"
 #include "phases/certs/recover_kubelet.h"
@@ -125,7 +126,7 @@ MachineFacts observe_machine(const Files& files, const System& system,
   for (const auto& address : host.addresses)
     if (!address.loopback) facts.addresses.push_back(address.ip);
   observe_program(own_program, files, system, facts);
-  facts.needs_reboot = files.look(kRebootRequired).has_value();
+  facts.needs_reboot = needs_reboot(files, system);
   facts.kubelet = kubelet_version(system).value_or("");
   facts.cri_sockets = cri_sockets(files);
   for (const auto& network : machine_networks(host)) facts.networks.push_back(network.text());
@@ -141,8 +142,11 @@ MachineFacts observe_machine(const Files& files, const System& system,
   facts.owes_backup = files.look(paths::backup_due).has_value();
   facts.bridge_timer = has_bridge_timer(files);
   if (const auto init = read_journal(files);
-      init && (!init->finished || files.look(paths::kubelet_conf)))
+      init && (!init->finished || files.look(paths::kubelet_conf))) {
     facts.initial_control_planes = initial_control_planes(*init);
+    facts.init_has_graceful_shutdown =
+        init->wishes.dump().find(flag_names::shutdown_delay) != std::string::npos;
+  }
   for (const auto* set : {kProxySet, kRegistriesSet, kFilesSet})
     if (has_file_set(set, files)) facts.file_sets.emplace_back(set);
   observe_restores(files, facts);

@@ -14,7 +14,6 @@
 #include "kubernetes/names.h"
 #include "machines/executor/members.h"
 #include "machines/transport/remote.h"
-#include "phases/metrics.h"
 #include "phases/reconfigure/cluster.h"
 #include "pki/digest.h"
 
@@ -78,11 +77,12 @@ class RollingReboot {
   void work(const MachineAction& action, Maintenance& maintenance) {
     const auto& name = action.machine;
     auto& remote = members_.fleet.at(name);
+    // needrestart would restart the very service that runs the command.
     if (!options_.run.empty())
-      remote.step_of_program(
-          "run the command",
-          {"env", "--chdir=/", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", options_.run});
-    const auto id = !options_.if_needed || remote.has(kRebootRequired)
+      remote.step_of_program("run the command",
+                             {"env", "--chdir=/", "DEBIAN_FRONTEND=noninteractive",
+                              "NEEDRESTART_SUSPEND=1", "sh", "-c", options_.run});
+    const auto id = !options_.if_needed || remote.facts().needs_reboot
                         ? reboot(name, maintenance.timeout())
                         : boot_id(remote);
     maintenance.await_node(name, [&](const Json& node) -> std::optional<std::string> {
@@ -96,7 +96,7 @@ class RollingReboot {
   std::string reboot(const std::string& name, Millis timeout) {
     auto* remote = &members_.fleet.at(name);
     const auto before = boot_id(*remote);
-    if (members_.survey.machine(name).spec.control_plane) remote->hand_over();
+    if (members_.survey.machine(name).spec.control_plane) remote->prepare_reboot();
     const auto asked = attempt([&] {
       return remote->run_program({"systemctl", "reboot"});
     });  // the connection may end first

@@ -5,11 +5,12 @@
 #include <algorithm>
 
 #include "base/attempt.h"
-#include "kube/readiness.h"
 #include "machines/executor/queues.h"
 #include "machines/executor/user_kubeconfig.h"
+#include "phases/drain.h"
 #include "plan/machines/maintenance.h"
 #include "report/columns.h"
+#include "report/impact.h"
 #include "report/printable.h"
 
 namespace kcluster {
@@ -25,15 +26,10 @@ std::string user_and_host(const Ports& ports) {
   return user.value_or("user " + std::to_string(host.uid)) + "@" + host.hostname;
 }
 
-/// The actions before the command plans again.
-std::vector<MachineAction> settled_actions(const FleetPlan& plan) {
+/// Those before the command plans again.
+std::vector<FleetStage> settled_stages(const FleetPlan& plan) {
   const auto last = std::ranges::find(plan.stages, true, &FleetStage::plans_again);
-  return FleetPlan{{plan.stages.begin(), last == plan.stages.end() ? last : last + 1}}.actions();
-}
-
-bool evicts_pods(const MachineAction& action, const Survey& survey) {
-  return action.drains || (action.kind == MachineAction::Kind::remove &&
-                           readiness(survey.nodes.at(action.machine)).ready);
+  return {plan.stages.begin(), last == plan.stages.end() ? last : last + 1};
 }
 
 }  // namespace
@@ -109,13 +105,19 @@ void Executor::prepare(FleetPlan& plan, Members& members) {
                 "is, run: " +
                     file_.command("apply"));
   add_hooks(file_, members.survey, choices_.skip_hooks, plan);
-  if (members.survey.performed.empty() && (runner_.dry_run() || !plan.question.empty()))
-    refuse_what_would_fail(plan, members);
+  if (!members.survey.performed.empty() || (!runner_.dry_run() && plan.question.empty())) return;
+  refuse_what_would_fail(plan, members);
+  const auto impact = attempt([&] { return impact_of(settled_stages(plan), members); });
+  if (!impact)
+    return fleet_.warn(members.survey.leader,
+                       "cannot tell which workloads will notice the drains: " + impact.why);
+  plan.impact = *impact;
+  fleet_.refuse_if_unfit(take_refusals(plan.impact, plan.force));
 }
 
 void Executor::refuse_what_would_fail(const FleetPlan& plan, Members& members) {
   Maintenance maintenance(plan, members);
-  const auto actions = settled_actions(plan);
+  const auto actions = FleetPlan{settled_stages(plan)}.actions();
   Queues queues;
   for (const auto& action : actions) {
     const bool evicts = evicts_pods(action, members.survey);
@@ -148,6 +150,7 @@ void Executor::report_plan(const FleetPlan& plan) {
         action.summary + (action.restarts.empty() ? "" : " (restarts " + action.restarts + ")"));
   for (const auto& [machine, remark] : plan.remarks) add(machine, remark);
   result->words = printable(columns(rows));
+  if (!plan.impact.empty()) results.push_back(impact_result(plan.impact));
 }
 
 bool Executor::approve(const FleetPlan& plan) {

@@ -48,7 +48,7 @@ class Executor {
   // The parts of run(), for commands that show more than a list of actions.
 
   /// Adds the hooks and what an interrupted run has left. If the plan has a question, and in a dry
-  /// run, throws Error (exit preflight) for all that the machines would refuse.
+  /// run, adds its impact, and throws Error (exit preflight) for all that cannot succeed.
   void prepare(FleetPlan& plan, Members& members);
   /// Adds the plan's table to the report.
   void report_plan(const FleetPlan& plan);

@@ -2,37 +2,83 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/text.h"
 #include "kube/readiness.h"
+#include "kube/rollout.h"
 #include "kubernetes/maintenance.h"
 #include "phases/drain.h"
 #include "plan/drain.h"
+#include "plan/machines/maintenance.h"
 #include "workflow/cluster_lock.h"
+#include "workloads/redundancy.h"
+#include "workloads/survey.h"
 
 namespace kcluster {
 namespace {
 
 constexpr const char* kLockHolder = "kcluster -f";
 
-DrainPlan drain_of(const std::string& name, const FleetPlan& plan) {
-  return {name, plan.timeout,
-          plan.force ? DrainPlan::Unmanaged::evicted : DrainPlan::Unmanaged::refused};
+std::optional<std::string> unfinished_rollout_of(const WorkloadId& addon, const Client& api) {
+  const Json metadata{{"namespace", addon.space}, {"name", addon.name}};
+  return unfinished_rollout(
+      {{"apiVersion", "apps/v1"}, {"kind", addon.kind}, {"metadata", metadata}}, api);
+}
+
+/// Replacing all pods of a DaemonSet takes long in a large cluster, so one new pod that is ready
+/// will do.
+std::optional<std::string> unready_addon(const WorkloadId& addon, const Client& api) {
+  if (has_ready_new_pod(api.get(addon.path()).value_or(Json()))) return std::nullopt;
+  return unfinished_rollout_of(addon, api);
+}
+
+std::vector<PlannedDrain> planned_drains(const std::vector<FleetStage>& stages,
+                                         const Survey& survey) {
+  std::vector<PlannedDrain> drains;
+  std::set<std::string> removed;
+  for (const auto& stage : stages) {
+    std::set<std::string> batch;
+    const auto first = drains.size();
+    for (const auto& lane : stage.lanes)
+      for (auto action = lane.begin(); action != lane.end(); ++action) {
+        if (!evicts_pods(*action, survey)) continue;
+        (action->drains ? batch : removed).insert(action->machine);
+        drains.push_back({action->machine,
+                          {},
+                          !action->drains,
+                          action != lane.begin() && action[-1].kind == MachineAction::Kind::hook});
+      }
+    for (auto i = first; i < drains.size(); ++i) drains[i].beside = batch.empty() ? removed : batch;
+  }
+  return drains;
 }
 
 }  // namespace
+
+Maintenance::Maintenance(const FleetPlan& plan, Members& members) : plan_(plan), members_(members) {
+  for (const auto& entry : members.survey.nodes) guard_.expect(noted_counts(entry.second));
+}
+
+Tell Maintenance::warnings_of(const std::string& name) const {
+  return [this, name](const Event& event) {
+    if (event.kind == Event::Kind::warning)
+      members_.fleet.warn(name, event.subject + ": " + event.text);
+  };
+}
 
 bool Maintenance::is_control_plane(const std::string& name) const {
   return members_.survey.machine(name).spec.control_plane;
 }
 
 void Maintenance::check(const MachineAction& action) {
-  refuse_unmanaged(drain_of(action.machine, plan_), members_.api());
+  refuse_unmanaged(plan_.drain_of(action.machine), members_.api());
   if (action.drains && is_control_plane(action.machine))
-    members_.fleet.at(action.machine).hand_over(true);
+    members_.fleet.at(action.machine).check_quorum();
 }
 
 void Maintenance::note_hooks_due(const std::string& name, bool due) {
@@ -81,24 +127,96 @@ void Maintenance::service(const MachineAction& action, bool hooks_follow,
           members_.here.tell);
       lock->acquire();
     }
-    members_.fleet.at(name).hand_over();  // a refusal comes before any pod is evicted
+    members_.fleet.at(name).check_quorum();  // a refusal comes before any pod is evicted
   }
   try {
     if (hooks_follow) note_hooks_due(name, true);
     auto api = members_.api(name);
-    drain_for_maintenance(drain_of(name, plan_), api, members_.here.clock, [&](const Event& event) {
-      if (event.kind == Event::Kind::warning)
-        members_.fleet.warn(name, event.subject + ": " + event.text);
-    });
+    drain_for_maintenance(plan_.drain_of(name), api, members_.here.clock, warnings_of(name),
+                          guard_);
     work();
   } catch (const Interrupted&) {
     throw;
   } catch (const Error&) {
-    if (const auto ended = attempt([&] { return end(name, hooks_follow), true; }); !ended)
+    const auto ended = attempt([&] {
+      end(name, hooks_follow);
+      if (auto api = members_.api(name); !lacks_replicas(name)) forget_moved_workloads(name, api);
+      return true;
+    });
+    if (!ended)
       members_.fleet.warn(name, "it stays cordoned until this command runs again: " + ended.why);
     throw;
   }
   end(name, hooks_follow);
+}
+
+bool Maintenance::lacks_replicas(const std::string& name) {
+  const auto api = members_.api(name);
+  const auto before = noted_counts(api.get("/api/v1/nodes/" + name).value_or(Json()));
+  return missing_replica(before, name, NodeState::open, api).has_value();
+}
+
+void Maintenance::await_workloads(const std::string& name) {
+  auto api = members_.api(name);
+  const auto before = noted_counts(api.get("/api/v1/nodes/" + name).value_or(Json()));
+  await_replicas(plan_.drain_of(name), before, NodeState::open, api, members_.here.clock);
+  forget_moved_workloads(name, api);
+  spread_dns(name);
+}
+
+void Maintenance::spread_dns(const std::string& name) {
+  const std::lock_guard held(spreading_);
+  auto api = members_.api(name);
+  try_to_spread_dns(api, members_.here.clock, warnings_of(name));
+}
+
+void Maintenance::keep_workloads(const std::string& name, const std::function<void()>& work) {
+  const auto before =
+      attempt([&] { return count_ready(name, Client(members_.control_plane(name).api())); });
+  work();
+  if (before)
+    await_replicas(plan_.drain_of(name), *before, NodeState::open, members_.api(name),
+                   members_.here.clock);
+}
+
+void Maintenance::note_addons() {
+  if (ready_addons_) return;
+  ready_addons_.emplace();
+  const Client api(members_.control_plane().api());
+  for (const auto& addon : {kKubeProxy, kCoreDns})
+    if (const auto why = attempt([&] { return unfinished_rollout_of(addon, api); }); why && !*why)
+      ready_addons_->push_back(addon);
+}
+
+void Maintenance::await_addons() {
+  if (!ready_addons_ || !plan_.drain_of({}).waits_for_workloads()) return;
+  for (const auto& addon : *ready_addons_)
+    members_.here.clock.await(addon.name + " to be ready",
+                              std::chrono::duration_cast<Millis>(plan_.workload_timeout),
+                              [&] { return unready_addon(addon, members_.api()); });
+}
+
+bool evicts_pods(const MachineAction& action, const Survey& survey) {
+  return action.drains || (action.kind == MachineAction::Kind::remove &&
+                           readiness(survey.nodes.at(action.machine)).ready);
+}
+
+std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Members& members) {
+  const auto drains = planned_drains(stages, members.survey);
+  const bool grows = members.survey.exists &&
+                     std::ranges::count(FleetPlan{stages}.actions(), MachineAction::Kind::join,
+                                        &MachineAction::kind) > 0;
+  if (drains.empty() && !grows) return {};
+  Client api(members.control_plane().api());
+  auto findings = drains.empty() ? std::vector<Finding>() : survey_impact(drains, api);
+  const auto dns = attempt([&] { return dns_pods(api); });
+  if (grows && dns && is_crowded(*dns))
+    findings.push_back({Finding::Weight::warning, kCoreDns.title(), dns->front().node,
+                        "one of its pods is evicted, so that it runs on two nodes", ""});
+  const auto upgrades = [](const FleetStage& stage) { return stage.upgrades_control_plane(); };
+  if (std::ranges::any_of(stages, upgrades))
+    if (const auto refused = refused_update(kKubeProxy, api)) findings.push_back(*refused);
+  return findings;
 }
 
 void release_abandoned_lock(Members& members) {

@@ -1,16 +1,18 @@
 #pragma once
 #include <functional>
+#include <mutex>
 #include <optional>
 #include <string>
 
 #include "machines/executor/members.h"
+#include "workloads/replicas.h"
 
 namespace kcluster {
 
 /// The one drain of all commands with -f.
 class Maintenance {
  public:
-  Maintenance(const FleetPlan& plan, Members& members) : plan_(plan), members_(members) {}
+  Maintenance(const FleetPlan& plan, Members& members);
 
   /// Throws Error if the drain would be refused, or etcd would lose its quorum. Changes nothing.
   void check(const MachineAction& action);
@@ -22,6 +24,20 @@ class Maintenance {
   void end(const std::string& name, bool hooks_follow);
   void note_hooks_due(const std::string& name, bool due);
 
+  /// Whether a workload that was ready before the node's drain is not yet ready again.
+  bool lacks_replicas(const std::string& name);
+  /// Waits until none is, and spreads CoreDNS.
+  void await_workloads(const std::string& name);
+  /// For work that restarts a kubelet without a drain: afterwards it waits for the node's
+  /// workloads.
+  void keep_workloads(const std::string& name, const std::function<void()>& work);
+  void spread_dns(const std::string& name);
+
+  /// Before an upgrade: notes which of kube-proxy and CoreDNS are ready.
+  void note_addons();
+  /// Until those have taken their new version well.
+  void await_addons();
+
   /// Until `missing` has nothing more to say of the Node, and it is Ready.
   void await_node(const std::string& name,
                   const std::function<std::optional<std::string>(const Json& node)>& missing = {});
@@ -30,10 +46,21 @@ class Maintenance {
 
  private:
   bool is_control_plane(const std::string& name) const;
+  Tell warnings_of(const std::string& name) const;
 
   const FleetPlan& plan_;
   Members& members_;
+  ReplicaGuard guard_;
+  std::mutex spreading_;
+  std::optional<std::vector<WorkloadId>> ready_addons_;
 };
+
+/// Whether the action evicts the pods of its node.
+bool evicts_pods(const MachineAction& action, const Survey& survey);
+
+/// Who will notice the drains of these stages, and which of them cannot succeed
+/// (workloads/impact.h). It changes nothing.
+std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Members& members);
 
 /// Frees the cluster lock if a run that was killed still has it. The machines must be locked.
 void release_abandoned_lock(Members& members);

@@ -8,6 +8,7 @@
 #include "kube/readiness.h"
 #include "machines/agent/hook.h"
 #include "machines/executor/queues.h"
+#include "phases/drain.h"
 #include "phases/reach.h"
 #include "plan/machines/maintenance.h"
 
@@ -28,7 +29,8 @@ class StageRunner {
         file_(members.file),
         survey_(members.survey),
         fleet_(members.fleet),
-        maintenance_(plan, members) {}
+        maintenance_(plan, members),
+        has_drains_(std::ranges::any_of(plan.actions(), &MachineAction::drains)) {}
 
   RunOutcome run(const std::function<void()>& refresh_kubeconfig) {
     for (const auto& stage : plan_.stages) {
@@ -38,6 +40,7 @@ class StageRunner {
     }
     if (plan_.awaits_nodes) await_newcomers();
     queues_.await_all();
+    if (plan_.awaits_nodes) spread_dns_over_newcomers();
     if (members_.has_invited()) members_.withdraw_invitations();
     for (const auto& stage : plan_.stages)
       if (stage.closing) close(stage);
@@ -58,6 +61,7 @@ class StageRunner {
     alone || stage.after_all ? queues_.await_all() : queues_.await(survey_.leader);
     if (stopped_) return;
     if (!stage.checkpoint.empty()) handlers_.checkpoint(stage.checkpoint);
+    if (stage.upgrades_control_plane()) maintenance_.note_addons();
     if (stage.disruptive) lanes_left_ = stage.lanes.size();
     for (const auto& lane : stage.lanes) {
       Names machines;
@@ -88,7 +92,8 @@ class StageRunner {
   void run_lane(const FleetLane& lane, const FleetStage& stage) {
     for (auto action = lane.begin(); action != lane.end() && !stopped_; ++action) {
       const bool failed_before = fleet_.failure(action->machine).has_value();
-      if (!failed_before && perform({stage, lane, action})) continue;
+      const Turn turn{stage, lane, action};
+      if (!failed_before && perform(turn) && await_workloads(turn)) continue;
       if (stage.runs_alone()) return void(stage_failed_ = true);
       if (failed_before && stage.after_all)
         fleet_.warn(action->machine, "skipped after an earlier failure: " + action->summary);
@@ -118,6 +123,38 @@ class StageRunner {
     });
   }
 
+  bool is_followed_by_hook(const Turn& turn) const {
+    return turn.action + 1 != turn.lane.end() && is_after_ready(turn.action[1]);
+  }
+
+  /// After the node's hooks, which may be what its workloads need. What an interrupted run has left
+  /// only holds up further drains, so that an `apply` can still repair the workload.
+  bool await_workloads(const Turn& turn) {
+    const auto& action = *turn.action;
+    const auto& name = action.machine;
+    if (is_followed_by_hook(turn) ||
+        !(action.drains || action.kind == Kind::end_maintenance || is_after_ready(action)))
+      return true;
+    bool waits = false;
+    const auto finish_at_once = [&] {
+      auto api = members_.api(name);
+      if (!has_drains_) return forget_moved_workloads(name, api);
+      waits = plan_.drain_of(name).waits_for_workloads() && maintenance_.lacks_replicas(name);
+      if (!waits) maintenance_.await_workloads(name);
+    };
+    return fleet_.attempt_on(name, finish_at_once) &&
+           (!waits || fleet_.perform(name, "wait until its workloads are ready",
+                                     [&] { maintenance_.await_workloads(name); }));
+  }
+
+  /// Both pods of CoreDNS start on the first node.
+  void spread_dns_over_newcomers() {
+    const auto has_joined = [](const SeenMachine& each) { return each.facts && !each.is_member(); };
+    if (!stopped_ && !file_.holds_workloads && !fleet_.failure(survey_.leader) &&
+        std::ranges::any_of(survey_.machines, has_joined))
+      maintenance_.spread_dns(survey_.leader);
+  }
+
   /// Once for the whole batch, since the answer grows with the cluster.
   void await_health(const FleetStage& stage) {
     if (--lanes_left_ > 0) return;
@@ -127,11 +164,12 @@ class StageRunner {
     members_.here.clock.await("the cluster to be healthy", kHealthy, [&] {
       return unhealthy_component(file_, machines, members_.control_plane());
     });
+    if (stage.upgrades_control_plane()) maintenance_.await_addons();
   }
 
   Json dispatch(const Turn& turn) {
     const auto& action = *turn.action;
-    const bool hooks_follow = turn.action + 1 != turn.lane.end() && is_after_ready(turn.action[1]);
+    const bool hooks_follow = is_followed_by_hook(turn);
     Json output;
     const auto work = [&] {
       if (action.kind != Kind::command) return handlers_.act(action, maintenance_);
@@ -142,8 +180,12 @@ class StageRunner {
       run_hook(action, ProgramAction::run);
     else if (action.kind == Kind::end_maintenance)
       maintenance_.end(action.machine, hooks_follow);
+    else if (action.drains)
+      maintenance_.service(action, hooks_follow, work);
+    else if (action.kind == Kind::reconfigure || action.kind == Kind::follow)
+      maintenance_.keep_workloads(action.machine, work);
     else
-      action.drains ? maintenance_.service(action, hooks_follow, work) : work();
+      work();
     if (is_after_ready(action) && !hooks_follow) maintenance_.note_hooks_due(action.machine, false);
     return output;
   }
@@ -233,6 +275,7 @@ class StageRunner {
   Survey& survey_;
   Fleet& fleet_;
   Maintenance maintenance_;
+  bool has_drains_;
   std::mutex recording_;
   std::atomic<bool> stopped_ = false, stage_failed_ = false;
   std::atomic<std::size_t> lanes_left_ = 0;  ///< of a disruptive stage

@@ -204,7 +204,9 @@ std::pair<std::string, std::int64_t> Remote::copy_etcd() {
   return {copy.at("path").get<std::string>(), copy.at("revision").get<std::int64_t>()};
 }
 
-void Remote::hand_over(bool dry_run) { call(dry_run ? "check-quorum" : "hand-over"); }
+void Remote::prepare_reboot() { call("prepare-reboot"); }
+
+void Remote::check_quorum() { call("check-quorum"); }
 std::map<std::string, std::uint64_t> Remote::restored_objects() { return call("restored-objects"); }
 void Remote::recreate_misaddressed_pods() { call("pod-addresses"); }
 

@@ -98,9 +98,11 @@ class Remote {
   std::int64_t etcd_revision();
   /// The path of a copy of its member's database, and the revision of that.
   std::pair<std::string, std::int64_t> copy_etcd();
-  /// Before its control plane stops. Throws if etcd would lose its quorum; a dry run only does
-  /// that.
-  void hand_over(bool dry_run = false);
+  /// Throws if etcd would lose its quorum without this machine.
+  void check_quorum();
+  /// The same; then it hands over etcd's leadership and the virtual IP. An API server with a
+  /// shutdown delay stops before that address moves.
+  void prepare_reboot();
   /// How many of each kind the backup of its last restore had.
   std::map<std::string, std::uint64_t> restored_objects();
   void recreate_misaddressed_pods();

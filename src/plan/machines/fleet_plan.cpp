@@ -26,11 +26,23 @@ std::vector<std::string> Survey::workers() const {
   return names;
 }
 
+bool FleetStage::upgrades_control_plane() const {
+  return !lanes.empty() && std::ranges::any_of(lanes.front(), [](const MachineAction& action) {
+    return action.kind == MachineAction::Kind::upgrade ||
+           action.kind == MachineAction::Kind::upgrade_node;
+  });
+}
+
 std::vector<MachineAction> FleetPlan::actions() const {
   std::vector<MachineAction> all;
   for (const auto& stage : stages)
     for (const auto& lane : stage.lanes) all.insert(all.end(), lane.begin(), lane.end());
   return all;
+}
+
+DrainPlan FleetPlan::drain_of(const std::string& node) const {
+  return {node, timeout, force ? DrainPlan::Unmanaged::evicted : DrainPlan::Unmanaged::refused,
+          workload_timeout};
 }
 
 void FleetPlan::add(FleetStage stage) {

@@ -71,13 +71,16 @@ class HookPlanner {
 
 FleetPlan plan_with_drains(const DrainChoices& choices) {
   batch_size(choices.batch, 1);
-  return {.force = choices.force, .timeout = positive_timeout(choices.timeout, "10m")};
+  return {.force = choices.force,
+          .timeout = positive_timeout(choices.timeout, "10m"),
+          .workload_timeout = workload_timeout(choices.workload_timeout)};
 }
 
 bool is_in_maintenance(const Survey& survey, const std::string& node) {
   if (!survey.nodes.contains(node)) return false;
   const auto& annotations = value_in(survey.nodes.at(node), "/metadata/annotations");
-  return annotations.contains(kOwnCordon) || annotations.contains(kHooksDue);
+  return annotations.contains(kOwnCordon) || annotations.contains(kHooksDue) ||
+         annotations.contains(kReadyBefore);
 }
 
 std::vector<std::string> end_interrupted_maintenance(const Survey& survey, FleetPlan& plan) {

@@ -7,16 +7,11 @@
 /// What the executor adds to every command's plan.
 namespace kcluster {
 
-struct DrainChoices {
-  std::string batch = "10%";    ///< of the workers, or a number
-  bool force = false;           ///< also evicts pods without a controller
-  std::string timeout = "10m";  ///< for a drain, and again for the node to come back
-};
-
 /// A plan without stages. Throws Error (exit usage) for invalid choices.
 FleetPlan plan_with_drains(const DrainChoices& choices);
 
-/// Whether an interrupted run has left the node cordoned, or its afterReady hooks undone.
+/// Whether an interrupted run has left the node cordoned, its afterReady hooks undone, or its
+/// workloads unchecked.
 bool is_in_maintenance(const Survey& survey, const std::string& node);
 
 /// First brings such nodes back into service, if they are ready and the plan does not drain them

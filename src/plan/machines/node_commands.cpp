@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "config/duration.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/recovery.h"
 #include "plan/restore/receipt.h"
@@ -110,8 +111,10 @@ NodeCommand remove_etcd_member(const std::string& name) {
   return {{"etcd", "remove-member", name}};
 }
 
-NodeCommand remove_node(const std::string& name, bool force) {
-  return {appended({"node", "remove", name}, flag_if(force, "--force"))};
+NodeCommand remove_node(const DrainPlan& drain) {
+  return {appended({"node", "remove", drain.node, "--timeout=" + duration_text(drain.limit),
+                    "--workload-timeout=" + duration_text(drain.workload_limit)},
+                   flag_if(drain.is_forced(), "--force"))};
 }
 
 NodeCommand reset(bool clean_network) {
@@ -172,8 +175,10 @@ NodeCommand upgrade_preflight(const MachinesFile& file, bool before_etcd_step) {
 
 NodeCommand upgrade_node(const MachinesFile& file) { return upgrade_with({"node"}, file); }
 
+/// The executor has drained the node, and waits for its workloads.
 NodeCommand upgrade_drained_node(const MachinesFile& file, bool force) {
-  return upgrade_with(appended({"node", "--drain"}, flag_if(force, "--force")), file);
+  return upgrade_with(
+      appended({"node", "--drain", "--workload-timeout=0"}, flag_if(force, "--force")), file);
 }
 
 NodeCommand restart_kubelet() { return {{"upgrade", "rollback", "--restart-kubelet"}}; }

@@ -5,6 +5,7 @@
 
 #include "base/secret.h"
 #include "config/machines.h"
+#include "plan/drain.h"
 
 namespace kcluster {
 
@@ -56,7 +57,7 @@ NodeCommand invite(bool control_planes);
 NodeCommand join(const MachinesFile& file, const MachineSpec& machine, const Json& invitation);
 NodeCommand install_pod_network();
 NodeCommand remove_etcd_member(const std::string& name);
-NodeCommand remove_node(const std::string& name, bool force);
+NodeCommand remove_node(const DrainPlan& drain);
 NodeCommand reset(bool clean_network);
 NodeCommand reset_preflight();
 

@@ -6,6 +6,7 @@
 #include "plan/machines/differences.h"
 #include "plan/machines/few_names.h"
 #include "plan/machines/file_sets.h"
+#include "plan/machines/maintenance.h"
 #include "plan/machines/old_nodes.h"
 #include "plan/machines/together.h"
 
@@ -59,7 +60,11 @@ void add_file_set(const SeenMachine& machine, const std::string& set, Lane& lane
 class Planner {
  public:
   Planner(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices)
-      : file_(file), survey_(survey), choices_(choices), version_(file.version()) {
+      : file_(file),
+        survey_(survey),
+        choices_(choices),
+        version_(file.version()),
+        plan_(plan_with_drains(choices.drain)) {
     for (const auto& machine : survey.machines)
       if (machine.facts) reached_.push_back(machine);
     std::stable_partition(reached_.begin(), reached_.end(),
@@ -86,7 +91,6 @@ class Planner {
     remove(unlisted);
     close();
     check_upgrade_first();
-    plan_.force = choices_.force;
     plan_.awaits_nodes = true;
     plan_.question = "Apply this plan?";
     return plan_;
@@ -134,7 +138,7 @@ class Planner {
     FleetStage stage{.disruptive = true};
     for (const auto& machine : reached_)
       if (machine.is_member()) stage.lanes.push_back((this->*rule)(machine));
-    plan_.add_rolling(std::move(stage), survey_, choices_.batch);
+    plan_.add_rolling(std::move(stage), survey_, choices_.drain.batch);
   }
 
   Lane prepare(const SeenMachine& machine) const {
@@ -203,8 +207,9 @@ class Planner {
     const bool leads = name == survey_.leader;
     return {{.kind = leads ? Do::reconfigure : Do::follow,
              .machine = name,
-             .summary = join(parts, "; "),
+             .summary = (machine.settings_need_drain ? "drain, " : "") + join(parts, "; "),
              .restarts = join(restarts, ", "),
+             .drains = machine.settings_need_drain,
              .failure_hint = leads ? "" : "to roll back: apply the previous file"}};
   }
 

@@ -5,7 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "base/finding.h"
 #include "config/machines.h"
+#include "plan/drain.h"
 #include "plan/machines/addons.h"
 #include "plan/machines/node_commands.h"
 #include "plan/network_manifest.h"
@@ -47,6 +49,7 @@ struct MachineFacts {
   bool needs_reboot = false;
   /// While it leads `certs rotate-ca --compromised`: the pins of the old and the new cluster CA.
   std::vector<std::string> changing_cas = {};
+  bool init_has_graceful_shutdown = false;  ///< in the journal of its unfinished init
 };
 
 /// What writing a FileSet would do.
@@ -68,7 +71,8 @@ struct SeenMachine {
   std::string backup_changes = {};  ///< what a timer that is due changes, besides its schedule
   bool backup_untested = false;     ///< that timer is new, or has another destination or key
   bool retention_changes = false;
-  Json upgrade = {};  ///< of `kcluster upgrade status`
+  Json upgrade = {};                 ///< of `kcluster upgrade status`
+  bool settings_need_drain = false;  ///< its kubelet's new ones do not apply to running pods
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -198,6 +202,7 @@ struct FleetStage {
   std::string checkpoint = {};        ///< the command writes it down before the stage begins
 
   bool runs_alone() const { return disruptive || essential; }
+  bool upgrades_control_plane() const;
 };
 
 /// What a command with -f does. Its planner is a pure function of the file and a survey, and
@@ -213,8 +218,11 @@ struct FleetPlan {
   std::string summary = {};                       ///< its last words
   /// Shown with the actions: what becomes of a machine that has none.
   std::vector<std::pair<std::string, std::string>> remarks = {};
+  Duration workload_timeout = DrainPlan().workload_limit;
+  std::vector<Finding> impact = {};  ///< who will notice the drains; the executor adds it
 
   std::vector<MachineAction> actions() const;
+  DrainPlan drain_of(const std::string& node) const;
   /// Leaves out empty lanes, and a stage that is then empty.
   void add(FleetStage stage);
   /// The same with one stage for each control plane's lane and for each batch of workers' lanes.
@@ -222,9 +230,16 @@ struct FleetPlan {
   void add_rolling(FleetStage stage, const Survey& survey, const std::string& batch);
 };
 
+struct DrainChoices {
+  std::string batch = "10%";    ///< of the workers, or a number
+  bool force = false;           ///< also evicts pods without a controller
+  std::string timeout = "10m";  ///< for a drain, and again for the node to come back
+  std::string workload_timeout = {};
+};
+
 struct ApplyChoices {
-  std::string batch = "10%";  ///< of the workers, or a number
-  bool prune = false, force = false;
+  DrainChoices drain = {};
+  bool prune = false;
   std::vector<std::string> replace = {};  ///< nodes whose machines were reinstalled or are lost
   AddonChoices addons = {};
 };

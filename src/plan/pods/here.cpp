@@ -10,6 +10,7 @@
 #include "plan/pods/etcd.h"
 #include "plan/pods/mounts.h"
 #include "plan/pods/plain.h"
+#include "plan/pods/shutdown.h"
 
 namespace kcluster {
 namespace {
@@ -68,6 +69,12 @@ PodsHere plan_pods_here(Manifests manifests, Config settled, Surroundings around
   // another etcd takes other flags
   const auto etcd = tag_of(pod_of(manifests, "etcd"));
   if (!etcd.empty() || !here.known) cluster.local_etcd.image_tag = etcd.empty() ? "3.5.0-0" : etcd;
+  // An upgrade brings these flags, so a manifest without them has not been edited.
+  for (const auto& arg : graceful_shutdown_args())
+    if (server.dump().find("--" + arg.name) == std::string::npos)
+      std::erase_if(cluster.api_server.extra_args, [&](const Arg& each) {
+        return each.name == arg.name && each.value == arg.value;
+      });
   take_trust_folders(server, around);
   around.patches.clear();
   around.proxies.clear();

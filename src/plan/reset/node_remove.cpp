@@ -18,7 +18,8 @@ NodeRemovePlan plan_node_remove(const std::string& node, const SeenReset& here,
   if (here.etcd) plan.etcd = here.etcd->client;
   plan.drained = seen && seen->ready;
   plan.drain = {node, choices.timeout,
-                choices.force ? DrainPlan::Unmanaged::evicted : DrainPlan::Unmanaged::refused};
+                choices.force ? DrainPlan::Unmanaged::evicted : DrainPlan::Unmanaged::refused,
+                choices.workload_timeout};
   if (seen)
     for (const auto& address : seen->addresses) plan.peer_urls.push_back(etcd_peer_url(address));
   plan.allow_quorum_loss = choices.allow_quorum_loss;

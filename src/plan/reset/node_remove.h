@@ -13,6 +13,7 @@ struct NodeRemoveChoices {
   Duration timeout = std::chrono::minutes(5);
   bool force = false;  ///< pods without a controller go as well
   bool allow_quorum_loss = false;
+  Duration workload_timeout = DrainPlan().workload_limit;
 };
 
 /// Everything `node remove` will do.

@@ -24,6 +24,7 @@ struct UpgradeDrainPlan {
   WaitPlan wait;
   /// A kubelet of another minor version recreates the static pods, etcd included.
   bool control_plane = false;
+  std::string program = {};  ///< as in AsidePlan
 };
 
 /// Whether the cordon of a node is this upgrade's: it was open, or was noted so by an earlier run.

@@ -12,12 +12,11 @@
 namespace kcluster {
 namespace {
 
-constexpr unsigned kAlone = 5;      // seconds: there is nowhere to drain to
 constexpr unsigned kTogether = 20;  // with others behind a balancer; the node's grace is 50
 
 AsidePlan plan_aside(const UpgradeOrigin& seen) {
   return {seen.pods, std::string(paths::upgrade) + "/aside", seen.cri_socket, seen.program,
-          seen.other_control_planes.empty() ? kAlone : kTogether};
+          seen.other_control_planes.empty() ? kNoGrace : kTogether};
 }
 
 void plan_node(UpgradePlan& plan, const Config& settled, const Surroundings& around) {

@@ -248,7 +248,7 @@ void Computer::reboot() {
 void Computer::boot() {
   if (!std::exchange(off_until_, std::nullopt)) return;
   files->remove_tree("/run/kcluster");
-  files->remove(kRebootRequired);
+  files->remove("/run/reboot-required");
   files->write("/proc/sys/kernel/random/boot_id", fmt::format("{}-{}\n", name, boots), {0644});
   system->unit("kubelet", UnitAction::restart);
 }

@@ -86,18 +86,26 @@ void report_static_pods(Computer& computer, Datastore& store) {
   }
 }
 
-void schedule_pods(Datastore& store, Site& site) {
-  for (auto pod : store.objects.list("/api/v1/pods?fieldSelector=status.phase%3DPending"))
-    for (auto& [address, computer] : site.computers) {
-      const auto& node = store.objects.find("/api/v1/nodes/" + computer.name);
-      if (!readiness(node).ready || value_in(node, "/spec/unschedulable") == true) continue;
-      pod["spec"]["nodeName"] = computer.name;
-      pod["status"] = {{"phase", "Running"},
-                       {"startTime", rfc3339(site.clock.now())},
-                       {"conditions", ready_condition("True")}};
-      store.objects.put(pod_path(pod), pod);
-      if (list_in(node, "/spec/taints").empty()) break;
-    }
+void schedule(Json& pod, Datastore& store, const Site& site) {
+  for (const auto& [address, computer] : site.computers) {
+    const auto& node = store.objects.find("/api/v1/nodes/" + computer.name);
+    if (!readiness(node).ready || value_in(node, "/spec/unschedulable") == true) continue;
+    pod["spec"]["nodeName"] = computer.name;
+    pod["status"]["startTime"] = rfc3339(site.clock.now());
+    if (list_in(node, "/spec/taints").empty()) break;
+  }
+}
+
+/// A pod's annotation says how many seconds it takes to become ready.
+void run_pods(Datastore& store, const Site& site) {
+  for (auto pod : store.objects.list("/api/v1/pods?fieldSelector=status.phase%3DPending")) {
+    if (!pod["spec"].contains("nodeName")) schedule(pod, store, site);
+    const auto started = parse_time(string_in(pod, "/status/startTime"));
+    const Seconds start(std::stoi("0" + string_in(pod, "/metadata/annotations/seconds-to-start")));
+    if (started && site.clock.now() >= *started + start)
+      pod["status"].update({{"phase", "Running"}, {"conditions", ready_condition("True")}});
+    store.objects.put(pod_path(pod), pod);
+  }
 }
 
 void renew_leadership(const std::string& component, Datastore& store, const Site& site) {
@@ -132,7 +140,7 @@ void sign(Json& request, const Computer& server) {
 void catch_up(const ApiPath& path, Datastore& store, Site& site) {
   if (path.resource == "pods") {
     for (auto* each : site.control_planes) report_static_pods(*each, store);
-    schedule_pods(store, site);
+    run_pods(store, site);
   } else if (path.resource == "leases" && path.namespace_ == "kube-system") {
     renew_leadership(path.name, store, site);
   } else if (path.resource == "nodes" || path.resource == "leases") {
@@ -148,17 +156,31 @@ void react_to_write(const ApiPath& path, Json& object, const Computer& server) {
       object["status"][field] = object["spec"].value("replicas", 0);
 }
 
-void react_to_deletion(const ApiPath& path, const Json& object, Datastore& store) {
+void check_eviction(const Json& pod, const Datastore& store, Site& site) {
+  auto others = store.objects.list("/api/v1/pods");
+  std::erase_if(others, [&](const Json& each) {
+    return value_in(each, "/metadata/ownerReferences") !=
+           value_in(pod, "/metadata/ownerReferences");
+  });
+  const auto is_ready = [](const Json& each) { return readiness(each).ready; };
+  if (is_ready(pod) && !string_in(pod, "/metadata/ownerReferences/0/name").empty() &&
+      !others.empty() && std::ranges::none_of(others, is_ready))
+    site.incidents.push_back("the last ready replica of " +
+                             string_in(pod, "/metadata/ownerReferences/0/name") + " was evicted");
+}
+
+void react_to_deletion(const ApiPath& path, const Json& object, Datastore& store, Time now) {
   if (path.resource == "nodes")
     for (const auto& pod :
          store.objects.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + path.name)) {
       store.objects.erase(pod_path(pod));
-      react_to_deletion(ApiPath::parse(pod_path(pod)).value(), pod, store);
+      react_to_deletion(ApiPath::parse(pod_path(pod)).value(), pod, store, now);
     }
   if (string_in(object, "/metadata/ownerReferences/0/kind") != "ReplicaSet") return;
   auto replacement = object;
   replacement["metadata"]["name"] = fmt::format(
       "{}-{}", string_in(object, "/metadata/ownerReferences/0/name"), store.objects.revision);
+  replacement["metadata"]["creationTimestamp"] = rfc3339(now);
   replacement["spec"].erase("nodeName");
   replacement["status"] = {{"phase", "Pending"}};
   store.objects.put(pod_path(replacement), replacement);

@@ -11,6 +11,9 @@ void catch_up(const ApiPath& path, Datastore& store, Site& site);
 void react_to_write(const ApiPath& path, Json& object, const Computer& server);
 
 /// A ReplicaSet replaces its pod, and a Node takes its pods along.
-void react_to_deletion(const ApiPath& path, const Json& object, Datastore& store);
+void react_to_deletion(const ApiPath& path, const Json& object, Datastore& store, Time now);
+
+/// Notes an incident if the evicted pod was the last ready one of several.
+void check_eviction(const Json& pod, const Datastore& store, Site& site);
 
 }  // namespace kcluster::simulated

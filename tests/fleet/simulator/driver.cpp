@@ -16,9 +16,11 @@ namespace {
 std::string call_title(const Json& request) {
   auto operation = string_in(request, "/op");
   if (request.contains("summary")) return operation + " " + string_in(request, "/summary");
-  if (operation == "api")
-    return fmt::format("api {} {}", string_in(request, "/method"),
-                       ApiPath::parse(string_in(request, "/path")).value_or(ApiPath()).resource);
+  if (operation == "api") {
+    const auto path = ApiPath::parse(string_in(request, "/path")).value_or(ApiPath());
+    return fmt::format("api {} {}{}", string_in(request, "/method"), path.resource,
+                       path.query.contains("dryRun") ? " (dryRun)" : "");
+  }
   if (!request.contains("argv")) return operation;
   auto words = request.at("argv").get<Words>();
   std::erase_if(words, [](const auto& word) {

@@ -82,7 +82,9 @@ Response send_to(const Request& request, const Computer& server) {
   if (sent.after.empty()) {
     store.objects.erase(path.object());
     store.secret_forms.erase(etcd_key(path));
-    react_to_deletion(path, Json::parse(*sent.before), store);
+    const auto deleted = Json::parse(*sent.before);
+    if (path.subresource == "eviction") check_eviction(deleted, store, server.site);
+    react_to_deletion(path, deleted, store, server.site.clock.now());
     return response;
   }
   auto object = Json::parse(sent.after);

@@ -183,7 +183,7 @@ TEST_CASE("a component restarts alone, and is seen to serve the certificate on d
   CertificateUsersNode node;
   SECTION("the API server") {
     CHECK(node.restart("apiserver"));
-    CHECK(node.cri.stopped == Names{"kube-apiserver 5"});
+    CHECK(node.cri.stopped == Names{"kube-apiserver 0"});
     REQUIRE(node.peers.dialled.size() == 1);
     CHECK(node.peers.dialled[0].url == "https://192.168.1.20:6443");
     CHECK(node.peers.dialled[0].authorities == node.pem("apiserver.crt"));
@@ -221,7 +221,7 @@ TEST_CASE("one that was being started as its certificate changed is started anew
   node.cri.dead = false;
   node.cri.starting = "kube-apiserver";
   CHECK(node.restart("apiserver"));
-  CHECK(node.cri.stopped == Names{"kube-apiserver 5", "kube-apiserver 5"});
+  CHECK(node.cri.stopped == Names{"kube-apiserver 0", "kube-apiserver 0"});
 }
 
 TEST_CASE("another certificate that is served is waited out, then an error") {

@@ -155,7 +155,7 @@ TEST_CASE("an upgrade takes control planes one by one, then the reachable worker
   Site site(2, 6);
   site.file.config.cluster.kubernetes_version = "v1.37.3";
   site.survey.machines[3].facts.reset();
-  CHECK(site.order({"40%"}) == "c0|c1|w0|w2|w3|w4|w5 c0 c1 c0 c1 w0|w2 w3|w4 w5");
+  CHECK(site.order({.drain = {"40%"}}) == "c0|c1|w0|w2|w3|w4|w5 c0 c1 c0 c1 w0|w2 w3|w4 w5");
   CHECK(batch_size("10%", 3) == 1);
   for (const auto* bad : {"0", "", "101%", "2x", "-1"})
     CHECK_THROWS_WITH(batch_size(bad, 3), Catch::Contains("invalid --batch"));

@@ -185,7 +185,10 @@ class ApplySteps {
       auto client = api();
       save_inheritance(action.member, *old, client);
     }
-    step(action, node_command::remove_node(action.member, true));
+    auto drain = plan_.drain_of(action.member);
+    drain.unmanaged = DrainPlan::Unmanaged::evicted;
+    drain.workload_limit = {};
+    step(action, node_command::remove_node(drain));
   }
 
   void reconfigure(const MachineAction& action) {
@@ -264,7 +267,7 @@ class ApplySteps {
     if (std::ranges::count(file_.machines, spec.address, &MachineSpec::address) > 0)
       return remove_predecessor(removal);
     const auto facts = attempt([&] { return fleet_.at(spec).facts(); });
-    step(removal, node_command::remove_node(spec.name, plan_.force));
+    step(removal, node_command::remove_node(plan_.drain_of(spec.name)));
     if (facts && facts->node == spec.name && facts->cas == seen(survey_.leader).facts->cas)
       return void(fleet_.at(spec).step("reset", node_command::reset(false)));
     fleet_.warn(spec.name, "not reset; run `kcluster reset` there: " +

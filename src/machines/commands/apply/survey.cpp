@@ -7,11 +7,13 @@
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "base/yaml.h"
 #include "config/syntax.h"
 #include "host/await.h"
 #include "kube/client.h"
 #include "kube/objects.h"
 #include "kubernetes/names.h"
+#include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "machines/addons/plan.h"
 #include "machines/commands/apply/backup_changes.h"
@@ -32,6 +34,10 @@
 #include "plan/machines/old_nodes.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
+#include "plan/pods/args.h"
+#include "plan/pods/shutdown.h"
+#include "workloads/kubelet_settings.h"
+#include "workloads/replicas.h"
 
 namespace kcluster {
 namespace {
@@ -280,6 +286,50 @@ void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& her
   fleet.refuse_if_unfit(clock_faults(offsets));
 }
 
+bool gets_kubelet_settings(const SeenMachine& machine, const Survey& survey) {
+  const auto settings = survey.reconfigured.find(machine.spec.name);
+  const auto files = machine.due_file_sets.find(kFilesSet);
+  return (settings != survey.reconfigured.end() &&
+          settings->second.find("kubelet") != std::string::npos) ||
+         (files != machine.due_file_sets.end() &&
+          std::ranges::count(files->second.paths, paths::kubelet_overrides) > 0);
+}
+
+/// Each node checks this again in its turn, but by then others have changed.
+void check_kubelet_settings(const MachinesFile& file, Fleet& fleet, Survey& survey) {
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    if (!machine.is_member() || !gets_kubelet_settings(machine, survey)) return;
+    const auto before = kubelet_settings_in(remote.read(paths::kubelet_config));
+    auto after = before;
+    for (const auto& settings : {file.config.kubelet, spec.kubelet})
+      if (settings.is_object()) after.merge_patch(settings);
+    machine.settings_need_drain = !outdated_checkpoints(before, after).empty();
+    const auto pods = pods_on(spec.name, Client(fleet.at(survey.leader).api()));
+    if (const auto fault = pushed_out_pods(before, after, survey.nodes.at(spec.name), pods))
+      throw Error(fault->what, fault->remedy);
+  });
+  fleet.refuse_if_unfit();
+}
+
+void add_api_server_args(const std::vector<Arg>& args, MachinesFile& file) {
+  auto& own = file.config.cluster.api_server.extra_args;
+  for (const auto& arg : args) {
+    if (last_value(own, arg.name)) continue;
+    own.push_back(arg);
+    file.documents["ClusterConfiguration"]["apiServer"]["extraArgs"].push_back(
+        {{"name", arg.name}, {"value", arg.value}});
+  }
+}
+
+/// An init that was interrupted only continues with the configuration that it began with.
+bool starts_with_graceful_shutdown(const Survey& survey) {
+  for (const auto& machine : survey.machines)
+    if (machine.facts && machine.facts->unfinished == "init")
+      return machine.facts->init_has_graceful_shutdown;
+  return survey.control_planes().size() > 1;
+}
+
 }  // namespace
 
 void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& file) {
@@ -287,6 +337,7 @@ void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& fil
       !stored.networking.pod_subnet.empty())
     file.set_pod_subnet(stored.networking.pod_subnet.text());
   keep_named_file_volumes(stored, file);
+  add_api_server_args(shutdown_args_of(stored), file);
 }
 
 Json network_receipt(const PodNetwork& network) {
@@ -345,6 +396,8 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
                                 "; it prints what the other nodes have to run"}});
   survey_backup_timers(file, here, fleet, survey);
   survey.network_due = file.has_network_manifest();
+  if (!survey.exists && starts_with_graceful_shutdown(survey))
+    add_api_server_args(graceful_shutdown_args(), file);
   if (survey.exists)
     fleet.attempt_on(survey.leader,
                      [&] { read_cluster(file, fleet.at(survey.leader), here, survey); });
@@ -354,6 +407,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
   survey_file_sets(file, fleet, survey);
   check_all_machines(file, fleet, here, survey);
+  check_kubelet_settings(file, fleet, survey);
 }
 
 void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet& fleet, Ports& here,

@@ -21,11 +21,13 @@
 #include "phases/network/read_manifests.h"
 #include "plan/images.h"
 #include "plan/machines/few_names.h"
+#include "plan/machines/maintenance.h"
 #include "plan/machines/plan.h"
 #include "plan/reconfigure/settings.h"
 #include "ports/ports.h"
 #include "report/apply_changes.h"
 #include "report/columns.h"
+#include "report/impact.h"
 #include "report/printable.h"
 #include "report/reconfigure.h"
 
@@ -67,6 +69,7 @@ std::vector<Result> plan_results(const ApplyRequest& request, const Survey& surv
       file_changes_result(survey, diffs),
       addon_changes_result(survey.addon_plan, diffs),
       {"plan", list, list.empty() ? "no changes\n" : columns(rows)},
+      impact_result(plan.impact),
       unlisted_result("unlisted", "in the cluster", plan.unlisted),
       unlisted_result("unlistedAddons", "add-ons in the cluster", plan.unlisted_addons)};
   for (auto& result : results) result.words = printable(result.words);
@@ -202,7 +205,7 @@ void add_round(const ApplyRequest& request, Round& first, const Round& second,
 }  // namespace
 
 void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& ports) {
-  batch_size(options.choices.batch, 1);
+  plan_with_drains(options.choices.drain);
   for (const auto& name : options.choices.addons.allowed_deletions)
     if (const auto parts = split(name, '/');
         parts.size() < 2 || parts.size() > 3 || std::ranges::count(parts, "") > 0)

@@ -1,0 +1,154 @@
+"""What drains do for workloads. The simulator notes an incident whenever a last ready replica is evicted."""
+
+import json
+
+from fleet.laws import leftovers
+from fleet.simulation import APPLY, NEW, FleetTest, meanwhile
+
+REBOOT = ("reboot", "--yes")
+NEVER = 10**6
+BUDGETS = "/apis/policy/v1/namespaces/default/poddisruptionbudgets"
+
+
+def ready(pods):
+    return sum(pod["status"]["phase"] == "Running" for pod in pods)
+
+
+class Replicas(FleetTest):
+    def boots(self):
+        return [name for name in self.fleet.names if self.fleet.machines()[name]["boots"]]
+
+    def test_two_on_one_node_go_one_by_one_and_are_ready_when_the_run_ends(self):
+        for number in (1, 2):
+            self.fleet.start_pod(f"shop-{number}", "w1", "shop")
+        self.fleet.run(*REBOOT).check()
+        self.assertEqual(ready(self.fleet.pods("shop")), 2)
+
+    def test_the_nodes_of_a_batch_do_not_each_take_one_of_two(self):
+        self.fleet.run(*REBOOT, "--batch=2").check()
+
+    def test_without_the_wait_the_last_one_goes(self):
+        run = self.fleet.run(*REBOOT, "--batch=2", "--workload-timeout=0")
+        self.assertEqual((run.exit, run.incidents), (0, ["the last ready replica of web was evicted"]))
+        self.assertEqual(leftovers(self.fleet), [])
+
+    def test_one_that_does_not_come_back_stops_this_run_and_the_next(self):
+        for name in ("w1", "w2"):
+            self.fleet.start_pod(f"shop-{name}", name, "shop", start=NEVER)
+        for _ in range(2):
+            run = self.fleet.run(*REBOOT, "--workload-timeout=10m")
+            self.assertRegex(run.error, "(?s)w1: .*default/shop has 1 of 2 replicas ready.*--workload-timeout=0")
+            self.assertEqual((self.boots(), run.incidents), (["c1", "c2", "c3", "w1"], []))
+            self.assertFalse(self.fleet.nodes()["w1"]["spec"].get("unschedulable"))
+
+    def test_an_apply_without_drains_is_not_held_up_by_that(self):
+        for name in ("w1", "w2"):
+            self.fleet.start_pod(f"shop-{name}", name, "shop", start=NEVER)
+        self.fleet.run(*REBOOT)
+        self.fleet.run(*APPLY).check()
+        self.assertEqual(leftovers(self.fleet), [])
+
+    def test_a_drain_that_waits_in_vain_for_a_replacement_uncordons_its_node(self):
+        for number in (1, 2):
+            self.fleet.start_pod(f"shop-{number}", "w1", "shop", start=NEVER)
+        for run in (self.fleet.run(*REBOOT), self.fleet.run("node", "remove", "w1", on="c1")):
+            self.assertRegex(run.error, "last ready replica of ReplicaSet default/shop")
+            self.assertEqual((ready(self.fleet.pods("shop")), run.incidents), (1, []))
+            self.assertFalse(self.fleet.nodes()["w1"]["spec"].get("unschedulable"))
+
+    def test_one_that_was_broken_before_holds_nothing_up(self):
+        self.fleet.start_pod("shop-1", "w1", "shop", start=NEVER)
+        self.fleet.api("/api/v1/namespaces/default/pods/shop-1", "DELETE")
+        self.fleet.run(*REBOOT).check()
+
+    def test_an_invalid_timeout_is_refused(self):
+        for words in (REBOOT, APPLY):
+            self.assertIn("in --workload-timeout", self.refused(*words, "--workload-timeout=-1s"))
+
+
+class Impact(FleetTest):
+    def block(self):
+        status = {"expectedPods": 2, "desiredHealthy": 2}
+        spec = {"selector": {"matchLabels": {"app": "web"}}}
+        self.fleet.api(BUDGETS, "POST", {"metadata": {"name": "web"}, "spec": spec, "status": status})
+
+    def test_the_plan_names_a_single_replica_before_the_question(self):
+        self.fleet.start_pod("db-0", "w2", "db")
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        for words in (("reboot",), ("apply",)):
+            run = self.fleet.run(*words)
+            self.assertIn("aborted", run.error)
+            self.assertIn("ReplicaSet default/db on w2: it has only one ready replica", run.out)
+        (only,) = json.loads(self.fleet.run(*APPLY, "--dry-run", "-o", "json").out)["impact"]
+        self.assertEqual((only["object"], only["nodes"]), ("ReplicaSet default/db", ["w2"]))
+
+    def test_a_budget_that_allows_nothing_is_refused_before_the_control_plane_changes(self):
+        self.block()
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        self.assertRegex(self.refused(*APPLY), "(?s)PodDisruptionBudget default/web: .*no eviction.*--force")
+        self.assertIn("allows no eviction", self.fleet.run(*APPLY, "--force", "--dry-run").check().out)
+
+    def test_a_hook_before_the_drain_may_relax_it(self):
+        self.block()
+        self.fleet.file["hooks"] = [{"name": "scale", "when": "beforeDrain", "run": "scale-up"}]
+        self.assertIn("allows no eviction", self.fleet.run(*REBOOT, "--dry-run").check().out)
+
+
+class Addons(FleetTest):
+    PROXY = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
+    BROKEN = {"status": {"desiredNumberScheduled": 5, "updatedNumberScheduled": 1, "numberUnavailable": 1}}
+
+    def test_a_new_kube_proxy_that_does_not_start_ends_an_upgrade_before_any_drain(self):
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        breaks = {"do": "api", "method": "PATCH", "path": self.PROXY, "body": self.BROKEN}
+        run = self.fleet.run(*APPLY, fault=meanwhile(["c3", f"step upgrade the control plane to {NEW}", 1], breaks))
+        self.assertRegex(run.error, "(?s)DaemonSet kube-system/kube-proxy: 1 of 5 pods.*upgrade rollback")
+        self.assertNotIn("drain", " ".join(run.actions()))
+
+    def test_one_that_was_broken_before_does_not(self):
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        self.fleet.api(self.PROXY, "PATCH", self.BROKEN)
+        self.fleet.run(*APPLY).check()
+
+
+class Kernels(FleetTest):
+    def test_a_machine_with_a_newer_kernel_needs_a_reboot(self):
+        self.fleet.write("w1", "/boot/vmlinuz-6.10.0", "")
+        self.fleet.write("w2", "/boot/vmlinuz-5.15.0", "")
+        self.fleet.write("c1", "/boot/vmlinuz-6.10.0-1-rt", "")
+        self.assertIn("rebooted 1 of 5", self.fleet.run(*REBOOT, "--if-needed").check().out)
+        self.assertEqual(self.fleet.machines()["w1"]["boots"], 1)
+
+
+class GracefulShutdown(FleetTest):
+    FLAG = "--shutdown-delay-duration=3s"
+
+    def servers_with_the_flag(self):
+        manifests = (
+            self.fleet.read(name, "/etc/kubernetes/manifests/kube-apiserver.yaml") for name in self.fleet.names
+        )
+        return sum(self.FLAG in (text or "") for text in manifests)
+
+    def test_several_control_planes_have_it_from_the_start_and_the_file_needs_no_line_for_it(self):
+        self.assertEqual(self.servers_with_the_flag(), 3)
+        self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
+
+    def test_the_file_can_choose_another_delay(self):
+        self.fleet.cluster["apiServer"] = {"extraArgs": [{"name": "shutdown-delay-duration", "value": "20s"}]}
+        self.fleet.run(*APPLY).check()
+        self.assertEqual(self.servers_with_the_flag(), 0)
+
+    def test_a_cluster_without_it_gets_it_with_its_upgrade_and_loses_it_with_the_rollback(self):
+        flags = ("shutdown-delay-duration", "shutdown-watch-termination-grace-period")
+        self.fleet.run(
+            "reconfigure", "apply", "-y", *(f"--unset=apiServer.extraArgs.{each}" for each in flags), on="c1"
+        ).check()
+        for name in ("c2", "c3"):
+            self.fleet.run("reconfigure", "node", on=name).check()
+        self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        self.fleet.run(*APPLY).check()
+        self.assertEqual(self.servers_with_the_flag(), 3)
+        self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
+        self.fleet.run("upgrade", "rollback", "--yes").check()
+        self.assertEqual(self.servers_with_the_flag(), 0)
