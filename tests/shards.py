@@ -42,6 +42,7 @@ LARGE = (
     "live.guides_test.Recovery",
     "live.guides_test.VirtualAddress",
     "live.join_control_plane_test.ControlPlanes",
+    "live.maintenance_test.MaintenanceOfFive",
     "live.random_life_test.LongLifeOfThree",
     "live.reconfigure_test.ReconfigureThree",
     "live.recovery_test.RecoveryOfFive",

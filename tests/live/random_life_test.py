@@ -17,6 +17,7 @@ from live.changes import SUMS, kcluster, result, sh, take_etcd_step
 from live.clusters import booted
 from live.life_operations import CommandError, KilledError, Operations
 from live.sequences import Sequences
+from live.tenants import Tenants
 
 CHOSEN = os.environ.get("KCLUSTER_LIFE", "")
 STEPS = int(os.environ.get("KCLUSTER_LIFE_STEPS", "40"))
@@ -99,13 +100,15 @@ class Life:
     def check(self, number, joins=False):
         self.test.await_api()
         maps = json.loads(self.cluster.kubectl("get", "configmaps", "-o", "json").check().out)["items"]
-        names = frozenset(each["data"]["value"] for each in maps if "value" in each["data"])
+        names = frozenset(each["data"]["value"] for each in maps if "value" in each.get("data", {}))
         self.test.assertIn(names, self.possible)
         self.test.assert_readable(*names, gone={f"data{each}" for each in range(number)} - names)
         self.possible = {names}
         for node in self.operations.nodes:
             self.test.assertIsNone(result(node, "history")["unfinished"])
             self.await_healthy(node)
+        self.test.tenants.await_ready()
+        self.test.tenants.assert_data_is_mounted()
         self.test.assert_watchers_work()
         self.test.assert_token_works()
         self.cluster.kubectl("logs", "-n", "kube-system", f"etcd-{self.cluster.control.name}", "--tail=1").check()
@@ -151,9 +154,13 @@ class Living(Sequences):
         cls.cluster.equip(cls.worker)
         for node in (*cls.control_planes, cls.worker):
             bring_images(node, CURRENT)
+        cls.cluster.kubectl("taint", "nodes", "--all", "node-role.kubernetes.io/control-plane-").check()
+        cls.tenants = Tenants(cls.cluster, cls.control_planes, cls.control_planes, start=1)
+        Tenants.bring_images([cls.worker], [cls.worker])
         life = Life(self)
         try:
-            life.live(steps)
+            with cls.tenants.clients(cls.control, {"application": cls.tenants.application()}):
+                life.live(steps)
         except FAILURES as failure:
             say(sh(cls.control, "kcluster history"))
             return life.done, failure

@@ -86,6 +86,6 @@ _GROUPS = {
     **{version: partial(images.of, version) for version in (NEXT, *PREBUILT)},
     **{commit: partial(release, commit) for commit in RELEASES},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
-    "metrics-server": lambda: [images.metrics_server()],
+    "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
 }
 NAMES = tuple(_GROUPS)

@@ -8,7 +8,7 @@ from pathlib import Path
 from . import archive, kubernetes, others, packages, prebuilt
 from .part import Part
 from .step import Step, StepFailed
-from .versions import ETCD_OF, ETCD_STEP, PREBUILT
+from .versions import CURRENT, ETCD_OF, ETCD_STEP, PREBUILT
 
 RECIPE = "1"  # to be raised when what follows packs something else
 PAUSE_SOURCE = Path(__file__).with_name("pause.c")
@@ -17,6 +17,8 @@ WEB_SOURCE = Path(__file__).with_name("web.c")
 WEB = "image/web"
 WEB_ARCHIVE = "images/web.tar"
 WEB_TAG = "kclab.local/web:1"
+CLIENT_ARCHIVE = "images/client.tar"
+CLIENT_TAG = "kclab.local/client:1"
 METRICS_ARCHIVE = "images/metrics-server.tar"
 METRICS_TAG = "kclab.local/metrics-server:1"
 ETCD_STEP_ARCHIVE = f"images/etcd-{ETCD_STEP}.tar"
@@ -61,6 +63,11 @@ def _program(name: str, output: str, source: Path) -> Part:
 def web() -> Part:
     """A web server for pods, which says who it is and whom it sees; of no Kubernetes version."""
     return _alone("web", _program("web", WEB, WEB_SOURCE), WEB_ARCHIVE, WEB_TAG)
+
+
+def client() -> Part:
+    """For its admission webhook."""
+    return _alone("client", kubernetes.client(CURRENT), CLIENT_ARCHIVE, CLIENT_TAG)
 
 
 def metrics_server() -> Part:

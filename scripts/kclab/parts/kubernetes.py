@@ -13,6 +13,8 @@ from .versions import COMMANDS, PREBUILT
 
 MODULE = "k8s.io/kubernetes"
 RECIPE = "1"  # to be raised when what follows builds something else
+CLIENT_SOURCE = Path(__file__).with_name("client.go")
+CLIENT = "image/client"
 
 
 def folder(version: str) -> str:
@@ -41,6 +43,15 @@ def e2e_kubeadm(version: str) -> Part:
         _go(step, version, ("test", "-c"), rest)
 
     return Part(f"e2e_kubeadm-{version}", (output,), (RECIPE, version), build)
+
+
+def client(version: str) -> Part:
+    """The lab's own program on that version's client-go."""
+
+    def build(step: Step) -> None:
+        _go(step, version, ("build",), ("-o", str(step.output(CLIENT)), str(CLIENT_SOURCE)))
+
+    return Part("client", (CLIENT,), (RECIPE, version, CLIENT_SOURCE.read_text(encoding="utf-8")), build)
 
 
 def _commands(name: str, version: str, names: Sequence[str]) -> Part:
