@@ -7,6 +7,7 @@ from statistics import median
 from kclab import Lab
 from kclab.parts.versions import CURRENT
 from kclab.settings import CONTROL, CONTROL_PLANES
+from kclab.shell import wait
 from live.changes import sh
 from live.protected_site import FROM_FILE, ProtectedSite
 from live.ssh_site import APPLY
@@ -22,15 +23,17 @@ Figures = dict[str, tuple[float, float]]  # failed requests and the longest gap,
 
 
 def upgrade_by_kubeadm(site: ProtectedSite) -> None:
-    """As kubernetes.io describes it, node by node and without a pause."""
+    """As kubernetes.io describes it, node by node and without a pause. A new kubelet restarts the API server under
+    the next kubectl, which is then typed again."""
+
+    def kubectl(*words: str) -> None:
+        wait(f"kubectl {words[0]}", 120, lambda: site.cluster.kubectl(*words).ok, 1)
+
     for node in site.nodes:
         sh(node, f"kubeadm upgrade {f'apply {CURRENT} --yes' if node.name == CONTROL else 'node'} {IGNORED}")
-        site.kubectl("drain", node.name, "--ignore-daemonsets")
+        kubectl("drain", node.name, "--ignore-daemonsets")
         sh(node, "systemctl daemon-reload; systemctl restart kubelet")
-        sh(
-            site.nodes[0],
-            f"until kubectl --kubeconfig=/etc/kubernetes/admin.conf uncordon {node.name}; do sleep 1; done",
-        )
+        kubectl("uncordon", node.name)
 
 
 def measure(control_planes: list[str], tool: str, works: dict[str, Work]) -> dict[str, Figures]:

@@ -25,9 +25,10 @@ class LivedInCluster(unittest.TestCase):
         return self.tenants.clients(self.site.nodes[-1], self.tenants.streams(self.site))
 
     def assert_no_failure(self, seen, *names):
-        """etcd can drop a write that arrives while its leader changes."""
+        """etcd can drop a write that arrives while its leader changes, and nothing repeats a lost datagram."""
+        unavoidable = "etcdserver:|raft proposal|read udp .* timeout"
         failures = [f"{name}: {each}" for name in names for each in seen[name]["failures"]]
-        self.assertEqual([each for each in failures if not re.search("etcdserver:|raft proposal", each)][:5], [])
+        self.assertEqual([each for each in failures if not re.search(unavoidable, each)][:5], [])
         self.assertTrue(all(seen[name]["requests"] for name in names))
 
     def assert_all_is_back(self):
