@@ -104,9 +104,18 @@ func get(s stream) func() error {
 func resolve(s stream) func() error {
 	name := dns.MustNewName("kubernetes.default.svc.cluster.local.")
 	query := must((&dns.Message{Questions: []dns.Question{{Name: name, Type: dns.TypeA, Class: dns.ClassINET}}}).Pack())
-	return func() error {
+	var used sync.Map
+	return func() (err error) {
 		socket := must(net.Dial("udp", s.Address))
 		defer socket.Close()
+		// conntrack sends a datagram from a port that was used recently to the same pod again.
+		if before, again := used.Swap(socket.LocalAddr().String(), time.Now()); again {
+			defer func() {
+				if err != nil {
+					err = fmt.Errorf("%w (its port was used %.0f s before)", err, time.Since(before.(time.Time)).Seconds())
+				}
+			}()
+		}
 		socket.SetDeadline(time.Now().Add(timeout))
 		if _, err := socket.Write(query); err != nil {
 			return err
