@@ -15,6 +15,7 @@ from pathlib import Path
 
 from kclab.parts import cache, kubernetes, others
 from kclab.parts.part import Part, ensure
+from kclab.parts.versions import DOWNLOADED
 
 TABLES = Path(__file__).resolve().parents[2] / "src" / "kubernetes"
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet")
@@ -37,21 +38,41 @@ def image_tags(version: str) -> Row:
     return tuple(re.findall(rf'\t{name}Version = "(.+)"', text)[0] for name in ("DefaultEtcd", "CoreDNS", "Pause"))
 
 
+def gate_names(text: str) -> dict[str, str]:
+    """By their constants in Go, a few of which are spelled differently."""
+    return dict(re.findall(r'^\t(\w+) +(?:featuregate\.)?(?:Feature +)?= "(\w+)"', text, re.M))
+
+
+def declared_gates(text: str) -> dict[str, bool | None]:
+    names, found = gate_names(text), {}
+    for name, stages in re.findall(r"^\t+(?:\w+\.)?(\w+): +\{((?:\n\t\t.*)+|.*)", text, re.M):
+        if "PreRelease" in stages and name in names:
+            last = [line for line in stages.splitlines() if "PreRelease" in line][-1]
+            found[names[name]] = bool(re.search(r"\bDefault: true", last)) if "LockToDefault: true" in last else None
+    return found
+
+
 def gates(version: str) -> dict[str, bool | None]:
     """Each feature gate with the value that it is locked to, if it is."""
-    found = {}
-    listed = module("kubernetes", version) / "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"
-    for name, stages in re.findall(r"^- name: (\w+)\n((?:  .*\n)+)", listed.read_text(), re.M):
+
+    def sources(pattern: str, *modules: str) -> str:
+        return "".join(path.read_text() for name in modules for path in module(name, version).glob(pattern))
+
+    found = declared_gates(sources("features/known_features.go", "client-go"))  # which the list below lacks
+    listed = sources("test/compatibility_lifecycle/reference/versioned_feature_list.yaml", "kubernetes")
+    if not listed:  # before v1.33
+        owners = ("apiserver", "apiextensions-apiserver", "controller-manager", "kubernetes")
+        return found | declared_gates(sources("pkg/features/*_features.go", *owners))
+    names = gate_names(sources("pkg/features/kube_features.go", "kubernetes"))
+    for name, stages in re.findall(r"^- name: (\w+)\n((?:  .*\n)+)", listed, re.M):
         last = stages.rpartition("  - ")[2]
-        found[name] = "default: true" in last if "lockToDefault: true" in last else None
-    clients = (module("client-go", version) / "features/known_features.go").read_text()  # which that list lacks
-    for name, stages in re.findall(r"^\t(\w+): +\{((?:\n\t\t.*)+|.*)", clients, re.M):
-        last = stages.splitlines()[-1]
-        found[name] = bool(re.search(r"\bDefault: true", last)) if "LockToDefault: true" in last else None
+        found.setdefault(names.get(name, name), "default: true" in last if "lockToDefault: true" in last else None)
     return found
 
 
 def plural(kind: str) -> str:
+    if kind.endswith("Parameters"):
+        return kind.lower()
     return re.sub(r"ys$", "ies", re.sub(r"s$", "se", kind.lower()) + "s")
 
 
@@ -71,6 +92,11 @@ def apis(version: str) -> set[Row]:
 def built(part: Part) -> Path:
     ensure(part, cache.root())
     return (cache.root() / part.outputs[0]).parent
+
+
+def at_hand(version: str) -> str:
+    """A release of that minor that needs no compiling, if there is one."""
+    return next((each for each in reversed(DOWNLOADED) if minor_of(each) == minor_of(version)), version)
 
 
 def help_of(program: Path, *flags: str) -> str:
@@ -110,13 +136,13 @@ def tables(old: str, new: str, flags: bool) -> dict[str, list[Row]]:
         return {"kEtcdFlags": [("etcd", flag, minor) for flag in removed_flags(*servers)]}
     before, now = gates(old), gates(new)
     found: dict[str, list[Row]] = {
-        "kMinors": [(minor, *image_tags(new))],
+        "kMinors": [(minor, *image_tags(new), int(re.split("[.-]", new)[2]))],
         "kApis": [(*api, minor) for api in apis(old) - apis(new)],
         "kRemovedGates": [(name, minor) for name in before.keys() - now.keys()],
         "kLockedGates": [(name, minor, value) for name, value in now.items() if value not in (None, before.get(name))],
     }
     if flags:
-        older, newer = (built(kubernetes.commands(version)) for version in (old, new))
+        older, newer = (built(kubernetes.commands(at_hand(version))) for version in (old, new))
         found["kFlags"] = [
             (name, flag, minor) for name in COMPONENTS for flag in removed_flags(older / name, newer / name)
         ]

@@ -4,7 +4,7 @@ import re
 import unittest
 
 from kclab import tables
-from kclab.parts.versions import CURRENT, OTHERS, PREVIOUS
+from kclab.parts.versions import CURRENT, ENDED, OTHERS, PREVIOUS
 
 SOURCE = 'constexpr Gate kGates[] = {\n    {"Old", 36},\n    {"Wrong", 37},\n    {"Later", 38},\n};\nrest\n'
 
@@ -27,8 +27,9 @@ class Tables(unittest.TestCase):
         for minor, etcd in self.rows[1:]:
             for table in ("kApis", "kFlags", "kRemovedGates", "kLockedGates"):
                 self.assertIn(f"// {minor}: ", body("removals.cpp", table), f"{table}: run scripts/kubernetes-tables")
-            self.assertIn(f"// {etcd}: ", body("removals.cpp", "kEtcdFlags"))
+            if etcd != self.rows[0][1]:
+                self.assertIn(f"// {etcd}: ", body("removals.cpp", "kEtcdFlags"))
 
     def test_every_minor_is_compared_with_its_kubeadm(self) -> None:
-        compared = sorted(map(tables.minor_of, (CURRENT, PREVIOUS, *OTHERS)))
+        compared = sorted(map(tables.minor_of, (CURRENT, PREVIOUS, *OTHERS, *ENDED)))
         self.assertEqual([int(minor) for minor, _ in self.rows], compared)

@@ -7,7 +7,7 @@ from typing import Iterable
 
 from . import images, kernel, kubernetes, others, released
 from .part import Part, in_order
-from .versions import CURRENT, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PREBUILT, PREVIOUS, RELEASES
+from .versions import CURRENT, DOWNLOADED, ENDED, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PATH, PREVIOUS, RELEASES
 
 
 def parts(name: str) -> list[Part]:
@@ -42,7 +42,12 @@ def compare() -> list[Part]:
 
 def minors() -> list[Part]:
     """kubeadm of the other supported minors."""
-    return [kubernetes.kubeadm(version) for version in OTHERS]
+    return [kubernetes.kubeadm(version) for version in (*OTHERS, *ENDED)]
+
+
+def path() -> list[Part]:
+    """What an upgrade from the oldest minor to the current one passes through."""
+    return [*(part for version in PATH for part in images.of(version)), *images.etcds_on_path(), others.containerd()]
 
 
 def etcds() -> list[Part]:
@@ -79,11 +84,11 @@ def everything() -> list[Part]:
 
 
 # A version stands for what nodes of that version are made of.
-VERSIONS = (*PREBUILT, FIRST_CLUSTER, PREVIOUS, CURRENT, NEXT)
+VERSIONS = (*DOWNLOADED, FIRST_CLUSTER, PREVIOUS, CURRENT, NEXT)
 _GROUPS = {
     "core": core, "compare": compare, "etcds": etcds, "upgrade": upgrade, "all": everything,
     "minors": minors, "machine": machine, CURRENT: core, PREVIOUS: upgrade, FIRST_CLUSTER: first_release,
-    **{version: partial(images.of, version) for version in (NEXT, *PREBUILT)},
+    **{version: partial(images.of, version) for version in (NEXT, *DOWNLOADED)}, "path": path,
     **{commit: partial(release, commit) for commit in RELEASES},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],

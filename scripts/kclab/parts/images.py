@@ -8,7 +8,7 @@ from pathlib import Path
 from . import archive, kubernetes, others, packages, prebuilt
 from .part import Part
 from .step import Step, StepFailed
-from .versions import CURRENT, ETCD_OF, ETCD_STEP, PREBUILT
+from .versions import CURRENT, DOWNLOADED, ETCD_OF, ETCD_STEP, ETCDS_ON_PATH, PREBUILT
 
 RECIPE = "1"  # to be raised when what follows packs something else
 PAUSE_SOURCE = Path(__file__).with_name("pause.c")
@@ -79,9 +79,13 @@ def etcd_step() -> Part:
     return _etcd(ETCD_STEP, ETCD_STEP_ARCHIVE)
 
 
-def _etcd(version: str, output: str) -> Part:
+def etcds_on_path() -> list[Part]:
+    return [_etcd(tag, f"images/etcd-{tag}.tar", server) for tag, server in ETCDS_ON_PATH.items()]
+
+
+def _etcd(version: str, output: str, server: str = "") -> Part:
     reference = f"registry.k8s.io/etcd:{version}-0"
-    return _alone(f"etcd-{version}", others.etcd_server(version), output, reference, "usr/local/bin/etcd")
+    return _alone(f"etcd-{version}", others.etcd_server(server or version), output, reference, "usr/local/bin/etcd")
 
 
 def _alone(name: str, program: Part, output: str, reference: str, path: str = "") -> Part:
@@ -126,7 +130,7 @@ def _images(version: str) -> list[Image]:
     plain = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
     etcd, coredns = others.etcd_server(ETCD_OF[version]), others.coredns()
     return [
-        *(Image(name, f"{binaries}/{name}", (commands,), loader=version in PREBUILT) for name in plain),
+        *(Image(name, f"{binaries}/{name}", (commands,), loader=version in DOWNLOADED) for name in plain),
         Image("kube-proxy", f"{binaries}/kube-proxy", (commands, proxy_root()),
               base=(PROXY_ROOT,), links=PROXY_LINKS),
         Image("coredns", coredns.outputs[0], (coredns,)),

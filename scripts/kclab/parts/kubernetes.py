@@ -9,7 +9,7 @@ from typing import Sequence
 from . import modules, prebuilt, toolchain
 from .part import Part
 from .step import Step
-from .versions import COMMANDS, PREBUILT
+from .versions import COMMANDS, DOWNLOADED
 
 MODULE = "k8s.io/kubernetes"
 RECIPE = "1"  # to be raised when what follows builds something else
@@ -23,13 +23,13 @@ def folder(version: str) -> str:
 
 def kubeadm(version: str) -> Part:
     """Apart from the other commands: comparing needs it alone, and it tells the image tags."""
-    if version in PREBUILT:
+    if version in DOWNLOADED:
         return commands(version)
     return _commands(f"kubeadm-{version}", version, ("kubeadm",))
 
 
 def commands(version: str) -> Part:
-    if version in PREBUILT:
+    if version in DOWNLOADED:
         return prebuilt.commands(version, folder(version))
     return _commands(f"kubernetes-{version}", version, COMMANDS)
 

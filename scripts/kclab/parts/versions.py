@@ -9,6 +9,9 @@ NEXT = "v1.38.0-rc.0"  # a pre-release, which one live test upgrades to
 OTHERS = ("v1.34.12", "v1.35.12", NEXT)
 # conda-forge has these, so that a first look needs no compiling: what an upgrade starts from, and the newer one.
 PREBUILT = ("v1.34.0", "v1.34.3")
+# Of the minors that kcluster only supports in clusters that exist; conda-forge has these, too.
+ENDED = ("v1.29.4", "v1.30.3", "v1.31.4", "v1.32.3", "v1.33.4")
+DOWNLOADED = (*ENDED, *PREBUILT)
 # kcluster's releases, and what the first one's clusters start from; tests/released has what they stored.
 FIRST_RELEASE = "02ef066"
 SECOND_RELEASE = "e4eb6c9"
@@ -20,8 +23,13 @@ ETCD = "3.6.16"  # with etcdctl and etcdutl
 OTHER_ETCDS = ("3.5.35", "3.7.3")  # servers of the lines beside it, for snapshots from and to them
 # The etcd that each version's kubeadm asks for. The build fails if an image's tag says otherwise.
 ETCD_OF = {NEXT: "3.7.3", CURRENT: "3.7.0", PREVIOUS: "3.6.8", FIRST_CLUSTER: "3.6.6",
-           PREBUILT[0]: "3.6.4", PREBUILT[1]: "3.6.5"}
+           PREBUILT[0]: "3.6.4", PREBUILT[1]: "3.6.5",
+           **dict(zip(ENDED, ("3.5.12", "3.5.12", "3.5.15", "3.5.16", "3.5.21")))}
 ETCD_STEP = "3.6.11"  # several members pass through it between PREVIOUS and CURRENT
+# A release of each minor after the oldest, and the servers that kcluster takes on that way beside those of ETCD_OF.
+PATH = (*ENDED[1:], PREBUILT[1], FIRST_CLUSTER, PREVIOUS, CURRENT)
+# By their images' tags; the lab's sources lack 3.5.26, so a later patch release stands in for it.
+ETCDS_ON_PATH = {"3.5.24": "3.5.24", "3.5.26": OTHER_ETCDS[0], ETCD_STEP: ETCD_STEP}
 CNI = "1.9.1"
 COREDNS = "1.14.2"
 METRICS_SERVER = "0.8.1"  # a real add-on, for one live test
