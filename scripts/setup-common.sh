@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# What setup-container.sh and setup-kubetools.sh share: sourced, not run. Everything that changes the machine goes
-# through `change` and `put`, which say what they do, and with --dry-run only say it.
+# What setup-container.sh, setup-kubetools.sh and upgrade-runtime.sh share: sourced, not run. Everything that changes the
+# machine goes through `change` and `put`, which say what they do, and with --dry-run only say it.
 set -euo pipefail
 
 dry_run=
 updated=
+checking=         # with private sources: apt's lists and keys are private, too
 apt_root=/etc/apt # where apt reads its sources; see use_private_sources
 apt_said=         # the output of the last apt command
 update_problems=  # the warnings and errors of the last `apt-get update`
@@ -132,6 +133,7 @@ apt_get() { # VERB ARGUMENT...
   local private=()
   [ "$apt_root" = /etc/apt ] || private=(-o "Dir::Etc::SourceList=$apt_root/sources.list"
     -o "Dir::Etc::SourceParts=$apt_root/sources.list.d" -o APT::Get::List-Cleanup=false)
+  [ -z "$checking" ] || private+=(-o "Dir::State::Lists=$apt_root/lists" -o "Dir::Cache=$apt_root/cache")
   run_apt apt-get "$1" -q "${private[@]}" "${@:2}"
 }
 
@@ -189,14 +191,15 @@ source_file() { # NAME
 
 # Makes the packages of that minor version available. A source that is there keeps its server, options and keyring.
 add_repository() { # NAME [MINOR]
-  local name=$1 minor=${2:-} file lines suite=/
+  local name=$1 minor=${2:-} file lines keyring suite=/
   file=$(source_file "$name")
   if [ -z "$file" ]; then
-    install_packages ca-certificates curl
+    [ -n "$checking" ] || install_packages ca-certificates curl
     [ "$name" != docker ] || suite="$(os_release VERSION_CODENAME) stable"
-    refresh_key "$(key_url "$name" "$minor")" "/etc/apt/keyrings/$name.asc" any
-    put "$apt_root/sources.list.d/$name.list" \
-      <<<"deb [signed-by=/etc/apt/keyrings/$name.asc] $(repository_url "$name" "$minor") $suite"
+    keyring=/etc/apt/keyrings/$name.asc
+    [ -z "$checking" ] || keyring=$apt_root/$name.asc
+    refresh_key "$name" "$minor" "$keyring" any
+    put "$apt_root/sources.list.d/$name.list" <<<"deb [signed-by=$keyring] $(repository_url "$name" "$minor") $suite"
     updated=
   elif [ -n "$minor" ]; then
     lines=$(repository_pattern "$name")
@@ -216,6 +219,10 @@ use_private_sources() {
   touch "$apt_root/sources.list"
   cp /etc/apt/sources.list "$apt_root" 2>/dev/null || true
   cp /etc/apt/sources.list.d/*.{list,sources} "$apt_root/sources.list.d" 2>/dev/null || true
+  [ -n "$checking" ] || return 0
+  chmod 755 "$apt_root" # apt downloads as another user
+  mkdir -p "$apt_root/lists/partial" "$apt_root/cache/archives/partial"
+  find /var/lib/apt/lists -maxdepth 1 -type f -exec cp -p -t "$apt_root/lists" {} +
 }
 
 # The projects extend the lifetime of their keys, so a stored copy expires although the key does not. One expired key
@@ -233,7 +240,12 @@ refresh_keys() {
     # a keyring of another name may hold the keys of other repositories, too
     [[ ${keyring##*/} == "$name"* && ($name = docker || -n $minor) ]] || continue
     if [[ $entry == *"$(repository_url "$name" "$minor" | sed 's,/$,,')"* ]]; then accept=any; else accept=same; fi
-    refresh_key "$(key_url "$name" "$minor")" "$keyring" $accept
+    if [[ -n $checking && $keyring != "$apt_root"/* ]]; then
+      cp "$keyring" "$apt_root" 2>/dev/null || true
+      sed -i "s,$keyring,$apt_root/${keyring##*/}," "$file"
+      keyring=$apt_root/${keyring##*/}
+    fi
+    refresh_key "$name" "$minor" "$keyring" $accept
   done
 }
 
@@ -251,19 +263,38 @@ key_identity() { # FILE
   binary_key "$1" 2>/dev/null | od -An -tx1 | sed -n 1,3p
 }
 
+download_key() { # URL FILE
+  curl -fsSL --proto '=https' --connect-timeout 10 --max-time 60 -o "$2" "$1" 2>&1
+}
+
+# The repository of a minor version that has ended keeps its copy of the key, which expires. Later ones have the same key
+# with a longer lifetime.
+extend_key() { # NAME MINOR FILE
+  local number later
+  later=$(mktemp)
+  for ((number = ${2#v1.} + 1; number < ${2#v1.} + 30; number++)); do
+    download_key "$(key_url "$1" "v1.$number")" "$later" >/dev/null || break
+    [ "$(key_identity "$later")" = "$(key_identity "$3")" ] || break
+    cp "$later" "$3"
+  done
+  rm "$later"
+}
+
 # Keys come from the project over TLS, never from a mirror. "same" replaces only an older copy of that very key, because
 # a mirror may be signed with a key of its own.
-refresh_key() { # URL KEYRING any|same
-  local url=$1 keyring=$2 key problem=''
+refresh_key() { # NAME MINOR KEYRING any|same
+  local url keyring=$3 key problem=''
+  url=$(key_url "$1" "$2")
   [[ ${refreshed:-} != *" $keyring "* ]] || return 0
   refreshed="${refreshed:-} $keyring "
   [ -z "$dry_run" ] || { echo "would fetch the key $url into $keyring" && return; }
   key=$(mktemp)
-  if ! problem=$(curl -fsSL --proto '=https' --connect-timeout 10 --max-time 60 -o "$key" "$url" 2>&1); then
+  if ! problem=$(download_key "$url" "$key"); then
     problem="cannot fetch $url: $problem"
   elif [ "$(head -n 1 "$key" | tr -d '\r')" != "-----BEGIN PGP PUBLIC KEY BLOCK-----" ]; then
     problem="$url is not a public key; a proxy may have intercepted the request"
-  elif [ "$3" = any ] || [ "$(key_identity "$key")" = "$(key_identity "$keyring")" ]; then
+  elif [ "$4" = any ] || [ "$(key_identity "$key")" = "$(key_identity "$keyring")" ]; then
+    [ -z "$2" ] || extend_key "$1" "$2" "$key"
     if [[ $keyring == *.asc ]]; then
       put "$keyring" <"$key" || true
     elif [ "$(binary_key "$key" | sha256sum)" != "$(sha256sum 2>/dev/null <"$keyring")" ]; then

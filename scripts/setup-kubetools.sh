@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--download-only] [--dry-run]
+usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--download-only] [--check] [--dry-run]
 
 Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that apt's sources already name (Ubuntu 22.04,
 24.04 and 26.04, Debian 12 and 13; as root):
@@ -9,12 +9,13 @@ Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that a
 
   --keep-swap      leave swap on, for a kubelet with failSwapOn: false
   --download-only  only fetch the packages into apt's cache, so that a drained node need not wait for them
+  --check          only check that the repository has the packages; change nothing
   --dry-run        say what would be done, change nothing
 
 On a node of a cluster it changes only the version of the kubelet, and of kubectl if that is installed; swap and apt's
 sources stay as they are. It can be run again at any time. kcluster comes as its own package."
 # shellcheck source=scripts/setup-common.sh
-. "$(dirname "$0")/setup-common.sh"
+declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # `kcluster apply` may send both as one text
 
 version=
 keep_swap=
@@ -28,6 +29,7 @@ read_words() {
       --dry-run) dry_run=1 ;;
       --keep-swap) keep_swap=1 ;;
       --download-only) download_only=1 ;;
+      --check) download_only=1 checking=1 ;;
       -h | --help) echo "$usage" && exit 0 ;;
       -*) fail "unknown flag $word" "setup-kubetools.sh --help" 3 ;;
       *) [ -z "$version" ] || fail "one VERSION, not also $word" "setup-kubetools.sh --help" 3
@@ -86,7 +88,9 @@ install_tools() {
   if ! up_to_date; then
     add_kubernetes_repository
     mapfile -t packages < <(wanted)
-    if [ -n "$download_only" ]; then
+    if [ -n "$checking" ]; then
+      apt_install "${packages[@]}" --simulate
+    elif [ -n "$download_only" ]; then
       apt_install "${packages[@]}" --download-only
     else
       install_downloaded "${packages[@]}" || apt_install "${packages[@]}"

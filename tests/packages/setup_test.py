@@ -18,9 +18,9 @@ from packages.made import LIMIT, ROOT
 from servers import repository, web_server
 
 HERE = Path(__file__).resolve().parent
-SCRIPTS = ["setup-common.sh", "setup-container.sh", "setup-kubetools.sh"]
+SCRIPTS = ["setup-common.sh", "setup-container.sh", "setup-kubetools.sh", "upgrade-runtime.sh"]
 STUBS = ["systemctl", "modprobe", "swapoff"]
-HOSTS = ["pkgs.k8s.io", "download.opensuse.org", "mirror.example"]
+HOSTS = ["pkgs.k8s.io", "download.opensuse.org", "download.docker.com", "mirror.example"]
 MIRROR = "mirror.example/kubernetes/core/stable/{minor}/deb"
 BEGIN = f"""export PATH=/given/bin:/given:$PATH CURL_CA_BUNDLE=/given/tls.crt
 echo 127.0.0.1 {" ".join(HOSTS)} >>/etc/hosts

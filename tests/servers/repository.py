@@ -6,12 +6,15 @@ from email.utils import formatdate
 from pathlib import Path
 
 from kclab import host
-from kclab.settings import CACHE, PACKAGE
+from kclab.parts.versions import CONTAINERD as CONTAINERD_VERSION
+from kclab.settings import CACHE, CONTAINERD, PACKAGE
 from kclab.shell import run
 
 KUBERNETES = "pkgs.k8s.io/core:/stable:/{minor}/deb"
 CRI_O = "download.opensuse.org/repositories/isv:/cri-o:/stable:/{minor}/deb"
+DOCKER = "download.docker.com/linux/debian"
 KUBELET_UNIT = "usr/lib/systemd/system/kubelet.service"
+CONTAINERD_UNIT = "usr/lib/systemd/system/containerd.service"
 PLACEHOLDER = "#!/bin/sh\necho 'this is only a placeholder' >&2\nexit 1\n"
 CRIO_UNIT = """[Service]
 RuntimeDirectory=crio
@@ -42,13 +45,15 @@ class Key:
             run(["gpgconf", "--homedir", str(self.home), "--kill", "gpg-agent"])
 
 
-def pack(target, name, version, files, depends=""):
+def pack(target, name, version, files, depends="", replaces=""):
     """`files` maps paths to texts or to files of this machine. Those with text in /etc are configuration files."""
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
         root = Path(scratch)
         root.chmod(0o755)
         control = f"Package: {name}\nVersion: {version}-1.1\nArchitecture: amd64\nMaintainer: a <a@example.org>\n"
+        if replaces:
+            control += "".join(f"{field}: {replaces}\n" for field in ("Conflicts", "Replaces", "Provides"))
         own = {
             "DEBIAN/control": control + (f"Depends: {depends}\n" if depends else "") + f"Description: {name}\n",
             "DEBIAN/conffiles": "".join(f"/{path}\n" for path in files if path.startswith("etc/") and files[path]),
@@ -60,19 +65,22 @@ def pack(target, name, version, files, depends=""):
         run(["dpkg-deb", "-Znone", "--root-owner-group", "--build", scratch, str(target)]).check()
 
 
-def sign(folder, key):
-    """Indexes the packages of a flat repository."""
+def sign(folder, key, suite=""):
+    """Indexes the packages of a flat repository, or of that suite's component `stable`."""
     entries = []
     for deb in sorted(folder.glob("*.deb")):
         digest = hashlib.sha256(deb.read_bytes()).hexdigest()
         fields = run(["dpkg-deb", "--field", str(deb)]).check().out
         entries.append(f"{fields}Filename: {deb.name}\nSize: {deb.stat().st_size}\nSHA256: {digest}\n")
     packages = "\n".join(entries).encode()
-    (folder / "Packages").write_bytes(packages)
+    top, index = (folder / "dists" / suite, "stable/binary-amd64/Packages") if suite else (folder, "Packages")
+    (top / index).parent.mkdir(parents=True, exist_ok=True)
+    (top / index).write_bytes(packages)
     digest = hashlib.sha256(packages).hexdigest()
-    release = f"Date: {formatdate(usegmt=True)}\nSHA256:\n {digest} {len(packages)} Packages\n"
-    (folder / "InRelease").write_bytes(key.gpg("--clearsign", stdin=release.encode()))
-    (folder / "Release.key").write_bytes(key.current)
+    release = f"Date: {formatdate(usegmt=True)}\nSHA256:\n {digest} {len(packages)} {index}\n"
+    release = (f"Suite: {suite}\n" if suite else "") + release
+    (top / "InRelease").write_bytes(key.gpg("--clearsign", stdin=release.encode()))
+    (folder / ("gpg" if suite else "Release.key")).write_bytes(key.current)
 
 
 def publish_kubernetes(served, key, versions, real=True, place=KUBERNETES):
@@ -98,6 +106,19 @@ def publish_kubernetes(served, key, versions, real=True, place=KUBERNETES):
         pack(folder, "kubernetes-cni", "1.9.1", {"etc/cni/net.d/.kubernetes-cni-keep": ""})
         pack(folder, "cri-tools", "1.37.0", {"usr/bin/crictl": PLACEHOLDER})
         sign(folder, key)
+
+
+def publish_containerd(served, key, runc, suite="bookworm"):
+    """As Docker packages it: with runc, CRI switched off, and a unit without a limit of open files."""
+    unit = (PACKAGE / "built" / CONTAINERD_UNIT).read_text().replace("/usr/local/bin", "/usr/bin")
+    files = {
+        **{f"usr/bin/{program.name}": program for program in (CACHE / "bin" / CONTAINERD).iterdir()},
+        "usr/bin/runc": runc,
+        CONTAINERD_UNIT: "".join(line for line in unit.splitlines(keepends=True) if "LimitNOFILE" not in line),
+        "etc/containerd/config.toml": 'disabled_plugins = ["cri"]\n',
+    }
+    pack(served / DOCKER, "containerd.io", CONTAINERD_VERSION, files, replaces="containerd, runc")
+    sign(served / DOCKER, key, suite)
 
 
 def publish_cri_o(served, key, minor):

@@ -1,0 +1,280 @@
+#!/usr/bin/env bash
+usage="usage: upgrade-runtime.sh containerd|cri-o VERSION [--check | --download-only | --revert]
+
+Changes the version of this machine's container runtime (as root). Drain the node first.
+  containerd 2.0   at least that version: from the source of the installed package if it has one, else from Docker's
+                   repository. Its settings stay; mirrors and TLS settings of registries move to /etc/containerd/certs.d
+  cri-o 1.36       the newest release of that minor version
+
+  --check          only check that it can be done; change nothing
+  --download-only  only fetch the packages into apt's cache
+  --revert         go back to the packages and the configuration from before the last upgrade
+
+If the new runtime does not start, the previous one is installed again, from a copy in /var/lib/kcluster/runtime-upgrade.
+An interrupted run is continued by the same command. The exit code is 4 if the runtime is not from a package."
+# shellcheck source=scripts/setup-common.sh
+declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # `kcluster apply` may send both as one text
+
+runtime='' version='' mode=upgrade
+program='' package='' wanted=''
+saved=/var/lib/kcluster/runtime-upgrade
+config=/etc/containerd/config.toml
+hosts=/etc/containerd/certs.d
+limit_file=/etc/systemd/system/containerd.service.d/10-open-files.conf
+
+read_words() {
+  local word
+  for word in "$@"; do
+    case $word in
+      containerd | cri-o) runtime=$word ;;
+      --check | --download-only | --revert) mode=${word#--} ;;
+      -h | --help) echo "$usage" && exit 0 ;;
+      [0-9]* | v[0-9]*) version=${word#v} ;;
+      *) fail "unknown argument $word" "upgrade-runtime.sh --help" 3 ;;
+    esac
+  done
+  [[ -n $runtime && $version =~ ^[0-9]+\.[0-9]+$ ]] ||
+    fail "it needs a runtime and a minor version, such as: containerd 2.0" "upgrade-runtime.sh --help" 3
+  program=${runtime/cri-o/crio}
+}
+
+suffices() { # VERSION
+  if [ "$runtime" = cri-o ]; then [[ $1 == "$version".* ]]; else dpkg --compare-versions "${1#*:}" ge "$version"; fi
+}
+
+installed_version() {
+  "$program" --version 2>/dev/null | grep -oE '[0-9]+\.[0-9]+\.[0-9]+' | sed -n 1p || true
+}
+
+find_package() {
+  package=$(dpkg-query --search "$(readlink -f "$(command -v "$program")")" 2>/dev/null | sed -n '1s/:.*//p') && return
+  if [[ $runtime == cri-o && $mode != check ]]; then
+    warn "CRI-O is not from a package, so install CRI-O $version yourself"
+    exit 0
+  fi
+  fail "$runtime is not from a package" "upgrade it to $version the way it was installed" 4
+}
+
+# apt only replaces a package that is on hold if it is told to remove it.
+install_runtime() { # PACKAGE OPTION...
+  local name replaced=()
+  for name in containerd runc; do
+    if [ "$1" = containerd.io ] && installed $name; then replaced+=("$name-"); fi
+  done
+  try_install "$1" "${replaced[@]}" "${@:2}"
+}
+
+# Leaves what apt would do in `apt_said`, and succeeds if that installs a version that suffices.
+offers() { # PACKAGE
+  install_runtime "$1" --simulate && suffices "$(sed -nE "s/^Inst ${1%=*} (\[[^]]*\] )?\(([^ ]+) .*/\2/p" <<<"$apt_said")"
+}
+
+# Sets `wanted`. CRI-O's packages have moved twice; its earlier repositories have ended.
+choose_package() {
+  local file
+  [[ $runtime == containerd && $mode != check ]] || use_private_sources
+  if [ "$runtime" = cri-o ]; then
+    for file in "$apt_root"/sources.list.d/*; do
+      if grep -qsE '^[^#]*(addons:/cri-o|kubic:.*cri-o)' "$file"; then rm "$file"; fi
+    done
+    add_repository cri-o "v$version"
+    wanted="cri-o=$version.*"
+  elif offers "$package"; then
+    wanted=$package
+  else
+    add_repository docker
+    wanted=containerd.io
+  fi
+  offers "$wanted" || fail_apt "no repository has $runtime $version" "\`apt-cache policy ${wanted%=*}\` lists the versions"
+}
+
+# Debian's docker.io, for one, needs Debian's containerd.
+refuse_other_removals() {
+  local others
+  others=$(sed -nE '/^Remv (containerd|runc|cri-o[a-z-]*) /d; s/^Remv ([^ ]+).*/\1/p' <<<"$apt_said" | xargs)
+  [ -z "$others" ] || fail "installing ${wanted%=*} would remove $others" "remove that first, or upgrade $runtime yourself"
+}
+
+refuse_removed_settings() {
+  local found
+  found=$(containerd config dump 2>/dev/null | grep -m 1 -oE \
+    'runtime_type = .io.containerd.(runtime.v1.linux|runc.v1).|snapshotter = .aufs.') || return 0
+  fail "containerd 2 no longer supports $found" "use io.containerd.runc.v2 and overlayfs in $config first"
+}
+
+# Its repository may no longer have it, so it is packed from what is installed.
+save_package() { # PACKAGE
+  local root=$saved/root name
+  install -d -m 755 "$root" "$root/DEBIAN"
+  dpkg-query --listfiles "$1" | while read -r name; do
+    if [[ -L $name || -f $name ]] && [[ ! -d $name ]]; then echo ".$name"; fi
+  done | tar -C / -c --files-from - | tar -C "$root" -xp
+  for name in $(dpkg-query --control-list "$1" | grep -xE '(pre|post)(inst|rm)'); do
+    install -m 755 <(dpkg-query --control-show "$1" "$name") "$root/DEBIAN/$name"
+  done
+  for name in $(dpkg-query -W -f '${Conffiles}\n' "$1" | cut -d ' ' -f 2); do
+    if [ -f "$root$name" ]; then echo "$name" >>"$root/DEBIAN/conffiles"; fi
+  done
+  dpkg-query --status "$1" | awk '/^[^ ]/ { skip = /^(Status|Conffiles|Config-Version):/ } !skip' >"$root/DEBIAN/control"
+  dpkg-deb -Znone --build "$root" "$saved/$1.deb" >/dev/null
+  rm -r --one-file-system "$root"
+}
+
+# Prints HOST<tab>LINE for the hosts.toml files that stand for the mirrors and TLS settings of a containerd 1.
+registry_lines() {
+  containerd config dump 2>/dev/null | awk '
+    function tls(host) {
+      if (setting[host, "ca_file"]) print name "\tca = " setting[host, "ca_file"]
+      if (setting[host, "cert_file"]) print name "\tclient = [[" setting[host, "cert_file"] ", " setting[host, "key_file"] "]]"
+      if (setting[host, "insecure_skip_verify"] == "true") print name "\tskip_verify = true"
+    }
+    /^ *\[/ {
+      kind = /\.registry\.mirrors\./ ? "mirror" : /\.registry\.configs\..*\.tls\]/ ? "tls" : ""
+      name = $0; sub(/.*\.registry\.(mirrors|configs)\./, "", name); sub(/(\.tls)?\]$/, "", name); gsub(/"/, "", name)
+    }
+    kind && $2 == "=" && $3 != "\"\"" { names[name]; key = $1; sub(/^[^=]*= /, ""); setting[name, key] = $0 }
+    END {
+      for (name in names) {
+        tls(name)
+        count = split(setting[name, "endpoint"], urls, "\"")
+        for (n = 2; n < count; n += 2) {
+          url = urls[n] ~ /:\/\// ? urls[n] : "https://" urls[n]
+          split(url, parts, "/")
+          print name "\t[host.\"" url "\"]"; print name "\tcapabilities = [\"pull\", \"resolve\"]"
+          if (parts[4]) print name "\toverride_path = true"
+          tls(parts[3])
+        }
+      }
+    }'
+}
+
+# Prints the configuration for containerd 2, with the defaults that it has changed written out.
+migrated_config() {
+  local text table='plugins."io.containerd.grpc.v1.cri"' image
+  text=$(cat $config 2>/dev/null) || true
+  grep -qE '^\s*(version\s*=|\[+\s*plugins)' <<<"$text" || text="version = 2"$'\n'$text
+  grep -qE '^\s*version\s*=\s*2' <<<"$text" || table=plugins.cri
+  image=$(containerd config dump 2>/dev/null | sed -n 's/^ *sandbox_image = //p')
+  text=$(set_key "$table" sandbox_image "$image" keep <<<"$text")
+  if [ -s $saved/registries ]; then
+    text=$(awk '/^[ \t]*\[/ { skip = /\.registry\.mirrors|\.registry\.configs\..*\.tls *\]/ } !skip' <<<"$text" |
+      set_key "$table.registry" config_path "\"$hosts\"")
+  fi
+  printf '%s\n' "$text"
+}
+
+# All that the upgrade and its way back need, before anything changes. The configuration may hold passwords.
+prepare() {
+  local name replaced
+  rm -rf --one-file-system $saved
+  (umask 077 && mkdir -p $saved)
+  mapfile -t replaced < <(sed -nE 's/^(Remv|Inst) (containerd[.io]*|runc|cri-o[a-z-]*) \[.*/\2/p' <<<"$apt_said")
+  for name in "${replaced[@]}"; do
+    save_package "$name"
+  done
+  apt-mark showhold | grep -xE 'containerd[.io]*|runc|cri-o' >$saved/held || true
+  if [ "$runtime" = containerd ]; then
+    [ ! -f $config ] || cp -p $config $saved/config.before
+    systemctl show --property=LimitNOFILESoft --value containerd.service >$saved/open-files
+    if [[ $(installed_version) == 1.* ]]; then
+      registry_lines >$saved/registries
+      migrated_config >$saved/config.after
+    else
+      cat $config >$saved/config.after 2>/dev/null || echo "version = 3" >$saved/config.after
+    fi
+  fi
+  echo "$wanted" >$saved/unfinished
+  sync --file-system $saved
+}
+
+hosts_file() { # REGISTRY
+  echo "$hosts/${1/#\*/_default}/hosts.toml"
+}
+
+configure_containerd() {
+  local name
+  while read -r name; do
+    [ -e "$(hosts_file "$name")" ] || hosts_file "$name" >>$saved/added
+    awk -F '\t' -v name="$name" '$1 == name { print $2 }' $saved/registries | put "$(hosts_file "$name")" || true
+  done < <(cut -f 1 $saved/registries 2>/dev/null | uniq)
+  put $config <$saved/config.after || true
+  [ ! -f $saved/config.before ] || chmod --reference=$saved/config.before $config
+  # Containers inherit this limit, which the unit of containerd 2 no longer raises.
+  if [[ $(cat $saved/open-files) =~ ^(infinity|[0-9]{5,})$ && ! -e $limit_file ]]; then
+    echo $limit_file >>$saved/added
+    printf '[Service]\nLimitNOFILE=%s\n' "$(cat $saved/open-files)" | put $limit_file
+  fi
+}
+
+# containerd also starts if its CRI plugin fails.
+starts() {
+  systemctl daemon-reload
+  systemctl unmask "$program.service"
+  enable_unit "$program.service"
+  systemctl reset-failed "$program.service" 2>/dev/null || true
+  change systemctl restart "$program.service" || return
+  [ "$runtime" = cri-o ] || ctr plugins list | grep -E '^io.containerd.grpc.v1 +cri .* ok' >/dev/null
+}
+
+revert() {
+  compgen -G "$saved/*.deb" >/dev/null || fail "there is no upgrade of $runtime to revert" "install the package yourself" 3
+  dpkg --configure -a || true
+  updated=1
+  if installed containerd.io; then apt-mark unhold containerd.io; fi
+  # a package's own start of the service may fail until the configuration is back
+  try_install "$saved"/*.deb || warn "apt-get reported:"$'\n'"$(last_lines "$apt_said")"
+  rm -f $config.dpkg-dist
+  [ ! -f $saved/added ] || xargs rm -f <$saved/added
+  if [ -f $saved/config.before ]; then
+    cp -p $saved/config.before $config
+  elif [ "$runtime" = containerd ]; then
+    rm -f $config
+  fi
+  xargs -r apt-mark hold <$saved/held
+  starts || fail "the previous $runtime does not start either" "journalctl -u $program; its packages are in $saved"
+  rm -f $saved/unfinished
+}
+
+upgrade() {
+  local problem=''
+  wanted=$(cat $saved/unfinished)
+  dpkg --configure -a || true
+  install_runtime "$wanted" || problem=$(last_lines "$apt_said")
+  if [ -z "$problem" ]; then
+    [ "$runtime" = cri-o ] || configure_containerd
+    starts || problem=$(last_lines "$(journalctl -q -u "$program" -n 200 -o cat | grep -iE 'error|fail|invalid' | tail -n 4)")$'\n'
+  fi
+  if [ -n "$problem" ]; then
+    revert
+    fail "$runtime $version does not start, so the previous one runs again:"$'\n'"$problem" "journalctl -u $program"
+  fi
+  [ ! -s $saved/held ] || apt-mark hold "${wanted%=*}"
+  rm $saved/unfinished
+}
+
+read_words "$@"
+require_system
+umask 022
+[ "$mode" != check ] || checking=1
+if [ "$mode" = revert ]; then
+  revert
+elif [ -f $saved/unfinished ]; then
+  [ "$mode" = upgrade ] || exit 0
+  [ "$runtime" = containerd ] || choose_package
+  upgrade
+elif ! suffices "$(installed_version)"; then
+  find_package
+  [ "$runtime" = cri-o ] || refuse_removed_settings
+  choose_package
+  refuse_other_removals
+  case $mode in
+    check) exit 0 ;;
+    download-only)
+      install_runtime "$wanted" --download-only || fail_apt "apt-get could not download $wanted" "run this again"
+      exit 0
+      ;;
+  esac
+  prepare
+  upgrade
+fi
+say_ready "$runtime $(installed_version) is"
