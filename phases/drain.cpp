@@ -251,12 +251,16 @@ void await_replicas(const DrainPlan& plan, const ReadyCounts& before, NodeState 
               std::chrono::duration_cast<Millis>(plan.workload_limit), missing);
 }
 
+void await_noted_replicas(const DrainPlan& plan, NodeState state, const Client& api,
+                          const Clock& clock) {
+  await_replicas(plan, noted_counts(api.get(node_path(plan.node)).value_or(Json())), state, api,
+                 clock);
+}
+
 void await_moved_workloads(const DrainPlan& plan, NodeState state, Client& api, const Clock& clock,
                            const Tell& sink) {
   const bool sees = sees_all_pods(api);
-  if (sees)
-    await_replicas(plan, noted_counts(api.get(node_path(plan.node)).value_or(Json())), state, api,
-                   clock);
+  if (sees) await_noted_replicas(plan, state, api, clock);
   if (state == NodeState::closed) return;
   forget_moved_workloads(plan.node, api);
   if (sees) try_to_spread_dns(api, clock, sink);

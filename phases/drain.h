@@ -49,8 +49,11 @@ void uncordon_on_failure(const std::string& node, Client& api, const std::functi
 /// Until these workloads are as ready as they were. Throws Error with the first that is not.
 void await_replicas(const DrainPlan& plan, const ReadyCounts& before, NodeState state,
                     const Client& api, const Clock& clock);
-/// The same for those that the Node's annotation names. Once the node is open again it removes
-/// that, and spreads CoreDNS.
+/// The same for those that the Node's annotation names.
+void await_noted_replicas(const DrainPlan& plan, NodeState state, const Client& api,
+                          const Clock& clock);
+/// That, if the credentials allow it. Once the node is open again it removes the annotation, and
+/// spreads CoreDNS.
 void await_moved_workloads(const DrainPlan& plan, NodeState state, Client& api, const Clock& clock,
                            const Tell& tell);
 void forget_moved_workloads(const std::string& node, Client& api);

@@ -2,9 +2,13 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
+#include "base/yaml.h"
 #include "kubernetes/paths.h"
 #include "manifest/kubelet_files.h"
+#include "observe/surroundings.h"
+#include "plan/components.h"
 
 namespace kcluster {
 namespace {
@@ -48,14 +52,28 @@ void kubelet_start(const KubeletPlan& plan, Files& files, System& system, const 
 
 void upgrade_kubelet_config(const KubeletPlan& plan, Files& files) {
   const auto texts = kubelet_files(plan);
-  if (plan.socket_is_local && !files.look(paths::kubelet_instance_config))
+  const auto flags = files.read(paths::kubelet_flags).value_or("");
+  const auto next_flags = upgraded_kubelet_flags(flags, plan);
+  if (plan.socket_is_local && (next_flags != flags || !files.look(paths::kubelet_instance_config)))
     files.write(paths::kubelet_instance_config, texts.instance_config, kReadable);
   files.write(paths::kubelet_config, texts.config, kReadable);
+  if (next_flags != flags) files.write(paths::kubelet_flags, next_flags, kReadable);
+}
+
+void keep_kubelet_edits(const ClusterConfiguration& cluster, KubeletEdits kept, const Files& files,
+                        KubeletPlan& plan) {
+  const auto config = attempt([&] {
+    return one_mapping(files.read(paths::kubelet_config).value_or(""), paths::kubelet_config);
+  });
+  plan.on_node = {config ? config->value_or(Json()) : Json(),  // no kubelet runs by a broken one
+                  complete_kubelet({.cluster = cluster}), read_kubelet_overrides(files), kept};
 }
 
 bool kubelet_config_is_due(const KubeletPlan& plan, const Files& files) {
   if (plan.socket_is_local && !files.look(paths::kubelet_instance_config)) return true;
-  return files.read(paths::kubelet_config) != kubelet_files(plan).config;
+  const auto flags = files.read(paths::kubelet_flags).value_or("");
+  return upgraded_kubelet_flags(flags, plan) != flags ||
+         files.read(paths::kubelet_config) != kubelet_files(plan).config;
 }
 
 // The running kubelet has put its first certificate there itself and uses what it rotates; only its

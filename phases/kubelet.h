@@ -18,6 +18,9 @@ void kubelet_finalize(const KubeletPlan& plan, Files& files);
 /// config.yaml as another version has it; instance-config.yaml where an older kubeadm left none.
 /// The running kubelet reads them when it starts next.
 void upgrade_kubelet_config(const KubeletPlan& plan, Files& files);
+/// Adds the node's present configuration to the plan, so that changes made by hand stay.
+void keep_kubelet_edits(const ClusterConfiguration& cluster, KubeletEdits kept, const Files& files,
+                        KubeletPlan& plan);
 /// Whether that would change anything.
 bool kubelet_config_is_due(const KubeletPlan& plan, const Files& files);
 

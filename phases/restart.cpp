@@ -9,11 +9,6 @@
 #include "status/health_probes.h"
 
 namespace kcluster {
-namespace {
-
-constexpr std::size_t kExitsToGiveUp = 3;
-
-}  // namespace
 
 void await_restart(const Restart& restart, const Missing& missing, const ReadPorts& ports) {
   std::set<std::string> exited;

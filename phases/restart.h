@@ -9,6 +9,9 @@
 
 namespace kcluster {
 
+/// A component that has exited this often is not waited for any longer.
+inline constexpr std::size_t kExitsToGiveUp = 3;
+
 // Every command that restarts etcd or a control-plane component does it in these steps: the runner
 // takes the cluster lock, spare_member() checks etcd's quorum and moves its leadership away, the
 // virtual IP is handed over when the component stops, and await_restart() waits for it.

@@ -3,6 +3,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "config/migrate.h"
 
 namespace kcluster {
 namespace {
@@ -19,9 +20,10 @@ void change_configuration(Client& api, const std::function<void(Json& cluster)>&
     if (!before)
       throw Error(std::string(kName) + " has no " + kKey,
                   "recreate it: kcluster init phase upload-config kubeadm");
-    auto after = *before;
+    const auto current = migrated_cluster(*before);
+    auto after = current;
     change(after);
-    if (after != *before) map["data"][kKey] = write_yaml(after);
+    if (after != current) map["data"][kKey] = write_yaml(stored_cluster(after));
   });
 }
 

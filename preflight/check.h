@@ -39,5 +39,7 @@ std::span<const Check> upgrade_checks();
 /// Those of them that stand in the way whatever the target is, and of `upgrade node`, which has
 /// none.
 std::span<const Check> upgrade_node_checks();
+/// Whether the kubelet of --final-version would start on this node.
+std::span<const Check> final_kubelet_checks();
 
 }  // namespace kcluster

@@ -14,6 +14,8 @@ Findings check_clock(const CheckPlan& plan, const ReadPorts& look);
 // disk.cpp
 Findings check_disk(const CheckPlan& plan, const ReadPorts& look);
 // system.cpp
+/// By the configuration, or by the node's own kubelet settings, which an upgrade keeps.
+bool cgroup_v1_allowed(const CheckPlan& plan, const Files& files);
 Findings check_system(const CheckPlan& plan, const ReadPorts& look);
 // kernel.cpp
 Findings check_modules(const CheckPlan& plan, const ReadPorts& look);
@@ -74,12 +76,15 @@ Findings check_etcd_members(const CheckPlan& plan, const ReadPorts& look);
 Findings check_skew(const CheckPlan& plan, const ReadPorts& look);
 Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look);
 Findings check_deprecated_apis(const CheckPlan& plan, const ReadPorts& look);
+Findings check_pod_network_version(const CheckPlan& plan, const ReadPorts& look);
 Findings check_stored_versions(const CheckPlan& plan, const ReadPorts& look);
 Findings check_webhooks(const CheckPlan& plan, const ReadPorts& look);
 Findings check_budgets(const CheckPlan& plan, const ReadPorts& look);
 Findings check_unseen(const CheckPlan& plan, const ReadPorts& look);
 // upgrade_node.cpp
 Findings check_manifests(const CheckPlan& plan, const ReadPorts& look);
+Findings check_kubelet_flags(const CheckPlan& plan, const ReadPorts& look);
+Findings check_kubelet_cgroups(const CheckPlan& plan, const ReadPorts& look);
 Findings check_certificates(const CheckPlan& plan, const ReadPorts& look);
 Findings check_upgrade_room(const CheckPlan& plan, const ReadPorts& look);
 Findings check_corefile(const CheckPlan& plan, const ReadPorts& look);

@@ -81,7 +81,8 @@ std::string set_sandbox_image(const std::string& runtime, const std::string& ima
 }
 
 Findings check_sandbox_image(const CheckPlan& plan, const ReadPorts& look) {
-  if (plan.sandbox_image.empty()) return {};
+  const bool more_upgrades_follow = plan.upgrade.last() != plan.upgrade.target;
+  if (plan.sandbox_image.empty() || more_upgrades_follow) return {};
   const auto cri = attempt([&] { return look.cri(plan.cri_socket); });
   const auto used = cri ? sandbox_image(**cri, look.system) : "";
   if (used.empty() || used == plan.sandbox_image) return {};

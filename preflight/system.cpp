@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
 #include "kubernetes/versions.h"
 #include "preflight/cgroups.h"
@@ -106,11 +107,11 @@ void check_controllers(const Files& files, const CgroupMount& mount, Findings& o
 }
 
 // The kubelet refuses version 1 since 1.35 unless its configuration says failCgroupV1: false.
-void check_version(const CheckPlan& plan, Findings& out) {
+void check_version(const CheckPlan& plan, const Files& files, Findings& out) {
   const auto kubelet = plan.kubelet_version ? Version::parse(*plan.kubelet_version)
                                             : plan.kubernetes_version.value();
   const bool refuses =
-      kubelet && does(kubelet->text(), Trait::cgroup_v1_refused) && plan.fail_cgroup_v1;
+      kubelet && does(kubelet->text(), Trait::cgroup_v1_refused) && !cgroup_v1_allowed(plan, files);
   const auto weight = refuses ? Finding::Weight::error : Finding::Weight::warning;
   out.push_back(finding(
       weight, kName,
@@ -121,6 +122,18 @@ void check_version(const CheckPlan& plan, Findings& out) {
 }
 
 }  // namespace
+
+bool cgroup_v1_allowed(const CheckPlan& plan, const Files& files) {
+  if (!plan.fail_cgroup_v1) return true;
+  const bool upgrading = plan.upgrade.seen.configuration || plan.upgrade.final_version;
+  if (!upgrading) return false;
+  for (const auto* path : {paths::kubelet_config, paths::kubelet_flags, paths::kubelet_defaults}) {
+    const auto text = "\n" + files.read(path).value_or("");
+    for (const auto* allowed : {"\nfailCgroupV1: false", "--fail-cgroupv1=false"})
+      if (text.find(allowed) != std::string::npos) return true;
+  }
+  return false;
+}
 
 Findings check_system(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
@@ -133,7 +146,7 @@ Findings check_system(const CheckPlan& plan, const ReadPorts& look) {
     return out;
   }
   check_config(look, release, mount->version, out);
-  if (mount->version == CgroupMount::Version::v1) check_version(plan, out);
+  if (mount->version == CgroupMount::Version::v1) check_version(plan, look.files, out);
   check_controllers(look.files, *mount, out);
   return out;
 }

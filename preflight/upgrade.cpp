@@ -22,6 +22,9 @@ constexpr Check kUpgrade[] = {
     {"VersionSkew", "the version skew allows the target", check_skew},
     {"RemovedFlags", "the target knows all flags and feature gates in use", check_removed_flags},
     {"DeprecatedAPIs", "no client uses APIs that the target removes", check_deprecated_apis},
+    {"CgroupV1", "the kubelet of --final-version accepts this machine's cgroups",
+     check_kubelet_cgroups},
+    {"PodNetworkVersion", "the pod network supports the target", check_pod_network_version},
     {"StoredVersions", "custom objects are stored in the current version", check_stored_versions},
     {"CertificateExpiry", "no certificate has expired", check_certificates},
     {"Disk", "disk space for an etcd snapshot and images", check_upgrade_room},
@@ -37,8 +40,15 @@ constexpr Check kUpgradeNode[] = {
     {"AdmissionWebhooks", "no admission webhook fails requests", check_webhooks},
 };
 
+constexpr Check kFinalKubelet[] = {
+    {"RemovedFlags", "the kubelet of --final-version knows all flags in use", check_kubelet_flags},
+    {"CgroupV1", "the kubelet of --final-version accepts this machine's cgroups",
+     check_kubelet_cgroups},
+};
+
 }  // namespace
 
+std::span<const Check> final_kubelet_checks() { return kFinalKubelet; }
 std::span<const Check> upgrade_node_checks() { return kUpgradeNode; }
 std::span<const Check> upgrade_checks() { return kUpgrade; }
 

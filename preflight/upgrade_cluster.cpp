@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/pod_networks.h"
 #include "plan/upgrade/removals.h"
 #include "preflight/checks.h"
 
@@ -93,6 +94,10 @@ Findings check_skew(const CheckPlan& plan, const ReadPorts&) {
       out.back().weight = Finding::Weight::warning;
   }
   for (auto& finding : judge_storage(plan.upgrade)) out.push_back(std::move(finding));
+  if (const auto& needs = plan.upgrade;
+      needs.final_version && needs.seen.configuration && needs.etcd == EtcdUpgrade::wanted)
+    std::ranges::move(refused_etcd_tag(*needs.seen.configuration, needs.last()),
+                      std::back_inserter(out));
   return out;
 }
 
@@ -104,16 +109,32 @@ Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look) {
   auto configuration = seen.configuration.value_or(ClusterConfiguration{});
   if (plan.upgrade.etcd == EtcdUpgrade::left) configuration.local_etcd.extra_args.clear();
   auto out = refused_arguments({configuration, kubelet, proxy, seen.kubelet_arguments},
-                               plan.upgrade.target);
+                               plan.upgrade.last());
   for (const auto* path : {paths::kubelet_defaults, paths::kubelet_sysconfig})
     for (auto& found :
-         refused_kubelet_flags(path, look.files.read(path).value_or(""), plan.upgrade.target))
+         refused_kubelet_flags(path, look.files.read(path).value_or(""), plan.upgrade.last()))
       out.push_back(std::move(found));
   return out;
 }
 
 Findings check_deprecated_apis(const CheckPlan& plan, const ReadPorts&) {
-  return deprecated_uses(plan.upgrade.seen.deprecated, plan.upgrade.target);
+  return deprecated_uses(plan.upgrade.seen.deprecated, plan.upgrade.last());
+}
+
+/// One step beyond what was tested is usual while the network's next release is awaited.
+Findings check_pod_network_version(const CheckPlan& plan, const ReadPorts&) {
+  const auto& needs = plan.upgrade;
+  const auto calico = Version::parse(needs.seen.versions.calico);
+  const auto tested = calico ? newest_minor_for_calico(*calico) : std::nullopt;
+  if (!tested || needs.last().minor <= *tested) return {};
+  const bool one_step = needs.last().minor == needs.target.minor;
+  return {finding(
+      one_step ? Finding::Weight::warning : Finding::Weight::error, "PodNetworkVersion",
+      fmt::format("Calico {} is only tested up to Kubernetes v1.{}, not with v1.{}", calico->text(),
+                  *tested, needs.last().minor),
+      fmt::format("upgrade Calico first; if its newer releases need a newer Kubernetes, stop at "
+                  "v1.{} to do that",
+                  std::max(*tested, needs.target.minor)))};
 }
 
 Findings check_stored_versions(const CheckPlan& plan, const ReadPorts&) {

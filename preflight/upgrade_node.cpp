@@ -4,7 +4,10 @@
 
 #include "base/text.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/traits.h"
 #include "plan/upgrade/corefile_migration.h"
+#include "plan/upgrade/removals.h"
+#include "preflight/cgroups.h"
 #include "preflight/checks.h"
 
 // What this node says before an upgrade.
@@ -70,6 +73,27 @@ Findings check_manifests(const CheckPlan& plan, const ReadPorts&) {
   return {error(
       "StaticPodManifest", "there is no " + join(missing, ", "),
       "run the command on a control plane; `kcluster init phase control-plane` creates them")};
+}
+
+Findings check_kubelet_flags(const CheckPlan& plan, const ReadPorts& look) {
+  Findings out;
+  for (const auto* path : {paths::kubelet_flags, paths::kubelet_defaults, paths::kubelet_sysconfig})
+    std::ranges::move(
+        refused_kubelet_flags(path, look.files.read(path).value_or(""), plan.upgrade.last()),
+        std::back_inserter(out));
+  return out;
+}
+
+Findings check_kubelet_cgroups(const CheckPlan& plan, const ReadPorts& look) {
+  const auto& version = plan.upgrade.final_version;
+  const auto mount = find_cgroups(look.files);
+  if (!version || !does(version->text(), Trait::cgroup_v1_refused) || !mount ||
+      mount->version != CgroupMount::Version::v1 || cgroup_v1_allowed(plan, look.files))
+    return {};
+  return {error("CgroupV1",
+                "this machine uses cgroup v1, which the kubelet " + version->text() + " refuses",
+                "boot it with the kernel parameter `systemd.unified_cgroup_hierarchy=1`, or set "
+                "failCgroupV1: false in the KubeletConfiguration")};
 }
 
 Findings check_certificates(const CheckPlan& plan, const ReadPorts& look) {

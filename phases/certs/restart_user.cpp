@@ -190,7 +190,7 @@ void restart_with_etcd(const RestartPlan& plan, Ports& ports) {
     });
   };
   if (is_stale(etcd)) {
-    AsidePlan aside{{}, std::string(paths::state) + "/restart-aside", plan.cri_socket,
+    AsidePlan aside{{}, paths::restart_aside, plan.cri_socket,
                     ports.system.facts().program, grace_of(api_server_user(), plan, ports.files)};
     for (const auto& user : plan.users)
       if (std::ranges::count(plan.skipped, user.component) == 0 && is_stale(user))

@@ -12,7 +12,7 @@ namespace kcluster {
 /// its number of replicas, and its Corefile, which the user may have changed.
 void addon(const std::vector<Json>& objects, Client& api);
 
-/// The same for a new version; the running Deployment or DaemonSet keeps what people set
+/// The same for a new version; the live objects keep what people changed
 /// (manifest/kept_settings.h). What was kept, in words.
 std::vector<std::string> upgrade_coredns(const CoreDnsPlan& plan, Client& api);
 std::vector<std::string> upgrade_proxy(const ProxyPlan& plan, Client& api);

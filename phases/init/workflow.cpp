@@ -8,6 +8,7 @@
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/preflight.h"
 #include "phases/user/steps.h"
+#include "plan/settle.h"
 #include "preflight/run.h"
 #include "workflow/journalled.h"
 
@@ -57,6 +58,8 @@ Prepared begin_init(const InitOptions& options, const std::string& phase, Runner
   const auto scope = phase.empty() ? Scope::whole : Scope::part;
   const auto input = read_init_input(options, runner.observed(), phase);
   auto prepared = prepare_init(input, options, scope, runner.observed(), phase);
+  if (scope == Scope::whole)
+    require_version_for_new_cluster(prepared.settled.cluster.kubernetes_version);
   if (prepared.settled.init.dry_run) runner.begin_dry_run();
   if (runner.dry_run()) return prepared;
   runner.lock_node();

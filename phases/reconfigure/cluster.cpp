@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "config/migrate.h"
 #include "config/settings.h"
 #include "host/rfc3339.h"
 #include "kube/objects.h"
@@ -89,8 +90,8 @@ void plan_stored_settings(const Client& api, NodeChange& change) {
     if (before != after) plan_edit(system_config_map(map), pointer, write_yaml(after), api, change);
   };
   const auto &before = change.settings_before, &after = change.settings_after;
-  store(names::kubeadm_config, "/data/ClusterConfiguration", cluster_document(before),
-        cluster_document(after));
+  store(names::kubeadm_config, "/data/ClusterConfiguration",
+        stored_cluster(cluster_document(before)), stored_cluster(cluster_document(after)));
   store(names::kubelet_config, "/data/kubelet", before.at(kKubeletSettings),
         after.at(kKubeletSettings));
   store("kube-proxy", "/data/config.conf", before.value(kProxySettings, Json()),

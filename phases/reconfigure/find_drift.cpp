@@ -15,6 +15,7 @@
 #include "http/memory_http.h"
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_access.h"
+#include "kube/pod_command.h"
 #include "manifest/addons.h"
 #include "manifest/kubelet_files.h"
 #include "manifest/merge_pod.h"
@@ -30,6 +31,7 @@
 #include "plan/certs/certificates.h"
 #include "plan/certs/kubeconfigs.h"
 #include "plan/components.h"
+#include "plan/images.h"
 #include "plan/join/settle.h"
 #include "plan/kubelet.h"
 #include "plan/pods/control_plane.h"
@@ -143,10 +145,21 @@ void add(std::optional<Drift> drift, Drifts& all) {
   if (drift) all.push_back(*std::move(drift));
 }
 
+/// Which patch release of etcd a node has depends on the kubeadm that it was last upgraded with.
+Config with_running_etcd(Config config, const Files& files) {
+  const auto pod = attempt([&] { return manifest_pod(files, "etcd"); }).value.value_or(Json());
+  const auto tag = image_tag(pod_image(pod, "etcd"));
+  const auto running = Version::parse(tag);
+  const auto usual = Version::parse(image_tag(etcd_image(config.cluster)));
+  auto& configured = config.cluster.local_etcd.image_tag;
+  if (configured.empty() && running && usual && running->minor == usual->minor) configured = tag;
+  return config;
+}
+
 void compare_pods(const Wanted& wanted, const Surroundings& around, const Files& files,
                   Drifts& all) {
   const auto plan = plan_control_plane(wanted.config, around);
-  const auto etcd = plan_etcd(wanted.config, around);
+  const auto etcd = plan_etcd(with_running_etcd(wanted.config, files), around);
   std::vector<const StaticPodPlan*> pods{&plan.apiserver, &plan.controller_manager,
                                          &plan.scheduler};
   if (etcd.local) pods.push_back(&etcd.pod);

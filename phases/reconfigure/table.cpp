@@ -163,7 +163,6 @@ Reason unanswered(const Endpoint& peer, const std::string& path, const Ports& po
 
 /// One that keeps exiting is not waited for if the change can be rolled back.
 void await_stable_kubelet(const NodeChange& change, const Ports& ports) {
-  constexpr std::size_t kExitsToGiveUp = 3;
   std::set<Time> starts;
   const auto missing = [&]() -> Reason {
     const auto since = ports.system.running_since(kKubelet);

@@ -14,6 +14,7 @@
 #include "observe/surroundings.h"
 #include "observe/upgrade_node.h"
 #include "phases/etcd/archive.h"
+#include "phases/kubelet.h"
 #include "phases/reach.h"
 #include "phases/upgrade/inspect.h"
 #include "plan/pods/shutdown.h"
@@ -99,6 +100,7 @@ PreflightPlan checks_of(const UpgradeRequest& wanted, const BegunUpgrade& begun,
   UpgradeChoices choices;
   choices.allowed = {apply.allow_experimental_upgrades, apply.allow_rc_upgrades};
   choices.etcd = apply.etcd_upgrade ? EtcdUpgrade::wanted : EtcdUpgrade::left;
+  choices.final_version = final_version_of(wanted);
   choices.forced = apply.force_upgrade;
   choices.certificates_renewed = apply.certificate_renewal;
   choices.images_pulled = wanted.bundle || apply.image_pull_policy != "Never";
@@ -136,7 +138,9 @@ UpgradePlan plan_of(const BegunUpgrade& begun, const Ports& observed) {
   if (choices.whole && begun.spec.from != begun.spec.to && !seen.other_control_planes.empty())
     add_graceful_shutdown(settled.cluster);
   const auto around = observe_surroundings(settled, observed.files, observed.system, environment());
-  return plan_upgrade(begun.spec, settled, seen, around, choices);
+  auto plan = plan_upgrade(begun.spec, settled, seen, around, choices);
+  keep_kubelet_edits(settled.cluster, kubelet_edits_of(choices, ""), observed.files, plan.kubelet);
+  return plan;
 }
 
 }  // namespace kcluster

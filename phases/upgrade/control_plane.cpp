@@ -153,6 +153,8 @@ void upgrade_control_plane(const UpgradeRequest& wanted, const Confirm& confirm,
   const auto begun = chosen(wanted, runner);
   auto plan = plan_of(begun, runner.observed());
   plan.pull.bundle = wanted.bundle;
+  plan.final_version = final_version_of(wanted);
+  if (!plan.whole) plan.kubelet.on_node.kept = kubelet_edits_of(begun.saved.choices, wanted.phase);
   if (begun.row.empty() && plan.whole && selected(selection, kPreflight))
     plan.preflight = checks_of(wanted, begun, runner.observed());
   if (selected(selection, kPreflight) || plan.here.reset)

@@ -30,7 +30,9 @@ Json mapping_of(const std::string& text) { return first_mapping(text, "it").valu
 /// Journals of the first release do not record what they wrote, so it is generated again.
 std::string written_by_upgrade(const BeforeImage& image, const UpgradePlan& plan) {
   if (!image.written.empty()) return image.written.back();
-  if (image.path == paths::kubelet_config) return kubelet_files(plan.kubelet).config;
+  auto kubelet = plan.kubelet;
+  kubelet.on_node = {};  // that release kept no changes in it
+  if (image.path == paths::kubelet_config) return kubelet_files(kubelet).config;
   for (const auto& pod : upgraded_pods(plan))
     if (pod.component == component_of_manifest(image.path)) return pod.text;
   return image.bytes;

@@ -7,17 +7,19 @@
 #include "base/error.h"
 #include "base/warnings.h"
 #include "base/yaml.h"
-#include "phases/reach.h"
 #include "config/print.h"
 #include "kubernetes/removals.h"
 #include "kubernetes/versions.h"
 #include "observe/etcd.h"
 #include "observe/upgrade_node.h"
+#include "phases/kubelet.h"
 #include "phases/preflight.h"
+#include "phases/reach.h"
 #include "phases/upgrade/diff.h"
 #include "phases/upgrade/pods.h"
 #include "plan/pods/control_plane.h"
 #include "plan/pods/etcd.h"
+#include "plan/upgrade/path.h"
 #include "preflight/run.h"
 #include "report/upgrade_plan.h"
 
@@ -45,24 +47,50 @@ std::vector<ManualChange> changes_here(const SeenUpgrade& seen, const Version& t
   plan.control_plane = plan_control_plane(view.config, view.around);
   plan.etcd = plan_etcd(view.config, view.around);
   plan.etcd_upgraded = plan.etcd.local;
+  plan.kubelet = plan_kubelet(view.config, view.around);
+  keep_kubelet_edits(view.config.cluster, KubeletEdits::all, ports.files, plan.kubelet);
   return here.manifests.empty() ? std::vector<ManualChange>{} : manual_changes(plan);
+}
+
+/// Empty unless it leads through another minor version.
+std::vector<UpgradeStep> long_path(const SeenUpgrade& seen, const Version& target,
+                                   EtcdUpgrade etcd) {
+  const auto running = cluster_version(seen.versions);
+  if (!running || !find_minor(target)) return {};
+  UpgradeStart start{*running, {}, {}};
+  for (const auto& each : seen.versions.kubelets)
+    start.kubelets[each.node] = Version::parse(each.version).value_or(*running);
+  for (const auto& each : seen.versions.etcd)
+    if (const auto version = tag_version(each.version); version && etcd == EtcdUpgrade::wanted)
+      start.etcd[each.node] = *version;
+  auto path = upgrade_path(start, target, {}, *seen.configuration);
+  if (path.size() <= 2) path.clear();
+  return path;
 }
 
 UpgradeOffer offer(const PossibleUpgrade& upgrade, const SeenUpgrade& seen,
                    const UpgradePlanConfig& wishes, const Ports& ports) {
   const auto present = upgrade_view(seen, seen.configuration->kubernetes_version.text(), ports);
   const auto etcd = wishes.etcd_upgrade ? EtcdUpgrade::wanted : EtcdUpgrade::left;
-  const auto checks =
-      upgrade_check_plan(present, seen, upgrade.version, {allowed(wishes), etcd}, ports);
+  const auto path = long_path(seen, upgrade.version, etcd);
+  UpgradeChoices choices{allowed(wishes), etcd};
+  if (!path.empty()) choices.final_version = upgrade.version;
+  const auto& next = path.empty() ? upgrade.version : path[1].version;
+  const auto checks = upgrade_check_plan(present, seen, next, choices, ports);
   UpgradeOffer made{upgrade,
                     {},
                     {},
                     run_all_checks("upgrade apply", upgrade_checks(), checks, read_only(ports)),
                     changes_here(seen, upgrade.version, ports)};
+  made.path = path;
   apply_ignores(made.checks, wishes.ignore_preflight_errors);
+  if (!path.empty() && !path[1].etcd_members.empty())  // the path has that step
+    apply_ignores(made.checks, std::vector<std::string>{"EtcdVersionSkew"});
+  if (!path.empty() && !path[0].kubelets.empty())
+    apply_ignores(made.checks, std::vector<std::string>{"KubeletVersionSkew"});
   made.components =
       component_upgrades(seen.versions, present.config.cluster, upgrade.version, etcd);
-  made.turns = upgrade_order(seen, upgrade.version, present.config.init.node.name);
+  made.turns = upgrade_order(seen, next, present.config.init.node.name);
   return made;
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "manifest/merge_kubelet.h"
 #include "manifest/merge_pod.h"
 #include "plan/pods/mounts.h"
 
@@ -38,6 +39,7 @@ std::vector<ManualChange> manual_changes(const UpgradePlan& plan) {
   std::vector<ManualChange> changes;
   for (auto& pod : upgraded_pods(plan))
     changes.insert(changes.end(), pod.changes.begin(), pod.changes.end());
+  std::ranges::move(merge_kubelet(plan.kubelet).changes, std::back_inserter(changes));
   return changes;
 }
 

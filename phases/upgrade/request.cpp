@@ -23,6 +23,7 @@ UpgradeConfig read_upgrade_config(const UpgradeRequest& request, const Ports& po
 }
 
 UpgradeRequest settle_request(UpgradeRequest request, const Ports& ports) {
+  final_version_of(request);
   const auto config = read_upgrade_config(request, ports);
   auto& apply = request.apply;
   if (request.which == UpgradeCommand::apply) {
@@ -41,6 +42,14 @@ UpgradeRequest settle_request(UpgradeRequest request, const Ports& ports) {
   settings.pull_serial = apply.image_pull_serial.value_or(false);
   settings.limit = config.timeouts.upgrade_manifests;
   return request;
+}
+
+std::optional<Version> final_version_of(const UpgradeRequest& request) {
+  if (request.final_version.empty()) return std::nullopt;
+  auto version = Version::parse(request.final_version);
+  if (version && find_minor(*version)) return version;
+  throw Error("invalid or unsupported version \"" + request.final_version + "\" in --final-version",
+              "use one such as v1.37.3", Exit::usage);
 }
 
 Duration drain_limit(const DrainOptions& drain) {

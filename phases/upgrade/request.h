@@ -20,7 +20,8 @@ struct UpgradeRequest {
   UpgradeCommand which = UpgradeCommand::apply;
   UpgradeFlags flags;  ///< those that a configuration file can set too
   std::string kubeconfig;
-  std::string phase;  ///< only this one, such as "addon/coredns"; empty: all
+  std::string phase;          ///< only this one, such as "addon/coredns"; empty: all
+  std::string final_version;  ///< where an upgrade through several minor versions ends; "": here
   BundleChoice bundle;
   DrainOptions drain;
   UpgradeSettings settings;  ///< what the journal keeps; completed by settle_request()
@@ -32,12 +33,21 @@ inline std::string command_of(const UpgradeRequest& request) {
   return request.which == UpgradeCommand::node ? "upgrade node" : "upgrade apply";
 }
 
+/// Running the phase kubelet-config alone is kubeadm's way to apply an edited ConfigMap.
+inline KubeletEdits kubelet_edits_of(const UpgradeSettings& settings, const std::string& phase) {
+  if (settings.reset_manual_changes) return KubeletEdits::none;
+  return phase == "kubelet-config" ? KubeletEdits::unless_configured : KubeletEdits::all;
+}
+
 /// The configuration file with the flags laid over this command's part. Prints warnings, and throws
 /// Error (exit usage).
 UpgradeConfig read_upgrade_config(const UpgradeRequest& request, const Ports& ports);
 
 /// Completes a request of `upgrade apply` or `upgrade node` from its configuration file.
 UpgradeRequest settle_request(UpgradeRequest request, const Ports& ports);
+
+/// Throws Error (exit usage) for one that is invalid or not supported.
+std::optional<Version> final_version_of(const UpgradeRequest& request);
 
 /// Throws Error (exit usage) for a timeout that is invalid, or for flags without --drain.
 Duration drain_limit(const DrainOptions& drain);

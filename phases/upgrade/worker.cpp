@@ -4,6 +4,7 @@
 
 #include "host/environment.h"
 #include "kube/kubelet_access.h"
+#include "manifest/merge_kubelet.h"
 #include "observe/cluster.h"
 #include "observe/membership.h"
 #include "observe/surroundings.h"
@@ -13,6 +14,7 @@
 #include "phases/user/steps.h"
 #include "plan/images.h"
 #include "plan/join/settle.h"
+#include "report/manual_changes.h"
 
 #include <algorithm>
 
@@ -58,6 +60,8 @@ WorkerUpgrade look_at_worker(const UpgradeRequest& wanted, const Ports& observed
                        plan_kubelet(config, around),
                        {},
                        config.init.node.cri_socket};
+  keep_kubelet_edits(config.cluster, kubelet_edits_of(wanted.settings, wanted.phase), observed.files,
+                     worker.kubelet);
   if (wanted.bundle) worker.pull = plan_pull(config, worker_images(config));
   worker.pull.bundle = wanted.bundle;
   return worker;
@@ -66,13 +70,16 @@ WorkerUpgrade look_at_worker(const UpgradeRequest& wanted, const Ports& observed
 void upgrade_worker(const WorkerUpgrade& worker, const UpgradeRequest& wanted, Runner& runner) {
   auto& ports = runner.ports();
   runner.run(worker_steps(worker, wanted, runner));
+  const auto changes = merge_kubelet(worker.kubelet).changes;
+  if (wanted.phase == "kubelet-config" && !changes.empty())
+    ports.report.results.push_back(manual_changes_result(changes));
   if (!wanted.phase.empty()) return;
   ports.report.results.push_back(
       {"upgraded",
-       {{"to", worker.version}},
-       fmt::format("the kubelet's configuration was updated for {0}\n\ninstall the kubelet {0}, "
+       {{"to", worker.version}, {"manualChanges", to_json(changes)}},
+       fmt::format("{1}the kubelet's configuration was updated for {0}\n\ninstall the kubelet {0}, "
                    "then run: kcluster upgrade node --drain\n",
-                   worker.version)});
+                   worker.version, change_lines(changes))});
 }
 
 }  // namespace kcluster

@@ -1,9 +1,11 @@
 #include "phases/upgrade/workflow.h"
 
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "kube/manifest_folder.h"
 #include "kube/renamed_host.h"
+#include "manifest/merge_kubelet.h"
 #include "manifest/static_pod.h"
 #include "phases/advance.h"
 #include "phases/images/bundle.h"
@@ -12,21 +14,51 @@
 #include "phases/preflight.h"
 #include "phases/upgrade/control_plane.h"
 #include "phases/upgrade/drained.h"
+#include "phases/upgrade/pods.h"
 #include "phases/upgrade/worker.h"
-#include "plan/upgrade/removals.h"
+#include "preflight/checks.h"
+#include "report/manual_changes.h"
 
 namespace kcluster {
 namespace {
 
 /// Only the first control plane runs all checks, but every node has kubelet flags of its own.
 void warn_of_kubelet_flags(const std::string& version, const Ports& ports) {
-  const auto target = Version::parse(version);
-  if (!target) return;
-  for (const auto* path : {paths::kubelet_flags, paths::kubelet_defaults, paths::kubelet_sysconfig})
-    for (const auto& found :
-         refused_kubelet_flags(path, ports.files.read(path).value_or(""), *target))
-      tell(ports.tell, {Event::Kind::warning, found.name,
-                        found.what + "; before you upgrade the kubelet, " + found.remedy});
+  CheckPlan plan;
+  plan.upgrade.target = Version::parse(version).value_or(Version());
+  for (const auto& found : check_kubelet_flags(plan, read_only(ports)))
+    tell(ports.tell, {Event::Kind::warning, found.name,
+                      found.what + "; before you upgrade the kubelet, " + found.remedy});
+}
+
+/// Refuses a node on which the kubelet of --final-version would not start, and warns of the changes
+/// made by hand that cannot stay until then.
+void check_final_version(const UpgradeRequest& wanted, Runner& runner) {
+  const auto version = final_version_of(wanted);
+  if (!version || !selected({wanted.phase, wanted.apply.skip_phases}, "preflight")) return;
+  auto& here = runner.observed();
+  KubeletPlan kubelet;
+  std::vector<ManualChange> changes;
+  if (here.files.look(manifest_path("kube-apiserver"))) {
+    auto begun = chosen(wanted, runner);
+    begun.spec.to = version->text();
+    const auto plan = plan_of(begun, here);
+    kubelet = plan.kubelet;
+    changes = manual_changes(plan);
+  } else {
+    kubelet = look_at_worker(wanted, here).kubelet;
+    kubelet.minor = version->minor;
+    changes = merge_kubelet(kubelet).changes;
+  }
+  for (const auto& change : changes)
+    if (!change.kept)
+      tell(here.tell, {Event::Kind::warning, kLostChanges,
+                       "the upgrade does not keep " + change_words(change) + ": " + change.why});
+  CheckPlan checks;
+  checks.upgrade.final_version = version;
+  checks.fail_cgroup_v1 = value_in(kubelet.config, "/failCgroupV1") != false;
+  preflight({checks, wanted.apply.ignore_preflight_errors}, final_kubelet_checks(), read_only(here),
+            here.tell);
 }
 
 /// What `upgrade node` would do here.
@@ -61,8 +93,8 @@ void tell_lost_patches(const UpgradeRequest& wanted, const Ports& ports) {
   if (before.empty() || !wanted.apply.patches_directory.empty()) return;
   tell(ports.tell, {Event::Kind::warning, "patches",
                     "this node was created with the patches in " + before +
-                        ", which this upgrade does not use: static pods keep their changes, the "
-                        "kubelet's configuration does not; to apply them again: --patches " +
+                        ", which this upgrade does not use: their changes stay as if made by hand; "
+                        "to apply them again: --patches " +
                         before});
 }
 
@@ -98,6 +130,7 @@ void upgrade_this_node(const UpgradeRequest& request, const Confirm& confirm, Ru
     open_bundle_file(wanted.bundle, here.files, told_advance("bundle", here.tell, runner.stop()));
   runner.begin_transaction(kUpgradeJournal);
   check_node(wanted, here);
+  if (wanted.which == UpgradeCommand::node) check_final_version(wanted, runner);
   if (wanted.which == UpgradeCommand::apply)
     upgrade_control_plane(wanted, confirm, runner);
   else if (wanted.drain.wanted)

@@ -64,11 +64,14 @@ class Decoder : MachinesReader {
     file_.runtime = at("/runtime");
     if (!file_.runtime.empty() && socket_of_runtime(file_.runtime).empty())
       invalid("/runtime", "runtime", "use containerd or cri-o");
+    containerd_version();
+    intermediate_versions();
     pod_network();
     if (value_in(yaml_.root, "/backup").is_object()) backup(file_.backup.emplace());
     decode_downloads(yaml_, file_, faults_);
     decode_addons(yaml_, file_, faults_);
-    for (const auto* key : {"registries", "proxy", "files", "kubelet", "addons", "hooks"})
+    for (const auto* key :
+         {"registries", "proxy", "files", "kubelet", "addons", "hooks", "containerdVersion"})
       if (const auto& value = take::child(yaml_.root, key); !value.empty())
         file_.setup.written[key] = value;
   }
@@ -170,6 +173,33 @@ class Decoder : MachinesReader {
       file_.bundle = beside_file(std::string(trim(given.substr(kBundle.size()))));
     else if (!file_.install_packages && given != "nothing")
       invalid("/install", "value", "use packages, bundle FILE or nothing");
+  }
+
+  void containerd_version() {
+    const auto given = at("/containerdVersion");
+    if (given.empty()) return;
+    file_.containerd_version =
+        Version::parse(given + (given.find('.') == given.npos ? ".0.0" : ".0"));
+    if (!file_.containerd_version)
+      invalid("/containerdVersion", "version",
+              R"(use a major or minor version, such as "2" or "2.2")");
+    else if (file_.runtime == "cri-o")
+      faults_.error(yaml_, "/containerdVersion", "does not go with the runtime cri-o",
+                    "remove it; CRI-O follows the version of Kubernetes");
+  }
+
+  void intermediate_versions() {
+    auto& pinned = file_.intermediate_versions;
+    for (const auto& pointer : items_of("/intermediateVersions")) {
+      const auto version = Version::parse(at(pointer));
+      if (!version || !find_minor(*version) || !version->pre.empty())
+        invalid(pointer, "version", "use a supported release such as v1.33.4");
+      else if (std::ranges::count(pinned, version->minor, &Version::minor) > 0)
+        faults_.error(yaml_, pointer, fmt::format("v1.{} is listed twice", version->minor),
+                      "keep one patch release of each minor version");
+      else
+        pinned.push_back(*version);
+    }
   }
 
   void pod_network() {
@@ -320,6 +350,12 @@ void MachinesFile::set_pod_subnet(const std::string& ranges) {
 bool MachinesFile::has_pod_network() const {
   return pod_network.kind != PodNetworkChoice::Kind::none ||
          std::ranges::any_of(setup.addons, &AddonSpec::pod_network);
+}
+
+bool MachinesFile::ignores(const std::string& check) const {
+  return std::ranges::any_of(
+      config.init.node.ignore_preflight_errors,
+      [&](const std::string& name) { return lower(name) == "all" || lower(name) == lower(check); });
 }
 
 std::string MachinesFile::command(const std::string& words) const {

@@ -58,6 +58,8 @@ struct MachinesFile {
   std::string
       runtime;         ///< "containerd" or "cri-o"; "": the one that a machine has, else containerd
   std::string bundle;  ///< path
+  std::optional<Version> containerd_version;   ///< the oldest that is wanted
+  std::vector<Version> intermediate_versions;  ///< pinned, for an upgrade through several minors
   PodNetworkChoice pod_network;
   std::optional<BackupSchedule> backup;
   MachineSetup setup;
@@ -72,6 +74,11 @@ struct MachinesFile {
   std::string version() const { return config.cluster.kubernetes_version.value()->text(); }
   /// HOST:PORT; "": the cluster has none.
   std::string endpoint() const;
+  /// Whether nodeRegistration.ignorePreflightErrors covers the check.
+  bool ignores(const std::string& check) const;
+  bool pulls_images() const {
+    return bundle.empty() && config.init.node.image_pull_policy != "Never";
+  }
   bool has_network_manifest() const { return !pod_network.sources.empty(); }
   bool has_bridge() const { return pod_network.kind == PodNetworkChoice::Kind::bridge; }
   /// Under `podNetwork`, or as an add-on.

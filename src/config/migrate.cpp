@@ -2,7 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "base/error.h"
+#include "base/json_in.h"
 #include "base/shell.h"
+#include "config/print.h"
+#include "kubernetes/traits.h"
 
 namespace kcluster {
 namespace {
@@ -22,6 +26,18 @@ void list_arguments(Json& root) {
       list.push_back({{"name", name}, {"value", value}});
     *args = std::move(list);
   }
+}
+
+Json mapped_arguments(const Json& list) {
+  Json map = Json::object();
+  for (const auto& arg : list) {
+    const auto name = string_in(arg, "/name");
+    if (map.contains(name))
+      throw Error("the argument " + name + " is given twice, which needs Kubernetes v1.31 or newer",
+                  "give it once until the cluster is upgraded", Exit::usage);
+    map[name] = string_in(arg, "/value");
+  }
+  return map;
 }
 
 void name_http_endpoints(Json& root) {
@@ -57,6 +73,29 @@ Document& init_document(std::vector<Document>& documents) {
 }
 
 }  // namespace
+
+Json migrated_cluster(Json cluster) {
+  if (cluster.value("apiVersion", Json()) != kOldApi) return cluster;
+  cluster["apiVersion"] = kCurrentApi;
+  list_arguments(cluster);
+  if (Json* server = at(cluster, "/apiServer"); server != nullptr && server->is_object())
+    server->erase("timeoutForControlPlane");
+  return cluster;
+}
+
+Json stored_cluster(Json cluster) {
+  if (does(string_in(cluster, "/kubernetesVersion"), Trait::reads_v1beta4)) return cluster;
+  cluster["apiVersion"] = kOldApi;
+  for (const auto pointer : kArgumentMaps)
+    if (Json* args = at(cluster, pointer); args != nullptr && args->is_array())
+      *args = mapped_arguments(*args);
+  const auto defaults = cluster_configuration_json({});
+  for (const auto* key :
+       {"proxy", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod"})
+    if (cluster.value(key, Json()) == defaults.value(key, Json())) cluster.erase(key);
+  cluster["apiServer"]["timeoutForControlPlane"] = "4m0s";
+  return cluster;
+}
 
 std::string migrate_command(std::string_view source) {
   const bool plain = source.find_first_of(" \t'\"\\$`&|;<>()*?[]#~!{}") == source.npos;

@@ -17,6 +17,14 @@ inline constexpr std::string_view kArgumentMaps[] = {
 /// its endpoints. A warning for each. Lines of moved keys fall back to those of their old parents.
 void migrate(std::vector<Document>& documents, Faults& faults);
 
+/// A ClusterConfiguration of either API version as v1beta4.
+Json migrated_cluster(Json cluster);
+
+/// A v1beta4 ClusterConfiguration in the API version that the kubeadm of its kubernetesVersion
+/// reads. Settings that v1beta3 lacks stay unless they have their default: that kubeadm only warns
+/// of them. Throws Error (exit usage) for a repeated argument, which v1beta3 cannot hold.
+Json stored_cluster(Json cluster);
+
 /// The command that prints a file in the current API version.
 std::string migrate_command(std::string_view source);
 

@@ -37,6 +37,7 @@ inline constexpr const char* kubelet_overrides = "/etc/kcluster/kubelet.yaml";
 inline constexpr const char* proxy_environment = "/etc/kcluster/proxy.env";
 /// kcluster's own: the journals of init and join, 0600.
 inline constexpr const char* state = "/var/lib/kcluster";
+inline constexpr const char* restart_aside = "/var/lib/kcluster/restart-aside";
 /// Says that the kubelet is at rest, and what is to be put back (phases/rest.h).
 inline constexpr const char* rest = "/var/lib/kcluster/rest.json";
 inline constexpr const char* rest_lock = "/var/lib/kcluster/rest.lock";

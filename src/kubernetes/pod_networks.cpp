@@ -24,7 +24,19 @@ constexpr std::string_view kInterfacePrefixes[] = {
     "lo",  "cni",   "flannel", "cali",  "tunl0",  "vxlan.", "vxlan-v6.", "wireguard.",  "cilium",
     "lxc", "kube-", "veth",    "weave", "antrea", "ovn",    "kcluster",  "nodelocaldns"};
 
+struct CalicoRelease {
+  unsigned minor, kubernetes;
+};
+// From Calico's system requirements. A row also stands for the releases before it.
+constexpr CalicoRelease kCalicoReleases[] = {{26, 28}, {27, 29}, {28, 30}, {29, 32}, {31, 35}};
+
 }  // namespace
+
+std::optional<unsigned> newest_minor_for_calico(const Version& calico) {
+  for (const auto& row : kCalicoReleases)
+    if (calico.major == 3 && calico.minor <= row.minor) return row.kubernetes;
+  return std::nullopt;
+}
 
 std::string_view network_of_cni_file(std::string_view name) {
   const auto* found = std::ranges::find(kCniFiles, name, &CniFile::name);

@@ -1,5 +1,8 @@
 #pragma once
+#include <optional>
 #include <string_view>
+
+#include "kubernetes/versions.h"
 
 /// What the well-known pod networks put on a node.
 namespace kcluster {
@@ -17,6 +20,10 @@ std::string_view network_of_cni_file(std::string_view name);
 /// Whether the interface belongs to a pod network or to kube-proxy, or is the loopback: its
 /// addresses and routes say nothing about the machine's own networks.
 bool is_pod_interface(std::string_view name);
+
+/// The newest minor version of Kubernetes that this Calico was tested with; nullopt: none that
+/// kcluster knows is too new for it.
+std::optional<unsigned> newest_minor_for_calico(const Version& calico);
 
 /// Whether it is one of the empty files with which the packages of pkgs.k8s.io keep a directory.
 bool is_package_placeholder(std::string_view name);

@@ -23,7 +23,8 @@ constexpr Row kTraits[] = {
     {Trait::etcd_http_endpoints, {35, 0}, kNever},
     {Trait::flexvolume_folder, kAlways, {36, 0}},
     {Trait::etcd_experimental_flags, kAlways, {36, 0}},
-    {Trait::kubelet_client_is_admin, kAlways, {34, 8}},
+    {Trait::kubelet_client_is_admin, kAlways, {33, 12}},
+    {Trait::kubelet_client_is_admin, {34, 0}, {34, 8}},
     {Trait::kubelet_client_is_admin, {35, 0}, {35, 5}},
     {Trait::kubelet_client_is_admin, {36, 0}, {36, 1}},
     {Trait::socket_annotated, kAlways, {36, 0}},
@@ -34,14 +35,25 @@ constexpr Row kTraits[] = {
     {Trait::cgroup_v1_refused, {35, 0}, kNever},
     {Trait::driver_from_runtime_by_default, {31, 0}, kNever},
     {Trait::driver_from_runtime_always, {34, 0}, kNever},
+    {Trait::needs_containerd_2, {38, 0}, kNever},
+    {Trait::reads_v1beta4, {31, 0}, kNever},
+    {Trait::mounts_all_of_etc_pki, kAlways, {31, 0}},
+    {Trait::etcd_has_readiness_probe, {31, 0}, kNever},
+    {Trait::scheduler_has_readiness_probe, {32, 0}, kNever},
+    {Trait::named_probe_ports, {34, 0}, kNever},
+    {Trait::dns_cache_skips_cluster_domain, {32, 0}, kNever},
+    {Trait::text_log_options, {30, 0}, kNever},
+    {Trait::crash_loop_backoff, {32, 0}, kNever},
 };
 
 constexpr FeatureGate kGates[] = {
-    {kLocalKubeletGate, 35, 34, true},
-    {kLocalSocketGate, 36, 36, true},
-    {kEcdsaGate, 36, 36, false},
-    {kRootlessGate, kOpen, kOpen, false},
-    {"WaitForAllControlPlaneComponents", 34, kNone, true},
+    {kLocalKubeletGate, 35, 34, 31, 33},
+    {"EtcdLearnerMode", 32, kNone, 0, 29},
+    {kLocalSocketGate, 36, 36, 32, 34},
+    {kEcdsaGate, 36, 36},
+    {kRootlessGate, kOpen, kOpen},
+    {"UpgradeAddonsBeforeControlPlane", 30, kNone},
+    {"WaitForAllControlPlaneComponents", 34, kNone, 30, 33},
 };
 
 const FeatureGate* find_gate(std::string_view name) {
@@ -69,7 +81,7 @@ std::vector<std::string_view> known_gates(const VersionSetting& kubernetes_versi
   const auto now = minor(kubernetes_version);
   std::vector<std::string_view> names;
   for (const auto& gate : kGates)
-    if (now == kOpen || now <= gate.last) names.push_back(gate.name);
+    if (now == kOpen || (gate.first <= now && now <= gate.last)) names.push_back(gate.name);
   return names;
 }
 
@@ -83,8 +95,9 @@ bool gate_enabled(const std::map<std::string, bool>& given, std::string_view nam
   const auto* gate = find_gate(name);
   if (!gate) return false;
   const auto found = given.find(std::string(name));
-  const bool obeyed = minor(kubernetes_version) <= gate->obeyed;
-  return obeyed && found != given.end() ? found->second : gate->by_default;
+  const auto now = minor(kubernetes_version);
+  if (now <= gate->obeyed && found != given.end()) return found->second;
+  return gate->default_since && now >= *gate->default_since;
 }
 
 }  // namespace kcluster

@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,15 @@ enum class Trait {
   cgroup_v1_refused,               ///< by the kubelet, unless failCgroupV1 is false
   driver_from_runtime_by_default,  ///< the kubelet asks the runtime for the cgroup driver
   driver_from_runtime_always,
+  needs_containerd_2,
+  reads_v1beta4,
+  mounts_all_of_etc_pki,  ///< later only its folders of trusted roots
+  etcd_has_readiness_probe,
+  scheduler_has_readiness_probe,
+  named_probe_ports,  ///< in the static pods and in CoreDNS
+  dns_cache_skips_cluster_domain,
+  text_log_options,    ///< in the configurations of the kubelet and kube-proxy
+  crash_loop_backoff,  ///< in the kubelet's configuration
 };
 
 inline constexpr unsigned kKubeletLag = 3;  ///< minors that a kubelet may be behind its API server
@@ -38,7 +48,8 @@ struct FeatureGate {
   std::string_view name;
   unsigned last = 0;    ///< the newest minor that knows it
   unsigned obeyed = 0;  ///< the newest minor in which it changes anything
-  bool by_default = false;
+  unsigned first = 0;   ///< the oldest minor that knows it
+  std::optional<unsigned> default_since = {};  ///< the oldest minor in which it is on by default
 };
 
 /// The names that the kubeadm of that version accepts.

@@ -29,7 +29,11 @@ using VersionSetting = Parsed<Version, Version::parse>;
 struct MinorVersions {
   unsigned minor;
   std::string_view etcd, coredns, pause;  ///< image tags
+  unsigned patch = 0;                     ///< the newest release that is known
 };
+
+/// Older ones are known so that their clusters can be inspected, repaired and upgraded.
+inline constexpr unsigned kOldestMinorOfNewClusters = 34;
 
 /// The minors this kcluster knows, oldest first.
 std::span<const MinorVersions> known_minors();

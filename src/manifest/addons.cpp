@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "kubernetes/names.h"
+#include "kubernetes/traits.h"
 #include "manifest/patches.h"
 #include "manifest/template.h"
 #include "pki/digest.h"
@@ -21,6 +22,22 @@ void sign(Json& config_map) {
   config_map["metadata"]["annotations"][names::config_hash] = "sha256:" + hex(sha256(all));
 }
 
+void cache_cluster_domain(Json& config_map) {
+  auto& corefile = config_map["data"]["Corefile"].get_ref<std::string&>();
+  const auto options = corefile.find(" {", corefile.find("cache 30"));
+  corefile.erase(options, corefile.find('}', options) + 1 - options);
+}
+
+/// The probes' ports are the last two.
+void number_probe_ports(Json& deployment) {
+  auto& container = deployment["spec"]["template"]["spec"]["containers"][0];
+  auto& ports = container["ports"];
+  for (const auto* probe : {"readinessProbe", "livenessProbe"}) {
+    container[probe]["httpGet"]["port"] = ports.back().at("containerPort");
+    ports.erase(ports.size() - 1);
+  }
+}
+
 }  // namespace
 
 std::vector<Json> coredns_objects(const CoreDnsPlan& plan, unsigned replicas) {
@@ -28,9 +45,13 @@ std::vector<Json> coredns_objects(const CoreDnsPlan& plan, unsigned replicas) {
                                   {"dns_domain", plan.dns_domain},
                                   {"address", plan.address},
                                   {"replicas", replicas}});
-  for (auto& object : out)
-    if (object["kind"] == "Deployment")
-      object = apply_patches(std::move(object), targets::coredns, plan.patches);
+  for (auto& object : out) {
+    if (object["kind"] == "ConfigMap" && !does(plan.version, Trait::dns_cache_skips_cluster_domain))
+      cache_cluster_domain(object);
+    if (object["kind"] != "Deployment") continue;
+    if (!does(plan.version, Trait::named_probe_ports)) number_probe_ports(object);
+    object = apply_patches(std::move(object), targets::coredns, plan.patches);
+  }
   return out;
 }
 

@@ -6,19 +6,22 @@
 
 namespace kcluster {
 
-/// An addon's Deployment or DaemonSet as a new version has it, with what people set on the running
-/// one.
-struct KeptSettings {
-  Json object;
-  std::vector<std::string> kept;  ///< one each: "resources {"limits":{"memory":"1Gi"}}"
+/// An object of an addon in all forms that decide about its next one.
+struct AddonVersions {
+  /// As each version of kubeadm writes it. Any of them may have written the live one.
+  std::vector<Json> former;
+  Json live;
+  Json made;     ///< for the new version
+  Json patched;  ///< the same with the user's patches, which count more than what is live
 };
 
-/// Pure. `made`: the object of the new version; `patched`: the same with the user's patches, which
-/// count more than what is live.
-///
-/// Goes by a table of fields, not by a merge of old, live and new: what a patch release of kubeadm
-/// wrote is not known to the letter, nor what the API server added to it, and each such difference
-/// would pass for the user's and outlive every upgrade. What is in no row follows the new version.
-KeptSettings keep_settings(const Json& live, const Json& made, Json patched);
+struct KeptSettings {
+  Json object;
+  /// Where the live one was changed, without values, which may be secret: "resources.limits.cpu".
+  std::vector<std::string> kept;
+};
+
+/// Pure. The new object with all that was added to the live one, changed in it or removed from it.
+KeptSettings keep_settings(const AddonVersions& versions);
 
 }  // namespace kcluster

@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "kubernetes/paths.h"
-#include "manifest/patches.h"
+#include "manifest/merge_kubelet.h"
 
 namespace kcluster {
 namespace {
@@ -64,7 +64,7 @@ Json& current_user(Json& root) {
 }  // namespace
 
 KubeletFiles kubelet_files(const KubeletPlan& plan) {
-  Json config = apply_patches(plan.config, targets::kubelet, plan.patches);
+  Json config = merge_kubelet(plan).config;
   std::string instance;
   if (plan.socket_is_local) {
     config["containerRuntimeEndpoint"] = plan.cri_socket;
@@ -72,6 +72,21 @@ KubeletFiles kubelet_files(const KubeletPlan& plan) {
   }
   return {write_yaml(config), instance,
           "KUBELET_KUBEADM_ARGS=" + in_quotes(join(plan.flags, " ")) + "\n"};
+}
+
+std::string upgraded_kubelet_flags(std::string text, const KubeletPlan& plan) {
+  const auto remove = [&](const std::string& flag) {
+    const auto start = text.find("--" + flag + "=");
+    if (start == std::string::npos) return;
+    const auto end = std::min(text.find_first_of(" \"'\n", start), text.size());
+    if (start > 0 && text[start - 1] == ' ')
+      text.erase(start - 1, end - start + 1);
+    else
+      text.erase(start, end - start + (text[end] == ' ' ? 1 : 0));
+  };
+  if (!plan.has_pause_flag) remove("pod-infra-container-image");
+  if (plan.socket_is_local) remove("container-runtime-endpoint");
+  return text;
 }
 
 std::string with_rotated_certificate(const std::string& kubeconfig, const std::string& pem_path) {

@@ -15,6 +15,10 @@ struct KubeletFiles {
 /// Throws Error (exit usage) when a patch does not fit.
 KubeletFiles kubelet_files(const KubeletPlan& plan);
 
+/// The text of kubeadm-flags.env without the flags that older kubeadms wrote and this version's
+/// does not.
+std::string upgraded_kubelet_flags(std::string text, const KubeletPlan& plan);
+
 /// The kubelet.conf with its current user pointing at a certificate file that the kubelet rotates.
 /// Throws Error when the text is no kubeconfig with a current user.
 std::string with_rotated_certificate(const std::string& kubeconfig, const std::string& pem_path);

@@ -20,6 +20,7 @@ struct Rhythm {
 
 Json probe(const StaticPodPlan& pod, const std::string& path, Rhythm rhythm) {
   Json get = {{"path", path}, {"port", kProbePort}, {"scheme", pod.probe_scheme}};
+  if (!pod.names_probe_port) get["port"] = pod.probe_port;
   if (!pod.probe_host.empty()) get["host"] = pod.probe_host;
   Json out = {{"httpGet", get},
               {"timeoutSeconds", 15},
@@ -83,6 +84,7 @@ Json container(const StaticPodPlan& pod) {
            {{{"name", kProbePort}, {"containerPort", pod.probe_port}, {"protocol", "TCP"}}})},
       {"resources", {{"requests", requests}}},
       {"volumeMounts", mounts(pod)}};
+  if (!pod.names_probe_port) out.erase("ports");
   if (!pod.env.empty()) out["env"] = environment(pod.env);
   add_probes(pod, out);
   return out;

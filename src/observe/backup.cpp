@@ -90,7 +90,9 @@ bool is_component(const std::string& name) {
 
 bool is_log(const std::string& flag) { return flag.ends_with("log-path") || flag == "log-file"; }
 
-bool is_trust_store(const Path& folder) {
+/// Only older kubeadms mount all of /etc/pki, where people also keep their own keys.
+bool is_trust_store(const Path& folder, const std::string& volume) {
+  if (folder == "/etc/pki") return volume == "etc-pki";
   return folder == "/etc/ssl/certs" || std::ranges::count(trust_folder_candidates(), folder) > 0;
 }
 
@@ -115,7 +117,8 @@ void take_directories(const Json& pod, const Json& container, Collect& collect) 
   const auto name = string_in(container, "/name");
   for (const auto& mount : list_in(container, "/volumeMounts")) {
     const Path folder = host_path(pod, name, string_in(mount, "/mountPath"));
-    if (value_in(mount, "/readOnly") == true && !folder.empty() && !is_trust_store(folder) &&
+    if (value_in(mount, "/readOnly") == true && !folder.empty() &&
+        !is_trust_store(folder, string_in(mount, "/name")) &&
         collect.kind(folder) == Stat::Kind::folder)
       collect.tree(folder);
   }

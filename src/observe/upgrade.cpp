@@ -71,6 +71,10 @@ void take_addons(const Client& api, SeenVersions& versions) {
   if (!found.empty()) versions.coredns = tag_of(string_in(found.front(), image));
   const auto proxy = api.get(apps + "daemonsets/kube-proxy");
   if (proxy) versions.kube_proxy = version_of(string_in(*proxy, image));
+  const auto calico = api.get("/apis/apps/v1/daemonsets?fieldSelector=metadata.name%3Dcalico-node");
+  if (const auto calico_image = string_in(calico.value_or(Json()), std::string("/items/0") + image);
+      calico_image.find("calico/node") != std::string::npos)
+    versions.calico = tag_of(calico_image);
 }
 
 /// Whether the data are as kubeadm or kcluster wrote them: over the values in the order of keys.

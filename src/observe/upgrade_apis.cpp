@@ -40,12 +40,19 @@ void add_use(std::map<std::string, std::string> labels, std::vector<SeenDeprecat
   if (!same) out.push_back(std::move(use));
 }
 
+/// Its older versions have left their names on objects, and it is upgraded anyway.
+bool is_control_plane(const std::string& manager) {
+  return manager.starts_with("api-priority-and-fairness-") || manager == "kube-apiserver" ||
+         manager == "kube-controller-manager" || manager == "kube-scheduler";
+}
+
 /// Who wrote fields of the listed objects through that version.
 std::vector<std::string> managers_through(const Json& list, const std::string& api_version) {
   std::set<std::string> managers;
   for (const auto& item : list_in(list, "/items"))
     for (const auto& entry : list_in(item, "/metadata/managedFields"))
-      if (string_in(entry, "/apiVersion") == api_version && managers.size() < kMostManagers)
+      if (string_in(entry, "/apiVersion") == api_version && managers.size() < kMostManagers &&
+          !is_control_plane(string_in(entry, "/manager")))
         managers.insert(string_in(entry, "/manager"));
   return {managers.begin(), managers.end()};
 }
@@ -95,7 +102,7 @@ std::vector<SeenDeprecatedUse> deprecated_in_metrics(std::string_view metrics) {
 std::vector<SeenDeprecatedUse> written_through_removed(const Client& api, unsigned server_minor) {
   std::vector<SeenDeprecatedUse> out;
   for (const auto& row : removed_apis())
-    if (row.minor == server_minor + 1)
+    if (row.minor > server_minor && !row.resource.ends_with("reviews"))  // which are not stored
       if (auto use = written_through(api, row)) out.push_back(std::move(*use));
   return out;
 }

@@ -28,7 +28,8 @@ CoreDnsPlan plan_coredns(const Config& c, const Surroundings& around) {
   return {.image = coredns_image(c.cluster),
           .dns_domain = c.cluster.networking.dns_domain,
           .address = dns_address(c.cluster.networking.service_subnet),
-          .patches = around.patches};
+          .patches = around.patches,
+          .version = c.cluster.kubernetes_version};
 }
 
 ProxyPlan plan_proxy(const Config& c, const Surroundings& around) {

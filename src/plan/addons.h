@@ -12,6 +12,7 @@ struct CoreDnsPlan {
   std::string image, dns_domain;
   std::string address;  ///< of its Service, the tenth of the first service range
   std::vector<PatchFile> patches;
+  VersionSetting version = {};  ///< of Kubernetes; empty: the newest
 };
 
 /// kube-proxy on every node.

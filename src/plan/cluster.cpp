@@ -2,6 +2,7 @@
 
 #include "base/error.h"
 #include "base/yaml.h"
+#include "config/migrate.h"
 #include "config/print.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
@@ -48,8 +49,8 @@ ApiPlan plan_api(const Config& settled) {
 }
 
 UploadConfigPlan plan_upload_config(const Config& settled) {
-  return {write_yaml(cluster_configuration_json(settled.cluster)), write_yaml(settled.kubelet),
-          !settled.kubelet_given};
+  return {write_yaml(stored_cluster(cluster_configuration_json(settled.cluster))),
+          write_yaml(settled.kubelet), !settled.kubelet_given};
 }
 
 UploadCertsPlan plan_upload_certs(const Config& settled) {

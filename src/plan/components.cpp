@@ -67,6 +67,13 @@ Json proxy_zeros() {
   return zeros;
 }
 
+/// Without the fields that the version does not have yet.
+Json zeros_for(const VersionSetting& version, Json zeros) {
+  if (!does(version, Trait::text_log_options)) zeros["logging"]["options"].erase("text");
+  if (!does(version, Trait::crash_loop_backoff)) zeros.erase("crashLoopBackOff");
+  return zeros;
+}
+
 /// kubeadm's own wishes, which the user's values override.
 Json kubelet_wishes(const ClusterConfiguration& cluster) {
   const auto& services = cluster.networking.service_subnet.value();
@@ -116,7 +123,7 @@ const Kind& kind_of(Role role) {
 }  // namespace
 
 Json complete_kubelet(const Config& config) {
-  Json out = kubelet_zeros();
+  Json out = zeros_for(config.cluster.kubernetes_version, kubelet_zeros());
   lay(out, kubelet_wishes(config.cluster));
   lay(out, config.kubelet);
   // "" is a value of its own here: no resolv.conf at all.
@@ -130,7 +137,7 @@ Json complete_kubelet(const Config& config) {
 }
 
 Json complete_proxy(const Config& config) {
-  Json out = proxy_zeros();
+  Json out = zeros_for(config.cluster.kubernetes_version, proxy_zeros());
   lay(out, proxy_wishes(config));
   lay(out, config.proxy);
   write_durations(out, kind_of(Role::proxy).fields);

@@ -45,7 +45,9 @@ KubeletPlan plan_kubelet(const Config& settled, const Surroundings& around, Tain
   plan.socket_is_local = gate_enabled(settled.cluster.feature_gates, kLocalSocketGate,
                                       settled.cluster.kubernetes_version);
   if (!plan.socket_is_local) defaults.push_back({"container-runtime-endpoint", node.cri_socket});
-  if (does(settled.cluster.kubernetes_version, Trait::pause_image_flag))
+  plan.minor = settled.cluster.kubernetes_version.value().value_or(Version()).minor;
+  plan.has_pause_flag = does(settled.cluster.kubernetes_version, Trait::pause_image_flag);
+  if (plan.has_pause_flag)
     defaults.push_back({"pod-infra-container-image", pause_image(settled.cluster)});
   plan.config = settled.kubelet;
   set_resolver(plan.config, around);

@@ -77,6 +77,16 @@ void settle_version(ClusterConfiguration& cluster, const Seen& seen) {
   cluster.kubernetes_version = version->text();
 }
 
+void require_version_for_new_cluster(const VersionSetting& version) {
+  if (const auto& parsed = version.value(); parsed && parsed->minor < kOldestMinorOfNewClusters)
+    throw Error(
+        fmt::format("Kubernetes {} is not supported for a new cluster", version.text()),
+        fmt::format("set kubernetesVersion to a version from v1.{} to v1.{}; older ones are only "
+                    "supported in clusters that exist",
+                    kOldestMinorOfNewClusters, known_minors().back().minor),
+        Exit::usage);
+}
+
 void settle_socket(NodeRegistration& node, const Seen& seen) {
   if (node.cri_socket.empty()) node.cri_socket = detected_socket(seen);
   if (node.cri_socket.front() == '/') node.cri_socket.insert(0, "unix://");

@@ -19,4 +19,7 @@ void settle_socket(NodeRegistration& node, const Seen& seen);
 void settle_node(NodeRegistration& node, const Seen& seen);
 void settle_address(ApiEndpoint& api, const Seen& seen);
 
+/// Throws Error (exit usage) for a version that is only supported in clusters that exist.
+void require_version_for_new_cluster(const VersionSetting& version);
+
 }  // namespace kcluster

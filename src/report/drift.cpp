@@ -71,6 +71,7 @@ void settle_container(Json& container) {
 }
 
 Json settled(Json pod) {
+  if (pod["metadata"].is_object()) pod["metadata"].erase("creationTimestamp");  // before v1.34
   pod.erase("status");
   if (!pod.contains("spec") || !pod["spec"].is_object()) return pod;
   auto& spec = pod["spec"];

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "plan/machines/few_names.h"
+#include "plan/upgrade/etcd_step.h"
 #include "report/columns.h"
 #include "report/manual_changes.h"
 #include "report/preflight.h"
@@ -69,9 +70,35 @@ std::string runtime_note(const SeenUpgrade& seen, const Version& target) {
       behind.push_back(node.name);
   if (behind.empty()) return {};
   return fmt::format(
-      "\nCRI-O has to follow to 1.{0} on {1}. While a node is drained for its kubelet, change\n"
-      "the version in CRI-O's package source to v1.{0}, and upgrade the package cri-o.\n",
+      "\nCRI-O has to follow to 1.{0} on {1}. `kcluster apply` does that. By hand, run this while a\n"
+      "node is drained for its kubelet: /usr/share/kcluster/upgrade-runtime.sh cri-o 1.{0}\n",
       target.minor, few_names(behind));
+}
+
+std::vector<std::string> names(const std::set<std::string>& nodes) {
+  return {nodes.begin(), nodes.end()};
+}
+
+Json path_json(const std::vector<UpgradeStep>& path) {
+  Json list = Json::array();
+  for (const auto& step : path)
+    list.push_back({{"version", step.version.text()},
+                    {"etcdFirst", step.etcd_patch ? etcd_tag(*step.etcd_patch) : ""},
+                    {"kubelets", step.kubelets}});
+  return list;
+}
+
+std::string path_words(const std::vector<UpgradeStep>& path) {
+  Rows rows{{"CONTROL PLANES", "ETCD FIRST", "THEN THE KUBELETS OF"}};
+  for (const auto& step : path)
+    if (&step != &path.front() || !step.kubelets.empty())
+      rows.push_back({step.version.text(), step.etcd_patch ? etcd_tag(*step.etcd_patch) : "-",
+                      or_dash(few_names(names(step.kubelets)))});
+  return fmt::format(
+      "\nThe steps:\n\n{}\nTo take them all, set kubernetesVersion: {} in the file that\n`kcluster "
+      "config print machines` prints, and run: kcluster apply -f FILE\n\nTo take them by hand, "
+      "start with:\n\n\tkcluster upgrade plan {}\n",
+      columns(rows), path.back().version.text(), path[1].version.text());
 }
 
 std::string offer_words(const UpgradeOffer& offer, const SeenUpgrade& seen) {
@@ -84,7 +111,8 @@ std::string offer_words(const UpgradeOffer& offer, const SeenUpgrade& seen) {
         "\nKubelets, each by its package once the control plane runs that version:\n\n" + kubelets;
   out += runtime_note(seen, offer.upgrade.version) + "\n" + table(report_of(offer));
   if (!offer.manual_changes.empty())
-    out += "\nManual changes of static pod manifests:\n\n" + change_lines(offer.manual_changes);
+    out += "\nManual changes on this node:\n\n" + change_lines(offer.manual_changes);
+  if (!offer.path.empty()) return out + path_words(offer.path);
   out += "\nThe order:\n\n" + turns_table(offer.turns);
   return out + fmt::format("\nStart with:\n\n\tkcluster upgrade apply {}{}\n", version,
                            pre_release_flag(offer.upgrade.version));
@@ -133,6 +161,7 @@ Result targets(const std::vector<UpgradeOffer>& offers) {
     list.push_back({{"version", offer.upgrade.version.text()},
                     {"preflight", to_json(report_of(offer))},
                     {"order", turns_json(offer.turns)},
+                    {"path", path_json(offer.path)},
                     {"manualChanges", to_json(offer.manual_changes)}});
   }
   return {"targets", std::move(list), ""};

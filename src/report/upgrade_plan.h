@@ -6,6 +6,7 @@
 #include "base/report.h"
 #include "plan/pods/manual_changes.h"
 #include "plan/upgrade/order.h"
+#include "plan/upgrade/path.h"
 #include "plan/upgrade/seen.h"
 #include "plan/upgrade/versions.h"
 
@@ -17,7 +18,8 @@ struct UpgradeOffer {
   std::vector<ComponentUpgrade> components;
   std::vector<UpgradeTurn> turns;
   std::vector<Checked> checks;  ///< with the ignored ones as warnings
-  std::vector<ManualChange> manual_changes;  ///< of this node's manifests
+  std::vector<ManualChange> manual_changes;  ///< of this node's manifests and kubelet
+  std::vector<UpgradeStep> path = {};        ///< if it leads through other minor versions
 };
 
 /// The result of `kcluster upgrade plan`: kubeadm's UpgradePlan (output.kubeadm.k8s.io/v1alpha3)

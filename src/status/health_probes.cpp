@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "base/json_in.h"
 #include "base/yaml.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
@@ -21,6 +22,10 @@ Json read_one(const std::string& path, const Files& files) {
   if (auto root = text ? first_mapping(*text, path) : std::nullopt) return *root;
   throw Error("there is no valid " + path + " to read its health check address from",
               "run the earlier phases first: control-plane, etcd, kubelet-start");
+}
+
+std::string manifest_of(const std::string& component) {
+  return std::string(paths::manifests) + "/" + component + ".yaml";
 }
 
 std::string flag(const std::vector<std::string>& command, const std::string& name,
@@ -55,6 +60,10 @@ constexpr const char* kApiServer = "kube-apiserver";
 HealthProbe local_probe(const LocalComponent& component, const Files& files) {
   const auto command = component_command(component.name, files);
   HealthProbe probe{component.name, {}, component.path};
+  const auto pod = read_one(manifest_of(component.name), files);
+  // The scheduler has no /livez before v1.31.
+  if (string_in(pod, "/spec/containers/0/livenessProbe/httpGet/path") == "/healthz")
+    probe.path = "/healthz";
   probe.endpoint.url = "https://" + host_port(reachable(flag(command, "bind-address", "127.0.0.1")),
                                               port_flag(command, component.port));
   probe.endpoint.verify = Endpoint::Verify::no;
@@ -73,7 +82,7 @@ HealthProbe api_probe(const WaitPlan& plan, Endpoint api, const Files& files) {
 }  // namespace
 
 std::vector<std::string> component_command(const std::string& component, const Files& files) {
-  const auto path = std::string(paths::manifests) + "/" + component + ".yaml";
+  const auto path = manifest_of(component);
   const auto pod = read_one(path, files);
   if (auto command = pod_command(pod, component)) return *command;
   throw Error(path + " has no container " + component,

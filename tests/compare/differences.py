@@ -125,7 +125,8 @@ ROWS = [
                "etcd members, deprecated APIs in use, removed flags and feature gates, and disruption budgets are "
                "checked as well."),
     Difference("upgrade", "Downgrades are refused; kubeadm allows one minor version."),
-    Difference("upgrade", "Changes made by hand in static pod manifests, CoreDNS and kube-proxy are kept and listed; "
+    Difference("upgrade", "Changes made by hand in static pod manifests, the kubelet's configuration, CoreDNS and "
+               "kube-proxy are kept and listed; "
                "--reset-manual-changes goes back to the configuration. kubeadm overwrites them."),
     Difference("upgrade", "Corefile plugins without a known migration are kept with a warning; kubeadm stops "
                "(CoreDNSUnsupportedPlugins)."),

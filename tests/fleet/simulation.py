@@ -73,14 +73,15 @@ def lose_machine(call: Call, name: str) -> dict[str, Any]:
 class Fleet:
     """Blank machines c1, c2, … and w1, w2, …, a laptop, and a file for them."""
 
-    def __init__(self, control_planes: int, workers: int) -> None:
+    def __init__(self, control_planes: int, workers: int, version: str = OLD) -> None:
+        self.first_version = version
         self.simulator = subprocess.Popen([SIMULATOR], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.names: list[str] = []
         self.file: dict[str, Any] = {"apiVersion": "kcluster.dev/v1alpha1", "kind": "Machines", "machines": []}
         self.cluster: dict[str, Any] = {
             "apiVersion": "kubeadm.k8s.io/v1beta4",
             "kind": "ClusterConfiguration",
-            "kubernetesVersion": OLD,
+            "kubernetesVersion": version,
             "controlPlaneEndpoint": "10.0.0.100:6443",
             "encryptionAlgorithm": "ECDSA-P256",
         }
@@ -112,7 +113,7 @@ class Fleet:
 
     def add(self, name: str, role: str) -> None:
         address = f"10.0.{1 + len(self.names) // 250}.{1 + len(self.names) % 250}"
-        self.request(do="add", name=name, address=address, kubelet=OLD)
+        self.request(do="add", name=name, address=address, kubelet=self.first_version)
         self.names.append(name)
         self.file["machines"].append({"name": name, "address": address, "role": role})
 

@@ -61,6 +61,24 @@ class Replicas(FleetTest):
         self.fleet.api("/api/v1/namespaces/default/pods/shop-1", "DELETE")
         self.fleet.run(*REBOOT).check()
 
+    def test_a_drain_that_is_typed_on_a_node_keeps_one_too(self):
+        self.fleet.run("upgrade", "apply", NEW, "--yes", on="c1").check()
+        for number in (1, 2):
+            self.fleet.start_pod(f"shop-{number}", "c2", "shop", start=NEVER)
+        run = self.fleet.run("upgrade", "node", "--drain", on="c2")
+        self.assertRegex(run.error, "last ready replica of ReplicaSet default/shop")
+        self.assertEqual((ready(self.fleet.pods("shop")), run.incidents), (1, []))
+
+    def test_one_that_new_kubelet_settings_break_stops_the_run_before_the_next_machine(self):
+        self.fleet.file["kubelet"] = [{"role": "worker", "settings": {"maxPods": 50}}]
+        with self.fleet.scenario():
+            (call,) = (call for call in self.fleet.run(*APPLY).calls if call[0] == "w1" and call[1].startswith("step "))
+        unready = {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}
+        breaks = {"do": "api", "method": "PATCH", "path": "/api/v1/namespaces/default/pods/web-w1", "body": unready}
+        run = self.fleet.run(*APPLY, fault=meanwhile(call, breaks))
+        self.assertRegex(run.error, "(?s)w1: .*default/web has 1 of 2 replicas ready")
+        self.assertNotIn("maxPods", self.fleet.read("w2", "/var/lib/kubelet/config.yaml"))
+
     def test_an_invalid_timeout_is_refused(self):
         for words in (REBOOT, APPLY):
             self.assertIn("in --workload-timeout", self.refused(*words, "--workload-timeout=-1s"))
@@ -109,6 +127,29 @@ class Addons(FleetTest):
         self.fleet.cluster["kubernetesVersion"] = NEW
         self.fleet.api(self.PROXY, "PATCH", self.BROKEN)
         self.fleet.run(*APPLY).check()
+
+
+class SinglePoints(FleetTest):
+    def status(self):
+        return json.loads(self.fleet.run("status", "-o", "json", on="c1").out)
+
+    def test_status_names_the_members_that_etcd_cannot_spare(self):
+        self.assertEqual(self.status()["singlePointsOfFailure"], [])
+        self.fleet.power("c3", "off")
+        stops = {each["node"]: each["stops"] for each in self.status()["singlePointsOfFailure"]}
+        self.assertEqual(stops, {"c1": ["the API"], "c2": ["the API"]})
+
+    def test_status_warns_of_dns_on_one_node_and_the_plan_of_a_join_says_that_a_pod_moves(self):
+        owner = {"kind": "ReplicaSet", "name": "coredns-1", "uid": "dns", "controller": True}
+        labels = {"k8s-app": "kube-dns", "pod-template-hash": "1"}
+        status = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
+        for name in ("coredns-a", "coredns-b"):
+            metadata = {"name": name, "labels": labels, "ownerReferences": [owner]}
+            pod = {"metadata": metadata, "spec": {"nodeName": "c1"}, "status": status}
+            self.fleet.api("/api/v1/namespaces/kube-system/pods", "POST", pod)
+        self.assertIn("all pods of CoreDNS run on c1", " ".join(self.status()["warnings"]))
+        self.fleet.add("w3", "worker")
+        self.assertIn("coredns on c1: one of its pods is evicted", self.fleet.run(*APPLY, "--dry-run").check().out)
 
 
 class Kernels(FleetTest):

@@ -63,8 +63,13 @@ void add_upgrade_flags(CLI::App& command, UpgradeRequest& options, UpgradeComman
   if (which != UpgradeCommand::plan)
     command.add_flag(
         "--reset-manual-changes", options.settings.reset_manual_changes,
-        "replace changes made by hand in static pod manifests with the cluster's configuration; "
-        "etcd's data directory and the flags needed to read stored data are kept");
+        "replace changes made by hand in static pod manifests and in the kubelet's configuration "
+        "with the cluster's configuration; etcd's data directory and the flags needed to read "
+        "stored data are kept");
+  if (node || which == UpgradeCommand::apply)
+    command.add_option("--final-version", options.final_version,
+                       "the version that further upgrades will end at: check now what stands in "
+                       "its way, and keep the first backup until then");
   if (node || which == UpgradeCommand::apply) add_work_flags(command, flags);
   if (node || which == UpgradeCommand::apply) add_bundle_choice(command, options.bundle);
   if (which == UpgradeCommand::apply)

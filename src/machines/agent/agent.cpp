@@ -255,7 +255,7 @@ class NodeAgent : public Agent {
       return {};
     }
     const AsidePlan plan{{"etcd", "kube-apiserver"},
-                         Path(paths::state) / "restart-aside",
+                         paths::restart_aside,
                          kubelet_socket(ports_.files),
                          ports_.system.facts().program};
     const auto runtime = [&] { return ports_.cri(plan.cri_socket); };
@@ -395,7 +395,8 @@ class NodeAgent : public Agent {
   /// What kcluster's package would bring: the program, its scripts and the kubelet's drop-in.
   Json install(const Json& request) {
     auto& files = ports_.files;
-    for (const auto* name : {"setup-common.sh", "setup-container.sh", "setup-kubetools.sh"})
+    for (const auto* name :
+         {"setup-common.sh", "setup-container.sh", "setup-kubetools.sh", "upgrade-runtime.sh"})
       files.write(Path(kAgentCache) / name, find_template(name).text, {0755});
     if (kubelet_flag(files, "--bootstrap-kubeconfig").path.empty())
       files.write(Path(paths::systemd_units) / "kubelet.service.d/10-kcluster.conf",

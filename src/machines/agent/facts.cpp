@@ -133,6 +133,8 @@ MachineFacts observe_machine(const Files& files, const System& system,
   if (const auto names = cni_configurations(files); !names.empty()) facts.cni_file = names.front();
   facts.keepalived = files.look(kKeepalived).has_value();
   facts.unfinished = unfinished_command(files);
+  if (facts.unfinished == "upgrade apply" || facts.unfinished == "upgrade node")
+    facts.upgrade_target = read_upgrade(files)->spec.to;
   for (const auto* kind : {"service", "timer"})
     facts.backup_units +=
         files.read(fmt::format("{}/{}.{}", paths::systemd_units, etcd_backup_timer, kind))

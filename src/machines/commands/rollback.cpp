@@ -1,6 +1,7 @@
 #include "machines/commands/rollback.h"
 
 #include "plan/machines/setup.h"
+#include "plan/machines/upgrade.h"
 #include "plan/machines/upkeep.h"
 
 namespace kcluster {
@@ -8,10 +9,14 @@ namespace {
 
 void downgrade_kubelet(const MachineAction& action, Maintenance& maintenance, Members& members) {
   auto& remote = members.fleet.at(action.machine);
-  if (const auto& facts = members.facts(action.machine); facts.kubelet != action.member) {
-    auto previous = members.file;
-    previous.config.cluster.kubernetes_version = action.member;
-    remote.install_kcluster(facts.program);  // with the scripts
+  const auto& facts = members.facts(action.machine);
+  const bool installs = facts.kubelet != action.member;
+  if (installs || action.runtime) remote.install_kcluster(facts.program);  // with the scripts
+  if (action.runtime)
+    remote.step_of_program("install " + action.runtime->runtime,
+                           action.runtime->command(kAgentCache));
+  if (installs) {
+    const auto previous = with_version(members.file, action.member);
     remote.step_of_program("install kubelet", setup_command(previous, "kubelet", kAgentCache));
   }
   remote.step("restart the kubelet", node_command::restart_kubelet());

@@ -9,6 +9,7 @@
 #include "machines/executor/user_kubeconfig.h"
 #include "phases/drain.h"
 #include "plan/machines/maintenance.h"
+#include "plan/pods/manual_changes.h"
 #include "report/columns.h"
 #include "report/impact.h"
 #include "report/printable.h"
@@ -123,7 +124,11 @@ void Executor::refuse_what_would_fail(const FleetPlan& plan, Members& members) {
     const bool evicts = evicts_pods(action, members.survey);
     const auto check = [&, evicts] {
       if (evicts) maintenance.check(action);
-      if (action.check) fleet_.at(action.machine).run(*action.check);
+      if (!action.check) return;
+      fleet_.at(action.machine).run(*action.check, [&](const Event& warning) {
+        if (warning.subject == kLostChanges || warning.subject == "PodNetworkVersion")
+          fleet_.warn(action.machine, warning.text);  // the action itself shows the others
+      });
     };
     if (evicts || action.check)
       queues.add({action.machine}, [&, check] { fleet_.attempt_on(action.machine, check); });

@@ -23,6 +23,7 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kLockHolder = "kcluster -f";
+constexpr Millis kRolloutPerNode = Seconds(15);
 
 std::optional<std::string> unfinished_rollout_of(const WorkloadId& addon, const Client& api) {
   const Json metadata{{"namespace", addon.space}, {"name", addon.name}};
@@ -30,23 +31,27 @@ std::optional<std::string> unfinished_rollout_of(const WorkloadId& addon, const 
       {{"apiVersion", "apps/v1"}, {"kind", addon.kind}, {"metadata", metadata}}, api);
 }
 
-/// Replacing all pods of a DaemonSet takes long in a large cluster, so one new pod that is ready
-/// will do.
-std::optional<std::string> unready_addon(const WorkloadId& addon, const Client& api) {
-  if (has_ready_new_pod(api.get(addon.path()).value_or(Json()))) return std::nullopt;
+std::optional<std::string> unready_addon(const WorkloadId& addon, Rollout extent,
+                                         const Client& api) {
+  if (extent == Rollout::begun && has_ready_new_pod(api.get(addon.path()).value_or(Json())))
+    return std::nullopt;
   return unfinished_rollout_of(addon, api);
 }
 
 std::vector<PlannedDrain> planned_drains(const std::vector<FleetStage>& stages,
                                          const Survey& survey) {
   std::vector<PlannedDrain> drains;
-  std::set<std::string> removed;
+  std::set<std::string> removed, planned;
   for (const auto& stage : stages) {
     std::set<std::string> batch;
     const auto first = drains.size();
     for (const auto& lane : stage.lanes)
       for (auto action = lane.begin(); action != lane.end(); ++action) {
         if (!evicts_pods(*action, survey)) continue;
+        // An upgrade through several minor versions drains the same nodes again.
+        if (action->kind == MachineAction::Kind::upgrade_kubelet &&
+            !planned.insert(action->machine).second)
+          continue;
         (action->drains ? batch : removed).insert(action->machine);
         drains.push_back({action->machine,
                           {},
@@ -158,8 +163,7 @@ bool Maintenance::lacks_replicas(const std::string& name) {
 
 void Maintenance::await_workloads(const std::string& name) {
   auto api = members_.api(name);
-  const auto before = noted_counts(api.get("/api/v1/nodes/" + name).value_or(Json()));
-  await_replicas(plan_.drain_of(name), before, NodeState::open, api, members_.here.clock);
+  await_noted_replicas(plan_.drain_of(name), NodeState::open, api, members_.here.clock);
   forget_moved_workloads(name, api);
   spread_dns(name);
 }
@@ -188,12 +192,13 @@ void Maintenance::note_addons() {
       ready_addons_->push_back(addon);
 }
 
-void Maintenance::await_addons() {
+void Maintenance::await_addons(Rollout extent) {
   if (!ready_addons_ || !plan_.drain_of({}).waits_for_workloads()) return;
+  auto limit = std::chrono::duration_cast<Millis>(plan_.workload_timeout);
+  if (extent == Rollout::complete) limit += kRolloutPerNode * std::ssize(members_.survey.nodes);
   for (const auto& addon : *ready_addons_)
-    members_.here.clock.await(addon.name + " to be ready",
-                              std::chrono::duration_cast<Millis>(plan_.workload_timeout),
-                              [&] { return unready_addon(addon, members_.api()); });
+    members_.here.clock.await(addon.name + " to be ready", limit,
+                              [&] { return unready_addon(addon, extent, members_.api()); });
 }
 
 bool evicts_pods(const MachineAction& action, const Survey& survey) {

@@ -9,6 +9,10 @@
 
 namespace kcluster {
 
+/// Replacing all pods of a DaemonSet takes long in a large cluster, so one new pod that is ready
+/// may do. Not before another upgrade: kube-proxy would fall further and further behind.
+enum class Rollout { begun, complete };
+
 /// The one drain of all commands with -f.
 class Maintenance {
  public:
@@ -36,7 +40,7 @@ class Maintenance {
   /// Before an upgrade: notes which of kube-proxy and CoreDNS are ready.
   void note_addons();
   /// Until those have taken their new version well.
-  void await_addons();
+  void await_addons(Rollout extent);
 
   /// Until `missing` has nothing more to say of the Node, and it is Ready.
   void await_node(const std::string& name,

@@ -164,7 +164,9 @@ class StageRunner {
     members_.here.clock.await("the cluster to be healthy", kHealthy, [&] {
       return unhealthy_component(file_, machines, members_.control_plane());
     });
-    if (stage.upgrades_control_plane()) maintenance_.await_addons();
+    if (!stage.upgrades_control_plane()) return;
+    const bool is_last = stage.lanes.front().front().version == file_.version();
+    maintenance_.await_addons(is_last ? Rollout::begun : Rollout::complete);
   }
 
   Json dispatch(const Turn& turn) {
@@ -202,7 +204,7 @@ class StageRunner {
                            .node = spec.name,
                            .role = spec.control_plane ? "control-plane" : "worker",
                            .address = spec.address,
-                           .version = file_.version(),
+                           .version = action.version.empty() ? file_.version() : action.version,
                            .moment = std::string(moment_name(hook.moment))};
     if (hook.local)
       return run_user_program(hook, which, facts, members_.here,

@@ -58,7 +58,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    images, bridge_timer, initial_control_planes, etcd_member,
                                    restore, restore_finished, recovery, kubelet_socket, file_sets,
                                    etcd_image, owes_backup, newer_kcluster, packaged_program,
-                                   needs_reboot, changing_cas, init_has_graceful_shutdown)
+                                   needs_reboot, changing_cas, init_has_graceful_shutdown,
+                                   upgrade_target)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KnownMembers, all, responding, has_quorum)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TcpTarget, name, address, port)

@@ -7,12 +7,10 @@
 #include "base/text.h"
 #include "kubernetes/names.h"
 #include "plan/endpoint.h"
-#include "plan/images.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
+#include "plan/machines/upgrade.h"
 #include "plan/pods/args.h"
-#include "plan/upgrade/etcd_step.h"
-#include "plan/upgrade/versions.h"
 
 namespace kcluster {
 namespace {
@@ -125,44 +123,6 @@ bool is_on_segment_of(const SeenMachine& machine, const std::string& address) {
   });
 }
 
-bool ignores(const MachinesFile& file, const std::string& check) {
-  return std::ranges::any_of(
-      file.config.init.node.ignore_preflight_errors,
-      [&](const std::string& name) { return lower(name) == "all" || lower(name) == lower(check); });
-}
-
-/// Without its digest, up to and including the colon before its tag.
-std::string before_tag(const std::string& image) {
-  return image.substr(0, image.rfind(':', image.find('@')) + 1);
-}
-
-std::optional<Version> etcd_version(const SeenMachine& machine) {
-  if (!machine.is_member()) return std::nullopt;
-  const auto& image = machine.facts->etcd_image;
-  return tag_version(image.substr(0, image.find('@')).substr(before_tag(image).size()));
-}
-
-/// A machine that may not pull must have the image already, or get it from the bundle.
-void check_etcd_step(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
-                     std::vector<Finding>& faults) {
-  const auto step = etcd_step(file, survey, machine);
-  if (!step || (file.bundle.empty() && file.config.init.node.image_pull_policy != "Never")) return;
-  const auto& image = step->image;
-  const auto is_it = [&](const std::string& name) {
-    return name == image || name == "docker.io/" + image;
-  };
-  if (std::ranges::any_of(machine.facts->images, is_it) ||
-      std::ranges::any_of(survey.bundled_images, is_it))
-    return;
-  faults.push_back(fault(machine.spec.name,
-                         fmt::format("it lacks {}, which etcd must run before the upgrade to {}",
-                                     image, file.version()),
-                         file.bundle.empty()
-                             ? "import that image there, since imagePullPolicy is Never"
-                             : "run `kcluster config images pull --image " + image +
-                                   "` where you created the bundle, and create it again"));
-}
-
 void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
                    std::vector<Finding>& faults) {
   const auto& name = machine.spec.name;
@@ -171,23 +131,21 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
                                   "run `kcluster reset` there, and it joins again"));
   if (const auto& first = machine.facts->cni_file;
       !machine.is_member() && !first.empty() && first < cni_file_of(survey.network) &&
-      first.find("multus") == std::string::npos && !ignores(file, "PreviousPodNetwork"))
+      first.find("multus") == std::string::npos && !file.ignores("PreviousPodNetwork"))
     faults.push_back(fault(
         name,
         "its runtime would use /etc/cni/net.d/" + first + " instead of this cluster's network",
         "run `kcluster reset --clean-network` there, or move that file away"));
   if (const auto& leader = survey.machine(survey.leader).spec;
       file.has_bridge() && !machine.is_member() && !machine.facts->networks.empty() &&
-      !is_on_segment_of(machine, leader.address) && !ignores(file, "BridgeSegment"))
+      !is_on_segment_of(machine, leader.address) && !file.ignores("BridgeSegment"))
     faults.push_back(fault(name,
                            fmt::format("the bridge network needs all nodes on one network segment, "
                                        "but it is not on that of {} ({})",
                                        leader.name, leader.address),
                            "move it there, or use a podNetwork that works across routers"));
-  check_etcd_step(file, survey, machine, faults);
   if (file.install_packages) return;
   auto missing = missing_packages(file, machine);
-  if (needs_new_kubelet(file, survey, machine)) missing.emplace_back("kubelet");
   std::ranges::replace(missing, std::string("kubelet"), "kubelet " + file.version());
   if (!missing.empty())
     faults.push_back(
@@ -201,9 +159,6 @@ void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<F
     faults.push_back(fault(
         "kubernetesVersion", "the cluster already runs " + survey.version,
         "set that version; to undo an upgrade, on each control plane: kcluster upgrade rollback"));
-  if (wanted.minor > running.minor + 1)
-    faults.push_back(fault("kubernetesVersion", "it skips a minor version after " + survey.version,
-                           fmt::format("apply v1.{} first", running.minor + 1)));
   if (!survey.endpoint.empty() && !file.endpoint().empty() &&
       (survey.endpoint != file.endpoint() || survey.virtual_ip != file.virtual_ip))
     faults.push_back(fault(
@@ -220,51 +175,6 @@ std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machi
   if (machine.is_member()) return "";
   if (!socket.empty()) return runtime_of_socket(socket);
   return present.empty() ? "containerd" : present.size() == 1 ? runtime_of_socket(present[0]) : "";
-}
-
-std::optional<EtcdStep> etcd_step(const MachinesFile& file, const Survey& survey,
-                                  const SeenMachine& machine) {
-  const auto own = etcd_version(machine);
-  const auto wanted = Version::parse(file.version());
-  if (!own || !wanted || ignores(file, "EtcdVersionSkew")) return std::nullopt;
-  std::vector<Version> members;
-  bool upgrades = survey.version != file.version();
-  for (const auto& each : survey.machines) {
-    const auto version = etcd_version(each);
-    if (!version) continue;
-    const auto& unfinished = each.facts->unfinished;
-    // Such an upgrade has passed its preflight, and no other change can run until it ends.
-    if (unfinished == "upgrade apply" || unfinished == "upgrade node") return std::nullopt;
-    members.push_back(*version);
-    upgrades |= each.facts->control_plane != file.version();
-  }
-  const auto target = tag_version(target_etcd(file.config.cluster, *wanted));
-  const auto floor = upgrades && target ? etcd_floor(members, *target) : std::nullopt;
-  if (!floor || *own >= *floor) return std::nullopt;
-  // The manifest's repository stays, unless the same run changes it first.
-  const bool moves =
-      std::any_of(survey.settings.begin(), survey.settings.end(), [](const Json& each) {
-        const auto key = string_in(each, "/key");
-        return key == "imageRepository" || key == "etcd.local.imageRepository";
-      });
-  const auto image = moves ? etcd_image(file.config.cluster) : machine.facts->etcd_image;
-  return EtcdStep{etcd_tag(*floor), before_tag(image) + etcd_tag(*floor)};
-}
-
-std::vector<std::string> images_to_pull(const MachinesFile& file, const Survey& survey,
-                                        const SeenMachine& machine) {
-  const bool pulls_in_init =
-      !survey.exists && machine.spec.name == survey.leader && survey.initial_control_planes.empty();
-  const bool current = machine.is_member() && running_kubelet(survey, machine) == file.version();
-  if (pulls_in_init || current || !file.bundle.empty() ||
-      file.config.init.node.image_pull_policy == "Never")
-    return {};
-  auto wanted = machine.spec.control_plane ? images(file.config) : worker_images(file.config);
-  if (const auto step = etcd_step(file, survey, machine)) wanted.push_back(step->image);
-  std::erase_if(wanted, [&](const std::string& image) {
-    return std::ranges::count(machine.facts->images, image) > 0;
-  });
-  return wanted;
 }
 
 std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine) {
@@ -288,11 +198,6 @@ std::vector<std::string> packages_to_set_up(const MachinesFile& file, const Seen
       machine.facts->unfinished.empty() && machine.unsupported_system.empty())
     packages.insert(packages.begin(), runtime);
   return packages;
-}
-
-bool needs_new_kubelet(const MachinesFile& file, const Survey& survey, const SeenMachine& machine) {
-  return machine.is_member() && machine.facts->kubelet != file.version() &&
-         running_kubelet(survey, machine) != file.version();
 }
 
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine) {
@@ -411,6 +316,7 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
   std::vector<Finding> faults;
   if (survey.exists) check_cluster(file, survey, faults);
   if (!faults.empty()) return faults;
+  faults = FleetUpgrade(file, survey).faults();
   for (const auto& machine : survey.machines) {
     const auto& name = machine.spec.name;
     if (machine.facts) check_machine(file, survey, machine, faults);

@@ -15,8 +15,6 @@ std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machi
 /// What the set-up scripts are run for: the missing packages, and the runtime of every new machine,
 /// because one that came with Docker or as a bare package does not suit Kubernetes yet.
 std::vector<std::string> packages_to_set_up(const MachinesFile& file, const SeenMachine& machine);
-/// Whether a member's kubelet has to be replaced for the file's version.
-bool needs_new_kubelet(const MachinesFile& file, const Survey& survey, const SeenMachine& machine);
 /// The version that the machine's Node reports.
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine);
 std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey);
@@ -53,18 +51,6 @@ std::vector<Finding> identity_faults(const Survey& survey, const std::string& en
 /// What else the file asks for that cannot be done.
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
                                   const ApplyChoices& choices);
-
-/// The patch release that a member's etcd must run before the upgrade takes it to its next minor
-/// version.
-struct EtcdStep {
-  std::string tag, image;
-};
-std::optional<EtcdStep> etcd_step(const MachinesFile& file, const Survey& survey,
-                                  const SeenMachine& machine);
-
-/// Those that the machine lacks for its join or upgrade, and can pull beforehand.
-std::vector<std::string> images_to_pull(const MachinesFile& file, const Survey& survey,
-                                        const SeenMachine& machine);
 
 /// Whether two lists of CA pins have one in common.
 bool share_a_pin(const std::vector<std::string>& some, const std::vector<std::string>& others);

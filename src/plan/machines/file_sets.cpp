@@ -26,10 +26,14 @@ bool is_mounted(const std::string& path, const ControlPlaneComponent& component,
   const auto covers = [&](const std::string& mount) {
     return (path + "/").starts_with(mount.ends_with('/') ? mount : mount + "/");
   };
+  const auto is_covering_trust_folder = [&](const char* folder) {
+    return covers(folder) && mounts_trust_folder({}, folder);  // also after every upgrade
+  };
   // The scheduler has neither the certificates nor the system's CAs.
-  const bool has_usual_mounts = &component != &cluster.scheduler &&
-                                (covers(cluster.certificates_dir) || covers("/etc/ssl/certs") ||
-                                 std::ranges::any_of(trust_folder_candidates(), covers));
+  const bool has_usual_mounts =
+      &component != &cluster.scheduler &&
+      (covers(cluster.certificates_dir) || covers("/etc/ssl/certs") ||
+       std::ranges::any_of(trust_folder_candidates(), is_covering_trust_folder));
   return has_usual_mounts ||
          std::ranges::any_of(component.extra_volumes, covers, &HostPathMount::mount_path);
 }

@@ -32,18 +32,18 @@ class HookPlanner {
     for (const auto& action : given) {
       const bool joins = action.kind == Kind::init || action.kind == Kind::join ||
                          action.kind == Kind::restore_onto_new_machine;
-      if (joins && joining_.insert(action.machine).second)
-        add(Moment::before_join, action.machine, lane);
-      if (action.drains) add(Moment::before_drain, action.machine, lane);
+      if (joins && joining_.insert(action.machine).second) add(Moment::before_join, action, lane);
+      if (action.drains) add(Moment::before_drain, action, lane);
       lane.push_back(action);
       if (action.drains || action.kind == Kind::end_maintenance)
-        add(Moment::after_ready, action.machine, lane);
+        add(Moment::after_ready, action, lane);
     }
     return lane;
   }
 
  private:
-  void add(Moment moment, const std::string& machine, FleetLane& lane) const {
+  void add(Moment moment, const MachineAction& action, FleetLane& lane) const {
+    const auto& machine = action.machine;
     for (const auto& hook : file_.setup.hooks) {
       if (hook.moment != moment || std::ranges::count(hook.machines, machine) == 0 ||
           std::ranges::count(skipped_, hook.name) > 0)
@@ -54,7 +54,8 @@ class HookPlanner {
            .summary = fmt::format("run the hook {}{}{}{}", hook.name, hook.local ? " locally" : "",
                                   hook.summary.empty() ? "" : ": ", hook.summary),
            .member = hook.name,
-           .failure_hint = "to do without it: --skip-hooks " + hook.name});
+           .failure_hint = "to do without it: --skip-hooks " + hook.name,
+           .version = action.version});
       // The same run may bring its program.
       if (!hook.local && survey_.machine(machine).due_file_sets.empty())
         lane.back().check = node_command::hook(hook, "check", Json::object());

@@ -1,6 +1,6 @@
 #include "plan/machines/node_commands.h"
 
-#include <algorithm>
+#include <set>
 
 #include "base/text.h"
 #include "config/duration.h"
@@ -34,6 +34,17 @@ NodeCommand upgrade_with(const Words& first, const MachinesFile& file) {
   for (const auto& check : settings.node.ignore_preflight_errors)
     words.push_back("--ignore-preflight-errors=" + check);
   return {appended(words, option_if_set("--patches", settings.patches_directory))};
+}
+
+Words final_version(const MachinesFile& file, const std::string& step) {
+  return flag_if(step != file.version(), "--final-version=" + file.version());
+}
+
+NodeCommand preflight_with(Words words, const MachinesFile& file, const Words& fixed) {
+  words.insert(words.end(), {"--dry-run", "--final-version=" + file.version()});
+  for (const auto& check : std::set(fixed.begin(), fixed.end()))
+    if (!file.ignores(check)) words.push_back("--ignore-preflight-errors=" + check);
+  return upgrade_with(words, file);
 }
 
 Words rotation_with(const RotationChoices& choices, const Words& more) {
@@ -160,20 +171,22 @@ NodeCommand set_endpoint(const MachinesFile& file, const MachineSpec& machine) {
       {"reconfigure", "endpoint", shares ? "--virtual-ip=" + file.virtual_ip : file.endpoint()}};
 }
 
-NodeCommand upgrade_cluster(const MachinesFile& file) {
-  return upgrade_with({"apply", file.version(), "--yes"}, file);
+NodeCommand upgrade_cluster(const MachinesFile& file, const std::string& version) {
+  return upgrade_with(appended({"apply", version, "--yes"}, final_version(file, version)), file);
 }
 
-NodeCommand upgrade_preflight(const MachinesFile& file, bool before_etcd_step) {
-  const bool ignores_all =
-      std::ranges::count(file.config.init.node.ignore_preflight_errors, "all", lower) > 0;
-  return dry_run(upgrade_with(appended({"apply", "phase", "preflight", file.version(), "--yes"},
-                                       flag_if(before_etcd_step && !ignores_all,
-                                               "--ignore-preflight-errors=EtcdVersionSkew")),
-                              file));
+NodeCommand upgrade_node(const MachinesFile& file, const std::string& version) {
+  return upgrade_with(appended({"node"}, final_version(file, version)), file);
 }
 
-NodeCommand upgrade_node(const MachinesFile& file) { return upgrade_with({"node"}, file); }
+NodeCommand upgrade_preflight(const MachinesFile& file, const std::string& version,
+                              const Words& fixed) {
+  return preflight_with({"apply", "phase", "preflight", version, "--yes"}, file, fixed);
+}
+
+NodeCommand upgrade_node_preflight(const MachinesFile& file, const Words& fixed) {
+  return preflight_with({"node", "phase", "preflight"}, file, fixed);
+}
 
 /// The executor has drained the node, and waits for its workloads.
 NodeCommand upgrade_drained_node(const MachinesFile& file, bool force) {

@@ -71,10 +71,13 @@ NodeCommand move_node(const std::string& address);
 NodeCommand follow_cluster(const std::string& endpoint);
 NodeCommand set_endpoint(const MachinesFile& file, const MachineSpec& machine);
 
-NodeCommand upgrade_cluster(const MachinesFile& file);
-/// With `before_etcd_step`, what that step will put right is no error.
-NodeCommand upgrade_preflight(const MachinesFile& file, bool before_etcd_step);
-NodeCommand upgrade_node(const MachinesFile& file);
+/// `version` is that of one step on the way to the file's.
+NodeCommand upgrade_cluster(const MachinesFile& file, const std::string& version);
+NodeCommand upgrade_node(const MachinesFile& file, const std::string& version);
+/// Both look at all steps. The errors of the checks in `fixed` are put right by earlier actions.
+NodeCommand upgrade_preflight(const MachinesFile& file, const std::string& version,
+                              const Words& fixed);
+NodeCommand upgrade_node_preflight(const MachinesFile& file, const Words& fixed);
 NodeCommand upgrade_drained_node(const MachinesFile& file, bool force);
 NodeCommand restart_kubelet();
 NodeCommand roll_back_upgrade();

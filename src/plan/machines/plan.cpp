@@ -9,6 +9,8 @@
 #include "plan/machines/maintenance.h"
 #include "plan/machines/old_nodes.h"
 #include "plan/machines/together.h"
+#include "plan/machines/upgrade.h"
+#include "plan/machines/upgrade_stages.h"
 
 namespace kcluster {
 namespace {
@@ -64,6 +66,7 @@ class Planner {
         survey_(survey),
         choices_(choices),
         version_(file.version()),
+        upgrade_(file, survey),
         plan_(plan_with_drains(choices.drain)) {
     for (const auto& machine : survey.machines)
       if (machine.facts) reached_.push_back(machine);
@@ -72,7 +75,9 @@ class Planner {
   }
 
   FleetPlan plan() {
-    side_by_side(&Planner::prepare);
+    // An upgrade through several minor versions only begins if nothing is missing for any of them.
+    side_by_side(&Planner::prepare, {.essential = upgrade_.spans_several_minors()});
+    plan_.needs_all_images = upgrade_.spans_several_minors() && !file_.ignores("ImagePull");
     create_cluster();
     const auto lost = lost_control_planes(file_, survey_);
     remove(lost);
@@ -80,9 +85,7 @@ class Planner {
     rolling(&Planner::move);
     rolling(&Planner::reconfigure);
     rolling(&Planner::endpoint);
-    rolling(&Planner::upgrade_etcd);
-    rolling(&Planner::upgrade_control_plane);
-    rolling(&Planner::upgrade_kubelet);
+    add_upgrade_stages(file_, survey_, upgrade_, choices_.drain.batch, plan_);
     joins();
     side_by_side(&Planner::complete);
     addons();
@@ -90,7 +93,6 @@ class Planner {
     std::erase_if(unlisted, [&](const auto& name) { return std::ranges::count(lost, name) > 0; });
     remove(unlisted);
     close();
-    check_upgrade_first();
     plan_.awaits_nodes = true;
     plan_.question = "Apply this plan?";
     return plan_;
@@ -107,28 +109,7 @@ class Planner {
 
   void add(FleetStage stage) { plan_.add(std::move(stage)); }
 
-  /// Unless an earlier step changes what the upgrade's preflight would find.
-  void check_upgrade_first() {
-    const auto is_unfinished = [](const SeenMachine& each) {
-      return each.facts->unfinished.starts_with("upgrade");
-    };
-    if (std::ranges::any_of(reached_, is_unfinished)) return;
-    bool before_etcd_step = false;
-    for (auto& stage : plan_.stages) {
-      auto& action = stage.lanes.front().front();
-      if (action.kind == Do::upgrade)
-        action.check = node_command::upgrade_preflight(file_, before_etcd_step);
-      if (action.kind == Do::upgrade_etcd)
-        before_etcd_step = true;
-      else if (stage.disruptive || action.kind == Do::replace || action.kind == Do::remove_member)
-        return;
-    }
-  }
-
-  std::string rollback_hint() const { return "to roll back: " + file_.command("upgrade rollback"); }
-
-  void side_by_side(Rule rule) {
-    FleetStage stage;
+  void side_by_side(Rule rule, FleetStage stage = {}) {
     for (const auto& machine : reached_) stage.lanes.push_back((this->*rule)(machine));
     add(stage);
   }
@@ -152,13 +133,31 @@ class Planner {
           {Do::install, name, set_up_summary(packages, missing_packages(file_, machine))});
     add_file_set(machine, kRegistriesSet, lane);
     if (!machine.is_member()) add_file_set(machine, kFilesSet, lane);
-    if (!file_.bundle.empty() && (!machine.is_member() || !upgrade_kubelet(machine).empty()))
+    if (!file_.bundle.empty() &&
+        (!machine.is_member() || upgrade_.path().back().kubelets.contains(name)))
       lane.push_back({Do::load_bundle, name, "load the bundle's images"});
-    if (file_.install_packages && needs_new_kubelet(file_, survey_, machine))
-      lane.push_back({Do::download_kubelet, name, "download the kubelet " + version_});
-    if (!images_to_pull(file_, survey_, machine).empty())
-      lane.push_back({Do::pull, name, "pull the images of " + version_});
+    if (file_.install_packages) add_downloads(machine, lane);
+    const bool several = machine.is_member() && upgrade_.spans_several_minors();
+    const auto versions = (several ? upgrade_.path()[1].version.text() + " to " : "") + version_;
+    if (auto images = upgrade_.images_to_pull(machine); !images.empty())
+      lane.push_back({.kind = Do::pull,
+                      .machine = name,
+                      .summary = "pull the images of " + versions,
+                      .images = std::move(images)});
     return lane;
+  }
+
+  void add_downloads(const SeenMachine& machine, Lane& lane) const {
+    for (const auto& version : upgrade_.kubelets_to_install(machine))
+      lane.push_back({.kind = Do::download_kubelet,
+                      .machine = machine.spec.name,
+                      .summary = "download the kubelet " + version,
+                      .version = version});
+    for (const auto& upgrade : upgrade_.runtime_upgrades(machine))
+      lane.push_back({.kind = Do::download_runtime,
+                      .machine = machine.spec.name,
+                      .summary = "download the upgrade of " + upgrade.words(),
+                      .runtime = upgrade});
   }
 
   /// The CAs share a lane, so that no control plane starts before all are prepared: an API server
@@ -220,39 +219,6 @@ class Planner {
       return {};
     return {{Do::endpoint, machine.spec.name, "use the endpoint " + wanted,
              machine.spec.control_plane ? "kube-proxy" : "kubelet"}};
-  }
-
-  Lane upgrade_etcd(const SeenMachine& machine) const {
-    const auto step = etcd_step(file_, survey_, machine);
-    if (!step && machine.facts->unfinished != "upgrade etcd") return {};
-    return {{Do::upgrade_etcd, machine.spec.name,
-             step ? "upgrade etcd to " + step->tag + " first" : "finish the upgrade of etcd",
-             "etcd", step ? step->tag : ""}};
-  }
-
-  Lane upgrade_control_plane(const SeenMachine& machine) const {
-    const auto& facts = *machine.facts;
-    const bool first = facts.unfinished == "upgrade apply" ||
-                       (machine.spec.name == survey_.leader && survey_.version != version_);
-    if (!machine.spec.control_plane ||
-        (!first && facts.control_plane == version_ && facts.unfinished != "upgrade node"))
-      return {};
-    return {{.kind = first ? Do::upgrade : Do::upgrade_node,
-             .machine = machine.spec.name,
-             .summary = "upgrade the control plane to " + version_,
-             .restarts = "etcd, control plane",
-             .failure_hint = first ? "" : rollback_hint()}};
-  }
-
-  Lane upgrade_kubelet(const SeenMachine& machine) const {
-    if (running_kubelet(survey_, machine) == version_ && machine.facts->unfinished != "drain")
-      return {};
-    return {{.kind = Do::upgrade_kubelet,
-             .machine = machine.spec.name,
-             .summary = "drain, upgrade the kubelet to " + version_,
-             .restarts = "kubelet, pods",
-             .drains = true,
-             .failure_hint = rollback_hint()}};
   }
 
   /// etcd takes one learner at a time, so the control planes share a lane.
@@ -343,6 +309,7 @@ class Planner {
   const Survey& survey_;
   const ApplyChoices& choices_;
   std::string version_;
+  FleetUpgrade upgrade_;
   std::vector<SeenMachine> reached_;  ///< the leader first
   FleetPlan plan_;
 };

@@ -10,6 +10,7 @@
 #include "plan/drain.h"
 #include "plan/machines/addons.h"
 #include "plan/machines/node_commands.h"
+#include "plan/machines/runtime.h"
 #include "plan/network_manifest.h"
 
 namespace kcluster {
@@ -50,6 +51,7 @@ struct MachineFacts {
   /// While it leads `certs rotate-ca --compromised`: the pins of the old and the new cluster CA.
   std::vector<std::string> changing_cas = {};
   bool init_has_graceful_shutdown = false;  ///< in the journal of its unfinished init
+  std::string upgrade_target = {};          ///< of an unfinished upgrade of its control plane
 };
 
 /// What writing a FileSet would do.
@@ -73,6 +75,7 @@ struct SeenMachine {
   bool retention_changes = false;
   Json upgrade = {};                 ///< of `kcluster upgrade status`
   bool settings_need_drain = false;  ///< its kubelet's new ones do not apply to running pods
+  bool keeps_runtime = false;        ///< its CRI-O is of no package, so apply cannot upgrade it
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -133,6 +136,7 @@ struct MachineAction {
     load_bundle,
     pull,
     download_kubelet,
+    download_runtime,
     create_cas,
     receive_cas,
     init,
@@ -146,6 +150,7 @@ struct MachineAction {
     upgrade,
     upgrade_node,
     upgrade_kubelet,
+    upgrade_runtime,
     join,
     pod_network,
     watch_nodes,
@@ -184,6 +189,9 @@ struct MachineAction {
   /// Nothing on the node looks after etcd's quorum and the cluster lock, so the executor does.
   bool stops_machine = false;
   std::string failure_hint = {};  ///< is added to the remedy
+  std::string version = {};       ///< of Kubernetes, in this step of an upgrade; "": the file's
+  std::optional<RuntimeUpgrade> runtime = {};
+  std::vector<std::string> images = {};  ///< to pull
 };
 
 using FleetLane = std::vector<MachineAction>;
@@ -219,6 +227,7 @@ struct FleetPlan {
   /// Shown with the actions: what becomes of a machine that has none.
   std::vector<std::pair<std::string, std::string>> remarks = {};
   Duration workload_timeout = DrainPlan().workload_limit;
+  bool needs_all_images = false;     ///< a failed pull ends the run
   std::vector<Finding> impact = {};  ///< who will notice the drains; the executor adds it
 
   std::vector<MachineAction> actions() const;

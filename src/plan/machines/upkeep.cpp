@@ -33,12 +33,7 @@ class RollbackPlanner {
     const auto kubelets = newer_kubelets();
     refuse_faults(kubelets);
     FleetStage drains{.essential = true};
-    for (const auto& name : kubelets)
-      drains.lanes.push_back({{.kind = MachineAction::Kind::downgrade_kubelet,
-                               .machine = name,
-                               .summary = "drain, go back to the kubelet " + from_,
-                               .member = from_,
-                               .drains = true}});
+    for (const auto& name : kubelets) drains.lanes.push_back({downgrade(name)});
     plan.add_rolling(drains, survey_, choices.batch);
     for (const auto& name : control_planes_)
       plan.add({.lanes = {{command_action(name, "roll the control plane back to " + from_,
@@ -56,6 +51,20 @@ class RollbackPlanner {
 
  private:
   const MachineFacts& facts(const std::string& name) const { return *survey_.machine(name).facts; }
+
+  MachineAction downgrade(const std::string& name) const {
+    const auto runtime =
+        survey_.nodes.contains(name)
+            ? runtime_rollback(file_, survey_.nodes.at(name), *Version::parse(from_))
+            : std::nullopt;
+    return {.kind = MachineAction::Kind::downgrade_kubelet,
+            .machine = name,
+            .summary = "drain, go back to the kubelet " + from_ +
+                       (runtime ? ", and take " + runtime->words() : ""),
+            .member = from_,
+            .drains = true,
+            .runtime = runtime};
+  }
 
   std::string upgrade_of(const std::string& name, const std::string& field) const {
     return string_in(survey_.machine(name).upgrade, "/upgrade/" + field);

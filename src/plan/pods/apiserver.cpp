@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "kubernetes/ports.h"
+#include "kubernetes/traits.h"
 #include "plan/images.h"
 #include "plan/pods/args.h"
 #include "plan/pods/control_plane.h"
@@ -69,18 +70,20 @@ bool below(const std::string& folder, std::string_view parent) {
   return folder.starts_with(parent);
 }
 
-bool already_mounted(const std::string& folder, const std::string& pki) {
-  const auto roots = trust_folder_candidates();
-  return below(folder, "/etc/ssl/certs") || below(folder, pki) ||
-         std::any_of(roots.begin(), roots.end(), [&](auto root) { return below(folder, root); });
+bool already_mounted(const std::string& folder, const ClusterConfiguration& cluster) {
+  return below(folder, "/etc/ssl/certs") || below(folder, cluster.certificates_dir) ||
+         std::ranges::any_of(trust_folder_candidates(), [&](const char* root) {
+           return below(folder, root) && mounts_trust_folder(cluster.kubernetes_version, root);
+         });
 }
 
 // The folders of an external etcd's certificates, of nested ones only the outermost.
-std::vector<HostVolume> etcd_volumes(const ExternalEtcd& etcd, const std::string& pki) {
+std::vector<HostVolume> etcd_volumes(const ClusterConfiguration& cluster) {
+  const auto& etcd = *cluster.external_etcd;
   std::set<std::string> folders;
   for (const auto& file : {etcd.ca_file, etcd.cert_file, etcd.key_file}) {
     const std::string folder = std::filesystem::path(file).parent_path().string();
-    if (folder.empty() || already_mounted(folder, pki)) continue;
+    if (folder.empty() || already_mounted(folder, cluster)) continue;
     if (std::any_of(folders.begin(), folders.end(), [&](auto& f) { return below(folder, f); }))
       continue;
     std::erase_if(folders, [&](const std::string& f) { return below(f, folder); });
@@ -110,8 +113,7 @@ StaticPodPlan plan_apiserver(const Config& c, const Surroundings& around) {
   const auto& api = c.init.local_api;
   auto volumes = trust_volumes(c.cluster, around);
   if (c.cluster.external_etcd)
-    for (auto& v : etcd_volumes(*c.cluster.external_etcd, c.cluster.certificates_dir))
-      volumes.push_back(std::move(v));
+    for (auto& v : etcd_volumes(c.cluster)) volumes.push_back(std::move(v));
   StaticPodPlan pod;
   pod.name = "kube-apiserver";
   pod.image = kubernetes_image(c.cluster, pod.name);
@@ -124,6 +126,7 @@ StaticPodPlan plan_apiserver(const Config& c, const Surroundings& around) {
   pod.probe_port = api.bind_port;
   pod.probe_host =
       api.advertise_address.empty() ? "127.0.0.1" : probe_address(api.advertise_address);
+  pod.names_probe_port = does(c.cluster.kubernetes_version, Trait::named_probe_ports);
   pod.live_path = pod.startup_path = "/livez";
   pod.ready_path = "/readyz";
   pod.startup_failures = startup_failures(c.init.timeouts.control_plane_component_health_check);

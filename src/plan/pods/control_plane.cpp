@@ -4,6 +4,7 @@
 
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
+#include "kubernetes/traits.h"
 #include "plan/images.h"
 #include "plan/pods/args.h"
 
@@ -16,6 +17,7 @@ std::vector<HostVolume> trust_volumes(const ClusterConfiguration& cluster,
       {"ca-certs", "/etc/ssl/certs", "/etc/ssl/certs"},
   };
   for (const auto& folder : around.trust_folders) {
+    if (!mounts_trust_folder(cluster.kubernetes_version, folder)) continue;
     std::string name = folder.substr(1);
     std::replace(name.begin(), name.end(), '/', '-');
     out.push_back({name, folder, folder});
@@ -47,8 +49,11 @@ StaticPodPlan plan_scheduler(const Config& c, const Surroundings& around) {
   pod.probe_port = ports::scheduler;
   pod.probe_host =
       probe_address(last_value(component.extra_args, "bind-address").value_or("127.0.0.1"));
-  pod.live_path = pod.startup_path = "/livez";
-  pod.ready_path = "/readyz";
+  pod.names_probe_port = does(c.cluster.kubernetes_version, Trait::named_probe_ports);
+  const bool has_readiness =
+      does(c.cluster.kubernetes_version, Trait::scheduler_has_readiness_probe);
+  pod.live_path = pod.startup_path = has_readiness ? "/livez" : "/healthz";
+  if (has_readiness) pod.ready_path = "/readyz";
   pod.startup_failures = startup_failures(c.init.timeouts.control_plane_component_health_check);
   return pod;
 }

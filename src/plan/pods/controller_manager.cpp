@@ -67,6 +67,7 @@ StaticPodPlan plan_controller_manager(const Config& c, const Surroundings& aroun
   pod.probe_port = ports::controller_manager;
   pod.probe_host =
       probe_address(last_value(component.extra_args, "bind-address").value_or("127.0.0.1"));
+  pod.names_probe_port = does(c.cluster.kubernetes_version, Trait::named_probe_ports);
   pod.live_path = pod.startup_path = "/healthz";
   pod.startup_failures = startup_failures(c.init.timeouts.control_plane_component_health_check);
   return pod;

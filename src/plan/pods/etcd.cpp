@@ -8,6 +8,7 @@
 #include "kubernetes/versions.h"
 #include "plan/images.h"
 #include "plan/pods/args.h"
+#include "plan/upgrade/versions.h"
 
 namespace kcluster {
 namespace {
@@ -76,8 +77,9 @@ std::vector<Arg> trust_args(const ClusterConfiguration& cluster) {
 
 // etcd 3.6 gave up the prefix; what carries a tag that is no version counts as older, too.
 std::vector<Arg> watchful_args(const ClusterConfiguration& cluster) {
-  const auto tag = Version::parse(cluster.local_etcd.image_tag);
-  const bool old = !cluster.local_etcd.image_tag.empty() && (!tag || *tag < Version{3, 6, 0, {}});
+  const auto text = target_etcd(cluster, cluster.kubernetes_version.value().value_or(Version()));
+  const auto tag = Version::parse(text);
+  const bool old = !text.empty() && (!tag || *tag < Version{3, 6, 0, {}});
   if (old && does(cluster.kubernetes_version, Trait::etcd_experimental_flags))
     return {{"experimental-initial-corrupt-check", "true"},
             {"experimental-watch-progress-notify-interval", "5s"}};
@@ -135,8 +137,14 @@ EtcdPlan plan_etcd(const Config& c, const Surroundings& around,
   pod.probe_port = probe.port;
   pod.probe_host = probe.host;
   pod.probe_scheme = probe.scheme;
-  pod.live_path = "/livez";
-  pod.ready_path = pod.startup_path = "/readyz";
+  pod.names_probe_port = does(c.cluster.kubernetes_version, Trait::named_probe_ports);
+  if (does(c.cluster.kubernetes_version, Trait::etcd_has_readiness_probe)) {
+    pod.live_path = "/livez";
+    pod.ready_path = pod.startup_path = "/readyz";
+  } else {
+    pod.live_path = "/health?exclude=NOSPACE&serializable=true";
+    pod.startup_path = "/health?serializable=false";
+  }
   pod.startup_failures = startup_failures(c.init.timeouts.control_plane_component_health_check);
   return out;
 }

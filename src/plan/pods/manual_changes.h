@@ -31,6 +31,9 @@ struct ManualChange {
   std::string why;   ///< for what is never changed, and for what is not kept
 };
 
+/// The subject of a warning about a change that an upgrade cannot keep.
+inline constexpr const char* kLostChanges = "ManualChanges";
+
 /// A row of the table: the first that fits decides. `component` "" is any; a `*` at either end of
 /// `name` stands for any text.
 struct ChangeRow {

@@ -4,11 +4,13 @@
 
 #include "base/json_in.h"
 #include "base/text.h"
+#include "kubernetes/traits.h"
 
 namespace kcluster {
 namespace {
 
 constexpr const char* kTrustFolders[] = {
+    "/etc/pki",
     "/etc/pki/ca-trust",
     "/etc/pki/tls/certs",
     "/etc/ca-certificates",
@@ -19,6 +21,11 @@ constexpr const char* kTrustFolders[] = {
 }  // namespace
 
 std::span<const char* const> trust_folder_candidates() { return kTrustFolders; }
+
+bool mounts_trust_folder(const VersionSetting& version, std::string_view folder) {
+  return !folder.starts_with("/etc/pki") ||
+         (folder == "/etc/pki") == does(version, Trait::mounts_all_of_etc_pki);
+}
 
 std::vector<EnvVar> proxy_variables(std::span<const std::string> environment) {
   std::vector<EnvVar> out;

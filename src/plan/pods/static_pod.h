@@ -28,8 +28,10 @@ struct Surroundings {
   Json kubelet_overrides = Json::object();  ///< this machine's own kubelet settings
 };
 
-/// Folders that /etc/ssl/certs may link into; kubeadm mounts those that exist.
+/// Folders that /etc/ssl/certs may link into.
 std::span<const char* const> trust_folder_candidates();
+/// Whether the kubeadm of that version mounts such a folder, if it exists.
+bool mounts_trust_folder(const VersionSetting& version, std::string_view folder);
 
 /// Out of "NAME=value" lines those named *_proxy in any case, with a value; kubeadm hands them on.
 std::vector<EnvVar> proxy_variables(std::span<const std::string> environment);
@@ -57,6 +59,7 @@ struct StaticPodPlan {
   std::string probe_host, probe_scheme = "HTTPS";
   std::string live_path, ready_path, startup_path;  ///< "" is no such probe
   unsigned startup_failures = 24;                   ///< times ten seconds
+  bool names_probe_port = true;
 };
 
 /// Later variables win; sorted by name.

@@ -41,6 +41,7 @@ UpgradeNeeds plan_upgrade_needs(SeenUpgrade seen, const Version& target,
   if (!aim.external_etcd && choices.etcd == EtcdUpgrade::wanted)
     for (auto& each : etcd_faults(seen.versions, seen.etcd, target_etcd(aim, target)))
       needs.faults.push_back(std::move(each));
+  needs.final_version = choices.final_version;
   needs.forced = choices.forced;
   needs.certificates_renewed = choices.certificates_renewed;
   needs.etcd = choices.etcd;

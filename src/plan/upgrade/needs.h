@@ -1,5 +1,7 @@
 #pragma once
+#include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +22,10 @@ struct UpgradeNeeds {
   std::vector<std::string> images;  ///< that the target needs on this node
   bool images_pulled = true;        ///< the upgrade may fetch what is not at hand
   std::uint64_t room = 0;           ///< bytes that a snapshot of etcd and copies of files take
+  std::optional<Version> final_version = {};  ///< that later upgrades will end at
+
+  /// What this version removes is in the way already.
+  Version last() const { return std::max(target, final_version.value_or(target)); }
 };
 
 /// What of an upgrade the user decides.
@@ -27,6 +33,7 @@ struct UpgradeChoices {
   AllowedPreReleases allowed;
   EtcdUpgrade etcd = EtcdUpgrade::wanted;
   bool forced = false, certificates_renewed = true, images_pulled = true;
+  std::optional<Version> final_version = {};
 };
 
 /// Pure. The configuration is the cluster's own; an external etcd is left out of it all.

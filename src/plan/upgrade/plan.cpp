@@ -37,6 +37,8 @@ RenewalPlan plan_certificates_anew(const UpgradeSpec& spec, const Config& settle
 void plan_cluster(UpgradePlan& plan, const Config& settled, const Surroundings& around) {
   plan.api = plan_api(settled);
   plan.control_plane_url = control_plane_url(settled);
+  plan.kubelet_is_local = gate_enabled(settled.cluster.feature_gates, kLocalKubeletGate,
+                                       settled.cluster.kubernetes_version);
   plan.upload_config = plan_upload_config(settled);
   plan.coredns = plan_coredns(settled, around);
   plan.proxy = plan_proxy(settled, around);

@@ -86,11 +86,13 @@ struct UpgradePlan {
   WaitPlan wait;
   ApiPlan api;
   std::string control_plane_url;  ///< where everybody reaches the API
+  bool kubelet_is_local = true;   ///< this node's kubelet uses its own API server instead
   UploadConfigPlan upload_config;
   KubeletPlan kubelet;
   CoreDnsPlan coredns;
   ProxyPlan proxy;
   Duration limit = std::chrono::minutes(5);
+  std::optional<Version> final_version = {};  ///< of this command's --final-version
 };
 
 /// The cluster's own configuration in the new version with this node's part, as the planners that

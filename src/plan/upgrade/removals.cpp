@@ -6,7 +6,9 @@
 #include <charconv>
 
 #include "base/text.h"
+#include "kubernetes/paths.h"
 #include "kubernetes/removals.h"
+#include "kubernetes/traits.h"
 #include "plan/upgrade/versions.h"
 
 namespace kcluster {
@@ -73,8 +75,9 @@ void judge_arguments(const std::string& where, std::string_view component,
   }
 }
 
-/// KUBELET_KUBEADM_ARGS="--a=b --c=d": kubeadm writes each flag as one word.
-std::vector<Arg> written_arguments(const std::string& environment) {
+/// KUBELET_KUBEADM_ARGS="--a=b --c=d": kubeadm writes each flag as one word. The upgrade itself
+/// removes the one that kubeadm has put into its own file.
+std::vector<Arg> written_arguments(const std::string& path, const std::string& environment) {
   std::vector<Arg> out;
   for (auto word : split(environment, ' ')) {
     const auto at = word.find("--");
@@ -84,6 +87,8 @@ std::vector<Arg> written_arguments(const std::string& environment) {
     const auto equals = word.find('=');
     out.push_back({word.substr(0, equals), equals == word.npos ? "" : word.substr(equals + 1)});
   }
+  if (path == paths::kubelet_flags)
+    std::erase_if(out, [](const Arg& each) { return each.name == "pod-infra-container-image"; });
   return out;
 }
 
@@ -135,11 +140,23 @@ std::vector<Finding> refused_arguments(const ConfiguredArguments& given, const V
   if (const auto etcd = tag_version(target_etcd(cluster, target)))
     for (const auto& each : cluster.local_etcd.extra_args)
       judge_flag("etcd.local.extraArgs", "etcd", each.name, etcd->minor, out);
-  judge_arguments("kubeadm-flags.env", "kubelet", written_arguments(given.kubelet_arguments), minor,
-                  out);
+  judge_arguments("kubeadm-flags.env", "kubelet",
+                  written_arguments(paths::kubelet_flags, given.kubelet_arguments), minor, out);
   judge_gate_map("KubeletConfiguration", given.kubelet, minor, out);
   judge_gate_map("KubeProxyConfiguration", given.proxy, minor, out);
   return out;
+}
+
+std::vector<Finding> refused_etcd_tag(const ClusterConfiguration& cluster, const Version& target) {
+  const auto& tag = cluster.local_etcd.image_tag;
+  const auto etcd = tag_version(tag);
+  if (cluster.external_etcd || !etcd || *etcd >= Version{3, 6, 0} ||
+      does(target.text(), Trait::etcd_experimental_flags))
+    return {};
+  return {error(
+      "EtcdImageTag",
+      fmt::format("etcd.local.imageTag: {} is too old for Kubernetes v1.{}", tag, target.minor),
+      "remove it, so that etcd is upgraded with the cluster")};
 }
 
 std::vector<Finding> refused_kubelet_flags(const std::string& path, const std::string& text,
@@ -147,7 +164,7 @@ std::vector<Finding> refused_kubelet_flags(const std::string& path, const std::s
   Findings out;
   for (const auto& line : split(text, '\n'))
     if (!trim(line).starts_with('#'))
-      judge_arguments(path, "kubelet", written_arguments(line), target.minor, out);
+      judge_arguments(path, "kubelet", written_arguments(path, line), target.minor, out);
   return out;
 }
 

@@ -27,6 +27,9 @@ std::vector<Finding> refused_arguments(const ConfiguredArguments& given, const V
 std::vector<Finding> refused_kubelet_flags(const std::string& path, const std::string& text,
                                            const Version& target);
 
+/// A pinned etcd that would not start with the flags which that version gives it.
+std::vector<Finding> refused_etcd_tag(const ClusterConfiguration& cluster, const Version& target);
+
 /// Deprecated APIs in use: errors for those that the target no longer serves, warnings for those
 /// that it still does. What no release is known to remove is passed over: every cluster's own
 /// components ask for some of it.

@@ -23,6 +23,7 @@ struct SeenVersions {
   std::vector<NodeVersion> kubelets;
   std::string coredns, kube_proxy;  ///< of their images; empty: not deployed, or not seen
   std::string configured;           ///< kubeadm-config's kubernetesVersion
+  std::string calico = {};          ///< of calico-node's image; empty: there is none
 };
 
 struct SeenUpgradeNode {

@@ -173,6 +173,7 @@ void Computer::start_kubelet(Time since) {
     site.require_drained(*this, "got another kubelet");
   last_kubelet_ = kubelet_package;
   kubelet = {kubelet_package, access->node, access->endpoint.url, since};
+  site.require_allowed_skew(*this);
   const Path current = "/var/lib/kubelet/pki/kubelet-client-current.pem";
   if (files->look(current)) return;
   const auto first = current.parent_path() / "kubelet-client-first.pem";
@@ -195,6 +196,7 @@ void Computer::start_pod(const std::string& component, const std::string& text) 
   container.image = container.asked_image = pod_image(pod.manifest, component);
   container.state = Container::State::running;
   site.control_planes.insert(this);
+  if (component == "kube-apiserver") site.require_allowed_skew(*this);
 }
 
 void Computer::reconcile() {
@@ -272,6 +274,14 @@ std::string Computer::agent_program() const {
   return kCachedProgram;
 }
 
+void Computer::change_runtime(const Words& argv) {
+  if (argv.back() == "--download-only") return;
+  site.require_drained(*this, "got another runtime");
+  const auto next =
+      argv.back() == "--revert" ? previous_runtime_version : argv[2] + "://" + argv[3] + ".1";
+  previous_runtime_version = std::exchange(runtime_version, next);
+}
+
 Outcome Computer::execute(const Words& argv) {
   const std::lock_guard held(site.mutex);
   const auto line = join(argv, " ");
@@ -289,6 +299,7 @@ Outcome Computer::execute(const Words& argv) {
   if (const auto scripted = site.note_program(*this, line)) return *scripted;
   if (line.find("setup-kubetools.sh") != std::string::npos && argv.back() != "--download-only")
     kubelet_package = argv.at(2);
+  if (line.find("upgrade-runtime.sh") != std::string::npos) change_runtime(argv);
   if (line == "systemctl restart kubelet") system->unit("kubelet", UnitAction::restart);
   if (line == "systemctl reboot") reboot();
   return {line.starts_with("systemctl is-failed") ? 1 : 0};

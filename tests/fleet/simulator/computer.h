@@ -72,6 +72,7 @@ class Computer {
   const std::shared_ptr<Cri> runtime;
 
   std::string kubelet_package;  ///< the installed version
+  std::string runtime_version = "containerd://2.2.0", previous_runtime_version;
   std::optional<Kubelet> kubelet;
   Time kubelet_stopped;
   std::map<std::string, StaticPod> pods;  ///< by component
@@ -82,6 +83,7 @@ class Computer {
   Words etcd_cas;                  ///< the pins of those that it trusted at its start
 
  private:
+  void change_runtime(const Words& argv);
   void start_kubelet(Time since);
   void start_pod(const std::string& component, const std::string& text);
   void power_off();

@@ -53,6 +53,7 @@ void report_node(Computer& computer, Datastore& store) {
       {"addresses", {{{"type", "InternalIP"}, {"address", computer.address}}}},
       {"nodeInfo",
        {{"kubeletVersion", computer.kubelet->version},
+        {"containerRuntimeVersion", computer.runtime_version},
         {"bootID", trim(computer.files->read("/proc/sys/kernel/random/boot_id").value())}}}};
   store.objects.put(path, node);
   store.objects.put(fmt::format("{}kube-node-lease/leases/{}", kLeaseBase, computer.name),

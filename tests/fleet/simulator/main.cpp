@@ -21,10 +21,12 @@ class Simulator {
  public:
   Json answer(const Json& request) {
     const std::map<std::string, Json (Simulator::*)(const Json&)> operations{
-        {"add", &Simulator::add},        {"run", &Simulator::run},   {"write", &Simulator::write},
-        {"read", &Simulator::read},      {"api", &Simulator::api},   {"power", &Simulator::power},
-        {"script", &Simulator::script},  {"wait", &Simulator::wait}, {"state", &Simulator::state},
-        {"changes", &Simulator::changes}};
+        {"add", &Simulator::add},        {"run", &Simulator::run},
+        {"write", &Simulator::write},    {"read", &Simulator::read},
+        {"api", &Simulator::api},        {"power", &Simulator::power},
+        {"script", &Simulator::script},  {"wait", &Simulator::wait},
+        {"state", &Simulator::state},    {"changes", &Simulator::changes},
+        {"runtime", &Simulator::runtime}};
     return (this->*operations.at(request.at("do")))(request);
   }
 
@@ -89,6 +91,10 @@ class Simulator {
     memory_time(site_.clock.now() + Seconds(request.at("seconds").get<int>()));
     site_.reconcile_control_planes();
     return {};
+  }
+
+  Json runtime(const Json& request) {
+    return machine(request).runtime_version = request.at("version");
   }
 
   Json changes(const Json& request) { return machine(request).changes(); }

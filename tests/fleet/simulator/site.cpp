@@ -4,6 +4,8 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/text.h"
+#include "kube/pod_command.h"
 
 namespace kcluster::simulated {
 
@@ -43,6 +45,25 @@ void Site::require_drained(Computer& computer, const std::string& what) {
            "/api/v1/namespaces/default/pods?fieldSelector=spec.nodeName%3D" + computer.name))
     incidents.push_back(fmt::format("{} {} while it ran the pod {}", computer.name, what,
                                     string_in(pod, "/metadata/name")));
+}
+
+void Site::require_allowed_skew(const Computer& changed) {
+  const auto check = [&](const Computer& server, const std::string& text, int newer, int older) {
+    const auto pod = server.pods.find("kube-apiserver");
+    if (pod == server.pods.end() || text.empty()) return;
+    const auto minor = [](const std::string& version) { return std::stoi(split(version, '.')[1]); };
+    const auto own = image_tag(pod->second.container.image);
+    if (const auto lag = minor(own) - minor(text); lag < -newer || lag > older)
+      incidents.push_back(fmt::format("{} runs {} beside {}", server.name, own, text));
+  };
+  for (const auto* server : control_planes) {
+    if (changed.kubelet) check(*server, changed.kubelet->version, 0, 3);
+    if (changed.pods.contains("kube-apiserver"))
+      check(*server, image_tag(changed.pods.at("kube-apiserver").container.image), 1, 1);
+  }
+  if (!changed.pods.contains("kube-apiserver")) return;
+  for (const auto& [address, each] : computers)
+    if (each.kubelet) check(changed, each.kubelet->version, 0, 3);
 }
 
 std::optional<Outcome> Site::note_program(const Computer& computer, const std::string& line) {

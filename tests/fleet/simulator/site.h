@@ -34,6 +34,8 @@ struct Site {
 
   /// Notes an incident if the machine still has pods that a drain would have evicted.
   void require_drained(Computer& computer, const std::string& what);
+  /// Notes an incident if an API server or a kubelet of this cluster is outside the skew policy.
+  void require_allowed_skew(const Computer& changed);
   /// Returns its outcome, if that is scripted.
   std::optional<Outcome> note_program(const Computer& computer, const std::string& line);
 

@@ -30,6 +30,6 @@ TEST_CASE("versions order as SemVer orders them") {
 
 TEST_CASE("only known minors have their companions") {
   CHECK(find_minor(*Version::parse("v1.36.3"))->etcd == "3.6.8-0");
-  CHECK(find_minor(*Version::parse("v1.33.0")) == nullptr);
+  CHECK(find_minor(*Version::parse("v1.28.0")) == nullptr);
   CHECK(find_minor(*Version::parse("v2.36.0")) == nullptr);
 }

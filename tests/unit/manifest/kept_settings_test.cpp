@@ -38,6 +38,9 @@ Json running_dns() {
   return live;
 }
 
+KeptSettings keep_settings(const Json& live, const Json& made, const Json& patched) {
+  return kcluster::keep_settings({{made}, live, made, patched});
+}
 KeptSettings kept(const Json& live) { return keep_settings(live, dns(), dns()); }
 
 }  // namespace
@@ -45,9 +48,9 @@ KeptSettings kept(const Json& live) { return keep_settings(live, dns(), dns()); 
 TEST_CASE("an addon that nobody changed becomes that of the new version") {
   const auto result = kept(running_dns());
   CHECK(result.kept.empty());
-  auto made = dns();
-  made["metadata"]["annotations"]["deployment.kubernetes.io/revision"] = "3";
-  CHECK(result.object == made);
+  auto expected = running_dns();
+  expected[Pointer(kContainer + "/image")] = dns()[Pointer(kContainer + "/image")];
+  CHECK(result.object == expected);
 }
 
 TEST_CASE("an empty value that the API server added is nobody's setting") {
@@ -89,9 +92,33 @@ TEST_CASE("what people set on a running addon stays with its new version") {
   }
   CHECK(result.object.at(Pointer(kContainer + "/image")) ==
         "registry.k8s.io/coredns/coredns:v1.13.1");
-  CHECK(result.kept.size() == 14);
+  CHECK(result.kept.size() == 13);
   CHECK(std::count(result.kept.begin(), result.kept.end(), "argument -dns.port") == 1);
   CHECK(kept(result.object).object == result.object);
+}
+
+TEST_CASE("any field that people changed stays, and what an older kubeadm wrote does not") {
+  const auto old = workload(coredns_objects({true,
+                                             "registry.k8s.io/coredns/coredns:v1.11.1",
+                                             "cluster.local",
+                                             "10.96.0.10",
+                                             {},
+                                             "v1.29.4"}));
+  auto live = old;
+  auto& container = live[Pointer(kContainer)];
+  live[Pointer(kPod)]["hostAliases"] = Json::array({{{"ip", "10.0.0.9"}}});
+  live[Pointer(kPod)]["dnsPolicy"] = "ClusterFirst";
+  container["livenessProbe"]["timeoutSeconds"] = 1;
+  container["ports"].push_back({{"name", "debug"}, {"containerPort", 6053}});
+  container["resources"].erase("limits");
+  const auto result = kcluster::keep_settings({{old, dns()}, live, dns(), dns()});
+  CHECK(result.kept == Lines{"livenessProbe.timeoutSeconds", "ports debug",
+                             "resources.limits (removed)", "dnsPolicy", "hostAliases"});
+  const auto& next = result.object.at(Pointer(kContainer));
+  CHECK(next["livenessProbe"]["timeoutSeconds"] == 1);
+  CHECK(next["livenessProbe"]["httpGet"]["port"] == "liveness-probe");
+  CHECK(next["ports"].size() == 6);
+  CHECK_FALSE(next["resources"].contains("limits"));
 }
 
 TEST_CASE("a patch of this upgrade counts more than what is live") {
@@ -101,7 +128,7 @@ TEST_CASE("a patch of this upgrade counts more than what is live") {
   const auto patched = dns("registry.k8s.io/coredns/coredns:v1.13.1", "spec: {replicas: 3}");
   const auto result = keep_settings(live, dns(), patched);
   CHECK(result.object["spec"]["replicas"] == 3);
-  CHECK(result.kept == Lines{R"(node selector {"disk":"ssd","kubernetes.io/os":"linux"})"});
+  CHECK(result.kept == Lines{"nodeSelector.disk"});
 }
 
 TEST_CASE("an image keeps a repository that people chose, with the new version") {
@@ -136,5 +163,5 @@ TEST_CASE("kube-proxy keeps added and changed arguments, and a sidecar that stan
         Json({"/usr/local/bin/kube-proxy", "--config=/var/lib/kube-proxy/config.conf",
               "--hostname-override=other", "--v=4"}));
   CHECK(result.object.at(Pointer(kPod + "/containers/1/name")) == "sidecar");
-  CHECK(result.kept == Lines{"container sidecar", "argument --hostname-override", "argument --v"});
+  CHECK(result.kept == Lines{"argument --hostname-override", "argument --v", "containers sidecar"});
 }

@@ -167,6 +167,6 @@ TEST_CASE("what people set on CoreDNS and kube-proxy outlives an upgrade, and is
   REQUIRE(w.report.results.size() == 2);
   CHECK(w.report.results.front().name == "kept");
   CHECK(w.report.results.front().value.size() == 2);
-  CHECK_THAT(w.report.results.front().words, Catch::Contains("coredns keeps resources {"));
+  CHECK_THAT(w.report.results.front().words, Catch::Contains("coredns keeps resources."));
   CHECK_THAT(w.report.results.front().words, Catch::Contains("kube-proxy keeps argument --v\n"));
 }

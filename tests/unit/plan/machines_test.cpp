@@ -10,6 +10,7 @@
 #include "plan/machines/recovery.h"
 #include "plan/machines/setup.h"
 #include "plan/machines/together.h"
+#include "plan/machines/upgrade.h"
 #include "plan/upgrade/etcd_step.h"
 
 using namespace kcluster;
@@ -147,8 +148,8 @@ TEST_CASE("before an upgrade, all machines fetch what they lack side by side") {
   CHECK(site.actions_of("w0") == std::vector<std::string>{"download the kubelet v1.37.3",
                                                           "pull the images of v1.37.3",
                                                           "drain, upgrade the kubelet to v1.37.3"});
-  CHECK(images_to_pull(site.file, site.survey, site.survey.machines[0]).size() == 7);
-  CHECK(images_to_pull(site.file, site.survey, site.survey.machines[1]).size() == 3);
+  CHECK(FleetUpgrade(site.file, site.survey).images_to_pull(site.survey.machines[0]).size() == 7);
+  CHECK(FleetUpgrade(site.file, site.survey).images_to_pull(site.survey.machines[1]).size() == 3);
 }
 
 TEST_CASE("an upgrade takes control planes one by one, then the reachable workers in batches") {
@@ -182,9 +183,9 @@ TEST_CASE("several etcd members go to the patch release that their next minor ne
     CHECK(site.order() == "c0|c1|c2|w0 c0 c1 c2 c0 c1 c2 c0 c1 c2 w0");
     CHECK(site.actions_of("c0").at(1) == "upgrade etcd to 3.6.11-0 first");
     site.file.config.init.node.image_pull_policy.clear();
-    CHECK(images_to_pull(site.file, site.survey, machines[1]).back() == image);
+    CHECK(FleetUpgrade(site.file, site.survey).images_to_pull(machines[1]).back() == image);
     site.survey.settings.push_back({{"key", "imageRepository"}});
-    CHECK(images_to_pull(site.file, site.survey, machines[1]).back() ==
+    CHECK(FleetUpgrade(site.file, site.survey).images_to_pull(machines[1]).back() ==
           "registry.k8s.io/etcd:3.6.11-0");
   }
   SECTION("an interrupted run goes on where it stopped") {
@@ -205,7 +206,7 @@ TEST_CASE("several etcd members go to the patch release that their next minor ne
   }
   SECTION("but not") {
     SECTION("once a member has gone up") { machines[0].facts->etcd_image = "etcd:3.7.0-0"; }
-    SECTION("during an upgrade") { machines[0].facts->unfinished = "upgrade apply"; }
+    SECTION("during an upgrade") { machines[0].facts->upgrade_target = "v1.37.3"; }
     SECTION("for one member") {
       machines[1].facts->etcd_image = machines[2].facts->etcd_image = "";
     }
@@ -223,7 +224,7 @@ TEST_CASE("several etcd members go to the patch release that their next minor ne
 
 TEST_CASE("only the version that brings etcd's next minor has an intermediate image") {
   ClusterConfiguration cluster;
-  for (const std::string version : {"v1.34.3", "v1.36.8", "v1.37.3", "v1.38.0"}) {
+  for (const std::string version : {"v1.35.4", "v1.36.8", "v1.37.3", "v1.38.0"}) {
     cluster.kubernetes_version = version;
     CHECK(intermediate_etcd_image(cluster) ==
           (version == "v1.37.3" ? "registry.k8s.io/etcd:3.6.11-0" : ""));
@@ -237,7 +238,9 @@ TEST_CASE("a file that the cluster cannot follow is refused") {
   version = "v1.36.1";
   CHECK(fault() == "the cluster already runs v1.36.8");
   version = "v1.38.0";
+  site.file.install_packages = false;
   CHECK_THAT(fault(), Catch::Contains("skips a minor"));
+  site.file.install_packages = true;
   version = "v1.37.3";
   site.survey.nodes["forgotten"];
   CHECK_THAT(fault(), Catch::Contains("leave it behind"));

@@ -113,8 +113,8 @@ TEST_CASE("what cannot be known is an error with exit 3 that says how to name it
   seen = node();
   seen.kubelet_version.reset();
   CHECK_THAT(refused({}, seen), Catch::Contains("neither a Kubernetes version"));
-  seen.kubelet_version = "v1.30.0";
-  CHECK_THAT(refused({}, seen), Catch::Contains("v1.30.0 is not supported"));
+  seen.kubelet_version = "v1.28.0";
+  CHECK_THAT(refused({}, seen), Catch::Contains("v1.28.0 is not supported"));
   seen = node();
   seen.hostname = "bad_name";
   CHECK_THAT(refused({}, seen), Catch::Contains("bad_name"));

@@ -46,11 +46,11 @@ TEST_CASE("a locked feature gate is refused with the other value alone") {
 TEST_CASE("a removed flag is found among what the kubelet is started with") {
   Given given;
   given.kubelet_arguments =
-      "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.1 --pod-infra-container-image=pause:3.10\"\n";
-  const auto refused = given.refused(k35);
+      "KUBELET_KUBEADM_ARGS=\"--cloud-config=/a --pod-infra-container-image=pause:3.10\"\n";
+  const auto refused = given.refused(k35);  // the upgrade itself removes kubeadm's own
   REQUIRE(refused.size() == 1);
   CHECK(refused[0].name == "RemovedFlags");
-  CHECK_THAT(refused[0].what, Catch::Contains("--pod-infra-container-image"));
+  CHECK_THAT(refused[0].what, Catch::Contains("--cloud-config"));
 }
 
 TEST_CASE("documents of any shape are looked through without harm") {

@@ -26,6 +26,7 @@
 #include "plan/machines/documents.h"
 #include "plan/machines/old_nodes.h"
 #include "plan/machines/setup.h"
+#include "plan/machines/upgrade.h"
 
 namespace kcluster {
 namespace {
@@ -82,9 +83,9 @@ class ApplySteps {
       case Do::upgrade_etcd:
         return node_command::upgrade_etcd(action.member);
       case Do::upgrade:
-        return node_command::upgrade_cluster(file_);
+        return node_command::upgrade_cluster(file_, action.version);
       case Do::upgrade_node:
-        return node_command::upgrade_node(file_);
+        return node_command::upgrade_node(file_, action.version);
       default:
         return std::nullopt;
     }
@@ -100,12 +101,15 @@ class ApplySteps {
         {Do::load_bundle, [&] { load_bundle(action); }},
         {Do::pull, [&] { pull(action); }},
         {Do::download_kubelet, [&] { download_kubelet(action); }},
+        {Do::download_runtime,
+         [&] { run_runtime_script(action, action.summary, "--download-only"); }},
         {Do::create_cas, [&] { create_cas(); }},
         {Do::receive_cas, [&] { receive_cas(action); }},
         {Do::replace, [&] { remove_predecessor(action); }},
         {Do::reconfigure, [&] { reconfigure(action); }},
         {Do::follow, [&] { reconfigure(action); }},
         {Do::upgrade_kubelet, [&] { upgrade_kubelet(action); }},
+        {Do::upgrade_runtime, [&] { upgrade_runtime(action); }},
         {Do::join, [&] { join_cluster(action); }},
         {Do::pod_network, [&] { apply_network(); }},
         {Do::watch_nodes, [&] { replace_bridge_timer(action); }},
@@ -129,11 +133,15 @@ class ApplySteps {
 
   void install(const MachineAction& action, const Words& packages) {
     send_program(action);  // with the scripts
-    auto file = file_;     // the machine's own settings may let it keep its swap
-    file.config.kubelet.merge_patch(seen(action.machine).spec.kubelet);
-    for (const auto& package : packages)
-      fleet_.at(action.machine)
-          .step_of_program("install " + package, setup_command(file, package, kAgentCache));
+    auto file = with_version(file_, action.version);
+    file.config.kubelet.merge_patch(seen(action.machine).spec.kubelet);  // it may keep its swap
+    auto& remote = fleet_.at(action.machine);
+    for (const auto& package : packages) {
+      remote.step_of_program("install " + package, setup_command(file, package, kAgentCache));
+      if (const auto oldest = oldest_containerd(file); oldest && package == "containerd")
+        remote.step_of_program("upgrade containerd",
+                               RuntimeUpgrade{package, *oldest, ""}.command(kAgentCache));
+    }
   }
 
   void load_bundle(const MachineAction& action) {
@@ -145,26 +153,59 @@ class ApplySteps {
     remote.remove({cached("bundle.tar")});
   }
 
-  /// Only saves time. What needs an image pulls it again, and decides whether it can do without.
+  /// For a single step it only saves time: what needs an image pulls it again, and decides whether
+  /// it can do without.
   void pull(const MachineAction& action) {
     const auto& machine = seen(action.machine);
     try {
-      step(action,
-           node_command::pull_images(images_to_pull(file_, survey_, machine), file_, machine.spec));
+      step(action, node_command::pull_images(action.images, file_, machine.spec));
     } catch (const Unreachable&) {
       throw;
     } catch (const Interrupted&) {
       throw;
-    } catch (const Error& error) {
-      fleet_.warn(action.machine, error.what());
+    } catch (Error& error) {
+      if (!plan_.needs_all_images) return fleet_.warn(action.machine, error.what());
+      error.remedy += (error.remedy.empty() ? "" : "; ") +
+                      std::string("intermediateVersions in the file chooses other patch releases");
+      throw;
     }
   }
 
   void download_kubelet(const MachineAction& action) {
     send_program(action);  // with the scripts
-    auto words = setup_command(file_, "kubelet", kAgentCache);
+    auto words = setup_command(with_version(file_, action.version), "kubelet", kAgentCache);
     words.emplace_back("--download-only");
     fleet_.at(action.machine).step_of_program(action.summary, words);
+  }
+
+  void run_runtime_script(const MachineAction& action, const std::string& summary,
+                          const std::string& flag = {}) {
+    send_program(action);  // with the scripts
+    auto words = action.runtime.value().command(kAgentCache);
+    if (!flag.empty()) words.push_back(flag);
+    fleet_.at(action.machine).step_of_program(summary, words);
+  }
+
+  /// The script itself goes back if the runtime does not start. Only the kubelet can tell whether
+  /// it also works.
+  void upgrade_runtime(const MachineAction& action) {
+    const auto& upgrade = action.runtime;
+    if (!upgrade) return;
+    run_runtime_script(action, "upgrade " + upgrade->words());
+    try {
+      Maintenance(plan_, members_)
+          .await_node(action.machine, [&](const Json& node) -> std::optional<std::string> {
+            if (upgrade->runs_on(node)) return std::nullopt;
+            return "its kubelet does not report the new " + upgrade->runtime + " yet";
+          });
+    } catch (const Interrupted&) {
+      throw;
+    } catch (Error& error) {
+      run_runtime_script(action, "go back to the previous " + upgrade->runtime, "--revert");
+      error.remedy = "the previous " + upgrade->runtime +
+                     " runs again; to see why the new one failed: journalctl -u kubelet";
+      throw;
+    }
   }
 
   void create_cas() {
@@ -216,9 +257,10 @@ class ApplySteps {
 
   /// The first run leaves the node drained until the new kubelet is there.
   void upgrade_kubelet(const MachineAction& action) {
+    upgrade_runtime(action);
     const auto upgrade = node_command::upgrade_drained_node(file_, plan_.force);
     step(action, upgrade);
-    if (seen(action.machine).facts->kubelet == file_.version()) return;
+    if (seen(action.machine).facts->kubelet == action.version) return;
     install(action, {"kubelet"});
     step(action, upgrade);
   }

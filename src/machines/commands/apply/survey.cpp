@@ -18,6 +18,7 @@
 #include "machines/addons/plan.h"
 #include "machines/commands/apply/backup_changes.h"
 #include "machines/commands/apply/old_nodes.h"
+#include "machines/commands/apply/package_check.h"
 #include "machines/commands/apply/send_file_sets.h"
 #include "machines/commands/restore/loss.h"
 #include "manifest/template.h"
@@ -34,6 +35,7 @@
 #include "plan/machines/old_nodes.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
+#include "plan/machines/upgrade.h"
 #include "plan/pods/args.h"
 #include "plan/pods/shutdown.h"
 #include "workloads/kubelet_settings.h"
@@ -158,8 +160,7 @@ MachinesFile with_runtime_set_up(MachinesFile file, const SeenMachine& machine) 
   if (std::ranges::count(packages_to_set_up(file, machine), runtime) == 0) return file;
   auto& node = file.documents["InitConfiguration"]["nodeRegistration"];
   if (file.config.init.node.cri_socket.empty()) node["criSocket"] = socket_of_runtime(runtime);
-  const auto& ignored = file.config.init.node.ignore_preflight_errors;
-  if (std::ranges::count(ignored, "all", lower) == 0)
+  if (!file.ignores("all"))
     for (const auto* check : kFixedBySetup) node["ignorePreflightErrors"].push_back(check);
   return file;
 }
@@ -169,12 +170,10 @@ MachinesFile with_files_written(MachinesFile file, const SeenMachine& machine) {
   if (!machine.due_file_sets.contains(kFilesSet)) return file;
   const auto& etcd = file.config.cluster.external_etcd;
   const auto& patches = file.config.init.patches_directory;
-  const bool ignores_all =
-      std::ranges::count(file.config.init.node.ignore_preflight_errors, "all", lower) > 0;
   auto& init = file.documents["InitConfiguration"];
   for (const auto& path : machine.due_file_sets.at(kFilesSet).paths) {
     if (!patches.empty() && path.starts_with(patches) && init.is_object()) init.erase("patches");
-    if (etcd && !ignores_all &&
+    if (etcd && !file.ignores("all") &&
         (path == etcd->ca_file || path == etcd->cert_file || path == etcd->key_file))
       for (const auto* check : {"ExternalEtcdClientCertificates", "ExternalEtcdVersion"})
         init["nodeRegistration"]["ignorePreflightErrors"].push_back(check);
@@ -254,7 +253,8 @@ Millis clock_offset(Remote& remote, const Clock& clock) {
 void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
                    Remote& remote, const Fleet& fleet) {
   if (file.install_packages && !machine.unsupported_system.empty() &&
-      (!missing_packages(file, machine).empty() || needs_new_kubelet(file, survey, machine)))
+      (!missing_packages(file, machine).empty() ||
+       !FleetUpgrade(file, survey).kubelets_to_install(machine).empty()))
     throw Error(machine.unsupported_system,
                 "install its packages yourself, and set `install: nothing`");
   if (!machine.is_member() && machine.facts->unfinished.empty())
@@ -408,6 +408,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   survey_file_sets(file, fleet, survey);
   check_all_machines(file, fleet, here, survey);
   check_kubelet_settings(file, fleet, survey);
+  check_packages(file, fleet, survey);
 }
 
 void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet& fleet, Ports& here,

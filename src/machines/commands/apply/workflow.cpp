@@ -24,6 +24,7 @@
 #include "plan/machines/maintenance.h"
 #include "plan/machines/plan.h"
 #include "plan/reconfigure/settings.h"
+#include "plan/settle.h"
 #include "ports/ports.h"
 #include "report/apply_changes.h"
 #include "report/columns.h"
@@ -132,6 +133,7 @@ Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Executor&
   survey_systems(file, fleet, survey);
   try {
     choose_leader(file, fleet, survey);
+    if (!survey.exists) require_version_for_new_cluster(file.config.cluster.kubernetes_version);
     survey.network = request.network;
     if (const auto recovery = last_recovery(survey)) adapt_to_rehearsal(recovery->rehearsal, file);
     if (!file.holds_workloads) survey.addons = request.addons;

@@ -1,0 +1,12 @@
+#pragma once
+#include "machines/executor/fleet.h"
+#include "plan/machines/plan.h"
+
+namespace kcluster {
+
+/// Asks each member's package repositories for the runtime and, on a path through several minor
+/// versions, for every kubelet that it will get. It changes nothing, and throws Error with all that
+/// are missing. A CRI-O that is of no package is noted in the survey, and left alone.
+void check_packages(const MachinesFile& file, Fleet& fleet, Survey& survey);
+
+}  // namespace kcluster

@@ -1,0 +1,69 @@
+#include "plan/machines/runtime.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "kubernetes/traits.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kCrio = "cri-o";
+constexpr const char* kContainerd = "containerd";
+
+/// From "containerd://1.6.20~ds1"; nullopt: the Node has another runtime. One that is down, as
+/// after an interrupted upgrade, is "Unknown" and counts as old.
+std::optional<Version> version_of(const std::string& runtime, const Json& node) {
+  const auto text = string_in(node, "/status/nodeInfo/containerRuntimeVersion");
+  const auto prefix = runtime + "://";
+  if (!text.starts_with(prefix)) return std::nullopt;
+  const auto version = text.substr(prefix.size());
+  return Version::parse(version.substr(0, version.find_first_not_of("v0123456789.")))
+      .value_or(Version());
+}
+
+}  // namespace
+
+std::string RuntimeUpgrade::words() const {
+  if (runtime == kCrio) return fmt::format("CRI-O to 1.{}", version.minor);
+  return fmt::format("containerd to {}.{} or newer", version.major, version.minor);
+}
+
+bool RuntimeUpgrade::runs_on(const Json& node) const {
+  const auto running = version_of(runtime, node);
+  return running && (runtime == kCrio ? running->minor == version.minor : *running >= version);
+}
+
+std::vector<std::string> RuntimeUpgrade::command(const std::string& directory) const {
+  return {"bash", directory + "/upgrade-runtime.sh", runtime,
+          fmt::format("{}.{}", version.major, version.minor)};
+}
+
+std::optional<Version> oldest_containerd(const MachinesFile& file) {
+  if (!does(file.version(), Trait::needs_containerd_2)) return file.containerd_version;
+  return std::max(file.containerd_version.value_or(Version()), Version{2, 0, 0});
+}
+
+std::vector<RuntimeUpgrade> runtime_upgrades(const MachinesFile& file, const Json& node,
+                                             std::span<const Version> kubelets) {
+  std::vector<RuntimeUpgrade> upgrades;
+  if (const auto crio = version_of(kCrio, node); crio && file.install_packages)
+    for (const auto& kubelet : kubelets)
+      if (crio->minor < kubelet.minor) upgrades.push_back({kCrio, kubelet, kubelet.text()});
+  const auto containerd = version_of(kContainerd, node), oldest = oldest_containerd(file);
+  if (containerd && oldest && *containerd < *oldest)
+    upgrades.push_back(
+        {kContainerd, *oldest, kubelets.empty() ? file.version() : kubelets.front().text()});
+  return upgrades;
+}
+
+std::optional<RuntimeUpgrade> runtime_rollback(const MachinesFile& file, const Json& node,
+                                               const Version& kubelet) {
+  const auto crio = version_of(kCrio, node);
+  if (!crio || !file.install_packages || crio->minor <= kubelet.minor) return std::nullopt;
+  return RuntimeUpgrade{kCrio, kubelet, kubelet.text()};
+}
+
+}  // namespace kcluster

@@ -1,0 +1,164 @@
+#include "plan/machines/upgrade_stages.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/json_in.h"
+#include "plan/machines/file_sets.h"
+#include "plan/upgrade/etcd_step.h"
+
+namespace kcluster {
+namespace {
+
+using Do = MachineAction::Kind;
+using Lane = FleetLane;
+
+class UpgradePlanner {
+ public:
+  UpgradePlanner(const MachinesFile& file, const Survey& survey, const FleetUpgrade& upgrade,
+                 const std::string& batch, FleetPlan& plan)
+      : file_(file), survey_(survey), upgrade_(upgrade), batch_(batch), plan_(plan) {
+    for (const auto& machine : survey.machines)
+      if (machine.is_member()) members_.push_back(&machine);
+    std::ranges::stable_partition(
+        members_, [&](const SeenMachine* each) { return each->spec.name == survey.leader; });
+  }
+
+  void plan() {
+    for (const auto& step : upgrade_.path())
+      for (const auto rule :
+           {&UpgradePlanner::etcd, &UpgradePlanner::control_plane, &UpgradePlanner::kubelet}) {
+        FleetStage stage{.disruptive = true};
+        for (const auto* machine : members_) stage.lanes.push_back((this->*rule)(*machine, step));
+        plan_.add_rolling(std::move(stage), survey_, batch_);
+      }
+    const auto is_unfinished = [](const SeenMachine* each) {
+      return each->facts->unfinished.starts_with("upgrade");
+    };
+    if (std::ranges::any_of(members_, is_unfinished)) return;
+    check_cluster();
+    if (upgrade_.changes_minor()) check_kubelets();
+  }
+
+ private:
+  bool is_first(const UpgradeStep& step) const { return &step == &upgrade_.path().front(); }
+  bool is_last(const UpgradeStep& step) const { return &step == &upgrade_.path().back(); }
+  std::string rollback_hint() const { return "to roll back: " + file_.command("upgrade rollback"); }
+
+  Lane etcd(const SeenMachine& machine, const UpgradeStep& step) const {
+    const auto& name = machine.spec.name;
+    const auto is_due = [&](const UpgradeStep& each) { return each.etcd_members.contains(name); };
+    if (is_due(step)) {
+      const auto tag = etcd_tag(*step.etcd_patch);
+      return {{Do::upgrade_etcd, name, "upgrade etcd to " + tag + " first", "etcd", tag}};
+    }
+    // If it had not yet written its manifest, the next step's action finishes it.
+    const bool follows = !is_last(step) && is_due((&step)[1]);
+    if (!is_first(step) || follows || machine.facts->unfinished != "upgrade etcd") return {};
+    return {{Do::upgrade_etcd, name, "finish the upgrade of etcd", "etcd"}};
+  }
+
+  /// Another patch release is only caught up with if no further step follows.
+  bool is_behind(const MachineFacts& facts, const UpgradeStep& step) const {
+    if (!is_first(step) || facts.unfinished == "upgrade node") return true;
+    if (is_last(step)) return facts.control_plane != step.version.text();
+    return Version::parse(facts.control_plane).value_or(step.version).minor < step.version.minor;
+  }
+
+  Lane control_plane(const SeenMachine& machine, const UpgradeStep& step) const {
+    const auto version = step.version.text();
+    const bool leads = (is_first(step) && machine.facts->unfinished == "upgrade apply") ||
+                       (machine.spec.name == survey_.leader && survey_.version != version);
+    if (!machine.spec.control_plane || (!leads && !is_behind(*machine.facts, step))) return {};
+    return {{.kind = leads ? Do::upgrade : Do::upgrade_node,
+             .machine = machine.spec.name,
+             .summary = "upgrade the control plane to " + version,
+             .restarts = "etcd, control plane",
+             .failure_hint = leads ? "" : rollback_hint(),
+             .version = version}};
+  }
+
+  Lane kubelet(const SeenMachine& machine, const UpgradeStep& step) const {
+    const auto version = step.version.text();
+    const auto runtimes = upgrade_.runtime_upgrades(machine);
+    const auto runtime = std::ranges::find(runtimes, version, &RuntimeUpgrade::step);
+    MachineAction action{.kind = Do::upgrade_kubelet,
+                         .machine = machine.spec.name,
+                         .summary = "drain, upgrade the kubelet to " + version,
+                         .restarts = "kubelet, pods",
+                         .drains = true,
+                         .failure_hint = rollback_hint(),
+                         .version = version};
+    const bool is_due = step.kubelets.contains(machine.spec.name);
+    if (runtime == runtimes.end()) return is_due ? Lane{action} : Lane();
+    action.runtime = *runtime;
+    if (is_due) {
+      action.summary += " and " + runtime->words();
+      action.restarts = runtime->runtime + ", kubelet, pods";
+      return {action};
+    }
+    action.kind = Do::upgrade_runtime;
+    action.summary = "drain, upgrade " + runtime->words();
+    action.restarts = runtime->runtime + ", pods";
+    action.failure_hint.clear();
+    return {action};
+  }
+
+  /// The checks whose errors this machine's new settings may put right.
+  std::vector<std::string> fixed_by_settings(const SeenMachine& machine) const {
+    std::vector<std::string> checks;
+    if (machine.due_file_sets.contains(kFilesSet)) checks.emplace_back("RemovedFlags");
+    auto kubelet = file_.config.kubelet;
+    kubelet.merge_patch(machine.spec.kubelet);
+    if (value_in(kubelet, "/failCgroupV1") == false) checks.emplace_back("CgroupV1");
+    return checks;
+  }
+
+  /// An earlier action may change what the preflight of a single step finds, so it is then left to
+  /// its turn. A longer path is always checked, less what those actions are known to put right.
+  void check_cluster() {
+    auto fixed = fixed_by_settings(survey_.machine(survey_.leader));
+    for (auto& stage : plan_.stages) {
+      auto& action = stage.lanes.front().front();
+      if (action.kind == Do::upgrade) {
+        action.check = node_command::upgrade_preflight(file_, action.version, fixed);
+        return;
+      }
+      if (action.kind == Do::upgrade_etcd) {
+        fixed.emplace_back("EtcdVersionSkew");
+      } else if (stage.disruptive || action.kind == Do::replace ||
+                 action.kind == Do::remove_member) {
+        if (!upgrade_.spans_several_minors()) return;
+        fixed.insert(fixed.end(), {"KubeletVersionSkew", "VersionSkew"});
+        if (action.kind == Do::reconfigure)  // FleetUpgrade::faults() has judged the new settings
+          fixed.insert(fixed.end(), {"RemovedFlags", "FeatureGates", "EtcdImageTag"});
+      }
+    }
+  }
+
+  void check_kubelets() {
+    std::set<std::string> checked;
+    for (auto& stage : plan_.stages)
+      for (auto& lane : stage.lanes)
+        if (auto& action = lane.front();
+            action.kind == Do::upgrade_kubelet && checked.insert(action.machine).second)
+          action.check = node_command::upgrade_node_preflight(
+              file_, fixed_by_settings(survey_.machine(action.machine)));
+  }
+
+  const MachinesFile& file_;
+  const Survey& survey_;
+  const FleetUpgrade& upgrade_;
+  const std::string& batch_;
+  FleetPlan& plan_;
+  std::vector<const SeenMachine*> members_;  ///< the leader first
+};
+
+}  // namespace
+
+void add_upgrade_stages(const MachinesFile& file, const Survey& survey, const FleetUpgrade& upgrade,
+                        const std::string& batch, FleetPlan& plan) {
+  UpgradePlanner(file, survey, upgrade, batch, plan).plan();
+}
+
+}  // namespace kcluster

@@ -1,0 +1,229 @@
+"""Upgrades through several minor versions, and of the runtime. The simulator notes each breach of the skew policy."""
+
+import json
+import random
+import re
+from functools import cache
+
+from extent import ALL
+from fleet.cases import versions
+from fleet.laws import broken_laws, changing_calls, leftovers
+from fleet.laws_test import SEED, naming
+from fleet.simulation import APPLY, NEW, OLD, Fleet, FleetTest, blank_fleet, kill_driver, lose_machine
+
+OLDEST, NEWEST = "v1.29.4", "v1.37.3"
+PHASES = ("certs all", "kubeconfig all", "etcd local", "control-plane all", "kubelet-start", "wait-control-plane")
+PHASES += ("upload-config all", "mark-control-plane", "bootstrap-token", "kubelet-finalize all", "addon all")
+KUBELET_CONFIG = "/var/lib/kubelet/config.yaml"
+STORED = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config"
+
+
+@cache
+def old_fleet():
+    """init creates no such cluster, but its phases do."""
+    fleet = Fleet(3, 2, OLDEST)
+    fleet.write("c1", "/root/init.yaml", json.dumps(fleet.cluster))
+    for phase in PHASES:
+        fleet.run("init", "phase", *phase.split(), "--config=/root/init.yaml", on="c1").check()
+    fleet.run(*APPLY).check()
+    for name in ("w1", "w2"):
+        fleet.start_pod(f"web-{name}", name)
+    fleet.cluster["kubernetesVersion"] = NEWEST
+    return fleet
+
+
+def steps_of(run, machine):
+    return [each.partition(": ")[2] for each in run.actions() if each.startswith(machine) and "upgrade" in each]
+
+
+def runtimes(fleet):
+    return {node["status"]["nodeInfo"]["containerRuntimeVersion"] for node in fleet.nodes().values()}
+
+
+def set_runtime(fleet, version):
+    for name in fleet.names:
+        fleet.request(do="runtime", on=name, version=version)
+
+
+def append(fleet, machine, path, text):
+    fleet.write(machine, path, (fleet.read(machine, path) or "") + text)
+
+
+class Path(FleetTest):
+    start = staticmethod(old_fleet)
+
+    def servers(self):
+        return {
+            re.sub(".*:", "", each["pods"]["kube-apiserver"]) for each in self.fleet.machines().values() if each["pods"]
+        }
+
+    def backups(self):
+        written = re.findall(r"/var/lib/kcluster/upgrade/before-\w+\.tar\b", " ".join(self.fleet.changes()["c1"]))
+        return {path: self.fleet.read("c1", path) is not None for path in sorted(set(written))}
+
+    def test_control_planes_take_every_minor_and_kubelets_every_third(self):
+        self.fleet.file["intermediateVersions"] = ["v1.32.3", "v1.33.4"]
+        run = self.fleet.run(*APPLY).check()
+        self.assertEqual(broken_laws(run), [])
+        self.assertEqual(
+            [re.search(r"v?\d[\d.]+", step)[0] for step in steps_of(run, "c2")],
+            "v1.30.14 v1.31.14 v1.32.3 v1.32.3 v1.33.4 3.5.26 v1.34.12 v1.35.12 v1.35.12 v1.36.8 3.6.11".split()
+            + [NEWEST, NEWEST],
+        )
+        drains = [f"drain, upgrade the kubelet to {version}" for version in ("v1.32.3", "v1.35.12", NEWEST)]
+        self.assertEqual(steps_of(run, "w1"), drains)
+        self.assertEqual((versions(self.fleet), leftovers(self.fleet)), ({NEWEST}, []))
+        self.assertNotRegex(self.fleet.read("w1", "/var/lib/kubelet/kubeadm-flags.env"), "pod-infra|runtime-endpoint")
+        self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
+
+    def test_after_a_fault_at_any_step_a_second_run_finishes(self):
+        with self.fleet.scenario():
+            calls = [call for call in changing_calls(self.fleet.run(*APPLY)) if call[1].startswith("step")]
+        calls = sorted(call for call in calls if call[0] not in ("c3", "w2"))
+        faults = [*map(kill_driver, calls), *(lose_machine(call, call[0]) for call in calls)]
+        for fault in faults if ALL else random.Random(SEED).sample(faults, 3):
+            with naming(fault), self.fleet.scenario():
+                first = self.fleet.run(*APPLY, fault=fault)
+                self.assertEqual((first.struck, broken_laws(first)), (True, []))
+                self.fleet.power(fault["call"][0], "on")
+                self.assertEqual(broken_laws(self.fleet.run(*APPLY).check()), [])
+                self.assertEqual((versions(self.fleet), leftovers(self.fleet)), ({NEWEST}, []))
+
+    def test_a_failure_stops_at_the_last_good_version_and_the_first_backup_outlasts_the_path(self):
+        phase = {"apiVersion": "kcluster.dev/v1alpha1", "kind": "Phase", "name": "probe", "command": ["upgrade apply"]}
+        self.fleet.write("c1", "/etc/kcluster/phases.d/a.yaml", json.dumps(phase | {"after": "addon", "run": "probe"}))
+        self.fleet.request(do="script", text="probe", exit=0, output="", times=7)
+        self.fleet.fail_program("probe", times=1)
+        self.assertNotEqual(self.fleet.run(*APPLY).exit, 0)
+        self.assertEqual(self.servers(), {"v1.36.8"})
+        self.fleet.run(*APPLY).check()
+        self.assertEqual(list(self.backups().values()), [True] + [False] * 5 + [True] * 3)
+        self.fleet.cluster["kubernetesVersion"] = "v1.37.4"
+        self.fleet.run(*APPLY).check()
+        self.assertEqual(sum(self.backups().values()), 3)
+
+    def test_a_rollback_undoes_the_last_step_and_kubeadm_can_read_what_is_stored(self):
+        self.fleet.cluster["kubernetesVersion"] = "v1.31.4"
+        self.fleet.run(*APPLY).check()
+        self.assertIn("v1beta4", self.fleet.api(STORED)["data"]["ClusterConfiguration"])
+        self.fleet.run("upgrade", "rollback", "--yes").check()
+        self.assertEqual(versions(self.fleet), {"v1.30.14"})
+        self.fleet.run("encryption", "enable").check()
+        stored = self.fleet.api(STORED)["data"]["ClusterConfiguration"]
+        self.assertRegex(stored, "(?s)\n    encryption-provider-config: /.*kubeadm.k8s.io/v1beta3")
+
+    def test_settings_that_a_later_version_lacks_are_refused_and_their_removal_comes_first(self):
+        self.fleet.cluster["apiServer"] = {"extraArgs": [{"name": "feature-gates", "value": "SidecarContainers=true"}]}
+        self.assertIn("SidecarContainers was removed in v1.37", self.refused(*APPLY))
+        self.fleet.cluster["kubernetesVersion"] = OLDEST
+        self.fleet.run(*APPLY).check()
+        del self.fleet.cluster["apiServer"]
+        self.fleet.cluster["kubernetesVersion"] = NEWEST
+        self.fleet.run(*APPLY).check()
+
+    def test_a_pinned_etcd_that_is_too_old_is_refused(self):
+        self.fleet.cluster["etcd"] = {"local": {"imageTag": "3.5.16-0"}}
+        self.assertIn("3.5.16-0 is too old for Kubernetes v1.37", self.refused(*APPLY))
+
+    def test_a_workers_own_flags_and_cgroups_are_checked_before_the_first_step(self):
+        self.fleet.write("w1", "/etc/default/kubelet", "KUBELET_EXTRA_ARGS=--keep-terminated-pod-volumes=true\n")
+        self.fleet.write("w2", "/proc/mounts", "cgroup /sys/fs/cgroup/memory cgroup rw 0 0\n")
+        self.assertRegex(self.refused(*APPLY), "(?s)w1: .*no flag --keep-terminated.*w2: .*uses cgroup v1")
+        self.fleet.write("w1", "/etc/default/kubelet", "")
+        self.fleet.file["kubelet"] = [{"machines": ["w2"], "settings": {"failCgroupV1": False}}]
+        self.fleet.run(*APPLY, "--dry-run").check()
+
+    def test_a_calico_that_is_too_old_is_refused_and_for_one_step_is_named(self):
+        pod = {"spec": {"containers": [{"name": "calico-node", "image": "docker.io/calico/node:v3.27.3"}]}}
+        calico = {"metadata": {"name": "calico-node"}, "spec": {"template": pod}}
+        self.fleet.api("/apis/apps/v1/namespaces/kube-system/daemonsets", "POST", calico)
+        self.assertIn("Calico v3.27.3 is only tested up to Kubernetes v1.29", self.refused(*APPLY))
+        self.fleet.cluster["kubernetesVersion"] = "v1.30.3"
+        self.assertIn("Calico v3.27.3", " ".join(self.fleet.run(*APPLY, "--dry-run").check().events("warning")))
+
+    def test_a_missing_package_is_refused_by_the_dry_run(self):
+        self.fleet.fail_program("w2: bash ./input v1.35.12")
+        self.assertIn("w2: exit code 1", self.refused(*APPLY, "--dry-run"))
+
+    def test_a_download_that_fails_on_a_worker_ends_the_run_before_the_first_step(self):
+        self.fleet.fail_program("w2: bash /var/cache/kcluster/setup-kubetools.sh v1.35.12")
+        self.assertNotEqual(self.fleet.run(*APPLY).exit, 0)
+        self.assertEqual(versions(self.fleet), {OLDEST})
+
+    def test_without_packages_it_goes_one_minor_at_a_time(self):
+        self.fleet.file["install"] = "nothing"
+        self.assertRegex(self.refused(*APPLY), "(?s)skips a minor version.*apply v1.30 first")
+
+    def test_a_kubelets_own_settings_stay_and_the_plan_names_what_cannot(self):
+        append(self.fleet, "w1", KUBELET_CONFIG, "maxPods: 250\nfeatureGates: {SidecarContainers: true}\n")
+        warnings = self.fleet.run(*APPLY, "--dry-run").check().events("warning")
+        self.assertRegex(" ".join(warnings), "w1: the upgrade does not keep kubelet featureGates.SidecarContainers")
+        self.fleet.run(*APPLY).check()
+        self.assertIn("maxPods: 250", self.fleet.read("w1", KUBELET_CONFIG))
+        self.assertNotIn("SidecarContainers", self.fleet.read("w1", KUBELET_CONFIG))
+
+    def test_upgrade_plan_shows_the_path_on_a_node(self):
+        (target,) = json.loads(self.fleet.run("upgrade", "plan", NEWEST, "-o", "json", on="c1").check().out)["targets"]
+        self.assertEqual(
+            [step["version"] for step in target["path"] if step["kubelets"]], ["v1.32.13", "v1.35.12", NEWEST]
+        )
+        self.assertEqual([step["etcdFirst"] for step in target["path"] if step["etcdFirst"]], ["3.5.26-0", "3.6.11-0"])
+
+    def test_cri_o_follows_each_kubelet_there_and_back(self):
+        set_runtime(self.fleet, "cri-o://1.29.1")
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        steps = steps_of(self.fleet.run(*APPLY).check(), "w1")
+        self.assertEqual([step[-4:] for step in steps if "drain" in step], ["1.32", "1.35", "1.36"])
+        self.assertEqual(runtimes(self.fleet), {"cri-o://1.36.1"})
+        self.fleet.run("upgrade", "rollback", "--yes").check()
+        self.assertEqual(runtimes(self.fleet), {"cri-o://1.35.1"})
+
+
+class NewClusters(FleetTest):
+    start = staticmethod(blank_fleet)
+
+    def test_an_ended_version_is_refused(self):
+        self.fleet.cluster["kubernetesVersion"] = "v1.33.4"
+        self.assertIn("not supported for a new cluster", self.refused(*APPLY))
+        self.assertIn("from v1.34 to", self.refused("init", "--kubernetes-version=v1.33.4", on="c1"))
+
+
+class Runtimes(FleetTest):
+    def setUp(self):
+        super().setUp()
+        set_runtime(self.fleet, "containerd://1.6.20~ds1")
+
+    def test_containerd_stays_unless_the_file_asks(self):
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        self.fleet.run(*APPLY).check()
+        self.assertEqual(runtimes(self.fleet), {"containerd://1.6.20~ds1"})
+        self.fleet.file["containerdVersion"] = "2"
+        self.assertIn("w1: drain, upgrade containerd to 2.0 or newer", self.fleet.run(*APPLY).check().actions())
+        self.assertEqual((runtimes(self.fleet), leftovers(self.fleet)), ({"containerd://2.0.1"}, []))
+        self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
+
+    def test_a_version_that_needs_containerd_2_brings_it(self):
+        self.fleet.cluster["kubernetesVersion"] = "v1.38.0-rc.0"
+        self.fleet.file["install"] = "packages"
+        self.assertIn("./input containerd 2.0 --check", " ".join(self.fleet.run(*APPLY, "--dry-run").programs))
+
+    def test_one_that_the_kubelet_does_not_report_is_reverted_before_the_kubelet_changes(self):
+        self.fleet.file["containerdVersion"] = "2.2"
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        script = "c1: bash /var/cache/kcluster/upgrade-runtime.sh containerd 2.2"
+        self.fleet.request(do="script", text=script, exit=0, output="", times=3)
+        run = self.fleet.run(*APPLY)
+        self.assertIn("the previous containerd runs again", run.error)
+        self.assertEqual(run.programs[-1], f"{script} --revert")
+        self.assertEqual(self.fleet.nodes()["c1"]["status"]["nodeInfo"]["kubeletVersion"], OLD)
+
+    def test_a_cri_o_that_is_of_no_package_is_named_and_stays(self):
+        set_runtime(self.fleet, "cri-o://1.35.1")
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        self.fleet.request(do="script", text="./input cri-o", exit=4, output="", times=5)
+        self.assertIn("not from a package", " ".join(self.fleet.run(*APPLY).check().events("warning")))
+        self.assertEqual((runtimes(self.fleet), versions(self.fleet)), ({"cri-o://1.35.1"}, {NEW}))
+
+    def test_invalid_versions_in_the_file_are_refused(self):
+        self.fleet.file |= {"containerdVersion": "new", "intermediateVersions": ["v1.33.1", "v1.33.2", "v1.20.0"]}
+        self.assertRegex(self.refused(*APPLY), "(?s)containerdVersion.*v1.33 is listed twice.*v1.20.0")
