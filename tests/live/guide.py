@@ -35,10 +35,13 @@ def shape(line):
 class Guide(unittest.TestCase):
     def boot(self, lab, names, version=KUBERNETES):
         self.site = ProtectedSite(own_lab(type(self), lab), names, version)
-        self.site.laptop.push(CACHE / f"bin/kubernetes-{version}/kubectl", "/usr/bin/kubectl", "0755")
-        sh(self.site.laptop, r"printf 'StrictHostKeyChecking accept-new\nLogLevel ERROR\n' >/root/.ssh/config")
         for node in self.site.nodes:
             self.site.cluster.equip(node)
+        self.prepare_reader()
+
+    def prepare_reader(self):
+        self.site.laptop.push(CACHE / f"bin/kubernetes-{self.site.version}/kubectl", "/usr/bin/kubectl", "0755")
+        sh(self.site.laptop, r"printf 'StrictHostKeyChecking accept-new\nLogLevel ERROR\n' >/root/.ssh/config")
         self.in_lab, self.printed = {}, ""
 
     def open(self, name):

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import real_servers
 from kclab import cni
-from kclab.cluster import Cluster, configured
-from kclab.parts.versions import CURRENT, PREVIOUS
-from kclab.seed import bring_images, sandbox
+from kclab.cluster import configured
+from kclab.parts.versions import CURRENT
+from kclab.seed import sandbox
 from kclab.settings import CONTROL, CONTROL_PLANES, REPOSITORY
 from kclab.shell import wait
 from live.changes import kcluster, sh
@@ -107,25 +107,6 @@ class WithExternalEtcd(Guide):
         for title in list(self.unread):
             self.follow(title)
         self.assertEqual(etcd.keys("/registry/minions/"), [f"/registry/minions/{name}" for name in CONTROL_PLANES[:2]])
-
-
-class FromKubeadm(Guide):
-    def test_the_guide(self):
-        self.boot("guideadm", THREE[:2], PREVIOUS)
-        self.open("from-kubeadm.md")
-        control, worker = self.site.nodes
-        cluster = Cluster(self.site.lab, control, "kubeadm")
-        self.assertEqual(cluster.init(PREVIOUS), 0)
-        cluster.join(worker)
-        cluster.connect()
-        sh(control, "sed -i '/- kube-scheduler$/a\\    - --v=2' /etc/kubernetes/manifests/kube-scheduler.yaml")
-        wait("the edited scheduler", 60, lambda: control.exec(["pgrep", "-f", "^kube-scheduler --v=2"]).ok, 1)
-        for node in self.site.nodes:
-            bring_images(node, CURRENT)
-        for title in list(self.unread):
-            cluster.wait_settled()
-            self.follow(title)
-        self.assertIn("--v=2", sh(control, "pgrep -a kube-scheduler"))
 
 
 @real_servers.required

@@ -10,7 +10,7 @@ from kclab.settings import GATEWAY, REPOSITORY
 from kclab.shell import run
 from servers import registry, repository, web_server
 
-NAMES = ("pkgs.k8s.io", "download.opensuse.org", "registry.k8s.io", "raw.githubusercontent.com")
+NAMES = ("pkgs.k8s.io", "download.opensuse.org", "download.docker.com", "registry.k8s.io", "raw.githubusercontent.com")
 
 
 class Internet:
@@ -22,13 +22,16 @@ class Internet:
         test.addClassCleanup(scratch.cleanup)
         folder = Path(scratch.name)
         self.served, self.key = folder / "served", repository.Key(folder / "gnupg")
-        certificate = web_server.certify(folder, NAMES)
+        self.certificate = web_server.certify(folder, NAMES)
         for node in nodes:
-            node.push(certificate, "/usr/local/share/ca-certificates/lab.crt")
-            node.exec(["update-ca-certificates"]).check()
-            if resolving:
-                node.exec(["sh", "-c", f"echo {GATEWAY} {' '.join(NAMES)} >>/etc/hosts"]).check()
+            self.introduce(node, resolving)
         web_server.start(test, folder, GATEWAY, 443, ["ip", "netns", "exec", lab.switch])
+
+    def introduce(self, node, resolving=True):
+        node.push(self.certificate, "/usr/local/share/ca-certificates/lab.crt")
+        node.exec(["update-ca-certificates"]).check()
+        if resolving:
+            node.exec(["sh", "-c", f"echo {GATEWAY} {' '.join(NAMES)} >>/etc/hosts"]).check()
 
     def publish_packages(self, *versions):
         repository.publish_kubernetes(self.served, self.key, versions)

@@ -100,8 +100,18 @@ class MaintenanceOfThree(LivedInCluster):
         self.addCleanup(self.site.document.pop, "kubelet")
         self.assertRegex(self.refusal(*APPLY), f"{worker.name}: the new kubelet settings leave .* of memory")
 
+    def assert_a_policy_against_kube_proxy_is_refused(self):
+        self.tenants.create(SHOP, *policy("unprivileged", "kube-system", "!has(object.spec.hostNetwork)"))
+        trial = ["-n", "kube-system", "run", "trial", "--image=none", "--dry-run=server"]
+        trial.append('--overrides={"spec": {"hostNetwork": true}}')
+        wait("the policy", 30, lambda: not self.kubectl(*trial).ok, 0.3)
+        self.assertRegex(self.refusal(*APPLY), "DaemonSet kube-system/kube-proxy: .*'unprivileged'")
+        self.kubectl("delete", "validatingadmissionpolicybinding", "unprivileged").check()
+        wait("the policy's end", 30, lambda: self.kubectl(*trial).ok, 0.3)
+
     def test_6_an_upgrade_names_the_database_and_the_application_misses_no_request(self):
         raise_version(self.site)
+        self.assert_a_policy_against_kube_proxy_is_refused()
         with self.clients() as seen:
             done = self.site.drive(*APPLY)
         (only,) = done["impact"]

@@ -83,14 +83,16 @@ class Tenants:
     """In `shop`: web, which is slow to start and has no budget; queue, which has one; and db. A webhook that fails
     closed and a policy check their new pods."""
 
-    def __init__(self, cluster, nodes, workers, start=10):
+    def __init__(self, cluster, nodes, workers, start=10, has_policies=True):
+        """Kubernetes has admission policies since v1.30."""
         self.cluster, self.database_node = cluster, workers[0]
         self.bring_images(nodes, workers)
         self.create("default", item("Namespace", SHOP), item("Namespace", POLICY), WRITTEN_OBJECT)
         self.serve_webhook()
         self.create(SHOP, application("web", start), service("web"), *database(workers[0]))
         self.create(SHOP, application("queue"), budget("queue", minAvailable=1))
-        self.create(SHOP, *policy("labelled", SHOP, "'app' in object.metadata.labels"))
+        if has_policies:
+            self.create(SHOP, *policy("labelled", SHOP, "'app' in object.metadata.labels"))
         self.await_ready()
         self.create(SHOP, self.webhook())
 
