@@ -5,7 +5,6 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
-#include "base/yaml.h"
 #include "etcd/health.h"
 #include "etcd/refusal.h"
 #include "host/before_image.h"
@@ -13,9 +12,8 @@
 #include "manifest/static_pod.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/upgrade/notes.h"
+#include "phases/upgrade/pods.h"
 #include "phases/upgrade/table.h"
-#include "plan/pods/mounts.h"
-#include "plan/upgrade/versions.h"
 
 namespace kcluster {
 namespace {
@@ -23,15 +21,10 @@ namespace {
 constexpr const char* kEtcd = "etcd";
 constexpr Millis kLimit = std::chrono::seconds(60);  // its monitors look every five seconds
 
-std::optional<Version> version_in(const std::string& manifest) {
-  const auto pod = attempt([&] { return first_mapping(manifest, kEtcd).value_or(Json()); });
-  return pod ? tag_version(image_tag(pod_image(*pod, kEtcd))) : std::nullopt;
-}
-
 /// Of the etcd that the upgrade replaced; nullopt: it left it alone.
 std::optional<Version> version_before(const Files& files) {
   for (const auto& image : read_before_images(files, upgrade_folder::files))
-    if (image.path == manifest_path(kEtcd)) return version_in(image.bytes);
+    if (image.path == manifest_path(kEtcd)) return etcd_version_in(image.bytes);
   return std::nullopt;
 }
 
@@ -71,7 +64,7 @@ std::optional<std::string> not_lowered(Etcd& etcd, const Version& old) {
 
 void end_downgrade(const std::string& manifest, const EtcdHealth& health, Etcd& etcd,
                    const Tell& sink) {
-  const auto next = version_in(manifest);
+  const auto next = etcd_version_in(manifest);
   const auto found = std::find_if(
       health.members.begin(), health.members.end(),
       [](const MemberHealth& each) { return each.status && each.status->downgrading; });
@@ -91,7 +84,7 @@ void end_downgrade(const std::string& manifest, const EtcdHealth& health, Etcd& 
 void lower_etcd(const UpgradePlan& plan, const Files& files, const OpenEtcd& open,
                 const Clock& clock, const Tell& sink) {
   const auto old = version_before(files);
-  const auto present = version_in(files.read(manifest_path(kEtcd)).value_or(""));
+  const auto present = etcd_version_in(files.read(manifest_path(kEtcd)).value_or(""));
   if (!old || !present || present->minor <= old->minor) return;
   const auto access = etcd_access_of(plan.etcd_client, files);
   if (!access) return;

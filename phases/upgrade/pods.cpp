@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "kube/pod_command.h"
 #include "manifest/merge_kubelet.h"
 #include "manifest/merge_pod.h"
 #include "plan/pods/mounts.h"
+#include "plan/upgrade/versions.h"
 
 namespace kcluster {
 namespace {
@@ -41,6 +44,11 @@ std::vector<ManualChange> manual_changes(const UpgradePlan& plan) {
     changes.insert(changes.end(), pod.changes.begin(), pod.changes.end());
   std::ranges::move(merge_kubelet(plan.kubelet).changes, std::back_inserter(changes));
   return changes;
+}
+
+std::optional<Version> etcd_version_in(const std::string& manifest) {
+  const auto pod = attempt([&] { return first_mapping(manifest, "etcd").value_or(Json()); });
+  return pod ? tag_version(image_tag(pod_image(*pod, "etcd"))) : std::nullopt;
 }
 
 PullPlan images_of_pods(const UpgradePlan& plan) {

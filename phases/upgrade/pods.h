@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,9 @@ UpgradedPod upgraded_pod(const StaticPodPlan& plan, std::span<const PatchFile> p
 
 /// Of all pods that the upgrade writes.
 std::vector<ManualChange> manual_changes(const UpgradePlan& plan);
+
+/// By its image's tag; nullopt: the manifest has none.
+std::optional<Version> etcd_version_in(const std::string& manifest);
 
 /// The images that those pods run, in place of the configured ones.
 PullPlan images_of_pods(const UpgradePlan& plan);

@@ -1,0 +1,71 @@
+#include "phases/upgrade/etcd_log.h"
+
+#include <catch2/catch.hpp>
+
+#include <atomic>
+
+#include "etcd/memory_etcd.h"
+#include "host/memory_files.h"
+#include "manifest/static_pod.h"
+
+using namespace kcluster;
+
+namespace {
+
+std::string etcd_manifest(const std::string& tag) {
+  return "{spec: {containers: [{name: etcd, image: 'etcd:" + tag +
+         "', command: [etcd, --data-dir=/data], volumeMounts: [{name: data, mountPath: /data}]}], "
+         "volumes: [{name: data, hostPath: {path: /srv/etcd}}]}}";
+}
+
+/// Takes a raft snapshot after `snapshot_count` requests.
+struct SnapshottingEtcd : MemoryEtcd {
+  mutable MemoryFiles files;
+  mutable std::atomic<int> requests = 0;
+  int snapshot_count = 1200;
+
+  SnapshottingEtcd() { put(manifest_path("etcd"), etcd_manifest("3.6.8-0")); }
+  void put(const Path& path, const std::string& bytes) const {
+    files.make_dir(path.parent_path(), 0700);
+    files.write(path, bytes, {0600});
+  }
+  void save_snapshot(const std::string& name, const std::string& version) const {
+    put("/srv/etcd/member/snap/" + name, R"({"Path":"/0/version","Value":")" + version + "\"}");
+  }
+  std::vector<EtcdAlarm> alarms() const override {
+    if (++requests == snapshot_count) save_snapshot("02-09.snap", "3.6.0");
+    return {};
+  }
+  /// Returns the number of requests that it took.
+  int prepare_for(const std::string& tag) {
+    requests = 0;
+    snapshot_old_etcd_log(etcd_manifest(tag), files, *this, {});
+    return requests;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a member whose log goes back to etcd 3.5 takes one snapshot before etcd 3.7") {
+  SnapshottingEtcd etcd;
+  SECTION("its last snapshot is of that time") { etcd.save_snapshot("02-01.snap", "3.5.0"); }
+  SECTION("it has never taken one") {
+    etcd.put("/srv/etcd/member/wal/00-00.wal", "PUT /0/members/a1/attributes");
+  }
+  CHECK(etcd.prepare_for("3.6.11-0") == 0);
+  CHECK(etcd.prepare_for("3.7.0-0") >= etcd.snapshot_count);
+  CHECK(etcd.prepare_for("3.7.0-0") == 0);
+}
+
+TEST_CASE("a member that began on etcd 3.6 needs no snapshot before etcd 3.7") {
+  SnapshottingEtcd etcd;
+  etcd.put("/srv/etcd/member/wal/00-00.wal", "/registry/namespaces/default");
+  CHECK(etcd.prepare_for("3.7.0-0") == 0);
+}
+
+TEST_CASE("a member that takes no snapshot is not upgraded to etcd 3.7") {
+  SnapshottingEtcd etcd;
+  etcd.save_snapshot("02-01.snap", "3.5.0");
+  etcd.snapshot_count = 0;
+  CHECK_THROWS_WITH(etcd.prepare_for("3.7.0-0"), Catch::Contains("no raft snapshot"));
+}
