@@ -158,16 +158,20 @@ constexpr Field kAddon[] = {
     {"timeout", duration, {}, "how long it may take to become ready; default: 5m"},
 };
 
-}  // namespace
-
-const Kind& machines_kind() {
-  static const Field kubelet[] = {
+Fields kubelet_override_fields() {
+  static const Field fields[] = {
       kByRole,
       kByLabels,
       kByNames,
       {"settings", object, component_kinds().front().fields,
        "keys of the KubeletConfiguration that override the cluster's"},
   };
+  return fields;
+}
+
+}  // namespace
+
+const Kind& machines_kind() {
   static const Field fields[] = {
       {"ssh", object, Fields(kSsh).first(3), "ssh settings for all machines"},
       {"machines", objects, kMachine, "the machines of the cluster"},
@@ -197,7 +201,7 @@ const Kind& machines_kind() {
       {"registries", objects, kRegistry, "mirrors, CAs and logins of image registries"},
       {"proxy", object, kHttpProxy, "HTTP proxy for packages, downloads and images"},
       {"files", objects, kNodeFile, "files to put on the machines"},
-      {"kubelet", objects, kubelet,
+      {"kubelet", objects, kubelet_override_fields(),
        "kubelet settings for some machines; a later entry overrides an earlier one"},
       {"addons", objects, kAddon, "manifests and Helm charts, applied in this order"},
       {"hooks", objects, kHook, "your own steps for each machine, in this order"},
