@@ -10,6 +10,8 @@ from compare import oracle
 from compare.objects import objects
 from compare.tree import tree
 from compare.trial import faults
+from extent import long
+from kclab.parts.versions import ENDED
 
 CONFIG = """apiVersion: kubeadm.k8s.io/v1beta3
 kind: InitConfiguration
@@ -53,9 +55,9 @@ def written(tool, root):
 class Ended(unittest.TestCase):
     maxDiff = None
 
-    @unittest.skipUnless(oracle.ENDED_VERSIONS, "part of compare-all")
+    @long
     def test_each_is_written_as_its_kubeadm_writes_it(self):
-        for version in oracle.ENDED_VERSIONS:
+        for version in ENDED:
             with tempfile.TemporaryDirectory() as scratch:
                 found = []
                 for tool in (oracle.kubeadm(version), oracle.KCLUSTER):

@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 from extent import ALL
-from kclab.parts.versions import CURRENT, ENDED, OTHERS, PREVIOUS
+from kclab.parts.versions import CURRENT, OTHERS, PREVIOUS
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("KCLUSTER_CACHE", "/var/cache/kcluster-lab"))
@@ -18,7 +18,6 @@ VERSIONS = (CURRENT, PREVIOUS, *(OTHERS if ALL else ()))
 
 # What a node has for a phase to look at; made below each root.
 FOLDERS = ["etc/ssl/certs", "usr/share/ca-certificates", "tmp", "proc", "var/lib"]
-ENDED_VERSIONS = ENDED if ALL else ()
 CONFIG = "config.yaml"
 DRY_RUN = "dry-run"  # where kubeadm's dry run lays what it would write; below the root, too
 # What a dry run still does: everything that goes to the API server.
