@@ -37,6 +37,7 @@
 #include "report/reconfigure.h"
 #include "report/rotation.h"
 #include "workflow/steps.h"
+#include "base/attempt.h"
 
 namespace kcluster {
 namespace {
@@ -219,7 +220,27 @@ class RotateCa {
     return titles;
   }
 
+  /// They are not the user's workloads, and with an old CA bundle they would miss every new
+  /// Service. A failure is only a warning, since --ignore-workloads is the way past stuck pods.
+  void restart_builtin_addons(const Rotation& rotation) {
+    auto client = api();
+    const auto restart = [&] {
+      const auto restarted = attempt([&] {
+        restart_stale_pods(rotation.settled, limit(), client, ports_.clock,
+                           RestartScope::kube_proxy_and_coredns);
+        return true;
+      });
+      if (!restarted)
+        tell(ports_.tell, {Event::Kind::warning, "kube-proxy and CoreDNS",
+                           "delete their pods, or they may lose the API: " + restarted.why});
+    };
+    const Step step{"workloads", "restart kube-proxy and CoreDNS", restart};
+    runner_.run({&step, 1});
+  }
+
   void clear_stale_pods(const Rotation& rotation) {
+    if (options_.ignore_workloads && !options_.restart_workloads && rotation.strands_pods())
+      return restart_builtin_addons(rotation);
     auto client = api();
     const Step restart{"workloads", "restart pods that hold the previous CA bundle or token", [&] {
                          restart_stale_pods(rotation.settled, limit(), client, ports_.clock);

@@ -1,11 +1,13 @@
 #include "phases/certs/workloads.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/eviction.h"
 #include "kube/readiness.h"
+#include "workloads/redundancy.h"
 
 namespace kcluster {
 namespace {
@@ -65,6 +67,11 @@ std::map<std::string, Workload> workloads(const std::string& since, const Client
   return by_uid;
 }
 
+bool is_builtin_addon(const Json& pod) {
+  const auto workload = PodSummary(pod).workload;
+  return workload == kKubeProxy || workload == kCoreDns;
+}
+
 }  // namespace
 
 std::string pod_title(const Json& pod) {
@@ -77,9 +84,13 @@ std::vector<Json> stale_pods(const std::string& since, const Client& api) {
   return pods;
 }
 
-void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock) {
+void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock,
+                        RestartScope scope) {
   auto before = workloads(since, api);
-  std::erase_if(before, [](const auto& entry) { return entry.second.stale.empty(); });
+  std::erase_if(before, [scope](const auto& entry) {
+    const auto& stale = entry.second.stale;
+    return stale.empty() || (scope != RestartScope::all && !is_builtin_addon(stale.front()));
+  });
   for (bool evicted = true; std::exchange(evicted, false);)
     clock.await("workloads to restart", limit, [&]() -> Reason {
       auto now = workloads(since, api);

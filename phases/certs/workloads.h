@@ -13,9 +13,12 @@ std::vector<Json> stale_pods(const std::string& since, const Client& api);
 /// "namespace/name"
 std::string pod_title(const Json& pod);
 
+enum class RestartScope { all, kube_proxy_and_coredns };
+
 /// Evicts those that a controller replaces, within their disruption budgets: one pod of a
 /// controller at a time, and the next when as many are ready as before. Throws Error after `limit`
 /// without progress.
-void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock);
+void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock,
+                        RestartScope scope = RestartScope::all);
 
 }  // namespace kcluster

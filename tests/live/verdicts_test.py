@@ -97,8 +97,12 @@ class Verdicts(unittest.TestCase):
         self.control.exec(["env", f"KUBECONFIG={ADMIN}", "kcluster", *ROTATE], timeout=900).check()
         self.assertEqual(self.cluster.kubectl("config", "get-contexts", "-o", "name").out.count("\n"), 1)
 
+    def test_6b_new_services_work_after_rotations_that_ignore_workloads(self):
+        self.assertTrue(result(self.control, "check")["complete"])
+
     def test_7_a_full_node_is_no_fault(self):
-        running = len(self.cluster.objects("pods", "-A"))
+        pods = self.cluster.objects("pods", "-A", "--field-selector=status.phase=Running")
+        running = sum("deletionTimestamp" not in pod["metadata"] for pod in pods)
         config = "/var/lib/kubelet/config.yaml"
         sh(
             self.control,

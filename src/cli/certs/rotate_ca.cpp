@@ -30,7 +30,7 @@ void add_rotation_flags(CLI::App& command, RotateCaOptions& options) {
       "--restart-workloads", options.restart_workloads,
       "evict pods that hold the previous CA bundle or token, within their disruption budgets");
   command.add_flag("--ignore-workloads", options.ignore_workloads,
-                   "go on although such pods are running");
+                   "restart only kube-proxy and CoreDNS, and go on although other such pods run");
 }
 
 }  // namespace

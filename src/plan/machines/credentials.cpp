@@ -111,7 +111,7 @@ class RotationPlanner {
            (choices_.compromised
                 ? "The old keys stop working at once, and the API is down for a while.\n"
                 : "") +
-           (choices_.ignore_workloads ? ""
+           (choices_.ignore_workloads ? "kube-proxy and CoreDNS are restarted if they need it.\n"
                                       : "Pods that hold an old CA bundle or token are evicted.\n") +
            "Your kubeconfig is updated; others that rely on a replaced CA stop working.\nGo ahead?";
   }

@@ -27,3 +27,23 @@ TEST_CASE("an evicted pod is waited for, unless a rollout has scaled its Replica
     CHECK_THROWS_WITH(restart(), Catch::Contains("default/web has 0 of 1 pods ready"));
   CHECK_FALSE(http->object("/api/v1/namespaces/default/pods/web-1"));
 }
+
+TEST_CASE("kube-proxy is restarted even where the user's workloads are left alone") {
+  const auto http = std::make_shared<MemoryHttp>();
+  const std::string pods = "/api/v1/namespaces/kube-system/pods/";
+  for (const std::string name : {"kube-proxy", "log-shipper"}) {
+    auto pod = Json::parse(R"({
+      "metadata": {"namespace": "kube-system", "ownerReferences": [
+        {"apiVersion": "apps/v1", "kind": "DaemonSet", "controller": true}]},
+      "spec": {"volumes": [{"projected": {"sources": [{"serviceAccountToken": {}}]}}]},
+      "status": {"phase": "Running", "startTime": "2025-01-01T00:00:00Z"}})");
+    pod["metadata"]["name"] = name;
+    pod["metadata"]["ownerReferences"][0].update({{"name", name}, {"uid", name}});
+    http->put(pods + name, pod);
+  }
+  Client api(http);
+  restart_stale_pods("2025-06-01T00:00:00Z", Seconds(30), api, MemoryClock(),
+                     RestartScope::kube_proxy_and_coredns);
+  CHECK_FALSE(http->object(pods + "kube-proxy"));
+  CHECK(http->object(pods + "log-shipper"));
+}
