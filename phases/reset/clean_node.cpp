@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstring>
 #include <map>
 #include <set>
 
@@ -63,8 +64,8 @@ bool blames_the_network(const std::string& failure) {
 
 class PodRemoval {
  public:
-  PodRemoval(Cri& cri, Files& files, const Clock& clock, const Tell& sink)
-      : cri_(cri), files_(files), clock_(clock), sink_(sink) {}
+  PodRemoval(Cri& cri, Files& files, const Clock& clock, const Tell& sink, const DeleteTask& delete_task)
+      : cri_(cri), files_(files), clock_(clock), sink_(sink), delete_task_(delete_task) {}
 
   /// Whether the runtime listed any pod of a kubelet that had not been tried yet.
   bool remove_new_pods(bool bypass_network) {
@@ -75,12 +76,28 @@ class PodRemoval {
     if (pods.empty()) return false;
     if (bypass_network) use_loopback();
     remove_all(pods);
+    if (delete_lost_tasks(pods)) remove_all(pods);
     if (is_held_by_network(pods)) remove_without_network(pods);
     for (const auto& pod : pods) warn(sink_, title(pod), "the pod cannot be removed: " + why_[pod.id]);
     return true;
   }
 
  private:
+  /// Whether containerd refused any of the pods for a task that it had lost track of.
+  bool delete_lost_tasks(const std::vector<Sandbox>& pods) {
+    constexpr std::string_view kRefusal = "cannot delete running task ";
+    bool found = false;
+    for (const auto& pod : pods) {
+      const auto& why = why_[pod.id];
+      const auto refusal = why.find(kRefusal);
+      if (refusal == std::string::npos || !delete_task_) continue;
+      const auto id = refusal + kRefusal.size();
+      delete_task_(why.substr(id, why.find_first_not_of("0123456789abcdef", id) - id));
+      found = true;
+    }
+    return found;
+  }
+
   void use_loopback() {
     files_.write(loopback_file(),
                  R"({"cniVersion": "0.3.1", "name": "kcluster-reset", "plugins": [{"type": "loopback"}]})",
@@ -122,6 +139,7 @@ class PodRemoval {
   Files& files_;
   const Clock& clock_;
   const Tell& sink_;
+  const DeleteTask& delete_task_;
   std::set<std::string> tried_;
   std::map<std::string, std::string> why_;  ///< by pod: its last failure
 };
@@ -160,12 +178,19 @@ void stop_kubelet(System& system, const Tell& sink) {
   warn(sink, kUnit, "there is no kubelet unit: stop the kubelet yourself");
 }
 
+DeleteTask delete_task_with_ctr(const std::string& cri_socket, System& system) {
+  const auto address = cri_socket.substr(cri_socket.starts_with("unix://") ? std::strlen("unix://") : 0);
+  return [address, &system](const std::string& container) {
+    system.run({"ctr", "--address", address, "--namespace", "k8s.io", "tasks", "delete", "--force", container});
+  };
+}
+
 void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, bool cluster_goes_on, Files& files,
-                 const Clock& clock, const Tell& sink) {
+                 const Clock& clock, const Tell& sink, const DeleteTask& delete_task) {
   const auto answered = attempt([&] {
     const auto cri = open();
     // The runtime may still be creating a pod that the kubelet asked for before it stopped.
-    PodRemoval removal(*cri, files, clock, sink);
+    PodRemoval removal(*cri, files, clock, sink, delete_task);
     for (int round = 0; round < kRounds; ++round)
       if (!removal.remove_new_pods(!cluster_goes_on && network_needs_the_api(files))) break;
     return true;

@@ -23,7 +23,10 @@ std::function<std::shared_ptr<Cri>()> runtime(const std::string& socket, const P
 constexpr Row kCleanup[] = {
     {"kubelet", "stop the kubelet", [](auto&, auto& w) { stop_kubelet(w.system, w.tell); }},
     {"pods", "stop and remove the pods",
-     [](auto& p, auto& w) { remove_pods(runtime(p.cleanup.cri_socket, w), p.left.cluster_goes_on, w.files, w.clock, w.tell); }},
+     [](auto& p, auto& w) {
+       remove_pods(runtime(p.cleanup.cri_socket, w), p.left.cluster_goes_on, w.files, w.clock, w.tell,
+                   delete_task_with_ctr(p.cleanup.cri_socket, w.system));
+     }},
     {"pod-network", "remove this node from the bridge network",
      [](auto&, auto& w) { leave_bridge(w.files, w.system, w.tell); }},
     {"timers", "remove kcluster's timers and give up the virtual IP",

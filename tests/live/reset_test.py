@@ -26,6 +26,14 @@ mkdir -p {FOREIGN}; mount -t tmpfs tmpfs {FOREIGN}; echo keep > {FOREIGN}/file
 mkdir {FOREIGN}/inside; mount -t tmpfs tmpfs {FOREIGN}/inside; echo keep > {FOREIGN}/inside/file
 """
 HOLD = "cd $(grep -o '/var/lib/kubelet/pods/[^ ]*kubernetes.io~[^ ]*' /proc/mounts | head -1) && exec sleep 600"
+# The CRI calls the container exited while it has a task, as after a start that was cancelled.
+LOSE_TASK = """set -e
+systemctl stop kubelet
+id=$(ctr -n k8s.io containers ls | awk '/kube-scheduler/ {print $1; exit}')
+ctr -n k8s.io tasks kill -s KILL $id
+while ctr -n k8s.io tasks ls -q | grep -q $id; do sleep 0.1; done
+ctr -n k8s.io tasks start --detach --null-io $id
+"""
 # all that a dry run could have changed: names, modes, sizes, times, mounts, processes
 LOOK = """find /etc/kubernetes /etc/cni /var/lib/kubelet /var/lib/kcluster -printf '%p %m %s %T@\\n' |
 grep -v -e _state -e kubelet.sock -e '/pods ' | sort; grep kubelet /proc/mounts; pgrep -l 'kube|etcd' | sort"""
@@ -65,6 +73,12 @@ class Reset(unittest.TestCase):
         self.assertEqual(self.cluster.init(KUBERNETES), 0)
         self.cluster.connect()
         self.cluster.wait_ready()
+
+    def test_a_task_that_containerd_lost_track_of_is_removed(self) -> None:
+        self.node.exec(["sh", "-c", LOSE_TASK]).check()
+        done = self.reset("--force")
+        self.assertTrue(done.ok, done.err)
+        self.assertEqual(self.left(), [])
 
     def test_foreign_mounts_survive_with_their_files(self) -> None:
         self.node.exec(["sh", "-c", NEST]).check()
