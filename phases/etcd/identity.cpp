@@ -108,9 +108,13 @@ void forget_etcd_identity(Files& files) {
 }
 
 std::string etcd_data_folder(const std::string& manifest) {
+  return etcd_folder_of_flag(flag_names::data_dir, manifest);
+}
+
+std::string etcd_folder_of_flag(const std::string& flag, const std::string& manifest) {
   const auto pod = pod_of(manifest);
   const auto command = pod_command(pod, "etcd");
-  const auto inside = command ? flag_value(*command, flag_names::data_dir) : std::nullopt;
+  const auto inside = command ? flag_value(*command, flag) : std::nullopt;
   if (!inside) return {};
   const auto host = host_path(pod, "etcd", *inside);
   return host.empty() ? *inside : host;

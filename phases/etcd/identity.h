@@ -33,6 +33,8 @@ void forget_etcd_identity(Files& files);
 
 /// On the host, by etcd's manifest; "": it names none.
 std::string etcd_data_folder(const std::string& manifest);
+/// The same for another flag that names a directory.
+std::string etcd_folder_of_flag(const std::string& flag, const std::string& manifest);
 
 /// Of the first endpoint that answers. Throws Silence when none does.
 EtcdIdentity look_at_etcd_identity(const Etcd& etcd, const Files& files);

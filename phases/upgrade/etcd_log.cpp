@@ -27,12 +27,18 @@ std::vector<Path> files_ending_in(std::string_view suffix, const Path& folder, c
   return found;
 }
 
-bool may_replay_v2_requests(const Path& member, const Files& files) {
+Path log_folder(const std::string& manifest) {
+  const auto own = etcd_folder_of_flag("wal-dir", manifest);
+  return own.empty() ? Path(etcd_data_folder(manifest)) / "member/wal" : Path(own);
+}
+
+bool may_replay_v2_requests(const std::string& manifest, const Files& files) {
+  const auto member = Path(etcd_data_folder(manifest)) / "member";
   // A snapshot records the cluster's version, which becomes 3.6 after the last 3.5 has stopped.
   if (const auto snapshots = files_ending_in(".snap", member / "snap", files); !snapshots.empty())
     return files.read(snapshots.back()).value_or("").find(R"("Value":"3.6.0")") ==
            std::string::npos;
-  const auto segments = files_ending_in(".wal", member / "wal", files);
+  const auto segments = files_ending_in(".wal", log_folder(manifest), files);
   if (segments.empty()) return false;
   // One of the first entries that etcd 3.5 writes is a v2 request with its member's name.
   const auto log = files.open(segments.front());
@@ -51,9 +57,9 @@ void snapshot_old_etcd_log(const std::string& next_manifest, const Files& files,
   if (!present || !next || present->minor >= kFirstMinorWithoutV2 ||
       next->minor < kFirstMinorWithoutV2)
     return;
-  const auto member = Path(etcd_data_folder(manifest)) / "member";
-  if (!may_replay_v2_requests(member, files)) return;
+  if (!may_replay_v2_requests(manifest, files)) return;
 
+  const auto member = Path(etcd_data_folder(manifest)) / "member";
   tell(sink, {Event::Kind::notice, "etcd",
               "waiting for a raft snapshot, because etcd 3.7 cannot read the log of etcd 3.5"});
   const auto before = files_ending_in(".snap", member / "snap", files);

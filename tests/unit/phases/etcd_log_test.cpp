@@ -52,6 +52,12 @@ TEST_CASE("a member whose log goes back to etcd 3.5 takes one snapshot before et
   SECTION("it has never taken one") {
     etcd.put("/srv/etcd/member/wal/00-00.wal", "PUT /0/members/a1/attributes");
   }
+  SECTION("it has never taken one, and its log is on another disk") {
+    etcd.put(manifest_path("etcd"),
+             "{spec: {containers: [{name: etcd, image: 'etcd:3.6.8-0', "
+             "command: [etcd, --data-dir=/srv/etcd, --wal-dir=/fast]}]}}");
+    etcd.put("/fast/00-00.wal", "PUT /0/members/a1/attributes");
+  }
   CHECK(etcd.prepare_for("3.6.11-0") == 0);
   CHECK(etcd.prepare_for("3.7.0-0") >= etcd.snapshot_count);
   CHECK(etcd.prepare_for("3.7.0-0") == 0);
