@@ -14,7 +14,7 @@ Findings check_clock(const CheckPlan& plan, const ReadPorts& look);
 // disk.cpp
 Findings check_disk(const CheckPlan& plan, const ReadPorts& look);
 // system.cpp
-/// By the configuration, or by the node's own kubelet settings, which an upgrade keeps.
+/// By the configuration, or by the node's own kubelet flags, which an upgrade keeps.
 bool cgroup_v1_allowed(const CheckPlan& plan, const Files& files);
 Findings check_system(const CheckPlan& plan, const ReadPorts& look);
 // kernel.cpp

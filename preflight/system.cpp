@@ -127,11 +127,8 @@ bool cgroup_v1_allowed(const CheckPlan& plan, const Files& files) {
   if (!plan.fail_cgroup_v1) return true;
   const bool upgrading = plan.upgrade.seen.configuration || plan.upgrade.final_version;
   if (!upgrading) return false;
-  for (const auto* path : {paths::kubelet_config, paths::kubelet_flags, paths::kubelet_defaults}) {
-    const auto text = "\n" + files.read(path).value_or("");
-    for (const auto* allowed : {"\nfailCgroupV1: false", "--fail-cgroupv1=false"})
-      if (text.find(allowed) != std::string::npos) return true;
-  }
+  for (const auto* path : {paths::kubelet_flags, paths::kubelet_defaults})
+    if (files.read(path).value_or("").find("--fail-cgroupv1=false") != std::string::npos) return true;
   return false;
 }
 

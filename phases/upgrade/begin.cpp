@@ -101,6 +101,7 @@ PreflightPlan checks_of(const UpgradeRequest& wanted, const BegunUpgrade& begun,
   choices.allowed = {apply.allow_experimental_upgrades, apply.allow_rc_upgrades};
   choices.etcd = apply.etcd_upgrade ? EtcdUpgrade::wanted : EtcdUpgrade::left;
   choices.final_version = final_version_of(wanted);
+  choices.manual_changes_kept = !wanted.settings.reset_manual_changes;
   choices.forced = apply.force_upgrade;
   choices.certificates_renewed = apply.certificate_renewal;
   choices.images_pulled = wanted.bundle || apply.image_pull_policy != "Never";

@@ -11,6 +11,9 @@
 #include "observe/surroundings.h"
 #include "observe/upgrade.h"
 #include "phases/reach.h"
+#include "base/json_in.h"
+#include "base/yaml.h"
+#include "kubernetes/paths.h"
 
 namespace kcluster {
 namespace {
@@ -93,6 +96,11 @@ CheckPlan upgrade_check_plan(const UpgradeView& present, SeenUpgrade seen, const
   auto aimed = present.config;
   aimed.cluster.kubernetes_version = target.text();
   auto plan = plan_checks(aimed, here, Beginning::resumed);
+  const auto kubelet = attempt([&] {
+    return first_mapping(observed.files.read(paths::kubelet_config).value_or(""), paths::kubelet_config).value_or(Json());
+  });
+  if (choices.manual_changes_kept && kubelet && value_in(*kubelet, "/failCgroupV1") == false)
+    plan.fail_cgroup_v1 = false;
   plan.upgrade = plan_upgrade_needs(std::move(seen), target, choices, usual_corefile(present));
   return plan;
 }

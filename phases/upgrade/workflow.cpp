@@ -56,7 +56,7 @@ void check_final_version(const UpgradeRequest& wanted, Runner& runner) {
                        "the upgrade does not keep " + change_words(change) + ": " + change.why});
   CheckPlan checks;
   checks.upgrade.final_version = version;
-  checks.fail_cgroup_v1 = value_in(kubelet.config, "/failCgroupV1") != false;
+  checks.fail_cgroup_v1 = value_in(merge_kubelet(kubelet).config, "/failCgroupV1") != false;
   preflight({checks, wanted.apply.ignore_preflight_errors}, final_kubelet_checks(), read_only(here),
             here.tell);
 }

@@ -34,6 +34,7 @@ struct UpgradeChoices {
   EtcdUpgrade etcd = EtcdUpgrade::wanted;
   bool forced = false, certificates_renewed = true, images_pulled = true;
   std::optional<Version> final_version = {};
+  bool manual_changes_kept = true;
 };
 
 /// Pure. The configuration is the cluster's own; an external etcd is left out of it all.
