@@ -17,6 +17,8 @@ sys.path.insert(0, str(TESTS.parent / "scripts"))  # the tests' nodes are the la
 import shards  # noqa: E402
 from extent import OPTIONAL  # noqa: E402
 
+STARTED = {}  # when this worker began each of its live classes
+
 
 class ByWorkUnit(LoadScopeScheduling):
     def _split_scope(self, nodeid):
@@ -35,7 +37,14 @@ def class_of(item):
 def is_left_out(name):
     """Decided once for each class, when its turn comes."""
     deadline = float(os.environ.get("KCLUSTER_SHARD_DEADLINE", "inf"))
-    return name.startswith("live.") and shards.would_end_late(name, deadline - time.time())
+    if not name.startswith("live.") or deadline == math.inf:
+        return False
+    expected = sum(map(shards.recorded_seconds, STARTED))
+    slowdown = (time.time() - min(STARTED.values())) / expected if expected else 1
+    if shards.would_end_late(name, deadline - time.time(), slowdown):
+        return True
+    STARTED[name] = time.time()
+    return False
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -39,6 +39,10 @@ class Shards(unittest.TestCase):
         self.assertFalse(shards.would_end_late("live.token_test.Token", 3600))
         self.assertFalse(any(shards.would_end_late(name, 0) for name in shards.CORE))
 
+    def test_a_slow_machine_keeps_its_time_for_the_core(self):
+        self.assertFalse(shards.would_end_late("live.token_test.Token", 900))
+        self.assertTrue(shards.would_end_late("live.token_test.Token", 900, slowdown=1.6))
+
     def test_classes_leave_time_for_the_long_suites_of_their_shard(self):
         reserved = sum(shards.CI_SHARD_MINUTES - shards.minutes_for_classes(number) for number in shards.shards())
         self.assertEqual(reserved, sum(shards.LONG_SUITES.values()))
