@@ -33,7 +33,7 @@ set(CPACK_DEBIAN_PACKAGE_DEPENDS "libc6 (>= 2.34), libgcc-s1 (>= 7), libstdc++6 
 libcurl4 (>= 7.81), libsystemd0 (>= 249)")
 # apt installs what is recommended, and the runtime and the kubelet's version are for the user to choose.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "iproute2, nftables")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "containerd | containerd.io | cri-o, kubelet, kubectl, cri-tools, keepalived, openssh-client")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "containerd | containerd.io | cri-o, kubelet, kubectl, cri-tools, haproxy, keepalived, openssh-client")
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "bootstrap and manage Kubernetes clusters
 kcluster turns machines with a container runtime and a kubelet into a
 Kubernetes cluster, and manages it: upgrades, backups, restores,

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include "base/attempt.h"
+#include "base/text.h"
+#include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reach.h"
+#include "status/api_balancer.h"
 #include "status/backup_timer.h"
 
 namespace kcluster {
@@ -37,6 +40,15 @@ void report_virtual_ip(const Ports& ports, std::vector<Result>& results) {
                                  held ? "holds" : "does not hold")});
 }
 
+void report_api_balancer(const Ports& ports, std::vector<Result>& results) {
+  const auto servers = attempt([&] { return balanced_servers(ports.files); });  // only root may
+  if (!servers || servers->empty()) return;
+  results.push_back(
+      {"apiBalancer",
+       {{"endpoint", api_balancer::endpoint}, {"servers", *servers}},
+       fmt::format("API balancer {}: {}\n", api_balancer::endpoint, join(*servers, ", "))});
+}
+
 }  // namespace
 
 ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeRows rows,
@@ -53,6 +65,8 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeR
   status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
   if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
     status.virtual_ip_fault = conflict->what;
+  if (const auto fault = api_balancer_fault(read_only(ports)))
+    status.api_balancer_fault = fault->what;
   status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
   if (cluster && !status.endpoint.empty() && status.nodes.empty() && !status.late.empty())
     status.warnings.push_back(
@@ -60,6 +74,7 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeR
                     kubeconfig_file.string()));
   ports.report.results = cluster_status_results(status, ports.clock.now(), rows);
   report_virtual_ip(ports, ports.report.results);
+  report_api_balancer(ports, ports.report.results);
   return status;
 }
 

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "host/routes.h"
+#include "kubernetes/pod_networks.h"
 #include "preflight/checks.h"
 
 namespace kcluster {
@@ -14,8 +15,7 @@ Findings check_bridge_segment(const CheckPlan& plan, const ReadPorts& look) {
            fmt::format("the cluster's bridge network needs all nodes on one network segment, but "
                        "this machine reaches {} through the router {}",
                        peer->text(), route->gateway.text()),
-           "move the machine to that segment, or create the cluster with a pod network that works "
-           "across routers (--pod-network FILE)"}};
+           std::string("move the machine to that segment, or ") + kUseVxlan}};
 }
 
 }  // namespace kcluster

@@ -13,11 +13,11 @@ machines:
   role: worker
   # ssh: {host: worker2.example.com, port: 2222}
   # taints: [dedicated=batch:NoSchedule]
-# Several control planes need this, or a controlPlaneEndpoint below.
+# With several control planes each node balances the API itself, unless you set this or a controlPlaneEndpoint below.
 # endpoint: {virtualIP: 192.168.1.10}
 install: packages   # or `bundle FILE` (images only), or nothing
 runtime: containerd # or cri-o
-podNetwork: bridge  # or none, or the paths or https URLs of manifests: [operator.yaml, resources.yaml]
+podNetwork: bridge  # or vxlan across routers, or none, or manifests by path or https URL: [operator.yaml, resources.yaml]
 # backup: {schedule: daily, keep: 7, directory: /var/backups}
 # or off-site: {destination: s3://BUCKET/PREFIX, s3: {endpoint: https://minio.example.com}, keyFile: backup.key}
 # registries: [{name: docker.io, mirrors: [{url: "https://harbor.example.com/docker-hub"}]}]

@@ -17,6 +17,8 @@ version""".replace("\n", " ").split(", ")
 # A control plane that `apply` made goes through these. The lines with a file are typed on another machine.
 FROM_A_FILE = (
     "apply --yes --file machines.yaml",
+    "api-balancer install 192.168.1.20",
+    "api-balancer sync",
     "exec --file machines.yaml -- systemctl restart kubelet",
     "reboot --yes --file machines.yaml",
     "agent",

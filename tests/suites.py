@@ -62,7 +62,7 @@ _STATIC = "tests/static/source_test.py"
 _LAB_TESTS = ("scripts/kclab", *sorted(f"tests/{path.name}" for path in (REPOSITORY / "tests").glob("test_*.py")))
 _EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kcluster")}
 # qemu-user passes no nftables messages on, and its posix_spawn() reports no failure.
-_BEYOND_QEMU = "the kernel takes the rules of both|nft shows the rule|a missing program is exit status 127"
+_BEYOND_QEMU = "the kernel takes (the rules of both|a tunnel)|nft shows the rule|a missing program is exit status 127"
 _LIVE_PARTS = ("core", "etcds", "upgrade")
 _SIMULATOR = ("release", "release:simulated_fleet")
 _LONG = {"KCLUSTER_TEST_ALL": "1"}

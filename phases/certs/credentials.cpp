@@ -14,6 +14,7 @@
 #include "plan/certs/kubeconfigs.h"
 #include "plan/endpoint.h"
 #include "plan/settle.h"
+#include "kubernetes/api_balancer.h"
 
 namespace kcluster {
 namespace {
@@ -76,8 +77,9 @@ Secret user_kubeconfig(const UserOptions& options, Ports& ports) {
   const auto settled = settled_for_files(options.config, ports);
   auto plan = plan_kubeconfigs(settled);
   plan.validity = validity;
+  const auto url = control_plane_url(settled);  // only nodes have the API balancer
   const KubeconfigPlan user{
-      "", "", control_plane_url(settled), "", {options.client_name, options.organizations}};
+      "", "", url == api_balancer::url ? local_api_url(settled) : url, "", {options.client_name, options.organizations}};
   std::shared_ptr<const Secret> token;
   if (options.token && !options.token->empty())
     token = std::make_shared<const Secret>(*options.token);

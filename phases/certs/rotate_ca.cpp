@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
@@ -37,7 +38,6 @@
 #include "report/reconfigure.h"
 #include "report/rotation.h"
 #include "workflow/steps.h"
-#include "base/attempt.h"
 
 namespace kcluster {
 namespace {

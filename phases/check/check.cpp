@@ -181,6 +181,7 @@ class ClusterCheck {
     const auto image = pause_image(stored);
     seen_.pod_subnet = stored.networking.pod_subnet.text();
     seen_.bridge = bridge_wanted(api_);
+    if (seen_.bridge) seen_.vxlan_port = shared_vxlan_port(api_);
     seen_.virtual_ip = shared_virtual_ip(api_);
     at_urls_ = webhooks_at_urls(api_);
     const auto api = api_.get("/api/v1/namespaces/default/services/kubernetes").value_or(Json());

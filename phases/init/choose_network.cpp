@@ -53,8 +53,9 @@ Json journaled_pod_network(const PodNetworkChoice& choice) {
 }
 
 void allow_other_manifests(Journal& journal, const PodNetworkChoice& choice) {
-  if (!journal.finished && choice.kind != PodNetworkChoice::Kind::bridge &&
-      string_in(journal.wishes, "/podNetwork") != "bridge")
+  const auto begun = string_in(journal.wishes, "/podNetwork");
+  if (!journal.finished && choice.kind != PodNetworkChoice::Kind::bridge && begun != "bridge" &&
+      !begun.starts_with("vxlan"))
     journal.wishes["podNetwork"] = journaled_pod_network(choice);
 }
 

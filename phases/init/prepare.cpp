@@ -18,6 +18,7 @@
 #include "phases/init/table.h"
 #include "phases/init/unused_parts.h"
 #include "phases/init/upload_certs.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/read_manifests.h"
 #include "phases/reach.h"
 #include "phases/read_configuration.h"
@@ -76,6 +77,14 @@ void use_virtual_ip(const std::string& address, Config& config) {
   endpoint = address;  // with the API server's port
 }
 
+void use_api_balancer(Config& config) {
+  auto& endpoint = config.cluster.control_plane_endpoint;
+  if (!endpoint.empty() && endpoint != api_balancer::endpoint)
+    throw Error("--api-balancer replaces the control-plane endpoint " + endpoint,
+                "remove one of them", Exit::usage);
+  endpoint = api_balancer::endpoint;
+}
+
 void redirect(const PhaseOptions& options, const Config& settled, const Ports& ports,
               InitPlan& plan) {
   if (!options.kubeconfig_dir.empty())
@@ -111,6 +120,9 @@ void plan_pulls(const InitOptions& options, const std::string& phase, Prepared& 
 void apply_options(const InitOptions& options, const std::string& phase, const Surroundings& around,
                    const Ports& observed, Prepared& prepared) {
   prepared.plan.virtual_ip = options.virtual_ip;
+  prepared.plan.api_balancer =
+      options.api_balancer ||
+      wants_api_balancer(prepared.settled.cluster.control_plane_endpoint, observed);
   plan_pulls(options, phase, prepared);
   if (const auto& together = prepared.initial_control_planes; !together.empty())
     prepared.plan.etcd =
@@ -209,6 +221,7 @@ Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope 
   Config wanted = profiled(input.wishes, options, observed.tell);
   if (!options.encrypt_secrets.empty()) encrypt_secrets(wanted.cluster);
   if (!options.virtual_ip.empty()) use_virtual_ip(options.virtual_ip, wanted);
+  if (options.api_balancer) use_api_balancer(wanted);
   check_phase_names("", wanted.init.skip_phases);
   const Seen seen =
       observe_node(observed.files, observed.system, observed.cri, wanted.init.node.cri_socket);

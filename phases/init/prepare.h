@@ -30,6 +30,7 @@ struct InitOptions {
   std::string virtual_ip;
   InitialControlPlanes initial_control_planes = {};
   std::vector<InitialMember> etcd_members = {};  ///< of restored data that are already in place
+  bool api_balancer = false;
 };
 
 /// Everything settled, nothing changed yet.

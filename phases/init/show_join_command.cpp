@@ -58,7 +58,7 @@ std::string words_for_scripts(const JoinFacts& facts, const JoinWords& worker) {
 }  // namespace
 
 JoinFacts join_facts(const InitPlan& plan) {
-  JoinFacts facts{plan.server, plan.certificates.folder + "/ca.crt"};
+  JoinFacts facts{plan.api_balancer ? plan.api.local_url : plan.server, plan.certificates.folder + "/ca.crt"};
   facts.endpoint_given = plan.endpoint_given;
   facts.network = plan.pod_network.kind;
   if (plan.show_token && !plan.tokens.tokens.empty()) {

@@ -20,10 +20,12 @@
 #include "phases/init/upload_config.h"
 #include "phases/init/wait_leaders.h"
 #include "phases/kubelet.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/pod_network.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/preflight.h"
 #include "phases/wait_control_plane.h"
+#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {
@@ -169,6 +171,12 @@ void approve_serving_certificates(const InitPlan& plan, Ports& ports) {
   keep_approving(plan.hardening.serving, ports.files, ports.system, ports.tell);
 }
 
+void balance_own_server(const InitPlan& plan, Ports& ports) {
+  auto servers = balanced_servers(ports.files);
+  servers.emplace_back(url_endpoint(plan.api.local_url));
+  start_api_balancer(servers, ports.files, ports.system);
+}
+
 constexpr Row kInit[] = {
     {.name = "preflight",
      .summary = "run preflight checks and pull images",
@@ -178,6 +186,10 @@ constexpr Row kInit[] = {
      .summary = "start keepalived with the virtual IP",
      .run = [](auto& p, auto& w) { start_virtual_ip(p.virtual_ip, p.wait.advertise_address, w); },
      .wanted = [](auto& p) { return !p.virtual_ip.empty(); }},
+    {.name = "api-balancer",
+     .summary = "start haproxy as this node's API balancer",
+     .run = balance_own_server,
+     .wanted = [](auto& p) { return p.api_balancer; }},
     {"certs", "generate the CAs and certificates", nullptr, kCerts,
      [](auto& p, auto& w, auto due) { order_keys(p.certificates, due, w.files); }},
     {"kubeconfig", "generate the kubeconfig files", nullptr, kKubeconfigs,
@@ -198,7 +210,7 @@ constexpr Row kInit[] = {
     {.name = "kubelet-start",
      .summary = "write the kubelet configuration and start the kubelet",
      .run = [](auto& p, auto& w) { kubelet_start(p.kubelet, w.files, w.system, w.tell); },
-     .needs = "preflight virtual-ip certs/ca kubeconfig/kubelet etcd"},
+     .needs = "preflight virtual-ip api-balancer certs/ca kubeconfig/kubelet etcd"},
     {"wait-control-plane", "wait until the control plane is healthy", wait},
     {"controller-accounts",
      "create the controllers' service accounts",
@@ -221,6 +233,7 @@ constexpr Row kInit[] = {
        auto api = admin(p, w);
        mark_control_plane(p.mark, api, w.clock);
        if (!p.virtual_ip.empty()) share_virtual_ip(p.virtual_ip, p.server, api, w);
+       if (p.api_balancer) join_api_balancer(api, w);
      }},
     {"bootstrap-token", "create the bootstrap token and its permissions",
      [](auto& p, auto& w) {

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "config/node_range.h"
 #include "phases/init/table.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/preflight.h"
 #include "phases/user/steps.h"
@@ -42,6 +43,7 @@ std::vector<Step> init_steps(const Prepared& prepared, const std::string& phase,
 PreflightReport check_before_init(const InitOptions& options, Ports& observed) {
   const Prepared prepared = prepare_init(options, Scope::part, observed);
   require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, observed);
+  if (options.api_balancer) require_api_balancer(observed.files, observed.system);
   const auto& plan = prepared.plan.preflight;
   PreflightReport report{"init",
                          run_all_checks("init", init_checks(), plan.checks, read_only(observed))};

@@ -6,6 +6,7 @@
 #include "kube/tokens.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/upload_certs.h"
+#include "phases/network/api_balancer.h"
 
 namespace kcluster {
 namespace {
@@ -31,7 +32,8 @@ Invitation invite(const InvitePlan& plan, const Files& files, Client& api, const
   const auto token = token_of(plan.token, clock.now());
   Invitation invitation;
   invitation.token_until = token.expires;
-  invitation.words = {told.server, token.bearer(),
+  if (told.server == api_balancer::url) invitation.servers = shared_api_servers(api);
+  invitation.words = {url_for_outsiders(told.server, api, files), token.bearer(),
                       pins_of(told.authorities, "kube-public/cluster-info")};
   if (plan.certificates) upload(plan, files, api, clock, invitation);
   create_token(token, api);

@@ -1,6 +1,7 @@
 #pragma once
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "host/clock.h"
 #include "host/files.h"
@@ -27,6 +28,7 @@ struct Invitation {
   std::string token_until;         ///< "2026-11-22T14:30:24Z"; empty: for ever
   std::string certificates_until;  ///< empty for a worker
   bool earlier_key_void = false;   ///< control-plane lines given before work no more
+  std::vector<std::string> servers = {};  ///< without a shared address, all that would do
 
   std::string until() const;  ///< the earlier of the two; empty: for ever
 };

@@ -9,6 +9,7 @@
 #include "observe/node.h"
 #include "observe/surroundings.h"
 #include "phases/init/together.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/bridge.h"
 #include "phases/reach.h"
 #include "phases/read_configuration.h"
@@ -50,12 +51,25 @@ Surroundings surroundings(const JoinConfiguration& settled, const Seen& seen,
   tell_warnings(observed.tell, parse_patches(around.patches).ignored);
   if (settled.control_plane && settled.control_plane->certificate_key)
     around.external_ca = lacks_ca_key(cluster.shared);
-  const auto server = cluster.bridge_peer.empty() ? url_host(cluster.server) : cluster.bridge_peer;
+  const auto server = !cluster.bridge_peer.empty() ? cluster.bridge_peer
+                      : cluster.balanced_servers.empty() ? url_host(cluster.server)
+                                                         : endpoint_host(cluster.balanced_servers.front());
   around.node_ip =
       node_ip_for(settled.control_plane ? settled.control_plane->local_api.advertise_address
                                         : address_towards(server, observed.files, observed.system),
                   seen);
   return around;
+}
+
+/// A token of other groups may not read the cluster's list; the kubelet will.
+void find_balanced_servers(const Client& api, const std::string& asked, const Ports& observed, SeenCluster& cluster) {
+  const auto& endpoint = cluster.configuration.control_plane_endpoint;
+  if (endpoint != api_balancer::endpoint) return;
+  auto& servers = cluster.balanced_servers = shared_api_servers(api);
+  if (servers.empty() && wants_api_balancer(endpoint, observed))
+    for (const auto& address : observed.system.resolve(url_host(asked)))
+      servers.push_back(host_port(address, url_port(asked)));
+  if (!servers.empty()) cluster.server = api_balancer::url;  // also with a discovery file
 }
 
 BootstrapAccess access_of(const Kubeconfig& config) {
@@ -117,11 +131,13 @@ void complete_join(PreparedJoin& prepared, Ports& observed) {
   if (settled.control_plane && settled.control_plane->certificate_key)
     cluster.shared = observe_shared_certificates(api);
   cluster.bridge = bridge_wanted(api);
+  cluster.tunnels = cluster.bridge && shared_vxlan_port(api) != 0;
   if (cluster.bridge)
     cluster.bridge_peer = bridge_peer(Client(observed.http(endpoint(found.bootstrap))));
   cluster.clock_ahead = found.clock_ahead;
   cluster.server = found.server;
   cluster.authorities = found.bootstrap.authorities;
+  find_balanced_servers(api, found.bootstrap.server, observed, cluster);
   // Without an endpoint, which may be a load balancer in another network, the server is a node.
   if (cluster.bridge && cluster.bridge_peer.empty() &&
       cluster.configuration.control_plane_endpoint.empty())

@@ -16,6 +16,7 @@
 #include "phases/join/joined_files.h"
 #include "phases/join/kubelet_bootstrap.h"
 #include "phases/kubelet.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/preflight.h"
@@ -63,6 +64,7 @@ std::shared_ptr<Etcd> etcd_of(const JoinPlan& plan, Ports& ports) {
 }
 
 bool is_control_plane(const JoinPlan& plan) { return plan.role == NodeRole::control_plane; }
+bool has_api_balancer(const JoinPlan& plan) { return !plan.balanced_servers.empty(); }
 bool etcd_is_local(const JoinPlan& plan) { return is_control_plane(plan) && plan.etcd.local; }
 
 void wait_bootstrap(const JoinPlan& plan, Ports& ports) {
@@ -82,6 +84,7 @@ void wait_control_plane(const JoinPlan& plan, Ports& ports) {
 
 void check_cluster(const JoinPlan& plan, Ports& ports) {
   preflight(plan.cluster_checks, joined_checks(plan.role), read_only(ports), ports.tell);
+  if (has_api_balancer(plan)) require_api_balancer(ports.files, ports.system);
   provide_images(plan.pull, plan.cri_socket, ports);
 }
 
@@ -106,9 +109,15 @@ void announce_etcd(const JoinPlan& plan, Ports& ports) {
 }
 
 void pod_network(const JoinPlan& plan, Ports& ports) {
-  const auto api = kubelet_client(plan, ports);
+  auto api = kubelet_client(plan, ports);
   if (bridge_wanted(api))
     bridge_network(plan.bridge, api, ports.files, ports.system, ports.clock, ports.tell);
+}
+
+void follow_control_planes(const JoinPlan& plan, Ports& ports) {
+  auto api = is_control_plane(plan) ? admin_client(plan.api, ports.files, ports.http, ports.clock)
+                                    : kubelet_client(plan, ports);
+  join_api_balancer(api, ports);
 }
 
 constexpr Row kPreflight[] = {
@@ -173,6 +182,10 @@ constexpr Row kJoin[] = {
      .summary = "run preflight checks and pull images",
      .rows = kPreflight,
      .read_only = true},
+    {.name = "api-balancer",
+     .summary = "start haproxy as this node's API balancer",
+     .run = [](auto& p, auto& w) { start_api_balancer(p.balanced_servers, w.files, w.system); },
+     .wanted = has_api_balancer},
     {"control-plane-prepare", "prepare this node as a control plane", nullptr, kPrepare,
      [](auto& p, auto& w, auto due) {
        order_joined_keys(p.certificates, p.kubeconfigs, due, w.files);
@@ -214,6 +227,10 @@ constexpr Row kJoin[] = {
     {"pod-network", "join the cluster's bridge network, if it has one", pod_network},
     {"control-plane-join", "mark this node as a control plane", nullptr, kControlPlaneJoin, nullptr,
      is_control_plane},
+    {.name = "api-balancer-sync",
+     .summary = "keep the API balancer's servers up to date",
+     .run = follow_control_planes,
+     .wanted = has_api_balancer},
 };
 
 }  // namespace

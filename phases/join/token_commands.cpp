@@ -7,6 +7,7 @@
 #include "kube/tokens.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/prepare.h"
+#include "phases/network/api_balancer.h"
 #include "phases/reach.h"
 
 namespace kcluster {
@@ -28,11 +29,11 @@ std::vector<BootstrapToken> wished(const TokenRequest& options, const Ports& por
   return tokens;
 }
 
-std::string words_for(const TokenSecret& token, const TokenRequest& options,
-                      const Reached& cluster) {
+std::string words_for(const TokenSecret& token, const TokenRequest& options, const Reached& cluster,
+                      const Files& files) {
   auto whole = token.bearer();
   if (!options.print_join_command) return whole->reveal();
-  const JoinWords words{cluster.config.server, whole,
+  const JoinWords words{url_for_outsiders(cluster.config.server, cluster.api, files), whole,
                         pins_of(cluster.config.authorities, cluster.path.string())};
   const auto key = std::make_shared<const Secret>(options.flags.certificate_key.value_or(""));
   return join_command_line(key->empty() ? words : words.for_control_plane(key));
@@ -58,7 +59,7 @@ std::string create_tokens(const TokenRequest& request, const std::string& kubeco
     draw_if_missing(token);
     made.push_back(token_of(token, runner.ports().clock.now()));
   }
-  auto shown = words_for(made.front(), request, cluster);
+  auto shown = words_for(made.front(), request, cluster, runner.ports().files);
   for (const auto& token : made) create_token(token, cluster.api);
   return shown;
 }

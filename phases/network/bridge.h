@@ -17,12 +17,16 @@ namespace kcluster {
 /// Stores in the cluster that its pods are bridged and in which ranges (ConfigMap
 /// kube-system/kcluster-pod-network, for nodes and those who join by token), and lets nodes list
 /// and watch nodes: since v1.32 the node authorizer shows a kubelet its own Node alone.
-void share_bridge(const std::string& pod_subnet, Client& admin);
+void share_bridge(const std::string& pod_subnet, Client& admin, unsigned vxlan_port = 0);
 /// That right alone. The clusters of earlier releases only let nodes list.
 void let_nodes_watch_nodes(Client& admin);
 
 /// The ranges of all pods as shared; nullopt: this cluster's pods are not bridged by kcluster.
 std::optional<std::vector<Cidr>> bridge_ranges(const Client& api);
+/// The port of its tunnel; 0: it routes directly, or the cluster has another network.
+unsigned shared_vxlan_port(const Client& api);
+/// Changes only that. Each node's service follows as soon as one node announces the new port.
+void share_vxlan_port(unsigned port, Client& admin);
 /// Whether a node that joins takes part; for bootstrap tokens, nodes and administrators.
 bool bridge_wanted(const Client& api);
 
@@ -30,8 +34,9 @@ bool bridge_wanted(const Client& api);
 /// that was created before it could.
 std::string bridge_peer(const Client& api);
 
-/// This node's whole part, as the kubelet or an administrator: sync_bridge(), then keep_bridge().
-void bridge_network(const BridgePlan& plan, const Client& api, Files& files, System& system,
+/// This node's whole part, as the kubelet or an administrator: sync_bridge(), announce_tunnel(),
+/// then keep_bridge().
+void bridge_network(const BridgePlan& plan, Client& api, Files& files, System& system,
                     const Clock& clock, const Tell& tell);
 
 /// Waits up to the plan's limit (zero: not at all) for this node's range, then writes the CNI
@@ -40,11 +45,16 @@ void bridge_network(const BridgePlan& plan, const Client& api, Files& files, Sys
 BridgeWork sync_bridge(const BridgePlan& plan, const Client& api, Files& files, System& system,
                        const Clock& clock, const Tell& tell);
 
+/// Tells the other nodes, in an annotation of its Node, whether this node's tunnel is up.
+void announce_tunnel(const std::string& node, const BridgeWork& work, Client& api);
+TunnelEnd tunnel_end(const BridgeWork& work);
+
 /// What of the cluster decides a node's part.
 struct BridgeCluster {
   std::vector<Cidr> ranges;
   std::map<std::string, BridgeNode> nodes;
   std::string version;  ///< the resourceVersion of the nodes' list
+  unsigned vxlan_port = 0;
 };
 BridgeNode bridge_node(const Json& object);
 /// Error when the cluster's pods are not bridged.
@@ -62,7 +72,7 @@ bool has_bridge_timer(const Files& files);
 Result bridge_result(const BridgePlan& plan, const BridgeWork& work);
 
 /// Takes away what the others laid down on this node: service, CNI configuration, routes,
-/// masquerading. The bridge kcluster0 and the pods on it stay.
+/// tunnel, masquerading. The bridge kcluster0 and the pods on it stay.
 void remove_bridge(Files& files, System& system, const Tell& tell);
 
 /// What remove_bridge() leaves on such a machine, with the command to take it away.

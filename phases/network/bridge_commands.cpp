@@ -20,10 +20,11 @@ struct SyncedBridge {
 SyncedBridge sync_as_kubelet(Duration limit, Runner& runner) {
   auto& ports = runner.ports();
   const auto access = kubelet_access(ports.files);
-  const Client api(runner.observed().http(access.endpoint),
-                   {&ports.clock, std::chrono::duration_cast<Millis>(limit)});
+  Client api(runner.observed().http(access.endpoint),
+             {&ports.clock, std::chrono::duration_cast<Millis>(limit)});
   const BridgePlan plan{access.node, ports.system.facts().program, limit};
   auto work = sync_bridge(plan, api, ports.files, ports.system, ports.clock, ports.tell);
+  if (!runner.dry_run()) announce_tunnel(plan.node, work, api);
   ports.report.results.push_back(bridge_result(plan, work));
   return {plan, std::move(work)};
 }

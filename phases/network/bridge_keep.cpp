@@ -30,6 +30,7 @@ void remove_bridge(Files& files, System& system, const Tell& sink) {
     system.remove_pod_route(route);
     tell(sink, {Event::Kind::did, route.pods.text(), "removed the route to"});
   }
+  if (system.tunnel()) system.set_tunnel(std::nullopt);
   if (!system.masquerades().empty()) system.set_masquerades({});
   remove_pod_traffic_rules(system);
 }

@@ -39,7 +39,7 @@ std::string words_of(const BridgePlan& plan, const BridgeWork& work) {
     words += fmt::format("{:<20}  pods on {} (this node)\n", range.text(), plan.node);
   for (const auto& each : work.routes)
     words += fmt::format("{:<20}  pods on {}, via {}\n", each.route.pods.text(), each.node,
-                         each.route.via.text());
+                         each.route.tunnel_mtu != 0 ? kTunnelInterface : each.route.via.text());
   return words + fmt::format("{} routes set, {} removed\n", work.set.size(), work.remove.size());
 }
 

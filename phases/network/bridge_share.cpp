@@ -1,6 +1,7 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
+#include "config/pod_network.h"
 #include "kube/objects.h"
 #include "kube/readiness.h"
 #include "kubernetes/names.h"
@@ -16,7 +17,16 @@ std::string shared_at() {
          names::pod_network;
 }
 
-constexpr const char *kKind = "kind", *kBridge = "bridge", *kRanges = "podSubnet";
+constexpr const char *kKind = "kind", *kRanges = "podSubnet";
+
+/// nullopt: it is not the built-in network. Version 0.2.0 takes "vxlan" for that, and so leaves the
+/// node's routes alone.
+std::optional<unsigned> vxlan_port_in(const Json& map) {
+  const std::vector words{string_in(map, std::string("/data/") + kKind)};
+  const auto choice = attempt([&] { return parse_pod_network(words, "/"); });
+  if (!choice || choice->kind != PodNetworkChoice::Kind::bridge) return std::nullopt;
+  return choice->vxlan_port;
+}
 
 }  // namespace
 
@@ -24,10 +34,10 @@ void let_nodes_watch_nodes(Client& admin) {
   admin.create_or_update(cluster_role_to_watch(kRole, "nodes"));
 }
 
-void share_bridge(const std::string& pod_subnet, Client& admin) {
+void share_bridge(const std::string& pod_subnet, Client& admin, unsigned vxlan_port) {
   const auto* space = names::kube_system;
   admin.create_or_update(
-      config_map(space, names::pod_network, {{kKind, kBridge}, {kRanges, pod_subnet}}));
+      config_map(space, names::pod_network, {{kKind, builtin_network_name(vxlan_port)}, {kRanges, pod_subnet}}));
   admin.create_or_update(role_to_get(space, kRole, "configmaps", names::pod_network));
   admin.create_or_update(
       role_binding(space, kRole, {{"Group", names::nodes}, {"Group", names::bootstrappers}}));
@@ -41,7 +51,7 @@ void share_bridge(const std::string& pod_subnet, Client& admin) {
 
 std::optional<std::vector<Cidr>> bridge_ranges(const Client& api) {
   const auto map = api.get(shared_at());
-  if (!map || string_in(*map, std::string("/data/") + kKind) != kBridge) return std::nullopt;
+  if (!map || !vxlan_port_in(*map)) return std::nullopt;
   const auto text = string_in(*map, std::string("/data/") + kRanges);
   const auto ranges = parse_cidrs(text);
   if (!ranges || ranges->empty())
@@ -50,6 +60,14 @@ std::optional<std::vector<Cidr>> bridge_ranges(const Client& api) {
             " has no valid pod subnets: \"" + text + "\"",
         "set its podSubnet to networking.podSubnet of ConfigMap kube-system/kubeadm-config");
   return ranges;
+}
+
+unsigned shared_vxlan_port(const Client& api) {
+  return vxlan_port_in(api.get(shared_at()).value_or(Json())).value_or(0);
+}
+
+void share_vxlan_port(unsigned port, Client& admin) {
+  admin.change(shared_at(), [&](Json& map) { map["data"][kKind] = builtin_network_name(port); });
 }
 
 // a cluster whose pods are not bridged does not let a kubelet ask

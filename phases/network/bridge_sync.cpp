@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <sstream>
 
 #include "base/error.h"
 #include "base/json_in.h"
@@ -14,6 +15,17 @@
 
 namespace kcluster {
 namespace {
+
+constexpr const char* kTunnelAnnotation = "kcluster/vxlan";  // "PORT MTU"
+
+/// The smallest of those interfaces; 0: unknown.
+unsigned link_mtu(const std::set<std::string>& interfaces, const Facts& facts) {
+  unsigned mtu = 0;
+  for (const auto& address : facts.addresses)
+    if (interfaces.contains(address.interface) && !address.loopback && (mtu == 0 || address.mtu < mtu))
+      mtu = address.mtu;
+  return mtu;
+}
 
 /// The interfaces that have one of this node's own InternalIPs.
 std::set<std::string> own_interfaces(const BridgeSeen& seen, const Facts& facts) {
@@ -42,7 +54,10 @@ BridgeSeen look(const std::string& node, const BridgeCluster& cluster, const Fil
   BridgeSeen seen{node, cluster.ranges, {}, {}, system.pod_routes()};
   for (const auto& each : cluster.nodes) seen.nodes.push_back(each.second);
   std::ranges::stable_sort(seen.nodes, {}, &BridgeNode::created);
-  const auto interfaces = own_interfaces(seen, system.facts());
+  const auto facts = system.facts();
+  const auto interfaces = own_interfaces(seen, facts);
+  seen.vxlan_port = cluster.vxlan_port;
+  seen.link_mtu = link_mtu(interfaces, facts);
   for (const auto& route : read_routes(files))
     seen.table.push_back({route.destination, route.gateway, interfaces.count(route.interface) > 0});
   return seen;
@@ -76,7 +91,23 @@ BridgeNode bridge_node(const Json& object) {
   for (const auto& address : list_in(object, "/status/addresses"))
     if (string_in(address, "/type") == "InternalIP")
       if (const auto ip = parse_ip(string_in(address, "/address"))) node.addresses.push_back(*ip);
+  if (const auto& annotations = value_in(object, "/metadata/annotations"); annotations.contains(kTunnelAnnotation))
+    std::istringstream(string_in(annotations.at(kTunnelAnnotation), "")) >> node.tunnel.port >> node.tunnel.mtu;
   return node;
+}
+
+TunnelEnd tunnel_end(const BridgeWork& work) {
+  return work.tunnel ? TunnelEnd{work.tunnel->port, work.tunnel->mtu} : TunnelEnd();
+}
+
+void announce_tunnel(const std::string& node, const BridgeWork& work, Client& api) {
+  const auto end = tunnel_end(work);
+  api.change("/api/v1/nodes/" + node, [&](Json& live) {
+    if (work.tunnel)
+      live["metadata"]["annotations"][kTunnelAnnotation] = fmt::format("{} {}", end.port, end.mtu);
+    else if (value_in(live, "/metadata/annotations").contains(kTunnelAnnotation))
+      live["metadata"]["annotations"].erase(kTunnelAnnotation);
+  });
 }
 
 BridgeCluster read_bridge_cluster(const Client& api) {
@@ -84,7 +115,7 @@ BridgeCluster read_bridge_cluster(const Client& api) {
   if (!ranges)
     throw Error("this cluster does not use kcluster's bridge network",
                 "`kcluster pod-network remove` removes what is left of one on this node");
-  BridgeCluster cluster{*ranges, {}, {}};
+  BridgeCluster cluster{*ranges, {}, {}, shared_vxlan_port(api)};
   const auto add = [&](const Json& object) {
     cluster.nodes[string_in(object, "/metadata/name")] = bridge_node(object);
   };
@@ -96,7 +127,12 @@ BridgeWork apply_bridge(const std::string& node, const BridgeCluster& cluster, F
                         System& system, const Tell& sink) {
   const auto seen = look(node, cluster, files, system);
   auto work = plan_bridge(seen);
-  files.write(paths::cni_config, cni_config(work.pods).dump(2) + "\n", {0644});
+  if (system.tunnel() != work.tunnel) {
+    system.set_tunnel(work.tunnel);
+    tell(sink, {Event::Kind::did, kTunnelInterface, work.tunnel ? "set up the tunnel" : "removed the tunnel"});
+    work = plan_bridge(look(node, cluster, files, system));  // routes go with their device
+  }
+  files.write(paths::cni_config, cni_config(work.pods, work.mtu).dump(2) + "\n", {0644});
   route(work, system, sink);
   accept_pod_traffic(seen.cluster, system, sink);
   if (system.masquerades() != work.masquerades) {
@@ -116,9 +152,9 @@ BridgeWork sync_bridge(const BridgePlan& plan, const Client& api, Files& files, 
   return work;
 }
 
-void bridge_network(const BridgePlan& plan, const Client& api, Files& files, System& system,
+void bridge_network(const BridgePlan& plan, Client& api, Files& files, System& system,
                     const Clock& clock, const Tell& tell) {
-  sync_bridge(plan, api, files, system, clock, tell);
+  announce_tunnel(plan.node, sync_bridge(plan, api, files, system, clock, tell), api);
   keep_bridge(plan, files, system, tell);
 }
 

@@ -38,6 +38,8 @@ class BridgeWatcher {
   }
 
  private:
+  Client api() const { return Client(ports_.http(kubelet_access(ports_.files).endpoint)); }
+
   /// False if it ended early, as when the API server shuts down. etcd may come back with an earlier
   /// revision then, and a watch from ours would stay silent for good.
   bool watch_once() {
@@ -53,7 +55,11 @@ class BridgeWatcher {
 
   void update(const Json& object) {
     const auto node = bridge_node(object);
-    changed_ |= std::exchange(cluster_.nodes[node.name], node) != node;
+    const auto before = std::exchange(cluster_.nodes[node.name], node);
+    changed_ |= before != node;
+    // That node may know of a change between direct routes and the tunnel.
+    if (before.tunnel.port != node.tunnel.port && node.tunnel.port != cluster_.vxlan_port)
+      cluster_.vxlan_port = shared_vxlan_port(api());
   }
 
   void forget(const Json& object) {
@@ -79,8 +85,17 @@ class BridgeWatcher {
     apply();
   }
 
+  /// A webhook may refuse it for a while; the next repair tries again.
+  void announce(const BridgeWork& work) {
+    auto client = api();
+    if (const auto done = attempt([&] { return announce_tunnel(node_, work, client), true; });
+        !done)
+      report("cannot announce the tunnel: " + done.why);
+  }
+
   void apply() {
     const auto work = apply_bridge(node_, cluster_, ports_.files, ports_.system, ports_.tell);
+    if (cluster_.nodes.at(node_).tunnel != tunnel_end(work)) announce(work);
     std::set<std::string> warned;
     for (const auto& finding : work.findings) {
       warned.insert(finding.name + finding.what);

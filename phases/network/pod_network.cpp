@@ -94,7 +94,7 @@ void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports, const La
   const auto& clock = ports.clock;
   if (plan.kind == PodNetworkPlan::Kind::bridge) {
     const bool first = !ports.files.look(paths::cni_config);
-    share_bridge(plan.pod_subnet, api);
+    share_bridge(plan.pod_subnet, api, plan.vxlan_port);
     if (first) let_proxy_start_first(api, ports.http, clock);
     bridge_network(plan.bridge, api, ports.files, ports.system, clock, ports.tell);
     if (first) hasten_dns(api, clock);

@@ -54,9 +54,10 @@ std::string text_of(const ManifestSource& source, const Ports& ports) {
                 "check the URL");
   }
   if (auto text = ports.files.read(source.location)) return std::move(*text);
-  throw Error("the manifest " + source.location + " does not exist",
-              "use the path or https URL of a manifest; a pod network may also be none or bridge",
-              Exit::usage);
+  throw Error(
+      "the manifest " + source.location + " does not exist",
+      "use the path or https URL of a manifest; a pod network may also be none, bridge or vxlan",
+      Exit::usage);
 }
 
 /// What `kubectl get -o yaml` prints besides the object. The owners of such an export may be gone,

@@ -1,6 +1,10 @@
 #include "phases/reconfigure/endpoint.h"
 
+#include "base/text.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/virtual_ip.h"
+#include "phases/reconfigure/table.h"
+#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {
@@ -27,6 +31,24 @@ void take_virtual_ip(const EndpointPlan& plan, Ports& ports) {
   share_virtual_ip(plan.host, plan.url, api, ports);
 }
 
+/// Only control planes whose certificate has the balancer's name are in the cluster's list.
+void take_api_balancer(const EndpointPlan& plan, Ports& ports) {
+  auto api = own_client(ports);
+  auto servers = shared_api_servers(api);
+  if (plan.node.control_plane) servers.emplace_back(url_endpoint(plan.node.local_url));
+  start_api_balancer(servers, ports.files, ports.system);
+  join_api_balancer(api, ports);
+}
+
+void point_kube_proxy(const EndpointPlan& plan, Ports& ports) {
+  auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+  const auto waiting = plan.balanced ? nodes_without_api_balancer(api) : std::vector<std::string>();
+  if (waiting.empty()) return name_in_kube_proxy(plan, api);
+  tell(ports.tell, {Event::Kind::notice, "kube-proxy",
+                    "it keeps the old endpoint until every node has its balancer: run the same command on " +
+                        join(waiting, ", ") + ", then once more on a control plane"});
+}
+
 constexpr Row kEndpoint[] = {
     control_plane_row("certificate", "add the name to the API server's certificate",
                       [](auto& p, auto& w) { name_in_certificate(p, w.files, w.clock.now()); }),
@@ -36,6 +58,10 @@ constexpr Row kEndpoint[] = {
      .summary = "start keepalived with the virtual IP",
      .run = take_virtual_ip,
      .wanted = [](auto& p) { return !p.shares_from.empty(); }},
+    {.name = "api-balancer",
+     .summary = "start haproxy as this node's API balancer",
+     .run = take_api_balancer,
+     .wanted = [](auto& p) { return p.balanced; }},
     {"reach", "check that the endpoint leads to this cluster",
      [](auto& p, auto& w) { reach_endpoint(p, w.files, w.http); }},
     control_plane_row("kubeadm-config", "store the endpoint in the cluster's configuration",
@@ -43,9 +69,17 @@ constexpr Row kEndpoint[] = {
     control_plane_row("cluster-info", "publish it for joining nodes",
                       in_cluster<name_in_cluster_info>),
     control_plane_row("kube-proxy", "configure kube-proxy to use it",
-                      in_cluster<name_in_kube_proxy>),
+                      point_kube_proxy),
     {"kubeconfigs", "write it to this node's kubeconfigs",
      [](auto& p, auto& w) { name_in_kubeconfigs(p, w.files, w.system); }},
+    {.name = "remove-api-balancer",
+     .summary = "remove this node's API balancer",
+     .run =
+         [](auto&, auto& w) {
+           auto api = own_client(w);
+           retire_api_balancer(api, w);
+         },
+     .wanted = [](auto& p) { return p.leaves_balancer; }},
 };
 
 }  // namespace

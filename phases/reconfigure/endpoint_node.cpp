@@ -70,9 +70,11 @@ void name_in_kubeconfigs(const EndpointPlan& plan, Files& files, System& system)
   if (plan.node.control_plane) {
     point_at(plan, paths::admin_conf, files);
     point_at(plan, paths::super_admin_conf, files);
-  } else if (point_at(plan, paths::kubelet_conf, files) || runs_with_an_older_one(files, system)) {
-    system.unit(kKubelet, UnitAction::restart);
+    // Before v1.33, a control plane's kubelet uses the endpoint, too.
+    if (!plan.leaves_balancer || read_kubeconfig(paths::kubelet_conf, files).server == plan.node.local_url) return;
   }
+  if (point_at(plan, paths::kubelet_conf, files) || runs_with_an_older_one(files, system))
+    system.unit(kKubelet, UnitAction::restart);
 }
 
 }  // namespace kcluster

@@ -10,6 +10,7 @@
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
 #include "kube/renamed_host.h"
+#include "kubernetes/api_balancer.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
@@ -100,7 +101,7 @@ void read_cluster_settings(const Files& files, Config& config) {
     cluster.certificates_dir = Path(*ca).parent_path().string();
   read_etcd(files, cluster);
   const auto server = server_in(paths::admin_conf, files);
-  if (server && !is_loopback_host(server->host) &&
+  if (server && (!is_loopback_host(server->host) || server->text() == api_balancer::endpoint) &&
       server->host != config.init.local_api.advertise_address)
     cluster.control_plane_endpoint = server->text();
 }

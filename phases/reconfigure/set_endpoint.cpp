@@ -8,6 +8,7 @@
 #include "kubernetes/paths.h"
 #include "observe/endpoint_node.h"
 #include "observe/membership.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/endpoint.h"
@@ -19,6 +20,11 @@ namespace {
 
 std::string next_step(const EndpointPlan& plan) {
   if (!plan.node.control_plane) return fmt::format("this node's kubelet now uses {}\n", plan.url);
+  if (plan.balanced)
+    return fmt::format(
+        "the cluster's endpoint is now {}, the API balancer of each node\n\nControl planes can "
+        "join now: kcluster join-command --control-plane\n",
+        plan.url);
   return fmt::format(
       "the cluster's endpoint is now {0}\n\nWorkers keep using the address they joined with. On "
       "each of them run:\n\n  kcluster reconfigure endpoint {1}\n\nControl planes can join now: "
@@ -32,11 +38,23 @@ void reach_cluster(const EndpointPlan& plan, Runner& runner) {
   runner.reach(endpoint(read_kubeconfig(path, runner.observed().files)));
 }
 
+EndpointPlan plan_api_balancer(const SeenEndpointNode& node, const Ports& observed) {
+  require_api_balancer(observed.files, observed.system);
+  if (!node.control_plane && shared_api_servers(own_client(observed)).empty())
+    throw Error("no control plane uses the API balancer yet",
+                "run the same command on the control planes first", Exit::usage);
+  auto plan = plan_endpoint(api_balancer::endpoint, node);
+  plan.balanced = true;
+  return plan;
+}
+
 EndpointPlan plan_of(const EndpointOptions& options, const Ports& observed) {
-  if (options.endpoint.empty() && options.virtual_ip.empty())
-    throw Error("no endpoint was given", "name HOST:PORT, or use --virtual-ip ADDRESS",
-                Exit::usage);
+  if (options.endpoint.empty() && options.virtual_ip.empty() && !options.api_balancer)
+    throw Error("no endpoint was given",
+                "name HOST:PORT, or use --api-balancer or --virtual-ip ADDRESS", Exit::usage);
   const auto node = observe_endpoint_node(observed.files);
+  if (options.api_balancer || wants_api_balancer(options.endpoint, observed))
+    return plan_api_balancer(node, observed);
   if (options.virtual_ip.empty()) return plan_endpoint(options.endpoint, node);
   if (!node.control_plane)
     throw Error("only control planes share a virtual IP",
@@ -56,7 +74,9 @@ EndpointPlan plan_of(const EndpointOptions& options, const Ports& observed) {
 }  // namespace
 
 void set_endpoint(const EndpointOptions& options, Runner& runner) {
-  const auto plan = plan_of(options, runner.observed());
+  auto plan = plan_of(options, runner.observed());
+  plan.leaves_balancer =
+      plan.url != api_balancer::url && !balanced_servers(runner.observed().files).empty();
   runner.begin_transaction();
   reach_cluster(plan, runner);
   Ports& ports = runner.ports();

@@ -9,6 +9,7 @@ namespace kcluster {
 struct EndpointOptions {
   std::string endpoint, virtual_ip;
   std::vector<std::string> skip_phases;
+  bool api_balancer = false;
 };
 
 /// `reconfigure endpoint`, on a control plane or a worker.

@@ -13,6 +13,7 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/pod_networks.h"
 #include "phases/encryption/keys.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reset/clearing.h"
@@ -210,6 +211,7 @@ void leave_bridge(Files& files, System& system, const Tell& sink) {
 void leave_timers(Files& files, System& system, const Tell& sink) {
   const auto done = attempt([&] {
     leave_virtual_ip(files, system);
+    leave_api_balancer(files, system);
     remove_timers(files, system);
     return true;
   });

@@ -29,7 +29,7 @@ constexpr Row kCleanup[] = {
      }},
     {"pod-network", "remove this node from the bridge network",
      [](auto&, auto& w) { leave_bridge(w.files, w.system, w.tell); }},
-    {"timers", "remove kcluster's timers and give up the virtual IP",
+    {"timers", "remove kcluster's timers and API balancer, and give up the virtual IP",
      [](auto&, auto& w) { leave_timers(w.files, w.system, w.tell); }},
     {"mounts", "unmount the pods' volumes",
      [](auto& p, auto& w) { unmount_volumes(p.cleanup, w.files, w.system, w.tell); }},

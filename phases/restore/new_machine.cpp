@@ -17,6 +17,7 @@
 #include "phases/advance.h"
 #include "phases/etcd/stored_data.h"
 #include "phases/init/workflow.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/bridge.h"
 #include "phases/network/bridge_commands.h"
 #include "phases/network/virtual_ip_commands.h"
@@ -160,6 +161,8 @@ Prepared prepare_node(const RestoreOptions& options, InitOptions init, const Bac
   require_planned(own, init);
   require_separate_copy(options, own.node.name, old, stored);
   require_virtual_ip(options.virtual_ip, to, runner.observed());
+  if (wants_api_balancer(old.cluster.control_plane_endpoint, runner.observed()))
+    require_api_balancer(ports.files, ports.system);
   put_cluster_files(*backup.archive(), backup.bytes(), cluster, ports.files, ports.tell);
   if (!is_first(own.node.name, init))
     init.flags.skip_phases.insert(init.flags.skip_phases.end(),

@@ -7,6 +7,7 @@
 #include "kube/cluster_info.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
+#include "kubernetes/api_balancer.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "phases/certs/authority.h"
@@ -71,7 +72,7 @@ void publish_server(const ApiPlan& plan, const std::string& restore_id, const Fi
                     Client& api, const Tell& sink) {
   const auto now = endpoint_at(read_kubeconfig(plan.admin_conf, files).server);
   const auto then = endpoint_at(read_cluster_info(api).server);
-  if (now.url == then.url || is_loopback_host(now.host)) return;
+  if (now.url == then.url || (is_loopback_host(now.host) && now.url != api_balancer::url)) return;
   if (now.url != plan.local_url) {
     name_in_configuration(now, api);
   } else if (now.host != then.host && serves(then.host, files)) {

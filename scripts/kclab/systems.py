@@ -14,7 +14,7 @@ RELEASES = {"debian12": "bookworm", "debian13": "trixie"}
 RUNTIMES = (BUILT, *RELEASES)
 
 _RESOLVED = "systemd-resolved"
-_SSH = ("openssh-server", "sudo", "libfaketime", "keepalived")
+_SSH = ("openssh-server", "sudo", "libfaketime", "keepalived", "haproxy")
 _RUST_TOOLS = ("sudo-rs", "rust-coreutils")
 _SETUP = tuple(REPOSITORY / "scripts" / name for name in ("setup-container.sh", "setup-common.sh"))
 _LAB = tuple(PACKAGE / "files/usr/local/lib" / name for name in ("lab-modules", "lab-runtime"))
@@ -26,7 +26,7 @@ class System:
 
     runtime: str = BUILT
     resolved: bool = False
-    ssh: bool = False  # sshd, and the user ubuntu with sudo; keepalived can be installed
+    ssh: bool = False  # sshd, and the user ubuntu with sudo; keepalived and haproxy can be installed
     suite: str = rootfs.SUITE  # the Debian release of its whole root
     rust_tools: bool = False  # sudo-rs and the Rust coreutils; needs ssh and Debian 13
 

@@ -19,9 +19,9 @@ struct Action {
 
 constexpr Action kActions[] = {
     {"sync", "update this node's routes to other nodes' pods", sync_own_bridge},
-    {"install", "add this node to the cluster's bridge network, and install its service",
+    {"install", "add this node to the cluster's built-in network, and install its service",
      install_own_bridge},
-    {"remove", "remove the bridge network from this node", remove_own_bridge},
+    {"remove", "remove the built-in network from this node", remove_own_bridge},
 };
 
 void run_action(const Action& action, const Globals& globals) {

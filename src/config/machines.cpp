@@ -20,6 +20,7 @@
 #include "config/schema.h"
 #include "config/syntax.h"
 #include "config/take.h"
+#include "kubernetes/api_balancer.h"
 
 namespace kcluster {
 namespace {
@@ -295,10 +296,6 @@ void check_endpoint(const YamlDocument& yaml, const MachinesFile& file, Faults& 
   if (control_planes == 0)
     faults.error(yaml, "/machines", "has no control plane",
                  "give a machine the role control-plane");
-  if (control_planes > 1 && !named && file.virtual_ip.empty())
-    faults.error(
-        yaml, "/machines", "several control planes need one address for all",
-        "add `endpoint: {virtualIP: ADDRESS}`, or a load balancer as controlPlaneEndpoint");
   if (named && !file.virtual_ip.empty() && named->host != file.virtual_ip)
     faults.error(yaml, "/endpoint/virtualIP",
                  "differs from the controlPlaneEndpoint " + named->text(), "remove one of them");
@@ -346,6 +343,13 @@ void MachinesFile::set_pod_subnet(const std::string& ranges) {
   config.cluster.networking.pod_subnet = ranges;
   documents["ClusterConfiguration"]["networking"]["podSubnet"] = ranges;
 }
+
+void MachinesFile::use_api_balancer() {
+  config.cluster.control_plane_endpoint = api_balancer::endpoint;
+  documents["ClusterConfiguration"]["controlPlaneEndpoint"] = api_balancer::endpoint;
+}
+
+bool MachinesFile::has_api_balancer() const { return endpoint() == api_balancer::endpoint; }
 
 bool MachinesFile::has_pod_network() const {
   return pod_network.kind != PodNetworkChoice::Kind::none ||
@@ -401,6 +405,9 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
     if (std::ranges::count(earlier, each.what, &Finding::what) == 0) file.warnings.push_back(each);
   if (file.has_bridge() && file.config.cluster.networking.pod_subnet.empty())
     file.set_pod_subnet("10.244.0.0/16");
+  if (file.endpoint().empty() &&
+      std::ranges::count(file.machines, true, &MachineSpec::control_plane) > 1)
+    file.use_api_balancer();
   return file;
 }
 

@@ -81,6 +81,7 @@ struct MachinesFile {
   }
   bool has_network_manifest() const { return !pod_network.sources.empty(); }
   bool has_bridge() const { return pod_network.kind == PodNetworkChoice::Kind::bridge; }
+  bool has_api_balancer() const;
   /// Under `podNetwork`, or as an add-on.
   bool has_pod_network() const;
   /// "kcluster apply -f cluster.yaml", for remedies.
@@ -88,6 +89,7 @@ struct MachinesFile {
 
   /// In `config` and in `documents`.
   void set_pod_subnet(const std::string& ranges);
+  void use_api_balancer();
 };
 
 bool has_machines(std::string_view text, std::string_view source);

@@ -1,6 +1,7 @@
 #include "config/pod_network.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "base/error.h"
 #include "base/text.h"
@@ -10,6 +11,22 @@ namespace {
 
 constexpr std::string_view kChecksumMark = "#sha256=", kSchemeEnd = "://";
 constexpr std::size_t kChecksumDigits = 64;
+constexpr std::string_view kVxlanWithPort = "vxlan:";
+constexpr unsigned kVxlanPort = 4789;  // IANA's
+
+/// 0 for any other network. Higher ports belong to NodePorts and to outgoing connections.
+unsigned vxlan_port_of(const std::string& word) {
+  constexpr unsigned kFirstNodePort = 30000;
+  if (word == "vxlan") return kVxlanPort;
+  if (!word.starts_with(kVxlanWithPort)) return 0;
+  unsigned port = 0;
+  const auto* end = word.data() + word.size();
+  if (std::from_chars(word.data() + kVxlanWithPort.size(), end, port).ptr != end || port == 0 ||
+      port >= kFirstNodePort)
+    throw Error("invalid port in the pod network \"" + word + "\"",
+                "use a UDP port below 30000, as in vxlan:8472", Exit::usage);
+  return port;
+}
 
 void check_url(const ManifestSource& source) {
   const auto& url = source.location;
@@ -48,10 +65,16 @@ std::string ManifestSource::name() const {
 
 std::vector<std::string> PodNetworkChoice::names() const {
   if (kind != PodNetworkChoice::Kind::manifest)
-    return {kind == PodNetworkChoice::Kind::bridge ? "bridge" : "none"};
+    return {kind == PodNetworkChoice::Kind::bridge ? builtin_network_name(vxlan_port) : "none"};
   std::vector<std::string> all;
   for (const auto& source : sources) all.push_back(source.name());
   return all;
+}
+
+std::string builtin_network_name(unsigned vxlan_port) {
+  if (vxlan_port == 0) return "bridge";
+  return vxlan_port == kVxlanPort ? "vxlan"
+                                  : std::string(kVxlanWithPort) + std::to_string(vxlan_port);
 }
 
 PodNetworkChoice parse_pod_network(std::span<const std::string> words,
@@ -59,15 +82,16 @@ PodNetworkChoice parse_pod_network(std::span<const std::string> words,
   PodNetworkChoice choice;
   for (const auto& word : words) {
     if (word.empty()) continue;
-    if (word != "none" && word != "bridge") {
+    choice.vxlan_port = vxlan_port_of(word);
+    if (word != "none" && word != "bridge" && choice.vxlan_port == 0) {
       choice.kind = PodNetworkChoice::Kind::manifest;
       choice.sources.push_back(parse_manifest_source(word, directory));
       continue;
     }
     if (std::ranges::count(words, word) != std::ssize(words))
       throw Error("the pod network \"" + word + "\" cannot be combined with another one",
-                  "name either none, or bridge, or the manifests of one network", Exit::usage);
-    choice.kind = word == "bridge" ? PodNetworkChoice::Kind::bridge : PodNetworkChoice::Kind::none;
+                  "name either none, bridge, vxlan, or the manifests of one network", Exit::usage);
+    choice.kind = word == "none" ? PodNetworkChoice::Kind::none : PodNetworkChoice::Kind::bridge;
   }
   return choice;
 }

@@ -26,13 +26,17 @@ struct PodNetworkChoice {
   enum class Kind { none, bridge, manifest };
   Kind kind = Kind::none;
   std::vector<ManifestSource> sources;  ///< in the order in which they are applied
+  unsigned vxlan_port = 0;              ///< of a bridge network that tunnels; 0: it routes directly
 
-  /// "none", "bridge", or the names of the sources.
+  /// "none", "bridge", "vxlan", "vxlan:PORT", or the names of the sources.
   std::vector<std::string> names() const;
 };
 
+/// "bridge" for 0, else "vxlan" or "vxlan:PORT".
+std::string builtin_network_name(unsigned vxlan_port);
+
 /// Relative paths start at `directory`. Throws Error (exit usage) for a URL that is not https, an
-/// invalid checksum, and for "none" or "bridge" beside anything else.
+/// invalid checksum, and for "none", "bridge" or "vxlan" beside anything else.
 PodNetworkChoice parse_pod_network(std::span<const std::string> words,
                                    const std::filesystem::path& directory);
 

@@ -196,7 +196,7 @@ const Kind& machines_kind() {
       {"podNetwork",
        text_or_texts,
        {},
-       "`none` (default), `bridge`, or paths or https URLs of manifests"},
+       "`none` (default), `bridge`, `vxlan`, `vxlan:PORT`, or paths or https URLs of manifests"},
       {"backup", object, kBackup, "scheduled backups on the control planes"},
       {"registries", objects, kRegistry, "mirrors, CAs and logins of image registries"},
       {"proxy", object, kHttpProxy, "HTTP proxy for packages, downloads and images"},

@@ -57,6 +57,10 @@ const AilmentRow kAilments[] = {
      prove_foreign_virtual_ip,
      {"unregistered", "quorum-lost"}},
     {"virtual-ip-conflict", "several machines hold the virtual IP", prove_virtual_ip_conflict},
+    {"api-balancer",
+     "this node cannot reach the cluster through its API balancer",
+     prove_api_balancer,
+     {"api-down", "api-unreachable", "not-ready", "proxy"}},
 
     {"cri-disabled",
      "the container runtime's CRI plugin is disabled",

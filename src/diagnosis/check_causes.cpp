@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "diagnosis/network_remedies.h"
+#include "kubernetes/pod_networks.h"
 #include "kubernetes/ports.h"
 
 namespace kcluster {
@@ -208,7 +209,8 @@ class Explainer {
     for (const auto& one : {does_not_forward(from, family), does_not_forward(to, family),
                             lacks_route(from, to), lacks_route(to, from)})
       if (one) return *one;
-    if (!seen_.bridge && &from != &to)  // an overlay's packets are addressed to the node
+    // An overlay's packets are addressed to the node.
+    if ((!seen_.bridge || seen_.vxlan_port != 0) && &from != &to)
       for (const auto& [node, other] : {std::pair{&to, &from}, {&from, &to}})
         if (const auto blocked =
                 blocked_input(*node, "packets of " + other->name, other->address, 0))
@@ -217,9 +219,19 @@ class Explainer {
       return cause("pod network", from.name, "its pods cannot reach each other",
                    "look for a NetworkPolicy in kube-system and for rules in `nft list ruleset`");
     return cause("pod network", to.name, "its pods cannot be reached from " + from.name,
-                 to.probing ? "look for a firewall between the nodes, a NetworkPolicy in "
-                              "kube-system, and rules in `nft list ruleset`"
-                            : "`kcluster doctor`; kcluster check -f FILE examines both nodes");
+                 remedy_for_lost_packets(to));
+  }
+
+  std::string remedy_for_lost_packets(const CheckedNode& to) const {
+    const std::string usual = to.probing
+                                  ? "look for a firewall between the nodes, a NetworkPolicy in "
+                                    "kube-system, and rules in `nft list ruleset`"
+                                  : "`kcluster doctor`; kcluster check -f FILE examines both nodes";
+    if (seen_.vxlan_port != 0)
+      return fmt::format("open UDP port {} between the nodes; {}", seen_.vxlan_port, usual);
+    if (!seen_.bridge) return usual;
+    return usual + "; if the network drops packets with the addresses of pods, as clouds do, " +
+           kUseVxlan;
   }
 
   Finding explain_service(const CheckedNode& node) const {

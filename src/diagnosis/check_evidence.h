@@ -89,6 +89,7 @@ struct CheckEvidence {
   bool uses_bgp = false, has_kube_proxy = true;
   /// Warnings of what could not be checked, besides the nodes' own.
   std::vector<Finding> not_checked = {};
+  unsigned vxlan_port = 0;  ///< of kcluster's network; 0: it has no tunnel
 
   const CheckedNode& node(const std::string& name) const;
 };

@@ -153,6 +153,7 @@ struct Examination {
   Api api;
   std::string backup_fault = {};    ///< why scheduled backups fail (status/backup_timer.h)
   std::optional<Finding> virtual_ip_conflict = {}, foreign_virtual_ip = {};
+  std::optional<Finding> api_balancer_fault = {};
   std::vector<std::string> unseen;  ///< what could not be looked at, and why
 
   const Manifest* manifest(std::string_view component) const;

@@ -82,6 +82,7 @@ MaybeProof prove_unavailable_apis(const Examination& seen);
 MaybeProof prove_kubelet_access(const Examination& seen);
 MaybeProof prove_shared_address(const Examination& seen);
 MaybeProof prove_shared_pod_address(const Examination& seen);
+MaybeProof prove_api_balancer(const Examination& seen);
 MaybeProof prove_virtual_ip_conflict(const Examination& seen);
 MaybeProof prove_foreign_virtual_ip(const Examination& seen);
 MaybeProof prove_returned_control_plane(const Examination& seen);

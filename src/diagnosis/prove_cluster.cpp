@@ -164,6 +164,10 @@ MaybeProof prove_shared_pod_address(const Examination& seen) {
   return proof_of(seen.api.shared_pod_addresses);
 }
 
+MaybeProof prove_api_balancer(const Examination& seen) {
+  return seen.api_balancer_fault ? proof_of({*seen.api_balancer_fault}) : std::nullopt;
+}
+
 MaybeProof prove_foreign_virtual_ip(const Examination& seen) {
   return seen.foreign_virtual_ip ? proof_of({*seen.foreign_virtual_ip}) : std::nullopt;
 }

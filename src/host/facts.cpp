@@ -3,6 +3,8 @@
 #include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <net/if.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
 #include <sys/timex.h>
 #include <sys/utsname.h>
 #include <unistd.h>
@@ -16,6 +18,7 @@
 
 #include "base/net.h"
 #include "base/text.h"
+#include "host/fd.h"
 #include "host/real_files.h"
 
 namespace kcluster {
@@ -43,6 +46,13 @@ bool link_local(int family, const unsigned char* bytes) {
   return bytes[0] == 0xfe && (bytes[1] & 0xc0) == 0x80;
 }
 
+unsigned interface_mtu(const char* name) {
+  const Fd socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  ifreq request{};
+  std::strncpy(request.ifr_name, name, IFNAMSIZ - 1);
+  return ::ioctl(socket.get(), SIOCGIFMTU, &request) == 0 ? static_cast<unsigned>(request.ifr_mtu) : 0;
+}
+
 std::optional<Facts::Address> address_of(const ifaddrs& entry) {
   const unsigned char* bytes = raw(entry.ifa_addr);
   if (!bytes || link_local(entry.ifa_addr->sa_family, bytes)) return std::nullopt;
@@ -51,7 +61,8 @@ std::optional<Facts::Address> address_of(const ifaddrs& entry) {
   ::inet_ntop(family, bytes, text, sizeof text);
   const unsigned char* mask = raw(entry.ifa_netmask);
   return Facts::Address{entry.ifa_name, text, mask ? bits_of(mask, family == AF_INET ? 4 : 16) : 0,
-                        (entry.ifa_flags & IFF_UP) != 0, (entry.ifa_flags & IFF_LOOPBACK) != 0};
+                        (entry.ifa_flags & IFF_UP) != 0, (entry.ifa_flags & IFF_LOOPBACK) != 0,
+                        interface_mtu(entry.ifa_name)};
 }
 
 std::vector<Facts::Address> addresses() {

@@ -101,6 +101,12 @@ std::vector<Masquerade> MemorySystem::masquerades() const {
   return below_ ? below_->masquerades() : machine.masquerades;
 }
 
+std::optional<Tunnel> MemorySystem::tunnel() const {
+  const std::scoped_lock hold(lock_);
+  if (tunnel_) return *tunnel_;
+  return below_ ? below_->tunnel() : std::nullopt;
+}
+
 std::unique_ptr<HeldLock> MemorySystem::lock(const std::string& path) {
   return machine.locked.contains(path) ? nullptr : std::make_unique<HeldLock>();
 }
@@ -171,6 +177,13 @@ void MemorySystem::set_masquerades(const std::vector<Masquerade>& all) {
   masquerades_ = all;
   if (all.empty()) network("disable masquerading for pods");
   for (const auto& each : all) network("masquerade " + masquerade_text(each));
+}
+
+void MemorySystem::set_tunnel(const std::optional<Tunnel>& wanted) {
+  if (wanted == tunnel()) return;
+  const std::scoped_lock hold(lock_);
+  tunnel_.emplace(wanted);
+  network((wanted ? "set up the tunnel " : "remove the tunnel ") + std::string(kTunnelInterface));
 }
 
 }  // namespace kcluster

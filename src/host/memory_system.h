@@ -62,6 +62,7 @@ class MemorySystem : public System {
                                          const std::string& address) const override;
   std::vector<PodRoute> pod_routes() const override;
   std::vector<Masquerade> masquerades() const override;
+  std::optional<Tunnel> tunnel() const override;
 
   std::unique_ptr<HeldLock> lock(const std::string& path) override;
   Outcome run(const std::vector<std::string>& argv) override;
@@ -70,6 +71,7 @@ class MemorySystem : public System {
   void set_pod_route(const PodRoute& route) override;
   void remove_pod_route(const PodRoute& route) override;
   void set_masquerades(const std::vector<Masquerade>& all) override;
+  void set_tunnel(const std::optional<Tunnel>& tunnel) override;
   void unmount(const std::string& path, UnmountFlags flags) override;
 
   const std::vector<SystemChange>& changes() const { return changes_; }
@@ -84,6 +86,7 @@ class MemorySystem : public System {
   std::map<std::string, std::chrono::system_clock::time_point> since_;  // likewise
   std::optional<std::vector<PodRoute>> routes_;                         // nullopt: as below
   std::optional<std::vector<Masquerade>> masquerades_;
+  std::optional<std::optional<Tunnel>> tunnel_;
   std::multiset<Path> unmounted_;
   std::vector<SystemChange> changes_;
   mutable std::mutex lock_;

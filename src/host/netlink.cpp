@@ -18,18 +18,6 @@ constexpr std::size_t kAnswer = 64 * 1024;  // the kernel sends pieces of 32 KiB
 constexpr int kTornDumps = 10;
 constexpr timeval kPatience{5, 0};
 
-template <class Value>
-std::string_view raw(const Value& value) {
-  return {reinterpret_cast<const char*>(&value), sizeof value};
-}
-
-template <class Value>
-Value head(std::string_view bytes) {
-  Value value{};
-  std::memcpy(&value, bytes.data(), std::min(bytes.size(), sizeof value));
-  return value;
-}
-
 std::size_t aligned(std::size_t size) { return (size + 3) & ~std::size_t{3}; }
 
 // One message of a datagram, cut off its front; length 0: nothing whole is left.
@@ -39,7 +27,7 @@ struct Answer {
 };
 
 Answer next_answer(std::string_view& rest) {
-  const auto header = head<nlmsghdr>(rest);
+  const auto header = netlink_value<nlmsghdr>(rest);
   if (rest.size() < kHeader || header.nlmsg_len < kHeader || header.nlmsg_len > rest.size()) {
     rest = {};
     return {};
@@ -49,7 +37,7 @@ Answer next_answer(std::string_view& rest) {
   return answer;
 }
 
-int error_code(const Answer& answer) { return -head<nlmsgerr>(answer.body).error; }
+int error_code(const Answer& answer) { return -netlink_value<nlmsgerr>(answer.body).error; }
 
 }  // namespace
 
@@ -57,7 +45,7 @@ NetlinkMessage::NetlinkMessage(std::uint16_t type, std::uint16_t flags, std::str
   nlmsghdr header{};
   header.nlmsg_type = type;
   header.nlmsg_flags = static_cast<std::uint16_t>(flags | NLM_F_REQUEST);
-  bytes_ += raw(header);
+  bytes_ += netlink_bytes(header);
   bytes_ += body;
   bytes_.resize(aligned(bytes_.size()));
 }
@@ -74,36 +62,45 @@ NetlinkMessage& NetlinkMessage::add_text(std::uint16_t attribute, const std::str
 }
 
 NetlinkMessage& NetlinkMessage::add_number(std::uint16_t attribute, std::uint32_t big_endian) {
-  return add(attribute, raw(htonl(big_endian)));
+  return add(attribute, netlink_bytes(htonl(big_endian)));
 }
 
 std::size_t NetlinkMessage::open(std::uint16_t attribute) {
   const std::size_t at = bytes_.size();
-  bytes_ += raw(nlattr{0, attribute});
+  bytes_ += netlink_bytes(nlattr{0, attribute});
   return at;
 }
 
 void NetlinkMessage::close(std::size_t at) {
   const auto length = static_cast<std::uint16_t>(bytes_.size() - at);
-  bytes_.replace(at, sizeof length, raw(length));
+  bytes_.replace(at, sizeof length, netlink_bytes(length));
   bytes_.resize(aligned(bytes_.size()));
 }
 
 std::string NetlinkMessage::finished(std::uint32_t sequence) const {
-  auto header = head<nlmsghdr>(bytes_);
+  auto header = netlink_value<nlmsghdr>(bytes_);
   header.nlmsg_len = static_cast<std::uint32_t>(bytes_.size());
   header.nlmsg_seq = sequence;
-  return std::string(raw(header)) + bytes_.substr(kHeader);
+  return std::string(netlink_bytes(header)) + bytes_.substr(kHeader);
 }
 
 bool NetlinkMessage::acknowledged() const {
-  return (head<nlmsghdr>(bytes_).nlmsg_flags & NLM_F_ACK) != 0;
+  return (netlink_value<nlmsghdr>(bytes_).nlmsg_flags & NLM_F_ACK) != 0;
 }
 
-std::map<std::uint16_t, std::string_view> netlink_attributes(std::string_view bytes) {
-  std::map<std::uint16_t, std::string_view> found;
+std::string_view netlink_bytes(const Ip& ip) {
+  return {reinterpret_cast<const char*>(ip.bytes.data()), static_cast<std::size_t>(ip.bits() / 8)};
+}
+
+std::optional<Ip> netlink_ip(std::string_view bytes) {
+  if (bytes.size() != 4 && bytes.size() != 16) return std::nullopt;
+  return Ip{bytes.size() == 4 ? Ip::Family::v4 : Ip::Family::v6, netlink_value<decltype(Ip::bytes)>(bytes)};
+}
+
+NetlinkAttributes netlink_attributes(std::string_view bytes) {
+  NetlinkAttributes found;
   while (bytes.size() >= kAttribute) {
-    const auto header = head<nlattr>(bytes);
+    const auto header = netlink_value<nlattr>(bytes);
     if (header.nla_len < kAttribute || header.nla_len > bytes.size()) break;
     const auto type = static_cast<std::uint16_t>(header.nla_type & NLA_TYPE_MASK);
     found[type] = bytes.substr(kAttribute, header.nla_len - kAttribute);
@@ -158,7 +155,7 @@ bool Netlink::take_dump(std::vector<std::string>& bodies, bool& torn) const {
     if (answer.header.nlmsg_flags & NLM_F_DUMP_INTR) torn = true;
     if (answer.header.nlmsg_type == NLMSG_ERROR) fail_with(error_code(answer));
     if (answer.header.nlmsg_type == NLMSG_DONE) {
-      if (const int code = -head<int>(answer.body)) fail_with(code);
+      if (const int code = -netlink_value<int>(answer.body)) fail_with(code);
       return true;
     }
     bodies.emplace_back(answer.body);

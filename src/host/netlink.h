@@ -1,10 +1,13 @@
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/net.h"
 #include "host/fd.h"
 
 namespace kcluster {
@@ -36,7 +39,25 @@ class NetlinkMessage {
 };
 
 /// Attributes by type (flags taken off); of those that repeat the last. Malformed ends are dropped.
-std::map<std::uint16_t, std::string_view> netlink_attributes(std::string_view bytes);
+using NetlinkAttributes = std::map<std::uint16_t, std::string_view>;
+NetlinkAttributes netlink_attributes(std::string_view bytes);
+
+/// A struct or a number as the kernel takes it.
+template <class Value>
+std::string_view netlink_bytes(const Value& value) {
+  return {reinterpret_cast<const char*>(&value), sizeof value};
+}
+std::string_view netlink_bytes(const Ip& ip);
+
+/// The reverse, from the start of `bytes`. What is missing is zero.
+template <class Value>
+Value netlink_value(std::string_view bytes) {
+  Value value{};
+  std::copy_n(bytes.data(), std::min(bytes.size(), sizeof value), reinterpret_cast<char*>(&value));
+  return value;
+}
+/// nullopt unless it has the size of an IPv4 or an IPv6 address.
+std::optional<Ip> netlink_ip(std::string_view bytes);
 
 /// A conversation with one part of the kernel: NETLINK_ROUTE, NETLINK_NETFILTER. Every call throws
 /// std::system_error with the kernel's own code.

@@ -20,4 +20,14 @@ struct Commented {
 };
 std::vector<NetlinkMessage> replace_table(Ip::Family family, const std::vector<Commented>& rules);
 
+/// The table kcluster-vxlan drops packets to the tunnel's port unless they come from another node
+/// and go to this node's own address. It also drops those that pods send to that port of a node,
+/// because masquerading would make them look like this node's.
+std::vector<NetlinkMessage> replace_filter(const Tunnel& tunnel);
+std::vector<NetlinkMessage> remove_filter(Ip::Family family);
+NetlinkMessage list_filter(Ip::Family family);
+/// Each of its rules has this comment, which changes with the tunnel's port and nodes.
+std::string filter_comment(const Tunnel& tunnel);
+inline constexpr int kFilterRules = 4;
+
 }  // namespace kcluster::nft

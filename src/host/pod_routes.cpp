@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <linux/rtnetlink.h>
+#include <net/if.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -15,12 +16,6 @@
 namespace kcluster {
 namespace {
 
-std::size_t size_of(Ip::Family family) { return family == Ip::Family::v4 ? 4 : 16; }
-
-std::string_view bytes_of(const Ip& ip) {
-  return {reinterpret_cast<const char*>(ip.bytes.data()), size_of(ip.family)};
-}
-
 rtmsg header(Ip::Family family) {
   rtmsg route{};
   route.rtm_family = family == Ip::Family::v4 ? AF_INET : AF_INET6;
@@ -29,27 +24,19 @@ rtmsg header(Ip::Family family) {
   return route;
 }
 
-std::string_view raw(const rtmsg& route) {
-  return {reinterpret_cast<const char*>(&route), sizeof route};
-}
-
 NetlinkMessage message(std::uint16_t type, std::uint16_t flags, const PodRoute& route) {
   auto body = header(route.pods.network.family);
   body.rtm_dst_len = static_cast<unsigned char>(route.pods.prefix);
   body.rtm_type = RTN_UNICAST;
-  NetlinkMessage made(type, static_cast<std::uint16_t>(flags | NLM_F_ACK), raw(body));
-  made.add(RTA_DST, bytes_of(route.pods.network));
-  made.add(RTA_GATEWAY, bytes_of(route.via));
+  const bool tunnelled = route.tunnel_mtu != 0 && type == RTM_NEWROUTE;
+  if (tunnelled) body.rtm_flags = RTNH_F_ONLINK;
+  NetlinkMessage made(type, static_cast<std::uint16_t>(flags | NLM_F_ACK), netlink_bytes(body));
+  made.add(RTA_DST, netlink_bytes(route.pods.network));
+  made.add(RTA_GATEWAY, netlink_bytes(route.via));
+  if (!tunnelled) return made;
+  made.add(RTA_OIF, netlink_bytes(::if_nametoindex(kTunnelInterface)));
+  made.nest(RTA_METRICS, [&](NetlinkMessage& m) { m.add(RTAX_MTU, netlink_bytes(route.tunnel_mtu)); });
   return made;
-}
-
-std::optional<Ip> ip_of(const std::map<std::uint16_t, std::string_view>& attributes,
-                        std::uint16_t type, Ip::Family family) {
-  const auto found = attributes.find(type);
-  if (found == attributes.end() || found->second.size() != size_of(family)) return std::nullopt;
-  Ip ip{family, {}};
-  std::memcpy(ip.bytes.data(), found->second.data(), found->second.size());
-  return ip;
 }
 
 std::optional<PodRoute> parse(const std::string& body) {
@@ -58,17 +45,16 @@ std::optional<PodRoute> parse(const std::string& body) {
   std::memcpy(&route, body.data(), sizeof route);
   // An old kernel does not filter.
   if (route.rtm_protocol != kRouteProtocol || route.rtm_table != RT_TABLE_MAIN) return std::nullopt;
-  const auto family = route.rtm_family == AF_INET ? Ip::Family::v4 : Ip::Family::v6;
-  const auto attributes = netlink_attributes(std::string_view(body).substr(sizeof route));
-  const auto pods = ip_of(attributes, RTA_DST, family),
-             via = ip_of(attributes, RTA_GATEWAY, family);
+  auto attributes = netlink_attributes(std::string_view(body).substr(sizeof route));
+  const auto pods = netlink_ip(attributes[RTA_DST]), via = netlink_ip(attributes[RTA_GATEWAY]);
   if (!pods || !via) return std::nullopt;
-  return PodRoute{{*pods, route.rtm_dst_len}, *via};
+  const auto mtu = netlink_value<unsigned>(netlink_attributes(attributes[RTA_METRICS])[RTAX_MTU]);
+  return PodRoute{{*pods, route.rtm_dst_len}, *via, mtu};
 }
 
 void read_family(Netlink& kernel, Ip::Family family, std::vector<PodRoute>& routes) {
   const auto body = header(family);
-  for (const auto& answer : kernel.dump({RTM_GETROUTE, NLM_F_DUMP, raw(body)}))
+  for (const auto& answer : kernel.dump({RTM_GETROUTE, NLM_F_DUMP, netlink_bytes(body)}))
     if (auto route = parse(answer)) routes.push_back(*route);
 }
 

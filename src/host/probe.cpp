@@ -43,12 +43,28 @@ struct Connection {
   }
 };
 
-Connection connect_to(const std::string& address, unsigned port, int type) {
+/// Null if it is no IP address.
+std::unique_ptr<addrinfo, void (*)(addrinfo*)> socket_address(const std::string& address,
+                                                              unsigned port, int type) {
   const addrinfo hints{.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = type};
   addrinfo* found = nullptr;
-  if (::getaddrinfo(address.c_str(), std::to_string(port).c_str(), &hints, &found) != 0)
-    return {.error = EINVAL};
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> peer(found, ::freeaddrinfo);
+  const int error = ::getaddrinfo(address.c_str(), std::to_string(port).c_str(), &hints, &found);
+  return {error == 0 ? found : nullptr, ::freeaddrinfo};
+}
+
+Fd bound_udp_socket(const std::string& address, unsigned port) {
+  const auto own = socket_address(address, port, SOCK_DGRAM);
+  if (!own) throw Error("invalid IP address \"" + address + "\"");
+  Fd socket(checked(::socket(own->ai_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)));
+  if (::bind(socket.get(), own->ai_addr, own->ai_addrlen) == 0) return socket;
+  throw Error("cannot use UDP port " + std::to_string(port) + " of " + address + ": " +
+                  std::generic_category().message(errno),
+              "see what uses it: `ss -ulp`, `ip -d link show type vxlan`");
+}
+
+Connection connect_to(const std::string& address, unsigned port, int type) {
+  const auto peer = socket_address(address, port, type);
+  if (!peer) return {.error = EINVAL};
   Connection made{Fd(checked(::socket(peer->ai_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0))),
                   peer->ai_family == AF_INET6};
   made.set(IP_RECVERR, IPV6_RECVERR, 1);
@@ -133,6 +149,30 @@ ProbeResult probe_dns(const std::string& server, unsigned port, const std::strin
     return ProbeResult::rejected;
   return reply.rcode == ns_r_noerror && reply.ancount != 0 ? ProbeResult::accepted
                                                            : ProbeResult::no_record;
+}
+
+UdpListener::UdpListener(const std::string& address, unsigned port)
+    : socket_(bound_udp_socket(address, port)) {
+  const int room = 8 << 20;  // for a datagram of each of thousands of machines
+  ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof room);
+}
+
+const std::set<std::string>& UdpListener::senders() {
+  for (;;) {
+    sockaddr_storage sender{};
+    socklen_t size = sizeof sender;
+    auto* from = reinterpret_cast<sockaddr*>(&sender);
+    if (::recvfrom(socket_.get(), nullptr, 0, 0, from, &size) < 0) return senders_;
+    std::array<char, NI_MAXHOST> host{};
+    if (::getnameinfo(from, size, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST) == 0)
+      senders_.insert(host.data());
+  }
+}
+
+void send_udp(const std::string& from, const std::string& to, unsigned port) {
+  const char byte = 0;
+  if (const auto peer = socket_address(to, port, SOCK_DGRAM))
+    ::sendto(bound_udp_socket(from, 0).get(), &byte, 1, 0, peer->ai_addr, peer->ai_addrlen);
 }
 
 std::string resolv_conf_of(unsigned pid) {

@@ -1,8 +1,10 @@
 #pragma once
 #include <functional>
+#include <set>
 #include <string>
 
 #include "host/clock.h"
+#include "host/fd.h"
 
 namespace kcluster {
 
@@ -29,6 +31,21 @@ ProbeResult probe_mtu(const std::string& address, unsigned port, Millis limit);
 /// Asks the name server for an A record, or an AAAA record.
 ProbeResult probe_dns(const std::string& server, unsigned port, const std::string& name, bool ipv6,
                       Millis limit);
+
+/// Shows whose datagrams get through to a UDP port, since silence alone proves nothing.
+class UdpListener {
+ public:
+  /// Throws Error if the port is in use.
+  UdpListener(const std::string& address, unsigned port);
+  /// The source addresses of all that has arrived so far.
+  const std::set<std::string>& senders();
+
+ private:
+  Fd socket_;
+  std::set<std::string> senders_;
+};
+/// One datagram, from that address of this machine. A failure shows at the listener.
+void send_udp(const std::string& from, const std::string& to, unsigned port);
 
 /// The /etc/resolv.conf that a container's process sees; "" if it has none.
 std::string resolv_conf_of(unsigned pid);

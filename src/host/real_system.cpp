@@ -12,6 +12,7 @@
 #include "host/process.h"
 #include "host/real_files.h"
 #include "host/units.h"
+#include "host/tunnel.h"
 
 namespace kcluster {
 namespace {
@@ -80,6 +81,10 @@ std::vector<Masquerade> RealSystem::masquerades() const {
   return has_network() ? read_masquerades() : std::vector<Masquerade>{};
 }
 
+std::optional<Tunnel> RealSystem::tunnel() const {
+  return has_network() ? read_tunnel() : std::nullopt;
+}
+
 std::unique_ptr<HeldLock> RealSystem::lock(const std::string& path) {
   const bool noted = path == note_.path && note_.text;
   return lock_file(root_ / Path(path).relative_path(), noted ? note_.text() : std::string());
@@ -125,6 +130,10 @@ void RealSystem::remove_pod_route(const PodRoute& route) {
 
 void RealSystem::set_masquerades(const std::vector<Masquerade>& all) {
   if (has_network()) write_masquerades(all);
+}
+
+void RealSystem::set_tunnel(const std::optional<Tunnel>& tunnel) {
+  if (has_network()) tunnel ? write_tunnel(*tunnel) : delete_tunnel();
 }
 
 }  // namespace kcluster

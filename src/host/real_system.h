@@ -28,6 +28,7 @@ class RealSystem : public System {
                                          const std::string& address) const override;
   std::vector<PodRoute> pod_routes() const override;
   std::vector<Masquerade> masquerades() const override;
+  std::optional<Tunnel> tunnel() const override;
 
   std::unique_ptr<HeldLock> lock(const std::string& path) override;
   Outcome run(const std::vector<std::string>& argv) override;
@@ -36,6 +37,7 @@ class RealSystem : public System {
   void set_pod_route(const PodRoute& route) override;
   void remove_pod_route(const PodRoute& route) override;
   void set_masquerades(const std::vector<Masquerade>& all) override;
+  void set_tunnel(const std::optional<Tunnel>& tunnel) override;
   /// What is not mounted is fine.
   void unmount(const std::string& path, UnmountFlags flags) override;
 

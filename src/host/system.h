@@ -27,6 +27,7 @@ struct Facts {
     std::string interface, ip;  ///< textual, without prefix
     unsigned prefix = 0;
     bool up = false, loopback = false;
+    unsigned mtu = 0;  ///< of the interface; 0: unknown
   };
   std::vector<Address> addresses;          ///< IPv4 and IPv6, link-local left out
   std::optional<bool> clock_synchronised;  ///< adjtimex; nullopt when the kernel does not say
@@ -86,6 +87,7 @@ class System {
   /// The routes to other nodes' pods that were set here, sorted; never anybody else's.
   virtual std::vector<PodRoute> pod_routes() const = 0;
   virtual std::vector<Masquerade> masquerades() const = 0;  ///< likewise
+  virtual std::optional<Tunnel> tunnel() const = 0;
 
   /// Among processes, by a file that is made 0600 and stays; nullptr: another one holds it.
   virtual std::unique_ptr<HeldLock> lock(const std::string& path) = 0;
@@ -99,6 +101,8 @@ class System {
   virtual void remove_pod_route(const PodRoute& route) = 0;  ///< ours only; absent is fine
   virtual void set_masquerades(
       const std::vector<Masquerade>& all) = 0;  ///< exactly these, all at once
+  /// nullopt removes it. Routes through it are lost if its address, port or MAC changes.
+  virtual void set_tunnel(const std::optional<Tunnel>& tunnel) = 0;
   virtual void unmount(const std::string& path, UnmountFlags flags) = 0;
 };
 

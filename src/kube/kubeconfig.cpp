@@ -78,6 +78,7 @@ Json user_json(const Kubeconfig& config) {
 Json kubeconfig_json(const Kubeconfig& config) {
   const auto context = config.user + "@" + config.cluster;
   Json cluster = {{"server", config.server}};
+  if (!config.server_name.empty()) cluster["tls-server-name"] = config.server_name;
   if (!config.authorities.empty())
     cluster["certificate-authority-data"] = base64(config.authorities);
   return {
@@ -105,6 +106,7 @@ Kubeconfig parse_kubeconfig(const Json& document, const Path& path, const Files&
   const auto& user = named(document, "users", config.user, "user", path);
   config.server = text_at(cluster, "server");
   if (config.server.empty()) throw broken(path, "its cluster has no server");
+  config.server_name = text_at(cluster, "tls-server-name");
   config.authorities = material(cluster, "certificate-authority", path, files);
   config.certificate = material(user, "client-certificate", path, files);
   config.key = secret(material(user, "client-key", path, files));
@@ -149,6 +151,7 @@ Kubeconfig read_kubeconfig(const Path& path, const Files& files) {
 Endpoint endpoint(const Kubeconfig& config) {
   Endpoint made;
   made.url = config.server;
+  made.server_name = config.server_name;
   made.authorities = config.authorities;
   made.client_certificate = config.certificate;
   made.client_key = config.key;

@@ -18,6 +18,7 @@ struct Kubeconfig {
   std::string certificate;              ///< PEM of the client, or empty
   std::shared_ptr<const Secret> key;    ///< PEM of the client, or null
   std::shared_ptr<const Secret> token;  ///< bearer, or null
+  std::string server_name = {};         ///< that the certificate must have, instead of the URL's host
 };
 
 /// As client-go 1.36 writes it: sorted keys, data embedded in base64. The text is a secret whenever

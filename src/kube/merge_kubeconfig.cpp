@@ -15,6 +15,7 @@ namespace {
 
 constexpr const char* kLists[] = {"clusters", "contexts", "users"};
 constexpr const char* kMarkName = "kcluster.dev";
+constexpr const char* kControlPlaneMark = "kcluster.dev/control-plane";
 
 Json* find_entry(Json& list, const std::string& name) {
   for (auto& entry : list)
@@ -69,7 +70,42 @@ bool share_a_certificate(const std::string& bundle, const std::string& other) {
          });
 }
 
+/// The names of the clusters that were added for the control planes of that entry.
+std::set<std::string> control_plane_entries(const Json& document, const std::string& name) {
+  std::set<std::string> found;
+  for (const auto& cluster : list_in(document, "/clusters"))
+    if (const auto& mark = value_in(cluster, "/cluster/extensions/0");
+        string_in(mark, "/name") == kControlPlaneMark && string_in(mark, "/extension/of") == name)
+      found.insert(string_in(cluster, "/name"));
+  return found;
+}
+
+void remove_entry(Json& list, const std::string& name) {
+  const auto entry = std::find_if(
+      list.begin(), list.end(), [&](const Json& each) { return string_in(each, "/name") == name; });
+  if (entry != list.end()) list.erase(entry);
+}
+
 }  // namespace
+
+void merge_control_plane_contexts(Json& document, const std::string& name,
+                                  const std::map<std::string, Kubeconfig>& control_planes) {
+  auto former = control_plane_entries(document, name);
+  for (const auto& [node, config] : control_planes) {
+    const auto own = name + "@" + node;
+    if (former.erase(own) == 0 && free_name(own, std::vector<Json>(1, document)) != own) continue;
+    auto& cluster = entry_of(document["clusters"], own)["cluster"];
+    cluster.update(kubeconfig_json(config)["clusters"][0]["cluster"]);
+    cluster["extensions"][0] = {{"name", kControlPlaneMark}, {"extension", {{"of", name}}}};
+    if (auto& context = entry_of(document["contexts"], own)["context"]; context.is_null())
+      context = {{"cluster", own}, {"user", name}};
+  }
+  for (const auto& gone : former) {
+    remove_entry(document["clusters"], gone);
+    remove_entry(document["contexts"], gone);
+    if (string_in(document, "/current-context") == gone) document["current-context"] = name;
+  }
+}
 
 void refresh_copies(Json& document, const Kubeconfig& admin) {
   const auto fresh = kubeconfig_json(admin);

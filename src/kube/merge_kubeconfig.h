@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,11 @@ bool has_own_entry(const Json& document, const Kubeconfig& cluster, const Cluste
 /// this one.
 std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const ClusterOrigin& origin,
                              const std::vector<Json>& others = {});
+
+/// Gives the entry `name` a context "NAME@NODE" for each of these control planes, with its user,
+/// and removes those of others. Entries that kcluster did not add stay as they are.
+void merge_control_plane_contexts(Json& document, const std::string& name,
+                                  const std::map<std::string, Kubeconfig>& control_planes);
 
 /// Brings plain copies of that admin.conf up to date, such as the one that `init` tells people to
 /// make. Their cluster has the same server and one of its CAs.

@@ -17,6 +17,11 @@ inline constexpr const char* flannel_file = "10-flannel.conflist";
 /// The network that writes this file of cni::directory ("Calico"); "" for any other file.
 std::string_view network_of_cni_file(std::string_view name);
 
+/// The remedy wherever the built-in network's direct routes do not work.
+inline constexpr const char* kUseVxlan =
+    "use the built-in network across routers: `podNetwork: vxlan` in the file of `apply`, or on a "
+    "control plane `kcluster init phase pod-network --pod-network vxlan`";
+
 /// Whether the interface belongs to a pod network or to kube-proxy, or is the loopback: its
 /// addresses and routes say nothing about the machine's own networks.
 bool is_pod_interface(std::string_view name);

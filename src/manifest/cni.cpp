@@ -15,10 +15,12 @@ Json host_local(const std::vector<Cidr>& ranges) {
 
 }  // namespace
 
-Json cni_config(const std::vector<Cidr>& ranges) {
+Json cni_config(const std::vector<Cidr>& ranges, unsigned mtu) {
+  constexpr unsigned kDefaultMtu = 1500;
   Json bridge = {{"type", "bridge"},  {"bridge", kBridgeInterface},
                  {"isGateway", true}, {"forceAddress", true},
                  {"ipMasq", false},   {"hairpinMode", true}};
+  if (mtu != 0 && mtu != kDefaultMtu) bridge["mtu"] = mtu;
   bridge["ipam"] = host_local(ranges);
   const Json portmap = {{"type", "portmap"}, {"capabilities", {{"portMappings", true}}}};
   return {

@@ -75,6 +75,10 @@ std::string virtual_ip_sync_service(const std::vector<std::string>& command) {
   return service("virtual-ip-sync.service", command);
 }
 
+std::string api_balancer_sync_service(const std::vector<std::string>& command) {
+  return service("api-balancer-sync.service", command);
+}
+
 std::string keeper_service(const std::string& program) {
   return fill_plain("pod-network.service",
                     {{"condition", paths::kubelet_conf}, {"program", unit_word(program)}});

@@ -35,6 +35,9 @@ std::string virtual_ip_sync_service(const std::vector<std::string>& command);
 /// Runs keepalived with that configuration.
 std::string virtual_ip_service(const std::string& program, const std::string& config);
 
+/// The service that keeps the API balancer's servers up to date: it runs those words.
+std::string api_balancer_sync_service(const std::vector<std::string>& command);
+
 /// The systemd service that keeps this node's part of the bridge network up to date: it runs
 /// `PROGRAM pod-network sync --watch`, allowed to change the network and its own files.
 std::string keeper_service(const std::string& program);

@@ -11,6 +11,7 @@
 #include "status/components.h"
 #include "status/replaced.h"
 #include "status/virtual_ip.h"
+#include "status/api_balancer.h"
 
 namespace kcluster {
 namespace {
@@ -50,6 +51,7 @@ void look_at_machine(const ReadPorts& ports, Examination& seen) {
   seen.virtual_ip_conflict = virtual_ip_conflict(ports.files, ports.system);
   seen.foreign_virtual_ip =
       attempt([&] { return foreign_virtual_ip(ports); }).value.value_or(std::nullopt);
+  seen.api_balancer_fault = api_balancer_fault(ports);
   seen.disks = examine_disks(ports.files, ports.system, seen.unseen);
   if (ports.files.look(paths::rest)) seen.at_rest = paths::rest;
   if (seen.role == Examination::Role::control_plane)

@@ -6,6 +6,8 @@
 #include <optional>
 
 #include "base/error.h"
+#include "pki/digest.h"
+#include "kubernetes/pod_networks.h"
 
 namespace kcluster {
 namespace {
@@ -67,12 +69,38 @@ bool nearby(const Ip& ip, const std::vector<SeenRoute>& table) {
   return found;
 }
 
+/// Every node derives it from the pod range, so nobody has to publish it.
+Mac tunnel_mac(const BridgeNode& node) {
+  const auto digest = sha256(node.pods.front().text());
+  Mac mac{0x02};  // locally administered
+  std::copy_n(digest.begin(), mac.size() - 1, mac.begin() + 1);
+  return mac;
+}
+
+Tunnel own_tunnel(const BridgeSeen& seen) {
+  constexpr unsigned kEthernetMtu = 1500, kOverIpv4 = 50, kOverIpv6 = 70;
+  const auto& own = find_own(seen);
+  // All nodes have to choose the same family.
+  const auto family = seen.cluster.front().network.family;
+  const auto local = std::ranges::find(own.addresses, family, &Ip::family);
+  if (local == own.addresses.end())
+    throw Error("node " + own.name + " has no InternalIP of the pod subnet's family for its tunnel",
+                "set the kubelet's --node-ip");
+  const auto overhead = family == Ip::Family::v4 ? kOverIpv4 : kOverIpv6;
+  const auto link_mtu = seen.link_mtu > overhead ? seen.link_mtu : kEthernetMtu;
+  Tunnel tunnel{*local, seen.vxlan_port, link_mtu - overhead, tunnel_mac(own)};
+  for (const auto& range : own.pods) tunnel.addresses.insert(range.network);
+  return tunnel;
+}
+
 class Planner {
  public:
   explicit Planner(const BridgeSeen& seen) : seen_(seen) {}
 
   BridgeWork run() && {
     work_.pods = taken_ = own_ranges(seen_);
+    if (seen_.vxlan_port != 0) work_.tunnel = own_tunnel(seen_);
+    work_.mtu = work_.tunnel ? work_.tunnel->mtu : seen_.link_mtu;
     for (const auto& range : work_.pods)
       work_.masquerades.push_back(masquerade_of(range, seen_.cluster));
     for (const auto& node : seen_.nodes)
@@ -91,7 +119,24 @@ class Planner {
       return warn(node, range, "already belongs to an older node",
                   "find out who changed it; delete the node and join it again");
     taken_.push_back(range);
+    if (work_.tunnel) return reach_through_tunnel(node, range, *work_.tunnel);
     if (const auto via = way(node, range)) route(node, {range, *via});
+  }
+
+  void reach_through_tunnel(const BridgeNode& node, const Cidr& range, Tunnel& tunnel) {
+    constexpr unsigned kSmallestMtu = 1000;  // a node's word is not trusted below this
+    const auto address = std::ranges::find(node.addresses, tunnel.local.family, &Ip::family);
+    if (address == node.addresses.end())
+      return warn(node, range, "cannot be reached: the node has no address of the tunnel's IP family",
+                  "set the kubelet's --node-ip");
+    const auto mac = tunnel_mac(node);
+    tunnel.nodes[mac] = *address;
+    tunnel.neighbours[range.network] = mac;
+    const bool announced = node.tunnel.port == tunnel.port && node.tunnel.mtu >= kSmallestMtu;
+    if (!announced)
+      for (const auto& ip : node.addresses)
+        if (ip.family == range.network.family && nearby(ip, seen_.table)) return route(node, {range, ip});
+    route(node, {range, range.network, announced ? std::min(tunnel.mtu, node.tunnel.mtu) : tunnel.mtu});
   }
 
   std::optional<Ip> way(const BridgeNode& node, const Cidr& range) {
@@ -104,7 +149,7 @@ class Planner {
     }
     if (any)
       warn(node, range, "cannot be reached: the node is not on the same network segment",
-           "move it there, or use a pod network that works across routers (--pod-network FILE)");
+           kUseVxlan);
     else
       warn(node, range, fmt::format("cannot be reached: the node has no IPv{} address", v4 ? 4 : 6),
            "set the kubelet's --node-ip to an address of each IP family");
@@ -113,7 +158,7 @@ class Planner {
 
   void route(const BridgeNode& node, const PodRoute& route) {
     for (const auto& row : seen_.table) {
-      if (row.to != route.pods || is_ours({row.to, row.gateway})) continue;
+      if (row.to != route.pods || is_ours(row)) continue;
       if (row.gateway == route.via) return;  // another hand did the same
       return warn(node, route.pods, "has another route, which was not changed",
                   fmt::format("see `ip route show {}`", route.pods.text()));
@@ -121,13 +166,19 @@ class Planner {
     work_.routes.push_back({node.name, route});
   }
 
-  bool is_ours(const PodRoute& route) const {
+  bool is_ours(const SeenRoute& row) const {
+    return std::ranges::any_of(seen_.routes, [&](const PodRoute& each) {
+      return each.pods == row.to && each.via == row.gateway;
+    });
+  }
+
+  bool is_set(const PodRoute& route) const {
     return std::find(seen_.routes.begin(), seen_.routes.end(), route) != seen_.routes.end();
   }
 
   void compare() {
     for (const auto& each : work_.routes)
-      if (!is_ours(each.route)) work_.set.push_back(each.route);
+      if (!is_set(each.route)) work_.set.push_back(each.route);
     for (const auto& old : seen_.routes)
       if (std::none_of(work_.routes.begin(), work_.routes.end(),
                        [&](const NodeRoute& each) { return each.route.pods == old.pods; }))

@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -7,6 +8,7 @@
 #include "config/types.h"
 
 /// The bridge network: each node's pods on a bridge of its own, routes between the nodes.
+/// The routes lead directly to the other node, or through a VXLAN tunnel.
 namespace kcluster {
 
 /// How this node takes part.
@@ -16,12 +18,20 @@ struct BridgePlan {
   Duration limit = std::chrono::minutes(1);  ///< for the cluster to give the node its range
 };
 
+/// What a node announces once its tunnel is up.
+struct TunnelEnd {
+  unsigned port = 0, mtu = 0;  ///< 0: it has no tunnel
+
+  bool operator==(const TunnelEnd&) const = default;
+};
+
 /// A node as the API describes it.
 struct BridgeNode {
   std::string name;
   std::vector<Cidr> pods;     ///< its ranges, one a family
   std::vector<Ip> addresses;  ///< its InternalIPs
   std::string created = {};   ///< RFC 3339 in UTC, which sorts as text
+  TunnelEnd tunnel = {};
 
   bool operator==(const BridgeNode&) const = default;
 };
@@ -40,6 +50,8 @@ struct BridgeSeen {
   std::vector<BridgeNode> nodes;  ///< all, oldest first
   std::vector<SeenRoute> table;
   std::vector<PodRoute> routes;  ///< those in the table that kcluster set
+  unsigned vxlan_port = 0;       ///< 0: the cluster routes directly
+  unsigned link_mtu = 0;         ///< of the interface with this node's InternalIP; 0: unknown
 };
 
 struct NodeRoute {
@@ -54,6 +66,8 @@ struct BridgeWork {
   std::vector<PodRoute> set, remove;
   std::vector<Masquerade> masquerades;
   std::vector<Finding> findings;  ///< warnings: nodes that cannot be reached, and why
+  std::optional<Tunnel> tunnel = {};
+  unsigned mtu = 0;  ///< of new pods; 0: unknown
 };
 
 /// Pure. A kubelet writes its own Node, so a node's word is checked: a range must lie within the
@@ -62,6 +76,9 @@ struct BridgeWork {
 /// the bridge plugin's own ipMasq would hide them from pods of other nodes, and without any nobody
 /// beyond the nodes could answer. Throws Error when this node is unknown or has no range of the
 /// cluster's.
+///
+/// With VXLAN, a node on this segment keeps its direct route until it has announced its tunnel, so
+/// a running cluster can move over. A route has the smaller MTU of its two ends.
 BridgeWork plan_bridge(const BridgeSeen& seen);
 
 }  // namespace kcluster

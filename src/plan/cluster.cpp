@@ -29,12 +29,12 @@ std::vector<SharedFile> etcd_files(const ClusterConfiguration& cluster) {
 void require_node_ranges(const ClusterConfiguration& cluster) {
   if (cluster.networking.pod_subnet.empty())
     throw Error(
-        "--pod-network bridge needs a pod subnet, and none is configured",
+        "the built-in pod network needs a pod subnet, and none is configured",
         "add --pod-network-cidr 10.244.0.0/16 (networking.podSubnet), or choose another network",
         Exit::usage);
   if (last_value(cluster.controller_manager.extra_args, "allocate-node-cidrs") == "false")
     throw Error(
-        "--pod-network bridge needs a pod subnet for each node, but the controller manager is "
+        "the built-in pod network needs a pod subnet for each node, but the controller manager is "
         "configured not to assign any",
         "remove allocate-node-cidrs from controllerManager.extraArgs", Exit::usage);
 }
@@ -95,6 +95,7 @@ PodNetworkPlan plan_pod_network(const Config& settled, const PodNetwork& wanted,
   }
   if (plan.kind != PodNetworkPlan::Kind::bridge) return plan;
   require_node_ranges(settled.cluster);
+  plan.vxlan_port = wanted.choice.vxlan_port;
   plan.bridge = {init.node.name, program, init.timeouts.kubernetes_api_call};
   return plan;
 }

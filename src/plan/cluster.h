@@ -61,6 +61,7 @@ struct PodNetworkPlan {
   Duration limit = std::chrono::minutes(4);
   std::string node, image;  ///< of the pod that shows that the network works
   std::string pod_subnet;   ///< of all pods
+  unsigned vxlan_port = 0;  ///< as in PodNetworkChoice
   BridgePlan bridge;
 };
 

@@ -41,6 +41,7 @@ struct InitPlan {
   PodNetworkPlan pod_network;
   std::string cri_socket;
   std::string virtual_ip;                         ///< "": none
+  bool api_balancer = false;
   std::string server;                             ///< of the cluster, for those who join
   std::shared_ptr<const Secret> certificate_key;  ///< null: none was given or made
   bool endpoint_given = false;  ///< controlPlaneEndpoint: the cluster can grow to several

@@ -35,6 +35,8 @@ struct SeenCluster {
   std::optional<std::chrono::seconds> clock_ahead;  ///< see observe/discovery.h
   bool bridge = false;                              ///< its pod network is kcluster's bridge
   std::string bridge_peer = {};  ///< a node's address in the bridge's segment; "": not known
+  bool tunnels = false;          ///< that network uses VXLAN, so any segment will do
+  std::vector<std::string> balanced_servers = {};  ///< for the API balancer; none: it has none
 };
 
 }  // namespace kcluster

@@ -57,6 +57,7 @@ struct ClusterStatus {
   std::string backup_fault = {};                ///< as backup_timer_fault() says it
   bool backup_gone = false;                     ///< it was a file on this node, which is missing
   std::string virtual_ip_fault = {};            ///< several machines hold it
+  std::string api_balancer_fault = {};
   std::vector<std::string> request_faults = {};  ///< of kubelets, webhooks, APIs, network pods
   std::vector<std::string> warnings = {};        ///< that do not change the verdict
   std::vector<CertificateStatus> certificates;  ///< of this node, the first to expire first

@@ -71,7 +71,8 @@ std::vector<std::string> cluster_wide_faults(const ClusterStatus& status) {
   Reasons why;
   for (const auto& fault : shared_addresses(status.nodes)) why.push_back(fault.what);
   why.insert(why.end(), status.request_faults.begin(), status.request_faults.end());
-  for (const auto& fault : {status.virtual_ip_fault, status.backup_fault})
+  for (const auto& fault :
+       {status.virtual_ip_fault, status.api_balancer_fault, status.backup_fault})
     if (!fault.empty()) why.push_back(fault);
   return why;
 }

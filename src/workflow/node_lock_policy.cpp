@@ -21,6 +21,7 @@ constexpr NodeLockPolicy kPolicies[] = {
     {"etcd backup", kAMoment, By::itself},
     {"etcd drill", kAMoment, By::itself},        // in a folder of its own, with a lock of its own
     {"pod-network sync", kAMoment, By::itself},  // pods need their routes during an upgrade, too
+    {"api-balancer sync", kAMoment, By::itself},
     {"virtual-ip sync", kAMoment, By::itself},
     {"virtual-ip check", kAMoment, By::itself},
     {"agent", kAMoment, By::itself},     // the steps that it starts take the lock

@@ -33,7 +33,7 @@ LINES = [
     ("kcluster init phase certs --cert-d", ["--cert-dir"]),  # a flag of the command above
     ("kcluster token list --dry", ["--dry-run"]),
     ("kcluster nonsense", []),
-    ("kcluster a", ["apply", "audit"]),  # agent is hidden
+    ("kcluster a", ["api-balancer", "apply", "audit"]),  # agent is hidden
     ("kcluster etcd verify some-f", None),
     ("kcluster init --config some-f", None),
 ]

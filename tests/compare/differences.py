@@ -80,7 +80,7 @@ ROWS = [
                "labels, annotations and fields that users added to it; kubeadm's update removes them."),
     Difference("init", "Phases of kcluster's own: controller-accounts (creates the controllers' service accounts, for "
                "which the controller manager needs five seconds), addon-images, pod-network, leaders, "
-               "virtual-ip (with --virtual-ip), encryption (with "
+               "virtual-ip (with --virtual-ip), api-balancer (with --api-balancer), encryption (with "
                "--encrypt-secrets), hardening and approve-serving (with --profile hardened)."),
     Difference("init", "Clusters created with `--profile hardened` or `--encrypt-secrets` need files in "
                "/etc/kubernetes/hardening and /etc/kubernetes/encryption on every control plane. `kcluster join` creates "
@@ -99,6 +99,8 @@ ROWS = [
                "init."),
     Difference("join", "A control plane shares the cluster's virtual IP (phase control-plane-join/virtual-ip). After "
                "kubeadm's join, `kcluster reconfigure endpoint --virtual-ip` does that."),
+    Difference("join", "A node starts its API balancer if the cluster has them (phases api-balancer and api-balancer-sync). "
+               "Before kubeadm's join, `kcluster api-balancer install` does that."),
     Difference("token", "`token create` refuses a token or other flags beside --config; kubeadm ignores the token."),
     Difference("token", "`token list` prints one aligned table."),
     Difference("reset", "Only files that kubeadm, kcluster or the kubelet created are removed, kcluster's own CNI "

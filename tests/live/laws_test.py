@@ -111,7 +111,8 @@ class LawsFromAFile(UnderTheLaws):
         self.create_what_can_be_lost()
         self.run_("encryption rotate")
         self.assert_nothing_is_lost()
-        site.settings = "apiServer: {extraArgs: [{name: event-ttl, value: 2h}]}"
+        site.settings = "apiServer: {extraArgs: [{name: event-ttl, value: 2h}]}\ncontrolPlaneEndpoint: 127.0.0.1:7445"
+        site.document["podNetwork"] = "vxlan"
         site.write()
         for line in FROM_A_FILE:
             say(line)

@@ -162,7 +162,7 @@ class PodNetwork(unittest.TestCase):
         pods = self.ghost("faraway", "198.51.100.7")
         done = self.worker.exec(SYNC).check()
         self.assertIn("node faraway: its pod subnet", done.err)
-        self.assertIn("--pod-network FILE", done.err)
+        self.assertIn("--pod-network vxlan", done.err)
         self.assertEqual(len(json.loads(done.out)["podNetwork"]["warnings"]), 1)
         wait("the service's warning", SOON, lambda: "faraway" in self.said_by_service(self.worker))
         self.assertEqual(self.shown(self.worker, "NRestarts"), "0")

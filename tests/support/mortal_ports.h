@@ -63,6 +63,10 @@ class MortalSystem : public System {
   void set_masquerades(const std::vector<Masquerade>& all) override {
     life_->change([&] { below_.set_masquerades(all); }, [] {});
   }
+  std::optional<Tunnel> tunnel() const override { return below_.tunnel(); }
+  void set_tunnel(const std::optional<Tunnel>& tunnel) override {
+    life_->change([&] { below_.set_tunnel(tunnel); }, [] {});
+  }
 
  private:
   System& below_;

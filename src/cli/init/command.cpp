@@ -9,6 +9,7 @@
 #include "cli/tables.h"
 #include "phases/init/table.h"
 #include "phases/init/workflow.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/virtual_ip_commands.h"
 
 namespace kcluster {
@@ -28,6 +29,8 @@ void run_init(const Globals& globals, const InitOptions& options, const std::str
   if (options.phase.print_manifest) return print_addons(prepared.plan, phase);
   if (!prepared.joins_later())  // the first control plane may have it already
     require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, runner.observed());
+  if (prepared.plan.api_balancer && phase.empty())
+    require_api_balancer(runner.observed().files, runner.observed().system);
   const auto show = [&] {
     print_outcome(runner.ports().report, would_change(runner), globals.output);
   };

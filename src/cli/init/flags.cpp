@@ -64,6 +64,11 @@ void add_init_flags(CLI::App& command, InitOptions& options) {
   command.add_option("--virtual-ip", options.virtual_ip,
                      "free address of this subnet that the control planes share as their endpoint; "
                      "needs keepalived");
+  command
+      .add_flag("--api-balancer", options.api_balancer,
+                "balance the API servers on each node, with 127.0.0.1:7445 as the endpoint; needs "
+                "haproxy")
+      ->excludes("--virtual-ip");
   command.add_option("--initial-control-planes", options.initial_control_planes)
       ->delimiter(',')
       ->group("");  // for `kcluster apply`
@@ -80,7 +85,8 @@ void add_init_flags(CLI::App& command, InitOptions& options) {
       ->check(CLI::IsMember(std::vector<std::string>(kinds.begin(), kinds.end())));
   command
       .add_option("--pod-network", options.pod_network,
-                  "none (default), bridge, or a manifest's path or https URL, with an optional "
+                  "none (default), bridge, vxlan[:PORT], or a manifest's path or https URL, with "
+                  "an optional "
                   "#sha256=HEX; repeat it for several manifests")
       ->type_name("MANIFEST");
 }

@@ -6,6 +6,7 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "phases/join/invite_node.h"
+#include "base/text.h"
 
 namespace kcluster {
 namespace {
@@ -32,6 +33,8 @@ std::string validity(const Invitation& invitation) {
   const auto until = invitation.until();
   std::string text = until.empty() ? "Valid until its token is deleted.\n"
                                    : fmt::format("Valid until {}.\n", until);
+  if (invitation.servers.size() > 1)
+    text += "It works with the address of any control plane: " + join(invitation.servers, ", ") + "\n";
   if (invitation.earlier_key_void)
     text +=
         "Earlier control-plane join commands no longer work: the certificate key was "

@@ -25,6 +25,10 @@ void add_reconfigure_endpoint(CLI::App& command, Session& session) {
       .add_option("--virtual-ip", options->virtual_ip,
                   "instead: a free address that the control planes share; needs keepalived")
       ->excludes("endpoint");
+  command
+      .add_flag("--api-balancer", options->api_balancer,
+                "instead: a balancer on each node; needs haproxy")
+      ->excludes("endpoint", "--virtual-ip");
   command.add_option("--skip-phases", options->skip_phases, "phases to skip, comma-separated")
       ->delimiter(',');
   add_dry_run(command);

@@ -11,6 +11,7 @@
 #include "config/duration.h"
 #include "diagnosis/mask.h"
 #include "kube/kubeconfig.h"
+#include "machines/executor/user_access.h"
 #include "machines/executor/user_kubeconfig.h"
 #include "machines/inputs.h"
 #include "phases/network/read_manifests.h"
@@ -70,7 +71,8 @@ std::vector<Json> Helm::definitions() {
 }
 
 void Helm::log_in(Remote& leader) {
-  kubeconfig_ = "--kubeconfig=" + write("kubeconfig", kubeconfig_text(admin_kubeconfig(leader)));
+  const auto access = find_user_access(admin_kubeconfig(leader), file_, here_);
+  kubeconfig_ = "--kubeconfig=" + write("kubeconfig", kubeconfig_text(access.kubeconfig));
 }
 
 /// Helm's dry run stops at things that an earlier step of the run may settle. The plan checks those

@@ -8,6 +8,7 @@
 #include "base/parallel.h"
 #include "base/text.h"
 #include "etcd/memory_etcd.h"
+#include "host/probe.h"
 #include "host/random.h"
 #include "host/rfc3339.h"
 #include "host/scratch_folder.h"
@@ -156,6 +157,27 @@ class NodeAgent : public Agent {
     for (std::size_t i = 0; i < targets.size(); ++i)
       if (answered[i] == 0) silent.push_back(targets[i]);
     return silent;
+  }
+
+  Json udp_listen(const Json& request) {
+    listener_.reset();
+    const unsigned port = request.at("port");
+    if (const auto tunnel = ports_.system.tunnel(); tunnel && tunnel->port == port) return false;
+    listener_.emplace(string_in(request, "/own"), port);
+    return true;
+  }
+
+  Json udp_send(const Json& request) {
+    for (const auto& target : request.at("targets"))
+      send_udp(request.at("own"), target, request.at("port"));
+    return {};
+  }
+
+  Json udp_senders(const Json&) { return listener_ ? Json(listener_->senders()) : Json::array(); }
+
+  Json udp_close(const Json&) {
+    listener_.reset();
+    return {};
   }
 
   Json virtual_ip(const Json& request) {
@@ -412,6 +434,10 @@ class NodeAgent : public Agent {
       {"facts", &NodeAgent::facts},
       {"time", &NodeAgent::time},
       {"probe", &NodeAgent::probe},
+      {"udp-listen", &NodeAgent::udp_listen},
+      {"udp-send", &NodeAgent::udp_send},
+      {"udp-senders", &NodeAgent::udp_senders},
+      {"udp-close", &NodeAgent::udp_close},
       {"virtual-ip", &NodeAgent::virtual_ip},
       {"export-cas", &NodeAgent::export_cas},
       {"import-cas", &NodeAgent::import_cas},
@@ -459,6 +485,7 @@ class NodeAgent : public Agent {
   std::string received_, sent_;  ///< the bytes that go with the current request and its response
   std::unique_ptr<NewFile> upload_;
   std::optional<CheckObjects> check_;
+  std::optional<UdpListener> listener_;
 };
 
 }  // namespace

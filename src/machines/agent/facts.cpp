@@ -27,6 +27,7 @@
 #include "phases/etcd/backup_timer.h"
 #include "phases/init/together.h"
 #include "phases/metrics.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/draft.h"
@@ -132,6 +133,8 @@ MachineFacts observe_machine(const Files& files, const System& system,
   for (const auto& network : machine_networks(host)) facts.networks.push_back(network.text());
   if (const auto names = cni_configurations(files); !names.empty()) facts.cni_file = names.front();
   facts.keepalived = files.look(kKeepalived).has_value();
+  facts.haproxy = files.look(api_balancer::haproxy).has_value();
+  facts.balanced_servers = balanced_servers(files);
   facts.unfinished = unfinished_command(files);
   if (facts.unfinished == "upgrade apply" || facts.unfinished == "upgrade node")
     facts.upgrade_target = read_upgrade(files)->spec.to;

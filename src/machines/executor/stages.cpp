@@ -6,6 +6,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "kube/readiness.h"
+#include "kubernetes/api_balancer.h"
 #include "machines/agent/hook.h"
 #include "machines/executor/queues.h"
 #include "phases/drain.h"
@@ -40,6 +41,8 @@ class StageRunner {
     }
     if (plan_.awaits_nodes) await_newcomers();
     queues_.await_all();
+    if (plan_.awaits_nodes && file_.has_api_balancer() && !plan_.stages.empty())
+      sync_api_balancers();
     if (plan_.awaits_nodes) spread_dns_over_newcomers();
     if (members_.has_invited()) members_.withdraw_invitations();
     for (const auto& stage : plan_.stages)
@@ -239,6 +242,18 @@ class StageRunner {
                 [&] { fleet_.attempt_on(name, [&] { fleet_.at(name).run_program(sync); }); });
       all.await_all();
     }
+  }
+
+  /// So that the run can end, and any control plane fail, before their timers get to it.
+  void sync_api_balancers() {
+    for (const auto& machine : survey_.machines)
+      if (const auto& name = machine.spec.name; machine.facts && !stopped_ && !fleet_.failure(name))
+        queues_.add({name}, [this, &name] {
+          fleet_.attempt_on(name, [&] {
+            fleet_.at(name).run_program({"systemctl", "start", api_balancer::sync_unit});
+          });
+        });
+    queues_.await_all();
   }
 
   void await_ready(const std::string& node) {

@@ -14,6 +14,7 @@
 #include "kube/kubeconfig.h"
 #include "kube/merge_kubeconfig.h"
 #include "kubernetes/paths.h"
+#include "machines/executor/user_access.h"
 #include "phases/reach.h"
 #include "plan/machines/recovery.h"
 #include "report/printable.h"
@@ -50,6 +51,22 @@ Result nodes_own_kubeconfig(const Path& path, const Json& document, const Kubeco
                                 "the cluster's credentials, add --kubeconfig FILE\n"};
 }
 
+ClusterOrigin origin_of_cluster(const MachinesFile& file, Remote& leader) {
+  const auto space = Client(leader.api()).get("/api/v1/namespaces/kube-system").value_or(Json());
+  return {string_in(space, "/metadata/uid"), file.source == "-" ? "" : absolute(file.source),
+          is_rehearsal(leader.read(kRecoveryJournal))};
+}
+
+std::string access_words(const UserAccess& access, const std::string& context) {
+  if (!access.warning.empty()) return access.warning + "\n";
+  std::vector<std::string> others;
+  for (const auto& [node, config] : access.control_planes)
+    if (config.server != access.kubeconfig.server) others.push_back(context + "@" + node);
+  if (others.empty()) return {};
+  return fmt::format("it uses {}; while that is down, use the context {}\n",
+                     access.kubeconfig.server, join(others, " or "));
+}
+
 }  // namespace
 
 void check_user_kubeconfig(const std::string& chosen, const Ports& ports) {
@@ -67,17 +84,15 @@ Kubeconfig admin_kubeconfig(Remote& leader) {
 Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,
                        Ports& ports) {
   const auto admin = admin_kubeconfig(leader);
-  const auto uid = string_in(
-      Client(leader.api()).get("/api/v1/namespaces/kube-system").value_or(Json()), "/metadata/uid");
-  const ClusterOrigin origin{uid, file.source == "-" ? "" : absolute(file.source),
-                             is_rehearsal(leader.read(kRecoveryJournal))};
+  const auto access = find_user_access(admin, file, ports);
+  const auto origin = origin_of_cluster(file, leader);
   const auto paths = user_kubeconfigs(chosen, ports);
   std::vector<Json> documents;
   for (const auto& path : paths)  // the first was checked before the run; the others are only read
     documents.push_back(
         attempt([&] { return read_user_kubeconfig(path, ports.files); }).value.value_or(Json()));
   const auto own = std::ranges::find_if(
-      documents, [&](const Json& each) { return has_own_entry(each, admin, origin); });
+      documents, [&](const Json& each) { return has_own_entry(each, access.kubeconfig, origin); });
   const auto& path = own == documents.end() || !chosen.empty()
                          ? paths.front()
                          : *(paths.begin() + (own - documents.begin()));
@@ -87,14 +102,16 @@ Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remo
     return nodes_own_kubeconfig(path, before, admin);
   auto merged = before;
   refresh_copies(merged, admin);
-  const auto context = merge_kubeconfig(merged, admin, origin, documents);
+  const auto context = merge_kubeconfig(merged, access.kubeconfig, origin, documents);
+  merge_control_plane_contexts(merged, context, access.control_planes);
   Result result{"kubeconfig", {{"file", path.string()}, {"context", context}}, ""};
   if (merged == before) return result;
   ports.files.write(path, write_yaml(merged), {0600, Secrecy::secret});
   const bool selected =
       string_in(merged, "/current-context") != string_in(before, "/current-context");
   result.words = printable(fmt::format("saved as context {} in {}{}\n", context, path.string(),
-                                       selected ? ", now your current context" : ""));
+                                       selected ? ", now your current context" : "") +
+                           access_words(access, context));
   return result;
 }
 

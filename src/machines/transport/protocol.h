@@ -59,7 +59,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    restore, restore_finished, recovery, kubelet_socket, file_sets,
                                    etcd_image, owes_backup, newer_kcluster, packaged_program,
                                    needs_reboot, changing_cas, init_has_graceful_shutdown,
-                                   upgrade_target)
+                                   upgrade_target, haproxy, balanced_servers)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KnownMembers, all, responding, has_quorum)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TcpTarget, name, address, port)

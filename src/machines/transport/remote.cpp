@@ -170,6 +170,19 @@ std::vector<TcpTarget> Remote::blocked(const std::vector<TcpTarget>& targets) {
   return call("probe", {{"targets", targets}});
 }
 
+bool Remote::listen_for_tunnel(const std::string& own, unsigned port) {
+  return call("udp-listen", {{"own", own}, {"port", port}});
+}
+
+void Remote::send_udp(const std::string& own, const std::vector<std::string>& targets,
+                      unsigned port) {
+  call("udp-send", {{"own", own}, {"targets", targets}, {"port", port}});
+}
+
+std::set<std::string> Remote::udp_senders() { return call("udp-senders", Json::object()); }
+
+void Remote::stop_listening() { call("udp-close", Json::object()); }
+
 void Remote::check_virtual_ip(const std::string& address, const std::string& own, bool is_new) {
   call("virtual-ip", {{"address", address}, {"own", own}, {"new", is_new}});
 }

@@ -4,6 +4,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -86,6 +87,12 @@ class Remote {
 
   /// Those that do not answer from there.
   std::vector<TcpTarget> blocked(const std::vector<TcpTarget>& targets);
+  /// False if its tunnel has that UDP port already. Throws if something else has.
+  bool listen_for_tunnel(const std::string& own, unsigned port);
+  void send_udp(const std::string& own, const std::vector<std::string>& targets, unsigned port);
+  /// Whom it has heard since it began to listen.
+  std::set<std::string> udp_senders();
+  void stop_listening();
   /// Throws unless it can hold the address and, if that is new, nobody else does.
   void check_virtual_ip(const std::string& address, const std::string& own, bool is_new);
   /// "status", "body" and "challenge"; or "failure" and "unreachable".

@@ -56,6 +56,7 @@ JoinPlan plan_join(const JoinConfiguration& settled, const Seen& seen, const See
   plan.cluster_checks = {plan_joined_checks(joined, settled, seen, cluster, beginning),
                          settled.node.ignore_preflight_errors};
   plan.access = access;
+  plan.balanced_servers = cluster.balanced_servers;
   plan.patience = settled.timeouts.kubernetes_api_call;
   plan.bootstrap = plan_bootstrap(settled, joined, cluster);
   const bool worker = plan.role == NodeRole::worker;

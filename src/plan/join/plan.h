@@ -45,6 +45,7 @@ struct JoinPlan {
   KubeletPlan kubelet;
   WaitPlan wait;
   NodeWaitPlan node_wait;
+  std::vector<std::string> balanced_servers;  ///< as in SeenCluster
   BridgePlan bridge;  ///< where the cluster's pods are bridged
 
   PullPlan pull;  ///< of a worker: what comes out of a bundle, else its sandbox image alone

@@ -59,7 +59,7 @@ CheckPlan plan_joined_checks(const Config& joined, const JoinConfiguration& sett
   plan.addresses = own.addresses;
   plan.clock_ahead = cluster.clock_ahead;
   if (cluster.bridge) plan.cni_file = cni::bridge_file;
-  plan.bridge_peer = cluster.bridge_peer;
+  if (!cluster.tunnels) plan.bridge_peer = cluster.bridge_peer;
   plan.same_name = cluster.same_name;
   if (settled.control_plane && !settled.control_plane->certificate_key)
     plan.shared_files = shared_files(joined);

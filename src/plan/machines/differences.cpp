@@ -5,12 +5,14 @@
 
 #include "base/json_in.h"
 #include "base/text.h"
+#include "kubernetes/api_balancer.h"
 #include "kubernetes/names.h"
 #include "plan/endpoint.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
 #include "plan/machines/upgrade.h"
 #include "plan/pods/args.h"
+#include "plan/pods/static_pod.h"
 
 namespace kcluster {
 namespace {
@@ -137,13 +139,15 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
         "its runtime would use /etc/cni/net.d/" + first + " instead of this cluster's network",
         "run `kcluster reset --clean-network` there, or move that file away"));
   if (const auto& leader = survey.machine(survey.leader).spec;
-      file.has_bridge() && !machine.is_member() && !machine.facts->networks.empty() &&
-      !is_on_segment_of(machine, leader.address) && !file.ignores("BridgeSegment"))
-    faults.push_back(fault(name,
-                           fmt::format("the bridge network needs all nodes on one network segment, "
-                                       "but it is not on that of {} ({})",
-                                       leader.name, leader.address),
-                           "move it there, or use a podNetwork that works across routers"));
+      file.has_bridge() && file.pod_network.vxlan_port == 0 && !machine.is_member() &&
+      !machine.facts->networks.empty() && !is_on_segment_of(machine, leader.address) &&
+      !file.ignores("BridgeSegment"))
+    faults.push_back(
+        fault(name,
+              fmt::format("the bridge network needs all nodes on one network segment, "
+                          "but it is not on that of {} ({})",
+                          leader.name, leader.address),
+              "move it there, or set `podNetwork: vxlan`, which works across routers"));
   if (file.install_packages) return;
   auto missing = missing_packages(file, machine);
   std::ranges::replace(missing, std::string("kubelet"), "kubelet " + file.version());
@@ -160,7 +164,8 @@ void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<F
         "kubernetesVersion", "the cluster already runs " + survey.version,
         "set that version; to undo an upgrade, on each control plane: kcluster upgrade rollback"));
   if (!survey.endpoint.empty() && !file.endpoint().empty() &&
-      (survey.endpoint != file.endpoint() || survey.virtual_ip != file.virtual_ip))
+      (survey.endpoint != file.endpoint() ||
+       (survey.virtual_ip != file.virtual_ip && !file.has_api_balancer())))
     faults.push_back(fault(
         "endpoint",
         "the cluster's is " + survey.endpoint + (survey.virtual_ip.empty() ? "" : ", a virtual IP"),
@@ -187,6 +192,9 @@ std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMa
     missing.emplace_back("kubelet");
   if (machine.spec.control_plane && !file.virtual_ip.empty() && !machine.facts->keepalived)
     missing.emplace_back("keepalived");
+  if (file.has_api_balancer() && !machine.facts->haproxy &&
+      (!machine.is_member() || machine.facts->server != api_balancer::url))
+    missing.emplace_back("haproxy");
   return missing;
 }
 
@@ -198,6 +206,20 @@ std::vector<std::string> packages_to_set_up(const MachinesFile& file, const Seen
       machine.facts->unfinished.empty() && machine.unsupported_system.empty())
     packages.insert(packages.begin(), runtime);
   return packages;
+}
+
+std::string api_server_of(const MachinesFile& file, const MachineSpec& machine) {
+  return host_port(machine.address, file.config.init.local_api.bind_port);
+}
+
+std::vector<std::string> running_api_servers(const MachinesFile& file, const Survey& survey) {
+  std::vector<std::string> servers;
+  for (const auto& machine : survey.machines)
+    if (machine.spec.control_plane && machine.is_member() &&
+        !machine.facts->advertise_address.empty())
+      servers.push_back(
+          host_port(machine.facts->advertise_address, file.config.init.local_api.bind_port));
+  return servers;
 }
 
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine) {

@@ -8,7 +8,8 @@
 /// Where machines and their Nodes differ from the file.
 namespace kcluster {
 
-/// Of "containerd", "cri-o", "kubelet" and "keepalived". A member's kubelet is replaced later.
+/// Of "containerd", "cri-o", "kubelet", "keepalived" and "haproxy". A member's kubelet is replaced
+/// later.
 std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine);
 /// "containerd" or "cri-o", installed or not; "" for a member, and for any other runtime.
 std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machine);
@@ -54,5 +55,10 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
 
 /// Whether two lists of CA pins have one in common.
 bool share_a_pin(const std::vector<std::string>& some, const std::vector<std::string>& others);
+
+/// "IP:PORT" of that control plane, as the file wants it.
+std::string api_server_of(const MachinesFile& file, const MachineSpec& machine);
+/// The same of the control planes that are in the cluster, as they are now.
+std::vector<std::string> running_api_servers(const MachinesFile& file, const Survey& survey);
 
 }  // namespace kcluster

@@ -94,9 +94,11 @@ NodeCommand load_bundle(const std::string& path, const MachinesFile& file) {
 }
 
 NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together) {
-  auto words = appended({"init", "--config=-", "--skip-token-print"},
-                        flag_if(file.has_bridge(), "--pod-network=bridge"));
+  auto words = appended(
+      {"init", "--config=-", "--skip-token-print"},
+      option_if_set("--pod-network", file.has_bridge() ? file.pod_network.names().front() : ""));
   words = appended(words, option_if_set("--virtual-ip", file.virtual_ip));
+  words = appended(words, flag_if(file.has_api_balancer(), "--api-balancer"));
   words = appended(words, option_if_set("--initial-control-planes", kcluster::join(together, ",")));
   return with_input(words, init_documents(file, machine));
 }
@@ -117,6 +119,10 @@ NodeCommand join(const MachinesFile& file, const MachineSpec& machine, const Jso
 }
 
 NodeCommand install_pod_network() { return {{"pod-network", "install"}}; }
+
+NodeCommand install_api_balancer(const Words& servers) {
+  return {appended({"api-balancer", "install"}, servers)};
+}
 
 NodeCommand remove_etcd_member(const std::string& name) {
   return {{"etcd", "remove-member", name}};
@@ -166,6 +172,7 @@ NodeCommand follow_cluster(const std::string& endpoint) {
 }
 
 NodeCommand set_endpoint(const MachinesFile& file, const MachineSpec& machine) {
+  if (file.has_api_balancer()) return {{"reconfigure", "endpoint", "--api-balancer"}};
   const bool shares = machine.control_plane && !file.virtual_ip.empty();
   return {
       {"reconfigure", "endpoint", shares ? "--virtual-ip=" + file.virtual_ip : file.endpoint()}};

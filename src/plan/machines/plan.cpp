@@ -82,9 +82,12 @@ class Planner {
     const auto lost = lost_control_planes(file_, survey_);
     remove(lost);
     replace();
+    side_by_side(&Planner::repair_balancer);
     rolling(&Planner::move);
     rolling(&Planner::reconfigure);
     rolling(&Planner::endpoint);
+    finish_move_to_balancer();
+    move_to_tunnel();
     add_upgrade_stages(file_, survey_, upgrade_, choices_.drain.batch, plan_);
     joins();
     side_by_side(&Planner::complete);
@@ -219,6 +222,41 @@ class Planner {
       return {};
     return {{Do::endpoint, machine.spec.name, "use the endpoint " + wanted,
              machine.spec.control_plane ? "kube-proxy" : "kubelet"}};
+  }
+
+  /// A node learns of new control planes from the old ones, unless it was away while all were
+  /// replaced.
+  Lane repair_balancer(const SeenMachine& machine) const {
+    const auto servers = running_api_servers(file_, survey_);
+    const auto& known = machine.facts->balanced_servers;
+    if (!machine.is_member() || known.empty() || servers.empty() ||
+        std::ranges::find_first_of(known, servers) != known.end())
+      return {};
+    return {command_action(machine.spec.name, "point the API balancer at the control planes",
+                           node_command::install_api_balancer(servers))};
+  }
+
+  /// kube-proxy can only follow once every node has its balancer.
+  void finish_move_to_balancer() {
+    if (survey_.proxy_skips_balancer)
+      add({.lanes = {{{Do::endpoint, survey_.leader, "point kube-proxy at the API balancer",
+                       "kube-proxy"}}},
+           .essential = true});
+  }
+
+  void move_to_tunnel() {
+    const auto port = file_.pod_network.vxlan_port;
+    if (!survey_.exists || port == 0) return;
+    if (survey_.vxlan_port != port)
+      add({.lanes = {{{Do::share_tunnel, survey_.leader,
+                       "change the pod network to " + builtin_network_name(port)}}},
+           .essential = true});
+    FleetStage stage{.essential = true};
+    for (const auto& machine : reached_)
+      if (machine.is_member() && survey_.without_tunnel.contains(machine.spec.name))
+        stage.lanes.push_back(
+            {{Do::start_tunnel, machine.spec.name, "set up the pod network's tunnel"}});
+    add(stage);
   }
 
   /// etcd takes one learner at a time, so the control planes share a lane.

@@ -52,6 +52,8 @@ struct MachineFacts {
   std::vector<std::string> changing_cas = {};
   bool init_has_graceful_shutdown = false;  ///< in the journal of its unfinished init
   std::string upgrade_target = {};          ///< of an unfinished upgrade of its control plane
+  bool haproxy = false;
+  std::vector<std::string> balanced_servers = {};  ///< of its API balancer; none: it has none
 };
 
 /// What writing a FileSet would do.
@@ -115,7 +117,10 @@ struct Survey {
   std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
   Json rotation = {};                                ///< of the CAs; null: none is under way
   std::vector<std::string> rebooted = {};            ///< by an interrupted run of the same command
-  std::vector<PerformedAction> performed = {};       ///< by this run so far
+  unsigned vxlan_port = 0;                    ///< of its built-in network; 0: that has no tunnel
+  std::set<std::string> without_tunnel = {};  ///< the nodes that lack the file's
+  bool proxy_skips_balancer = false;  ///< kube-proxy does not use the file's API balancer yet
+  std::vector<PerformedAction> performed = {};  ///< by this run so far
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
@@ -154,6 +159,8 @@ struct MachineAction {
     join,
     pod_network,
     watch_nodes,
+    share_tunnel,
+    start_tunnel,
     mark,
     backup_timer,
     addon,

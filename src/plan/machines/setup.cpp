@@ -28,8 +28,8 @@ bool allows_swap(const MachinesFile& file) {
 std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
                                        const std::string& directory) {
   const auto version = file.version();
-  if (package == "keepalived")
-    return {"bash", "-c", ". \"$0\" && require_system && apt_install keepalived",
+  if (package == "keepalived" || package == "haproxy")
+    return {"bash", "-c", ". \"$0\" && require_system && apt_install " + package,
             directory + "/setup-common.sh"};
   if (package == "kubelet") {
     std::vector<std::string> command{"bash", directory + "/setup-kubetools.sh", version};

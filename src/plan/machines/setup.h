@@ -6,8 +6,8 @@
 
 namespace kcluster {
 
-/// The command that sets up "containerd", "cri-o", "kubelet" or "keepalived" on a machine that has
-/// the set-up scripts in `directory`.
+/// The command that sets up "containerd", "cri-o", "kubelet", "keepalived" or "haproxy" on a
+/// machine that has the set-up scripts in `directory`.
 std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
                                        const std::string& directory);
 

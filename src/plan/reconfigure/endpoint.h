@@ -21,6 +21,8 @@ struct EndpointPlan {
   std::string host;      ///< the name that API servers must serve
   std::string url;       ///< "https://k8s.example.com:6443"
   std::string shares_from;  ///< this node's own address, if `host` is a virtual IP to take
+  bool balanced = false;         ///< it is this node's API balancer, which kcluster runs
+  bool leaves_balancer = false;  ///< this node has one, and it is another endpoint
   SeenEndpointNode node;
   ApiPlan api;
   Duration limit = std::chrono::minutes(2);  ///< for the API server to take its certificate up

@@ -36,6 +36,13 @@ TEST_CASE("a file of machines gets its defaults, control planes first") {
   CHECK(file.documents.at("ClusterConfiguration")["networking"]["podSubnet"] == "10.244.0.0/16");
 }
 
+TEST_CASE("several control planes get the API balancer, unless the file has an endpoint") {
+  const std::string second = "- {name: x, address: 10.0.0.3, role: control-plane}\n";
+  CHECK(load_with(second).endpoint() == "127.0.0.1:7445");
+  CHECK_FALSE(load_with(second + "endpoint: {virtualIP: 10.0.0.9}\n").has_api_balancer());
+  CHECK_FALSE(load_with("").has_api_balancer());
+}
+
 TEST_CASE("a fault in a file of machines is one finding with its line") {
   const auto [line, says] = GENERATE(table<std::string, std::string>(
       {{"- {name: w, address: 10.0.0.3, role: worker}",
@@ -44,7 +51,7 @@ TEST_CASE("a fault in a file of machines is one finding with its line") {
        {"endpoint: {virtualIP: 10.0.0.2}", "already used"},
        {"- {name: x, address: x.example, role: worker}", "ssh.host"},
        {"- {name: x, address: 10.0.0.3, role: master}", "invalid role \"master\""},
-       {"- {name: x, address: 10.0.0.3, role: control-plane}", "one address for all"},
+       {"podNetwork: vxlan:31000", "a UDP port below 30000"},
        {"- {name: x, address: 10.0.0.3, role: worker, ssh: {host: -oProxyCommand}}",
         "invalid name"},
        {"- {name: x, address: 10.0.0.3, role: worker, labels: {a: b c}}", "invalid label"},

@@ -112,6 +112,8 @@ const Recorded recorded[] = {
      [](auto& s) {
        s.api.returned_control_planes = {{{}, "control plane", "", "a runs again", "`fix`"}};
      }},
+    {"api-balancer",
+     [](auto& s) { s.api_balancer_fault = {{}, "API balancer", "", "it is not running", "`fix`"}; }},
     {"foreign-virtual-ip",
      [](auto& s) {
        s.foreign_virtual_ip = {{}, "virtual IP", "", "a stranger holds it", "`fix`"};

@@ -23,6 +23,23 @@ TEST_CASE("a merged cluster replaces only its own entries") {
   CHECK(parse_kubeconfig(document, "/config", MemoryFiles()).certificate == "new");
 }
 
+TEST_CASE("the contexts of a cluster's control planes come and go with them") {
+  auto document = kubeconfig_json({"prod@b", "me", "https://mine:6443"});
+  const Kubeconfig first{"prod", "admin",     "https://203.0.113.1:6443", "CA", "pem", {},
+                         {},     "kubernetes"};
+  merge_kubeconfig(document, first, {"one"});
+  merge_control_plane_contexts(document, "prod", {{"a", first}, {"b", first}});
+  CHECK(document["clusters"][0]["cluster"]["server"] == "https://mine:6443");
+  document["current-context"] = "prod@a";
+  const auto used = parse_kubeconfig(document, "/config", MemoryFiles());
+  CHECK(used.certificate == "pem");
+  CHECK(endpoint(used).server_name == "kubernetes");
+
+  merge_control_plane_contexts(document, "prod", {});
+  CHECK(document["clusters"].size() == 2);
+  CHECK(document["current-context"] == "prod");
+}
+
 TEST_CASE("a file that is no kubeconfig is not merged into") {
   MemoryFiles files;
   files.write("/notes", "kind: Pod\n", {});

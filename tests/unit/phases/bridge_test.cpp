@@ -162,6 +162,43 @@ TEST_CASE("a node gets its CNI configuration, its routes and its service; a seco
   CHECK(b.system.changes().size() == rest);
 }
 
+TEST_CASE("new pods get the MTU of the node's link, less the tunnel's headers") {
+  Bridge b;
+  b.system.machine.facts.addresses.back().mtu = 9000;
+  b.sync();
+  CHECK(Json::parse(*b.files.read(kConflist))["plugins"][0]["mtu"] == 9000);
+  share_vxlan_port(4789, b.api);
+  b.sync();
+  CHECK(Json::parse(*b.files.read(kConflist))["plugins"][0]["mtu"] == 8950);
+}
+
+TEST_CASE("a node on this segment keeps its direct route until it announces its tunnel") {
+  Bridge b;
+  b.node("far", {"10.244.2.0/24"}, "172.16.0.5", "2026-01-01T00:02:00Z");
+  share_vxlan_port(4789, b.api);
+  b.whole();
+  const PodRoute far{*parse_cidr("10.244.2.0/24"), *parse_ip("10.244.2.0"), 1450};
+  CHECK(b.system.pod_routes() == std::vector{route("10.244.1.0/24", "192.168.1.21"), far});
+  CHECK(b.system.tunnel()->nodes.size() == 2);
+  CHECK(bridge_node(*b.api.get("/api/v1/nodes/n1")).tunnel == TunnelEnd{4789, 1450});
+
+  BridgeWork other;
+  other.tunnel = Tunnel{{}, 4789, 1350};
+  announce_tunnel("n2", other, b.api);
+  b.sync();
+  const PodRoute near{*parse_cidr("10.244.1.0/24"), *parse_ip("10.244.1.0"), 1350};
+  CHECK(b.system.pod_routes() == std::vector{near, far});
+  const auto changes = b.system.changes().size();
+  b.whole();
+  CHECK(b.system.changes().size() == changes);
+
+  share_vxlan_port(0, b.api);  // as after the restore of an older backup
+  b.whole();
+  CHECK_FALSE(b.system.tunnel());
+  CHECK(b.system.pod_routes() == std::vector{route("10.244.1.0/24", "192.168.1.21")});
+  CHECK(bridge_node(*b.api.get("/api/v1/nodes/n1")).tunnel == TunnelEnd{});
+}
+
 TEST_CASE("routes follow the nodes that join and leave") {
   Bridge b;
   b.sync();

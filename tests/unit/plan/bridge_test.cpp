@@ -108,7 +108,7 @@ TEST_CASE("a node behind a router is named, the others are reached all the same"
         "node n3: its pod subnet 10.244.2.0/24 cannot be reached: the node is not on the same "
         "network "
         "segment");
-  CHECK(work.findings[0].remedy.find("--pod-network FILE") != std::string::npos);
+  CHECK(work.findings[0].remedy.find("--pod-network vxlan") != std::string::npos);
   CHECK(work.set == std::vector<PodRoute>{route("10.244.1.0/24", "192.168.1.21")});
 }
 

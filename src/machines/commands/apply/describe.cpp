@@ -13,6 +13,7 @@
 #include "phases/reconfigure/table.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/file_sets.h"
+#include "status/api_balancer.h"
 
 namespace kcluster {
 
@@ -52,8 +53,10 @@ std::string describe_own_cluster(Ports& ports) {
   if (!member.control_plane)
     throw Error("this node is not a control plane", "run the command on one", Exit::usage);
   const auto api = own_client(ports);
-  Json machines{{"podNetwork", bridge_wanted(api) ? "bridge" : "none"}};
-  if (const auto address = shared_virtual_ip(api); !address.empty())
+  Json machines{
+      {"podNetwork", bridge_wanted(api) ? builtin_network_name(shared_vxlan_port(api)) : "none"}};
+  if (const auto address = shared_virtual_ip(api);
+      !address.empty() && balanced_servers(ports.files).empty())
     machines["endpoint"]["virtualIP"] = address;
   if (const auto user = ports.environment("SUDO_USER")) machines["ssh"]["user"] = *user;
   const auto stored = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");

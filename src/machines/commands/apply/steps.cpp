@@ -113,6 +113,8 @@ class ApplySteps {
         {Do::join, [&] { join_cluster(action); }},
         {Do::pod_network, [&] { apply_network(); }},
         {Do::watch_nodes, [&] { replace_bridge_timer(action); }},
+        {Do::share_tunnel, [&] { share_tunnel(); }},
+        {Do::start_tunnel, [&] { start_tunnel(action); }},
         {Do::mark, [&] { mark(seen(name).spec); }},
         {Do::backup_timer, [&] { schedule_backups(file_, fleet_.at(name), here_); }},
         {Do::addon, [&] { addon(action); }},
@@ -253,6 +255,19 @@ class ApplySteps {
     auto client = api();
     let_nodes_watch_nodes(client);
     step(action, node_command::install_pod_network());
+  }
+
+  void share_tunnel() {
+    auto client = api();
+    share_vxlan_port(file_.pod_network.vxlan_port, client);
+  }
+
+  /// The service may still run a release that knows no tunnel.
+  void start_tunnel(const MachineAction& action) {
+    step(action, node_command::install_pod_network());
+    fleet_.at(action.machine)
+        .step_of_program("restart its service",
+                         {"systemctl", "restart", "kcluster-pod-network.service"});
   }
 
   /// The first run leaves the node drained until the new kubelet is there.

@@ -20,10 +20,12 @@
 #include "machines/commands/apply/old_nodes.h"
 #include "machines/commands/apply/package_check.h"
 #include "machines/commands/apply/send_file_sets.h"
+#include "machines/commands/apply/tunnel_check.h"
 #include "machines/commands/restore/loss.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
 #include "observe/stored_configuration.h"
+#include "phases/network/api_balancer.h"
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/cluster.h"
@@ -90,6 +92,20 @@ void find_inheritances(const Client& api, Survey& survey) {
   }
 }
 
+void read_builtin_network(const MachinesFile& file, const Client& api, Survey& survey) {
+  if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
+    throw Error("a running cluster cannot change to or from the bridge network",
+                "set `podNetwork: none` to leave its network as it is");
+  if (!file.has_bridge()) return;
+  survey.vxlan_port = shared_vxlan_port(api);
+  const auto wanted = file.pod_network.vxlan_port;
+  if (wanted == 0 && survey.vxlan_port != 0)
+    throw Error("the cluster's pod network uses VXLAN, and its nodes may depend on that",
+                "set `podNetwork: " + builtin_network_name(survey.vxlan_port) + "`");
+  for (const auto& [name, node] : survey.nodes)
+    if (bridge_node(node).tunnel.port != wanted) survey.without_tunnel.insert(name);
+}
+
 void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
   const Client api(leader.api(), {&here.clock, Seconds(30)});
   const auto stored = stored_configuration(api);
@@ -105,10 +121,11 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
   find_unresponsive_members(file, leader, survey);
   find_inheritances(api, survey);
   if (!file.holds_workloads) survey.suspended_webhooks = suspended_webhooks(api);
-  if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
-    throw Error("a running cluster cannot change to or from the bridge network",
-                "set `podNetwork: none` to leave its network as it is");
+  read_builtin_network(file, api, survey);
   complete_from_cluster(stored, file);
+  survey.proxy_skips_balancer =
+      file.has_api_balancer() &&
+      kube_proxy_server(api).value_or(api_balancer::url) != api_balancer::url;
   if (!file.has_network_manifest()) return;
   const auto receipt = network_receipt(survey.network);
   survey.network_due =
@@ -193,6 +210,7 @@ void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote&
                    const Fleet& fleet) {
   auto missing = missing_packages(file, machine);
   std::erase(missing, "keepalived");
+  std::erase(missing, "haproxy");
   const auto assumed = with_files_written(with_runtime_set_up(file, machine), machine);
   const auto warn = [&](const std::string& check, const std::string& text) {
     const auto is_fixed = [&](const char* each) { return check == each; };
@@ -336,6 +354,8 @@ void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& fil
   if (file.has_pod_network() && file.config.cluster.networking.pod_subnet.empty() &&
       !stored.networking.pod_subnet.empty())
     file.set_pod_subnet(stored.networking.pod_subnet.text());
+  if (file.endpoint().empty() && stored.control_plane_endpoint == api_balancer::endpoint)
+    file.use_api_balancer();
   keep_named_file_volumes(stored, file);
   add_api_server_args(shutdown_args_of(stored), file);
 }
@@ -407,6 +427,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
   survey_file_sets(file, fleet, survey);
   check_all_machines(file, fleet, here, survey);
+  check_tunnel_port(file, survey, here.clock, fleet);
   check_kubelet_settings(file, fleet, survey);
   check_packages(file, fleet, survey);
 }

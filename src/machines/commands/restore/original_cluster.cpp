@@ -5,6 +5,7 @@
 
 #include "base/attempt.h"
 #include "base/parallel.h"
+#include "kubernetes/api_balancer.h"
 #include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/recovery.h"
@@ -15,6 +16,7 @@ namespace kcluster {
 std::vector<std::string> original_urls(const Config& archived, const SnapshotContents& contents) {
   std::set<std::string> known;
   if (!archived.cluster.control_plane_endpoint.empty()) known.insert(control_plane_url(archived));
+  known.erase(api_balancer::url);  // it leads to any cluster
   for (const auto& member : contents.members)
     for (const auto& url : member.peer_urls)
       known.insert("https://" + host_port(url_host(url), archived.init.local_api.bind_port));

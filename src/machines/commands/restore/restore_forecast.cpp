@@ -41,6 +41,7 @@ class Forecaster {
     survey_.version = file_.version();
     survey_.endpoint = file_.endpoint();
     survey_.virtual_ip = file_.virtual_ip;
+    survey_.vxlan_port = file_.pod_network.vxlan_port;
     survey_.network = request_.network;
     survey_.bundled_images = request_.bundled_images;
     survey_.initial_control_planes.clear();
@@ -91,7 +92,7 @@ class Forecaster {
     if (recovery_.onto_new_machine && recovery_.restores(name)) {
       facts.node = name;
       facts.kubelet = facts.control_plane = file_.version();
-      facts.keepalived = true;
+      facts.keepalived = facts.haproxy = true;
       facts.unfinished.clear();
     } else {
       attempt([&] { return preview_file_sets(file_, machine, members_.fleet.at(name)), true; });
@@ -99,7 +100,10 @@ class Forecaster {
     }
     if (recovery_.restores(name)) facts.same_program = true;
     if (!machine.is_member()) return;
-    if (recovery_.onto_new_machine) facts.server = "https://" + file_.endpoint();
+    if (recovery_.onto_new_machine) {
+      facts.server = "https://" + file_.endpoint();
+      facts.balanced_servers.clear();  // the restore corrects them
+    }
     // Its kubelet reports these again.
     survey_.nodes[name]["status"] = {{"nodeInfo", {{"kubeletVersion", facts.kubelet}}}};
   }

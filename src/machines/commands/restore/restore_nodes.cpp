@@ -9,6 +9,7 @@
 #include "config/machines.h"
 #include "host/temporary_file.h"
 #include "kube/client.h"
+#include "kubernetes/api_balancer.h"
 #include "kubernetes/names.h"
 #include "machines/commands/apply/old_nodes.h"
 #include "machines/transport/remote.h"
@@ -17,6 +18,7 @@
 #include "phases/reconfigure/cluster.h"
 #include "phases/reset/remove_node.h"
 #include "plan/endpoint.h"
+#include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/old_nodes.h"
 #include "plan/reset/own_files.h"
@@ -117,6 +119,13 @@ void remove_lost_nodes(const ClusterRecovery& recovery, bool prune, Members& mem
 void reconnect_node(const std::string& name, const ClusterRecovery& recovery, Members& members) {
   auto& remote = members.fleet.at(name);
   const auto server = recovery.onto_new_machine ? members.control_plane().facts().server : "";
+  if (server == api_balancer::url) {
+    std::vector<std::string> restored;
+    for (const auto& each : recovery.machines)
+      restored.push_back(api_server_of(members.file, members.survey.machine(each).spec));
+    remote.step("point the API balancer at the control planes",
+                node_command::install_api_balancer(restored));
+  }
   if (!server.empty() && members.facts(name).server != server)
     remote.step("follow the cluster",
                 node_command::follow_cluster(std::string(url_endpoint(server))));

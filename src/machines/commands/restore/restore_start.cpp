@@ -19,6 +19,8 @@
 #include "host/stream.h"
 #include "host/temporary_file.h"
 #include "kube/join_command.h"
+#include "kube/kubeconfig.h"
+#include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
 #include "machines/commands/apply/steps.h"
 #include "machines/commands/apply/survey.h"
@@ -377,9 +379,10 @@ class RecoveryStart {
   std::optional<ApprovedRecovery> show_and_restore(ClusterRecovery recovery,
                                                    const SnapshotReport& seen, Time start) {
     const auto& clock = members_.here.clock;
-    Members unprepared(file_, members_.fleet, runner_, members_.survey);
-    const auto preparation = recovery.onto_new_machine ? prepare(unprepared.survey) : FleetPlan();
-    auto forecast = forecast_restore(recovery, stored_, options_.apply, members_, runner_);
+    const auto completed = with_backups_balancer();
+    Members unprepared(completed, members_.fleet, runner_, members_.survey);
+    auto forecast = forecast_restore(recovery, stored_, options_.apply, unprepared, runner_);
+    const auto preparation = recovery.onto_new_machine ? prepare(unprepared) : FleetPlan();
     report_loss(recovery, seen);
     report_differences(recovery, forecast);
     auto plan = plan_new_recovery(file_, members_.survey, recovery,
@@ -401,10 +404,19 @@ class RecoveryStart {
     return ApprovedRecovery{recovery, std::move(forecast)};
   }
 
-  FleetPlan prepare(Survey& unprepared) const {
-    unprepared.initial_control_planes.clear();
-    survey_file_sets(file_, members_.fleet, unprepared);
-    return plan_preparation(file_, unprepared);
+  /// A file with one control plane need not name the API balancer that its cluster has.
+  MachinesFile with_backups_balancer() const {
+    auto file = file_;
+    const auto server = attempt(
+        [&] { return archived_ ? read_kubeconfig(paths::admin_conf, *archived_).server : ""; });
+    if (file.endpoint().empty() && server.value == api_balancer::url) file.use_api_balancer();
+    return file;
+  }
+
+  FleetPlan prepare(Members& unprepared) const {
+    unprepared.survey.initial_control_planes.clear();
+    survey_file_sets(file_, members_.fleet, unprepared.survey);
+    return plan_preparation(unprepared.file, unprepared.survey);
   }
 
   /// The run's first step does the same, so an unattended run spares itself the second upload. A

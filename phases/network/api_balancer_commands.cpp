@@ -1,0 +1,33 @@
+#include "phases/network/api_balancer_commands.h"
+
+#include "base/attempt.h"
+#include "base/text.h"
+#include "kubernetes/paths.h"
+#include "phases/network/api_balancer.h"
+#include "phases/reconfigure/table.h"
+
+namespace kcluster {
+
+void install_own_api_balancer(const std::vector<std::string>& servers, Ports& ports) {
+  start_api_balancer(servers, ports.files, ports.system);
+  install_api_balancer_timer(ports);
+  const auto known = balanced_servers(ports.files);
+  ports.report.results.push_back(
+      {"apiBalancer",
+       {{"endpoint", api_balancer::endpoint}, {"servers", known}},
+       std::string(api_balancer::endpoint) + " leads to " + join(known, ", ") + "\n"});
+}
+
+/// A control plane asks its own API server first: after a move, its balancer has the old address.
+void sync_own_api_balancer(Ports& ports) {
+  // Before `kubeadm join` there is no kubelet.conf yet.
+  if (balanced_servers(ports.files).empty() || !ports.files.look(paths::kubelet_conf)) return;
+  auto server = own_endpoint(ports.files);
+  server.timeout = Seconds(5);
+  const auto ready = attempt([&] { return ports.http(server)->get("/readyz").ok(); });
+  if (ready.value != true) server.url = api_balancer::url;
+  Client api(ports.http(server));
+  sync_api_balancer(api, ports);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,80 @@
+#include "status/api_balancer.h"
+
+#include <fmt/format.h>
+
+#include <atomic>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/parallel.h"
+#include "base/text.h"
+#include "kube/kubeconfig.h"
+#include "kubernetes/api_balancer.h"
+#include "kubernetes/paths.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kInstallBalancer =
+    "`kcluster api-balancer install ADDRESS`, with the address of a control plane";
+
+Finding balancer_finding(const std::string& what, const std::string& remedy) {
+  return {Finding::Weight::error, "API balancer", "", what, remedy};
+}
+
+std::optional<Finding> find_balancer_fault(const ReadPorts& ports) {
+  // A control plane's kubelet uses its own API server.
+  const bool control_plane = ports.files.look(paths::controller_manager_conf).has_value();
+  const auto own =
+      read_kubeconfig(control_plane ? paths::admin_conf : paths::kubelet_conf, ports.files);
+  if (own.server != api_balancer::url) return std::nullopt;
+  const auto servers = balanced_servers(ports.files);
+  if (servers.empty() && ports.system.port_free(api_balancer::port, api_balancer::host))
+    return balancer_finding(
+        fmt::format("the cluster's endpoint is {}, but this node has no API balancer there",
+                    api_balancer::endpoint),
+        kInstallBalancer);
+  if (servers.empty()) return std::nullopt;
+  if (!ports.system.active(api_balancer::unit))
+    return balancer_finding(
+        "this node's API balancer is not running",
+        fmt::format("`systemctl enable --now {0}`; if it fails: `journalctl -u {0}`",
+                    api_balancer::unit));
+  if (control_plane || any_server_responds(servers, own.authorities, ports.http))
+    return std::nullopt;
+  return balancer_finding(
+      "none of the API servers that this node's balancer knows responds: " + join(servers, ", "),
+      std::string("run `kcluster doctor` there; if all were replaced or have moved: ") +
+          kInstallBalancer);
+}
+
+}  // namespace
+
+Path api_balancer_state_path() { return Path(paths::state) / "api-balancer.json"; }
+
+std::vector<std::string> balanced_servers(const Files& files) {
+  const auto state =
+      Json::parse(files.read(api_balancer_state_path()).value_or(""), nullptr, false);
+  std::vector<std::string> servers;
+  for (const auto& each : list_in(state, "/servers")) servers.push_back(string_in(each, ""));
+  return servers;
+}
+
+bool any_server_responds(const std::vector<std::string>& servers, const std::string& authorities,
+                         const Dial& dial) {
+  constexpr std::size_t kServersAtOnce = 16;
+  std::atomic<bool> responds = false;
+  in_parallel(servers.size(), kServersAtOnce, [&](std::size_t i) {
+    Endpoint server{"https://" + servers[i], authorities};
+    server.timeout = Seconds(3);
+    if (attempt([&] { return dial(server)->get("/livez"); })) responds = true;
+  });
+  return responds;
+}
+
+// Only root may read the files.
+std::optional<Finding> api_balancer_fault(const ReadPorts& ports) {
+  return attempt([&] { return find_balancer_fault(ports); }).value.value_or(std::nullopt);
+}
+
+}  // namespace kcluster
