@@ -17,6 +17,8 @@ OPERATIONS = {
     "restore": ("newest", "oldest"),
     "undo": ("",),
     "edit": ("kube-apiserver", "kube-scheduler"),
+    "network": ("vxlan", "bridge"),
+    "balancer": ("",),
 }
 WEIGHTS = {"encryption": 2, "restore": 2, "reconfigure": 1.5, "upgrade": 1.5}
 KILLED_SHARE = 0.3

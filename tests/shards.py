@@ -34,6 +34,7 @@ CORE = (
 # These run one at a time. Two clusters of three control planes starve each other on two cores: health checks time out,
 # and leaders and the virtual IP keep moving.
 LARGE = (
+    "live.any_network_test.TwoSubnets",
     "live.apply_test.ApplyFive",
     "live.apply_together_test.ApplyTogetherLosingOne",
     "live.apply_upgrade_test.UpgradeOfThree",

@@ -4,6 +4,7 @@ The switch has no way out, so nothing a node does leaves this machine. For clust
 brings no pod network it also routes between the nodes' pods, as a data centre's router would.
 """
 
+import json
 from pathlib import Path
 
 from kclab.settings import GATEWAY, PREFIX
@@ -55,15 +56,36 @@ def port(address: str) -> str:
     return "p" + address.replace(".", "")
 
 
+def add_subnet(switch: str, gateway: str, mtu: int = 1500) -> None:
+    """Another segment, which the switch routes to. A node with an address there is plugged into it."""
+    switch_up(switch)
+    _ip(switch, f"link add {_segment(gateway)} type bridge")
+    _ip(switch, f"address add {gateway}/{PREFIX} dev {_segment(gateway)}")
+    _ip(switch, f"link set {_segment(gateway)} mtu {mtu} up")  # set like this, it outlasts its ports
+
+
+def _segment(address: str) -> str:
+    return "br" + address.rpartition(".")[0].replace(".", "")
+
+
+def _socket_for(switch: str, address: str) -> tuple[str, str, int]:
+    """The bridge, the gateway and the MTU."""
+    shown = run(["ip", "-netns", switch, "-json", "link", "show", _segment(address)])
+    if not shown.ok:
+        return "br0", GATEWAY, 1500
+    return _segment(address), address.rpartition(".")[0] + ".1", json.loads(shown.out)[0]["mtu"]
+
+
 def plug(switch: str, namespace: str, address: str) -> None:
     """Makes the node's namespace and its cable to the switch."""
     run(["ip", "netns", "add", namespace]).check()
-    _ip(switch, f"link add {port(address)} type veth peer name eth0 netns {namespace}")
-    _ip(switch, f"link set {port(address)} master br0 up")
+    bridge, gateway, mtu = _socket_for(switch, address)
+    _ip(switch, f"link add {port(address)} mtu {mtu} type veth peer name eth0 mtu {mtu} netns {namespace}")
+    _ip(switch, f"link set {port(address)} master {bridge} up")
     _ip(namespace, "link set lo up")
     _ip(namespace, f"address add {address}/{PREFIX} dev eth0")
     _ip(namespace, "link set eth0 up")
-    _ip(namespace, f"route add default via {GATEWAY}")
+    _ip(namespace, f"route add default via {gateway}")
 
 
 def plug_tap(switch: str, address: str) -> None:

@@ -42,7 +42,7 @@ def _route_delay(cluster, status, number):
     return time.monotonic() - began
 
 
-def _service_usage(node):
+def service_usage(node):
     """Its CPU seconds, those of iptables included, and its resident MB."""
     pid = sh(node, f"systemctl show --value -p MainPID {SERVICE}").strip()
     ticks = sum(map(int, sh(node, f"cut -d' ' -f14-17 /proc/{pid}/stat").split()))
@@ -68,9 +68,9 @@ def cluster(rounds):
         status = made.objects("nodes")[0]["status"]
         _create(made, status, range(NODES, 2 * NODES), "")
         delay = median(_route_delay(made, status, 100 + n) for n in range(rounds))
-        before, _ = _service_usage(made.control)
+        before, _ = service_usage(made.control)
         time.sleep(IDLE_SECONDS)
-        after, resident = _service_usage(made.control)
+        after, resident = service_usage(made.control)
         seconds, peak, lines = map(median, zip(*(_status(made.control) for _ in range(rounds)), strict=True))
     idle = (after - before) / IDLE_SECONDS
     return (

@@ -12,6 +12,7 @@ from kclab.cluster import Cluster
 from kclab.parts.versions import ETCD_STEP
 from kclab.seed import bring_etcd_step
 from kclab.settings import CONTROL_PLANES, GATEWAY, KUBERNETES
+from kclab.systems import System
 from live.clusters import booted, made, own_lab
 from live.steady import WRITTEN_OBJECT, Steady, api_streams
 
@@ -41,6 +42,15 @@ def take_etcd_step(*control_planes):
     for node in control_planes:
         bring_etcd_step(node)
         kcluster(node, "reconfigure", "node", f"--etcd-image-tag={ETCD_STEP}-0").check()
+
+
+def install_haproxy(node):
+    """On a node without a package source, from that of the nodes with ssh."""
+    layers = System(ssh=True).folders()
+    for pattern in ("liblua*", "libopentracing*", "haproxy*"):
+        for package in (each for layer in layers for each in layer.glob(f"srv/packages/{pattern}.deb")):
+            node.push(package, f"/root/packages/{package.name}")
+    sh(node, "dpkg -i /root/packages/*.deb")
 
 
 def move(node, address):

@@ -136,6 +136,13 @@ class Operations:
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda node: self.run(f"etcd restore start --plan {PLAN}", node), self.nodes))
 
+    def network(self, variant, _):
+        self.run(f"init phase pod-network --pod-network {variant}")
+
+    def balancer(self, *_):
+        for node in self.nodes + self.nodes[:1] * (len(self.nodes) > 1):
+            self.run("reconfigure endpoint --api-balancer", node)
+
     def edit(self, component, number):
         path, flag = f"{MANIFESTS}/{component}.yaml", f"--log-flush-frequency={number + 5}s"
         if not self.first.exec(["test", "-e", path]).ok:

@@ -13,7 +13,7 @@ from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.shell import LabError, say, wait
 from life_steps import as_text, draw, parse, shortest
-from live.changes import SUMS, kcluster, result, sh, take_etcd_step
+from live.changes import SUMS, install_haproxy, kcluster, result, sh, take_etcd_step
 from live.clusters import booted
 from live.life_operations import CommandError, KilledError, Operations
 from live.sequences import Sequences
@@ -154,6 +154,7 @@ class Living(Sequences):
         cls.cluster.equip(cls.worker)
         for node in (*cls.control_planes, cls.worker):
             bring_images(node, CURRENT)
+            install_haproxy(node)
         cls.cluster.kubectl("taint", "nodes", "--all", "node-role.kubernetes.io/control-plane-").check()
         cls.tenants = Tenants(cls.cluster, cls.control_planes, cls.control_planes, start=1)
         Tenants.bring_images([cls.worker], [cls.worker])
@@ -199,6 +200,11 @@ class RestoresAndUndos(Living):
 class RestoresAcrossCaRotations(Living):
     def test_addons_and_tokens_follow_the_current_keys(self):
         self.assert_lives(parse("restore:oldest rotate:all undo restore:oldest"), "the fixed sequence")
+
+
+class LifeOnAnyNetwork(Living):
+    def test_the_tunnel_and_the_balancer_meet_a_rotation_and_an_older_backup(self):
+        self.assert_lives(parse("network:vxlan balancer@4 rotate:cluster restore:oldest"), "the fixed sequence")
 
 
 class UndoAfterRollback(Living):

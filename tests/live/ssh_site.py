@@ -19,9 +19,11 @@ class Site:
     """`machines`, `document`, `version` and `settings` make up the file, less the lines with a word of `without`;
     they may be changed between runs."""
 
+    laptop_address = "192.168.1.50"
+
     def __init__(self, lab, names, version=KUBERNETES, laptop=LAPTOP):
         self.lab, self.version = lab, version
-        self.laptop = lab.node("laptop", "192.168.1.50").up(None, laptop)
+        self.laptop = lab.node("laptop", self.laptop_address).up(None, laptop)
         self.laptop.push(KCLUSTER, "/usr/bin/kcluster", "0755")
         sh(self.laptop, "ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519")
         self.machines, self.settings, self.without = {}, "", ()
