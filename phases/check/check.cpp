@@ -181,7 +181,6 @@ class ClusterCheck {
     const auto image = pause_image(stored);
     seen_.pod_subnet = stored.networking.pod_subnet.text();
     seen_.bridge = bridge_wanted(api_);
-    if (seen_.bridge) seen_.vxlan_port = shared_vxlan_port(api_);
     seen_.virtual_ip = shared_virtual_ip(api_);
     at_urls_ = webhooks_at_urls(api_);
     const auto api = api_.get("/api/v1/namespaces/default/services/kubernetes").value_or(Json());
@@ -437,6 +436,7 @@ class ClusterCheck {
     each_node(describe);
     const auto dns =
         api_.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns").value_or(Json());
+    if (seen_.bridge) seen_.vxlan_port = shared_vxlan_port(api_);
     seen_.dns_scaled_to_zero = value_in(dns, "/spec/replicas") == 0;
     seen_.dns_has_pods = dns.is_null() || value_in(dns, "/status/readyReplicas").is_number();
   }

@@ -223,10 +223,10 @@ class Explainer {
   }
 
   std::string remedy_for_lost_packets(const CheckedNode& to) const {
-    const std::string usual = to.probing
-                                  ? "look for a firewall between the nodes, a NetworkPolicy in "
-                                    "kube-system, and rules in `nft list ruleset`"
-                                  : "`kcluster doctor`; kcluster check -f FILE examines both nodes";
+    std::string usual = to.probing
+                            ? "look for a firewall between the nodes, a NetworkPolicy in "
+                              "kube-system, and rules in `nft list ruleset`"
+                            : "`kcluster doctor`; kcluster check -f FILE examines both nodes";
     if (seen_.vxlan_port != 0)
       return fmt::format("open UDP port {} between the nodes; {}", seen_.vxlan_port, usual);
     if (!seen_.bridge) return usual;
