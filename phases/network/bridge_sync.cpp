@@ -10,6 +10,7 @@
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
 #include "manifest/cni.h"
+#include "observe/node.h"
 #include "phases/network/bridge.h"
 #include "phases/network/forward_rules.h"
 
@@ -55,6 +56,10 @@ BridgeSeen look(const std::string& node, const BridgeCluster& cluster, const Fil
   for (const auto& each : cluster.nodes) seen.nodes.push_back(each.second);
   std::ranges::stable_sort(seen.nodes, {}, &BridgeNode::created);
   const auto facts = system.facts();
+  // The Node of a dry run has no address. Its kubelet would register this one.
+  const auto own = std::ranges::find(seen.nodes, node, &BridgeNode::name);
+  if (cluster.vxlan_port != 0 && own != seen.nodes.end() && own->addresses.empty())
+    if (const auto usual = parse_ip(default_address(files, facts))) own->addresses = {*usual};
   const auto interfaces = own_interfaces(seen, facts);
   seen.vxlan_port = cluster.vxlan_port;
   seen.link_mtu = link_mtu(interfaces, facts);

@@ -7,7 +7,7 @@ import time
 import unittest
 
 from kclab import web
-from kclab.cluster import Cluster
+from kclab.cluster import Cluster, configured
 from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_etcd_step, bring_images
 from kclab.settings import CONTROL, CONTROL_PLANES
@@ -144,6 +144,9 @@ class GrowingAcrossSubnets(unittest.TestCase):
         kcluster(self.near, "reset", "--force").check()
         left = sh(self.near, "ip link; nft list tables; ss -ltn; systemctl list-unit-files")
         self.assertNotRegex(left, "vxlan|:7445|api-balancer")
+        self.near.push(configured(self.near, CURRENT), "/root/own.yaml")
+        trial = sh(self.near, "kcluster init --config /root/own.yaml --api-balancer --pod-network vxlan --dry-run")
+        self.assertRegex(trial, "(?s)haproxy.cfg.*kcluster-vxlan|kcluster-vxlan.*haproxy.cfg")
         line = sh(self.control, "kcluster join-command").strip()
         self.assertIn(f"join {self.control.address}:6443 ", line)
         sh(self.near, f"{line} --ignore-preflight-errors=SystemVerification")
