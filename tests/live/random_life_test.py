@@ -203,8 +203,9 @@ class RestoresAcrossCaRotations(Living):
 
 
 class LifeOnAnyNetwork(Living):
-    def test_the_tunnel_and_the_balancer_meet_a_rotation_and_an_older_backup(self):
-        self.assert_lives(parse("network:vxlan balancer@4 rotate:cluster restore:oldest"), "the fixed sequence")
+    def test_the_tunnel_and_the_balancer_meet_a_rollback_a_rotation_and_an_older_backup(self):
+        steps = "network:vxlan balancer@4 upgrade rollback rotate:cluster restore:oldest"
+        self.assert_lives(parse(steps), "the fixed sequence")
 
 
 class UndoAfterRollback(Living):
