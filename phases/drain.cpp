@@ -14,6 +14,7 @@
 #include "kube/eviction.h"
 #include "kube/refusal.h"
 #include "kubernetes/maintenance.h"
+#include "workloads/endpoints.h"
 #include "workloads/redundancy.h"
 #include "workloads/survey.h"
 
@@ -21,6 +22,7 @@ namespace kcluster {
 namespace {
 
 constexpr Seconds kBetweenTries{2};  // a budget changes with its pods, not faster
+constexpr Seconds kControllersLimit{60};
 constexpr const char* kWithoutWaiting =
     "fix that workload and run the same command again; to go on without it: --workload-timeout=0";
 
@@ -116,6 +118,19 @@ void warn_of_local_data(const std::vector<Json>& pods, const Tell& sink) {
   }
 }
 
+/// A broken controller manager does not keep the user from draining.
+void await_controllers(const std::string& node, const Client& api, const Clock& clock,
+                       const Tell& sink) {
+  const auto working = attempt([&] {
+    clock.await("the controller manager to work", kControllersLimit,
+                [&] { return idle_controllers(api.get(node_path(node)).value_or(Json())); });
+    return true;
+  });
+  if (!working)
+    tell(sink, {Event::Kind::warning, node,
+                "Services may still send requests to its evicted pods: " + working.why});
+}
+
 bool mark_schedulable(const std::string& node, Client& api, bool schedulable) {
   return api.change(node_path(node), [&](Json& live) {
     if (schedulable)
@@ -175,6 +190,7 @@ void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& s
   // The replacement of a pod that tolerates the cordon, such as Calico's operator, may come back.
   std::set<std::string> at_cordon;
   for (const auto& pod : due_pods(plan.node, api)) at_cordon.insert(uid_of(pod));
+  if (guard && !at_cordon.empty()) await_controllers(plan.node, api, clock, sink);
   const auto remaining = [&] {
     auto pods = due_pods(plan.node, api);
     std::erase_if(pods, [&](const Json& pod) { return !at_cordon.contains(uid_of(pod)); });

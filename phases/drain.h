@@ -30,7 +30,8 @@ std::vector<Finding> take_refusals(std::vector<Finding>& findings, bool force);
 /// gone, or, with a warning, once the cluster counts the node as silent. Throws Error before
 /// anything is evicted when a pod without a controller would be lost, and at the limit with the
 /// pods that are left and the budgets that keep them. Pods with emptyDir volumes are named first.
-/// With a guard, a workload's last ready replica stays until another one is ready.
+/// With a guard, it first waits for the controller manager, and a workload's last ready replica
+/// stays until another one is ready.
 void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& tell,
            ReplicaGuard* guard = nullptr);
 

@@ -1,9 +1,10 @@
 """What drains do for workloads. The simulator notes an incident whenever a last ready replica is evicted."""
 
 import json
+from functools import cache
 
 from fleet.laws import leftovers
-from fleet.simulation import APPLY, NEW, FleetTest, meanwhile
+from fleet.simulation import APPLY, NEW, Fleet, FleetTest, meanwhile
 
 REBOOT = ("reboot", "--yes")
 NEVER = 10**6
@@ -82,6 +83,30 @@ class Replicas(FleetTest):
     def test_an_invalid_timeout_is_refused(self):
         for words in (REBOOT, APPLY):
             self.assertIn("in --workload-timeout", self.refused(*words, "--workload-timeout=-1s"))
+
+
+@cache
+def small_fleet():
+    fleet = Fleet(1, 2)
+    fleet.run(*APPLY).check()
+    for name in ("w1", "w2"):
+        fleet.start_pod(f"web-{name}", name)
+    return fleet
+
+
+class AfterTheOnlyControlPlaneRestarts(FleetTest):
+    start = staticmethod(small_fleet)
+
+    def test_an_upgrade_drains_no_worker_until_services_follow_their_pods_again(self):
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        self.assertEqual(self.fleet.run(*APPLY).check().incidents, [])
+
+    def test_nor_does_a_reboot(self):
+        self.assertEqual(self.fleet.run(*REBOOT).check().incidents, [])
+
+    def test_without_the_waits_pods_would_get_requests_after_their_end(self):
+        incidents = self.fleet.run(*REBOOT, "--workload-timeout=0").incidents
+        self.assertRegex(" ".join(incidents), "while no controller worked.*while no kube-proxy watched")
 
 
 class Impact(FleetTest):

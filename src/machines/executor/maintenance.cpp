@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "host/await.h"
 #include "kube/readiness.h"
 #include "kube/rollout.h"
 #include "kubernetes/maintenance.h"
@@ -16,6 +17,7 @@
 #include "plan/drain.h"
 #include "plan/machines/maintenance.h"
 #include "workflow/cluster_lock.h"
+#include "workloads/endpoints.h"
 #include "workloads/redundancy.h"
 #include "workloads/survey.h"
 
@@ -24,6 +26,9 @@ namespace {
 
 constexpr const char* kLockHolder = "kcluster -f";
 constexpr Millis kRolloutPerNode = Seconds(15);
+/// client-go waits up to 60 s before it connects again, and then backs off before it lists.
+constexpr Millis kWatchersLimit = Seconds(90);
+constexpr Millis kBetweenCounts = Seconds(1);  // the metrics have megabytes
 
 std::optional<std::string> unfinished_rollout_of(const WorkloadId& addon, const Client& api) {
   const Json metadata{{"namespace", addon.space}, {"name", addon.name}};
@@ -134,6 +139,7 @@ void Maintenance::service(const MachineAction& action, bool hooks_follow,
     }
     members_.fleet.at(name).check_quorum();  // a refusal comes before any pod is evicted
   }
+  await_endpoint_watchers(name);
   try {
     if (hooks_follow) note_hooks_due(name, true);
     auto api = members_.api(name);
@@ -181,6 +187,35 @@ void Maintenance::keep_workloads(const std::string& name, const std::function<vo
   if (before)
     await_replicas(plan_.drain_of(name), *before, NodeState::open, members_.api(name),
                    members_.here.clock);
+}
+
+void Maintenance::expect_api_restart() {
+  if (members_.survey.control_planes().size() > 1 || !plan_.drain_of({}).waits_for_workloads())
+    return;
+  const std::lock_guard held(watching_);
+  watchers_due_ = true;
+  if (!usual_watchers_)
+    usual_watchers_ =
+        attempt([&] { return endpoint_watchers(*members_.control_plane().api()); }).value;
+}
+
+void Maintenance::await_endpoint_watchers(const std::string& name) {
+  const std::lock_guard held(watching_);
+  if (!watchers_due_ || usual_watchers_.value_or(0) == 0) return;
+  // The control plane's own drain comes before the restart that was announced for its stage.
+  watchers_due_ = is_control_plane(name);
+  const auto missing = [&]() -> std::optional<std::string> {
+    const auto count = endpoint_watchers(*members_.control_plane().api());
+    if (count >= *usual_watchers_) return std::nullopt;
+    pause(members_.here.clock, kBetweenCounts);
+    return fmt::format("{} of {} clients watch EndpointSlices", count, *usual_watchers_);
+  };
+  const auto back = attempt([&] {
+    return members_.here.clock.await("kube-proxy to reconnect", kWatchersLimit, missing), true;
+  });
+  if (back) return;
+  members_.fleet.warn(name, "Services may still send requests to its evicted pods: " + back.why);
+  usual_watchers_.reset();  // one of them may be gone for good
 }
 
 void Maintenance::note_addons() {

@@ -37,6 +37,10 @@ class Maintenance {
   void keep_workloads(const std::string& name, const std::function<void()>& work);
   void spread_dns(const std::string& name);
 
+  /// Before a stage that may restart the API server. If that is the only one, the next drain waits
+  /// for its clients.
+  void expect_api_restart();
+
   /// Before an upgrade: notes which of kube-proxy and CoreDNS are ready.
   void note_addons();
   /// Until those have taken their new version well.
@@ -50,6 +54,7 @@ class Maintenance {
 
  private:
   bool is_control_plane(const std::string& name) const;
+  void await_endpoint_watchers(const std::string& name);
   Tell warnings_of(const std::string& name) const;
 
   const FleetPlan& plan_;
@@ -57,6 +62,9 @@ class Maintenance {
   ReplicaGuard guard_;
   std::mutex spreading_;
   std::optional<std::vector<WorkloadId>> ready_addons_;
+  std::mutex watching_;
+  std::optional<std::size_t> usual_watchers_;  ///< before the first restart
+  bool watchers_due_ = false;
 };
 
 /// Whether the action evicts the pods of its node.

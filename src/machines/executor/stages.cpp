@@ -65,6 +65,7 @@ class StageRunner {
     if (stopped_) return;
     if (!stage.checkpoint.empty()) handlers_.checkpoint(stage.checkpoint);
     if (stage.upgrades_control_plane()) maintenance_.note_addons();
+    if (has_drains_ && may_restart_api(stage)) maintenance_.expect_api_restart();
     if (stage.disruptive) lanes_left_ = stage.lanes.size();
     for (const auto& lane : stage.lanes) {
       Names machines;
@@ -74,6 +75,12 @@ class StageRunner {
     if (!alone) return;
     queues_.await_all();
     stopped_ = stopped_ || stage_failed_;
+  }
+
+  bool may_restart_api(const FleetStage& stage) const {
+    return stage.runs_alone() && std::ranges::any_of(stage.lanes, [this](const FleetLane& lane) {
+             return lane.front().machine == survey_.leader;
+           });
   }
 
   /// No webhook stays suspended just because a timer or an add-on has failed.

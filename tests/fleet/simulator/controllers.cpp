@@ -15,6 +15,8 @@ namespace kcluster::simulated {
 namespace {
 
 constexpr Seconds kNodeGrace{40};
+constexpr Seconds kLeaseDuration{15}, kWatchBackoff{40};
+constexpr const char* kCordonTaint = "node.kubernetes.io/unschedulable";
 constexpr const char* kLeaseBase = "/apis/coordination.k8s.io/v1/namespaces/";
 
 Json ready_condition(const char* status) {
@@ -32,10 +34,40 @@ bool reports_to(Computer& computer, const Datastore& store) {
   return server != nullptr && server->datastore == &store;
 }
 
+/// After a restart, a controller manager waits until the old lease has expired.
+bool controllers_work(const Datastore& store, const Site& site) {
+  constexpr const char* kManager = "kube-controller-manager";
+  return std::ranges::any_of(site.control_planes, [&](const Computer* each) {
+    return each->datastore == &store && each->serving(kManager) &&
+           site.clock.now() >= each->pods.at(kManager).ready + kLeaseDuration;
+  });
+}
+
+bool has_cordon_taint(const Json& node) {
+  return std::ranges::any_of(list_in(node, "/spec/taints"), [](const Json& taint) {
+    return string_in(taint, "/key") == kCordonTaint;
+  });
+}
+
+void follow_cordon(const Computer& computer, Datastore& store) {
+  const auto path = "/api/v1/nodes/" + computer.name;
+  auto node = store.objects.find(path);
+  const bool cordoned = value_in(node, "/spec/unschedulable") == true;
+  if (cordoned == has_cordon_taint(node) || !controllers_work(store, computer.site)) return;
+  Json taints = Json::array();
+  for (const auto& taint : list_in(node, "/spec/taints"))
+    if (string_in(taint, "/key") != kCordonTaint) taints.push_back(taint);
+  if (cordoned) taints.push_back({{"key", kCordonTaint}, {"effect", "NoSchedule"}});
+  node["spec"]["taints"] = taints;
+  if (taints.empty()) node["spec"].erase("taints");
+  store.objects.put(path, node);
+}
+
 void report_node(Computer& computer, Datastore& store) {
   const auto path = "/api/v1/nodes/" + computer.name;
   const auto now = computer.site.clock.now();
   computer.reconcile();
+  follow_cordon(computer, store);
   auto node = store.objects.find(path);
   if (!reports_to(computer, store)) {
     if (node.is_null() || now < computer.kubelet_stopped + kNodeGrace) return;
@@ -157,7 +189,23 @@ void react_to_write(const ApiPath& path, Json& object, const Computer& server) {
       object["status"][field] = object["spec"].value("replicas", 0);
 }
 
+std::size_t count_watchers(const Datastore& store, const Site& site) {
+  std::vector<Time> started;
+  for (const auto* each : site.control_planes)
+    if (each->datastore == &store && each->serving("kube-apiserver"))
+      started.push_back(each->pods.at("kube-apiserver").ready);
+  const bool backing_off = site.control_planes.size() == 1 && !started.empty() &&
+                           site.clock.now() < started.front() + kWatchBackoff;
+  return backing_off ? 0 : store.objects.list("/api/v1/nodes").size();
+}
+
 void check_eviction(const Json& pod, const Datastore& store, Site& site) {
+  const auto node = string_in(pod, "/spec/nodeName");
+  if (readiness(pod).ready && !controllers_work(store, site) &&
+      !has_cordon_taint(store.objects.find("/api/v1/nodes/" + node)))
+    site.incidents.push_back("a pod of " + node + " was evicted while no controller worked");
+  if (readiness(pod).ready && count_watchers(store, site) == 0)
+    site.incidents.push_back("a pod of " + node + " was evicted while no kube-proxy watched");
   auto others = store.objects.list("/api/v1/pods");
   std::erase_if(others, [&](const Json& each) {
     return value_in(each, "/metadata/ownerReferences") !=

@@ -13,7 +13,11 @@ void react_to_write(const ApiPath& path, Json& object, const Computer& server);
 /// A ReplicaSet replaces its pod, and a Node takes its pods along.
 void react_to_deletion(const ApiPath& path, const Json& object, Datastore& store, Time now);
 
-/// Notes an incident if the evicted pod was the last ready one of several.
+/// The kube-proxies that watch EndpointSlices. They back off after the only API server was away.
+std::size_t count_watchers(const Datastore& store, const Site& site);
+
+/// Notes an incident if the evicted pod was the last ready one of several, or if it would stay in
+/// its Services.
 void check_eviction(const Json& pod, const Datastore& store, Site& site);
 
 }  // namespace kcluster::simulated

@@ -50,9 +50,12 @@ Response get_other(const std::string& path, const Computer& server) {
   if (path == "/readyz" || path == "/livez" || path == "/healthz") return {200, "ok"};
   if (path != "/metrics") return {404, "{}"};
   const auto text = encryption_config(server);
-  if (text.empty()) return {200, ""};
-  return {200, "apiserver_encryption_config_controller_last_config_info{id=\"1\",hash=\"" +
-                   encryption_digest(text) + "\"} 1\n"};
+  auto metrics = R"(apiserver_longrunning_requests{resource="endpointslices",verb="WATCH"} )" +
+                 std::to_string(count_watchers(*server.datastore, server.site)) + "\n";
+  if (!text.empty())
+    metrics += "apiserver_encryption_config_controller_last_config_info{id=\"1\",hash=\"" +
+               encryption_digest(text) + "\"} 1\n";
+  return {200, metrics};
 }
 
 Response get_from(const std::string& path, const Computer& server) {

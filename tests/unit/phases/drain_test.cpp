@@ -204,3 +204,25 @@ TEST_CASE("a namespace that is being deleted or a server error is waited for, po
 }
 
 }  // namespace kcluster
+
+TEST_CASE("a guarded drain waits for the controller manager, but not for ever") {
+  DrainCluster c;
+  ReplicaGuard guard;
+  std::vector<std::string> warnings;
+  const Tell tell = [&](const Event& event) {
+    if (event.kind == Event::Kind::warning) warnings.push_back(event.text);
+  };
+  SECTION("it has reacted to the cordon") {
+    c.api.change(kNode, [](Json& node) {
+      node["spec"]["taints"].push_back({{"key", "node.kubernetes.io/unschedulable"}});
+    });
+    drain(c.plan, c.api, c.clock, tell, &guard);
+    CHECK(warnings.empty());
+  }
+  SECTION("it never does") {
+    drain(c.plan, c.api, c.clock, tell, &guard);
+    REQUIRE(warnings.size() == 1);
+    CHECK_THAT(warnings[0], Catch::Contains("has not reacted to the cordon"));
+  }
+  CHECK_FALSE(c.there("web-1"));
+}
