@@ -25,9 +25,8 @@ class LivedInCluster(unittest.TestCase):
         return self.tenants.clients(self.site.nodes[-1], self.tenants.streams(self.site))
 
     def assert_no_failure(self, seen, *names):
-        """etcd can drop a write that arrives while its leader changes, and nothing repeats a lost datagram. For 30 s,
-        conntrack sends a query from the same source port to the same pod, even if that has just exited."""
-        unavoidable = r"etcdserver:|raft proposal|read udp .* timeout|refused \(its port was used [12]?\d s before"
+        """etcd can drop a write that arrives while its leader changes, and nothing repeats a lost datagram."""
+        unavoidable = r"etcdserver:|raft proposal|read udp .* timeout"
         failures = [f"{name}: {each}" for name in names for each in seen[name]["failures"]]
         self.assertEqual([each for each in failures if not re.search(unavoidable, each)][:5], [])
         self.assertTrue(all(seen[name]["requests"] for name in names))

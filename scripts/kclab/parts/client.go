@@ -18,6 +18,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	dns "golang.org/x/net/dns/dnsmessage"
@@ -35,6 +36,8 @@ const (
 	timeout    = 10 * time.Second
 	apiTimeout = 60 * time.Second
 	object     = "steady" // a ConfigMap of the default namespace
+	firstPort  = 20000    // of the DNS queries; the kernel and NodePorts use higher ones
+	ports      = 10000
 )
 
 type stream struct {
@@ -100,22 +103,16 @@ func get(s stream) func() error {
 	}
 }
 
-// One query in one datagram; Go's resolver would try again.
+// One query in one datagram; Go's resolver would try again. Each query has a source port of its own,
+// since conntrack sends a port that was used in the last 30 s to the same pod, whatever the Service says.
 func resolve(s stream) func() error {
 	name := dns.MustNewName("kubernetes.default.svc.cluster.local.")
 	query := must((&dns.Message{Questions: []dns.Question{{Name: name, Type: dns.TypeA, Class: dns.ClassINET}}}).Pack())
-	var used sync.Map
-	return func() (err error) {
-		socket := must(net.Dial("udp", s.Address))
+	server := must(net.ResolveUDPAddr("udp", s.Address))
+	var sent atomic.Int64
+	return func() error {
+		socket := must(net.DialUDP("udp", &net.UDPAddr{Port: firstPort + int(sent.Add(1)%ports)}, server))
 		defer socket.Close()
-		// conntrack sends a datagram from a port that was used recently to the same pod again.
-		if before, again := used.Swap(socket.LocalAddr().String(), time.Now()); again {
-			defer func() {
-				if err != nil {
-					err = fmt.Errorf("%w (its port was used %.0f s before)", err, time.Since(before.(time.Time)).Seconds())
-				}
-			}()
-		}
 		socket.SetDeadline(time.Now().Add(timeout))
 		if _, err := socket.Write(query); err != nil {
 			return err
