@@ -32,6 +32,11 @@ Path log_folder(const std::string& manifest) {
   return own.empty() ? Path(etcd_data_folder(manifest)) / "member/wal" : Path(own);
 }
 
+bool reads_v2(const std::string& manifest) {
+  const auto version = etcd_version_in(manifest);
+  return version && version->minor < kFirstMinorWithoutV2;
+}
+
 bool may_replay_v2_requests(const std::string& manifest, const Files& files) {
   const auto member = Path(etcd_data_folder(manifest)) / "member";
   // A snapshot records the cluster's version, which becomes 3.6 after the last 3.5 has stopped.
@@ -49,15 +54,17 @@ bool may_replay_v2_requests(const std::string& manifest, const Files& files) {
 
 }  // namespace
 
-void snapshot_old_etcd_log(const std::string& next_manifest, const Files& files, const Etcd& etcd,
-                           const Tell& sink) {
+bool crosses_to_etcd_3_7(const UpgradePlan& plan) {
+  const auto present = plan.here.manifests.find("etcd");
+  if (!plan.etcd_upgraded || present == plan.here.manifests.end() || !reads_v2(present->second))
+    return false;
+  const auto next = etcd_version_in(upgraded_pods(plan).front().text);
+  return next && next->minor >= kFirstMinorWithoutV2;
+}
+
+void snapshot_old_etcd_log(const Files& files, const Etcd& etcd, const Tell& sink) {
   const auto manifest = files.read(manifest_path("etcd")).value_or("");
-  const auto present = etcd_version_in(manifest);
-  const auto next = etcd_version_in(next_manifest);
-  if (!present || !next || present->minor >= kFirstMinorWithoutV2 ||
-      next->minor < kFirstMinorWithoutV2)
-    return;
-  if (!may_replay_v2_requests(manifest, files)) return;
+  if (!reads_v2(manifest) || !may_replay_v2_requests(manifest, files)) return;
 
   const auto member = Path(etcd_data_folder(manifest)) / "member";
   tell(sink, {Event::Kind::notice, "etcd",

@@ -11,7 +11,6 @@
 #include "phases/reset/leave_etcd.h"
 #include "phases/rest.h"
 #include "phases/static_pods.h"
-#include "phases/upgrade/etcd_log.h"
 #include "phases/upgrade/notes.h"
 #include "phases/upgrade/pods.h"
 #include "phases/upgrade/table.h"
@@ -77,8 +76,6 @@ void make_dispensable(const UpgradedPod& next, const UpgradePlan& plan, const Fi
   const auto health = look_at_health(*etcd);
   require_voters(health);
   end_downgrade(next.text, health, *etcd, sink);
-  const bool dry_run = !read_upgrade(files);
-  if (!dry_run) snapshot_old_etcd_log(next.text, files, *etcd, sink);
   spare_member(health, *etcd, sink);
 }
 

@@ -5,6 +5,8 @@
 #include "phases/init/upload_config.h"
 #include "phases/kubelet.h"
 #include "phases/preflight.h"
+#include "phases/reset/leave_etcd.h"
+#include "phases/upgrade/etcd_log.h"
 #include "phases/upgrade/pods.h"
 
 namespace kcluster {
@@ -30,7 +32,17 @@ constexpr Row kHealth{
     .needs_cluster_lock = kAlways,
     .skip_in_dry_run = true};
 
+void take_raft_snapshot(const UpgradePlan& plan, Ports& ports) {
+  if (const auto access = etcd_access_of(plan.etcd_client, ports.files))  // else swap refuses
+    snapshot_old_etcd_log(ports.files, *ports.etcd(*access), ports.tell);
+}
+
 constexpr Row kControlPlane[] = {
+    {.name = "raft-snapshot",
+     .summary = "have etcd take a snapshot if its log is too old for etcd 3.7",
+     .run = take_raft_snapshot,
+     .wanted = crosses_to_etcd_3_7,
+     .skip_in_dry_run = true},
     {.name = "swap",
      .summary = "replace the static pods while the kubelet is stopped",
      .run =

@@ -139,8 +139,8 @@ ROWS = [
                "members, 3.5.26); kubeadm does not check."),
     Difference("upgrade", "kubeadm's feature gates that the target no longer has leave the stored configuration, and "
                "PublicKeysECDSA becomes encryptionAlgorithm; kubeadm 1.37 goes on with RSA keys."),
-    Difference("upgrade", "Phases of kcluster's own: backup, kubelet-access, renew-certs, control-plane/swap, health and "
-               "verify. kubeadm's copies in /etc/kubernetes/tmp are not made."),
+    Difference("upgrade", "Phases of kcluster's own: backup, kubelet-access, renew-certs, "
+               "control-plane/raft-snapshot, swap, health and verify. kubeadm's copies in /etc/kubernetes/tmp are not made."),
     Difference("upgrade", "`upgrade` without a subcommand shows the order for this cluster, and `upgrade node` has "
                "--drain. Its phases are named like those of apply; on a worker all but kubelet-config are skipped. A "
                "phase that is run alone belongs to the upgrade that is under way."),

@@ -37,9 +37,9 @@ struct SnapshottingEtcd : MemoryEtcd {
     return {};
   }
   /// Returns the number of requests that it took.
-  int prepare_for(const std::string& tag) {
+  int prepare() {
     requests = 0;
-    snapshot_old_etcd_log(etcd_manifest(tag), files, *this, {});
+    snapshot_old_etcd_log(files, *this, {});
     return requests;
   }
 };
@@ -58,20 +58,26 @@ TEST_CASE("a member whose log goes back to etcd 3.5 takes one snapshot before et
              "command: [etcd, --data-dir=/srv/etcd, --wal-dir=/fast]}]}}");
     etcd.put("/fast/00-00.wal", "PUT /0/members/a1/attributes");
   }
-  CHECK(etcd.prepare_for("3.6.11-0") == 0);
-  CHECK(etcd.prepare_for("3.7.0-0") >= etcd.snapshot_count);
-  CHECK(etcd.prepare_for("3.7.0-0") == 0);
+  CHECK(etcd.prepare() >= etcd.snapshot_count);
+  CHECK(etcd.prepare() == 0);
 }
 
 TEST_CASE("a member that began on etcd 3.6 needs no snapshot before etcd 3.7") {
   SnapshottingEtcd etcd;
   etcd.put("/srv/etcd/member/wal/00-00.wal", "/registry/namespaces/default");
-  CHECK(etcd.prepare_for("3.7.0-0") == 0);
+  CHECK(etcd.prepare() == 0);
+}
+
+TEST_CASE("an upgrade that has replaced etcd already takes no snapshot when it is continued") {
+  SnapshottingEtcd etcd;
+  etcd.save_snapshot("02-01.snap", "3.5.0");
+  etcd.put(manifest_path("etcd"), etcd_manifest("3.7.0-0"));
+  CHECK(etcd.prepare() == 0);
 }
 
 TEST_CASE("a member that takes no snapshot is not upgraded to etcd 3.7") {
   SnapshottingEtcd etcd;
   etcd.save_snapshot("02-01.snap", "3.5.0");
   etcd.snapshot_count = 0;
-  CHECK_THROWS_WITH(etcd.prepare_for("3.7.0-0"), Catch::Contains("no raft snapshot"));
+  CHECK_THROWS_WITH(etcd.prepare(), Catch::Contains("no raft snapshot"));
 }
