@@ -119,14 +119,16 @@ void remove_lost_nodes(const ClusterRecovery& recovery, bool prune, Members& mem
 void reconnect_node(const std::string& name, const ClusterRecovery& recovery, Members& members) {
   auto& remote = members.fleet.at(name);
   const auto server = recovery.onto_new_machine ? members.control_plane().facts().server : "";
-  if (server == api_balancer::url) {
+  const auto& facts = members.facts(name);
+  const bool has_users_balancer = facts.server == server && facts.balanced_servers.empty();
+  if (server == api_balancer::url && !has_users_balancer) {
     std::vector<std::string> restored;
     for (const auto& each : recovery.machines)
       restored.push_back(api_server_of(members.file, members.survey.machine(each).spec));
     remote.step("point the API balancer at the control planes",
                 node_command::install_api_balancer(restored));
   }
-  if (!server.empty() && members.facts(name).server != server)
+  if (!server.empty() && facts.server != server)
     remote.step("follow the cluster",
                 node_command::follow_cluster(std::string(url_endpoint(server))));
   else
