@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include "base/attempt.h"
-#include "base/text.h"
-#include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reach.h"
@@ -42,11 +40,7 @@ void report_virtual_ip(const Ports& ports, std::vector<Result>& results) {
 
 void report_api_balancer(const Ports& ports, std::vector<Result>& results) {
   const auto servers = attempt([&] { return balanced_servers(ports.files); });  // only root may
-  if (!servers || servers->empty()) return;
-  results.push_back(
-      {"apiBalancer",
-       {{"endpoint", api_balancer::endpoint}, {"servers", *servers}},
-       fmt::format("API balancer {}: {}\n", api_balancer::endpoint, join(*servers, ", "))});
+  if (servers && !servers->empty()) results.push_back(api_balancer_result(*servers));
 }
 
 }  // namespace

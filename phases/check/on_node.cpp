@@ -1,7 +1,6 @@
 #include "phases/check/on_node.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -101,17 +100,6 @@ void add_drop_rules(const std::string& tool, const System& system, NodeNetwork& 
   }
 }
 
-/// /sys/class/net may be that of another network namespace.
-unsigned mtu_of(const std::string& interface, const System& system) {
-  const auto shown = attempt([&] { return system.ask({"ip", "-o", "link", "show", interface}); });
-  const auto words = split(shown ? shown->out : "", ' ');
-  const auto label = std::ranges::find(words, "mtu");
-  unsigned mtu = 0;
-  if (std::distance(label, words.end()) > 1)
-    std::from_chars(label[1].data(), label[1].data() + label[1].size(), mtu);
-  return mtu;
-}
-
 }  // namespace
 
 NodeProbes run_probes(NodeProbes task, const Ports& ports) {
@@ -140,8 +128,10 @@ NodeNetwork describe_network(const std::string& address,
                              const std::vector<std::string>& destinations, const Ports& ports) {
   NodeNetwork network;
   for (const auto& each : ports.system.facts().addresses)
-    if (each.ip == address) network.interface = each.interface;
-  if (!network.interface.empty()) network.mtu = mtu_of(network.interface, ports.system);
+    if (each.ip == address) {
+      network.interface = each.interface;
+      network.mtu = each.mtu;
+    }
   const auto is_on = [&](const std::string& setting) {
     return trim(ports.files.read("/proc/sys/net/" + setting).value_or("1")) == "1";
   };

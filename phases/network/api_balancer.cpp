@@ -208,8 +208,7 @@ void retire_api_balancer(Client& api, Ports& ports) {
 }
 
 Servers shared_api_servers(const Client& api) {
-  const auto path = system_config_map(kBalancer);
-  const auto map = api.look(path) == Presence::present ? api.get(path).value_or(Json()) : Json();
+  const auto map = api.get_if_allowed(system_config_map(kBalancer)).value_or(Json());
   std::set<std::string> servers;
   for (const auto& entry : value_in(map, "/data"))
     if (const auto server = parse_server(string_in(entry, ""))) servers.insert(server->text());
@@ -225,11 +224,10 @@ std::vector<std::string> nodes_without_api_balancer(const Client& api) {
 }
 
 std::optional<std::string> kube_proxy_server(const Client& api) {
-  const auto path = system_config_map("kube-proxy");
-  if (api.look(path) != Presence::present) return std::nullopt;
+  const auto map = api.get_if_allowed(system_config_map("kube-proxy"));
+  if (!map) return std::nullopt;
   const auto kubeconfig =
-      one_mapping(string_in(api.get(path).value_or(Json()), "/data/kubeconfig.conf"),
-                  "kube-proxy's kubeconfig");
+      one_mapping(string_in(*map, "/data/kubeconfig.conf"), "kube-proxy's kubeconfig");
   return string_in(kubeconfig.value_or(Json()), "/clusters/0/cluster/server");
 }
 

@@ -1,7 +1,6 @@
 #include "phases/network/api_balancer_commands.h"
 
 #include "base/attempt.h"
-#include "base/text.h"
 #include "kubernetes/paths.h"
 #include "phases/network/api_balancer.h"
 #include "phases/reconfigure/table.h"
@@ -11,11 +10,7 @@ namespace kcluster {
 void install_own_api_balancer(const std::vector<std::string>& servers, Ports& ports) {
   start_api_balancer(servers, ports.files, ports.system);
   install_api_balancer_timer(ports);
-  const auto known = balanced_servers(ports.files);
-  ports.report.results.push_back(
-      {"apiBalancer",
-       {{"endpoint", api_balancer::endpoint}, {"servers", known}},
-       std::string(api_balancer::endpoint) + " leads to " + join(known, ", ") + "\n"});
+  ports.report.results.push_back(api_balancer_result(balanced_servers(ports.files)));
 }
 
 /// A control plane asks its own API server first: after a move, its balancer has the old address.

@@ -84,6 +84,15 @@ std::optional<Json> Client::get(const std::string& path) const {
   return found;
 }
 
+std::optional<Json> Client::get_if_allowed(const std::string& path) const {
+  try {
+    return get(path);
+  } catch (const Refusal& refusal) {
+    if (refusal.status != forbidden) throw;
+    return std::nullopt;
+  }
+}
+
 std::vector<Json> Client::list(const std::string& path) const {
   return list_in(get(path).value_or(Json()), "/items");
 }

@@ -31,6 +31,8 @@ class Client {
 
   /// An object or a list by its path; nullopt when there is none.
   std::optional<Json> get(const std::string& path) const;
+  /// The same, and nullopt also if these credentials may not read it.
+  std::optional<Json> get_if_allowed(const std::string& path) const;
   /// The items of a list; none if the server does not know the path.
   std::vector<Json> list(const std::string& path) const;
   /// For a list that may be long: passes on its items, and holds only one page at a time. Returns

@@ -2,15 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <atomic>
-
 #include "base/attempt.h"
 #include "base/json_in.h"
-#include "base/parallel.h"
 #include "base/text.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
+#include "status/responding.h"
 
 namespace kcluster {
 namespace {
@@ -60,16 +58,17 @@ std::vector<std::string> balanced_servers(const Files& files) {
   return servers;
 }
 
+Result api_balancer_result(const std::vector<std::string>& servers) {
+  return {"apiBalancer",
+          {{"endpoint", api_balancer::endpoint}, {"servers", servers}},
+          fmt::format("API balancer {}: {}\n", api_balancer::endpoint, join(servers, ", "))};
+}
+
 bool any_server_responds(const std::vector<std::string>& servers, const std::string& authorities,
                          const Dial& dial) {
-  constexpr std::size_t kServersAtOnce = 16;
-  std::atomic<bool> responds = false;
-  in_parallel(servers.size(), kServersAtOnce, [&](std::size_t i) {
-    Endpoint server{"https://" + servers[i], authorities};
-    server.timeout = Seconds(3);
-    if (attempt([&] { return dial(server)->get("/livez"); })) responds = true;
-  });
-  return responds;
+  std::vector<std::string> urls;
+  for (const auto& server : servers) urls.push_back("https://" + server);
+  return !responding_servers(urls, authorities, dial).empty();
 }
 
 // Only root may read the files.

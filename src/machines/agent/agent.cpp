@@ -16,7 +16,6 @@
 #include "kubernetes/paths.h"
 #include "machines/agent/facts.h"
 #include "machines/agent/write_file_set.h"
-#include "machines/commands/restore/original_cluster.h"
 #include "machines/transport/protocol.h"
 #include "manifest/static_pod.h"
 #include "manifest/template.h"
@@ -35,6 +34,7 @@
 #include "phases/restore/notes.h"
 #include "phases/restore/pod_addresses.h"
 #include "phases/restore/survivor.h"
+#include "status/responding.h"
 #include "workflow/history.h"
 #include "workflow/node_lock.h"
 #include "workflow/own_control_plane.h"
@@ -258,7 +258,7 @@ class NodeAgent : public Agent {
   }
 
   Json responding(const Json& request) {
-    return responding_servers(request.at("urls"), request.at("ca"), ports_);
+    return responding_servers(request.at("urls"), request.at("ca"), ports_.http);
   }
 
   Json check_quorum(const Json&) {

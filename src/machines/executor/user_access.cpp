@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "base/attempt.h"
-#include "base/parallel.h"
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
 #include "plan/machines/differences.h"
 #include "plan/pods/static_pod.h"
+#include "status/responding.h"
 
 namespace kcluster {
 namespace {
@@ -55,12 +55,9 @@ std::vector<AccessCandidate> access_candidates(const Kubeconfig& admin, const Ma
 }
 
 void try_candidates(std::vector<AccessCandidate>& all, const Dial& dial) {
-  constexpr std::size_t kCandidatesAtOnce = 16;
-  in_parallel(all.size(), kCandidatesAtOnce, [&](std::size_t i) {
-    auto server = endpoint(all[i].kubeconfig);
-    server.timeout = Seconds(3);
-    all[i].responds = attempt([&] { return dial(server)->get("/livez"); }).value.has_value();
-  });
+  std::vector<Endpoint> servers;
+  for (const auto& each : all) servers.push_back(endpoint(each.kubeconfig));
+  for (const auto i : responding_endpoints(std::move(servers), dial)) all[i].responds = true;
 }
 
 }  // namespace

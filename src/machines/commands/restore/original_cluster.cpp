@@ -3,13 +3,12 @@
 #include <algorithm>
 #include <set>
 
-#include "base/attempt.h"
-#include "base/parallel.h"
 #include "kubernetes/api_balancer.h"
 #include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/recovery.h"
 #include "plan/pods/static_pod.h"
+#include "status/responding.h"
 
 namespace kcluster {
 
@@ -23,22 +22,9 @@ std::vector<std::string> original_urls(const Config& archived, const SnapshotCon
   return {known.begin(), known.end()};
 }
 
-std::vector<std::string> responding_servers(std::vector<std::string> urls, const std::string& ca,
-                                            const Ports& ports) {
-  constexpr std::size_t kAtOnce = 16;
-  in_parallel(urls.size(), kAtOnce, [&](std::size_t i) {
-    Endpoint server{urls[i], ca};
-    server.timeout = Seconds(3);
-    // Even a refusal has proved the CA.
-    if (!attempt([&] { return ports.http(server)->get("/livez"); })) urls[i].clear();
-  });
-  std::erase(urls, "");
-  return urls;
-}
-
 std::vector<std::string> responding_originals(const std::vector<std::string>& urls,
                                               const std::string& ca, Members& members) {
-  auto found = responding_servers(urls, ca, members.here);
+  auto found = responding_servers(urls, ca, members.here.http);
   if (!found.empty()) return found;
   return members.control_plane().responding(urls, ca);
 }

@@ -6,7 +6,6 @@
 #include "config/types.h"
 #include "machines/executor/members.h"
 #include "phases/etcd/stored_data.h"
-#include "ports/ports.h"
 #include "snapshot/contents.h"
 
 /// The cluster that a backup was taken of may still run.
@@ -15,11 +14,8 @@ namespace kcluster {
 /// The URLs of the backup's endpoint and of its control planes.
 std::vector<std::string> original_urls(const Config& archived, const SnapshotContents& contents);
 
-/// Those at which an API server with that CA responds to this machine.
-std::vector<std::string> responding_servers(std::vector<std::string> urls, const std::string& ca,
-                                            const Ports& ports);
-
-/// The same, to this machine or to the first control plane, which may see more.
+/// Those at which an API server with that CA responds to this machine, or else to the first control
+/// plane, which may see more.
 std::vector<std::string> responding_originals(const std::vector<std::string>& urls,
                                               const std::string& ca, Members& members);
 
