@@ -27,8 +27,7 @@ void downgrade_kubelet(const MachineAction& action, Maintenance& maintenance, Me
 
 void roll_back_cluster(const DrainChoices& choices, Executor& executor, Members& members) {
   members.fleet.each([&](const MachineSpec& spec, Remote& remote) {
-    const auto index = static_cast<std::size_t>(&spec - members.file.machines.data());
-    members.survey.machines[index].upgrade = remote.query(node_command::upgrade_status());
+    members.survey.machine(spec.name).upgrade = remote.query(node_command::upgrade_status());
   });
   members.fleet.require_no_failure();
   members.read_nodes();

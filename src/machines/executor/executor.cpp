@@ -9,7 +9,6 @@
 #include "machines/executor/user_kubeconfig.h"
 #include "phases/drain.h"
 #include "plan/machines/maintenance.h"
-#include "plan/pods/manual_changes.h"
 #include "report/columns.h"
 #include "report/impact.h"
 #include "report/printable.h"
@@ -126,8 +125,8 @@ void Executor::refuse_what_would_fail(const FleetPlan& plan, Members& members) {
       if (evicts) maintenance.check(action);
       if (!action.check) return;
       fleet_.at(action.machine).run(*action.check, [&](const Event& warning) {
-        if (warning.subject == kLostChanges || warning.subject == "PodNetworkVersion")
-          fleet_.warn(action.machine, warning.text);  // the action itself shows the others
+        if (action.early_warnings.contains(warning.subject))
+          fleet_.warn(action.machine, warning.text);
       });
     };
     if (evicts || action.check)

@@ -31,7 +31,7 @@ Survey gather_facts(const MachinesFile& file, Fleet& fleet) {
   survey.file_name = file.source.empty() ? "FILE" : shell_word(file.source);
   for (const auto& spec : file.machines) survey.machines.push_back({spec});
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
-    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    auto& machine = survey.machine(spec.name);
     machine.facts = remote.facts();
   });
   return survey;

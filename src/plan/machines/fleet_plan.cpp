@@ -12,6 +12,11 @@ const SeenMachine& Survey::machine(const std::string& name) const {
                                [&](const SeenMachine& each) { return each.spec.name == name; });
 }
 
+SeenMachine& Survey::machine(const std::string& name) {
+  return *std::ranges::find_if(machines,
+                               [&](const SeenMachine& each) { return each.spec.name == name; });
+}
+
 std::vector<std::string> Survey::control_planes() const {
   std::vector<std::string> names{leader};
   for (const auto& each : machines)

@@ -254,8 +254,8 @@ class Planner {
     FleetStage stage{.essential = true};
     for (const auto& machine : reached_)
       if (machine.is_member() && survey_.without_tunnel.contains(machine.spec.name))
-        stage.lanes.push_back(
-            {{Do::start_tunnel, machine.spec.name, "set up the pod network's tunnel"}});
+        stage.lanes.push_back({{Do::start_tunnel, machine.spec.name,
+                                "set up the pod network's tunnel", "kcluster-pod-network"}});
     add(stage);
   }
 

@@ -124,6 +124,7 @@ struct Survey {
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
+  SeenMachine& machine(const std::string& name);
   std::vector<std::string> control_planes() const;  ///< the leader first
   std::vector<std::string> workers() const;         ///< those that were reached
 };
@@ -199,6 +200,9 @@ struct MachineAction {
   std::string version = {};       ///< of Kubernetes, in this step of an upgrade; "": the file's
   std::optional<RuntimeUpgrade> runtime = {};
   std::vector<std::string> images = {};  ///< to pull
+  /// The subjects of those warnings of `check` that the user needs before the question. The action
+  /// itself shows the others.
+  std::set<std::string> early_warnings = {};
 };
 
 using FleetLane = std::vector<MachineAction>;

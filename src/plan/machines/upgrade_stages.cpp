@@ -5,6 +5,7 @@
 
 #include "base/json_in.h"
 #include "plan/machines/file_sets.h"
+#include "plan/pods/manual_changes.h"
 #include "plan/upgrade/etcd_step.h"
 
 namespace kcluster {
@@ -122,6 +123,7 @@ class UpgradePlanner {
       auto& action = stage.lanes.front().front();
       if (action.kind == Do::upgrade) {
         action.check = node_command::upgrade_preflight(file_, action.version, fixed);
+        action.early_warnings = {kLostChanges, "PodNetworkVersion"};
         return;
       }
       if (action.kind == Do::upgrade_etcd) {
@@ -141,9 +143,11 @@ class UpgradePlanner {
     for (auto& stage : plan_.stages)
       for (auto& lane : stage.lanes)
         if (auto& action = lane.front();
-            action.kind == Do::upgrade_kubelet && checked.insert(action.machine).second)
+            action.kind == Do::upgrade_kubelet && checked.insert(action.machine).second) {
           action.check = node_command::upgrade_node_preflight(
               file_, fixed_by_settings(survey_.machine(action.machine)));
+          action.early_warnings = {kLostChanges};
+        }
   }
 
   const MachinesFile& file_;

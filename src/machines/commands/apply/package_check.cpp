@@ -24,7 +24,7 @@ void check_packages(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   if (!file.install_packages) return;
   const FleetUpgrade upgrade(file, survey);
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
-    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    auto& machine = survey.machine(spec.name);
     if (!machine.is_member()) return;
     if (upgrade.spans_several_minors())
       for (const auto& version : upgrade.kubelets_to_install(machine))

@@ -316,7 +316,7 @@ bool gets_kubelet_settings(const SeenMachine& machine, const Survey& survey) {
 /// Each node checks this again in its turn, but by then others have changed.
 void check_kubelet_settings(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
-    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    auto& machine = survey.machine(spec.name);
     if (!machine.is_member() || !gets_kubelet_settings(machine, survey)) return;
     const auto before = kubelet_settings_in(remote.read(paths::kubelet_config));
     auto after = before;
@@ -383,7 +383,7 @@ std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) 
 
 void survey_systems(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
-    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    auto& machine = survey.machine(spec.name);
     machine.unsupported_system = unsupported_system(remote);
   });
 }
@@ -394,7 +394,7 @@ void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   };
   const bool upgrading = std::ranges::any_of(survey.machines, is_upgrading);
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
-    auto& machine = survey.machines[static_cast<std::size_t>(&spec - file.machines.data())];
+    auto& machine = survey.machine(spec.name);
     find_due_file_sets(file, machine, remote, fleet);
     if (upgrading && machine.is_member() && machine.due_file_sets.erase(kFilesSet) > 0)
       fleet.warn(spec.name, "the interrupted upgrade comes first; run apply again for its files");
