@@ -381,7 +381,7 @@ std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) 
   return faults;
 }
 
-void survey_systems(const MachinesFile& file, Fleet& fleet, Survey& survey) {
+void survey_systems(Fleet& fleet, Survey& survey) {
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     auto& machine = survey.machine(spec.name);
     machine.unsupported_system = unsupported_system(remote);

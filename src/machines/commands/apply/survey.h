@@ -13,7 +13,7 @@
 namespace kcluster {
 
 /// Adds on which machines the set-up scripts would refuse to run.
-void survey_systems(const MachinesFile& file, Fleet& fleet, Survey& survey);
+void survey_systems(Fleet& fleet, Survey& survey);
 
 /// Adds which files are due on each machine, and checks the proxy and the registries from there.
 void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey);

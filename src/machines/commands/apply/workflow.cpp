@@ -130,7 +130,7 @@ Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Executor&
   auto& fleet = executor.fleet();
   auto& runner = executor.runner();
   Survey survey = executor.gather();
-  survey_systems(file, fleet, survey);
+  survey_systems(fleet, survey);
   try {
     choose_leader(file, fleet, survey);
     if (!survey.exists) require_version_for_new_cluster(file.config.cluster.kubernetes_version);

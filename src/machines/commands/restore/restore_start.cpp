@@ -479,7 +479,7 @@ std::string asked_backup(const ClusterRestoreOptions& options) {
 
 std::optional<ApprovedRecovery> begin_cluster_recovery(const ClusterRestoreOptions& options,
                                                        Executor& executor, Members& members) {
-  survey_systems(members.file, members.fleet, members.survey);
+  survey_systems(members.fleet, members.survey);
   return RecoveryStart(options, executor, members).run();
 }
 
