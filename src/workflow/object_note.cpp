@@ -20,6 +20,9 @@ using Reason = std::optional<std::string>;
 
 Json compared(Json object) {
   object = own_words(std::move(object));
+  // API servers up to v1.33 show it as null, and later ones leave it out.
+  if (value_in(object, "/spec/template/metadata").is_object())
+    object["spec"]["template"]["metadata"].erase("creationTimestamp");
   if (!value_in(object, "/metadata/annotations").is_object()) return object;
   auto& metadata = object["metadata"];
   for (const char* key : kControllers) metadata["annotations"].erase(key);

@@ -1,4 +1,4 @@
-"""Clusters of versions that have ended. FromKubeadm in guides_test.py goes all the way; see also tests/fleet."""
+"""Clusters of versions that have ended. from_kubeadm_test.py goes all the way; see also tests/fleet."""
 
 import unittest
 
@@ -109,7 +109,7 @@ class OldClusterOfThree(unittest.TestCase):
         self.site.aim_at(PREBUILT[1])
         self.site.apply("--skip-check")
         self.assertEqual(self.members(), [ETCD_OF[PREBUILT[1]]] * 3)
-        self.site.drive(*ROLLBACK)
+        self.assertNotIn("changed since", self.site.run(*ROLLBACK).check().err)
         self.assertEqual((self.members(), self.site.server_versions()), ([ETCDS_ON_PATH["3.5.26"]] * 3, {LAST}))
         self.assertEqual(self.site.data(), data)
 

@@ -147,6 +147,21 @@ TEST_CASE("what only the server and its controllers write is no change") {
   CHECK_FALSE(c.api->object(kFresh));
 }
 
+TEST_CASE("a workload is rolled back although an older API server shows it differently") {
+  Cluster c;
+  const auto* path = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
+  auto dns = Json::parse(R"({"metadata": {"name": "coredns"},
+      "spec": {"replicas": 1, "template": {"metadata": {"labels": {"a": "b"}}}}})");
+  c.api->put(path, dns);
+  dns["spec"]["replicas"] = 2;
+  REQUIRE(UndoHttp(c.api, c.files, kNotes).send({"PUT", path, dns.dump()}).ok());
+  Client(c.api).change(path, [](Json& live) {
+    live["spec"]["template"]["metadata"]["creationTimestamp"] = nullptr;
+  });
+  CHECK(put_back_objects(c.files, kNotes, *c.api).empty());
+  CHECK(c.api->object(path)->at("spec").at("replicas") == 1);
+}
+
 TEST_CASE("a change that comes while an object is deleted saves it") {
   Cluster c;
   c.change(c.files);
