@@ -76,6 +76,7 @@ Findings check_etcd_members(const CheckPlan& plan, const ReadPorts& look);
 Findings check_skew(const CheckPlan& plan, const ReadPorts& look);
 Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look);
 Findings check_deprecated_apis(const CheckPlan& plan, const ReadPorts& look);
+Findings check_volume_types(const CheckPlan& plan, const ReadPorts& look);
 Findings check_pod_network_version(const CheckPlan& plan, const ReadPorts& look);
 Findings check_stored_versions(const CheckPlan& plan, const ReadPorts& look);
 Findings check_webhooks(const CheckPlan& plan, const ReadPorts& look);

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/pod_networks.h"
+#include "kubernetes/removals.h"
 #include "plan/upgrade/removals.h"
 #include "preflight/checks.h"
 
@@ -119,6 +120,18 @@ Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look) {
 
 Findings check_deprecated_apis(const CheckPlan& plan, const ReadPorts&) {
   return deprecated_uses(plan.upgrade.seen.deprecated, plan.upgrade.last());
+}
+
+Findings check_volume_types(const CheckPlan& plan, const ReadPorts&) {
+  Findings out;
+  for (const auto& [type, users] : plan.upgrade.seen.removed_volumes)
+    for (const auto& row : removed_volume_types())
+      if (row.field == type && row.minor <= plan.upgrade.last().minor)
+        out.push_back(error("VolumeTypes",
+                            fmt::format("from v1.{} on, kubelets cannot mount {} volumes: {}",
+                                        row.minor, type, first_of(users)),
+                            std::string(row.remedy)));
+  return out;
 }
 
 /// One step beyond what was tested is usual while the network's next release is awaited.

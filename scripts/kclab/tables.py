@@ -104,9 +104,26 @@ def help_of(program: Path, *flags: str) -> str:
     return done.stdout + done.stderr
 
 
-def removed_flags(old: Path, new: Path) -> list[str]:
-    """Each is tried, as the new help may hide or still list it. One that the old help hides is not found."""
-    listed = set(re.findall(r"^ +(?:-\w, )?--([\w-]+)", help_of(old), re.M))
+def hidden_flags(version: str) -> set[str]:
+    """Of all components. Their help leaves out deprecated flags, which are the next to be removed."""
+    folders = [module("kubernetes", version) / name for name in ("cmd", "pkg/kubeapiserver", "pkg/controlplane")]
+    folders += [module(name, version) for name in ("apiserver", "controller-manager", "cloud-provider")]
+    text = "".join(path.read_text() for folder in folders for path in folder.rglob("*.go"))
+    return set(re.findall(r'(?:Mark(?:Deprecated|Hidden)|egister\w*)\((?:\w+, )*"([a-z]+(?:-\w+)+)"', text))
+
+
+def flags_in_help(program: Path) -> set[str]:
+    return set(re.findall(r"^ +(?:-\w, )?--([\w-]+)", help_of(program), re.M))
+
+
+def admission_plugins(folder: Path) -> set[str]:
+    return set(re.findall(r"list of admission plugins: ([\w, ]+)", help_of(folder / "kube-apiserver"))[0].split(", "))
+
+
+def removed_flags(old: Path, new: Path, hidden: Iterable[str] = ()) -> list[str]:
+    """Each is tried, as the new help may hide or still list it."""
+    code = old.read_bytes()
+    listed = flags_in_help(old) | {flag for flag in hidden if flag.encode() in code}
 
     def unknown(program: Path, flag: str) -> bool:
         return bool(re.search(r"unknown flag|provided but not defined", help_of(program, f"--{flag}=1")))
@@ -143,9 +160,11 @@ def tables(old: str, new: str, flags: bool) -> dict[str, list[Row]]:
     }
     if flags:
         older, newer = (built(kubernetes.commands(at_hand(version))) for version in (old, new))
+        hidden = hidden_flags(at_hand(old))
         found["kFlags"] = [
-            (name, flag, minor) for name in COMPONENTS for flag in removed_flags(older / name, newer / name)
+            (name, flag, minor) for name in COMPONENTS for flag in removed_flags(older / name, newer / name, hidden)
         ]
+        found["kAdmissionPlugins"] = [(name, minor) for name in admission_plugins(older) - admission_plugins(newer)]
     return found
 
 

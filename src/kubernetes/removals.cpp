@@ -5,7 +5,7 @@
 namespace kcluster {
 namespace {
 
-// scripts/kubernetes-tables writes the rows of the first five tables.
+// scripts/kubernetes-tables writes the rows of the first six tables.
 constexpr RemovedApi kApis[] = {
     // 30: v1.29.15 against v1.30.14
     // 31: v1.30.14 against v1.31.14
@@ -57,18 +57,30 @@ constexpr RemovedApi kApis[] = {
 };
 
 constexpr RemovedFlag kFlags[] = {
-    // 30: v1.29.15 against v1.30.14
-    // 31: v1.30.14 against v1.31.14
+    // 30: v1.29.4 against v1.30.3
+    {"kubelet", "azure-container-registry-config", 30},
+    // 31: v1.30.3 against v1.31.4
     {"kube-apiserver", "cloud-provider-gce-l7lb-src-cidrs", 31},
+    {"kube-apiserver", "cloud-provider-gce-lb-src-cidrs", 31},
+    {"kube-controller-manager", "cloud-provider-gce-lb-src-cidrs", 31},
+    {"kube-controller-manager", "horizontal-pod-autoscaler-downscale-delay", 31},
+    {"kube-controller-manager", "horizontal-pod-autoscaler-upscale-delay", 31},
+    {"kube-controller-manager", "volume-host-allow-local-loopback", 31},
+    {"kube-controller-manager", "volume-host-cidr-denylist", 31},
+    {"kube-proxy", "proxy-port-range", 31},
+    {"kubelet", "iptables-drop-bit", 31},
+    {"kubelet", "iptables-masquerade-bit", 31},
     {"kubelet", "keep-terminated-pod-volumes", 31},
-    // 32: v1.31.14 against v1.32.13
-    // 33: v1.32.13 against v1.33.13
-    // 34: v1.33.13 against v1.34.12
+    // 32: v1.31.4 against v1.32.3
+    // 33: v1.32.3 against v1.33.4
+    {"kube-apiserver", "cloud-config", 33},
+    {"kube-apiserver", "cloud-provider", 33},
+    // 34: v1.33.4 against v1.34.3
     {"kubelet", "cloud-config", 34},
     {"kubelet", "register-schedulable", 34},
-    // 35: from its changelog
+    // 35: v1.34.3 against v1.35.4
     {"kubelet", "pod-infra-container-image", 35},
-    // 36: v1.35.4 against v1.36.3
+    // 36: v1.35.4 against v1.36.8
     // 37: v1.36.8 against v1.37.3
     {"kube-controller-manager", "concurrent-service-syncs", 37},
     {"kube-proxy", "boot-id-file", 37},
@@ -130,6 +142,22 @@ constexpr RemovedFlag kEtcdFlags[] = {
     {"etcd", "experimental-warning-apply-duration", 7},
     {"etcd", "experimental-warning-unary-request-duration", 7},
     {"etcd", "experimental-watch-progress-notify-interval", 7},
+};
+
+constexpr RemovedAdmissionPlugin kAdmissionPlugins[] = {
+    // 30: v1.29.4 against v1.30.3
+    {"SecurityContextDeny", 30},
+    // 31: v1.30.3 against v1.31.4
+    {"PersistentVolumeLabel", 31},
+    // 32: v1.31.4 against v1.32.3
+    // 33: v1.32.3 against v1.33.4
+    // 34: v1.33.4 against v1.34.3
+    // 35: v1.34.3 against v1.35.4
+    // 36: v1.35.4 against v1.36.8
+    // 37: v1.36.8 against v1.37.3
+    {"JobValidation", 37},
+    {"PodGroupWorkloadExists", 37},
+    // 38: the sources of v1.37.3 against v1.38.0-rc.0
 };
 
 constexpr RemovedGate kRemovedGates[] = {
@@ -443,6 +471,13 @@ constexpr LockedGate kLockedGates[] = {
     {"WatchListClient", 38, true},
 };
 
+// From the changelogs. A feature gate can bring gitRepo back up to v1.35.
+constexpr RemovedVolumeType kVolumeTypes[] = {
+    {"cephfs", 31, "move them to Ceph's CSI driver first"},
+    {"rbd", 31, "move them to Ceph's CSI driver first"},
+    {"gitRepo", 33, "let an init container clone the repository into an emptyDir instead"},
+};
+
 // From etcd's upgrade guides.
 constexpr EtcdFloor kEtcdFloors[] = {{6, 26, false}, {7, 11, true}};
 
@@ -478,6 +513,18 @@ const RemovedFlag* find_removed_flag(std::string_view component, std::string fla
   return nullptr;
 }
 
+bool lists_admission_plugins(std::string_view flag) {
+  return flag == "enable-admission-plugins" || flag == "disable-admission-plugins" ||
+         flag == "admission-control";
+}
+
+const RemovedAdmissionPlugin* find_removed_admission_plugin(std::string_view name, unsigned minor) {
+  for (const auto& row : kAdmissionPlugins)
+    if (row.name == name && row.minor <= minor) return &row;
+  return nullptr;
+}
+
+std::span<const RemovedVolumeType> removed_volume_types() { return kVolumeTypes; }
 std::span<const EtcdFloor> etcd_floors() { return kEtcdFloors; }
 std::span<const UpgradeNote> upgrade_notes() { return kNotes; }
 std::span<const RemovedApi> removed_apis() { return kApis; }

@@ -21,6 +21,19 @@ struct RemovedFlag {
   std::string remedy() const;
 };
 
+/// An admission plugin that the API server no longer knows: naming it is fatal.
+struct RemovedAdmissionPlugin {
+  std::string_view name;
+  unsigned minor = 0;
+};
+
+/// A type of volume that the API still accepts, but no kubelet mounts.
+struct RemovedVolumeType {
+  std::string_view field;  ///< in a pod's volume, or in a PersistentVolume's spec
+  unsigned minor = 0;
+  std::string_view remedy;
+};
+
 /// A feature gate that no component knows any longer: naming it is fatal.
 struct RemovedGate {
   std::string_view name;
@@ -51,6 +64,11 @@ std::span<const UpgradeNote> upgrade_notes();
 std::span<const RemovedApi> removed_apis();
 /// nullptr: that minor starts with it. "_" counts as "-", as it does for the components.
 const RemovedFlag* find_removed_flag(std::string_view component, std::string flag, unsigned minor);
+/// Whether that flag of the API server takes a list of admission plugins.
+bool lists_admission_plugins(std::string_view flag);
+/// nullptr: that minor starts with it.
+const RemovedAdmissionPlugin* find_removed_admission_plugin(std::string_view name, unsigned minor);
+std::span<const RemovedVolumeType> removed_volume_types();
 std::span<const RemovedGate> removed_gates();
 std::span<const LockedGate> locked_gates();
 

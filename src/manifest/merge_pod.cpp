@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "kubernetes/control_plane.h"
+#include "kubernetes/removals.h"
 #include "kubernetes/versions.h"
 #include "manifest/merge_image.h"
 #include "manifest/pod_form.h"
@@ -155,15 +156,25 @@ class Merge {
     if (told) merged_.changes.push_back(std::move(change));
   }
 
+  /// The lists of a flag that is given several times add up.
+  FilteredList filtered_list(const PodItem& flag) const {
+    std::vector<std::string> lists;
+    for (const auto& each : flag.value) lists.push_back(string_in(each, ""));
+    if (flag.name == "feature-gates" && component_ != "etcd")
+      return without_removed_gates(join(lists, ","), choices_.minor);
+    if (lists_admission_plugins(flag.name))
+      return without_removed_admission_plugins(join(lists, ","), choices_.minor);
+    return {};
+  }
+
   void put_flag_of_target(PodItem item, ManualChange change) {
     auto why = removed_flag(component_, item.name, choices_.minor);
     auto gone = change;
-    if (item.name == "feature-gates" && component_ != "etcd") {
-      const auto gates = without_removed_gates(*change.here, choices_.minor);
-      gone.here = gates.removed;
-      change.here = gates.left;
-      item.value = Json::array({gates.left});
-      if (!gates.removed.empty()) why = "the target version does not start with it";
+    if (const auto list = filtered_list(item); !list.removed.empty()) {
+      gone.here = list.removed;
+      change.here = list.left;
+      item.value = Json::array({list.left});
+      why = "the target version does not start with it";
     } else if (!why.empty()) {
       change.here.reset();
     }

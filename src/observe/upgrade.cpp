@@ -201,6 +201,13 @@ void ask_cluster(const StatusQuery& query, SeenUpgrade& seen) {
     const auto own = Version::parse(seen.versions.configured);
     if (own) merge(written_through_removed(api, own->minor), seen.deprecated);
   });
+  looks.at("volumes of removed types", [&] {
+    auto oldest = known_minors().back().minor;
+    for (const auto& each : seen.versions.kubelets)
+      if (const auto version = Version::parse(each.version))
+        oldest = std::min(oldest, version->minor);
+    seen.removed_volumes = users_of_removed_volumes(api, oldest);
+  });
 }
 
 void take_status(const ClusterStatus& status, SeenUpgrade& seen) {

@@ -107,6 +107,28 @@ std::vector<SeenDeprecatedUse> written_through_removed(const Client& api, unsign
   return out;
 }
 
+SeenVolumeUsers users_of_removed_volumes(const Client& api, unsigned kubelet_minor) {
+  std::vector<std::string> types;
+  for (const auto& row : removed_volume_types())
+    if (row.minor > kubelet_minor) types.emplace_back(row.field);
+  SeenVolumeUsers users;
+  if (types.empty()) return users;
+  api.for_each("/api/v1/persistentvolumes", [&](const Json& volume) {
+    for (const auto& type : types)
+      if (value_in(volume, "/spec").contains(type) &&
+          string_in(volume, "/status/phase") != "Released")
+        users[type].push_back("PersistentVolume " + string_in(volume, "/metadata/name"));
+  });
+  api.for_each("/api/v1/pods", [&](const Json& pod) {
+    for (const auto& type : types)
+      if (std::ranges::any_of(list_in(pod, "/spec/volumes"),
+                              [&](const Json& volume) { return volume.contains(type); }))
+        users[type].push_back("pod " + string_in(pod, "/metadata/namespace") + "/" +
+                              string_in(pod, "/metadata/name"));
+  });
+  return users;
+}
+
 std::vector<SeenDefinition> custom_definitions(const Client& api) {
   std::vector<SeenDefinition> out;
   const auto list =

@@ -18,6 +18,10 @@ std::vector<SeenDeprecatedUse> deprecated_in_metrics(std::string_view metrics);
 /// requested.
 std::vector<SeenDeprecatedUse> written_through_removed(const Client& api, unsigned server_minor);
 
+/// For the types of volume that kubelets after that minor no longer mount. It lists nothing if there
+/// are no such types.
+SeenVolumeUsers users_of_removed_volumes(const Client& api, unsigned kubelet_minor);
+
 /// All definitions of custom kinds with the versions they store.
 std::vector<SeenDefinition> custom_definitions(const Client& api);
 

@@ -121,6 +121,23 @@ class Path(FleetTest):
         self.fleet.cluster["kubernetesVersion"] = NEWEST
         self.fleet.run(*APPLY).check()
 
+    def test_deprecated_flags_and_admission_plugins_that_a_later_version_lacks_are_refused(self):
+        flags = {"cloud-provider": "external", "enable-admission-plugins": "NodeRestriction,SecurityContextDeny"}
+        self.fleet.cluster["apiServer"] = {"extraArgs": [{"name": name, "value": flags[name]} for name in flags]}
+        self.assertRegex(self.refused(*APPLY), "(?s)no flag --cloud-provider since v1.33.*SecurityContextDeny was")
+
+    def test_volumes_that_a_later_kubelet_cannot_mount_are_refused(self):
+        for name, phase in (("orders", "Bound"), ("unused", "Released")):
+            volume = {"metadata": {"name": name}, "spec": {"rbd": {"image": name}}, "status": {"phase": phase}}
+            self.fleet.api("/api/v1/persistentvolumes", "POST", volume)
+        pod = {"metadata": {"name": "site", "namespace": "default"}, "spec": {"volumes": [{"gitRepo": {}}]}}
+        self.fleet.api("/api/v1/namespaces/default/pods", "POST", pod)
+        refusal = self.refused(*APPLY)
+        self.assertRegex(refusal, "(?s)gitRepo volumes: pod default/site.*rbd volumes: PersistentVolume orders")
+        self.assertNotIn("unused", refusal)
+        self.fleet.cluster["kubernetesVersion"] = "v1.30.3"
+        self.fleet.run(*APPLY, "--dry-run").check()
+
     def test_a_pinned_etcd_that_is_too_old_is_refused(self):
         self.fleet.cluster["etcd"] = {"local": {"imageTag": "3.5.16-0"}}
         self.assertIn("3.5.16-0 is too old for Kubernetes v1.37", self.refused(*APPLY))

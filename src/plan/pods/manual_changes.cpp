@@ -86,7 +86,7 @@ std::string removed_flag(std::string_view component, std::string_view flag, unsi
   return row ? "removed in " + row->release() : "";
 }
 
-FeatureGates without_removed_gates(const std::string& text, unsigned minor) {
+FilteredList without_removed_gates(const std::string& text, unsigned minor) {
   std::vector<std::string> left, removed;
   for (const auto& gate : split(text, ',')) {
     const auto equals = std::min(gate.find('='), gate.size());
@@ -94,6 +94,13 @@ FeatureGates without_removed_gates(const std::string& text, unsigned minor) {
     const std::string value(trim(std::string_view(gate).substr(std::min(equals + 1, gate.size()))));
     (starts_with_gate(name, value, minor) ? left : removed).push_back(gate);
   }
+  return {join(left, ","), join(removed, ",")};
+}
+
+FilteredList without_removed_admission_plugins(const std::string& text, unsigned minor) {
+  std::vector<std::string> left, removed;
+  for (const auto& name : split(text, ','))
+    (find_removed_admission_plugin(name, minor) ? removed : left).push_back(name);
   return {join(left, ","), join(removed, ",")};
 }
 

@@ -50,10 +50,11 @@ const ChangeRow& change_row(std::string_view component, ManualChange::Kind kind,
 /// Why a component no longer starts with a flag since that minor; "": it does.
 std::string removed_flag(std::string_view component, std::string_view flag, unsigned minor);
 
-/// "A=true,B=false" without the gates that no component of that minor starts with, and those.
-struct FeatureGates {
+/// A flag's comma-separated list without the entries that a minor does not start with, and those.
+struct FilteredList {
   std::string left, removed;
 };
-FeatureGates without_removed_gates(const std::string& text, unsigned minor);
+FilteredList without_removed_gates(const std::string& text, unsigned minor);
+FilteredList without_removed_admission_plugins(const std::string& text, unsigned minor);
 
 }  // namespace kcluster

@@ -67,11 +67,22 @@ void judge_flag(const std::string& where, std::string_view component, const std:
         row->remedy()));
 }
 
+void check_admission_plugins(const std::string& where, const std::string& list, unsigned minor,
+                             Findings& out) {
+  for (const auto& name : split(list, ','))
+    if (const auto* row = find_removed_admission_plugin(name, minor))
+      out.push_back(error(
+          "RemovedFlags",
+          fmt::format("{}: the admission plugin {} was removed in v1.{}", where, name, row->minor),
+          "remove it from the list"));
+}
+
 void judge_arguments(const std::string& where, std::string_view component,
                      const std::vector<Arg>& arguments, unsigned minor, Findings& out) {
   for (const auto& [name, value] : arguments) {
     judge_flag(where, component, name, minor, out);
     if (name == "feature-gates") judge_gate_list(where, value, minor, out);
+    if (lists_admission_plugins(name)) check_admission_plugins(where, value, minor, out);
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -86,6 +87,9 @@ struct SeenComponentConfig {
   std::string group, version;  ///< "kubelet.config.k8s.io", "v1beta1"; version "": there is none
 };
 
+/// By a volume's type: what has such a volume, as "pod shop/db-0" or "PersistentVolume orders".
+using SeenVolumeUsers = std::map<std::string, std::vector<std::string>>;
+
 struct SeenUpgrade {
   std::string endpoint;  ///< of the API server that answered; empty: none did
   SeenVersions versions;
@@ -100,6 +104,7 @@ struct SeenUpgrade {
   std::optional<std::string> corefile;
   std::vector<SeenDefinition> definitions;  ///< those that store more than one version alone
   std::vector<SeenDeprecatedUse> deprecated;
+  SeenVolumeUsers removed_volumes;
   std::vector<SeenBudget> budgets;
   std::vector<SeenWebhook> webhooks;
   std::vector<SeenCertificate> certificates;       ///< of this node

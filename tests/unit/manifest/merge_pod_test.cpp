@@ -238,6 +238,19 @@ TEST_CASE("a feature gate that the target does not start with goes and is told")
             .is_null());
 }
 
+TEST_CASE("an admission plugin that the target lacks leaves its list, and the others stay") {
+  Node node;
+  const auto* flag = "enable-admission-plugins";
+  node.edit(
+      "kube-apiserver",
+      {Kind::flag, flag, Json::array({"NodeRestriction", "SecurityContextDeny,AlwaysPullImages"})});
+  const auto merged = node.upgraded("kube-apiserver");
+  CHECK(item(merged.pod, "kube-apiserver", Kind::flag, flag) ==
+        Json{"NodeRestriction,AlwaysPullImages"});
+  CHECK(merged.changes.at(0).here == "SecurityContextDeny");
+  CHECK_FALSE(merged.changes.at(0).kept);
+}
+
 TEST_CASE("what the configuration sets since, and a patch of this command, are newer") {
   Node node;
   node.stored.cluster.api_server.extra_args = {{"v", "4"}};
