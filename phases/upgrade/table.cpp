@@ -8,6 +8,7 @@
 #include "phases/reset/leave_etcd.h"
 #include "phases/upgrade/etcd_log.h"
 #include "phases/upgrade/pods.h"
+#include "phases/upgrade/rollout_order.h"
 
 namespace kcluster {
 namespace {
@@ -17,6 +18,8 @@ using Row = Phase<UpgradePlan>;
 Client admin(const UpgradePlan& plan, Ports& ports) {
   return admin_client(plan.api, ports.files, ports.http, ports.clock);
 }
+
+Dial ordered_dial(Ports& ports) { return with_proxy_after_dns(ports.http, ports.clock, ports.tell); }
 
 auto runtime(const UpgradePlan& plan, Ports& ports) {
   return [&plan, &ports] { return ports.cri(plan.aside.cri_socket); };
@@ -83,7 +86,7 @@ constexpr Row kAddons[] = {
     {"kube-proxy",
      "upgrade kube-proxy",
      [](auto& p, auto& w) {
-       auto api = admin(p, w);
+       auto api = admin_client(p.api, w.files, ordered_dial(w), w.clock);
        upgrade_addon(Addon::kube_proxy, p, api, w.tell, w.report);
      },
      {},
@@ -156,7 +159,7 @@ constexpr Row kRollback[] = {
     {"verify", "check that the previous components are running",
      [](auto& p, auto& w) { prove_version(p, p.spec.from, read_only(w, p.aside.cri_socket)); }},
     {"cluster", "restore the cluster's objects",
-     [](auto& p, auto& w) { put_back_cluster(p, w.files, w.http, w.tell); }},
+     [](auto& p, auto& w) { put_back_cluster(p, w.files, ordered_dial(w), w.tell); }},
 };
 
 }  // namespace

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/error.h"
 #include "base/json.h"
 #include "base/json_in.h"
@@ -124,8 +126,15 @@ Response UndoHttp::send(const Request& request) {
 std::vector<LeftObject> put_back_objects(const Files& files, const Path& folder, Http& api) {
   std::vector<LeftObject> all;
   const auto cluster = cluster_of(api);
-  for (const auto& name : files.list(folder).value_or(std::vector<std::string>{})) {
-    if (name.starts_with('.')) continue;  // a write that was cut off: nothing was sent yet
+  auto names = files.list(folder).value_or(std::vector<std::string>{});
+  // a write that was cut off: nothing was sent yet
+  std::erase_if(names, [](const std::string& name) { return name.starts_with('.'); });
+  // As in an upgrade, kube-proxy restarts last: with its own configuration, and after CoreDNS.
+  std::ranges::stable_partition(names, [&](const std::string& name) {
+    const auto note = parse_object_note(files.read(folder / name).value_or(""));
+    return !note || ApiPath::parse(note->path)->resource != "daemonsets";
+  });
+  for (const auto& name : names) {
     const auto note = read_note(folder / name, files);
     if (auto why = put_back_one(note, cluster, api))
       all.push_back(left(note.path, std::move(*why)));

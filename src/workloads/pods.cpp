@@ -93,8 +93,8 @@ bool meets(const Json& requirement, const Json& labels) {
 std::string WorkloadId::path() const {
   if (kind != "Deployment" && kind != "StatefulSet" && kind != "ReplicaSet" && kind != "DaemonSet")
     return {};
-  return fmt::format("/apis/apps/v1/namespaces/{}/{}s/{}", percent_encoded(space), lower(kind),
-                     percent_encoded(name));
+  return fmt::format("/apis/apps/v1/namespaces/{}/{}s/{}", percent_encoded(space, "-"), lower(kind),
+                     percent_encoded(name, "-"));
 }
 
 PodSummary::PodSummary(const Json& pod)

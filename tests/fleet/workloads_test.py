@@ -153,6 +153,20 @@ class Addons(FleetTest):
         self.fleet.api(self.PROXY, "PATCH", self.BROKEN)
         self.fleet.run(*APPLY).check()
 
+    def test_the_drains_wait_for_the_rest_of_kube_proxy_but_not_forever(self):
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        halfway = {"status": self.BROKEN["status"] | {"updatedNumberScheduled": 3}}
+        stalls = {"do": "api", "method": "PATCH", "path": self.PROXY, "body": halfway}
+        run = self.fleet.run(*APPLY, fault=meanwhile(["c3", f"step upgrade the control plane to {NEW}", 1], stalls))
+        self.assertIn("kube-proxy to roll out", " ".join(run.check().events("warning")))
+
+    def test_kube_proxy_waits_for_the_old_pods_of_coredns_there_and_back_but_not_forever(self):
+        self.fleet.cluster["kubernetesVersion"] = NEW
+        stopping = {"name": "old", "labels": {"k8s-app": "kube-dns"}, "deletionTimestamp": "2025-01-01T00:00:00Z"}
+        self.fleet.api("/api/v1/namespaces/kube-system/pods", "POST", {"metadata": stopping})
+        for words in (APPLY, ("upgrade", "rollback", "--yes")):
+            self.assertIn("CoreDNS to roll out", " ".join(self.fleet.run(*words).check().events("warning")))
+
 
 class SinglePoints(FleetTest):
     def status(self):

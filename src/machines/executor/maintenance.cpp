@@ -234,6 +234,16 @@ void Maintenance::await_addons(Rollout extent) {
   for (const auto& addon : *ready_addons_)
     members_.here.clock.await(addon.name + " to be ready", limit,
                               [&] { return unready_addon(addon, extent, members_.api()); });
+  if (extent == Rollout::complete || std::ranges::count(*ready_addons_, kKubeProxy) == 0) return;
+  // Drains follow, and a kube-proxy that is restarting would miss their evictions.
+  const auto done = attempt([&] {
+    members_.here.clock.await("kube-proxy to roll out", kWatchersLimit,
+                              [&] { return unfinished_rollout_of(kKubeProxy, members_.api()); });
+    return true;
+  });
+  if (!done)
+    members_.fleet.warn(members_.survey.leader,
+                        "Services may still send requests to evicted pods: " + done.why);
 }
 
 bool evicts_pods(const MachineAction& action, const Survey& survey) {
