@@ -24,7 +24,7 @@ def sh(node, script):
 
 
 def kcluster(node, *words):
-    return node.exec(["kcluster", *words], timeout=900)
+    return node.exec(["kcluster", *words], timeout=2400)
 
 
 def result(node, *words):

@@ -17,6 +17,7 @@ from servers import repository
 
 KUBELETS = (ENDED[3], FIRST_CLUSTER, CURRENT)
 GATE = "PodLifecycleSleepAction"  # the tenants need it on v1.29, and v1.37 no longer has it
+FLAG = "--cloud-provider=external"  # which the API server loses in v1.33
 DNS_EDITS = {
     "hostAliases": [{"ip": "192.168.1.9", "hostnames": ["printer"]}],
     "dnsConfig": {"options": [{"name": "ndots", "value": "2"}]},
@@ -49,8 +50,8 @@ class FromKubeadm(Guide):
 
     def edit_by_hand(self):
         control, worker, _ = self.site.nodes
-        self.site.add_flag("kube-apiserver", f"--feature-gates={GATE}=true")
-        self.site.add_flag("kube-scheduler", "--v=2")
+        self.site.add_flags("kube-apiserver", f"--feature-gates={GATE}=true", FLAG)
+        self.site.add_flags("kube-scheduler", "--v=2")
         for node in self.site.nodes:
             own = "maxPods: 250" if node is worker else ""
             sh(
@@ -105,6 +106,7 @@ class FromKubeadm(Guide):
             diff = sh(self.site.nodes[0], f"cat /root/diff-{version}")
             ours, theirs = (set(re.findall(rf"(?m)^[{sign}] +(.*)", diff)) for sign in "-+")  # in any order
             edits = {"- --v=2", *([f"- --feature-gates={GATE}=true"] if version != CURRENT else [])}
+            edits |= {f"- {FLAG}"} if version < "v1.33" else set()
             self.assertEqual((ours ^ theirs) - {"creationTimestamp: null"}, edits, version)
 
     def test_the_guide(self):
@@ -133,6 +135,7 @@ class FromKubeadm(Guide):
         self.assertEqual(site.versions("containerRuntimeVersion"), {f"containerd://{CONTAINERD}"})
         self.assertEqual(len(re.findall(rf"{WORKERS[0]} +drain", "\n".join(plan))), len(KUBELETS))
         self.assertRegex(" ".join(plan), f"does not keep kubelet featureGates.{GATE}")
+        self.assertRegex(" ".join(plan), "does not keep kube-apiserver --cloud-provider")
         tenants.assert_data_is_mounted()
         self.assert_edits_have_stayed()
         self.assert_only_the_edits_differed_from_kubeadm()

@@ -84,9 +84,10 @@ class OldSite(ProtectedSite):
         ]
         return {re.search(r"kube-apiserver:(\S+)", text)[1] for text in manifests}
 
-    def add_flag(self, component, flag):
+    def add_flags(self, component, *flags):
         """By hand, on the first control plane."""
         node = self.nodes[0]
-        sh(node, f"sed -i '/- {component}$/a\\    - {flag}' /etc/kubernetes/manifests/{component}.yaml")
-        wait(f"the edited {component}", 90, lambda: node.exec(["pgrep", "-f", f"^{component} {flag}"]).ok, 1)
+        lines = "\\n".join(f"    - {flag}" for flag in flags)
+        sh(node, f"sed -i '/- {component}$/a\\{lines}' /etc/kubernetes/manifests/{component}.yaml")
+        wait(f"the edited {component}", 90, lambda: node.exec(["pgrep", "-f", f"^{component} {flags[0]}"]).ok, 1)
         wait("the API", 90, lambda: self.cluster.kubectl("get", "nodes").ok, 1)
