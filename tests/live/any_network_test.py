@@ -9,7 +9,7 @@ import unittest
 from kclab import web
 from kclab.cluster import Cluster, configured
 from kclab.parts.versions import CURRENT, PREVIOUS
-from kclab.seed import bring_etcd_step, bring_images
+from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
 from live.changes import kcluster, result, sh
@@ -108,6 +108,12 @@ class GrowingAcrossSubnets(unittest.TestCase):
         sh(self.control, "nft delete table ip kcluster-vxlan")
         wait("the filter", 60, lambda: "kcluster-vxlan" in sh(self.control, "nft list tables"), 1)
         self.assert_passes_the_check()
+
+    def test_07b_check_names_a_tunnel_port_that_was_closed_later(self):
+        with self.site.dropping("udp dport 4789"):
+            done = self.site.run("check", *FROM_FILE, "--timeout=3s")
+        self.assertFalse(done.ok)
+        self.assertIn("open UDP port 4789 between the nodes", done.err)
 
     def test_08_by_hand_kube_proxy_moves_to_the_balancer_only_when_all_nodes_have_one(self):
         move = ("reconfigure", "endpoint", "--api-balancer")
@@ -231,17 +237,27 @@ class TwoSubnets(LivedInCluster, Guide):
         self.site.await_health()
         self.tenants.await_ready()
 
+    def assert_no_request_fails_during(self, *words):
+        streams = self.tenants.streams(self.site) | {"writes to the endpoint": ("write", BALANCER)}
+        del streams["watch"]
+        with self.tenants.clients(self.site.lab.node(FAR_WORKER), streams) as seen:
+            self.site.drive(*words)
+        self.assert_no_failure(seen, *streams)
+        self.assert_all_is_back()
+
     def test_4_an_upgrade_fails_no_request(self):
         for node in self.site.nodes:
             bring_images(node, CURRENT)
             bring_etcd_step(node)
         raise_version(self.site)
-        streams = self.tenants.streams(self.site) | {"writes to the endpoint": ("write", BALANCER)}
-        del streams["watch"]
-        with self.tenants.clients(self.site.lab.node(FAR_WORKER), streams) as seen:
-            self.site.drive(*APPLY)
-        self.assert_no_failure(seen, *streams)
-        self.assert_all_is_back()
+        self.assert_no_request_fails_during(*APPLY)
+
+    def test_4b_nor_does_its_rollback(self):
+        self.site.version = PREVIOUS
+        for node in self.site.nodes:
+            bring_programs(node, PREVIOUS)
+        self.assert_no_request_fails_during("upgrade", "rollback", *FROM_FILE, "--yes")
+        self.assertEqual(self.site.apply("--dry-run"), [])
 
     def test_5_all_control_planes_are_replaced_and_a_worker_that_was_away_finds_the_new_ones(self):
         away = self.site.lab.node(NEAR_WORKER)
@@ -263,3 +279,17 @@ class TwoSubnets(LivedInCluster, Guide):
         self.tenants.await_ready()
         self.site.await_health()
         self.assertTrue(self.site.drive("check", *FROM_FILE)["complete"])
+
+    def test_6_all_control_planes_are_lost_and_come_back_from_a_backup_at_other_addresses(self):
+        worker = self.tenants.database_node
+        self.site.kubectl("create", "secret", "generic", "kept", "--from-literal=a=b")
+        data, pods = self.site.data(), sh(worker, "pgrep -x web")
+        self.site.drive("etcd", "backup", "/root/all.tar", "--no-encrypt", *FROM_FILE)
+        self.site.destroy(*CONTROL_PLANES)
+        for number, name in enumerate(CONTROL_PLANES, 41):
+            self.site.reinstall(name, f"192.168.{1 + number % 2}.{number}")
+        self.site.drive(*RESTORE, "/root/all.tar")
+        self.assertEqual(self.site.data(), data)
+        self.assertEqual(sh(worker, "pgrep -x web"), pods)
+        self.assert_all_nodes_know_all_control_planes()
+        self.assertEqual(self.site.apply("--dry-run"), [])

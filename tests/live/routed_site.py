@@ -64,6 +64,10 @@ class RoutedSite(ProtectedSite):
         self.laptop.exec(["ssh-keygen", "-R", public(node.address)])
         return node
 
+    def kubectl(self, *words):
+        """On the laptop, since no node reaches a public address of its own subnet."""
+        return self.laptop.exec(["kubectl", "--kubeconfig=/root/.kube/config", *words]).check().out
+
     def forget_neighbours(self):
         super().forget_neighbours()
         self.on_router("ip", "neighbour", "flush", "all")
