@@ -149,8 +149,8 @@ def with_rows(source: str, table: str, minor: int, origin: str, rows: Iterable[R
 def tables(old: str, new: str, flags: bool) -> dict[str, list[Row]]:
     minor = minor_of(new)
     if not new.startswith("v1."):
-        servers = [built(others.etcd_server(version)) / "etcd" for version in (old, new)]
-        return {"kEtcdFlags": [("etcd", flag, minor) for flag in removed_flags(*servers)]}
+        older, newer = (built(others.etcd_server(version)) / "etcd" for version in (old, new))
+        return {"kEtcdFlags": [("etcd", flag, minor) for flag in removed_flags(older, newer)]}
     before, now = gates(old), gates(new)
     found: dict[str, list[Row]] = {
         "kMinors": [(minor, *image_tags(new), int(re.split("[.-]", new)[2]))],
