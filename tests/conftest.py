@@ -17,8 +17,6 @@ sys.path.insert(0, str(TESTS.parent / "scripts"))  # the tests' nodes are the la
 import shards  # noqa: E402
 from extent import OPTIONAL  # noqa: E402
 
-STARTED = {}  # when this worker began each of its live classes
-
 
 class ByWorkUnit(LoadScopeScheduling):
     def _split_scope(self, nodeid):
@@ -37,14 +35,7 @@ def class_of(item):
 def is_left_out(name):
     """Decided once for each class, when its turn comes."""
     deadline = float(os.environ.get("KCLUSTER_SHARD_DEADLINE", "inf"))
-    if not name.startswith("live.") or deadline == math.inf:
-        return False
-    expected = sum(map(shards.recorded_seconds, STARTED))
-    slowdown = (time.time() - min(STARTED.values())) / expected if expected else 1
-    if shards.would_end_late(name, deadline - time.time(), slowdown):
-        return True
-    STARTED[name] = time.time()
-    return False
+    return name.startswith("live.") and time.time() + shards.recorded_seconds(name) > deadline
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -54,11 +45,11 @@ def pytest_runtest_setup(item):
 
 
 def pytest_collection_modifyitems(items):
-    """Large live classes start first, then the core, new ones and the longest: none is left to run alone at the end."""
+    """Large live classes start first, then new ones and the longest: none is left to run alone at the end."""
     seconds = json.loads(shards.DURATIONS.read_text())
     # a class that another module imports runs only in its own
     items[:] = [item for item in items if not item.cls or item.cls.__module__ == item.module.__name__]
-    items.sort(key=lambda item: (class_of(item) not in shards.CORE, -seconds.get(class_of(item), math.inf)))
+    items.sort(key=lambda item: -seconds.get(class_of(item), math.inf))
     items.sort(key=lambda item: shards.work_unit(item.nodeid) != "large")
     if reason := os.environ.get("KCLUSTER_SKIP"):
         for item in items:

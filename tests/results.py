@@ -2,6 +2,7 @@
 
 import xml.etree.ElementTree as xml
 from collections import Counter
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -39,6 +40,17 @@ class Results:
             case = xml.SubElement(suite, "testcase", classname=name, name="the suite as a whole")
             printable = "".join(each for each in output if each.isprintable() or each == "\n")
             xml.SubElement(case, "failure", message=f"exit code {code}").text = printable
+        return Results(suite)
+
+    @staticmethod
+    def of_stopped_run(name: str, junit: Path, reason: str) -> "Results":
+        """The tests that its runner reported, if it did, and one skipped test for the others."""
+        suite = xml.Element("testsuite", name=name)
+        with suppress(OSError, xml.ParseError):
+            # pytest leaves a nameless case for the test that was running
+            suite.extend(case for case in xml.parse(junit).iter("testcase") if case.get("name"))
+        rest = xml.SubElement(suite, "testcase", classname=name, name="the rest of the suite")
+        xml.SubElement(rest, "skipped", message=reason)
         return Results(suite)
 
     def __add__(self, other: "Results") -> "Results":
@@ -85,4 +97,5 @@ class Results:
             counts = Results(suite).counts()
             suite.attrib |= {"tests": str(len(suite)), "failures": str(counts.failed), "skipped": str(counts.skipped)}
             root.append(suite)
+        junit.parent.mkdir(parents=True, exist_ok=True)
         xml.ElementTree(root).write(junit, encoding="utf-8", xml_declaration=True)

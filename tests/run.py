@@ -1,16 +1,19 @@
 """Builds what the chosen suites need, runs them with pytest and CTest, and sums up their results.
 
-Suites run in lanes side by side, since nodes mostly wait while compilers fill the cores.
+Suites run in lanes side by side, since nodes mostly wait while compilers fill the cores. A shard runs after
+the core, so that it cannot take the core's time.
 """
 
 import argparse
+import math
 import os
 import signal
 import sys
+import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import shards
@@ -18,7 +21,7 @@ import suites
 from extent import OPTIONAL
 from kclab import host, progress, quick
 from kclab.jobs import Job, build_parts, build_preset
-from kclab.parts import cache, groups, kubernetes, versions
+from kclab.parts import cache, groups, versions
 from kclab.progress import say
 from kclab.settings import REPOSITORY
 from kclab.shell import LabError
@@ -39,10 +42,10 @@ Chosen = list[tuple[str, Suite]]
 
 
 class Run:
-    """Every program that it starts ends with it."""
+    """Every program that it starts ends with it. What has not finished at the deadline counts as skipped."""
 
-    def __init__(self, chosen: Chosen) -> None:
-        self._chosen = chosen
+    def __init__(self, chosen: Chosen, logs: Path = LOGS, deadline: float = math.inf) -> None:
+        self._chosen, self._logs, self._deadline = chosen, logs, deadline
         self._jobs: list[Job] = []
         self._stopped = False
         self._builds: dict[str, Future[None]] = {}
@@ -51,22 +54,48 @@ class Run:
 
     def results(self) -> Results:
         lanes = dict.fromkeys(suite.lane for _, suite in self._chosen if suite.lane != FIRST)
+        threading.Thread(target=self._stop_at_deadline, daemon=True).start()
         with ThreadPoolExecutor(1) as builder, ThreadPoolExecutor(len(lanes) or 1) as pool:
             try:
                 results = self._run_lane(FIRST)
                 if results.counts().failed:
                     return results
-                self._prepare(builder)
+                with self._until_deadline():
+                    self._prepare(builder)
                 return sum(pool.map(self._run_lane, lanes), results)
             finally:
-                self._stopped = True
-                for job in self._jobs:
-                    job.stop()
+                self._stop()
+
+    def _stop(self) -> None:
+        self._stopped = True
+        for job in self._jobs:
+            job.interrupt()
+        for job in self._jobs:
+            job.stop()
+
+    def _stop_at_deadline(self) -> None:
+        while not (self._stopped or self._is_late()):
+            time.sleep(0.5)
+        self._stop()
+
+    def _is_late(self) -> bool:
+        return time.time() >= self._deadline
+
+    @contextmanager
+    def _until_deadline(self) -> Iterator[None]:
+        """Work that the deadline has cut off has not failed."""
+        try:
+            yield
+        except (LabError, KeyboardInterrupt):
+            if not self._is_late():
+                raise
 
     def _start(self, make: Callable[[], Job]) -> Job:
-        if self._stopped:
+        if self._stopped or self._is_late():
             raise KeyboardInterrupt
         self._jobs.append(job := make())
+        if self._stopped:  # meanwhile
+            job.stop()
         return job
 
     def _prepare(self, builder: ThreadPoolExecutor) -> None:
@@ -76,15 +105,15 @@ class Run:
             host.prepare()
         if "cross" in builds:
             setup = ["sh", "-c", "scripts/setup-cross && scripts/setup-qemu"]
-            self._start(lambda: Job("cross libraries and qemu", setup, LOGS / "setup-cross.log")).check()
+            self._start(lambda: Job("cross libraries and qemu", setup, self._logs / "setup-cross.log")).check()
         if parts := list(dict.fromkeys(part for _, suite in self._chosen for part in suite.parts)):
-            self._parts = self._start(lambda: build_parts(parts, LOGS))
+            self._parts = self._start(lambda: build_parts(parts, self._logs))
         self._builds = {build: builder.submit(self._build, build) for build in builds}
 
     def _build(self, build: str) -> None:
         preset, _, target = build.partition(":")
         niceness = BUILD_NICENESS if self._yields else 0
-        self._start(lambda: build_preset(preset, LOGS, niceness, target or "all")).check()
+        self._start(lambda: build_preset(preset, self._logs, niceness, target or "all")).check()
 
     def _await_parts(self, names: tuple[str, ...]) -> None:
         """Until those are built, whatever is still to be built after them."""
@@ -100,9 +129,21 @@ class Run:
 
     def _run(self, number: int, name: str, suite: Suite) -> Results:
         repeated = sum(other == name for other, _ in self._chosen) > 1
-        log = LOGS / (f"{name}-{number}.log" if repeated else f"{name}.log")
+        log = self._logs / (f"{name}-{number}.log" if repeated else f"{name}.log")
         junit = log.with_suffix(".xml")
         junit.unlink(missing_ok=True)
+        began = time.monotonic()
+        with self._until_deadline():
+            if not self._is_late():
+                results = self._build_and_test(name, suite, log, junit)
+        if self._is_late():
+            results = Results.of_stopped_run(name, junit, f"{OPTIONAL}no time was left to finish the suite {name}")
+        if os.environ.get("CI"):
+            results.fail_skipped(unless=OPTIONAL)
+        say(f"{name}: {results.counts()} after {time.monotonic() - began:.0f} s")
+        return results
+
+    def _build_and_test(self, name: str, suite: Suite, log: Path, junit: Path) -> Results:
         try:
             for build in suite.builds:
                 self._builds[build].result()
@@ -112,12 +153,9 @@ class Run:
             return Results.of_run(name, junit, 1, str(error))
         niceness = TEST_NICENESS if self._yields and suite.lane not in TIMED else 0
         argv = ["nice", "-n", str(niceness), *(word.replace(JUNIT, str(junit)) for word in suite.command)]
-        with self._start(lambda: Job(name, argv, log, TEST_COUNT, suite.variables)) as job:
-            results = Results.of_run(name, junit, job.wait(), job.tail())
-        if os.environ.get("CI"):
-            results.fail_skipped(unless=OPTIONAL)
-        say(f"{name}: {results.counts()} in {job.seconds:.0f} s")
-        return results
+        variables = suite.variables | {"KCLUSTER_SHARD_DEADLINE": str(self._deadline)}
+        with self._start(lambda: Job(name, argv, log, TEST_COUNT, variables)) as job:
+            return Results.of_run(name, junit, job.wait(), job.tail())
 
 
 def parse() -> argparse.Namespace:
@@ -134,15 +172,6 @@ def parse() -> argparse.Namespace:
     return parser.parse_intermixed_args()
 
 
-def shard_of_ci() -> int | None:
-    """None on empty caches, where the builds take the shard's time."""
-    number = shards.of_commit()
-    if all(kubernetes.commands(each).is_built(cache.root()) for each in (versions.PREVIOUS, versions.CURRENT)):
-        return number
-    say(f"shard {number} is left out, because Kubernetes has to be built first; run it with --shard {number}")
-    return None
-
-
 def chosen_names(options: argparse.Namespace) -> list[str]:
     if options.all:
         os.environ["KCLUSTER_TEST_ALL"] = "1"
@@ -150,19 +179,10 @@ def chosen_names(options: argparse.Namespace) -> list[str]:
     names = list(options.names)
     if options.core or options.full:
         names += [*suites.WITHOUT_NODES, *shards.CORE]
-    if options.full and not options.shard:
-        options.shard = shard_of_ci()
-        if os.environ.get("CI"):
-            os.environ["KCLUSTER_SHARD_DEADLINE"] = str(time.time() + shards.minutes_for_classes(options.shard) * 60)
-    if options.shard:
-        _, shard = shards.shards()[options.shard]
-        say(f"shard {options.shard} of {shards.COUNT}: {', '.join(name.rpartition('.')[2] for name in shard)}")
-        names += shard
-    return names or list(suites.QUICK)
+    return names or ([] if options.shard else list(suites.QUICK))
 
 
-def choose(options: argparse.Namespace) -> Chosen:
-    names = chosen_names(options)
+def choose(names: list[str]) -> Chosen:
     chosen = suites.select_all(names)
     if NO_NODES:
         return [(name, suites.skipped(suite, NO_NODES) if name in suites.NEED_ROOT_FILE_SYSTEMS else suite)
@@ -171,6 +191,19 @@ def choose(options: argparse.Namespace) -> Chosen:
         say(f"the journey runs Kubernetes {path[0]} and {path[1]} from conda-forge, which need no compiling; "
             f"scripts/test --full builds {versions.CURRENT} (half an hour more)")
     return chosen
+
+
+def run_chosen(options: argparse.Namespace) -> Results:
+    deadline = time.time() + shards.CI_MINUTES * 60 if options.full and os.environ.get("CI") else math.inf
+    results = Run(choose(chosen_names(options))).results()
+    if not options.shard:
+        return results
+    if results.counts().failed:
+        say(f"shard {options.shard} is left out, because tests have failed")
+        return results
+    _, names = shards.shards()[options.shard]
+    say(f"shard {options.shard} of {shards.COUNT}: {', '.join(name.rpartition('.')[2] for name in names)}")
+    return results + Run(choose(names), LOGS / "shard", deadline).results()
 
 
 def list_shards() -> None:
@@ -198,13 +231,15 @@ def main() -> int:
     if options.list_shards:
         list_shards()
         return 0
+    if options.full and not options.shard:
+        options.shard = shards.of_commit()
     with suppress(OSError):  # /proc may be read-only, and this only saves time
         Path("/proc/self/timerslack_ns").write_text(str(TIMER_SLACK))
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     progress.report_when_quiet()
     try:
-        results = Run(choose(options)).results()
+        results = run_chosen(options)
     except LabError as error:
         print(f"error: {error}\n  try: {error.remedy}" if error.remedy else f"error: {error}", file=sys.stderr)
         return 3

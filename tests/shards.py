@@ -12,10 +12,8 @@ COUNT = 8
 WORKERS = 3  # live classes that run side by side; they keep two cores busy
 DURATIONS = REPOSITORY / "tests/live/durations.json"
 UNRECORDED = 400  # seconds that a class counts for until `scripts/test --record` has timed it
-# CI is stopped after 90 minutes. Its shard's classes have to end earlier, since the suites without nodes yield to them.
-CI_SHARD_MINUTES = 62
-# If classes take this many times as long as recorded, the core alone needs all of CI's time.
-TOO_SLOW_FOR_A_SHARD = 1.3
+# CI is stopped after 90 minutes. The shard ends at this one, which leaves time to remove its labs.
+CI_MINUTES = 84
 CORE = (
     "live.journey_test.OnAnApiNetwork",
     "live.laws_test.Laws",
@@ -117,19 +115,8 @@ def shards() -> dict[int, tuple[float, list[str]]]:
     return dict(enumerate(reversed(balance({**minutes, **LONG_SUITES}, COUNT)), 1))
 
 
-def minutes_for_classes(number: int) -> int:
-    """By when that shard's live classes have to end in CI. A long suite may only get its turn after them."""
-    _, names = shards()[number]
-    return CI_SHARD_MINUTES - sum(minutes for suites, minutes in LONG_SUITES.items() if suites[0] in names)
-
-
 def recorded_seconds(live_class: str) -> float:
     return float(json.loads(DURATIONS.read_text()).get(live_class, UNRECORDED))
-
-
-def would_end_late(live_class: str, seconds_left: float, slowdown: float = 1) -> bool:
-    """Whether CI leaves it out. It never leaves out the core."""
-    return live_class not in CORE and (recorded_seconds(live_class) > seconds_left or slowdown > TOO_SLOW_FOR_A_SHARD)
 
 
 def of_time(seconds: float) -> int:

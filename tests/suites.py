@@ -126,10 +126,10 @@ def select(word: str) -> tuple[str, Suite]:
 
 
 def select_all(words: list[str]) -> list[tuple[str, Suite]]:
-    """SUITE-all replaces SUITE. Whole live classes become one suite, so that they run side by side."""
+    """Whole live classes become one suite, so that they run side by side."""
     words = [each for word in words for each in (shards.live_classes() if word == "live" else [word])]
     words = [shards.pytest_name(word) if word.startswith("live.") else word for word in words]
-    chosen = {word: select(word) for word in words if f"{word}-all" not in words}
+    chosen = {word: select(word) for word in words}
     alone = list(map(shards.pytest_name, shards.ALONE))
     classes = [word for word in chosen if word.startswith("tests/live/") and word.count("::") < 2 and word not in alone]
     if len(classes) < 2:

@@ -29,23 +29,13 @@ class Shards(unittest.TestCase):
         self.assertEqual(len({workers[shards.pytest_name(name)] for name in shards.LARGE}), 1)
         self.assertEqual(len(set(workers.values())), shards.WORKERS)
 
-    def test_past_its_deadline_ci_names_the_shards_classes_that_it_leaves_out_but_never_the_core(self):
+    def test_past_its_deadline_ci_names_the_shards_classes_that_it_leaves_out(self):
         late = {**os.environ, "KCLUSTER_SHARD_DEADLINE": "0"}
         token = "tests/live/token_test.py::Token"
         run = [sys.executable, "-m", "pytest", "-rs", token]
         output = subprocess.check_output(run, cwd=REPOSITORY, env=late, text=True)
         self.assertIn(f"no time was left; run scripts/test {token}", output)
         self.assertNotIn("passed", output)
-        self.assertFalse(shards.would_end_late("live.token_test.Token", 3600))
-        self.assertFalse(any(shards.would_end_late(name, 0) for name in shards.CORE))
-
-    def test_a_slow_machine_keeps_its_time_for_the_core(self):
-        self.assertFalse(shards.would_end_late("live.token_test.Token", 900))
-        self.assertTrue(shards.would_end_late("live.token_test.Token", 900, slowdown=1.6))
-
-    def test_classes_leave_time_for_the_long_suites_of_their_shard(self):
-        reserved = sum(shards.CI_SHARD_MINUTES - shards.minutes_for_classes(number) for number in shards.shards())
-        self.assertEqual(reserved, sum(shards.LONG_SUITES.values()))
 
     def test_no_other_live_test_is_marked_long(self):
         texts = "".join(path.read_text() for path in (REPOSITORY / "tests/live").glob("*.py"))
@@ -64,6 +54,6 @@ class Shards(unittest.TestCase):
         self.assertEqual(shards.of_time(20000 * 86400), shards.of_time(20001 * 86400 - 1))
         self.assertCountEqual([shards.of_time(day * 86400) for day in range(20003, 20011)], shards.shards())
 
-    def test_a_long_suite_replaces_the_short_one_and_live_classes_share_the_workers(self):
-        chosen = suites.select_all(["compare", "cli", *shards.CORE, "compare-all"])
+    def test_live_classes_share_the_workers(self):
+        chosen = suites.select_all(["cli", *shards.CORE, "compare-all"])
         self.assertEqual([name for name, _ in chosen], ["live", "cli", "compare-all"])

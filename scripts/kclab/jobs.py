@@ -18,6 +18,7 @@ from kclab.shell import LabError
 LAST_LINE = r"^(.{1,100})"
 NINJA_STEPS = r"^(\[\d+/\d+\])"
 OWN_LINES = r"^\[ *[\d.]+\] (.*)"  # those of kclab.progress
+CLEANUP_SECONDS = 90
 
 
 class Job:
@@ -33,6 +34,7 @@ class Job:
     ) -> None:
         self.name, self.log, self._progress = name, log, re.compile(progress, re.MULTILINE)
         self._began = time.monotonic()
+        self._first_interrupt = threading.Lock()
         log.parent.mkdir(parents=True, exist_ok=True)
         environment = {**os.environ, "PYTHONPATH": str(PACKAGE.parent), **(variables or {})}
         with log.open("wb") as output:
@@ -77,12 +79,23 @@ class Job:
             raise LabError(f"{self.name} failed:\n{self.tail()}", f"see {self.log}")
         say(f"{self.name}: done")
 
+    def interrupt(self) -> None:
+        """As Ctrl-C would, so that it can clean up; only once, since a second one would end the cleanup."""
+        if self._first_interrupt.acquire(blocking=False):
+            self._signal(signal.SIGINT)
+
     def stop(self) -> None:
-        """Interrupts it as Ctrl-C would, so that it can clean up."""
+        self.interrupt()
+        try:
+            self._process.wait(CLEANUP_SECONDS)
+        except subprocess.TimeoutExpired:
+            self._signal(signal.SIGKILL)
+            self.wait()
+
+    def _signal(self, number: int) -> None:
         if self.running():
             with suppress(ProcessLookupError):
-                os.killpg(self._process.pid, signal.SIGINT)
-        self.wait()
+                os.killpg(self._process.pid, number)
 
     def _show_while_running(self) -> None:
         with activity(self.name, self._how_far):
