@@ -16,11 +16,6 @@ using Reason = std::optional<std::string>;
 constexpr const char* kDnsPods = "/api/v1/namespaces/kube-system/pods";
 constexpr const char* kProbeAnnotation = "kcluster/readiness-probe";
 
-void await_for_a_while(const Clock& clock, const char* what, Seconds limit,
-                       const Missing& missing) {
-  attempt([&] { return clock.await(what, limit, missing), true; });
-}
-
 /// A null value removes the annotation.
 void annotate(const std::string& pod, const Json& value, Client& api) {
   attempt([&] {
@@ -34,14 +29,14 @@ void annotate(const std::string& pod, const Json& value, Client& api) {
 
 void let_proxy_start_first(const Client& api, const Dial& dial, const Clock& clock) {
   bool running = false;
-  await_for_a_while(clock, "kube-proxy", Seconds(15), [&] {
+  try_await(clock, "kube-proxy", Seconds(15), [&] {
     const auto proxy = api.get("/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy");
     running = proxy && value_in(*proxy, "/status/numberReady") > 0;
     return running || !proxy ? Reason() : "its pod is not running yet";
   });
   if (!running) return;
   // Briefly, because healthzBindAddress may be another one.
-  await_for_a_while(clock, "kube-proxy", Seconds(3), [&] {
+  try_await(clock, "kube-proxy", Seconds(3), [&] {
     const auto health = dial({.url = "http://127.0.0.1:10256"})->get("/healthz");
     const auto synced = string_in(Json::parse(health.body, nullptr, false), "/lastUpdated");
     return synced.starts_with("0001-") ? "it has not written its rules yet" : Reason();
@@ -53,7 +48,7 @@ void hasten_dns(Client& api, const Clock& clock) {
   std::set<std::string> annotated;
   int round = 0;
   Time next{};
-  await_for_a_while(clock, "CoreDNS", Seconds(8), [&]() -> Reason {
+  try_await(clock, "CoreDNS", Seconds(8), [&]() -> Reason {
     const auto pods = api.list(std::string(kDnsPods) + "?labelSelector=k8s-app%3Dkube-dns");
     if (pods.empty() || std::ranges::any_of(pods, [](auto& pod) { return readiness(pod).ready; }))
       return std::nullopt;

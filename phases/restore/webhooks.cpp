@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <set>
 
-#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "config/syntax.h"
+#include "host/await.h"
 #include "kube/webhooks.h"
 
 namespace kcluster {
@@ -89,11 +89,9 @@ void resume_webhooks(Client& api, const Clock& clock, const Tell& sink) {
     const auto dead = dead_webhooks(api);
     return dead.empty() ? std::nullopt : std::optional(dead.front().what());
   };
-  const auto started =
-      attempt([&] { return clock.await("the webhooks' pods", kWebhookStart, missing), true; });
+  const auto why = try_await(clock, "the webhooks' pods", kWebhookStart, missing);
   change_webhooks(api, resume_webhook);
-  if (!started)
-    tell(sink, {Event::Kind::warning, "", "the webhooks are in force again, but: " + started.why});
+  if (why) tell(sink, {Event::Kind::warning, "", "the webhooks are in force again, but: " + *why});
 }
 
 }  // namespace kcluster

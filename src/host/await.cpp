@@ -38,12 +38,15 @@ std::string in_words(Millis span) {
   return fmt::format("{}ms", ms);
 }
 
+std::optional<std::string> try_await(const Clock& clock, const std::string& what, Millis limit,
+                                     const Missing& missing) {
+  const auto done = attempt([&] { return clock.await(what, limit, missing), true; });
+  return done ? std::nullopt : std::optional(done.why);
+}
+
 void pause(const Clock& clock, Millis how_long) {
-  attempt([&] {
-    clock.await("the next attempt", how_long,
-                [] { return std::optional<std::string>("retrying in a moment"); });
-    return true;
-  });
+  try_await(clock, "the next attempt", how_long,
+            [] { return std::optional<std::string>("retrying in a moment"); });
 }
 
 void await_at(const Pace& pace, const Tell& sink, const std::string& what, Millis limit,

@@ -15,6 +15,11 @@ struct Pace {
 void await_at(const Pace& pace, const Tell& tell, const std::string& what, Millis limit,
               const Missing& missing);
 
+/// Clock::await for what a command can go on without. Returns why it did not come, if it did not.
+/// Throws only Interrupted.
+std::optional<std::string> try_await(const Clock& clock, const std::string& what, Millis limit,
+                                     const Missing& missing);
+
 /// Lets that much time pass before another attempt. Throws only Interrupted.
 void pause(const Clock& clock, Millis how_long);
 

@@ -8,6 +8,7 @@
 #include "base/parallel.h"
 #include "base/text.h"
 #include "etcd/memory_etcd.h"
+#include "host/await.h"
 #include "host/probe.h"
 #include "host/random.h"
 #include "host/rfc3339.h"
@@ -106,7 +107,7 @@ class NodeAgent : public Agent {
     const auto taken = [&] {
       return (lock_ = host_.lock(note)) ? std::nullopt : std::optional(holder());
     };
-    if (attempt([&] { return ports_.clock.await("the lock", Seconds(3), taken), true; })) {
+    if (!try_await(ports_.clock, "the lock", Seconds(3), taken)) {
       fleet_run_ = who;
       return {};
     }

@@ -210,11 +210,10 @@ void Maintenance::await_endpoint_watchers(const std::string& name) {
     pause(members_.here.clock, kBetweenCounts);
     return fmt::format("{} of {} clients watch EndpointSlices", count, *usual_watchers_);
   };
-  const auto back = attempt([&] {
-    return members_.here.clock.await("kube-proxy to reconnect", kWatchersLimit, missing), true;
-  });
-  if (back) return;
-  members_.fleet.warn(name, "Services may still send requests to its evicted pods: " + back.why);
+  const auto why =
+      try_await(members_.here.clock, "kube-proxy to reconnect", kWatchersLimit, missing);
+  if (!why) return;
+  members_.fleet.warn(name, "Services may still send requests to its evicted pods: " + *why);
   usual_watchers_.reset();  // one of them may be gone for good
 }
 
@@ -236,14 +235,11 @@ void Maintenance::await_addons(Rollout extent) {
                               [&] { return unready_addon(addon, extent, members_.api()); });
   if (extent == Rollout::complete || std::ranges::count(*ready_addons_, kKubeProxy) == 0) return;
   // Drains follow, and a kube-proxy that is restarting would miss their evictions.
-  const auto done = attempt([&] {
-    members_.here.clock.await("kube-proxy to roll out", kWatchersLimit,
-                              [&] { return unfinished_rollout_of(kKubeProxy, members_.api()); });
-    return true;
-  });
-  if (!done)
+  const auto missing = [&] { return unfinished_rollout_of(kKubeProxy, members_.api()); };
+  if (const auto why =
+          try_await(members_.here.clock, "kube-proxy to roll out", kWatchersLimit, missing))
     members_.fleet.warn(members_.survey.leader,
-                        "Services may still send requests to evicted pods: " + done.why);
+                        "Services may still send requests to evicted pods: " + *why);
 }
 
 bool evicts_pods(const MachineAction& action, const Survey& survey) {
