@@ -11,6 +11,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/warnings.h"
+#include "host/await.h"
 #include "kube/eviction.h"
 #include "kube/refusal.h"
 #include "kubernetes/maintenance.h"
@@ -119,16 +120,16 @@ void warn_of_local_data(const std::vector<Json>& pods, const Tell& sink) {
 }
 
 /// A broken controller manager does not keep the user from draining.
-void await_controllers(const std::string& node, const Client& api, const Clock& clock,
-                       const Tell& sink) {
-  const auto working = attempt([&] {
-    clock.await("the controller manager to work", kControllersLimit,
-                [&] { return idle_controllers(api.get(node_path(node)).value_or(Json())); });
-    return true;
-  });
-  if (!working)
+void await_controllers(const std::string& node, bool was_tainted, const Client& api,
+                       const Clock& clock, const Tell& sink) {
+  std::set<std::string> renewals;
+  const auto missing = [&] {
+    return was_tainted ? unrenewed_lease(api, renewals)
+                       : idle_controllers(api.get(node_path(node)).value_or(Json()));
+  };
+  if (const auto why = try_await(clock, "the controller manager to work", kControllersLimit, missing))
     tell(sink, {Event::Kind::warning, node,
-                "Services may still send requests to its evicted pods: " + working.why});
+                "Services may still send requests to its evicted pods: " + *why});
 }
 
 bool mark_schedulable(const std::string& node, Client& api, bool schedulable) {
@@ -190,7 +191,6 @@ void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& s
   // The replacement of a pod that tolerates the cordon, such as Calico's operator, may come back.
   std::set<std::string> at_cordon;
   for (const auto& pod : due_pods(plan.node, api)) at_cordon.insert(uid_of(pod));
-  if (guard && !at_cordon.empty()) await_controllers(plan.node, api, clock, sink);
   const auto remaining = [&] {
     auto pods = due_pods(plan.node, api);
     std::erase_if(pods, [&](const Json& pod) { return !at_cordon.contains(uid_of(pod)); });
@@ -225,7 +225,9 @@ void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& cloc
                 "these credentials cannot see the pods of other nodes, so the drain does not wait "
                 "for replacements; an administrator's can: --kubeconfig FILE"});
   auto counts = guards ? count_ready(plan.node, api) : ReadyCounts();
+  bool was_tainted = false;
   api.change(node_path(plan.node), [&](Json& node) {
+    was_tainted = !idle_controllers(node);
     merge_counts(noted_counts(node), counts);
     note_counts(counts, node);
     if (value_in(node, "/spec/unschedulable") == true) return;
@@ -233,6 +235,8 @@ void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& cloc
     node["metadata"]["annotations"][kOwnCordon] = "true";
   });
   guard.expect(counts);
+  if (guards && !due_pods(plan.node, api).empty())
+    await_controllers(plan.node, was_tainted, api, clock, sink);
   drain(plan, api, clock, sink, guards ? &guard : nullptr);
 }
 

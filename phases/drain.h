@@ -30,8 +30,7 @@ std::vector<Finding> take_refusals(std::vector<Finding>& findings, bool force);
 /// gone, or, with a warning, once the cluster counts the node as silent. Throws Error before
 /// anything is evicted when a pod without a controller would be lost, and at the limit with the
 /// pods that are left and the budgets that keep them. Pods with emptyDir volumes are named first.
-/// With a guard, it first waits for the controller manager, and a workload's last ready replica
-/// stays until another one is ready.
+/// With a guard, a workload's last ready replica stays until another one is ready.
 void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& tell,
            ReplicaGuard* guard = nullptr);
 
@@ -39,7 +38,7 @@ void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& t
 /// command, on any machine, can tell that from a user's cordon.
 bool is_cordoned_for_maintenance(const Json& node);
 /// drain(), with that annotation if the node was open, and another that says which workloads were
-/// ready. Drains that run at the same time pass one guard.
+/// ready. It first waits for the controller manager. Drains that run at the same time pass one guard.
 void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& tell,
                            ReplicaGuard& guard);
 /// Leaves a user's cordon as it is.

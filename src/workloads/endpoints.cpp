@@ -16,6 +16,17 @@ std::optional<std::string> idle_controllers(const Json& node) {
   return "it has not reacted to the cordon";
 }
 
+std::optional<std::string> unrenewed_lease(const Client& api, std::set<std::string>& renewals) {
+  constexpr const char* kLease =
+      "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
+  // The first change may be the takeover, after which the controllers have yet to start.
+  constexpr std::size_t kEnough = 3;
+  if (api.look(kLease) != Presence::present) return std::nullopt;
+  renewals.insert(string_in(api.get(kLease).value_or(Json()), "/spec/renewTime"));
+  if (renewals.size() >= kEnough) return std::nullopt;
+  return "it has not renewed its lease";
+}
+
 std::size_t endpoint_watchers(std::string_view metrics) {
   std::size_t count = 0;
   for (const auto& line : split(metrics, '\n'))

@@ -27,7 +27,12 @@ struct Guarded : FakeApi {
   std::map<std::string, int> guarded;  ///< refusals left, by pod
   std::vector<std::string> asked;
   std::function<void()> on_eviction = [] {};
+  std::function<void()> on_read = [] {};
 
+  Response get(const std::string& path) const override {
+    on_read();
+    return FakeApi::get(path);
+  }
   Response send(const Request& request) override {
     const auto path = ApiPath::parse(request.path);
     if (!path || path->subresource != "eviction") return FakeApi::send(request);
@@ -203,26 +208,45 @@ TEST_CASE("a namespace that is being deleted or a server error is waited for, po
   }
 }
 
-}  // namespace kcluster
-
-TEST_CASE("a guarded drain waits for the controller manager, but not for ever") {
+TEST_CASE("a drain for maintenance waits for the controller manager, but not for ever") {
+  const std::string lease =
+      "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
   DrainCluster c;
-  ReplicaGuard guard;
-  std::vector<std::string> warnings;
-  const Tell tell = [&](const Event& event) {
-    if (event.kind == Event::Kind::warning) warnings.push_back(event.text);
+  const auto taint = [&] {
+    auto node = *c.http->object(kNode);
+    node["spec"]["taints"] = Json::array({{{"key", "node.kubernetes.io/unschedulable"}}});
+    c.http->put(kNode, node);
   };
-  SECTION("it has reacted to the cordon") {
-    c.api.change(kNode, [](Json& node) {
-      node["spec"]["taints"].push_back({{"key", "node.kubernetes.io/unschedulable"}});
-    });
-    drain(c.plan, c.api, c.clock, tell, &guard);
-    CHECK(warnings.empty());
+  const auto renew = [&] {
+    const auto time = c.clock.now().time_since_epoch() / Seconds(2);
+    c.http->put(lease, {{"spec", {{"renewTime", std::to_string(time)}}}});
+  };
+  std::string expected;
+  SECTION("it reacts to the cordon") {
+    c.http->on_read = [&] {
+      if (c.http->object(kNode)->at("spec").contains("unschedulable")) taint();
+    };
   }
-  SECTION("it never does") {
-    drain(c.plan, c.api, c.clock, tell, &guard);
-    REQUIRE(warnings.size() == 1);
-    CHECK_THAT(warnings[0], Catch::Contains("has not reacted to the cordon"));
+  SECTION("it never does") { expected = "has not reacted to the cordon"; }
+  SECTION("the node has its taint already") {
+    taint();
+    SECTION("and the lease is renewed") { c.http->on_read = renew; }
+    SECTION("and there is no leader election") {}
+    SECTION("but the lease is that of a stopped process") {
+      renew();
+      expected = "has not renewed its lease";
+    }
   }
+
+  ReplicaGuard guard;
+  std::string warnings;
+  const Tell tell = [&](const Event& event) {
+    if (event.kind == Event::Kind::warning) warnings += event.text;
+  };
+  drain_for_maintenance(c.plan, c.api, c.clock, tell, guard);
+  CHECK(warnings.empty() == expected.empty());
+  CHECK_THAT(warnings, Catch::Contains(expected));
   CHECK_FALSE(c.there("web-1"));
 }
+
+}  // namespace kcluster
