@@ -76,16 +76,24 @@ def plural(kind: str) -> str:
     return re.sub(r"ys$", "ies", re.sub(r"s$", "se", kind.lower()) + "s")
 
 
+def group_of(folder: Path) -> str:
+    return str(re.findall(r'GroupName = "(.*)"', (folder / "register.go").read_text())[0])
+
+
+def api_versions(version: str) -> set[str]:
+    """The alpha and beta versions that its API server knows, whether or not it can serve them."""
+    return {f"{group_of(folder)}/{folder.name}" for folder in module("api", version).glob("*/v*[ab]*")}
+
+
 def apis(version: str) -> set[Row]:
     """Group, version and resource of the alpha and beta APIs that it can serve."""
     found: set[Row] = set()
     for folder in module("api", version).glob("*/v*[ab]*"):
         text = "".join(path.read_text() for path in folder.glob("*.go"))
-        group = re.findall(r'GroupName = "(.*)"', text)[0]
         ends = dict(re.findall(r"\*(\w+)\) APILifecycleRemoved.*\n\treturn 1, (\d+)", text))
         for kind in re.findall(r"^// \+genclient$.*?^type (\w+) struct", text, re.M | re.S):
             if kind not in ends or int(ends[kind]) > minor_of(version):
-                found.add((group, folder.name, plural(kind)))
+                found.add((group_of(folder), folder.name, plural(kind)))
     return found
 
 
@@ -155,6 +163,7 @@ def tables(old: str, new: str, flags: bool) -> dict[str, list[Row]]:
     found: dict[str, list[Row]] = {
         "kMinors": [(minor, *image_tags(new), int(re.split("[.-]", new)[2]))],
         "kApis": [(*api, minor) for api in apis(old) - apis(new)],
+        "kApiVersions": [(name, minor) for name in api_versions(old) - api_versions(new)],
         "kRemovedGates": [(name, minor) for name in before.keys() - now.keys()],
         "kLockedGates": [(name, minor, value) for name, value in now.items() if value not in (None, before.get(name))],
     }

@@ -25,7 +25,7 @@ class Tables(unittest.TestCase):
     def test_every_table_was_filled_for_every_minor_that_one_can_upgrade_to(self) -> None:
         self.assertGreater(len(self.rows), 2)
         for minor, etcd in self.rows[1:]:
-            for table in ("kApis", "kFlags", "kAdmissionPlugins", "kRemovedGates", "kLockedGates"):
+            for table in ("kApis", "kApiVersions", "kFlags", "kAdmissionPlugins", "kRemovedGates", "kLockedGates"):
                 self.assertIn(f"// {minor}: ", body("removals.cpp", table), f"{table}: run scripts/kubernetes-tables")
             if etcd != self.rows[0][1]:
                 self.assertIn(f"// {etcd}: ", body("removals.cpp", "kEtcdFlags"))

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "base/text.h"
+
 namespace kcluster {
 namespace {
 
-// scripts/kubernetes-tables writes the rows of the first six tables.
+// scripts/kubernetes-tables writes the rows of the first seven tables.
 constexpr RemovedApi kApis[] = {
     // 30: v1.29.15 against v1.30.14
     // 31: v1.30.14 against v1.31.14
@@ -54,6 +56,27 @@ constexpr RemovedApi kApis[] = {
     {"resource.k8s.io", "v1beta1", "resourceclaims", 38},
     {"resource.k8s.io", "v1beta1", "resourceclaimtemplates", 38},
     {"resource.k8s.io", "v1beta1", "resourceslices", 38},
+};
+
+constexpr RemovedListEntry kApiVersions[] = {
+    // 30: v1.29.15 against v1.30.14
+    // 31: v1.30.14 against v1.31.14
+    {"resource.k8s.io/v1alpha2", 31},
+    // 32: v1.31.14 against v1.32.13
+    {"coordination.k8s.io/v1alpha1", 32},
+    // 33: v1.32.13 against v1.33.13
+    // 34: v1.33.13 against v1.34.12
+    {"networking.k8s.io/v1alpha1", 34},
+    // 35: v1.34.12 against v1.35.12
+    {"storagemigration.k8s.io/v1alpha1", 35},
+    // 36: v1.35.12 against v1.36.8
+    {"autoscaling/v2beta1", 36},
+    {"autoscaling/v2beta2", 36},
+    {"scheduling.k8s.io/v1alpha1", 36},
+    // 37: v1.36.8 against v1.37.3
+    {"scheduling.k8s.io/v1alpha2", 37},
+    // 38: v1.37.3 against v1.38.0-rc.0
+    {"apidiscovery.k8s.io/v2beta1", 38},
 };
 
 constexpr RemovedFlag kFlags[] = {
@@ -144,7 +167,7 @@ constexpr RemovedFlag kEtcdFlags[] = {
     {"etcd", "experimental-watch-progress-notify-interval", 7},
 };
 
-constexpr RemovedAdmissionPlugin kAdmissionPlugins[] = {
+constexpr RemovedListEntry kAdmissionPlugins[] = {
     // 30: v1.29.4 against v1.30.3
     {"SecurityContextDeny", 30},
     // 31: v1.30.3 against v1.31.4
@@ -513,14 +536,17 @@ const RemovedFlag* find_removed_flag(std::string_view component, std::string fla
   return nullptr;
 }
 
-bool lists_admission_plugins(std::string_view flag) {
-  return flag == "enable-admission-plugins" || flag == "disable-admission-plugins" ||
-         flag == "admission-control";
-}
-
-const RemovedAdmissionPlugin* find_removed_admission_plugin(std::string_view name, unsigned minor) {
-  for (const auto& row : kAdmissionPlugins)
-    if (row.name == name && row.minor <= minor) return &row;
+const RemovedListEntry* find_removed_entry(std::string_view flag, std::string_view entry,
+                                           unsigned minor) {
+  std::span<const RemovedListEntry> rows;
+  if (flag == "runtime-config") rows = kApiVersions;
+  if (flag == "enable-admission-plugins" || flag == "disable-admission-plugins" ||
+      flag == "admission-control")
+    rows = kAdmissionPlugins;
+  const auto key = trim(entry.substr(0, entry.find('=')));
+  for (const auto& row : rows)
+    if (row.minor <= minor && (key == row.name || key.starts_with(std::string(row.name) + "/")))
+      return &row;
   return nullptr;
 }
 

@@ -21,9 +21,9 @@ struct RemovedFlag {
   std::string remedy() const;
 };
 
-/// An admission plugin that the API server no longer knows: naming it is fatal.
-struct RemovedAdmissionPlugin {
-  std::string_view name;
+/// An admission plugin or API version that the API server no longer knows: naming it is fatal.
+struct RemovedListEntry {
+  std::string_view name;  ///< "SecurityContextDeny", "resource.k8s.io/v1alpha2"
   unsigned minor = 0;
 };
 
@@ -64,10 +64,10 @@ std::span<const UpgradeNote> upgrade_notes();
 std::span<const RemovedApi> removed_apis();
 /// nullptr: that minor starts with it. "_" counts as "-", as it does for the components.
 const RemovedFlag* find_removed_flag(std::string_view component, std::string flag, unsigned minor);
-/// Whether that flag of the API server takes a list of admission plugins.
-bool lists_admission_plugins(std::string_view flag);
-/// nullptr: that minor starts with it.
-const RemovedAdmissionPlugin* find_removed_admission_plugin(std::string_view name, unsigned minor);
+/// For an entry in the list that a flag of the API server takes, such as "batch/v1/jobs=false" in
+/// "runtime-config". nullptr: that minor starts with it, or the flag takes no such list.
+const RemovedListEntry* find_removed_entry(std::string_view flag, std::string_view entry,
+                                           unsigned minor);
 std::span<const RemovedVolumeType> removed_volume_types();
 std::span<const RemovedGate> removed_gates();
 std::span<const LockedGate> locked_gates();

@@ -7,7 +7,6 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "kubernetes/control_plane.h"
-#include "kubernetes/removals.h"
 #include "kubernetes/versions.h"
 #include "manifest/merge_image.h"
 #include "manifest/pod_form.h"
@@ -162,9 +161,7 @@ class Merge {
     for (const auto& each : flag.value) lists.push_back(string_in(each, ""));
     if (flag.name == "feature-gates" && component_ != "etcd")
       return without_removed_gates(join(lists, ","), choices_.minor);
-    if (lists_admission_plugins(flag.name))
-      return without_removed_admission_plugins(join(lists, ","), choices_.minor);
-    return {};
+    return without_removed_entries(flag.name, join(lists, ","), choices_.minor);
   }
 
   void put_flag_of_target(PodItem item, ManualChange change) {

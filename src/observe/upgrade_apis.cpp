@@ -120,6 +120,8 @@ SeenVolumeUsers users_of_removed_volumes(const Client& api, unsigned kubelet_min
         users[type].push_back("PersistentVolume " + string_in(volume, "/metadata/name"));
   });
   api.for_each("/api/v1/pods", [&](const Json& pod) {
+    const auto phase = string_in(pod, "/status/phase");
+    if (phase == "Succeeded" || phase == "Failed") return;
     for (const auto& type : types)
       if (std::ranges::any_of(list_in(pod, "/spec/volumes"),
                               [&](const Json& volume) { return volume.contains(type); }))

@@ -126,12 +126,18 @@ class Path(FleetTest):
         self.fleet.cluster["apiServer"] = {"extraArgs": [{"name": name, "value": flags[name]} for name in flags]}
         self.assertRegex(self.refused(*APPLY), "(?s)no flag --cloud-provider since v1.33.*SecurityContextDeny was")
 
+    def test_so_is_an_api_version_in_the_runtime_config(self):
+        flag = {"name": "runtime-config", "value": "api/alpha=false,networking.k8s.io/v1alpha1=true"}
+        self.fleet.cluster["apiServer"] = {"extraArgs": [flag]}
+        self.assertRegex(self.refused(*APPLY), "(?s)networking.k8s.io/v1alpha1 was removed in v1.34.*runtime-config")
+
     def test_volumes_that_a_later_kubelet_cannot_mount_are_refused(self):
         for name, phase in (("orders", "Bound"), ("unused", "Released")):
             volume = {"metadata": {"name": name}, "spec": {"rbd": {"image": name}}, "status": {"phase": phase}}
             self.fleet.api("/api/v1/persistentvolumes", "POST", volume)
-        pod = {"metadata": {"name": "site", "namespace": "default"}, "spec": {"volumes": [{"gitRepo": {}}]}}
-        self.fleet.api("/api/v1/namespaces/default/pods", "POST", pod)
+        for name, phase in (("site", "Running"), ("unused", "Succeeded")):
+            pod = {"metadata": {"name": name, "namespace": "default"}, "spec": {"volumes": [{"gitRepo": {}}]}}
+            self.fleet.api("/api/v1/namespaces/default/pods", "POST", pod | {"status": {"phase": phase}})
         refusal = self.refused(*APPLY)
         self.assertRegex(refusal, "(?s)gitRepo volumes: pod default/site.*rbd volumes: PersistentVolume orders")
         self.assertNotIn("unused", refusal)

@@ -97,10 +97,11 @@ FilteredList without_removed_gates(const std::string& text, unsigned minor) {
   return {join(left, ","), join(removed, ",")};
 }
 
-FilteredList without_removed_admission_plugins(const std::string& text, unsigned minor) {
+FilteredList without_removed_entries(std::string_view flag, const std::string& text,
+                                     unsigned minor) {
   std::vector<std::string> left, removed;
-  for (const auto& name : split(text, ','))
-    (find_removed_admission_plugin(name, minor) ? removed : left).push_back(name);
+  for (const auto& entry : split(text, ','))
+    (find_removed_entry(flag, entry, minor) ? removed : left).push_back(entry);
   return {join(left, ","), join(removed, ",")};
 }
 

@@ -55,6 +55,7 @@ struct FilteredList {
   std::string left, removed;
 };
 FilteredList without_removed_gates(const std::string& text, unsigned minor);
-FilteredList without_removed_admission_plugins(const std::string& text, unsigned minor);
+FilteredList without_removed_entries(std::string_view flag, const std::string& text,
+                                     unsigned minor);
 
 }  // namespace kcluster

@@ -67,14 +67,12 @@ void judge_flag(const std::string& where, std::string_view component, const std:
         row->remedy()));
 }
 
-void check_admission_plugins(const std::string& where, const std::string& list, unsigned minor,
-                             Findings& out) {
-  for (const auto& name : split(list, ','))
-    if (const auto* row = find_removed_admission_plugin(name, minor))
+void check_list_entries(const std::string& where, const Arg& flag, unsigned minor, Findings& out) {
+  for (const auto& entry : split(flag.value, ','))
+    if (const auto* row = find_removed_entry(flag.name, entry, minor))
       out.push_back(error(
-          "RemovedFlags",
-          fmt::format("{}: the admission plugin {} was removed in v1.{}", where, name, row->minor),
-          "remove it from the list"));
+          "RemovedFlags", fmt::format("{}: {} was removed in v1.{}", where, row->name, row->minor),
+          "remove it from the list in " + flag.name));
 }
 
 void judge_arguments(const std::string& where, std::string_view component,
@@ -82,7 +80,7 @@ void judge_arguments(const std::string& where, std::string_view component,
   for (const auto& [name, value] : arguments) {
     judge_flag(where, component, name, minor, out);
     if (name == "feature-gates") judge_gate_list(where, value, minor, out);
-    if (lists_admission_plugins(name)) check_admission_plugins(where, value, minor, out);
+    check_list_entries(where, {name, value}, minor, out);
   }
 }
 

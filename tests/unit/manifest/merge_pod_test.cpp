@@ -251,6 +251,17 @@ TEST_CASE("an admission plugin that the target lacks leaves its list, and the ot
   CHECK_FALSE(merged.changes.at(0).kept);
 }
 
+TEST_CASE("so does an API version in --runtime-config, unless the target still knows it") {
+  Node node;
+  const std::string unknown =
+      "resource.k8s.io/v1alpha2=true,networking.k8s.io/v1alpha1/ipaddresses";
+  const std::string known = "api/beta=false,flowcontrol.apiserver.k8s.io/v1beta3=true";
+  node.edit("kube-apiserver", {Kind::flag, "runtime-config", Json::array({unknown + "," + known})});
+  const auto merged = node.upgraded("kube-apiserver");
+  CHECK(item(merged.pod, "kube-apiserver", Kind::flag, "runtime-config") == Json{known});
+  CHECK(merged.changes.at(0).here == unknown);
+}
+
 TEST_CASE("what the configuration sets since, and a patch of this command, are newer") {
   Node node;
   node.stored.cluster.api_server.extra_args = {{"v", "4"}};
