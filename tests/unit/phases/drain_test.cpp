@@ -231,7 +231,7 @@ TEST_CASE("a drain for maintenance waits for the controller manager, but not for
   SECTION("the node has its taint already") {
     taint();
     SECTION("and the lease is renewed") { c.http->on_read = renew; }
-    SECTION("and there is no leader election") {}
+    SECTION("and there is no leader election") { c.http->refused[lease] = 404; }
     SECTION("but the lease is that of a stopped process") {
       renew();
       expected = "has not renewed its lease";

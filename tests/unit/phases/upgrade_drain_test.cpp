@@ -91,9 +91,7 @@ TEST_CASE("a node that its user had cordoned stays so, which is told") {
   World w;
   Client api(w.http);
   cordon("w1", api);
-  api.change(kNode, [](Json& node) {  // as the controller manager does
-    node["spec"]["taints"].push_back({{"key", "node.kubernetes.io/unschedulable"}});
-  });
+  w.plan.drain.workload_limit = {};  // no controller manager runs here
   w.drain(w.files, w.http);
   w.come_back(w.files, w.system, w.http);
   CHECK(w.cordoned());
