@@ -4,13 +4,23 @@ option(KCLUSTER_PRECOMPILE "Parse the libraries' headers once" ON)
 
 set(OFTEN_READ <algorithm> <chrono> <functional> <map> <memory> <mutex> <optional> <span> <string> <vector>
   <fmt/format.h> <nlohmann/json.hpp>)
+# Unoptimized, clang can also compile the common templates once, which saves another quarter. That code and the
+# room base need each other, which only lld resolves.
+if(KCLUSTER_LLD)
+  list(APPEND OFTEN_READ <array> <charconv> <filesystem> <stop_token> ${CMAKE_SOURCE_DIR}/cmake/common_templates.h)
+endif()
 
 # precompile(TARGET HEADERS...): parses them once, under the settings of those who reuse them.
 function(precompile target)
   if(KCLUSTER_PRECOMPILE)
-    add_library(${target} OBJECT ${CMAKE_SOURCE_DIR}/cmake/precompile.cpp)
+    add_library(${target} STATIC ${CMAKE_SOURCE_DIR}/cmake/precompile.cpp)
     target_link_libraries(${target} PRIVATE settings ${PACKAGE_fmt} ${PACKAGE_nlohmann})
     target_precompile_headers(${target} PRIVATE ${ARGN})
+    if(KCLUSTER_LLD)
+      target_compile_options(${target} PRIVATE -fpch-codegen)
+      set_source_files_properties(${CMAKE_SOURCE_DIR}/cmake/precompile.cpp PROPERTIES
+        COMPILE_OPTIONS "-Xclang;-building-pch-with-obj")
+    endif()
     if(target MATCHES "_by_tests$")
       set_target_properties(${target} PROPERTIES IS_TEST ON)
       target_link_libraries(${target} PRIVATE catch)
@@ -21,6 +31,9 @@ endfunction()
 function(reuse_precompiled target from)
   if(KCLUSTER_PRECOMPILE)
     target_precompile_headers(${target} REUSE_FROM ${from})
+    if(KCLUSTER_LLD)
+      target_link_libraries(${target} PRIVATE ${from})
+    endif()
   endif()
 endfunction()
 

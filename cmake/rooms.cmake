@@ -37,7 +37,7 @@ function(compile_services target room folder)
         -I ${CMAKE_SOURCE_DIR}/${folder} ${proto})
     target_sources(${target} PRIVATE ${out}/${stem}.grpc.pb.cc ${out}/${stem}.grpc.pb.h)
   endforeach()
-  target_link_libraries(${target} PUBLIC ${room} PkgConfig::GRPC)
+  target_link_libraries(${target} PUBLIC ${room} ${PACKAGE_grpc})
 endfunction()
 
 function(room name folder)

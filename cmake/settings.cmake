@@ -1,4 +1,5 @@
 # What every target of ours is compiled with; linked as "settings", so that nothing leaks into packages.
+option(KCLUSTER_FAST "Compile as quickly as possible" OFF)
 option(KCLUSTER_SANITIZE "ASan and UBSan" OFF)
 option(KCLUSTER_WERROR "Warnings are errors" OFF)
 option(KCLUSTER_TESTS "Build the unit tests" ON)
@@ -18,14 +19,16 @@ if(KCLUSTER_SANITIZE)
   target_compile_options(settings INTERFACE -fsanitize=address,undefined -fno-sanitize-recover=undefined
     -fno-omit-frame-pointer)
   target_link_options(settings INTERFACE -fsanitize=address,undefined)
-  find_program(KCLUSTER_LLD NAMES ld.lld-16 ld.lld-19)  # links the 25 test programs much faster than GNU ld
-  if(KCLUSTER_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    target_link_options(settings INTERFACE --ld-path=${KCLUSTER_LLD})
-  endif()
   # These find wrong casts and are a third of the compiling, so only rooms that cast have them: see
   # check_casts(). ASan finds a use of null everywhere.
   target_compile_options(settings INTERFACE
     $<$<NOT:$<BOOL:$<TARGET_PROPERTY:CHECK_CASTS>>>:-fno-sanitize=alignment,null,object-size,vptr>)
+endif()
+if((KCLUSTER_FAST OR KCLUSTER_SANITIZE) AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  find_program(KCLUSTER_LLD NAMES ld.lld-16 ld.lld-19)  # links the 25 test programs much faster than GNU ld
+  if(KCLUSTER_LLD)
+    target_link_options(settings INTERFACE --ld-path=${KCLUSTER_LLD} -Wl,--gc-sections -Wl,--as-needed)
+  endif()
 endif()
 # Collecting garbage takes an eighth of the compiler's time; up to this many kB it does not, and few files get there.
 target_compile_options(settings INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=600000>)

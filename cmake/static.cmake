@@ -1,4 +1,4 @@
-# With -DKCLUSTER_STATIC=ON (the release preset) the program carries gRPC, protobuf, yaml-cpp and fmt in itself, and
+# With -DKCLUSTER_STATIC=ON (the presets release and fast) the program carries gRPC, protobuf, yaml-cpp and fmt in itself, and
 # runs wherever libcurl.so.4, libssl.so.3, libsystemd.so.0, libstdc++ and glibc have these names: on every
 # supported Debian and Ubuntu. tests/packages holds its libraries and its symbols' versions against that.
 option(KCLUSTER_STATIC "Link gRPC, protobuf, yaml-cpp and fmt statically" OFF)
@@ -13,10 +13,9 @@ if(KCLUSTER_STATIC)
   set(PACKAGE_protobuf ${PROTOBUF_LITE_ARCHIVE})
 
   # gRPC with all that it is made of. Only the system's own libraries stay shared.
-  set(archives ${GRPC_STATIC_LIBRARIES})
-  list(REMOVE_DUPLICATES archives)
-  list(REMOVE_ITEM archives ssl crypto dl pthread atomic rt m)
-  list(TRANSFORM archives REPLACE "(.+)" "-l:lib\\1.a")
+  set(archives ${GRPC_LINK_FLAGS})
+  list(REMOVE_ITEM archives -lssl -lcrypto -ldl -lpthread -latomic -lrt -lm)
+  list(TRANSFORM archives REPLACE "^-l(.+)" "-l:lib\\1.a")
   add_library(grpc_archives INTERFACE)
   target_include_directories(grpc_archives SYSTEM INTERFACE ${GRPC_INCLUDE_DIRS})
   target_link_libraries(grpc_archives INTERFACE

@@ -1,6 +1,6 @@
 """Groups source files into units that are compiled as one file each (a "unity build").
 
-    unity.py OUTPUT < TARGETS      each line of TARGETS: a name, then its source files, separated by ";"
+    unity.py OUTPUT SIZE < TARGETS     each line of TARGETS: a name, then its source files, separated by ";"
 
 Most of a small file's compile time goes into headers and templates that its neighbours need, too. In one unit,
 however, the names that a file keeps to itself are visible to the others. So two files never share a unit if one's
@@ -19,7 +19,6 @@ from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-FILES_PER_UNIT = 16  # more hardly speed up a whole build, and slow down an edit
 
 _INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 _ANONYMOUS = re.compile(r"^namespace \{$.*?^\}  // namespace$", re.MULTILINE | re.DOTALL)
@@ -139,7 +138,7 @@ def _unit_of(path: Path, root: Path) -> Unit:
     )
 
 
-def group(files: Iterable[Path], size: int = FILES_PER_UNIT, root: Path = ROOT) -> list[list[Path]]:
+def group(files: Iterable[Path], size: int, root: Path = ROOT) -> list[list[Path]]:
     """Units of at most `size` files. Neighbours stay together where they can, as they need the same templates."""
     singles = [_unit_of(path, root) for path in sorted(files)]
     even_size = math.ceil(len(singles) / max(1, math.ceil(len(singles) / size)))
@@ -161,12 +160,12 @@ def write_unit(path: Path, files: Sequence[Path]) -> None:
         path.write_text(text, encoding="utf-8")
 
 
-def main(output: Path) -> None:
+def main(output: Path, size: int) -> None:
     """Writes OUTPUT/NAME_1.cpp and so on, and removes the units that are no longer needed."""
     written = set()
     for line in sys.stdin:
         target, *sources = line.strip().split(";")
-        for number, files in enumerate(group(Path(source).resolve() for source in sources), 1):
+        for number, files in enumerate(group((Path(source).resolve() for source in sources), size), 1):
             written.add(path := output / f"{target}_{number}.cpp")
             write_unit(path, files)
     for path in set(output.glob("*.cpp")) - written:
@@ -174,4 +173,4 @@ def main(output: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]))
+    main(Path(sys.argv[1]), int(sys.argv[2]))

@@ -49,14 +49,14 @@ class Units(unittest.TestCase):
     def test_files_that_would_clash_are_kept_apart(self):
         for name, texts in CLASHES.items():
             files = self.files(*texts)
-            units = unity.group(files, root=self.root)
+            units = unity.group(files, 16, self.root)
             self.assertFalse(self.compiles(files), name)
             self.assertEqual([self.compiles(unit) for unit in units], [True, True], name)
 
     def test_a_shared_header_and_a_repeated_alias_are_no_clash(self):
         start = '#include "shared.h"\n' + private("using Size = int;")
         files = self.files(start + "int shared() { return 1; }\n", start + "int other() { return shared(); }\n")
-        self.assertEqual(unity.group(files, root=self.root), [files])
+        self.assertEqual(unity.group(files, 16, self.root), [files])
         self.assertTrue(self.compiles(files))
 
     def test_units_are_of_even_size_and_hold_every_file_once(self):
