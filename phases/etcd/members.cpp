@@ -6,11 +6,13 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "etcd/refusal.h"
 
 namespace kcluster {
 namespace {
 
 constexpr auto kSure = Etcd::Reading::linearizable;
+constexpr Seconds kRemovalTimeout{20};
 
 Error unknown(const std::vector<EtcdMember>& members, const std::string& asked) {
   std::vector<std::string> names;
@@ -75,7 +77,16 @@ EtcdMember find_member(const std::vector<EtcdMember>& members, const std::string
   return *listed;
 }
 
-void remove_member(const std::string& name_or_id, QuorumLoss loss, Etcd& etcd, Report& report) {
+void await_removal(const EtcdMember& member, Millis limit, Etcd& etcd, const Clock& clock) {
+  clock.await("etcd to remove member " + member_label(member), limit,
+              [&]() -> std::optional<std::string> {
+                if (!find_by_id(etcd.members(kSure), member.id)) return std::nullopt;
+                return not_yet([&] { etcd.remove(member.id); });
+              });
+}
+
+void remove_member(const std::string& name_or_id, QuorumLoss loss, Etcd& etcd, const Clock& clock,
+                   Report& report) {
   const auto health = look_at_health(etcd);
   std::vector<EtcdMember> members;
   for (const auto& each : health.members) members.push_back(each.member);
@@ -86,10 +97,11 @@ void remove_member(const std::string& name_or_id, QuorumLoss loss, Etcd& etcd, R
   if (against && (last || loss == QuorumLoss::refused))
     throw Error(fmt::format("{} is not removed: {}", shown(member), *against),
                 std::string(remedy_against(last, quorum)));
-  const auto left = etcd.remove(member.id);
+  await_removal(member, kRemovalTimeout, etcd, clock);
+  const auto left = members.size() - 1;
   report.results.push_back({"removed", as_json(member),
                             fmt::format("removed the etcd member {}; {} remain{}\n", shown(member),
-                                        left.size(), left.size() == 1 ? "s" : "")});
+                                        left, left == 1 ? "s" : "")});
 }
 
 void move_leader(const std::optional<std::string>& to, Etcd& etcd, Report& report) {

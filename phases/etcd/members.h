@@ -17,8 +17,13 @@ enum class QuorumLoss { refused, allowed };
 /// nearest name, and for a name that several have.
 EtcdMember find_member(const std::vector<EtcdMember>& members, const std::string& name_or_id);
 
+/// Asks until the member is gone: etcd refuses for some seconds after another one has reconnected.
+/// After a lost response it checks the list, and does not send the request again blindly.
+void await_removal(const EtcdMember& member, Millis limit, Etcd& etcd, const Clock& clock);
+
 /// Removes the member, unless the others would not have quorum. The last voter is never removed.
-void remove_member(const std::string& name_or_id, QuorumLoss loss, Etcd& etcd, Report& report);
+void remove_member(const std::string& name_or_id, QuorumLoss loss, Etcd& etcd, const Clock& clock,
+                   Report& report);
 
 /// Makes the member lead; without a name the sound voter with the newest data. Nothing to do: it
 /// leads already.

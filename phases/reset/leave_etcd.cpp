@@ -6,7 +6,7 @@
 
 #include "base/attempt.h"
 #include "etcd/health.h"
-#include "etcd/refusal.h"
+#include "phases/etcd/members.h"
 #include "phases/reset/clearing.h"
 #include "phases/stop_pod.h"
 
@@ -46,19 +46,9 @@ Duration patience(const EtcdHealth& health, const EtcdMember& member, const Leav
               "fix the members named first, or accept the loss with --allow-quorum-loss");
 }
 
-bool listed(const Etcd& etcd, std::uint64_t id) {
-  const auto members = etcd.members(Etcd::Reading::linearizable);
-  return find_by_id(members, id) != nullptr;
-}
-
-/// A removal whose answer was lost is looked for, never sent twice blindly.
 void remove_member(const EtcdMember& member, Millis limit, Etcd& etcd, const Clock& clock,
                    const Tell& sink) {
-  clock.await("etcd to remove member " + member_label(member), limit,
-              [&]() -> std::optional<std::string> {
-                if (!listed(etcd, member.id)) return std::nullopt;
-                return not_yet([&] { etcd.remove(member.id); });
-              });
+  await_removal(member, limit, etcd, clock);
   tell(sink, {Event::Kind::did, "etcd", "removed member " + member_label(member)});
 }
 

@@ -30,7 +30,7 @@ void leave_member(const NodeRemovePlan& plan, Ports& ports) {
   if (!access)
     throw Error("this node lacks an etcd client's certificate files",
                 "run the command on a control plane");
-  remove_etcd_member(plan, *ports.etcd(*access), ports.report);
+  remove_etcd_member(plan, *ports.etcd(*access), ports.clock, ports.report);
 }
 
 void forget(const NodeRemovePlan& plan, Ports& ports) {

@@ -20,12 +20,14 @@ const EtcdMember* member_of(const NodeRemovePlan& plan, const std::vector<EtcdMe
 
 }  // namespace
 
-bool remove_etcd_member(const NodeRemovePlan& plan, Etcd& etcd, Report& report) {
+bool remove_etcd_member(const NodeRemovePlan& plan, Etcd& etcd, const Clock& clock,
+                        Report& report) {
   const auto members = etcd.members(Etcd::Reading::linearizable);
   const auto* member = member_of(plan, members);
   if (member == nullptr) return false;
   remove_member(member_id_text(member->id),
-                plan.allow_quorum_loss ? QuorumLoss::allowed : QuorumLoss::refused, etcd, report);
+                plan.allow_quorum_loss ? QuorumLoss::allowed : QuorumLoss::refused, etcd, clock,
+                report);
   return true;
 }
 

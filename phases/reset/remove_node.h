@@ -3,6 +3,7 @@
 
 #include "base/report.h"
 #include "etcd/etcd.h"
+#include "host/clock.h"
 #include "kube/client.h"
 #include "plan/reset/node_remove.h"
 #include "workflow/phase.h"
@@ -11,7 +12,8 @@ namespace kcluster {
 
 /// Removes the node's member from etcd, if it has one. Throws Error when the others would not have
 /// quorum, unless that is accepted. Returns whether there was one.
-bool remove_etcd_member(const NodeRemovePlan& plan, Etcd& etcd, Report& report);
+bool remove_etcd_member(const NodeRemovePlan& plan, Etcd& etcd, const Clock& clock,
+                        Report& report);
 
 /// Removes the node from kubeadm-config's ClusterStatus, which kubeadm kept up to 1.21.
 void forget_cluster_status(const std::string& node, Client& api);

@@ -125,11 +125,9 @@ TEST_CASE("a peer URL is changed, and a removal that would lose quorum refused")
   const auto health = look_at_health(*etcd);
   CHECK(health.quorum().margin() == 0);
   Report report;
-  CHECK_THROWS_WITH(remove_member("n1", QuorumLoss::refused, *etcd, report),
+  CHECK_THROWS_WITH(remove_member("n1", QuorumLoss::refused, *etcd, cluster.clock(), report),
                     Catch::Contains("without n1 only 1 voting member is healthy"));
-  cluster.clock().await("the removal", kLimit, [&] {
-    return not_yet([&] { remove_member("n3", QuorumLoss::refused, *etcd, report); });
-  });
+  remove_member("n3", QuorumLoss::refused, *etcd, cluster.clock(), report);
   CHECK(look_at_health(*etcd).quorum().margin() == 0);
 }
 
@@ -153,7 +151,7 @@ TEST_CASE("without quorum one member still lists, and every change is refused or
   CHECK(health.quorum().margin() == -2);
   CHECK(reason_of([&] { etcd->remove(n3); }) == Reason::no_leader);
   Report report;
-  CHECK_THROWS_WITH(remove_member("n3", QuorumLoss::refused, *etcd, report),
+  CHECK_THROWS_WITH(remove_member("n3", QuorumLoss::refused, *etcd, cluster.clock(), report),
                     Catch::Contains("quorum is lost"));
   // the same object sees them come back
   cluster.start("n2");

@@ -63,7 +63,7 @@ constexpr EtcdCommand kEtcdCommands[] = {
      EtcdEffect::changes, add_removal,
      [](const EtcdOptions& o, Etcd& etcd, Ports& ports) {
        remove_member(o.member, o.allow_quorum_loss ? QuorumLoss::allowed : QuorumLoss::refused,
-                     etcd, ports.report);
+                     etcd, ports.clock, ports.report);
      }},
     {"", "move-leader", "transfer leadership to another member", EtcdEffect::changes, add_leader,
      [](const EtcdOptions& o, Etcd& etcd, Ports& ports) {

@@ -37,10 +37,27 @@ std::vector<std::string> subjects(const MemoryEtcd& etcd, Kind kind) {
 TEST_CASE("a member is removed by its name or its id") {
   MemoryEtcd etcd(three());
   Report report;
-  remove_member("n3", QuorumLoss::refused, etcd, report);
-  remove_member("2", QuorumLoss::refused, etcd, report);
+  remove_member("n3", QuorumLoss::refused, etcd, MemoryClock(), report);
+  remove_member("2", QuorumLoss::refused, etcd, MemoryClock(), report);
   CHECK(subjects(etcd, Kind::remove) == std::vector<std::string>{"n3", "n2"});
   CHECK(report.results[1].words == "removed the etcd member n2 (2); 1 remains\n");
+}
+
+TEST_CASE("a removal waits while etcd refuses because another member has just reconnected") {
+  struct Reconnecting : MemoryEtcd {
+    using MemoryEtcd::MemoryEtcd;
+    std::vector<EtcdMember> remove(std::uint64_t id) override {
+      if (refusals-- > 0) throw EtcdRefusal(Reason::unhealthy_cluster, "unhealthy cluster", "");
+      return MemoryEtcd::remove(id);
+    }
+    int refusals = 3;
+  } etcd(three());
+  Report report;
+  remove_member("n3", QuorumLoss::refused, etcd, MemoryClock(), report);
+  CHECK(subjects(etcd, Kind::remove) == std::vector<std::string>{"n3"});
+  etcd.refusals = 1000000;
+  CHECK_THROWS_WITH(remove_member("n2", QuorumLoss::refused, etcd, MemoryClock(), report),
+                    Contains("unhealthy cluster"));
 }
 
 TEST_CASE("an unknown member is the user's slip, and a name that several have is not guessed") {
@@ -57,12 +74,12 @@ TEST_CASE("a removal that loses quorum needs to be allowed, that of the last vot
   canned.silent = {3};
   MemoryEtcd etcd(canned);
   Report report;
-  CHECK_THROWS_WITH(remove_member("n2", QuorumLoss::refused, etcd, report),
+  CHECK_THROWS_WITH(remove_member("n2", QuorumLoss::refused, etcd, MemoryClock(), report),
                     Contains("n2 (2) is not removed: without n2 only 1 voting member is healthy"));
   CHECK(etcd.changes().empty());
-  remove_member("n3", QuorumLoss::refused, etcd, report);  // the dead one may go
-  remove_member("n2", QuorumLoss::allowed, etcd, report);
-  CHECK_THROWS_WITH(remove_member("n1", QuorumLoss::allowed, etcd, report),
+  remove_member("n3", QuorumLoss::refused, etcd, MemoryClock(), report);  // the dead one may go
+  remove_member("n2", QuorumLoss::allowed, etcd, MemoryClock(), report);
+  CHECK_THROWS_WITH(remove_member("n1", QuorumLoss::allowed, etcd, MemoryClock(), report),
                     Contains("n1 is the last voting member"));
 }
 
@@ -72,7 +89,7 @@ TEST_CASE("when quorum is lost, removing is no way out") {
   MemoryEtcd etcd(canned);
   Report report;
   try {
-    remove_member("n3", QuorumLoss::refused, etcd, report);
+    remove_member("n3", QuorumLoss::refused, etcd, MemoryClock(), report);
     FAIL("it was removed");
   } catch (const Error& error) {
     CHECK(error.remedy.find("restore etcd from a backup") != std::string::npos);

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "etcd/memory_etcd.h"
+#include "host/memory_clock.h"
 #include "tests/support/fake_api.h"
 
 namespace kcluster {
@@ -33,18 +34,18 @@ TEST_CASE("a dead control plane's member is removed, by its name or its address"
   auto etcd = three();
   Report report;
   etcd.cluster.silent = {0xa3};
-  CHECK(remove_etcd_member(of("c"), etcd, report));
+  CHECK(remove_etcd_member(of("c"), etcd, MemoryClock(), report));
   CHECK(etcd.cluster.members.size() == 2);
-  CHECK_FALSE(remove_etcd_member(of("c"), etcd, report));
+  CHECK_FALSE(remove_etcd_member(of("c"), etcd, MemoryClock(), report));
   auto renamed = of("node-b");
   renamed.peer_urls = {"https://10.0.0.2:2380"};
-  CHECK(remove_etcd_member(renamed, etcd, report));
+  CHECK(remove_etcd_member(renamed, etcd, MemoryClock(), report));
 }
 
 TEST_CASE("a worker has no member") {
   auto etcd = three();
   Report report;
-  CHECK_FALSE(remove_etcd_member(of("worker"), etcd, report));
+  CHECK_FALSE(remove_etcd_member(of("worker"), etcd, MemoryClock(), report));
   CHECK(etcd.changes().empty());
 }
 
@@ -52,12 +53,12 @@ TEST_CASE("a member that the others need stays unless its loss is accepted") {
   auto etcd = three();
   Report report;
   etcd.cluster.silent = {0xa3};
-  CHECK_THROWS_WITH(remove_etcd_member(of("b"), etcd, report),
+  CHECK_THROWS_WITH(remove_etcd_member(of("b"), etcd, MemoryClock(), report),
                     Catch::Contains("c does not respond"));
   CHECK(etcd.changes().empty());
   auto plan = of("b");
   plan.allow_quorum_loss = true;
-  CHECK(remove_etcd_member(plan, etcd, report));
+  CHECK(remove_etcd_member(plan, etcd, MemoryClock(), report));
 }
 
 TEST_CASE("kubeadm's old ClusterStatus forgets the node and keeps the others") {
