@@ -13,8 +13,6 @@
 namespace kcluster {
 namespace {
 
-constexpr std::int64_t kDefaultQuota = 2LL << 30;  // etcd's, in bytes
-
 std::vector<EtcdAlarm> space_alarms(const Etcd& etcd) {
   auto alarms = attempt([&] { return etcd.alarms(); }).value.value_or(std::vector<EtcdAlarm>{});
   std::erase_if(alarms, [](const auto& alarm) { return alarm.kind != EtcdAlarm::Kind::no_space; });
@@ -27,7 +25,7 @@ std::int64_t quota_in(const FileState& manifest) {
   const auto text = flag_value(command, "quota-backend-bytes").value_or("");
   std::int64_t quota = 0;
   std::from_chars(text.data(), text.data() + text.size(), quota);
-  return quota > 0 ? quota : kDefaultQuota;
+  return quota > 0 ? quota : kDefaultEtcdQuota;
 }
 
 std::int64_t database_size(const Etcd& etcd) {
@@ -51,7 +49,7 @@ bool makes_room(const NodeChange& change, const Etcd& etcd) {
 void refuse_while_full(const NodeChange& change, const Etcd& etcd) {
   if (change.objects.empty() || change.undoing || space_alarms(etcd).empty()) return;
   if (makes_room(change, etcd)) return;
-  const auto quota = std::max(2 * database_size(etcd), kDefaultQuota);
+  const auto quota = std::max(2 * database_size(etcd), kDefaultEtcdQuota);
   const auto raise =
       is_only_member(etcd)
           ? fmt::format(

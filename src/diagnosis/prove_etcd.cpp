@@ -24,9 +24,10 @@ std::vector<std::string> alarmed(const Examination& seen, EtcdAlarm::Kind kind) 
 std::string sizes(const Examination& seen) {
   for (const auto& each : seen.etcd.health->members)
     if (each.status)
-      return fmt::format("database of {} MB, {} MB of it in use, quota {} MB",
-                         each.status->db_size >> 20, each.status->db_in_use >> 20,
-                         each.status->db_quota >> 20);
+      return fmt::format("database of {} MB, {} MB of it in use", each.status->db_size >> 20,
+                         each.status->db_in_use >> 20) +
+             (each.status->db_quota > 0 ? fmt::format(", quota {} MB", each.status->db_quota >> 20)
+                                        : "");
   return "no member reports its size";
 }
 

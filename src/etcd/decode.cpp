@@ -95,6 +95,8 @@ EtcdStatus status(const etcdserverpb::StatusResponse& seen, const std::string& u
   made.db_size = amount(seen.db_size(), "its size", url);
   made.db_in_use = amount(seen.db_size_in_use(), "its size in use", url);
   made.db_quota = amount(seen.db_size_quota(), "its quota", url);
+  // Up to 3.6.5, a member without --quota-backend-bytes reports 0. 3.5 never reports its quota.
+  if (made.db_quota == 0 && made.version.starts_with("3.6.")) made.db_quota = kDefaultEtcdQuota;
   made.leader = seen.leader();
   made.raft_term = seen.raft_term();
   made.raft_index = seen.raft_index();

@@ -33,6 +33,8 @@ struct EtcdMember {
   bool operator==(const EtcdMember&) const = default;
 };
 
+constexpr std::int64_t kDefaultEtcdQuota = std::int64_t{2} << 30;  ///< bytes
+
 /// What one member says of itself now.
 struct EtcdStatus {
   std::uint64_t cluster_id = 0, member_id = 0;

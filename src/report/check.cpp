@@ -86,6 +86,22 @@ std::string matrix(const CheckEvidence& seen) {
   return "\n" + columns(rows);
 }
 
+/// A line for each reason for a dash in the table of nodes.
+std::string legend(const CheckEvidence& seen) {
+  const auto has_dash = [&](const CheckedNode& node) {
+    return std::ranges::count(columns_of(node, seen), Mark::skipped, &Column::mark) > 0;
+  };
+  std::set<std::string> lines;
+  for (const auto& node : seen.nodes) {
+    if (!has_dash(node)) continue;
+    const bool only_a_target = !node.probing && node.not_checked.empty() && node.pod_error.empty();
+    lines.insert(only_a_target ? "-: not tried from that node; `kcluster check -f FILE` tries from "
+                                 "every machine that it reaches\n"
+                               : "-: not checked, because of a warning or an error\n");
+  }
+  return fmt::to_string(fmt::join(lines, ""));
+}
+
 Result node_table(const CheckEvidence& seen) {
   Json nodes = Json::array();
   Rows rows{{"NODE"}};
@@ -99,7 +115,7 @@ Result node_table(const CheckEvidence& seen) {
     }
     nodes.push_back({{"name", node.name}, {"checks", checks}});
   }
-  return {"nodes", nodes, columns(rows)};
+  return {"nodes", nodes, columns(rows) + legend(seen)};
 }
 
 Result path_table(const CheckEvidence& seen) {
@@ -134,6 +150,10 @@ Result cluster_line(const CheckEvidence& seen, const std::vector<Finding>& error
 
 }  // namespace
 
+std::string CheckReport::verdict() const {
+  return complete ? "the cluster works" : "nothing is broken, but not everything could be checked";
+}
+
 CheckReport check_report(const CheckEvidence& seen) {
   CheckReport report;
   Json findings = Json::array();
@@ -161,6 +181,7 @@ CheckReport check_report(const CheckEvidence& seen) {
     report.result.words += printable(part.words);
   }
   if (!error.findings.empty()) report.error = error;
+  if (!report.error) report.result.words += "\n" + report.verdict() + "\n";
   return report;
 }
 

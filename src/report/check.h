@@ -1,5 +1,6 @@
 #pragma once
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/error.h"
@@ -13,6 +14,9 @@ struct CheckReport {
   std::optional<Error> error;  ///< with every cause, if it failed
   std::vector<Finding> warnings;
   bool complete = true;  ///< nothing was left unchecked
+
+  /// Of a check without an error, in a few words.
+  std::string verdict() const;
 };
 
 CheckReport check_report(const CheckEvidence& seen);

@@ -98,7 +98,7 @@ constexpr StatusColumn kStatus[] = {
     {"DB SIZE", [](auto&, auto& s) { return size_text(s.db_size); }, true},
     {"IN USE", [](auto&, auto& s) { return size_text(s.db_in_use); }, false},
     {"UNUSED", [](auto&, auto& s) { return unused_share(s); }, true},
-    {"QUOTA", [](auto&, auto& s) { return size_text(s.db_quota); }, true},
+    {"QUOTA", [](auto&, auto& s) { return s.db_quota > 0 ? size_text(s.db_quota) : "-"; }, true},
     {"LEADER", [](auto& m, auto&) { return std::string(truth(m.leads())); }, true},
     {"LEARNER", [](auto&, auto& s) { return std::string(truth(s.learner)); }, true},
     {"RAFT TERM", [](auto&, auto& s) { return std::to_string(s.raft_term); }, false},

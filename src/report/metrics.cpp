@@ -14,8 +14,6 @@
 namespace kcluster {
 namespace {
 
-constexpr std::int64_t kDefaultQuota = std::int64_t{2} << 30;  // etcd reports it only from 3.6 on
-
 std::string label(const char* name, const std::string& value) {
   std::string escaped;
   for (const char c : printable(value))
@@ -77,7 +75,7 @@ void add_etcd(const EtcdHealth& etcd, Gauges& gauges) {
                "Part of the database file that a defragmentation keeps.", each.status->db_in_use,
                member);
     gauges.set("etcd_quota_bytes", "Size at which etcd accepts no more writes.",
-               each.status->db_quota > 0 ? each.status->db_quota : kDefaultQuota, member);
+               each.status->db_quota > 0 ? each.status->db_quota : kDefaultEtcdQuota, member);
   }
 }
 

@@ -76,6 +76,12 @@ TEST_CASE("beside the rest of the cluster the members' table is a narrow one") {
   CHECK(head.size() <= 80);
 }
 
+TEST_CASE("a quota that the member does not report is not shown as zero") {
+  auto health = health_of(two_and_a_newcomer());
+  health.members.front().status->db_quota = 0;
+  CHECK_THAT(status_result(health, MemberColumns::brief).words, !Contains(" 0 B"));
+}
+
 TEST_CASE("on a narrow terminal the members' table continues below, and loses no column") {
   const auto health = health_of(two_and_a_newcomer());
   const auto titles = [&](std::size_t width) {

@@ -177,9 +177,8 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
 }
 
 std::string verdict_line(const CheckReport& check, bool after_changes) {
-  if (check.error) return {};
-  if (!check.complete) return "check: nothing is broken, but not everything could be checked\n";
-  return after_changes ? "check: the cluster works\n" : "";
+  if (check.error || (check.complete && !after_changes)) return {};
+  return "check: " + check.verdict() + "\n";
 }
 
 /// Notes on the machines and in the cluster that the file has been applied.
