@@ -9,14 +9,16 @@ from pathlib import Path
 
 from kclab import Lab, Node, host
 from kclab.cluster import Cluster, configured
+from kclab.jobs import build_parts
 from kclab.parts import released
-from kclab.parts.versions import CURRENT, FIRST_RELEASE, PREBUILT, PREVIOUS, RELEASES, SECOND_RELEASE
+from kclab.parts.chosen import CURRENT, PREVIOUS, node_parts
+from kclab.parts.versions import FIRST_RELEASE, PREBUILT, RELEASES, SECOND_RELEASE
 from kclab.seed import bring_images
 from kclab.settings import CACHE, CONTROL
 from kclab.shell import LabError, run, say, wait
 from live import false_images
 from live.changes import sh
-from live.clusters import booted, provide
+from live.clusters import booted
 from live.protected_site import FROM_FILE, PREFIX, RESTORE, ProtectedSite
 from live.ssh_site import APPLY, VIRTUAL_IP
 from live.strike import Moment, at_action, at_phase, strike
@@ -40,8 +42,7 @@ class Recorder:
         (directory / "versions.json").write_text(json.dumps([self.old, self.new]))
         self.cluster = Cluster(lab, lab.node(CONTROL))
         self.node = self.cluster.control
-        for group in (commit, self.new, "network", "containerd"):
-            provide(group)
+        build_parts([commit, *node_parts(self.old, self.new)], CACHE / "log").check()
 
     def bring_libraries(self, node: Node) -> None:
         """The quick build of a release does not carry its libraries, as the package does."""

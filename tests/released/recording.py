@@ -1,4 +1,4 @@
-"""What a released kcluster left on a node, kept in COMMIT.tar.xz beside this file.
+"""What a released kcluster left on a node, kept in the archives beside this file.
 
 Each directory of an archive is a state: a node's files as a power cut would have left them. `scripts/record-release`
 makes them. Their keys belong to clusters that existed only in the lab.
@@ -8,6 +8,8 @@ import json
 import tempfile
 from pathlib import Path
 
+from kclab.parts import chosen
+from kclab.parts.versions import FIRST_RELEASE
 from kclab.settings import KCLUSTER
 from kclab.shell import run, wait
 from live.changes import sh
@@ -33,7 +35,9 @@ def upgrade_to(version: str) -> str:
 
 
 def archive(commit: str) -> Path:
-    return Path(__file__).with_name(f"{commit}.tar.xz")
+    """The one for the chosen Kubernetes. The first release knew only the prebuilt one."""
+    prebuilt = chosen.NAME == chosen.PREBUILT and commit != FIRST_RELEASE
+    return Path(__file__).with_name(f"{commit}{'-prebuilt' * prebuilt}.tar.xz")
 
 
 class Recording:
