@@ -10,7 +10,7 @@ if(CATCH EQUAL 2)
 else()
   set(list_names --list-tests --verbosity quiet)
 endif()
-# Catch2 2 cannot skip, so a case that cannot run says so in a warning.
+# Catch2 2 cannot skip, so a case that cannot run fails with these words, which CTest counts as a skip.
 set(skipped "SKIP_REGULAR_EXPRESSION \"left out: (a network of its own|there is no nft)\"")
 
 function(list_cases filter label)

@@ -75,3 +75,11 @@ def shortest(steps, fails, attempts):
                 start += size
         size //= 2
     return steps
+
+
+def assert_outcomes(outcomes, expected=None):
+    """Drawn steps have no expected outcomes. Many make no sense where they stand, but most must get through."""
+    if expected is not None and outcomes != expected:
+        raise AssertionError(f"the outcomes were {outcomes}, not {expected}")
+    if expected is None and 2 * outcomes.count("refused") > len(outcomes):
+        raise AssertionError(f"most steps were refused: {outcomes}")

@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -11,7 +12,7 @@ from kclab import cni
 from kclab.lab import Lab
 from kclab.node import Node
 from kclab.settings import DNS_SERVICE, KCLUSTER, KUBERNETES, PACKAGE
-from kclab.shell import LabError, Result, run, say, wait
+from kclab.shell import LabError, Result, Unreadable, run, say, wait
 
 CONFIG = PACKAGE / "cluster.yaml"
 TOOLS = ("kcluster", "kubeadm")
@@ -36,7 +37,7 @@ class Cluster:
         """Puts the tool into the node; kubeadm came with the version it was seeded with."""
         if self.tool == "kcluster":
             if not KCLUSTER.exists():
-                raise LabError(f"{KCLUSTER} is not built", "cmake --build --preset release")
+                raise LabError(f"{KCLUSTER} is not built", "scripts/lab up")
             node.push(KCLUSTER, "/usr/bin/kcluster", "0755")
 
     def init(self, version: str = KUBERNETES, config: Path | None = None) -> int:
@@ -96,6 +97,21 @@ class Cluster:
         say("every node is Ready")
         wait("an answer from CoreDNS", limit, lambda: bool(self.resolve()), 0.2)
 
+    def spread_dns(self) -> None:
+        """CoreDNS starts while there is one node. A new pod prefers a node that has none."""
+        pods = self.objects("pods", "-n", "kube-system", "-l", "k8s-app=kube-dns")
+        nodes = {pod["spec"].get("nodeName") for pod in pods}
+        if len(pods) > 1 and len(nodes) == 1 and len(self.objects("nodes")) > 1:
+            self.kubectl("-n", "kube-system", "delete", "pod", pods[0]["metadata"]["name"]).check()
+            self.kubectl("-n", "kube-system", "rollout", "status", "deployment/coredns", "--timeout=10m").check()
+
+    def delete_tokens(self, since: float) -> None:
+        """The bootstrap tokens that were created at that Unix time or later."""
+        first = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
+        for token in self.objects("secrets", "-n", "kube-system", "--field-selector=type=bootstrap.kubernetes.io/token"):
+            if token["metadata"]["creationTimestamp"] >= first:
+                self.kubectl("-n", "kube-system", "delete", "secret", token["metadata"]["name"]).check()
+
     def wait_settled(self, limit: float = 240) -> None:
         """Waits until every pod of the control planes is ready, too: an upgrade begins on nothing less."""
         self.wait_ready(limit)
@@ -113,10 +129,16 @@ class Cluster:
         kubeconfig = "--kubeconfig=/etc/kubernetes/admin.conf"
         return self.control.exec(["kubectl", kubeconfig, *words])
 
+    def read(self, *words: str) -> str:
+        """What kubectl prints. Raises Unreadable if it fails, so that a dead API is not taken for an empty list."""
+        done = self.kubectl(*words)
+        if not done.ok:
+            raise Unreadable(f"kubectl {' '.join(words)}: {done.err.strip()[-500:]}")
+        return done.out
+
     def objects(self, kind: str, *words: str) -> list[dict[str, Any]]:
-        """The cluster's objects of a kind; none while the API server does not answer."""
-        found = self.kubectl("get", kind, *words, "-o", "json")
-        return json.loads(found.out)["items"] if found.ok else []
+        """The cluster's objects of a kind. Raises Unreadable if the API server does not list them."""
+        return json.loads(self.read("get", kind, *words, "-o", "json"))["items"]
 
     def resolve(self, name: str = "kubernetes.default.svc.cluster.local") -> list[str]:
         """What the cluster's DNS says of a name, asked from the control plane."""

@@ -25,6 +25,10 @@ class LabError(Exception):
         self.remedy = remedy
 
 
+class Unreadable(LabError):
+    """The cluster could not be asked. That is no answer, so `wait` asks again."""
+
+
 @dataclass(frozen=True)
 class Result:
     """What a finished program said. `out` and `err` are text; see `raw` for bytes."""
@@ -95,11 +99,15 @@ def wait(what: str, limit: float, ready: Callable[[], bool], pause: float = 0.05
     """
     limit *= PATIENCE
     end = time.monotonic() + limit
-    asked = time.monotonic()
     with activity(f"waiting for {what}"):
-        while not ready():
+        while True:
+            asked, why = time.monotonic(), ""
+            try:
+                if ready():
+                    return
+            except Unreadable as error:
+                why = f": {error}"
             now = time.monotonic()
             if now > end:
-                raise LabError(f"{what}: not after {limit:g} s")
+                raise LabError(f"{what}: not after {limit:g} s{why}")
             time.sleep(max(pause, RELIEF * (now - asked)))
-            asked = time.monotonic()

@@ -11,7 +11,7 @@ from kclab.seed import sandbox
 from kclab.settings import CACHE, CONTROL
 from kclab.shell import wait
 from live.changes import result, sh
-from live.clusters import own_lab, provide
+from live.clusters import own_lab
 from live.network_manifests_test import RESOURCES
 from live.ssh_site import APPLY, Site
 
@@ -52,7 +52,7 @@ class WithAddons(unittest.TestCase):
         return [each["action"] for each in done["plan"]], done["unlistedAddons"]
 
     def get(self, namespace, name, path="{.metadata.name}"):
-        return self.site.cluster.kubectl("-n", namespace, "get", name, "-o", f"jsonpath={path}").out
+        return self.site.cluster.read("-n", namespace, "get", name, "--ignore-not-found", "-o", f"jsonpath={path}")
 
 
 @real_servers.required
@@ -173,7 +173,6 @@ class NetworkAsAddon(WithAddons):
 
 class MetricsServer(WithAddons):
     def test_kubectl_top_answers(self):
-        provide("metrics-server")
         self.begin("livemetrics")
         self.control.exec(["ctr", "-n", "k8s.io", "images", "import", "-"], CACHE / METRICS_ARCHIVE).check()
         self.site.laptop.push(HERE / "metrics_server.yaml", "/root/metrics.yaml")

@@ -8,18 +8,19 @@ import unittest
 
 from kclab import web
 from kclab.cluster import Cluster, configured
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
 from live.changes import kcluster, result, sh
-from live.clusters import own_lab, provide
+from live.clusters import own_lab
 from live.guide import Guide
 from live.maintenance_test import LivedInCluster
 from live.protected_site import FROM_FILE, RESTORE
 from live.routed_site import FAR_MTU, RoutedSite, public
 from live.ssh_site import APPLY, FILE
 from live.tenants import WORKERS, Tenants, raise_version
+from live.traffic import assert_no_failure
 
 BALANCER = "127.0.0.1:7445"
 NEAR_WORKER, FAR_WORKER = WORKERS
@@ -68,7 +69,7 @@ class GrowingAcrossSubnets(unittest.TestCase):
         self.site.document["podNetwork"] = "vxlan"
         with self.site.dropping("ip saddr 192.168.2.0/24 udp dport 4789"):
             self.assertIn(f"{CONTROL}: its UDP port 4789 receives nothing from {FAR_WORKER},", self.site.refused())
-        self.assertNotIn("vxlan", sh(self.control, "ip link") + self.cluster.kubectl("get", "cm", "-A", "-oyaml").out)
+        self.assertNotIn("vxlan", sh(self.control, "ip link") + self.cluster.read("get", "cm", "-A", "-oyaml"))
 
     def test_04_the_running_cluster_moves_to_the_tunnel_and_keeps_its_pods(self):
         pods = self.site.run_workload(self.near)
@@ -179,7 +180,6 @@ class GrowingAcrossSubnets(unittest.TestCase):
 class TwoSubnets(LivedInCluster, Guide):
     @classmethod
     def setUpClass(cls):
-        provide(CURRENT)
         cls.site = site = RoutedSite(own_lab(cls, "livesubnets"), (*CONTROL_PLANES, *WORKERS), PREVIOUS)
         site.write()
 
@@ -242,7 +242,7 @@ class TwoSubnets(LivedInCluster, Guide):
         del streams["watch"]
         with self.tenants.clients(self.site.lab.node(FAR_WORKER), streams) as seen:
             self.site.drive(*words)
-        self.assert_no_failure(seen, *streams)
+        assert_no_failure(seen, *streams)
         self.assert_all_is_back()
 
     def test_4_an_upgrade_fails_no_request(self):

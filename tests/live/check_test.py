@@ -194,7 +194,7 @@ class DayOne(Checking):
             cls.cluster.equip(node)
 
     def leftovers(self):
-        return self.cluster.kubectl("-n", "kube-system", "get", "pod,service,job", "-l", "kcluster.dev/check").out
+        return self.cluster.read("-n", "kube-system", "get", "pod,service,job", "-l", "kcluster.dev/check")
 
     def interrupt_check(self, node, words, name):
         with subprocess.Popen(node.command(["kcluster", "check", *words]), stderr=subprocess.DEVNULL):

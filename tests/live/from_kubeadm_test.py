@@ -4,7 +4,8 @@ import json
 import re
 
 from kclab.cluster import configured
-from kclab.parts.versions import CONTAINERD, CURRENT, ENDED, FIRST_CLUSTER, PATH
+from kclab.parts.chosen import CURRENT
+from kclab.parts.versions import CONTAINERD, ENDED, FIRST_CLUSTER, PATH
 from kclab.settings import CACHE, CONTROL
 from kclab.shell import wait
 from live.changes import kcluster, result, sh
@@ -13,11 +14,13 @@ from live.ended import count_of_ended, make_short_lived
 from live.guide import Guide
 from live.old_site import OldSite
 from live.tenants import WORKERS, Tenants
+from live.traffic import Allowance, assert_no_failure, assert_stream
 from servers import repository
 
 KUBELETS = (ENDED[3], FIRST_CLUSTER, CURRENT)
 GATE = "PodLifecycleSleepAction"  # the tenants need it on v1.29, and v1.37 no longer has it
 FLAG = "--cloud-provider=external"  # which the API server loses in v1.33
+DNS_ROLLOUTS = Allowance("udp", 10 * len(PATH), "with one control plane, CoreDNS and kube-proxy roll out together")
 DNS_EDITS = {
     "hostAliases": [{"ip": "192.168.1.9", "hostnames": ["printer"]}],
     "dnsConfig": {"options": [{"name": "ndots", "value": "2"}]},
@@ -130,7 +133,8 @@ class FromKubeadm(Guide):
         ) as seen:
             plan, _ = self.follow(last)
 
-        self.assertEqual(seen["application"]["failures"], [])
+        assert_no_failure(seen, "application")
+        assert_stream(seen, "DNS", DNS_ROLLOUTS)
         self.assertEqual(site.versions() | site.server_versions(), {CURRENT})
         self.assertEqual(site.versions("containerRuntimeVersion"), {f"containerd://{CONTAINERD}"})
         self.assertEqual(len(re.findall(rf"{WORKERS[0]} +drain", "\n".join(plan))), len(KUBELETS))

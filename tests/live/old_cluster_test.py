@@ -1,8 +1,10 @@
 """Clusters of versions that have ended. from_kubeadm_test.py goes all the way; see also tests/fleet."""
 
+import re
 import unittest
 
-from kclab.parts.versions import CURRENT, ENDED, ETCD_OF, ETCDS_ON_PATH, FIRST_CLUSTER, PATH, PREBUILT
+from kclab.parts.chosen import CURRENT
+from kclab.parts.versions import ENDED, ETCD_OF, ETCDS_ON_PATH, FIRST_CLUSTER, PATH, PREBUILT
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
 from live.changes import kcluster, result, sh
@@ -75,7 +77,7 @@ class OldClusterOfOne(unittest.TestCase):
         self.assertIn("kubeadm.k8s.io/v1beta3", self.stored())
         self.site.drive(*ROLLBACK)
         self.assertEqual(self.site.versions() | self.site.server_versions(), {OLDEST})
-        self.assertEqual(sh(self.node, f"kubeadm upgrade diff {OLDEST} | grep '^[-+] ' || true"), "")
+        self.assertEqual(re.findall(r"(?m)^[-+] .*", sh(self.node, f"kubeadm upgrade diff {OLDEST}")), [])
 
     def test_5_its_backup_is_restored_onto_a_new_machine(self):
         self.kubectl("create", "configmap", "orders", "--from-literal=a=b").check()

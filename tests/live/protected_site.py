@@ -105,6 +105,7 @@ class ProtectedSite(Site):
         with subprocess.Popen(argv, stdout=subprocess.PIPE, text=True) as writer:
             try:
                 lines = [writer.stdout.readline() for _ in range(5)]
+                assert all(lines), "no write was acknowledged"
                 yield acknowledged
             finally:
                 sh(self.laptop, "touch /root/enough")

@@ -6,24 +6,29 @@ KCLUSTER_LIFE="7 8" runs those seeds in the long tests, and KCLUSTER_LIFE="upgra
 import json
 import os
 import time
-from collections import Counter
 
 from extent import long
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.shell import LabError, say, wait
-from life_steps import as_text, draw, parse, shortest
+from life_steps import as_text, assert_outcomes, draw, parse, shortest
 from live.changes import SUMS, install_haproxy, kcluster, result, sh, take_etcd_step
 from live.clusters import booted
 from live.life_operations import CommandError, KilledError, Operations
 from live.sequences import Sequences
 from live.tenants import Tenants
+from live.traffic import Allowance, assert_stream
 
 CHOSEN = os.environ.get("KCLUSTER_LIFE", "")
 STEPS = int(os.environ.get("KCLUSTER_LIFE_STEPS", "40"))
 SHORTENING_ATTEMPTS = int(os.environ.get("KCLUSTER_LIFE_ATTEMPTS", "12"))  # each one needs a new cluster
 JOIN_EVERY = 10
 FAILURES = (AssertionError, CommandError, LabError)
+
+
+def allowed_failures(steps):
+    restarts = sum(step.operation in ("restore", "undo", "network") for step in steps)
+    return Allowance("", 20 * restarts, "a restore or a new network may replace the application's pods")
 
 
 class Life:
@@ -33,13 +38,14 @@ class Life:
         self.test, self.cluster = test, test.cluster
         self.operations = Operations(test.control_planes)
         self.possible, self.in_backup, self.before_restores = {frozenset()}, {}, set()
-        self.outcomes, self.done = Counter(), []
+        self.outcomes, self.done = [], []
 
     def live(self, steps):
         """A killed step is continued only after the next one has run, so that they meet."""
         self.write_data(0)
         self.test.store_token()
         self.attempt(parse("backup")[0], 0)
+        self.test.assertEqual(self.outcomes.pop(), "succeeded", "the first backup")
         killed = None
         for number, step in enumerate(steps, 1):
             self.done.append(step)
@@ -81,7 +87,7 @@ class Life:
             self.possible = target
         for backup in self.operations.backups:
             self.in_backup.setdefault(backup, self.possible)
-        self.outcomes[outcome] += 1
+        self.outcomes.append(outcome)
         say(f"life {number}: {step} {outcome} in {time.monotonic() - began:.0f} s {detail}")
         return outcome != "killed"
 
@@ -140,7 +146,7 @@ class Life:
 class Living(Sequences):
     several = False
 
-    def run_life(self, steps):
+    def run_life(self, steps, outcomes=None):
         """On a new cluster. Returns the steps that ran and the failure, if there was one."""
         cls = type(self)
         name = f"livelife{os.getpid() % 100000}"
@@ -160,21 +166,27 @@ class Living(Sequences):
         Tenants.bring_images([cls.worker], [cls.worker])
         life = Life(self)
         try:
-            with cls.tenants.clients(cls.control, {"application": cls.tenants.application()}):
+            with cls.tenants.clients(cls.control, {"application": cls.tenants.application()}) as seen:
                 life.live(steps)
+            assert_outcomes(life.outcomes, outcomes)
+            assert_stream(seen, "application", allowed_failures(steps))
         except FAILURES as failure:
             say(sh(cls.control, "kcluster history"))
             return life.done, failure
         finally:
-            say(f"life: {len(life.done)} steps, {dict(life.outcomes)}")
+            say(f"life: {len(life.done)} steps, {' '.join(life.outcomes)}")
             cls.cluster.lab.down()
         return life.done, None
 
-    def assert_lives(self, steps, origin, attempts=0):
-        done, failure = self.run_life(steps)
+    def assert_lives(self, steps, origin, attempts=0, outcomes=None):
+        done, failure = self.run_life(steps, outcomes)
         if failure:
             done = shortest(done, lambda some: self.run_life(some)[1], attempts)
             raise AssertionError(f'{origin} fails; to repeat it: KCLUSTER_LIFE="{as_text(done)}"') from failure
+
+    def assert_sequence(self, steps, outcomes):
+        """A killed step has a second outcome, after that of the next step."""
+        self.assert_lives(parse(steps), "the fixed sequence", outcomes=outcomes.split())
 
     def assert_long_lives(self, seeds):
         words = CHOSEN.split() or seeds
@@ -188,29 +200,29 @@ class Living(Sequences):
 class ShortLife(Living):
     def test_commands_meet_others_that_were_killed(self):
         steps = "upgrade@8 encryption:enable encryption:enable restore:oldest@6 reconfigure:san rollback"
-        self.assert_lives(parse(steps), "the fixed sequence")
+        self.assert_sequence(steps, "killed refused continued succeeded killed refused continued succeeded")
 
 
 class RestoresAndUndos(Living):
     def test_watchers_notice_each_of_them(self):
         steps = "restore:oldest backup restore:newest restore:oldest undo"
-        self.assert_lives(parse(steps), "the fixed sequence")
+        self.assert_sequence(steps, "succeeded succeeded succeeded succeeded succeeded")
 
 
 class RestoresAcrossCaRotations(Living):
     def test_addons_and_tokens_follow_the_current_keys(self):
-        self.assert_lives(parse("restore:oldest rotate:all undo restore:oldest"), "the fixed sequence")
+        self.assert_sequence("restore:oldest rotate:all undo restore:oldest", "succeeded succeeded succeeded succeeded")
 
 
 class LifeOnAnyNetwork(Living):
     def test_the_tunnel_and_the_balancer_meet_a_rollback_a_rotation_and_an_older_backup(self):
         steps = "network:vxlan balancer@4 upgrade rollback rotate:cluster restore:oldest"
-        self.assert_lives(parse(steps), "the fixed sequence")
+        self.assert_sequence(steps, "succeeded killed succeeded continued succeeded succeeded succeeded")
 
 
 class UndoAfterRollback(Living):
     def test_data_of_the_newer_etcd_are_not_put_back(self):
-        self.assert_lives(parse("restore:oldest@10 upgrade rollback undo"), "the fixed sequence")
+        self.assert_sequence("restore:oldest@10 upgrade rollback undo", "killed refused continued refused succeeded")
 
 
 @long

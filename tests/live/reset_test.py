@@ -203,7 +203,7 @@ class Remove(unittest.TestCase):
         kept = self.control.exec([*remove, "--timeout", "5s"])
         self.assertEqual(kept.code, 1)
         self.assertRegex(kept.err, r"default/web-\S+: The disruption budget keep needs 2")
-        self.assertNotIn("unschedulable", self.cluster.kubectl("get", "node", "cka-worker1", "-o", "json").out)
+        self.assertNotIn("unschedulable", self.cluster.read("get", "node", "cka-worker1", "-o", "json"))
         struck = strike(self.control, [*remove, "--progress", "json"],
                         lambda event: "disruption budget" in event.get("text", ""), signal.SIGINT)
         self.assertEqual(struck.code, 130, struck.words)

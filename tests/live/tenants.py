@@ -8,14 +8,13 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from kclab import web
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.parts.images import CLIENT_ARCHIVE, CLIENT_TAG
 from kclab.parts.kubernetes import CLIENT
-from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import CACHE
 from kclab.shell import run, say, wait
 from live.changes import sh
-from live.clusters import provide
 from live.lived_in import CLAIM_SPEC, item, workload
 from live.protected_site import ProtectedSite
 from live.ssh_site import VIRTUAL_IP
@@ -23,6 +22,7 @@ from live.steady import WRITTEN_OBJECT
 
 WORKERS = ("cka-worker1", "cka-worker2")
 SHOP, POLICY = "shop", "policy"  # namespaces
+WORKLOADS = {"web", "queue", "db", "gate"}
 ADMISSION = "admissionregistration.k8s.io/v1"
 PAUSE_BEFORE_STOP = {"lifecycle": {"preStop": {"sleep": {"seconds": 3}}}}
 NEW_PODS = {"operations": ["CREATE"], "apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"]}
@@ -98,7 +98,6 @@ class Tenants:
 
     @staticmethod
     def bring_images(nodes, workers):
-        provide("client")
         for node in nodes:
             web.bring(node)
         for node in workers:
@@ -138,7 +137,8 @@ class Tenants:
 
     def unready(self):
         found = self.cluster.objects("deployments,statefulsets", "--all-namespaces")
-        return [
+        missing = WORKLOADS - {each["metadata"]["name"] for each in found}
+        return sorted(missing) + [
             each["metadata"]["name"]
             for each in found
             if each["status"].get("readyReplicas", 0) < each["spec"]["replicas"]
@@ -195,7 +195,6 @@ class Tenants:
 
 def lived_in_site(lab, control_planes, settings=""):
     """At the previous version, with all that its upgrade needs on the nodes."""
-    provide(CURRENT)
     site = ProtectedSite(lab, (*control_planes, *WORKERS), PREVIOUS)
     site.settings = settings
     if len(control_planes) > 1:

@@ -130,16 +130,34 @@ func resolve(s stream) func() error {
 	}
 }
 
-// Each event counts as a success, so its gap is how long a controller would have been blind.
+// Each event counts as a success, so its gap is how long a controller would have been blind. client-go
+// reconnects by itself, so a watch has failed only if it does not see a last write at the end.
 func watch(ctx context.Context, s stream, t *tally) {
-	source := cache.NewListWatchFromClient(connect(s).RESTClient(), "configmaps", "default",
+	client := connect(s)
+	source := cache.NewListWatchFromClient(client.RESTClient(), "configmaps", "default",
 		fields.OneTermEqualSelector("metadata.name", object))
-	_, informer := cache.NewInformerWithOptions(cache.InformerOptions{
+	store, informer := cache.NewInformerWithOptions(cache.InformerOptions{
 		ListerWatcher: source,
 		ObjectType:    &core.ConfigMap{},
 		Handler:       cache.ResourceEventHandlerFuncs{UpdateFunc: func(_, _ any) { t.count(nil) }},
 	})
-	informer.Run(ctx.Done())
+	stop := make(chan struct{})
+	defer close(stop)
+	go informer.Run(stop)
+	<-ctx.Done()
+
+	last, cancel := context.WithTimeout(context.Background(), 2*apiTimeout)
+	defer cancel()
+	mark := fmt.Sprint(time.Now().UnixNano())
+	patch := fmt.Appendf(nil, `{"data": {"watched": %q}}`, mark)
+	_, err := client.ConfigMaps("default").Patch(last, object, types.MergePatchType, patch, meta.PatchOptions{})
+	for ; err == nil; err = last.Err() {
+		if seen, found, _ := store.GetByKey("default/" + object); found && seen.(*core.ConfigMap).Data["watched"] == mark {
+			return
+		}
+		time.Sleep(interval)
+	}
+	t.count(fmt.Errorf("the watch did not see the last write: %w", err))
 }
 
 // A request that hangs does not hold up the next, unless it is a write: writes to one object that

@@ -18,10 +18,8 @@ const Masquerade kFour = masquerade("10.244.1.0/24", {"10.244.0.0/16", "224.0.0.
 const Masquerade kSix = masquerade("fd00:1:1::/64", {"fd00:1::/48", "ff00::/8"});
 
 void within(const std::function<void()>& work) {
-  if (PrivateNetwork::possible())
-    PrivateNetwork::within(work);
-  else
-    WARN("left out: a network of its own needs root");
+  if (!PrivateNetwork::possible()) FAIL("left out: a network of its own needs root");
+  PrivateNetwork::within(work);
 }
 
 }  // namespace
@@ -50,10 +48,7 @@ TEST_CASE("nft shows the rule as its author meant it") {
   within([] {
     write_masquerades({kFour});
     const auto listed = run_program({"nft", "list", "table", "ip", "kcluster"}, {}, {});
-    if (listed.exit == 127) {
-      WARN("left out: there is no nft here");
-      return;
-    }
+    if (listed.exit == 127) FAIL("left out: there is no nft here");
     INFO(listed.out << listed.err);
     CHECK(listed.out.find("type nat hook postrouting priority srcnat") != std::string::npos);
     CHECK(listed.out.find("ip saddr 10.244.1.0/24 ip daddr != 10.244.0.0/16 "

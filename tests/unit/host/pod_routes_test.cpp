@@ -12,10 +12,8 @@ namespace {
 PodRoute route(const char* pods, const char* via) { return {*parse_cidr(pods), *parse_ip(via)}; }
 
 void within(const std::function<void()>& work) {
-  if (PrivateNetwork::possible())
-    PrivateNetwork::within(work);
-  else
-    WARN("left out: a network of its own needs root");
+  if (!PrivateNetwork::possible()) FAIL("left out: a network of its own needs root");
+  PrivateNetwork::within(work);
 }
 
 // A route by another hand: the same, with protocol static.

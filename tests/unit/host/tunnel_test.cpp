@@ -26,10 +26,7 @@ Tunnel tunnel_with_nodes(bool over_ipv6, int count) {
 }  // namespace
 
 TEST_CASE("the kernel takes a tunnel, follows its nodes, and lets it go") {
-  if (!PrivateNetwork::possible()) {
-    WARN("left out: a network of its own needs root");
-    return;
-  }
+  if (!PrivateNetwork::possible()) FAIL("left out: a network of its own needs root");
   const bool over_ipv6 = GENERATE(false, true);
   PrivateNetwork::within([&] {
     const auto small = tunnel_with_nodes(over_ipv6, 2), large = tunnel_with_nodes(over_ipv6, 1500);
