@@ -106,6 +106,12 @@ class Quorum(FleetTest):
                 run = self.fleet.run(*CASES[name].words, fault=lose_machine(call, "c3"))
                 self.assertEqual((name, run.struck, run.exit != 0, run.incidents), (name, True, True, []))
 
+    def test_no_control_plane_reboots_without_a_quorum_to_spare(self):
+        self.fleet.write("c3", "/etc/kubernetes/manifests/etcd.yaml", "")
+        run = self.fleet.run("reboot", "--yes")
+        self.assertIn("etcd cannot restart now", run.error)
+        self.assertEqual([name for name in self.fleet.names if self.fleet.machines()[name]["boots"]], [])
+
 
 class Cordons(FleetTest):
     def test_a_users_cordon_outlasts_every_drain(self):

@@ -131,6 +131,11 @@ class Impact(FleetTest):
         self.assertRegex(self.refused(*APPLY), "(?s)PodDisruptionBudget default/web: .*no eviction.*--force")
         self.assertIn("allows no eviction", self.fleet.run(*APPLY, "--force", "--dry-run").check().out)
 
+    def test_such_a_budget_is_refused_by_every_drain(self):
+        self.block()
+        for words, where in ((REBOOT, "laptop"), (("node", "remove", "w1"), "c1")):
+            self.assertIn("PodDisruptionBudget default/web: it needs 2 of 2 pods", self.refused(*words, on=where))
+
     def test_a_hook_before_the_drain_may_relax_it(self):
         self.block()
         self.fleet.file["hooks"] = [{"name": "scale", "when": "beforeDrain", "run": "scale-up"}]

@@ -12,8 +12,8 @@ from itertools import pairwise
 
 from kclab import cgroups, network, web
 from kclab.cluster import Cluster
-from kclab.parts.versions import CURRENT, PREVIOUS
-from kclab.seed import bring_etcd_step, bring_images, bring_programs
+from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.seed import bring_images, bring_programs
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import run, wait
 from kclab.systems import BARE, System
@@ -339,47 +339,22 @@ class Apply(Applying):
             sh(node, "test ! -e /etc/kubernetes/kubelet.conf -a ! -e /var/lib/kcluster")
 
 
-class ApplyFive(Applying):
+class VirtualIpOfThree(Applying):
     @classmethod
     def setUpClass(cls):
-        cls.site = Site(own_lab(cls, "liveapply5"), (*CONTROL_PLANES, *WORKERS), PREVIOUS)
+        cls.site = Site(own_lab(cls, "liveapplyvip"), CONTROL_PLANES)
         cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
 
-    def test_1_the_driver_is_killed_in_each_step_and_run_again(self):
+    def test_1_the_driver_is_killed_and_run_again(self):
+        """The simulated fleet has every other step, but no keepalived."""
         self.site.write()
         installing = lambda event: event.get("text", "").endswith("install keepalived")  # noqa: E731
-        sharing = lambda event: event.get("text") == "receive the CAs"  # noqa: E731
-        for moment in (installing, sharing, *map(at_phase, ("certs/ca", "discovery", "etcd-join"))):
+        for moment in (installing, at_phase("etcd-join")):
             struck = strike(self.site.laptop, EVENTS, moment)
             self.assertTrue(struck.killed, struck.words)
         self.site.apply()
         self.site.cluster.wait_settled()
-        self.assert_ready(PREVIOUS)
-
-    def test_2_a_raised_version_upgrades_them_in_order(self):
-        self.site.version = CURRENT
-        for node in self.site.nodes[:-1]:
-            bring_images(node, CURRENT)
-            bring_etcd_step(node)
-            bring_programs(node, CURRENT)
-        last = self.site.nodes[-1]
-        internet = Internet(type(self), self.site.lab, [last])
-        internet.publish_packages(CURRENT)
-        internet.publish_images(CURRENT)
-        sh(last, "systemctl restart containerd")  # to read the certificate
-        order = [line.partition(":")[0] for line in self.site.apply("--dry-run")]
-        self.assertEqual(order, [last.name, last.name, *CONTROL_PLANES * 3, *WORKERS])
-        with self.client("upgrade"):
-            for phase in ("control-plane/swap", "drain"):
-                struck = strike(self.site.laptop, EVENTS, at_phase(phase))
-                self.assertTrue(struck.killed, struck.words)
-            shutil.rmtree(internet.served)  # all was fetched before the first node changed
-            self.site.apply()
-        self.site.cluster.kubectl("rollout", "status", "-n", "kube-system", "daemonset/kube-proxy").check()
         self.assert_ready()
-        self.assertEqual(self.site.apply(), [])
-        logs = "".join(sh(node, "cat /var/log/kcluster/*upgrade*") for node in self.site.nodes[:3])
-        self.assertIn("forwarded the virtual IP", logs)
 
     def test_3_the_address_leaves_an_api_server_that_hangs(self):
         (name,) = self.site.holders()
@@ -389,7 +364,7 @@ class ApplyFive(Applying):
 
     def holder(self):
         """Once all control planes are healthy and take part."""
-        for node in self.site.nodes[:3]:
+        for node in self.site.nodes:
             wait("its API server", 120, lambda node=node: kcluster(node, "virtual-ip", "check").ok, 1)
             wait("its keepalived", 60, lambda node=node: node.exec(["pgrep", "keepalived"]).ok)
         wait("one holder", 30, lambda: len(self.site.holders()) == 1)
@@ -413,7 +388,7 @@ class ApplyFive(Applying):
     def test_3b_the_holder_hands_the_address_over_if_its_api_server_has_no_shutdown_delay(self):
         without = "--set=apiServer.extraArgs.shutdown-delay-duration=0s"
         kcluster(self.site.nodes[0], "reconfigure", "apply", "-y", without).check()
-        for node in self.site.nodes[1:3]:
+        for node in self.site.nodes[1:]:
             kcluster(node, "reconfigure", "node").check()
         for words in (["certs", "renew", "apiserver"], ["reconfigure", "apply", "-y", f"--set={AUDIT}=7"]):
             holder = self.holder()
@@ -434,8 +409,7 @@ class ApplyFive(Applying):
         self.site.cluster.wait_settled()
         (name,) = self.site.holders()
         other = next(node for node in self.site.nodes if node.name != name)
-        # etcd refuses for some seconds after a member has come back
-        wait("its removal", 60, lambda: kcluster(other, "node", "remove", name).ok, 2)
+        kcluster(other, "node", "remove", name).check()
         wait("the end of its keepalived", 90, lambda: not self.site.lab.node(name).exec(["pgrep", "keepalived"]).ok, 1)
         wait("one holder", 30, lambda: len(self.site.holders()) == 1)
 

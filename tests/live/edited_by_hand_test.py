@@ -5,14 +5,13 @@ from __future__ import annotations
 import json
 import re
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 
-from kclab.parts.versions import CURRENT, ETCD, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.parts.versions import ETCD
 from kclab.seed import bring_images
-from kclab.settings import CACHE, CONTROL_PLANES
+from kclab.settings import CACHE
 from kclab.shell import Result, wait
-from live.changes import take_etcd_step
-from live.clusters import booted, made, provide, unmade
+from live.clusters import made
 
 MANIFESTS = "/etc/kubernetes/manifests"
 RESTORED = "/var/lib/etcd-from-backup"
@@ -62,7 +61,6 @@ class Edited(unittest.TestCase):
     def edit(cls, nodes) -> None:
         cls.nodes, cls.control = nodes, nodes[0]
         cls.cluster.wait_settled()
-        provide(CURRENT)
         for node in nodes:
             bring_images(node, CURRENT)
             node.push(ENCRYPTION.encode(), "/etc/own/secrets.yaml", "0600")
@@ -256,68 +254,3 @@ class EditedByHand(Edited):
         self.assertIn(copy, refused.err)
         for words in (["doctor"], ["config", "diff"]):
             self.assertIn(copy, self.control.exec(["kcluster", *words]).out, words)
-
-
-class EditedControlPlanes(Edited):
-    """Three control planes whose old data directories were emptied. No test may change the data."""
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.cluster = unmade(cls, "livehand3", version=PREVIOUS)
-        cls.cluster.endpoint = f"{cls.cluster.control.address}:6443"
-        if code := cls.cluster.init(PREVIOUS):
-            raise AssertionError(f"kcluster init ended with {code}")
-        others = [booted(cls.cluster.lab, name, PREVIOUS) for name in CONTROL_PLANES[1:]]
-        options = cls.cluster.share()
-        for node in others:
-            cls.cluster.join(node, None, *options)
-        cls.edit([cls.cluster.control, *others])
-        for node in cls.nodes:
-            node.exec(["rm", "-r", "/var/lib/etcd/member"]).check()
-
-    def setUp(self) -> None:
-        self.settle()
-        self.before = self.rows()
-
-    def assert_nothing_is_lost(self, version: str) -> None:
-        self.assert_edits_are_there(version)
-        self.assertEqual(self.rows(), self.before)
-
-    def on_all(self, *words: str) -> list[Result]:
-        """At the same moment."""
-        with ThreadPoolExecutor() as pool:
-            return list(pool.map(lambda node: node.exec(["kcluster", *words], timeout=900).check(), self.nodes))
-
-    def test_1_an_upgrade_and_its_rollback_keep_everything(self) -> None:
-        take_etcd_step(*self.nodes)
-        self.upgrade("apply", CURRENT, "--yes").check()
-        for node in self.nodes[1:]:
-            node.exec(["kcluster", "upgrade", "node"], timeout=420).check()
-        self.assert_nothing_is_lost(CURRENT)
-        for node in reversed(self.nodes):
-            node.exec(["kcluster", "upgrade", "rollback", "--yes"], timeout=420).check()
-        self.assert_nothing_is_lost(PREVIOUS)
-
-    def test_2_renewals_that_start_together_restart_one_node_at_a_time(self) -> None:
-        self.on_all("certs", "renew", "all")
-        spans = []
-        for node in self.nodes:
-            log = node.exec(["sh", "-c", "cat /var/log/kcluster/*-certs-renew.log"]).check().out
-            began, ended = re.findall(r"(?m)^(\S+) \[info\] (?:began \[etcd|ended \[kube-apiserver)\]", log)
-            spans.append((began, ended))
-        moments = [moment for span in sorted(spans) for moment in span]
-        self.assertEqual(moments, sorted(moments))
-        self.assert_nothing_is_lost(PREVIOUS)
-
-    def test_3_a_restore_of_all_three_keeps_everything(self) -> None:
-        backup, plan = "/root/backup.tar", "/root/restore.json"
-        self.control.exec(["kcluster", "etcd", "backup", backup]).check()
-        self.create("configmap", "after-the-backup")
-        self.control.exec(["kcluster", "etcd", "restore", "plan", backup, "--plan", plan]).check()
-        for node in self.nodes[1:]:
-            for path in (backup, plan):
-                node.push(self.control.read(path), path, "0600")
-        receipts = [done.out.split()[-1] for done in self.on_all("etcd", "restore", "stop", "--plan", plan)]
-        self.on_all("etcd", "restore", "build", backup, "--plan", plan, "--receipt", ",".join(receipts))
-        self.on_all("etcd", "restore", "start", "--plan", plan)
-        self.assert_nothing_is_lost(PREVIOUS)

@@ -1,18 +1,18 @@
 """Maintenance of a lived-in cluster: who notices it, and what is refused. See also tests/fleet/workloads_test.py."""
 
 import json
-import re
 import unittest
 from functools import partial
 
 from kclab.cluster import Cluster
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
-from live.changes import kcluster, result, sh
+from live.changes import result, sh
 from live.clusters import own_lab
 from live.protected_site import FROM_FILE
 from live.ssh_site import APPLY
-from live.tenants import NEW_PODS, POLICY, SHOP, WORKERS, application, budget, lived_in_site, policy, raise_version
+from live.tenants import NEW_PODS, POLICY, SHOP, WORKERS, application, lived_in_site, policy, raise_version
+from live.traffic import assert_no_failure
 
 DNS = "k8s-app=kube-dns"
 REBOOT = ["reboot", *FROM_FILE, "--yes"]
@@ -23,13 +23,6 @@ class LivedInCluster(unittest.TestCase):
 
     def clients(self):
         return self.tenants.clients(self.site.nodes[-1], self.tenants.streams(self.site))
-
-    def assert_no_failure(self, seen, *names):
-        """etcd can drop a write that arrives while its leader changes, and nothing repeats a lost datagram."""
-        unavoidable = r"etcdserver:|raft proposal|read udp .* timeout"
-        failures = [f"{name}: {each}" for name in names for each in seen[name]["failures"]]
-        self.assertEqual([each for each in failures if not re.search(unavoidable, each)][:5], [])
-        self.assertTrue(all(seen[name]["requests"] for name in names))
 
     def assert_all_is_back(self):
         """At once: the command has waited for it."""
@@ -60,14 +53,6 @@ class MaintenanceOfThree(LivedInCluster):
         stops = {each["node"]: each["stops"] for each in status["singlePointsOfFailure"]}
         self.assertEqual((stops[CONTROL], status["warnings"]), (["the API"], []))
         self.assertIn("StatefulSet shop/db", stops[WORKERS[0]])
-
-    def test_2_a_budget_that_allows_nothing_is_refused_by_every_drain(self):
-        self.tenants.create(SHOP, budget("web", maxUnavailable=0))
-        self.addCleanup(self.kubectl, "-n", SHOP, "delete", "pdb", "web")
-        self.kubectl("-n", SHOP, "wait", "pdb/web", "--for=jsonpath={.status.expectedPods}=2").check()
-        says = "PodDisruptionBudget shop/web: it needs 2 of 2 pods"
-        self.assertIn(says, self.refusal(*REBOOT))
-        self.assertIn(says, kcluster(self.site.nodes[0], "node", "remove", self.tenants.nodes_of("app=web")[0]).err)
 
     def test_3_a_policy_that_would_refuse_the_replacements_is_named(self):
         self.tenants.create(SHOP, *policy("limits", SHOP, "has(object.spec.containers[0].resources.limits)"))
@@ -117,7 +102,7 @@ class MaintenanceOfThree(LivedInCluster):
         (only,) = done["impact"]
         self.assertEqual((only["object"], only["nodes"]), ("StatefulSet shop/db", [WORKERS[0]]))
         self.assertIn("no other node has its local volume", only["effect"])
-        self.assert_no_failure(seen, "application")
+        assert_no_failure(seen, "application", "watch")
         self.assertNotRegex(json.dumps(seen["writes to the endpoint"]), "forbidden|refused")
         self.assertNotIn("kcluster-api-hold", sh(self.site.nodes[0], "iptables-save"))
         self.assert_all_is_back()
@@ -129,7 +114,7 @@ class MaintenanceOfThree(LivedInCluster):
             (step,) = self.site.apply("--skip-check")
         self.assertIn(f"{WORKERS[1]}: drain, ", step)
         self.assertIn('"static"', sh(self.site.lab.node(WORKERS[1]), "cat /var/lib/kubelet/cpu_manager_state"))
-        self.assert_no_failure(seen, "application")
+        assert_no_failure(seen, "application")
 
     def test_8_a_kubelet_that_keeps_exiting_gets_its_old_settings_back(self):
         self.site.document["kubelet"][0]["settings"]["reservedSystemCPUs"] = "999"
@@ -139,7 +124,7 @@ class MaintenanceOfThree(LivedInCluster):
 
 
 class MaintenanceOfFive(LivedInCluster):
-    API = ("writes to the endpoint", "writes to the Service")
+    API = ("writes to the endpoint", "writes to the Service", "watch")
 
     @classmethod
     def setUpClass(cls):
@@ -153,7 +138,7 @@ class MaintenanceOfFive(LivedInCluster):
         holders = self.site.holders()
         with self.clients() as seen:
             self.site.drive("certs", "renew", "all", *FROM_FILE)
-        self.assert_no_failure(seen, "application", "DNS", *self.API)
+        assert_no_failure(seen, "application", "DNS", *self.API)
         self.assertEqual(self.site.holders(), holders)
         self.assert_nothing_is_forwarded()
 
@@ -161,7 +146,7 @@ class MaintenanceOfFive(LivedInCluster):
         raise_version(self.site)
         with self.clients() as seen:
             self.site.drive(*APPLY)
-        self.assert_no_failure(seen, "application", "DNS", *self.API)
+        assert_no_failure(seen, "application", "DNS", *self.API)
         self.assert_all_is_back()
         self.assert_nothing_is_forwarded()
         self.assertEqual(self.site.apply("--dry-run"), [])
@@ -173,7 +158,7 @@ class MaintenanceOfFive(LivedInCluster):
         del self.site.machines[witness.name]
         with self.clients() as seen:
             self.site.drive(*REBOOT)
-        self.assert_no_failure(seen, "application", "DNS", "writes to the Service")
+        assert_no_failure(seen, "application", "DNS", "writes to the Service", "watch")
         self.assert_all_is_back()
 
     def test_3_the_api_and_dns_outlive_the_power_of_each_machine(self):

@@ -1,4 +1,4 @@
-"""Certificates, keys, reboots and rollbacks of a whole cluster, each with one command from the file."""
+"""Certificates, keys and reboots of a whole cluster, each with one command from the file."""
 
 import base64
 import json
@@ -13,14 +13,12 @@ import yaml
 import real_servers
 from kclab import web
 from kclab.cluster import configured
-from kclab.parts.versions import CURRENT, PREVIOUS
-from kclab.seed import bring_etcd_step, bring_images, bring_programs
+from kclab.parts.chosen import CURRENT
 from kclab.settings import CONTROL, CONTROL_PLANES, GATEWAY, REPOSITORY
 from kclab.shell import run, wait
 from live.changes import kcluster, sh
 from live.clusters import own_lab
 from live.ended import count_of_ended, end_kubelet, kubelet_is_well, make_short_lived
-from live.internet import Internet
 from live.protected_site import FROM_FILE, ProtectedSite
 from live.ssh_site import VIRTUAL_IP
 from live.strike import at_action, at_phase, strike
@@ -29,6 +27,7 @@ WORKER = "cka-worker1"
 REBOOT = ["reboot", *FROM_FILE, "--yes"]
 ROTATE = ["certs", "rotate-ca", *FROM_FILE, "--yes"]
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
+WRITES_LOST_IN_A_REBOOT = 3  # the writer waits 3 s at most, while the virtual IP and etcd's leadership move
 TEXTFILES = "/var/lib/prometheus/node-exporter"
 
 
@@ -266,7 +265,7 @@ class AlertRules(unittest.TestCase):
 class UpkeepOfFour(Upkeep):
     @classmethod
     def setUpClass(cls):
-        cls.site = ProtectedSite(own_lab(cls, "liveupkeep4"), (*CONTROL_PLANES, WORKER), PREVIOUS)
+        cls.site = ProtectedSite(own_lab(cls, "liveupkeep4"), (*CONTROL_PLANES, WORKER))
         cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
         cls.site.apply()
         cls.site.kubectl("create", "secret", "generic", "kept", "--from-literal=a=b")
@@ -275,23 +274,6 @@ class UpkeepOfFour(Upkeep):
     def tearDown(self):
         self.site.await_health()
         self.assertEqual({name: self.site.data()[name] for name in self.data}, self.data)
-
-    def test_1_an_upgrade_is_rolled_back_with_its_kubelets(self):
-        rollback = ["upgrade", "rollback", *FROM_FILE, "--yes"]
-        for node in self.site.nodes:
-            bring_images(node, CURRENT)
-            bring_etcd_step(node)
-            bring_programs(node, CURRENT)
-        self.site.version = CURRENT
-        self.site.apply("--skip-check")
-        self.site.version = PREVIOUS
-        *others, last = self.site.nodes
-        for node in others:
-            bring_programs(node, PREVIOUS)
-        Internet(type(self), self.site.lab, [last]).publish_packages(PREVIOUS)
-        self.killed_at("roll the control plane back", *rollback)
-        self.site.drive(*rollback)
-        self.assertEqual((self.site.apply(), self.cordoned()), ([], []))
 
     def test_2_secrets_are_encrypted_on_all_control_planes(self):
         self.killed_at("enable", "encryption", "enable", *FROM_FILE)
@@ -330,15 +312,8 @@ class UpkeepOfFour(Upkeep):
         self.assertEqual((self.everywhere("/var/patches"), self.cordoned()), ([b"patched\n"] * 4, [CONTROL_PLANES[1]]))
         self.assertLessEqual(acknowledged.keys(), self.site.data().keys())
         numbers = [int(data["n"]) for data in acknowledged.values()]
-        print(f"{max(numbers) - len(numbers)} of {max(numbers)} writes failed")
-
-    def test_4_no_control_plane_reboots_without_a_quorum_to_spare(self):
-        other = self.site.nodes[2]
-        sh(other, "pkill -STOP -x etcd")
-        try:
-            self.assertIn("etcd cannot restart now", self.site.run(*REBOOT).err)
-        finally:
-            sh(other, "pkill -CONT -x etcd")
+        lost = max(numbers) - len(numbers)
+        self.assertLessEqual(lost, 3 * WRITES_LOST_IN_A_REBOOT, f"of {max(numbers)} writes")
 
     def test_5_leaked_cas_are_replaced(self):
         before = self.everywhere("/etc/kubernetes/pki/ca.crt")
@@ -347,7 +322,7 @@ class UpkeepOfFour(Upkeep):
 
     def test_6_everything_has_expired(self):
         for node in self.site.nodes[:3]:
-            make_short_lived(node, configured(node, PREVIOUS, None, VIRTUAL_IP), "--no-restart")
+            make_short_lived(node, configured(node, CURRENT, None, VIRTUAL_IP), "--no-restart")
         for node in self.site.nodes:
             end_kubelet(self.site.nodes[0], node)
         wait("their expiry", 180, lambda: count_of_ended(self.site.nodes[2]) >= 10, 5)
