@@ -5,7 +5,7 @@ from collections.abc import Callable
 from statistics import median
 
 from kclab import Lab
-from kclab.parts.versions import CURRENT
+from kclab.parts.chosen import CURRENT
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
 from live.changes import sh

@@ -9,8 +9,9 @@ from statistics import median
 from typing import Optional
 
 from compare import oracle
+from kclab.settings import KUBERNETES
 
-TOOLS: dict[str, Path] = {"kcluster": oracle.KCLUSTER, "kubeadm": oracle.kubeadm()}
+TOOLS: dict[str, Path] = {"kcluster": oracle.KCLUSTER, "kubeadm": oracle.kubeadm(KUBERNETES)}
 HEADER = f"{'':<10}{'kcluster':>12}{'kubeadm':>12}{'ratio':>8}{'to reach':>10}   spread (min to max)"
 
 

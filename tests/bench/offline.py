@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import tempfile
 import time
 from pathlib import Path
@@ -9,6 +10,7 @@ from statistics import median
 
 from bench.usage import usage
 from compare import oracle
+from kclab.settings import KUBERNETES
 
 CONFIG = oracle.ROOT / "tests" / "compare" / "configs" / "plain.yaml"
 PATCHES = oracle.ROOT / "tests" / "compare" / "patches"
@@ -27,7 +29,7 @@ def version_memory(tool: Path) -> float:
 def _phases(tool: Path, phases: list[str]) -> float:
     with tempfile.TemporaryDirectory() as scratch:
         root = Path(scratch, "root")
-        oracle.make_root(root, CONFIG.read_text(), PATCHES)
+        oracle.make_root(root, re.sub(r"(kubernetesVersion:).*", rf"\1 {KUBERNETES}", CONFIG.read_text()), PATCHES)
         began = time.perf_counter()
         oracle.run_phases(tool, root, phases)
         return time.perf_counter() - began

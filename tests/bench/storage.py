@@ -168,8 +168,6 @@ def _line(case: _Case, etcd: Etcd, megabytes: int, rounds: int) -> str:
 def compare(names: Sequence[str], sizes: Sequence[int], rounds: int) -> None:
     """Prints a line for each case and size. To reach: 1.0 of the tools' time, a restore 1.3 of the copy's,
     64 MB resident."""
-    subprocess.run(["cmake", "--build", "--preset", "release", "--target", "restore_alone"], cwd=oracle.ROOT,
-                   check=True, capture_output=True)
     print(HEADER, flush=True)
     for megabytes in sizes:
         if shutil.disk_usage(tempfile.gettempdir()).free < megabytes * 1_000_000 * TAKEN:

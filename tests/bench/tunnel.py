@@ -1,7 +1,6 @@
-"""The built-in network: its throughput between pods, which needs iperf3 on this machine, and its service's cost."""
+"""The built-in network: its throughput between pods, and its service's cost."""
 
 import json
-import shutil
 import subprocess
 import time
 from ipaddress import ip_network
@@ -12,7 +11,7 @@ from bench.changes import fresh_lab
 from bench.large import IDLE_SECONDS, IMAGES, SERVICE, service_usage
 from kclab import web
 from kclab.cluster import Cluster
-from kclab.shell import LabError, run, wait
+from kclab.shell import run, wait
 from live.changes import sh
 from live.clusters import booted
 
@@ -96,8 +95,6 @@ def _usage_with(cluster, count):
 
 
 def throughput(rounds):
-    if not shutil.which("iperf3"):
-        raise LabError("the case tunnel needs iperf3", "apt-get install iperf3")
     with fresh_lab() as lab:
         cluster = Cluster(lab, booted(lab))
         cluster.init()

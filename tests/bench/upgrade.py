@@ -18,7 +18,7 @@ from bench.component_watch import COMPONENTS, now
 from bench.measure import TOOLS
 from kclab import Lab, Node
 from kclab.cluster import Cluster, configured
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images, seed
 from kclab.settings import CACHE
 from kclab.shell import wait

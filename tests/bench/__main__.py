@@ -1,0 +1,104 @@
+"""Times kcluster against kubeadm, and etcd's own tools, in turn on this machine:
+tests/bench/run [--rounds N] [--kubernetes newest|prebuilt] [--sizes MB,MB…] [CASE…]
+
+Each case runs both tools one after the other, N times (5), and prints the medians and their ratio
+beside the ratio to be reached. These machines are shared: only a ratio taken in turn means anything.
+join-asks and cp-asks count requests to API servers by their audit logs, not seconds.
+"""
+
+import argparse
+import sys
+
+from bench import addons, changes, check, join, large, live, maintenance, node, offline, recovery, simulated, storage, upgrade
+from bench import tunnel, upgrade_path
+from bench.measure import HEADER, Case, binary_line, compare
+from kclab import host, progress
+from kclab.jobs import build_parts, build_preset
+from kclab.parts.chosen import CURRENT, NAME, NEWEST, PREVIOUS, VERSIONS, node_parts
+from kclab.settings import CACHE
+from kclab.shell import LabError
+
+# name, unit, one measurement of a tool, ratio to be reached
+CASES = [
+    Case("version", "ms", offline.version_time, 0.5),
+    Case("memory", "MB", offline.version_memory, 0.5),
+    Case("certs", "s", offline.certificates, None),
+    Case("offline", "s", offline.offline_phases, None),
+    Case("join-new", "s", join.after_init, 0.3),
+    Case("join", "s", join.worker, 0.3),
+    Case("join-asks", "", join.worker_requests, None),
+    Case("join-cp", "s", join.control_plane, 0.8),
+    Case("cp-asks", "", join.control_plane_requests, None),
+    Case("reset", "s", join.reset, 0.3),
+    Case("reset-cp", "s", join.reset_control_plane, 0.3),
+    Case("renew", "s", node.renew, None),
+    Case("images", "ms", node.images, None),
+    Case("upgrade", "s", upgrade.apply, 0.1),
+]
+# Cases that make their own lines, of that many rounds.
+ENDS = {"init": live.init, "pull": live.pull, "large": large.cluster,
+        "bound": live.bound, "join-bound": join.bound, "reset-bound": join.reset_bound, "many": join.many,
+        "doctor": node.doctor, "upgrade-parts": upgrade.parts, "reconfigure": changes.reconfigure,
+        "apply": changes.apply, "driver": changes.driver, "check": check.check,
+        "many-machines": check.many_machines, "upload": recovery.upload, "recover": recovery.recover,
+        "addons": addons.unchanged_plan, "simulated": simulated.upgrade, "upgrade-path": upgrade_path.three_minors,
+        "tunnel": tunnel.throughput,
+        "maintenance": maintenance.one_control_plane, "maintenance-ha": maintenance.three_control_planes}
+
+# Groups of components that cases need beyond nodes of two versions.
+PARTS = {"maintenance": "client", "maintenance-ha": "client", "upgrade-path": "path", "recover": "etcd-tools"}
+PARTS |= dict.fromkeys(storage.NAMES, "etcd-tools")
+NEWEST_ONLY = ("maintenance", "maintenance-ha", "upgrade-path")
+TARGETS = {"simulated": "simulated_fleet", **dict.fromkeys(storage.NAMES, "restore_alone")}
+
+
+def prepare(names: list[str]) -> None:
+    """Nothing is compiled once the measuring has begun."""
+    host.prepare()
+    host.provide(["iperf3"] * ("tunnel" in names))
+    parts = [*node_parts(CURRENT, PREVIOUS), *dict.fromkeys(PARTS[name] for name in names if name in PARTS)]
+    with build_parts(parts, CACHE / "log") as components:
+        for target in ("kcluster", *(TARGETS[name] for name in names if name in TARGETS)):
+            with build_preset("release", CACHE / "log", target=target) as build:
+                build.check()
+        components.check()
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="tests/bench/run", allow_abbrev=False, description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--sizes", default=",".join(map(str, storage.SIZES)), metavar="MB,MB…",
+                        help="of the databases of backup, verify and restore (%(default)s)")
+    parser.add_argument("--kubernetes", choices=VERSIONS, help="default: the newest if it is in the cache")
+    every = [*(case.name for case in CASES), *ENDS, *storage.NAMES]
+    parser.add_argument("cases", nargs="*", metavar="CASE", help=", ".join(every))
+    chosen = parser.parse_args()
+    possible = [name for name in every if NAME == NEWEST or name not in NEWEST_ONLY]
+    for name in chosen.cases:
+        if name not in possible:
+            parser.error(f"the case {name} needs --kubernetes newest" if name in every else f'there is no case "{name}"')
+    names = chosen.cases or possible
+    progress.report_when_quiet(60)
+    prepare(names)
+    if not chosen.cases and possible != every:
+        print(f"left out without --kubernetes newest: {', '.join(NEWEST_ONLY)}")
+    print(f"Kubernetes {CURRENT}, upgrades from {PREVIOUS}")
+    print(binary_line(), HEADER, sep="\n", flush=True)
+    for case in CASES:
+        if case.name in names:
+            print(compare(case, chosen.rounds), flush=True)
+    for name, line in ENDS.items():
+        if name in names:
+            print(line(chosen.rounds), flush=True)
+    if any(name in names for name in storage.NAMES):
+        storage.compare(names, [int(size) for size in chosen.sizes.split(",")], chosen.rounds)
+    return 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except LabError as error:
+        sys.exit(f"error: {error}\n  try: {error.remedy}" if error.remedy else f"error: {error}")
+    finally:
+        join.settled.end()
