@@ -71,7 +71,7 @@ endforeach()
 
 with_parts(with_etcd tests/etcd phases snapshot)
 file(GLOB simulator_sources CONFIGURE_DEPENDS tests/fleet/simulator/*.cpp)
-add_executable(simulated_fleet EXCLUDE_FROM_ALL)  # for tests/fleet, which runs the optimized code
+add_executable(simulated_fleet EXCLUDE_FROM_ALL)  # for tests/fleet
 add_sources(simulated_fleet ${simulator_sources})
 target_link_libraries(simulated_fleet PRIVATE cli settings)
 reuse_precompiled(simulated_fleet often_read)

@@ -29,6 +29,19 @@ if [ "$(id -u)" = 0 ] && [ ! -O "$repository" ]; then
   trap '[ ! -d "$repository/build" ] || chown -R --from=0 --reference="$repository" "$repository/build"' EXIT
 fi
 
+# announce PROGRAM MINUTES-AT-FIRST MINUTES-LATER: says how long the command takes, before and after it has built that
+# program. The figures are those of docs/testing.md.
+announce() {
+  [ -z "${KCLUSTER_ANNOUNCED:-}" ] || return 0 # before rerun_in_debian12
+  export KCLUSTER_ANNOUNCED=1
+  if compgen -G "$KCLUSTER_CACHE/stamp/coredns-*" >/dev/null &&
+    [[ -e $repository/build/fast/$1 || -e $repository/build/debian12/fast/$1 ]]; then
+    echo "This takes about $3 min on 2 cores, plus the time to compile what has changed." >&2
+  else
+    echo "The first run installs and compiles what it needs: about $2 min on 2 cores, twice that on an older CPU." >&2
+  fi
+}
+
 is_debian12() { grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release; }
 
 # rerun_in_debian12 ARGUMENT...: runs the calling script there instead, and exits with its status.

@@ -1,7 +1,7 @@
 """Every command, by its effect. A new one fails tests/cli/laws_test.py until it is listed here, and one that changes
 a node or the cluster then runs under the laws of tests/live/laws_test.py."""
 
-from kclab.parts.versions import CURRENT
+from kclab.parts.chosen import CURRENT
 
 # They change neither a node's set-up nor the cluster; some fetch or write what they are asked for.
 ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, check, doctor, audit, etcd members,

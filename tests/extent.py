@@ -6,4 +6,4 @@ import unittest
 ALL = bool(os.environ.get("KCLUSTER_TEST_ALL"))
 # In CI a skipped test counts as failed, unless its reason begins with this.
 OPTIONAL = "optional: "
-long = unittest.skipUnless(ALL, f"{OPTIONAL}it runs in a shard's SUITE-all, or with scripts/test --all")
+long = unittest.skipUnless(ALL, f"{OPTIONAL}it runs with scripts/test --all, or when it is named")

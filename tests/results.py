@@ -2,7 +2,6 @@
 
 import xml.etree.ElementTree as xml
 from collections import Counter
-from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -42,17 +41,6 @@ class Results:
             xml.SubElement(case, "failure", message=f"exit code {code}").text = printable
         return Results(suite)
 
-    @staticmethod
-    def of_stopped_run(name: str, junit: Path, reason: str) -> "Results":
-        """The tests that its runner reported, if it did, and one skipped test for the others."""
-        suite = xml.Element("testsuite", name=name)
-        with suppress(OSError, xml.ParseError):
-            # pytest leaves a nameless case for the test that was running
-            suite.extend(case for case in xml.parse(junit).iter("testcase") if case.get("name"))
-        rest = xml.SubElement(suite, "testcase", classname=name, name="the rest of the suite")
-        xml.SubElement(rest, "skipped", message=reason)
-        return Results(suite)
-
     def __add__(self, other: "Results") -> "Results":
         return Results(*self._suites, *other._suites)
 
@@ -80,16 +68,10 @@ class Results:
             if skip is not None and not skip.get("message", "").startswith(unless):
                 skip.tag, skip.text = "failure", f"it could not run: {skip.get('message')}"
 
-    def seconds_by_class(self) -> dict[str, float]:
-        """Of the classes whose tests all passed; the time of any other says nothing."""
-        seconds: dict[str, float] = {}
-        incomplete = set()
-        for case in self._cases:
-            name = case.get("classname", "").removeprefix("tests.")
-            seconds[name] = seconds.get(name, 0) + float(case.get("time", 0))
-            if _fault(case) is not None or case.find("skipped") is not None:
-                incomplete.add(name)
-        return {name: took for name, took in seconds.items() if name not in incomplete}
+    def is_pass(self, may_skip: str) -> bool:
+        """A test has passed, none has failed, and each reason for a skip begins with `may_skip`."""
+        counts = self.counts()
+        return bool(counts.passed) and not counts.failed and all(r.startswith(may_skip) for r in self.skip_reasons())
 
     def write(self, junit: Path) -> None:
         root = xml.Element("testsuites")

@@ -1,254 +1,170 @@
-"""Builds what the chosen suites need, runs them with pytest and CTest, and sums up their results.
-
-Suites run in lanes side by side, since nodes mostly wait while compilers fill the cores. A shard runs after
-the core, so that it cannot take the core's time.
-"""
+"""The command line of scripts/test: chooses the jobs, has them run, and sums up their results."""
 
 import argparse
 import math
 import os
 import signal
 import sys
-import threading
 import time
-from collections.abc import Callable, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 
-import shards
+import build_cache
+import last_passed
 import suites
 from extent import OPTIONAL
-from kclab import host, progress, quick
-from kclab.jobs import Job, build_parts, build_preset
-from kclab.parts import cache, groups, versions
+from kclab import host, progress
+from kclab.jobs import Job
+from kclab.parts import chosen
 from kclab.progress import say
 from kclab.settings import REPOSITORY
 from kclab.shell import LabError
+from live_classes import ALONE, LARGE
 from results import Results
-from suites import FIRST, JUNIT, TIMED, Suite
+from scheduler import Scheduler
+from suites import Suite
 
 LOGS = REPOSITORY / "build/test-results"
 # What scripts/check-host said, in one line; empty if this machine can run nodes.
 NO_NODES = os.environ.get("KCLUSTER_NO_NODES", "").removeprefix("error: ").replace("\n ", ";")
-TEST_COUNT = r"(?:^|\[) *(\d+/\d+)(?:\]| Test)"  # of pytest and CTest, for the progress line only
-# Niceness beside the suites whose servers elect leaders. At 19, a busy machine leaves a test so little
-# CPU that a TLS handshake on loopback times out; builds have no time limits.
-TEST_NICENESS, BUILD_NICENESS = 10, 19
 # Nanoseconds by which a timer may fire late, in everything that the tests start. Dozens of Go programs
 # then wake up together, which saves a node a sixth of its CPU time at init and a third when it is idle.
 TIMER_SLACK = 4_000_000
-Chosen = list[tuple[str, Suite]]
-
-
-class Run:
-    """Every program that it starts ends with it. What has not finished at the deadline counts as skipped."""
-
-    def __init__(self, chosen: Chosen, logs: Path = LOGS, deadline: float = math.inf) -> None:
-        self._chosen, self._logs, self._deadline = chosen, logs, deadline
-        self._jobs: list[Job] = []
-        self._stopped = False
-        self._builds: dict[str, Future[None]] = {}
-        self._parts: Job | None = None
-        self._yields = any(suite.lane in TIMED for _, suite in chosen)
-
-    def results(self) -> Results:
-        lanes = dict.fromkeys(suite.lane for _, suite in self._chosen if suite.lane != FIRST)
-        threading.Thread(target=self._stop_at_deadline, daemon=True).start()
-        with ThreadPoolExecutor(1) as builder, ThreadPoolExecutor(len(lanes) or 1) as pool:
-            try:
-                results = self._run_lane(FIRST)
-                if results.counts().failed:
-                    return results
-                with self._until_deadline():
-                    self._prepare(builder)
-                return sum(pool.map(self._run_lane, lanes), results)
-            finally:
-                self._stop()
-
-    def _stop(self) -> None:
-        self._stopped = True
-        for job in self._jobs:
-            job.interrupt()
-        for job in self._jobs:
-            job.stop()
-
-    def _stop_at_deadline(self) -> None:
-        while not (self._stopped or self._is_late()):
-            time.sleep(0.5)
-        self._stop()
-
-    def _is_late(self) -> bool:
-        return time.time() >= self._deadline
-
-    @contextmanager
-    def _until_deadline(self) -> Iterator[None]:
-        """Work that the deadline has cut off has not failed."""
-        try:
-            yield
-        except (LabError, KeyboardInterrupt):
-            if not self._is_late():
-                raise
-
-    def _start(self, make: Callable[[], Job]) -> Job:
-        if self._stopped or self._is_late():
-            raise KeyboardInterrupt
-        self._jobs.append(job := make())
-        if self._stopped:  # meanwhile
-            job.stop()
-        return job
-
-    def _prepare(self, builder: ThreadPoolExecutor) -> None:
-        """Installs packages first, since two installations cannot run at once. Then the builds start."""
-        builds = dict.fromkeys(build for _, suite in self._chosen for build in suite.builds)
-        if not NO_NODES and any(name in suites.NEED_ROOT_FILE_SYSTEMS for name, _ in self._chosen):
-            host.prepare()
-        if "cross" in builds:
-            setup = ["sh", "-c", "scripts/setup-cross && scripts/setup-qemu"]
-            self._start(lambda: Job("cross libraries and qemu", setup, self._logs / "setup-cross.log")).check()
-        if parts := list(dict.fromkeys(part for _, suite in self._chosen for part in suite.parts)):
-            self._parts = self._start(lambda: build_parts(parts, self._logs))
-        self._builds = {build: builder.submit(self._build, build) for build in builds}
-
-    def _build(self, build: str) -> None:
-        preset, _, target = build.partition(":")
-        niceness = BUILD_NICENESS if self._yields else 0
-        self._start(lambda: build_preset(preset, self._logs, niceness, target or "all")).check()
-
-    def _await_parts(self, names: tuple[str, ...]) -> None:
-        """Until those are built, whatever is still to be built after them."""
-        wanted = groups.wanted(names)
-        while self._parts and not all(part.is_built(cache.root()) for part in wanted):
-            if not self._parts.running():
-                return self._parts.check()
-            time.sleep(0.5)
-
-    def _run_lane(self, lane: str) -> Results:
-        numbered = enumerate(self._chosen, 1)
-        return sum((self._run(number, *each) for number, each in numbered if each[1].lane == lane), Results())
-
-    def _run(self, number: int, name: str, suite: Suite) -> Results:
-        repeated = sum(other == name for other, _ in self._chosen) > 1
-        log = self._logs / (f"{name}-{number}.log" if repeated else f"{name}.log")
-        junit = log.with_suffix(".xml")
-        junit.unlink(missing_ok=True)
-        began = time.monotonic()
-        with self._until_deadline():
-            if not self._is_late():
-                results = self._build_and_test(name, suite, log, junit)
-        if self._is_late():
-            results = Results.of_stopped_run(name, junit, f"{OPTIONAL}no time was left to finish the suite {name}")
-        if os.environ.get("CI"):
-            results.fail_skipped(unless=OPTIONAL)
-        say(f"{name}: {results.counts()} after {time.monotonic() - began:.0f} s")
-        return results
-
-    def _build_and_test(self, name: str, suite: Suite, log: Path, junit: Path) -> Results:
-        try:
-            for build in suite.builds:
-                self._builds[build].result()
-            self._await_parts(suite.parts)
-        except LabError as error:
-            say(f"{name}: cannot run: {str(error).splitlines()[0]} {error.remedy}")
-            return Results.of_run(name, junit, 1, str(error))
-        niceness = TEST_NICENESS if self._yields and suite.lane not in TIMED else 0
-        argv = ["nice", "-n", str(niceness), *(word.replace(JUNIT, str(junit)) for word in suite.command)]
-        variables = suite.variables | {"KCLUSTER_SHARD_DEADLINE": str(self._deadline)}
-        with self._start(lambda: Job(name, argv, log, TEST_COUNT, variables)) as job:
-            return Results.of_run(name, junit, job.wait(), job.tail())
 
 
 def parse() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="scripts/test", description="Without arguments, runs the quick suites.")
-    parser.add_argument("--core", action="store_true", help="run the suites without nodes and the core live tests")
-    numbers = range(1, shards.COUNT + 1)
-    parser.add_argument("--shard", type=int, choices=numbers, help="run this shard of the other tests")
-    parser.add_argument("--full", action="store_true", help="run what CI runs: the core and this commit's shard")
-    parser.add_argument("--all", action="store_true", help="run the core, all shards, and the tests that take hours")
-    parser.add_argument("--list-shards", action="store_true", help="show what each shard has, and run nothing")
-    parser.add_argument("--record", action="store_true", help="write the live classes' times to durations.json")
-    about = f"{', '.join(suites.SUITES)}; or FILE, FILE::CLASS, FILE::CLASS::TEST, FILE_test.cpp::CASE"
-    parser.add_argument("names", nargs="*", metavar="SUITE", help=about)
-    return parser.parse_intermixed_args()
+    parser = argparse.ArgumentParser(prog="scripts/test", description="Without arguments, runs the quick tests.")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--gate", action="store_true", help="run what CI runs")
+    about = "run the jobs that have not passed at this commit, oldest pass first, or the named ones; record each pass"
+    mode.add_argument("--all", action="store_true", help=about)
+    about = "list the jobs that have not passed at that commit or a later one (default HEAD), and run nothing"
+    mode.add_argument("--pending", nargs="?", const="HEAD", metavar="COMMIT", help=about)
+    parser.add_argument("--minutes", type=float, help="with --all: start no job that would end later")
+    about = "the version for the live tests (default: the newest if it is in the cache; with --all, always)"
+    parser.add_argument("--kubernetes", choices=chosen.VERSIONS, help=about)
+    about = f"live, {', '.join(suites.SUITES)}; a live class; or FILE, FILE::CLASS, FILE::CLASS::TEST, FILE.cpp::CASE"
+    parser.add_argument("names", nargs="*", metavar="JOB", help=about)
+    options = parser.parse_intermixed_args()
+    if options.minutes is not None and not (options.all and options.minutes > 0):
+        parser.error("--minutes needs --all and a positive number")
+    if options.all and options.kubernetes == chosen.PREBUILT:
+        parser.error("--all records results for the newest Kubernetes; to try the prebuilt one, name the jobs instead")
+    return options
 
 
-def chosen_names(options: argparse.Namespace) -> list[str]:
-    if options.all:
-        os.environ["KCLUSTER_TEST_ALL"] = "1"
-        return [f"{name}-all" if f"{name}-all" in suites.SUITES else name for name in options.names or suites.ALL]
-    names = list(options.names)
-    if options.core or options.full:
-        names += [*suites.WITHOUT_NODES, *shards.CORE]
-    return names or ([] if options.shard else list(suites.QUICK))
+def seconds_of(names: Iterable[str]) -> dict[str, int]:
+    record = last_passed.read()
+    return {name: record.get(name, last_passed.NEVER).seconds for name in names}
 
 
-def choose(names: list[str]) -> Chosen:
-    chosen = suites.select_all(names)
+def oldest_first(ages: dict[str, float]) -> list[str]:
+    """Those that are not up to date. Among equals the awkward ones lead, so that none is left to run alone."""
+    seconds = seconds_of(ages)
+    stale = (name for name in ages if ages[name])
+    return sorted(stale, key=lambda name: (-ages[name], name not in ALONE, name not in LARGE, -seconds[name]))
+
+
+def list_pending(revision: str) -> None:
+    ages = last_passed.ages(suites.everything(), revision)
+    names = oldest_first(ages)
+    for name, seconds in seconds_of(names).items():
+        since = "has never passed" if math.isinf(ages[name]) else f"passed {ages[name]:.0f} commit(s) earlier"
+        print(f"{name:<28}{seconds:>5} s   {since}")
+    print(f"{len(names)} of {len(ages)} jobs have not passed at {last_passed.code_commit(revision) or revision}")
+
+
+def choose(options: argparse.Namespace) -> tuple[dict[str, Suite], list[str]]:
+    """The jobs to run, and those of the gate that are left out because their caches are cold."""
+    names, cold = list(options.names), []
+    if options.gate:
+        cold = [name for name, preset in suites.GATE_IF_WARM.items() if not build_cache.is_warm(preset)]
+        names += [*suites.GATE, *(name for name in suites.GATE_IF_WARM if name not in cold)]
+    elif not names:
+        names = oldest_first(last_passed.ages(suites.everything())) if options.all else list(suites.QUICK)
+    kubernetes = chosen.NEWEST if options.all else options.kubernetes or chosen.NAME
+    jobs = {name: suite for word in names for name, suite in suites.select(word, kubernetes).items()}
     if NO_NODES:
-        return [(name, suites.skipped(suite, NO_NODES) if name in suites.NEED_ROOT_FILE_SYSTEMS else suite)
-                for name, suite in chosen]
-    if "journey" in names and (path := quick.upgrade_path()) == versions.PREBUILT:
-        say(f"the journey runs Kubernetes {path[0]} and {path[1]} from conda-forge, which need no compiling; "
-            f"scripts/test --full builds {versions.CURRENT} (half an hour more)")
-    return chosen
+        jobs |= {name: suites.skipped(suite, NO_NODES) for name, suite in jobs.items() if suite.needs_root}
+    for used in sorted({suite.variables.get(chosen.VARIABLE, "") for suite in jobs.values()} - {""}):
+        say(f"nodes run the {used} Kubernetes, {' and '.join(chosen.VERSIONS[used])}")
+    return jobs, cold
 
 
-def run_chosen(options: argparse.Namespace) -> Results:
-    deadline = time.time() + shards.CI_MINUTES * 60 if options.full and os.environ.get("CI") else math.inf
-    results = Run(choose(chosen_names(options))).results()
-    if not options.shard:
-        return results
-    if results.counts().failed:
-        say(f"shard {options.shard} is left out, because tests have failed")
-        return results
-    _, names = shards.shards()[options.shard]
-    say(f"shard {options.shard} of {shards.COUNT}: {', '.join(name.rpartition('.')[2] for name in names)}")
-    return results + Run(choose(names), LOGS / "shard", deadline).results()
+def install_packages(jobs: dict[str, Suite]) -> None:
+    """Before the builds start, since two installations cannot run at once."""
+    if any(suite.needs_root for suite in jobs.values()):
+        host.prepare()
+    if any("cross" in suite.builds for suite in jobs.values()):
+        setup = ["sh", "-c", "scripts/setup-cross && scripts/setup-qemu"]
+        with Job("cross libraries and qemu", setup, LOGS / "setup-cross.log") as job:
+            job.check()
 
 
-def list_shards() -> None:
-    for number, (minutes, names) in shards.shards().items():
-        print(f"shard {number}, about {minutes:.0f} min{', for this commit' * (number == shards.of_commit())}:")
-        for name in sorted(names):
-            print(f"  {name if name in suites.SUITES else shards.pytest_name(name)}")
+def recording_scheduler(jobs: dict[str, Suite], minutes: float | None) -> Scheduler:
+    commit, seconds, recorded = last_passed.tested_commit(), seconds_of(jobs), suites.everything()
+    deadline = time.monotonic() + 60 * (minutes or math.inf)
+    if not commit:
+        say("warning: no result will be recorded, because the files are not those of a commit")
+
+    def record(name: str, results: Results, took: float) -> None:
+        if name in recorded and results.is_pass(OPTIONAL) and commit and last_passed.tested_commit() == commit:
+            last_passed.note(name, last_passed.Pass(round(took), commit))
+
+    say(f"{len(jobs)} jobs, which last took {sum(seconds.values()) / 60:.0f} min in all; several run at once")
+    return Scheduler(jobs, LOGS, lambda name: time.monotonic() + seconds[name] <= deadline, record)
 
 
-def report(results: Results, shard: int | None) -> None:
+def report(results: Results, notes: list[str]) -> None:
     """Failures come last, as many CI systems keep only the end of a log."""
     results.write(LOGS / "junit.xml")
     for failure in results.failures():
         print(failure)
     for reason, count in results.skip_reasons().items():
         print(f"{count} skipped: {reason}")
-    if shard:
-        print(f"to repeat this shard: scripts/test --shard {shard}")
     print(f"logs and junit.xml: {LOGS.relative_to(REPOSITORY)}")
-    print(results.counts())
+    print(*notes, results.counts(), sep="\n")
+
+
+def run(options: argparse.Namespace) -> int:
+    jobs, cold = choose(options)
+    if options.gate or options.all:
+        seed = os.environ.setdefault("KCLUSTER_SEED", str(int(last_passed.code_commit()[:7] or "1", 16)))
+        say(f"faults are drawn with KCLUSTER_SEED={seed}")
+    install_packages(jobs)
+    scheduler = recording_scheduler(jobs, options.minutes) if options.all else Scheduler(jobs, LOGS)
+    scheduler.run()
+    notes = [f"not run, because the cache of its build is cold: {name}" for name in cold]
+    if left := [name for name in jobs if name not in scheduler.results]:
+        notes.append(f"not started: {', '.join(left) if len(left) < 20 else f'{len(left)} jobs'}")
+    if options.gate or options.all:
+        ages = last_passed.ages(suites.everything())
+        passed = {name for name, each in scheduler.results.items() if options.gate and each.is_pass(OPTIONAL)}
+        count = len(set(oldest_first(ages)) - passed)
+        notes.append(f"{count} of {len(ages)} jobs have not passed at this commit; see scripts/test --pending")
+    results = sum(scheduler.results.values(), Results())
+    report(results, notes)
+    return 1 if results.counts().failed or (jobs and not results.counts().passed) else 0
 
 
 def main() -> int:
     options = parse()
-    if options.list_shards:
-        list_shards()
-        return 0
-    if options.full and not options.shard:
-        options.shard = shards.of_commit()
     with suppress(OSError):  # /proc may be read-only, and this only saves time
         Path("/proc/self/timerslack_ns").write_text(str(TIMER_SLACK))
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     progress.report_when_quiet()
     try:
-        results = run_chosen(options)
+        if options.pending:
+            list_pending(options.pending)
+            return 0
+        return run(options)
     except LabError as error:
         print(f"error: {error}\n  try: {error.remedy}" if error.remedy else f"error: {error}", file=sys.stderr)
         return 3
     except KeyboardInterrupt:
         return 130
-    if options.record:
-        shards.record(results.seconds_by_class())
-    report(results, options.shard)
-    return 1 if results.counts().failed or not results.counts().passed else 0
 
 
 if __name__ == "__main__":

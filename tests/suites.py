@@ -1,32 +1,32 @@
-"""The test suites: how each is run, and what it needs first. docs/testing.md says what they check."""
+"""The jobs of `scripts/test`: how each is run, and what it needs first. docs/testing.md says what they check."""
 
 import os
 import sys
-from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-import shards
-from kclab import quick
-from kclab.parts import cache, versions
+import live_classes
+from kclab.parts import cache, chosen, versions
 from kclab.settings import REPOSITORY
 from kclab.shell import LabError
 
 JUNIT = "@junit@"  # stands for the suite's result file
 CORES = len(os.sched_getaffinity(0))
-# Suites of one lane run one after another, and lanes side by side. The others start only if this one passes.
-FIRST = "first"
+# The suites of a lane run one after another, and lanes side by side. No other test starts until FIRST has passed.
+# NODES has room for several labs.
+FIRST, NODES = "first", "nodes"
 # Lanes whose servers elect leaders: a starved member loses its own, so everything else yields to them.
-TIMED = ("live", "etcd")
+TIMED = (NODES, "etcd")
 
 
 @dataclass(frozen=True)
 class Suite:
     lane: str
     command: tuple[str, ...]
-    builds: tuple[str, ...] = ()  # CMake presets; "dev:unit_base" is one target of one
+    builds: tuple[str, ...] = ()  # CMake presets; "fast:unit_base" is one target of one
     parts: tuple[str, ...] = ()  # groups of the lab's components
     variables: dict[str, str] = field(default_factory=dict)
+    needs_root: bool = False
 
 
 def pytest(*words: str) -> tuple[str, ...]:
@@ -38,11 +38,6 @@ def ctest(preset: str, label: str, jobs: int = CORES) -> tuple[str, ...]:
     return ("ctest", "--test-dir", f"build/{preset}", "--label-regex", label, "--parallel", str(jobs), *report)
 
 
-def _side_by_side(workers: int) -> tuple[str, ...]:
-    """Whole classes go to a worker, since the tests of a live class share a cluster."""
-    return (f"--numprocesses={workers}", "--dist=loadscope")
-
-
 def _etcd_programs() -> dict[str, str]:
     """etcdctl and etcdutl lie beside KCLUSTER_ETCD."""
     found = {"KCLUSTER_ETCD": versions.ETCD}
@@ -50,93 +45,101 @@ def _etcd_programs() -> dict[str, str]:
     return {name: str(cache.root() / f"bin/etcd-{version}/etcd") for name, version in found.items()}
 
 
-def _journey() -> Suite:
-    old, new = quick.upgrade_path()
-    name = "OnPrebuilt" if new in versions.PREBUILT else "OnNewest"
-    parts = tuple(quick.node_parts(quick.runtime(old), old, new))
-    return Suite("live", pytest(f"tests/live/journey_test.py::{name}"), RELEASE, parts)
-
-
-RELEASE, DEV, CROSS = ("release",), ("dev",), ("cross",)
+PROGRAM, FAST, RELEASE, DEV, CROSS = ("fast:kcluster",), ("fast",), ("release",), ("dev",), ("cross",)
 _STATIC = "tests/static/source_test.py"
 _LAB_TESTS = ("scripts/kclab", *sorted(f"tests/{path.name}" for path in (REPOSITORY / "tests").glob("test_*.py")))
+_OPTIMIZED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/release/kcluster")}
 _EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kcluster")}
 # qemu-user passes no nftables messages on, and its posix_spawn() reports no failure.
 _BEYOND_QEMU = "the kernel takes (the rules of both|a tunnel)|nft shows the rule|a missing program is exit status 127"
-_LIVE_PARTS = ("core", "etcds", "upgrade")
-_SIMULATOR = ("release", "release:simulated_fleet")
+_SIMULATOR = (*PROGRAM, "fast:simulated_fleet")
 _LONG = {"KCLUSTER_TEST_ALL": "1"}
-
-
-def live(targets: Iterable[str]) -> Suite:
-    return Suite("live", pytest(*targets, *_side_by_side(shards.WORKERS)), RELEASE, _LIVE_PARTS)
-
+_NEWEST = {chosen.VARIABLE: chosen.NEWEST}
 
 SUITES = {
     "architecture": Suite(FIRST, pytest(f"{_STATIC}::Architecture")),
     "lab": Suite(FIRST, pytest(*_LAB_TESTS)),
     "lint": Suite(FIRST, pytest(f"{_STATIC}::Lint")),
-    "journey": _journey(),
-    "live": live(["tests/live"]),
-    "cli": Suite("release", pytest("tests/cli"), RELEASE),
-    "fleet": Suite("release", pytest("tests/fleet"), _SIMULATOR),
-    "packages": Suite("release", pytest("tests/packages"), RELEASE),
-    "compare": Suite("release", pytest("tests/compare"), RELEASE, ("compare",)),
-    "unit": Suite("unit", ctest("dev", "unit"), DEV),
-    "faults": Suite("unit", ctest("dev", "faults"), DEV),
-    "tidy": Suite("unit", pytest("--capture=no", f"{_STATIC}::Tidy"), DEV),
-    "etcd": Suite("etcd", ctest("dev", "etcd", jobs=3), DEV, ("core", "etcds"), _etcd_programs()),
-    "standalone": Suite("unit", pytest("--capture=no", "--timeout=0", f"{_STATIC}::Standalone"), DEV),
-    "arm64-unit": Suite("unit", (*ctest("cross", "unit"), "--exclude-regex", _BEYOND_QEMU), CROSS),
-    "arm64-cli": Suite("release", pytest("tests/cli", *_side_by_side(CORES)), CROSS, (), _EMULATED),
-    "packages-all": Suite("release", pytest("tests/packages"), (*RELEASE, *CROSS), (), _LONG),
-    "compare-all": Suite("release", pytest("tests/compare"), RELEASE, ("compare", "minors"), _LONG),
+    "cli": Suite("program", pytest("tests/cli"), PROGRAM),
+    "fleet-once": Suite("program", pytest("tests/fleet/laws_test.py", "-k", "what_the_run_then_does"), _SIMULATOR),
+    "fleet": Suite("program", pytest("tests/fleet"), _SIMULATOR),
+    "fleet-all": Suite("program", pytest("--timeout=0", "tests/fleet"), _SIMULATOR, (), _LONG),
+    "packages": Suite("program", pytest("tests/packages"), RELEASE, (), _OPTIMIZED, needs_root=True),
+    "packages-all": Suite("program", pytest("tests/packages"), RELEASE + CROSS, (), _OPTIMIZED | _LONG, True),
+    "compare": Suite("program", pytest("tests/compare"), PROGRAM, ("compare",)),
+    "compare-all": Suite("program", pytest("tests/compare"), PROGRAM, ("compare", "minors"), _LONG),
+    "arm64-cli": Suite("program", pytest("tests/cli", f"-n{CORES}", "--dist=loadscope"), CROSS, (), _EMULATED),
+    "unit": Suite("unit", ctest("fast", "unit"), FAST),
+    "faults": Suite("unit", ctest("fast", "faults"), FAST),
+    "tidy": Suite("unit", pytest("--capture=no", "--timeout=0", f"{_STATIC}::Tidy"), FAST),
+    "sanitized": Suite("unit", ctest("dev", "unit"), DEV),
     "faults-all": Suite("unit", ctest("dev", "faults"), DEV, (), _LONG),
-    "fleet-all": Suite("release", pytest("tests/fleet"), _SIMULATOR, (), _LONG),
-    "machine": Suite("live", pytest("tests/machine"), RELEASE, ("core", "machine")),
-    "hosts": Suite("live", pytest("--capture=no", "--timeout=0", "tests/hosts")),
+    "standalone": Suite("unit", pytest("--capture=no", "--timeout=0", f"{_STATIC}::Standalone"), FAST),
+    "arm64-unit": Suite("unit", (*ctest("cross", "unit"), "--exclude-regex", _BEYOND_QEMU), CROSS),
+    "etcd": Suite("etcd", ctest("dev", "etcd", jobs=3), DEV, ("etcd-tools", "etcds"), _etcd_programs()),
+    "machine": Suite(NODES, pytest("tests/machine"), RELEASE, ("core", "machine"), _OPTIMIZED | _NEWEST, True),
+    "hosts": Suite(NODES, pytest("--capture=no", "--timeout=0", "tests/hosts"), needs_root=True),
 }
-QUICK = ("architecture", "lab", "lint", "journey", "cli", "unit")
-WITHOUT_NODES = ("architecture", "lab", "lint", "cli", "fleet", "packages", "compare", "unit", "faults", "tidy", "etcd")
-ALL = ("live", *WITHOUT_NODES, *(name for names in shards.LONG_SUITES for name in names))
-NEED_ROOT_FILE_SYSTEMS = ("journey", "live", "packages", "packages-all", "machine", "hosts")
+QUICK = ("architecture", "lab", "Journey", "cli", "fleet-once", "unit")
+GATE = (
+    *("architecture", "lab", "lint", "cli", "fleet", "unit", "faults", "tidy"),
+    *("Laws", "LawsFromAFile", "Harmless", "RecoveryOfOne", "Journey"),
+    *("FirstReleaseData", "SecondReleaseData", "ThirdReleaseData", "SecondReleaseSite", "ThirdReleaseSite"),
+)
+GATE_IF_WARM = {"sanitized": "dev", "packages": "release"}  # and the preset whose cache that is
+_ON_REQUEST = ("machine", "hosts", *live_classes.ON_REQUEST)
+
+
+def everything() -> list[str]:
+    """The jobs of --all. Of a suite that comes in several sizes, only the largest."""
+    smaller = {"fleet-once", *(name for name in SUITES if f"{name}-all" in SUITES)}
+    return [name for name in (*SUITES, *live_classes.files()) if name not in (*smaller, *_ON_REQUEST)]
+
+
+def _live_class(name: str, kubernetes: str) -> Suite:
+    kubernetes = chosen.NEWEST if name in live_classes.NEWEST_ONLY else kubernetes
+    parts = chosen.node_parts(*reversed(chosen.VERSIONS[kubernetes]))
+    parts += [] if name in QUICK else ["etcd-tools"]
+    parts += [group for group, users in live_classes.PARTS.items() if name in users]
+    builds, variables = (RELEASE, _OPTIMIZED) if name in live_classes.OPTIMIZED else (PROGRAM, {})
+    variables = variables | {chosen.VARIABLE: kubernetes} | (_LONG if name in live_classes.ON_REQUEST else {})
+    return Suite(NODES, pytest(f"{live_classes.files()[name]}::{name}"), builds, tuple(parts), variables, True)
 
 
 def _unit_file(path: Path, case: str) -> Suite:
     """Builds only its own program, so that an edit is tested within seconds."""
     program = f"unit_{path.parent.name}"
-    chosen = case.replace(",", "\\,") or f"[#{path.stem}]"
+    cases = case.replace(",", "\\,") or f"[#{path.stem}]"
     report = ("--reporter", "junit", "--out", JUNIT)
-    return Suite("unit", (f"build/dev/{program}", "--filenames-as-tags", chosen, *report), (f"dev:{program}",))
+    return Suite("unit", (f"build/fast/{program}", "--filenames-as-tags", cases, *report), (f"fast:{program}",))
 
 
-def select(word: str) -> tuple[str, Suite]:
-    """A suite by its name, or the part of one that FILE, FILE::CLASS or FILE::CLASS::TEST names."""
+def select(word: str, kubernetes: str = chosen.NAME) -> dict[str, Suite]:
+    """The jobs for a suite, a live class, FILE, FILE::CLASS or FILE::CLASS::TEST. Part of a job is named by `word`."""
     if word in SUITES:
-        return word, SUITES[word]
+        return {word: SUITES[word]}
     file, _, inner = word.partition("::")
     path = Path(file)
     if path.is_file() and path.parts[:2] == ("tests", "unit"):
-        return "unit", _unit_file(path, inner)
-    if path.is_file() and path.suffix == ".py":
-        name = "journey" if path.stem == "journey_test" else path.parent.name
-        name = name if name in SUITES else "lab"
-        return name, replace(SUITES[name], command=pytest(word))
-    raise LabError(f'there is no suite or test file "{word}"', f"a file below tests/, or one of {', '.join(SUITES)}")
-
-
-def select_all(words: list[str]) -> list[tuple[str, Suite]]:
-    """Whole live classes become one suite, so that they run side by side."""
-    words = [each for word in words for each in (shards.live_classes() if word == "live" else [word])]
-    words = [shards.pytest_name(word) if word.startswith("live.") else word for word in words]
-    chosen = {word: select(word) for word in words}
-    alone = list(map(shards.pytest_name, shards.ALONE))
-    classes = [word for word in chosen if word.startswith("tests/live/") and word.count("::") < 2 and word not in alone]
-    if len(classes) < 2:
-        return list(chosen.values())
-    return [("live", live(classes)), *(each for word, each in chosen.items() if word not in classes)]
+        return {word: _unit_file(path, inner)}
+    if path.is_file() and path.suffix == ".py" and path.parent.name != "live":
+        return {word: replace(SUITES.get(path.parent.name, SUITES["lab"]), command=pytest(word))}
+    its_class, _, test = inner.partition("::")
+    names = [
+        name
+        for name, its_file in live_classes.files().items()
+        if word == name
+        or (its_file, name) == (file, its_class)
+        or (word in ("live", its_file) and name not in _ON_REQUEST)
+    ]
+    if not names:
+        remedy = f"a file below tests/, a class of tests/live, or one of live, {', '.join(SUITES)}"
+        raise LabError(f'there is no suite, class or test file "{word}"', remedy)
+    if test:
+        return {word: replace(_live_class(its_class, kubernetes), command=pytest(word))}
+    return {name: _live_class(name, kubernetes) for name in names}
 
 
 def skipped(suite: Suite, reason: str) -> Suite:
     """Builds nothing, and only counts its tests; see conftest.py."""
-    return replace(suite, lane="skipped", builds=(), parts=(), variables={"KCLUSTER_SKIP": reason})
+    return Suite("skipped", suite.command, variables={"KCLUSTER_SKIP": reason})

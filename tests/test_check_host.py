@@ -42,7 +42,7 @@ class Host(unittest.TestCase):
 
     def test_without_nodes_the_other_suites_run_and_the_rest_is_skipped_but_fails_in_ci(self):
         fault = f"{READ_ONLY_PROC} mkdir -p build/test-results; mount --bind $0 build/test-results;"
-        command = "scripts/test tests/test_unity.py journey"
+        command = "scripts/test tests/test_unity.py Journey"
         done = self.run_with(fault, command)
         self.assertRegex(
             done.stdout, r"6 skipped: /proc/sys is read-only; try: .*\n.*\n\d+ passed, 0 failed, 6 skipped"

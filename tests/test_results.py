@@ -6,7 +6,6 @@ import unittest
 from pathlib import Path
 
 import suites
-from kclab.shell import LabError
 from results import Counts, Results
 
 MIXED = """import unittest
@@ -47,23 +46,16 @@ class Counting(unittest.TestCase):
         self.assertEqual(results.counts(), Counts(1, 3, 1))
         self.assertIn("it could not run: no samples", results.failures()[-1])
 
-    def test_only_a_class_that_passed_whole_is_timed(self):
-        results = self.run_pytest(MIXED + "class Whole(unittest.TestCase):\n    def test_it(self): pass")
-        self.assertEqual(list(results.seconds_by_class()), ["sample_test.Whole"])
+    def test_a_job_has_passed_only_if_its_tests_have_run(self):
+        skips = "import pytest\ndef test_extra(): pytest.skip('{}')\n"
+        good = "def test_it(): pass"
+        for text, passed in (
+            (skips.format("optional: hours") + good, True),
+            (skips.format("no nodes") + good, False),
+            (skips.format("optional: hours"), False),
+        ):
+            self.assertEqual(self.run_pytest(text).is_pass("optional: "), passed, text)
 
     def test_a_run_that_dies_or_has_no_tests_or_lacks_a_module_is_a_failure(self):
         for text in ("import os\ndef test_it(): os._exit(0)", "", "import a_missing_validator"):
             self.assertEqual(self.run_pytest(text).counts(), Counts(0, 1, 0), text)
-
-
-class Selecting(unittest.TestCase):
-    def test_no_quick_suite_is_missing_from_ci(self):
-        self.assertEqual(set(suites.QUICK) - set(suites.WITHOUT_NODES), {"journey"})  # which is in tests/live
-
-    def test_one_test_gets_what_its_suite_needs(self):
-        test = "tests/compare/keys_test.py::Keys"
-        _, suite = suites.select(test)
-        self.assertEqual((suite.command[-1], suite.builds, suite.parts), (test, ("release",), ("compare",)))
-        self.assertEqual(suites.select("tests/unit/kube/client_test.cpp")[1].builds, ("dev:unit_kube",))
-        with self.assertRaisesRegex(LabError, "no suite"):
-            suites.select("tests/unit/missing_test.cpp")

@@ -7,8 +7,8 @@ from typing import TypeAlias
 
 from kclab import commands, nodes, progress
 from kclab.cluster import TOOLS
-from kclab.parts.versions import PREBUILT
-from kclab.settings import CONTROL, CONTROL_PLANES, KUBERNETES, WORKERS
+from kclab.parts.versions import CURRENT, PREBUILT
+from kclab.settings import CONTROL, CONTROL_PLANES, WORKERS
 from kclab.shell import LabError
 from kclab.systems import RUNTIMES
 
@@ -41,8 +41,8 @@ def _add(
 def _cluster(where: Parsers, common: argparse.ArgumentParser) -> None:
     up = _add(where, common, "up", "build what is missing, make a cluster", commands.up)
     up.add_argument("--with", dest="tool", choices=TOOLS, default=TOOLS[0])
-    up.add_argument("--version", help=f"Kubernetes version; default: {KUBERNETES}, or conda-forge's "
-                    f"{PREBUILT[-1]} if micromamba is installed and {KUBERNETES} is not built yet")
+    up.add_argument("--version", help=f"Kubernetes version; default: {CURRENT}, or conda-forge's "
+                    f"{PREBUILT[-1]} if micromamba is installed and {CURRENT} is not built yet")
     up.add_argument("--config", help="a configuration instead of scripts/kclab/cluster.yaml")
     up.add_argument("--control-planes", type=int, choices=range(1, len(CONTROL_PLANES) + 1), default=1,
                     help="several run behind haproxy")

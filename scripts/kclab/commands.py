@@ -3,20 +3,22 @@
 import os
 import subprocess
 import sys
+import time
 from argparse import Namespace
 from collections.abc import Sequence
 from pathlib import Path
 
-from kclab import balancer, host, quick, web
+from kclab import balancer, host, web
 from kclab.cluster import Cluster
 from kclab.lab import Lab
 from kclab.parts import groups
-from kclab.parts.versions import PREBUILT
+from kclab.parts.chosen import for_a_new_lab
+from kclab.parts.versions import CURRENT, PREBUILT
 from kclab.progress import activity
-from kclab.seed import seed
-from kclab.settings import CONTROL, CONTROL_PLANES, KUBERNETES, LABS, REPOSITORY, WORKERS
+from kclab.seed import seed, use_own_sandbox
+from kclab.settings import CONTROL, CONTROL_PLANES, LABS, REPOSITORY, WORKERS
 from kclab.shell import LabError, say, wait
-from kclab.systems import System
+from kclab.systems import BUILT, System, runtime_for
 
 _THINGS_TO_TRY = """
 Try these:
@@ -31,18 +33,20 @@ remove the lab:       {lab} down"""
 
 
 def up(chosen: Namespace) -> int:
+    began = time.time()
     host.prepare()
     lab = Lab(chosen.lab)
     version, system = _node_kind(lab, chosen)
     if version in PREBUILT and not chosen.version:
-        say(f"this lab runs Kubernetes {version} from conda-forge, which needs no compiling; for {KUBERNETES} "
-            f"(half an hour more): {_typed(lab)} down; {_typed(lab)} up --version {KUBERNETES}")
+        say(f"this lab runs Kubernetes {version} from conda-forge, which needs no compiling; for {CURRENT} "
+            f"(half an hour more): {_typed(lab)} down; {_typed(lab)} up --version {CURRENT}")
     control_planes, workers = CONTROL_PLANES[: chosen.control_planes], WORKERS[: chosen.workers]
     if not chosen.no_build:
         host.build(chosen.tool == "kcluster", _groups(version, system), system)
     for name in (*control_planes, *workers):
         _boot(lab, name, version, system)
     cluster = _balanced(lab, chosen.tool, control_planes)
+    say("the nodes share this machine's clock and cgroups; warnings about those, or the runtime's age, do no harm here")
     say(f"{' '.join(cluster.init_command())}")
     with activity(f"{chosen.tool} init"):
         code = cluster.init(version, Path(chosen.config) if chosen.config else None)
@@ -51,7 +55,7 @@ def up(chosen: Namespace) -> int:
     _add_control_planes(cluster, control_planes[1:])
     for name in workers:
         _add_worker(cluster, name)
-    _complete(cluster)
+    _complete(cluster, began)
     _serve(cluster, workers or (CONTROL,))
     _show(cluster)
     hints = (_THINGS_TO_TRY if chosen.tool == "kcluster" else "") + _WAYS_IN
@@ -61,8 +65,8 @@ def up(chosen: Namespace) -> int:
 
 def _node_kind(lab: Lab, chosen: Namespace) -> tuple[str, System]:
     """Without --version a lab keeps the version of its first node, whatever has been built since."""
-    version = chosen.version or lab.node(CONTROL).first_version() or quick.version()
-    return version, System(chosen.runtime or quick.runtime(version), chosen.resolved)
+    version = chosen.version or lab.node(CONTROL).first_version() or for_a_new_lab()
+    return version, System(chosen.runtime or runtime_for(version), chosen.resolved)
 
 
 def _balanced(lab: Lab, tool: str, control_planes: Sequence[str]) -> Cluster:
@@ -96,11 +100,12 @@ def _serve(cluster: Cluster, names: Sequence[str]) -> None:
 
 
 def join(chosen: Namespace) -> None:
+    began = time.time()
     lab = Lab(chosen.lab)
     cluster = Cluster(lab, lab.node(CONTROL), chosen.tool)
     _boot(lab, chosen.name, *_node_kind(lab, chosen))
     _add_worker(cluster, chosen.name)
-    _complete(cluster)
+    _complete(cluster, began)
     _show(cluster)
 
 
@@ -113,12 +118,15 @@ def _boot(lab: Lab, name: str, version: str, system: System) -> None:
     with activity(f"booting {name}"):
         node = lab.node(name).up(version, system)
         seed(node, version)
+        use_own_sandbox(node, version)
     say(f"{name} runs at {node.address} and has Kubernetes {version}")
 
 
-def _complete(cluster: Cluster) -> None:
+def _complete(cluster: Cluster, began: float) -> None:
     cluster.connect()
     cluster.wait_ready()
+    cluster.spread_dns()
+    cluster.delete_tokens(since=began)
     say("CoreDNS answers")
 
 
@@ -130,7 +138,7 @@ def _show(cluster: Cluster) -> None:
 def _groups(version: str, system: System) -> list[str]:
     if version not in groups.VERSIONS:
         raise LabError(f'the lab has no Kubernetes version "{version}"', f"one of {', '.join(groups.VERSIONS)}")
-    return quick.node_parts(system.runtime, version)
+    return [version, "network", *(["containerd"] if system.runtime == BUILT else [])]
 
 
 def _typed(lab: Lab) -> str:

@@ -13,7 +13,7 @@ from kclab.systems import System
 
 PACKAGES = ("mmdebstrap", "debian-archive-keyring", "systemd-container", "iproute2", "procps", "kmod")
 # Their packages start a service on the host; the lab runs its own.
-_SERVERS = ("haproxy", "docker-registry")
+_SERVERS = ("haproxy", "docker-registry", "iperf3")
 _SETUP_BUILD = REPOSITORY / "scripts/setup-build"
 _LOGS = CACHE / "log"
 
@@ -47,11 +47,11 @@ def build(kcluster: bool, groups: list[str], system: System) -> None:
     with ExitStack() as jobs:  # after a failure or Ctrl-C, the others stop
         if kcluster:
             # Before the parts: both install packages, and only one can at a time.
-            jobs.enter_context(Job("installing the build tools", [str(_SETUP_BUILD)], _LOGS / "setup-build.log")).check()
+            jobs.enter_context(Job("installing the build tools", [str(_SETUP_BUILD), "--lab"], _LOGS / "setup-build.log")).check()
         say(f"building what is missing; the logs are in {_LOGS}")
         parts = jobs.enter_context(build_parts(groups, _LOGS))
         # The compilers fill every gap that downloads leave.
-        program = jobs.enter_context(build_preset("release", _LOGS, niceness=19)) if kcluster else None
+        program = jobs.enter_context(build_preset("fast", _LOGS, 19, "kcluster")) if kcluster else None
         system.folders()
         parts.check()
         if program:

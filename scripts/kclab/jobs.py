@@ -61,6 +61,11 @@ class Job:
     def seconds(self) -> float:
         return time.monotonic() - self._began
 
+    @property
+    def quiet_seconds(self) -> float:
+        """Since it last printed something."""
+        return time.time() - self.log.stat().st_mtime
+
     def tail(self, size: int = 4000) -> str:
         with self.log.open("rb") as log:
             log.seek(max(0, self.log.stat().st_size - size))
@@ -109,8 +114,9 @@ class Job:
 def build_preset(preset: str, logs: Path, niceness: int = 0, target: str = "all") -> Job:
     script = f"cmake --preset {preset} && cmake --build --preset {preset} --target {target}"
     argv = ["nice", "-n", str(niceness), "sh", "-c", script]
-    return Job(f"{preset} build", argv, logs / f"build-{preset}.log", NINJA_STEPS)
+    return Job(f"{preset} build ({target})", argv, logs / f"build-{preset}-{target}.log", NINJA_STEPS)
 
 
 def build_parts(groups: Sequence[str], logs: Path) -> Job:
-    return Job("components", [sys.executable, "-m", "kclab.parts", *groups], logs / "components.log", OWN_LINES)
+    argv = [sys.executable, "-m", "kclab.parts", *groups]
+    return Job(f"components ({', '.join(groups)})", argv, logs / f"components-{groups[0]}.log", OWN_LINES)

@@ -7,7 +7,7 @@ from kclab import host
 from kclab.lab import Lab
 from kclab.node import Node
 from kclab.shell import say
-from kclab.systems import BUILT, System
+from kclab.systems import System
 
 # Without a terminal of the node's own, a shell has no job control.
 _SHELL = ["script", "--quiet", "--return", "--command", "bash --login", "/dev/null"]
@@ -19,7 +19,7 @@ def _node(chosen: Namespace) -> Node:
 
 def up(chosen: Namespace) -> None:
     host.prepare()
-    node = _node(chosen).up(None, System(chosen.runtime or BUILT, chosen.resolved))
+    node = _node(chosen).up(None, System(chosen.runtime or System().runtime, chosen.resolved))
     say(f"{node.name} runs at {node.address}")
 
 

@@ -64,6 +64,14 @@ def bring_sandbox(node: Node, version: str) -> None:
         node.exec(["ctr", "-n", "k8s.io", "images", "tag", _pause(warm.images(version)), wanted]).check()
 
 
+def use_own_sandbox(node: Node, version: str) -> None:
+    """Configures the distribution's runtime for the version's pause image, as preflight advises."""
+    old, new = sandbox(node), _pause(warm.images(version))
+    if old != new:
+        node.push(node.read(f"/{_CONFIG}").replace(old.encode(), new.encode()), f"/{_CONFIG}")
+        node.exec(["systemctl", "restart", "containerd"]).check()
+
+
 def sandbox(node: Node) -> str:
     """The image that the node's runtime begins every pod with, as it is configured."""
     dumped = node.exec(["containerd", "config", "dump"]).check().out

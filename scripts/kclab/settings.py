@@ -4,7 +4,7 @@ import os
 import re
 from pathlib import Path
 
-from kclab.parts import versions
+from kclab.parts import chosen, versions
 
 # Built once, shared by all labs, safe to delete while no lab runs.
 CACHE = Path(os.environ.get("KCLUSTER_CACHE") or "/var/cache/kcluster-lab")
@@ -13,9 +13,10 @@ LABS = Path(os.environ.get("KCLUSTER_LABS") or CACHE / "labs")
 
 PACKAGE = Path(__file__).resolve().parent
 REPOSITORY = PACKAGE.parent.parent
-KCLUSTER = REPOSITORY / "build/release/kcluster"
+# The program that nodes get. Tests of the package and the bench name the optimized one.
+KCLUSTER = Path(os.environ.get("KCLUSTER_UNDER_TEST") or REPOSITORY / "build/fast/kcluster")
 
-KUBERNETES = versions.CURRENT
+KUBERNETES = chosen.CURRENT
 CONTAINERD = f"containerd-{versions.CONTAINERD_LINE}"
 CNI = f"cni-{versions.CNI}"
 

@@ -5,7 +5,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from kclab import layers, rootfs
-from kclab.settings import PACKAGE, REPOSITORY
+from kclab.parts.versions import PREBUILT
+from kclab.settings import KUBERNETES, PACKAGE, REPOSITORY
 
 BUILT = "built"  # the containerd that the lab builds
 BARE = "bare"  # none yet: a machine whose packages can be installed from its own disk
@@ -20,11 +21,16 @@ _SETUP = tuple(REPOSITORY / "scripts" / name for name in ("setup-container.sh", 
 _LAB = tuple(PACKAGE / "files/usr/local/lib" / name for name in ("lab-modules", "lab-runtime"))
 
 
+def runtime_for(version: str) -> str:
+    """Debian's containerd goes with the prebuilt versions of Kubernetes, as it needs no compiling either."""
+    return "debian12" if version in PREBUILT else BUILT
+
+
 @dataclass(frozen=True)
 class System:
     """`runtime` is one of RUNTIMES, or BARE. With `resolved` systemd-resolved answers names on it."""
 
-    runtime: str = BUILT
+    runtime: str = runtime_for(KUBERNETES)
     resolved: bool = False
     ssh: bool = False  # sshd, and the user ubuntu with sudo; keepalived and haproxy can be installed
     suite: str = rootfs.SUITE  # the Debian release of its whole root
@@ -33,7 +39,7 @@ class System:
     def folders(self) -> list[Path]:
         """The read-only layers of its root, the topmost first; those that are missing are built."""
         found = [rootfs.ensure(self.suite)]
-        if self == System():
+        if self == System(BUILT):
             return found
         suite = RELEASES.get(self.runtime, self.suite)
         more = (*(_SSH if self.ssh else ()), *(_RUST_TOOLS if self.suite != rootfs.SUITE else ()))

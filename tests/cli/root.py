@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
 import schemas
+from kclab.settings import KCLUSTER
 
 ROOT = Path(__file__).resolve().parents[2]
-KCLUSTER = Path(os.environ.get("KCLUSTER_UNDER_TEST") or ROOT / "build" / "release" / "kcluster")
 FOLDERS = ["etc/ssl/certs", "usr/share/ca-certificates", "tmp", "proc", "var/lib"]
 
 API = "apiVersion: kubeadm.k8s.io/v1beta4\n"

@@ -9,10 +9,10 @@ from pathlib import Path
 
 from extent import ALL
 from kclab.parts.versions import CURRENT, OTHERS, PREVIOUS
+from kclab.settings import KCLUSTER
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("KCLUSTER_CACHE", "/var/cache/kcluster-lab"))
-KCLUSTER = ROOT / "build" / "release" / "kcluster"
 NEWEST = CURRENT
 VERSIONS = (CURRENT, PREVIOUS, *(OTHERS if ALL else ()))
 

@@ -12,7 +12,7 @@ from fleet.cases import CASES
 from fleet.laws import broken_laws, changing_calls, leftovers
 from fleet.simulation import SimulationError, kill_driver, lose_machine
 
-SEED = int(os.environ.get("KCLUSTER_FLEET_SEED", "1"))
+SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
 FAULTS_EACH, PAIRS = (None, 40) if ALL else (4, 8)
 # They leave the members and the version alone, so any of them can follow any other.
 PAIRED = ("reconfigure", "reboot", "renew", "rotate", "encrypt", "back_up", "restore", "upgrade", "grow")
@@ -23,7 +23,7 @@ def naming(scenario):
     try:
         yield
     except (AssertionError, SimulationError) as failure:
-        raise AssertionError(f"{scenario}: {failure}") from failure
+        raise AssertionError(f"KCLUSTER_SEED={SEED}, {scenario}: {failure}") from failure
 
 
 class Laws(unittest.TestCase):
@@ -74,6 +74,7 @@ class EachCommand:
             if ALL:  # these machines get the same calls as c2, n2 and w1
                 calls = [call for call in calls if call[0] not in ("c3", "n3", "w2")]
             faults = [*map(kill_driver, calls), *(lose_machine(call, call[0]) for call in calls)]
+            self.assertNotEqual(faults, [])
             for fault in random.Random(SEED).sample(faults, min(FAULTS_EACH or len(faults), len(faults))):
                 with naming(fault), fleet.scenario():
                     first = fleet.run(*self.case.words, fault=fault)

@@ -14,7 +14,7 @@ from typing import Any
 
 from kclab.settings import REPOSITORY
 
-SIMULATOR = os.environ.get("KCLUSTER_SIMULATOR", REPOSITORY / "build/release/simulated_fleet")
+SIMULATOR = os.environ.get("KCLUSTER_SIMULATOR", REPOSITORY / "build/fast/simulated_fleet")
 FILE = "/root/cluster.yaml"
 OLD, NEW = "v1.35.4", "v1.36.3"
 APPLY = ("apply", "--yes", "--skip-check")

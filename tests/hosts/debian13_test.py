@@ -62,11 +62,10 @@ class Debian13Host(unittest.TestCase):
         self.type(f"{LAB} node exec cka-control kcluster check --timeout=2m")
         self.type(f"{LAB} down")
 
-    def test_2_the_quick_tests_pass_and_lint_counts_as_skipped(self):
+    def test_2_the_quick_tests_pass(self):
         printed = self.type("sudo scripts/test")
-        self.assertIn("journey: 6 passed", printed)
-        self.assertIn("lint: 0 passed, 0 failed, 4 skipped", printed)
-        self.assertRegex(printed, r"\d{4} passed, 0 failed, 4 skipped\n$")
+        self.assertIn("Journey: 6 passed", printed)
+        self.assertRegex(printed, r"\d{4} passed, 0 failed, 0 skipped\n$")
 
     def test_3_the_package_is_built_from_a_source_archive_and_installs(self):
         self.type("mkdir ../sources; git archive HEAD | tar -xC ../sources")
@@ -79,5 +78,5 @@ class Debian13Host(unittest.TestCase):
         self.assertEqual(self.type(HOST_STATE), self.before)
 
     def test_5_a_contributor_builds_and_tests_with_its_own_compiler_and_libraries(self):
-        self.type("sudo scripts/setup-build --tests && cmake --preset dev && cmake --build --preset dev")
-        self.assertRegex(self.type("scripts/test unit journey"), "6 skipped: the lab .* needs root")
+        self.type("sudo scripts/setup-build --tests && cmake --preset fast && cmake --build --preset fast")
+        self.assertRegex(self.type("scripts/test unit Journey"), "6 skipped: the lab .* needs root")

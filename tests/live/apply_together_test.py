@@ -42,7 +42,7 @@ class ApplyTogether(Together):
         cls.begin("livetogether", ENCRYPTED)
 
     def assert_nothing_restarted(self, node):
-        """A leader exits when its API server is slow for 10 s, so this class runs alone: see tests/shards.py."""
+        """A leader exits when its API server is slow for 10 s, so this class runs alone: see tests/live_classes.py."""
         logs = sh(node, "ls /var/log/pods/*-cka-control*/*/*.log").split()
         names = [log.rpartition("/")[2] for log in logs]
         self.assertEqual(names, ["0.log"] * 4, sh(node, f"tail -n 3 {' '.join(logs)}"))

@@ -8,7 +8,6 @@ from pathlib import Path
 import real_servers
 from bench.storage import TOOLS
 from kclab.shell import run, wait
-from live.clusters import provide
 from live.offsite_test import Offsite, proxy_to
 
 KEY = "--key-file=/key"
@@ -30,7 +29,6 @@ def etcdctl(url, *words, stdin=None):
 class Histories(Offsite):
     @classmethod
     def setUpClass(cls):
-        provide("core")
         cls.store = cls.enterClassContext(real_servers.minio())
 
     def setUp(self):

@@ -7,8 +7,6 @@ import unittest
 
 from kclab import Lab, Node
 from kclab.cluster import Cluster
-from kclab.parts import cache, groups
-from kclab.parts.part import ensure
 from kclab.seed import seed
 from kclab.settings import CONTROL, KUBERNETES
 from kclab.systems import System
@@ -26,16 +24,7 @@ def own_lab(test: Test, name: str) -> Lab:
     return lab
 
 
-def provide(group: str) -> None:
-    """Real components; a class that runs by itself builds what is missing."""
-    root = cache.root()
-    for part in groups.wanted([group]):
-        if not part.is_built(root):  # ensure() would say so each time
-            ensure(part, root)
-
-
 def booted(lab: Lab, name: str = CONTROL, version: str = KUBERNETES, system: System = System()) -> Node:
-    provide(version)
     node = lab.node(name).up(version, system)
     seed(node, version)
     return node

@@ -9,7 +9,7 @@ from kclab.seed import bring_programs
 from kclab.settings import CONTROL, GATEWAY, KUBERNETES
 from kclab.systems import BARE, System
 from live.changes import kcluster, result, sh
-from live.clusters import own_lab, provide
+from live.clusters import own_lab
 from live.internet import NAMES, Internet
 from live.ssh_site import APPLY, Site
 from live.systems_test import PREPARED
@@ -26,7 +26,6 @@ class BehindAProxy(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        provide(KUBERNETES)
         cls.lab = own_lab(cls, "livedownloads")
         cls.site = site = Site(cls.lab, ())
         cls.control = site.enlist(cls.lab.node(CONTROL).up(None, System(BARE, ssh=True)))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import unittest
 
-from kclab.parts import cache, versions
+from kclab.parts import cache, chosen, versions
 from kclab.settings import KUBERNETES
 from live.clusters import made
 
@@ -150,7 +150,7 @@ class Etcd(unittest.TestCase):
         file = self.show("backup", "/root/drilled")["snapshot"]["file"]
         seen = self.show("drill", file)["drill"]
         self.assertTrue(seen["passed"], seen["faults"])
-        self.assertEqual(seen["etcdVersion"], versions.ETCD_OF[versions.CURRENT])
+        self.assertEqual(seen["etcdVersion"], versions.ETCD_OF[chosen.CURRENT])
         self.assertIn("etcd:", seen["etcd"])
         counts = {kind["prefix"]: kind["etcd"] for kind in seen["resources"]}
         spaces = self.cluster.kubectl("get", "namespaces", "-o", "name").check().out.split()

@@ -6,7 +6,8 @@ import unittest
 from extent import OPTIONAL
 from kclab.cluster import configured
 from kclab.parts import released
-from kclab.parts.versions import CURRENT, FIRST_CLUSTER, FIRST_RELEASE, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.parts.versions import FIRST_CLUSTER, FIRST_RELEASE
 from kclab.seed import bring_images
 from kclab.settings import CACHE, KCLUSTER
 from kclab.shell import wait

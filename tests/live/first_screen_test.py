@@ -15,7 +15,7 @@ from kclab.seed import bring_images
 from kclab.settings import CONTROL, KUBERNETES
 from kclab.shell import Result
 from kclab.systems import BARE, System
-from live.clusters import own_lab, provide
+from live.clusters import own_lab
 from live.consoles import README, lines_to_type
 from live.fitness import CONFIG
 from live.internet import Internet, bring_package
@@ -27,7 +27,6 @@ SCRIPTS = "/usr/share/kcluster/"
 class FirstScreen(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
-        provide(KUBERNETES)
         lab = own_lab(cls, "livefirst")
         cls.node = lab.node(CONTROL).up(None, System(BARE))
         cls.cluster = Cluster(lab, cls.node)

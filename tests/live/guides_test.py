@@ -7,7 +7,7 @@ from pathlib import Path
 import real_servers
 from kclab import cni
 from kclab.cluster import configured
-from kclab.parts.versions import CURRENT
+from kclab.parts.chosen import CURRENT
 from kclab.seed import sandbox
 from kclab.settings import CONTROL, CONTROL_PLANES, REPOSITORY
 from kclab.shell import wait

@@ -1,22 +1,22 @@
-"""One cluster from init to reset: the live test of `scripts/test`. Each step goes on from the one before."""
+"""One cluster from its creation to its reset. Each step goes on from the one before."""
 
 import json
 import re
-import unittest
 from pathlib import Path
 
-from kclab import quick, web
+from kclab import web
 from kclab.cluster import Cluster
-from kclab.parts import prebuilt
-from kclab.parts.versions import CURRENT, PREBUILT, PREVIOUS
-from kclab.seed import bring_images, sandbox
+from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.seed import bring_images, bring_programs, sandbox
 from kclab.settings import CONTROL
 from kclab.shell import wait
-from kclab.systems import System
 from live.changes import kcluster, result, sh
-from live.clusters import booted, own_lab, provide
+from live.clusters import booted, own_lab
 from live.life import Life
+from live.protected_site import FROM_FILE
+from live.ssh_site import Site
 
+WORKER = "cka-worker1"
 AGENT = ("--namespace=stand-in-network", "daemonset/agent")
 LAST_WORDS = r"stand-in-network/agent-\w+\s+on\s+{}\s+fails:.*cannot\s+connect\s+to\s+the\s+datastore"
 DEFAULT_DENY = {
@@ -31,24 +31,9 @@ timeouts: {controlPlaneComponentHealthCheck: 20s}
 """
 
 
-class Journey:
-    @classmethod
-    def setUpClass(cls):
-        system = System(quick.runtime(cls.old))
-        for group in quick.node_parts(system.runtime, cls.old, cls.new):
-            provide(group)
-        lab = own_lab(cls, f"live{cls.__name__.lower()}")
-        cls.control, cls.worker = (booted(lab, name, cls.old, system) for name in (CONTROL, "cka-worker1"))
-        cls.cluster = Cluster(lab, cls.control)
-
-    def served_version(self):
-        return json.loads(self.cluster.kubectl("get", "--raw=/version").check().out)["gitVersion"]
-
-    def test_1_init_and_join(self):
-        self.assertEqual(self.cluster.init(self.old), 0)
-        self.cluster.join(self.worker)
-        self.cluster.wait_settled()
-        self.assertEqual((len(self.cluster.objects("nodes")), self.served_version()), (2, self.old))
+class Steps:
+    def assert_serves(self, version):
+        self.assertEqual(json.loads(self.cluster.kubectl("get", "--raw=/version").check().out)["gitVersion"], version)
 
     def test_2_pods_reach_each_other(self):
         self.assert_pods_reach_each_other()
@@ -56,28 +41,49 @@ class Journey:
     def test_3_backup_and_restore(self):
         self.back_up_and_restore()
 
+
+class Journey(Steps, Life):
+    """The live test of `scripts/test`: `apply` drives two machines over ssh."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.site = Site(own_lab(cls, "livejourney"), (CONTROL, WORKER), PREVIOUS)
+        cls.cluster, (cls.control, cls.worker) = cls.site.cluster, cls.site.nodes
+
+    def assert_all_run(self, version):
+        self.assert_serves(version)
+        kubelets = [node["status"]["nodeInfo"]["kubeletVersion"] for node in self.cluster.objects("nodes")]
+        self.assertEqual(kubelets, [version] * 2)
+        self.assertEqual(self.site.apply(), [])
+
+    def aim_at(self, version):
+        self.site.version = version
+        for node in self.site.nodes:
+            bring_programs(node, version)
+
+    def test_1_apply_creates_the_cluster(self):
+        self.site.apply()
+        self.assert_all_run(PREVIOUS)
+
     def test_4_upgrade(self):
-        for node in (self.control, self.worker):
-            bring_images(node, self.new)
-        ignore = "--ignore-preflight-errors=SystemVerification"
-        kcluster(self.control, "upgrade", "apply", self.new, "--yes", ignore).check()
-        self.assertEqual(self.served_version(), self.new)
+        for node in self.site.nodes:
+            bring_images(node, CURRENT)
+        self.aim_at(CURRENT)
+        self.site.apply()
+        self.assert_all_run(CURRENT)
 
     def test_5_rollback(self):
-        kcluster(self.control, "upgrade", "rollback", "--yes").check()
-        self.assertEqual(self.served_version(), self.old)
+        self.aim_at(PREVIOUS)
+        self.site.run("upgrade", "rollback", *FROM_FILE, "--yes").check()
+        self.assert_all_run(PREVIOUS)
         self.assertIn("before", self.config_maps())
         kcluster(self.control, "check", "--timeout=2m").check()
 
     def test_6_reset(self):
-        for node in (self.worker, self.control):
-            kcluster(node, "reset", "--force").check()
+        self.site.run("reset", *FROM_FILE, "--yes").check()
+        for node in self.site.nodes:
             self.assertEqual(sh(node, "find /etc/kubernetes -name '*.conf' -o -name '*.key'"), "")
         self.assertFalse(self.control.exec(["pgrep", "-x", "kube-apiserver"]).ok)
-
-
-class OnNewest(Journey, Life):
-    old, new = PREVIOUS, CURRENT
 
 
 class WithStandInNetwork(Cluster):
@@ -87,13 +93,21 @@ class WithStandInNetwork(Cluster):
         return [*super().init_command()[:-1], "/root/network.yaml"]
 
 
-class OnAnApiNetwork(Journey, Life):
-    old, new = PREVIOUS, CURRENT
+class OnAnApiNetwork(Steps, Life):
+    """With the commands that are typed on each node, and a pod network that needs the API."""
 
     @classmethod
     def setUpClass(cls):
-        super().setUpClass()
-        cls.cluster = WithStandInNetwork(cls.cluster.lab, cls.control)
+        lab = own_lab(cls, "liveonanapinetwork")
+        cls.control, cls.worker = (booted(lab, name, PREVIOUS) for name in (CONTROL, WORKER))
+        cls.cluster = WithStandInNetwork(lab, cls.control)
+
+    def test_1_init_and_join(self):
+        self.assertEqual(self.cluster.init(PREVIOUS), 0)
+        self.cluster.join(self.worker)
+        self.cluster.wait_settled()
+        self.assertEqual(len(self.cluster.objects("nodes")), 2)
+        self.assert_serves(PREVIOUS)
 
     def agents_have_crashed_twice(self):
         agents = self.cluster.objects("pods", AGENT[0])
@@ -132,6 +146,19 @@ class OnAnApiNetwork(Journey, Life):
         sh(self.control, re.search("`(.*)`", finding["remedy"])[1])
         self.assertTrue(result(self.control, "check", "--timeout=2m")["complete"])
 
+    def test_4_upgrade(self):
+        for node in (self.control, self.worker):
+            bring_images(node, CURRENT)
+        ignore = "--ignore-preflight-errors=SystemVerification"
+        kcluster(self.control, "upgrade", "apply", CURRENT, "--yes", ignore).check()
+        self.assert_serves(CURRENT)
+
+    def test_5_rollback(self):
+        kcluster(self.control, "upgrade", "rollback", "--yes").check()
+        self.assert_serves(PREVIOUS)
+        self.assertIn("before", self.config_maps())
+        kcluster(self.control, "check", "--timeout=2m").check()
+
     def test_6_reset(self):
         """The control plane goes first, so the worker's plugin has no API to release its pod."""
         web.serve(self.cluster, "left", self.worker)
@@ -139,8 +166,3 @@ class OnAnApiNetwork(Journey, Life):
             kcluster(node, "reset", "--force").check()
             self.assertFalse(node.exec(["pgrep", "-x", "pause"]).ok)
             self.assertEqual(sh(node, "ls /etc/cni/net.d").split(), ["10-stand-in.conflist", "stand-in-kubeconfig"])
-
-
-@unittest.skipUnless(prebuilt.available(), "micromamba is not installed")
-class OnPrebuilt(Journey, Life):
-    old, new = PREBUILT

@@ -1,6 +1,6 @@
 """No sequence of commands loses an encryption key, and a rollback undoes only its own change."""
 
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from live.changes import kcluster, process, result, sh
 from live.sequences import ETCDCTL, MANIFESTS, Sequences

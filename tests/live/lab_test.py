@@ -36,6 +36,7 @@ class LabCommand(unittest.TestCase):
         for attempt in ("first", "again"):  # it can be run again at any time
             with self.subTest(attempt):
                 self.up()
+        self.assert_nothing_needs_attention()
         self.assertEqual(len(self.things_to_try), 3)
         for line, says in zip(self.things_to_try, ("cka-worker1", "ROOT CAUSE", "/root/backup.tar")):
             self.assertIn(says, subprocess.run(line, shell=True, cwd=REPOSITORY, capture_output=True, text=True).stdout)
@@ -47,6 +48,12 @@ class LabCommand(unittest.TestCase):
         self.assertEqual(network.namespaces(f"kcl-{self.lab.name}"), [])
         self.assertEqual((Lab(self.lab.name).remains(), self.lab.folder.exists()), ([], False))
         self.assertNotIn(b"haproxy", command_line(pids[0]))
+
+    def assert_nothing_needs_attention(self) -> None:
+        control = self.lab.node(NODES[0])
+        self.assertNotRegex(control.exec(["kcluster", "status"]).check().out, r"warning|bootstrap token| 0 B")
+        checked = control.exec(["kcluster", "check", "--timeout=2m"]).check().out
+        self.assertRegex(checked, r"(?s)\n-: not tried from that node.*\nthe cluster works\n$")
 
     def freeze_a_container(self) -> None:
         """As a runc leaves it that is killed at the wrong moment."""

@@ -3,7 +3,7 @@
 import re
 
 from command_effects import FROM_A_FILE, RESTORE_STEPS, ROLLBACKS, SEQUENCE
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.settings import CONTROL
 from kclab.shell import say

@@ -4,7 +4,7 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 from itertools import count
 
-from kclab.parts.versions import CURRENT
+from kclab.parts.chosen import CURRENT
 from kclab.shell import wait
 from live.changes import kcluster, sh
 from live.sequences import MANIFESTS

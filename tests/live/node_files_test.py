@@ -3,11 +3,11 @@
 import json
 import unittest
 
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import CONTROL, KUBERNETES
 from live.changes import SUMS, kcluster, process, result, sh
-from live.clusters import own_lab, provide
+from live.clusters import own_lab
 from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site
 
 WORKER = "cka-worker1"
@@ -149,7 +149,6 @@ class FilesThroughALife(NodeFiles):
 
     @classmethod
     def setUpClass(cls):
-        provide(CURRENT)
         cls.begin("livefileslife", (CONTROL,), PREVIOUS)
         cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
         files, cls.site.settings = cls.site.document.pop("files"), ""

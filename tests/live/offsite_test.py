@@ -23,7 +23,6 @@ from bench.usage import usage
 from extent import long
 from kclab.settings import KCLUSTER
 from kclab.shell import run
-from live.clusters import provide
 from real_servers import BUCKET, SECRET
 
 OTHER_CLUSTER = "kcluster-20200101T000000Z-0123456789ab-7.tar.sealed"
@@ -74,7 +73,6 @@ class Offsite(unittest.TestCase):
 
     @classmethod
     def begin(cls, store):
-        provide("core")
         cls.store = cls.enterClassContext(store)
         cls.etcd = Etcd(cls.megabytes, cls.object_bytes)
         cls.addClassCleanup(cls.etcd.end)

@@ -9,7 +9,7 @@ from kclab.settings import API_PORT, CACHE
 from kclab.shell import wait
 from kclab.systems import System
 from live.changes import sh
-from live.clusters import booted, provide
+from live.clusters import booted
 from live.internet import Internet
 from live.protected_site import ProtectedSite
 from live.ssh_site import FILE
@@ -22,7 +22,6 @@ class OldSite(ProtectedSite):
     """Its file is the text that `config print machines` has printed."""
 
     def __init__(self, test, lab, names, version=ENDED[0], without_images=()):
-        provide("path")
         super().__init__(lab, names, version)
         self.text = ""
         self.internet = Internet(test, lab, self.nodes)

@@ -3,12 +3,10 @@
 from kclab.parts.versions import NEXT
 from kclab.seed import bring_images, bring_programs
 from live.changes import Changes, kcluster, result
-from live.clusters import provide
 
 
 class PreRelease(Changes):
     def test_a_cluster_is_upgraded_to_it_on_request_only(self):
-        provide(NEXT)
         self.one_and_one("livenext")
         for node in self.nodes:
             bring_images(node, NEXT)

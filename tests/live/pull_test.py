@@ -7,7 +7,7 @@ from kclab.cluster import Cluster, configured
 from kclab.registry import serving
 from kclab.settings import CONTROL, KUBERNETES
 from live.changes import sh
-from live.clusters import own_lab, provide
+from live.clusters import own_lab
 from live.strike import strike
 
 CONFIG = "/root/cluster.yaml"
@@ -16,7 +16,6 @@ CONFIG = "/root/cluster.yaml"
 class Pulling(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        provide(KUBERNETES)
         lab, stack = own_lab(cls, "livepull"), ExitStack()
         cls.addClassCleanup(stack.close)
         cls.node = stack.enter_context(serving(lab, KUBERNETES)).node(CONTROL)

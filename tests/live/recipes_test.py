@@ -7,7 +7,7 @@ import unittest
 
 from kclab import Node
 from kclab.cluster import Cluster
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_etcd_step, bring_images
 from kclab.settings import KCLUSTER
 from kclab.shell import Result

@@ -3,7 +3,7 @@
 import json
 
 from kclab.balancer import ADDRESS as BALANCER
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.shell import wait
 from live import kubeadm_suite

@@ -8,7 +8,7 @@ from kclab.parts.versions import FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE
 from kclab.seed import bring_images
 from kclab.settings import CONTROL
 from live.changes import process, result, sh
-from live.clusters import booted, own_lab, provide
+from live.clusters import booted, own_lab
 from live.sequences import MANIFESTS, Sequences
 from released.recording import CHANGE, INIT, KEY, ROTATE, Recording, await_control_plane, upgrade_to
 
@@ -20,7 +20,6 @@ class Released:
     def setUpClass(cls):
         cls.recording = Recording(cls, cls.commit)
         cls.old, cls.new = cls.recording.old, cls.recording.new
-        provide(cls.new)
         cls.upgrade = upgrade_to(cls.new)
         lab = own_lab(cls, f"live{cls.commit}")
         cls.cluster = Cluster(lab, lab.node(CONTROL))

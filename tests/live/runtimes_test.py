@@ -9,13 +9,13 @@ import unittest
 
 from kclab import Node, web
 from kclab.cluster import Cluster
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images, bring_programs, bring_sandbox, sandbox
 from kclab.settings import CONTROL, GATEWAY, KUBERNETES
 from kclab.shell import wait
 from kclab.systems import System
 from live import fitness, image_store, pod_names
-from live.clusters import booted, own_lab, provide
+from live.clusters import booted, own_lab
 from live.upgrade_looks import Looks
 
 BUNDLE = "/root/bundle.tar"
@@ -99,7 +99,6 @@ class Runtimes(Mixed):
         self.pods_find_names()
 
     def test_5_a_bundle_of_one_runtime_is_loaded_by_the_others(self) -> None:
-        provide(CURRENT)
         source, *others = self.workers[0], self.control, self.workers[1]
         bring_images(source, CURRENT)
         source.exec(

@@ -7,12 +7,12 @@ import unittest
 import oldest_libraries
 from kclab.cgroups import is_unified
 from kclab.cluster import Cluster
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.settings import CONTROL, KUBERNETES
 from kclab.systems import BARE, System
 from live.changes import kcluster, result, sh
-from live.clusters import booted, own_lab, provide
+from live.clusters import booted, own_lab
 from live.consoles import DOCS, lines_to_type
 from live.internet import Internet, bring_package
 from live.life import Life
@@ -45,7 +45,6 @@ class OldestLibraries(Life):
         kcluster(self.control, "check", "--timeout=2m").check()
         self.assertIn("authentication", kcluster(self.control, "token", "list").check().out)
         self.back_up_and_restore()
-        provide(CURRENT)
         for node in nodes:
             bring_images(node, CURRENT)
         ignore = "--ignore-preflight-errors=SystemVerification"
@@ -64,8 +63,6 @@ class Debian13(Life):
 
     @classmethod
     def setUpClass(cls):
-        for version in (PREVIOUS, CURRENT):
-            provide(version)
         lab = own_lab(cls, f"live{cls.__name__.lower()}"[:20])
         cls.site = Site(lab, (), PREVIOUS, System(BARE, ssh=True, suite="trixie"))
         cls.control, cls.worker = cls.site.nodes = [
@@ -144,7 +141,6 @@ class CalicoRecipe(unittest.TestCase):
     """Debian 12 that calls itself Ubuntu 22.04."""
 
     def test_word_by_word_until_cri_o_is_missed(self):
-        provide(KUBERNETES)
         lab = own_lab(type(self), "liverecipe")
         node = lab.node(CONTROL).up(None, System(BARE))
         node.push(b'ID=ubuntu\nVERSION_ID="22.04"\nVERSION_CODENAME=jammy\n', "/usr/lib/os-release")

@@ -6,7 +6,7 @@ import re
 import unittest
 
 from kclab.cluster import Cluster
-from kclab.parts.versions import CURRENT
+from kclab.parts.chosen import CURRENT
 from kclab.shell import wait
 from live.clusters import booted, unmade
 

@@ -4,7 +4,8 @@ import re
 import unittest
 
 from kclab.cluster import Cluster
-from kclab.parts.versions import CURRENT, ETCD_OF, ETCD_STEP, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.parts.versions import ETCD_OF, ETCD_STEP
 from kclab.seed import bring_etcd_step, bring_images
 from live.changes import kcluster, result
 from live.clusters import booted, own_lab

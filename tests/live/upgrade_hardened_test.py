@@ -8,7 +8,7 @@ import unittest
 
 from kclab import Node
 from kclab.cluster import configured
-from kclab.parts.versions import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images
 from kclab.shell import wait
 from live.clusters import booted, unmade

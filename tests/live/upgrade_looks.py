@@ -7,7 +7,7 @@ import unittest
 
 from kclab import Node
 from kclab.cluster import Cluster
-from kclab.parts.versions import CURRENT
+from kclab.parts.chosen import CURRENT
 from kclab.shell import Result
 from live import image_store
 

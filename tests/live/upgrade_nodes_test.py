@@ -9,8 +9,8 @@ from pathlib import Path
 
 from kclab import Node, web
 from kclab.cluster import Cluster
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.parts.images import WEB_TAG
-from kclab.parts.versions import CURRENT, PREVIOUS
 from kclab.seed import bring_images, seed
 from kclab.settings import CONTROL
 from kclab.shell import Result, wait

@@ -161,7 +161,7 @@ class UpgradePlan(unittest.TestCase):
         self.cluster.wait_settled()
         told = self.kubeadm("upgrade", "plan", KUBERNETES, "-o", "json").out
         self.assertEqual(told, "")  # where nothing can be upgraded it prints nothing
-        self.assertNotIn("MISSING", self.kubeadm("certs", "check-expiration").out)
+        self.assertNotIn("MISSING", self.kubeadm("certs", "check-expiration").check().out)
         versions_before, objects = cluster_objects.versions(self.cluster), cluster_objects.objects(self.cluster)
         files = cluster_objects.files(self.cluster)
         self.kubeadm("upgrade", "apply", KUBERNETES, "--yes")

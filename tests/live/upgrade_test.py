@@ -6,7 +6,8 @@ import json
 import signal
 import unittest
 
-from kclab.parts.versions import CURRENT, ETCD_OF, PREVIOUS
+from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.parts.versions import ETCD_OF
 from kclab.seed import bring_image, bring_images
 from kclab.shell import Result, wait
 from live import false_images

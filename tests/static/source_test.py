@@ -13,7 +13,7 @@ from pathlib import Path
 from extent import OPTIONAL
 from kclab.settings import REPOSITORY
 
-DEV = REPOSITORY / "build/dev"
+BUILD = REPOSITORY / "build/fast"
 
 
 class Tool(unittest.TestCase):
@@ -59,9 +59,9 @@ class Standalone(unittest.TestCase):
     """Otherwise an edit that regroups the build's units could break a file that nobody touched."""
 
     def commands(self):
-        """Those of the dev build. The first file of each unit has compiled alone there."""
-        for unit in json.loads((DEV / "compile_commands.json").read_text()):
-            if Path(unit["file"]).parent == DEV / "unity":
+        """Those of the fast build. The first file of each unit has compiled alone there."""
+        for unit in json.loads((BUILD / "compile_commands.json").read_text()):
+            if Path(unit["file"]).parent == BUILD / "unity":
                 compiler = shlex.split(unit["command"].partition(" -o ")[0])
                 for name in re.findall(r'#include "(.*?)"', Path(unit["file"]).read_text())[1:]:
                     yield [*compiler, "-fsyntax-only", "-w", str(REPOSITORY / name)]
@@ -70,7 +70,7 @@ class Standalone(unittest.TestCase):
         commands, errors = list(self.commands()), []
         self.assertTrue(commands)
         with ThreadPoolExecutor(os.cpu_count()) as pool:
-            compiled = pool.map(partial(subprocess.run, cwd=DEV, capture_output=True, text=True), commands)
+            compiled = pool.map(partial(subprocess.run, cwd=BUILD, capture_output=True, text=True), commands)
             for number, done in enumerate(compiled, 1):
                 print(f"[{number}/{len(commands)}] {done.args[-1]} {done.stderr}", flush=True)
                 errors += [done.args[-1]] if done.returncode else []

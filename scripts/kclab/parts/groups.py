@@ -21,7 +21,7 @@ def wanted(names: Iterable[str]) -> list[Part]:
 
 
 def core() -> list[Part]:
-    """A control plane node of the current version, and the suite that tests it."""
+    """A control plane node of the current version."""
     return [
         kubernetes.kubeadm(CURRENT),
         kubernetes.commands(CURRENT),
@@ -31,7 +31,6 @@ def core() -> list[Part]:
         others.coredns(),
         *images.of(CURRENT),
         images.web(),
-        kubernetes.e2e_kubeadm(CURRENT),
     ]
 
 
@@ -80,7 +79,7 @@ def machine() -> list[Part]:
 
 
 def everything() -> list[Part]:
-    return [*core(), *compare(), *etcds(), *upgrade(), *minors()]
+    return [*core(), kubernetes.e2e_kubeadm(CURRENT), *compare(), *etcds(), *upgrade(), *minors()]
 
 
 # A version stands for what nodes of that version are made of.
@@ -92,5 +91,6 @@ _GROUPS = {
     **{commit: partial(release, commit) for commit in RELEASES},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
+    "etcd-tools": lambda: [others.etcd()], "e2e": lambda: [kubernetes.e2e_kubeadm(CURRENT)],
 }
 NAMES = tuple(_GROUPS)

@@ -178,11 +178,11 @@ TEST_CASE("after any operation, any other one succeeds or is refused", "[faults]
 }
 
 TEST_CASE("a killed operation can be continued, whichever other one ran meanwhile", "[faults]") {
-  const char* chosen = std::getenv("KCLUSTER_LIFE_SEED");
+  const char* chosen = std::getenv("KCLUSTER_SEED");
   const auto seed = chosen ? std::stoul(chosen) : 1;
   std::mt19937 random(seed);
-  const unsigned stride = chosen || std::getenv("KCLUSTER_TEST_ALL") ? 1 : 3;
-  unsigned row = 0;
+  const unsigned stride = std::getenv("KCLUSTER_TEST_ALL") ? 1 : 3;
+  auto row = static_cast<unsigned>(seed % stride);
   ModelledCluster base;
   make_experienced(base);
   for (const auto& first : life_operations()) {
@@ -196,8 +196,8 @@ TEST_CASE("a killed operation can be continued, whichever other one ran meanwhil
         cluster = std::make_unique<ModelledCluster>(&base);
         crashes([&] { cluster->perform(first, last /= 2); });
       }
-      INFO("KCLUSTER_LIFE_SEED=" << seed << ": " << first.name() << " is killed at its change "
-                                 << last << ", then " << second.name() << " runs");
+      INFO("KCLUSTER_SEED=" << seed << ": " << first.name() << " is killed at its change " << last
+                            << ", then " << second.name() << " runs");
       recover_if_cut_off(cluster->cluster.files, cluster->cluster.system, {});
       cluster->perform(second);
       cluster->perform(first);

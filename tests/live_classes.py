@@ -1,0 +1,56 @@
+"""The classes of tests/live, each of which is a job, and what some need beyond two versions of Kubernetes."""
+
+import importlib
+import unittest
+from functools import cache
+
+from kclab.parts.versions import FIRST_CLUSTER, FIRST_RELEASE, NEXT, PREBUILT
+from kclab.settings import REPOSITORY
+
+# These run one at a time. Two clusters of three control planes starve each other on two cores: health checks time out,
+# and leaders and the virtual IP keep moving.
+LARGE = """TwoSubnets VirtualIpOfThree ApplyTogetherLosingOne UpgradeOfThree ThreeControlPlanes
+RestoreOfThree FromKubeadm LoadBalancer Recovery VirtualAddress ControlPlanes MaintenanceOfFive OldClusterOfThree
+LongLifeOfThree ReconfigureThree RecoveryOfFive Leaving RotateCaOfThree UpgradeBalanced UpgradeNodes UpkeepOfFour
+LabCommand""".split()
+ALONE = ["ApplyTogether"]  # no other lab runs beside these
+ON_REQUEST = ["LongLife", "LongLifeOfThree", "EightGigabytes"]  # hours, or 40 GB of disk
+# They install the package, or load other libraries into the program that users get.
+OPTIMIZED = "FirstScreen Debian13 Debian13Swapped CalicoRecipe OldestLibraries".split()
+
+_LIVES = "ShortLife RestoresAndUndos RestoresAcrossCaRotations LifeOnAnyNetwork UndoAfterRollback LongLife".split()
+_TENANTS = [*_LIVES, *"LongLifeOfThree TwoSubnets FromKubeadm MaintenanceOfThree MaintenanceOfFive".split()]
+_KUBEADM_SUITE = "Init Join Reconfigure RotateCa UpgradeNodes".split()
+_OLD_CLUSTERS = "FromKubeadm OldClusterOfOne OldClusterOfThree".split()
+# Further groups of the lab's components, and who needs them.
+PARTS = {
+    "client": _TENANTS,
+    "e2e": _KUBEADM_SUITE,
+    "path": _OLD_CLUSTERS,
+    "metrics-server": ["MetricsServer"],
+    NEXT: ["PreRelease"],
+    FIRST_CLUSTER: ["FirstRelease"],
+    FIRST_RELEASE: ["FirstRelease"],
+    **dict.fromkeys(PREBUILT, ["FirstReleaseData"]),
+}
+# They cross a minor version or name the newest one, so the prebuilt Kubernetes will not do.
+NEWEST_ONLY = [
+    *_TENANTS,
+    *_KUBEADM_SUITE,
+    *_OLD_CLUSTERS,
+    *"""PreRelease FirstRelease FirstScreen Debian13 Debian13Swapped CalicoRecipe UpgradeOfThree
+FilesThroughALife Recipes UpgradeBalanced UpgradeEtcdPatch UpgradePlan Upgrade
+Runtimes RuntimesTheOtherWay""".split(),
+]
+
+
+@cache
+def files() -> dict[str, str]:
+    """By name, the file of each class that has tests."""
+    found: dict[str, str] = {}
+    for path in sorted((REPOSITORY / "tests/live").glob("*_test.py")):
+        module = importlib.import_module(f"live.{path.stem}")
+        classes = {type(test) for suite in unittest.defaultTestLoader.loadTestsFromModule(module) for test in suite}
+        own = sorted(each.__name__ for each in classes if each.__module__ == module.__name__)
+        found |= dict.fromkeys(own, f"tests/live/{path.name}")
+    return found

@@ -1,0 +1,70 @@
+"""No test stays unrun, and the gate needs nothing that takes long to compile."""
+
+import re
+import subprocess
+import sys
+import unittest
+
+import last_passed
+import live_classes
+import suites
+from kclab.parts import chosen, groups
+from kclab.parts.versions import PREBUILT
+from kclab.settings import REPOSITORY
+from kclab.shell import LabError
+
+
+class Jobs(unittest.TestCase):
+    def test_every_class_that_pytest_finds_is_one_job_of_all_or_on_request(self):
+        collect = [sys.executable, "-m", "pytest", "--collect-only", "--quiet", "tests/live"]
+        found = set(re.findall(r"(?m)^\S+?\.py::\w+", subprocess.check_output(collect, cwd=REPOSITORY, text=True)))
+        names = [name for name in (*suites.everything(), *live_classes.ON_REQUEST) if name not in suites.SUITES]
+        self.assertCountEqual([suites.select(name)[name].command[-1] for name in names], found)
+
+    def test_no_other_live_test_is_marked_long(self):
+        texts = "".join(path.read_text() for path in (REPOSITORY / "tests/live").glob("*.py"))
+        self.assertCountEqual(re.findall(r"@long\s+(?:@\S+\s+)*(?:class|def) (\w+)", texts), live_classes.ON_REQUEST)
+
+    def test_every_suite_is_part_of_all_but_for_smaller_ones_and_two_on_request(self):
+        smaller = {"fleet-once", "fleet", "faults", "compare", "packages"}
+        self.assertEqual(suites.SUITES.keys() - suites.everything(), {*smaller, "machine", "hosts"})
+
+    def test_the_tables_and_the_record_name_only_jobs_that_exist(self):
+        tables = (live_classes.LARGE, live_classes.ALONE, live_classes.OPTIMIZED, live_classes.NEWEST_ONLY)
+        named = {name for table in (*tables, *live_classes.PARTS.values()) for name in table}
+        self.assertEqual(named - live_classes.files().keys(), set())
+        self.assertEqual(last_passed.read().keys() - suites.everything(), set())
+
+    def test_the_gate_has_the_quick_tests(self):
+        self.assertEqual(set(suites.QUICK) - set(suites.GATE), {"fleet-once"})  # which is part of fleet
+
+    def test_on_empty_caches_the_gate_has_one_build_and_compiles_neither_kubernetes_nor_containerd(self):
+        jobs = [suites.select(name, chosen.PREBUILT)[name] for name in suites.GATE]
+        self.assertEqual({build.partition(":")[0] for job in jobs for build in job.builds}, {"fast"})
+        parts = {part.name for job in jobs for part in groups.wanted(job.parts)}
+        large = {name for name in parts if re.match("kube|e2e|client|containerd|kcluster", name)}
+        self.assertEqual(large, {f"kubernetes-{version}" for version in PREBUILT})
+
+
+class Selecting(unittest.TestCase):
+    def test_one_test_gets_what_its_suite_needs(self):
+        test = "tests/compare/keys_test.py::Keys"
+        suite = suites.select(test)[test]
+        self.assertEqual((suite.command[-1], suite.builds, suite.parts), (test, suites.PROGRAM, ("compare",)))
+        (unit,) = suites.select("tests/unit/kube/client_test.cpp").values()
+        self.assertEqual(unit.builds, ("fast:unit_kube",))
+
+    def test_a_live_file_stands_for_its_classes_and_one_test_does_not_count_as_its_class(self):
+        self.assertEqual(list(suites.select("tests/live/laws_test.py")), ["Laws", "LawsFromAFile"])
+        self.assertEqual(list(suites.select("tests/live/laws_test.py::Laws")), ["Laws"])
+        test = "tests/live/laws_test.py::Laws::test_after_every_command"
+        self.assertEqual(list(suites.select(test)), [test])
+
+    def test_a_class_that_needs_the_newest_kubernetes_gets_it(self):
+        for name, kubernetes in (("Token", chosen.PREBUILT), ("Upgrade", chosen.NEWEST)):
+            self.assertEqual(suites.select(name, chosen.PREBUILT)[name].variables[chosen.VARIABLE], kubernetes)
+
+    def test_an_unknown_name_is_refused(self):
+        for word in ("tests/unit/missing_test.cpp", "tests/live/laws_test.py::Missing", "Missing", ""):
+            with self.assertRaisesRegex(LabError, "no suite"):
+                suites.select(word)
