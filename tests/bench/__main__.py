@@ -9,8 +9,23 @@ join-asks and cp-asks count requests to API servers by their audit logs, not sec
 import argparse
 import sys
 
-from bench import addons, changes, check, join, large, live, maintenance, node, offline, recovery, simulated, storage, upgrade
-from bench import tunnel, upgrade_path
+from bench import (
+    addons,
+    changes,
+    check,
+    join,
+    large,
+    live,
+    maintenance,
+    node,
+    offline,
+    recovery,
+    simulated,
+    storage,
+    tunnel,
+    upgrade,
+    upgrade_path,
+)
 from bench.measure import HEADER, Case, binary_line, compare
 from kclab import host, progress
 from kclab.jobs import build_parts, build_preset
@@ -36,14 +51,30 @@ CASES = [
     Case("upgrade", "s", upgrade.apply, 0.1),
 ]
 # Cases that make their own lines, of that many rounds.
-ENDS = {"init": live.init, "pull": live.pull, "large": large.cluster,
-        "bound": live.bound, "join-bound": join.bound, "reset-bound": join.reset_bound, "many": join.many,
-        "doctor": node.doctor, "upgrade-parts": upgrade.parts, "reconfigure": changes.reconfigure,
-        "apply": changes.apply, "driver": changes.driver, "check": check.check,
-        "many-machines": check.many_machines, "upload": recovery.upload, "recover": recovery.recover,
-        "addons": addons.unchanged_plan, "simulated": simulated.upgrade, "upgrade-path": upgrade_path.three_minors,
-        "tunnel": tunnel.throughput,
-        "maintenance": maintenance.one_control_plane, "maintenance-ha": maintenance.three_control_planes}
+ENDS = {
+    "init": live.init,
+    "pull": live.pull,
+    "large": large.cluster,
+    "bound": live.bound,
+    "join-bound": join.bound,
+    "reset-bound": join.reset_bound,
+    "many": join.many,
+    "doctor": node.doctor,
+    "upgrade-parts": upgrade.parts,
+    "reconfigure": changes.reconfigure,
+    "apply": changes.apply,
+    "driver": changes.driver,
+    "check": check.check,
+    "many-machines": check.many_machines,
+    "upload": recovery.upload,
+    "recover": recovery.recover,
+    "addons": addons.unchanged_plan,
+    "simulated": simulated.upgrade,
+    "upgrade-path": upgrade_path.three_minors,
+    "tunnel": tunnel.throughput,
+    "maintenance": maintenance.one_control_plane,
+    "maintenance-ha": maintenance.three_control_planes,
+}
 
 # Groups of components that cases need beyond nodes of two versions.
 PARTS = {"maintenance": "client", "maintenance-ha": "client", "upgrade-path": "path", "recover": "etcd-tools"}
@@ -65,10 +96,16 @@ def prepare(names: list[str]) -> None:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tests/bench/run", allow_abbrev=False, description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(
+        prog="tests/bench/run", allow_abbrev=False, description=__doc__, formatter_class=argparse.RawTextHelpFormatter
+    )
     parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--sizes", default=",".join(map(str, storage.SIZES)), metavar="MB,MB…",
-                        help="of the databases of backup, verify and restore (%(default)s)")
+    parser.add_argument(
+        "--sizes",
+        default=",".join(map(str, storage.SIZES)),
+        metavar="MB,MB…",
+        help="of the databases of backup, verify and restore (%(default)s)",
+    )
     parser.add_argument("--kubernetes", choices=VERSIONS, help="default: the newest if it is in the cache")
     every = [*(case.name for case in CASES), *ENDS, *storage.NAMES]
     parser.add_argument("cases", nargs="*", metavar="CASE", help=", ".join(every))
@@ -76,7 +113,9 @@ def main() -> int:
     possible = [name for name in every if NAME == NEWEST or name not in NEWEST_ONLY]
     for name in chosen.cases:
         if name not in possible:
-            parser.error(f"the case {name} needs --kubernetes newest" if name in every else f'there is no case "{name}"')
+            parser.error(
+                f"the case {name} needs --kubernetes newest" if name in every else f'there is no case "{name}"'
+            )
     names = chosen.cases or possible
     progress.report_when_quiet(60)
     prepare(names)
