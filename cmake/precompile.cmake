@@ -7,7 +7,8 @@ set(OFTEN_READ <algorithm> <chrono> <functional> <map> <memory> <mutex> <optiona
 # Unoptimized, clang can also compile the common templates once, which saves another quarter. That code and the
 # room base need each other, which only lld resolves.
 if(KCLUSTER_LLD)
-  list(APPEND OFTEN_READ <array> <charconv> <filesystem> <stop_token> ${CMAKE_SOURCE_DIR}/cmake/common_templates.h)
+  # No absolute path, or ccache would not serve another clone.
+  list(APPEND OFTEN_READ <array> <charconv> <filesystem> <stop_token> <cmake/common_templates.h>)
 endif()
 
 # precompile(TARGET HEADERS...): parses them once, under the settings of those who reuse them.

@@ -53,6 +53,7 @@ _EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kclus
 # qemu-user passes no nftables messages on, and its posix_spawn() reports no failure.
 _BEYOND_QEMU = "the kernel takes (the rules of both|a tunnel)|nft shows the rule|a missing program is exit status 127"
 _SIMULATOR = (*PROGRAM, "fast:simulated_fleet")
+_OPTIMIZED_SIMULATOR = (*RELEASE, "release:simulated_fleet")
 _LONG = {"KCLUSTER_TEST_ALL": "1"}
 _NEWEST = {chosen.VARIABLE: chosen.NEWEST}
 
@@ -63,7 +64,7 @@ SUITES = {
     "cli": Suite("program", pytest("tests/cli"), PROGRAM),
     "fleet-once": Suite("program", pytest("tests/fleet/laws_test.py", "-k", "what_the_run_then_does"), _SIMULATOR),
     "fleet": Suite("program", pytest("tests/fleet"), _SIMULATOR),
-    "fleet-all": Suite("program", pytest("--timeout=0", "tests/fleet"), _SIMULATOR, (), _LONG),
+    "fleet-all": Suite("program", pytest("--timeout=0", "tests/fleet"), _OPTIMIZED_SIMULATOR, (), _LONG | _OPTIMIZED),
     "packages": Suite("program", pytest("tests/packages"), RELEASE, (), _OPTIMIZED, needs_root=True),
     "packages-all": Suite("program", pytest("tests/packages"), RELEASE + CROSS, (), _OPTIMIZED | _LONG, True),
     "compare": Suite("program", pytest("tests/compare"), PROGRAM, ("compare",)),

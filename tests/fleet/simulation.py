@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any
 
-from kclab.settings import REPOSITORY
+from kclab.settings import KCLUSTER
 
-SIMULATOR = os.environ.get("KCLUSTER_SIMULATOR", REPOSITORY / "build/fast/simulated_fleet")
+SIMULATOR = os.environ.get("KCLUSTER_SIMULATOR", KCLUSTER.with_name("simulated_fleet"))
 FILE = "/root/cluster.yaml"
 OLD, NEW = "v1.35.4", "v1.36.3"
 APPLY = ("apply", "--yes", "--skip-check")

@@ -78,7 +78,7 @@ TEST_CASE("beside the rest of the cluster the members' table is a narrow one") {
 
 TEST_CASE("a quota that the member does not report is not shown as zero") {
   auto health = health_of(two_and_a_newcomer());
-  health.members.front().status->db_quota = 0;
+  health.members.front().status.value->db_quota = 0;
   CHECK_THAT(status_result(health, MemberColumns::brief).words, !Contains(" 0 B"));
 }
 
