@@ -107,7 +107,7 @@ class Quorum(FleetTest):
                 self.assertEqual((name, run.struck, run.exit != 0, run.incidents), (name, True, True, []))
 
     def test_no_control_plane_reboots_without_a_quorum_to_spare(self):
-        self.fleet.write("c3", "/etc/kubernetes/manifests/etcd.yaml", "")
+        self.fleet.request(do="remove", on="c3", path="/etc/kubernetes/manifests/etcd.yaml")
         run = self.fleet.run("reboot", "--yes")
         self.assertIn("etcd cannot restart now", run.error)
         self.assertEqual([name for name in self.fleet.names if self.fleet.machines()[name]["boots"]], [])

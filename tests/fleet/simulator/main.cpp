@@ -21,12 +21,12 @@ class Simulator {
  public:
   Json answer(const Json& request) {
     const std::map<std::string, Json (Simulator::*)(const Json&)> operations{
-        {"add", &Simulator::add},        {"run", &Simulator::run},
-        {"write", &Simulator::write},    {"read", &Simulator::read},
-        {"api", &Simulator::api},        {"power", &Simulator::power},
-        {"script", &Simulator::script},  {"wait", &Simulator::wait},
-        {"state", &Simulator::state},    {"changes", &Simulator::changes},
-        {"runtime", &Simulator::runtime}};
+        {"add", &Simulator::add},         {"run", &Simulator::run},
+        {"write", &Simulator::write},     {"read", &Simulator::read},
+        {"api", &Simulator::api},         {"power", &Simulator::power},
+        {"script", &Simulator::script},   {"wait", &Simulator::wait},
+        {"state", &Simulator::state},     {"changes", &Simulator::changes},
+        {"runtime", &Simulator::runtime}, {"remove", &Simulator::remove}};
     return (this->*operations.at(request.at("do")))(request);
   }
 
@@ -65,6 +65,11 @@ class Simulator {
   Json read(const Json& request) {
     const auto text = machine(request).files->read(string_in(request, "/path"));
     return text ? Json(*text) : Json();  // what is no UTF-8 gets replaced
+  }
+
+  Json remove(const Json& request) {
+    machine(request).files->remove(string_in(request, "/path"));
+    return {};
   }
 
   Json api(const Json& request) {

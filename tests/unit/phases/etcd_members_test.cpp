@@ -47,7 +47,8 @@ TEST_CASE("a removal waits while etcd refuses because another member has just re
   struct Reconnecting : MemoryEtcd {
     using MemoryEtcd::MemoryEtcd;
     std::vector<EtcdMember> remove(std::uint64_t id) override {
-      if (refusals-- > 0) throw EtcdRefusal(Reason::unhealthy_cluster, "unhealthy cluster", "");
+      if (refusals-- > 0)
+        throw EtcdRefusal(EtcdRefusal::Reason::unhealthy_cluster, "unhealthy cluster", "");
       return MemoryEtcd::remove(id);
     }
     int refusals = 3;
