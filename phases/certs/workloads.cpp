@@ -72,25 +72,12 @@ bool is_builtin_addon(const Json& pod) {
   return workload == kKubeProxy || workload == kCoreDns;
 }
 
-}  // namespace
-
-std::string pod_title(const Json& pod) {
-  return string_in(pod, "/metadata/namespace") + "/" + string_in(pod, "/metadata/name");
+bool is_kube_proxy(const Workload& workload) {
+  return PodSummary(workload.stale.front()).workload == kKubeProxy;
 }
 
-std::vector<Json> stale_pods(const std::string& since, const Client& api) {
-  auto pods = api.list("/api/v1/pods");
-  std::erase_if(pods, [&](const Json& pod) { return !is_stale(pod, since); });
-  return pods;
-}
-
-void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock,
-                        RestartScope scope) {
-  auto before = workloads(since, api);
-  std::erase_if(before, [scope](const auto& entry) {
-    const auto& stale = entry.second.stale;
-    return stale.empty() || (scope != RestartScope::all && !is_builtin_addon(stale.front()));
-  });
+void restart_together(const std::map<std::string, Workload>& before, const std::string& since,
+                      Millis limit, Client& api, const Clock& clock) {
   for (bool evicted = true; std::exchange(evicted, false);)
     clock.await("workloads to restart", limit, [&]() -> Reason {
       auto now = workloads(since, api);
@@ -111,6 +98,33 @@ void restart_stale_pods(const std::string& since, Millis limit, Client& api, con
       }
       return evicted ? std::nullopt : waiting;
     });
+}
+
+}  // namespace
+
+std::string pod_title(const Json& pod) {
+  return string_in(pod, "/metadata/namespace") + "/" + string_in(pod, "/metadata/name");
+}
+
+std::vector<Json> stale_pods(const std::string& since, const Client& api) {
+  auto pods = api.list("/api/v1/pods");
+  std::erase_if(pods, [&](const Json& pod) { return !is_stale(pod, since); });
+  return pods;
+}
+
+void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock,
+                        RestartScope scope) {
+  auto before = workloads(since, api);
+  std::erase_if(before, [scope](const auto& entry) {
+    const auto& stale = entry.second.stale;
+    return stale.empty() || (scope != RestartScope::all && !is_builtin_addon(stale.front()));
+  });
+  // A node's Services follow no pod while its kube-proxy restarts, so no other pod stops meanwhile.
+  auto proxy = before;
+  std::erase_if(proxy, [](const auto& entry) { return !is_kube_proxy(entry.second); });
+  std::erase_if(before, [](const auto& entry) { return is_kube_proxy(entry.second); });
+  restart_together(proxy, since, limit, api, clock);
+  restart_together(before, since, limit, api, clock);
 }
 
 }  // namespace kcluster

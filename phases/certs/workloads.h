@@ -16,8 +16,8 @@ std::string pod_title(const Json& pod);
 enum class RestartScope { all, kube_proxy_and_coredns };
 
 /// Evicts those that a controller replaces, within their disruption budgets: one pod of a
-/// controller at a time, and the next when as many are ready as before. Throws Error after `limit`
-/// without progress.
+/// controller at a time, and the next when as many are ready as before. kube-proxy goes first.
+/// Throws Error after `limit` without progress.
 void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock,
                         RestartScope scope = RestartScope::all);
 

@@ -47,3 +47,23 @@ TEST_CASE("kube-proxy is restarted even where the user's workloads are left alon
   CHECK_FALSE(http->object(pods + "kube-proxy"));
   CHECK(http->object(pods + "log-shipper"));
 }
+
+TEST_CASE("no other pod is evicted until kube-proxy is back") {
+  const auto http = std::make_shared<MemoryHttp>();
+  const std::string pods = "/api/v1/namespaces/kube-system/pods/";
+  for (const std::string name : {"application", "kube-proxy"}) {
+    auto pod = Json::parse(R"({
+      "metadata": {"namespace": "kube-system", "ownerReferences": [
+        {"apiVersion": "apps/v1", "kind": "DaemonSet", "controller": true}]},
+      "spec": {"volumes": [{"projected": {"sources": [{"serviceAccountToken": {}}]}}]},
+      "status": {"phase": "Running", "startTime": "2025-01-01T00:00:00Z",
+                 "conditions": [{"type": "Ready", "status": "True"}]}})");
+    pod["metadata"]["name"] = name;
+    pod["metadata"]["ownerReferences"][0].update({{"name", name}, {"uid", name}});
+    http->put(pods + name, pod);
+  }
+  Client api(http);
+  CHECK_THROWS_WITH(restart_stale_pods("2025-06-01T00:00:00Z", Seconds(30), api, MemoryClock()),
+                    Catch::Contains("kube-proxy has 0 of 1 pods ready"));
+  CHECK(http->object(pods + "application"));
+}
