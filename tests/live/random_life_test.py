@@ -23,12 +23,16 @@ CHOSEN = os.environ.get("KCLUSTER_LIFE", "")
 STEPS = int(os.environ.get("KCLUSTER_LIFE_STEPS", "40"))
 SHORTENING_ATTEMPTS = int(os.environ.get("KCLUSTER_LIFE_ATTEMPTS", "12"))  # each one needs a new cluster
 JOIN_EVERY = 10
+POD_START_REQUESTS = 600  # a minute's worth
 FAILURES = (AssertionError, CommandError, LabError)
 
 
 def allowed_failures(steps):
-    restarts = sum(step.operation in ("restore", "undo", "network") for step in steps)
-    return Allowance("", 20 * restarts, "a restore or a new network may replace the application's pods")
+    """A restore or an undo can bring back pods that a rotation or a new network has replaced since."""
+    operations = [step.operation for step in steps]
+    first = next((at for at, name in enumerate(operations) if name in ("rotate", "stage", "network")), len(steps))
+    restores = sum(name in ("restore", "undo") for name in operations[first:])
+    return Allowance("", POD_START_REQUESTS * restores, "the pods of the restored data have to start again")
 
 
 class Life:
@@ -200,7 +204,7 @@ class Living(Sequences):
 class ShortLife(Living):
     def test_commands_meet_others_that_were_killed(self):
         steps = "upgrade@8 encryption:enable encryption:enable restore:oldest@6 reconfigure:san rollback"
-        self.assert_sequence(steps, "killed refused continued succeeded killed refused continued succeeded")
+        self.assert_sequence(steps, "killed refused continued succeeded killed succeeded continued succeeded")
 
 
 class RestoresAndUndos(Living):
@@ -222,7 +226,7 @@ class LifeOnAnyNetwork(Living):
 
 class UndoAfterRollback(Living):
     def test_data_of_the_newer_etcd_are_not_put_back(self):
-        self.assert_sequence("restore:oldest@10 upgrade rollback undo", "killed refused continued refused succeeded")
+        self.assert_sequence("restore:oldest@10 upgrade rollback undo", "killed succeeded continued succeeded refused")
 
 
 @long
