@@ -6,6 +6,7 @@ KCLUSTER_LIFE="7 8" runs those seeds in the long tests, and KCLUSTER_LIFE="upgra
 import json
 import os
 import time
+from contextlib import ExitStack, contextmanager
 
 from extent import long
 from kclab.parts.chosen import CURRENT, PREVIOUS
@@ -17,22 +18,15 @@ from live.clusters import booted
 from live.life_operations import CommandError, KilledError, Operations
 from live.sequences import Sequences
 from live.tenants import Tenants
-from live.traffic import Allowance, assert_stream
+from live.traffic import NOTHING, Allowance, assert_stream
 
 CHOSEN = os.environ.get("KCLUSTER_LIFE", "")
 STEPS = int(os.environ.get("KCLUSTER_LIFE_STEPS", "40"))
 SHORTENING_ATTEMPTS = int(os.environ.get("KCLUSTER_LIFE_ATTEMPTS", "12"))  # each one needs a new cluster
 JOIN_EVERY = 10
-POD_START_REQUESTS = 600  # a minute's worth
+REPLACING_PODS = ("rotate", "stage", "network")
+POD_START = Allowance("", 600, "the restored data name pods that were replaced, and those get a minute to start")
 FAILURES = (AssertionError, CommandError, LabError)
-
-
-def allowed_failures(steps):
-    """A restore or an undo can bring back pods that a rotation or a new network has replaced since."""
-    operations = [step.operation for step in steps]
-    first = next((at for at, name in enumerate(operations) if name in ("rotate", "stage", "network")), len(steps))
-    restores = sum(name in ("restore", "undo") for name in operations[first:])
-    return Allowance("", POD_START_REQUESTS * restores, "the pods of the restored data have to start again")
 
 
 class Life:
@@ -43,8 +37,26 @@ class Life:
         self.operations = Operations(test.control_planes)
         self.possible, self.in_backup, self.before_restores = {frozenset()}, {}, set()
         self.outcomes, self.done = [], []
+        self.traffic = ExitStack()
 
     def live(self, steps):
+        with self.traffic:
+            self.judge_traffic(NOTHING)
+            self.take(steps)
+
+    def judge_traffic(self, allowance):
+        """The application's requests, from now until the next call."""
+
+        @contextmanager
+        def judged(tenants):
+            with tenants.clients(self.cluster.control, {"application": tenants.application()}) as seen:
+                yield
+            assert_stream(seen, "application", allowance)
+
+        self.traffic.close()
+        self.traffic.enter_context(judged(self.test.tenants))
+
+    def take(self, steps):
         """A killed step is continued only after the next one has run, so that they meet."""
         self.write_data(0)
         self.test.store_token()
@@ -52,6 +64,9 @@ class Life:
         self.test.assertEqual(self.outcomes.pop(), "succeeded", "the first backup")
         killed = None
         for number, step in enumerate(steps, 1):
+            replaced = any(each.operation in REPLACING_PODS for each in self.done)
+            if replaced and step.operation in ("restore", "undo") and not killed:
+                self.judge_traffic(POD_START)
             self.done.append(step)
             if not self.attempt(step, number, 0 if killed else step.killed_at, beside=killed):
                 killed = (step, number)
@@ -170,10 +185,8 @@ class Living(Sequences):
         Tenants.bring_images([cls.worker], [cls.worker])
         life = Life(self)
         try:
-            with cls.tenants.clients(cls.control, {"application": cls.tenants.application()}) as seen:
-                life.live(steps)
+            life.live(steps)
             assert_outcomes(life.outcomes, outcomes)
-            assert_stream(seen, "application", allowed_failures(steps))
         except FAILURES as failure:
             say(sh(cls.control, "kcluster history"))
             return life.done, failure
