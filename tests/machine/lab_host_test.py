@@ -11,7 +11,7 @@ from kclab.uml import Machine
 from live.changes import sh
 from live.clusters import own_lab
 
-LAB = f"KCLUSTER_CACHE={CACHE} KCLUSTER_LAB_KEYS=ECDSA-P256 {REPOSITORY}/scripts/lab"
+LAB = f"KCLUSTER_CACHE={CACHE} KCLUSTER_UNDER_TEST={KCLUSTER} KCLUSTER_LAB_KEYS=ECDSA-P256 {REPOSITORY}/scripts/lab"
 IN_NODE = f"{LAB} node exec {CONTROL}"
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 HOST_STATE = """sysctl -a -r '^(vm|fs.inotify|kernel.(panic|keys|pid_max|core)|net.bridge|net.ipv4.ip_forward)' 2>&-
