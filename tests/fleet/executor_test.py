@@ -81,6 +81,15 @@ class Refusals(FleetTest):
         for words in (APPLY, ("reset", "--yes")):
             self.assertIn("node w3 of another cluster", self.refused(*words))
 
+    def test_a_worker_that_missed_a_reset_is_reset_later_unless_it_uses_another_api(self):
+        self.fleet.run("reset", "--yes", fault=lose_machine(["w1", "lock", 1], "w1"))
+        self.fleet.power("w1", "on")
+        with self.fleet.scenario():
+            self.fleet.cluster["controlPlaneEndpoint"] = "10.0.0.101:6443"
+            self.assertIn("node w1 of another cluster", self.refused("reset", "--yes"))
+        self.fleet.run("reset", "--yes").check()
+        self.assertIsNone(self.fleet.read("w1", "/etc/kubernetes/kubelet.conf"))
+
     def test_a_restore_that_this_version_cannot_read_is_not_taken_for_none(self):
         self.fleet.write("c2", "/var/lib/kcluster/etcd-restore/recovery.json", '{"version": 2}')
         for words in (APPLY, REBOOT):

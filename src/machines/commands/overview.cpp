@@ -1,12 +1,14 @@
 #include "machines/commands/overview.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 #include <map>
 #include <set>
 
 #include "base/json_in.h"
 #include "base/text.h"
 #include "machines/commands/restore/loss.h"
+#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/plan.h"
 #include "plan/machines/upkeep.h"
@@ -80,6 +82,23 @@ Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluste
       notes.push_back(string_in(component, "/name") + ": " + string_in(component, "/why"));
   row.push_back(or_dash(join(notes, "; ")));
   return {row};
+}
+
+/// A worker that was off during a reset has outlived the control planes, whose CAs would identify
+/// it. Then its API server does. An address on loopback, as the balancer has, says nothing.
+void accept_left_over_workers(Survey& survey, const std::string& endpoint) {
+  auto& leader = *std::ranges::find(survey.machines, survey.leader,
+                                    [](const SeenMachine& each) { return each.spec.name; });
+  for (const auto& worker : survey.machines) {
+    if (!leader.facts->cas.empty() || worker.spec.control_plane || !worker.is_member()) continue;
+    const auto host = url_host(worker.facts->server);
+    const auto is_there = [&](const SeenMachine& each) {
+      return each.spec.control_plane && each.spec.address == host;
+    };
+    if (!host.starts_with("127.") && (worker.facts->server == "https://" + endpoint ||
+                                      std::ranges::any_of(survey.machines, is_there)))
+      leader.facts->cas = worker.facts->cas;
+  }
 }
 
 }  // namespace
@@ -199,6 +218,7 @@ Overview reset_all(const ResetChoices& choices, const MachinesFile& file, Execut
   auto members = executor.members();
   auto& fleet = members.fleet;
   accept_changing_cas(members.survey);
+  accept_left_over_workers(members.survey, file.endpoint());
   fleet.refuse_if_unfit(identity_faults(members.survey));
   Answers before;
   for (const auto& machine : members.survey.machines)
