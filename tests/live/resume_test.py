@@ -80,6 +80,7 @@ class Resume(unittest.TestCase):
         listed = self.node.exec(["kcluster", "init", "phase", "--help"]).check().out
         names = [line.split()[0] for line in listed.split("Phases:\n")[1].splitlines() if line[:3].strip()]
         self.assertGreaterEqual(len(names), 30)
+        names.remove("api-balancer")  # a cluster has either that or a virtual IP
         return [name for name in names if not any(other.startswith(name + "/") for other in names)]
 
     def interrupt_while_waiting(self) -> None:
