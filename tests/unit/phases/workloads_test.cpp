@@ -7,6 +7,22 @@
 
 using namespace kcluster;
 
+namespace {
+
+/// Of the DaemonSet with that name in kube-system. It is not ready.
+Json stale_daemon_pod(const std::string& name) {
+  auto pod = Json::parse(R"({
+    "metadata": {"namespace": "kube-system", "ownerReferences": [
+      {"apiVersion": "apps/v1", "kind": "DaemonSet", "controller": true}]},
+    "spec": {"volumes": [{"projected": {"sources": [{"serviceAccountToken": {}}]}}]},
+    "status": {"phase": "Running", "startTime": "2025-01-01T00:00:00Z"}})");
+  pod["metadata"]["name"] = name;
+  pod["metadata"]["ownerReferences"][0].update({{"name", name}, {"uid", name}});
+  return pod;
+}
+
+}  // namespace
+
 TEST_CASE("an evicted pod is waited for, unless a rollout has scaled its ReplicaSet down") {
   const auto http = std::make_shared<MemoryHttp>();
   http->put("/api/v1/namespaces/default/pods/web-1", Json::parse(R"({
@@ -31,16 +47,8 @@ TEST_CASE("an evicted pod is waited for, unless a rollout has scaled its Replica
 TEST_CASE("kube-proxy is restarted even where the user's workloads are left alone") {
   const auto http = std::make_shared<MemoryHttp>();
   const std::string pods = "/api/v1/namespaces/kube-system/pods/";
-  for (const std::string name : {"kube-proxy", "log-shipper"}) {
-    auto pod = Json::parse(R"({
-      "metadata": {"namespace": "kube-system", "ownerReferences": [
-        {"apiVersion": "apps/v1", "kind": "DaemonSet", "controller": true}]},
-      "spec": {"volumes": [{"projected": {"sources": [{"serviceAccountToken": {}}]}}]},
-      "status": {"phase": "Running", "startTime": "2025-01-01T00:00:00Z"}})");
-    pod["metadata"]["name"] = name;
-    pod["metadata"]["ownerReferences"][0].update({{"name", name}, {"uid", name}});
-    http->put(pods + name, pod);
-  }
+  for (const std::string name : {"kube-proxy", "log-shipper"})
+    http->put(pods + name, stale_daemon_pod(name));
   Client api(http);
   restart_stale_pods("2025-06-01T00:00:00Z", Seconds(30), api, MemoryClock(),
                      RestartScope::kube_proxy_and_coredns);
@@ -52,14 +60,8 @@ TEST_CASE("no other pod is evicted until kube-proxy is back") {
   const auto http = std::make_shared<MemoryHttp>();
   const std::string pods = "/api/v1/namespaces/kube-system/pods/";
   for (const std::string name : {"application", "kube-proxy"}) {
-    auto pod = Json::parse(R"({
-      "metadata": {"namespace": "kube-system", "ownerReferences": [
-        {"apiVersion": "apps/v1", "kind": "DaemonSet", "controller": true}]},
-      "spec": {"volumes": [{"projected": {"sources": [{"serviceAccountToken": {}}]}}]},
-      "status": {"phase": "Running", "startTime": "2025-01-01T00:00:00Z",
-                 "conditions": [{"type": "Ready", "status": "True"}]}})");
-    pod["metadata"]["name"] = name;
-    pod["metadata"]["ownerReferences"][0].update({{"name", name}, {"uid", name}});
+    auto pod = stale_daemon_pod(name);
+    pod["status"]["conditions"].push_back({{"type", "Ready"}, {"status", "True"}});
     http->put(pods + name, pod);
   }
   Client api(http);
