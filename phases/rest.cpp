@@ -102,7 +102,7 @@ struct Note {
 std::optional<Note> read_note(const Files& files) {
   const auto text = files.read(paths::rest);
   if (!text) return std::nullopt;
-  const auto root = Json::parse(*text, nullptr, false);
+  const auto root = parse_json(*text);
   Note note{string_in(root, "/folder"), {}};
   for (const auto& pod : list_in(root, "/pods"))
     if (pod.is_string()) note.pods.push_back(pod.get<std::string>());

@@ -45,7 +45,7 @@ Endpoint endpoint_of(const ExternalEtcdNeed& etcd, const Files& files, const std
 
 std::string server_version(const Response& answer) {
   if (!answer.ok()) throw Error(fmt::format("it returned {}", answer.status));
-  const auto said = Json::parse(answer.body, nullptr, false);
+  const auto said = parse_json(answer.body);
   const auto it = said.is_object() ? said.find("etcdserver") : said.end();
   if (it == said.end() || !it->is_string()) throw Error("its response is not etcd's");
   return it->get<std::string>();

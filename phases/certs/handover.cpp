@@ -24,7 +24,7 @@ void write_handover(const Handover& handover, Files& files) {
 
 Handover read_handover(const Path& path, const Files& files) {
   const auto text = files.read(path);
-  const auto document = Json::parse(text.value_or(""), nullptr, false);
+  const auto document = parse_json(text.value_or(""));
   const auto token = Token::parse(string_in(document, "/token"));
   if (!token)
     throw Error(path.string() + (text ? " is not a file of `certs rotate-ca --compromised`"

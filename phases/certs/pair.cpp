@@ -36,7 +36,7 @@ bool finish_pair(Files& files) {
   auto text = files.read(paths::renewal);
   if (!text) return false;
   const Secret journal(std::move(*text));
-  const auto root = Json::parse(journal.reveal(), nullptr, false);
+  const auto root = parse_json(journal.reveal());
   const auto key_path = string_in(root, "/keyPath");
   const auto there = key_path.empty() ? std::nullopt : files.read(key_path);
   const bool begun = there && *there == string_in(root, "/key");

@@ -22,7 +22,7 @@ std::string folder_name(const std::string& time) {
 std::optional<Recovery> read_recovery(const Files& files) {
   const auto text = files.read(paths::certs_recovery);
   if (!text) return std::nullopt;
-  const auto root = Json::parse(*text, nullptr, false);
+  const auto root = parse_json(*text);
   const auto begun = parse_time(string_in(root, "/begun"));
   if (!begun)
     throw Error(std::string(paths::certs_recovery) + " does not say when the recovery began",

@@ -138,7 +138,7 @@ void await_user(const CertificateUser& user, const RestartPlan& plan, Ports& por
 bool lonely(const RestartPlan& plan, Ports& ports) {
   const auto alone = attempt([&] {
     const auto answer = ask_door(kPeers, "/members", read_only(ports));
-    const auto members = answer ? Json::parse(answer->body, nullptr, false) : Json();
+    const auto members = answer ? parse_json(answer->body) : Json();
     if (!members.is_array() || members.size() < 2) return false;
     const auto etcd = plan.etcd();
     const auto leader = attempt([&] { return etcd->status(etcd->endpoints().front()).leader; });

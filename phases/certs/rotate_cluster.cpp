@@ -34,7 +34,7 @@ Secret sealing_key(const Secret& key) { return Secret(hmac_sha256(key, kName)); 
 std::string entry_of(const std::string& pems) { return hex(sha256(pems)).substr(0, 16); }
 
 Rotation rotation_in(const Json& map) {
-  return parse_rotation(Json::parse(string_in(map, "/data/rotation"), nullptr, false),
+  return parse_rotation(parse_json(string_in(map, "/data/rotation")),
                         std::string("ConfigMap kube-system/") + kName);
 }
 
@@ -107,7 +107,7 @@ void save_rotation(const Client& api, Files& files) {
 }
 
 bool republish_rotation(const Files& files, Client& api, const Tell& sink) {
-  const auto saved = Json::parse(files.read(kSavedRotation).value_or(""), nullptr, false);
+  const auto saved = parse_json(files.read(kSavedRotation).value_or(""));
   if (!saved.is_object()) return false;
   auto own = parse_rotation(value_in(saved, "/rotation"), kSavedRotation);
   const auto stored = read_rotation(api);

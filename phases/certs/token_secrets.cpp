@@ -27,7 +27,7 @@ void reissue(Json secret, Client& api, const Tell& sink) {
 std::string key_id(const Json& secret) {
   const auto token = unbase64(string_in(secret, "/data/token")).value_or("");
   const auto header = unbase64(token.substr(0, token.find('.'))).value_or("");
-  return string_in(Json::parse(header, nullptr, false), "/kid");
+  return string_in(parse_json(header), "/kid");
 }
 
 }  // namespace

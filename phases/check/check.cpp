@@ -322,8 +322,7 @@ class ClusterCheck {
     });
     node.kubelet_responded = answer && answer->ok();
     if (node.kubelet_responded) return node.kubelet_error.clear();
-    if (answer)
-      node.kubelet_error = string_in(Json::parse(answer->body, nullptr, false), "/message");
+    if (answer) node.kubelet_error = string_in(parse_json(answer->body), "/message");
     if (node.kubelet_error.empty()) node.kubelet_error = "the request timed out";
   }
 

@@ -88,7 +88,7 @@ std::optional<EncryptionChange> read_encryption_change(const Client& api, const 
   if (!map) return std::nullopt;
   EncryptionChange change{wish_of(string_in(*map, std::string("/data/") + kChange)), {}};
   const auto text = unsealed(string_in(*map, std::string("/data/") + kSealed), key);
-  const auto root = Json::parse(text.reveal(), nullptr, false);
+  const auto root = parse_json(text.reveal());
   for (const auto& round : list_in(root, "/rounds")) {
     const auto file = string_in(round, "/text");
     change.rounds.push_back({string_in(round, "/name"), file.empty()

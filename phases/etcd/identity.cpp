@@ -57,7 +57,7 @@ std::int64_t number_in(const Json& root, const char* pointer) {
 std::optional<EtcdIdentity> read_note(const Path& note, const Files& files) {
   const auto text = files.read(note);
   if (!text) return std::nullopt;
-  const auto root = Json::parse(*text, nullptr, false);
+  const auto root = parse_json(*text);
   const auto cluster = parse_member_id(string_in(root, "/clusterID"));
   if (!cluster)
     throw Error(note.string() + " is not a valid record of etcd's identity",

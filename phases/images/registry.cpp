@@ -35,8 +35,7 @@ bool registry_confirms(const std::string& image, const Dial& dial) {
   request.accept = kManifestTypes;
   const auto response = attempt([&] { return dial(registry)->send(request); });
   // A captive portal answers everything with 200.
-  return response && response->ok() &&
-         value_in(Json::parse(response->body, nullptr, false), "/schemaVersion") == 2;
+  return response && response->ok() && value_in(parse_json(response->body), "/schemaVersion") == 2;
 }
 
 }  // namespace kcluster

@@ -38,7 +38,7 @@ void let_proxy_start_first(const Client& api, const Dial& dial, const Clock& clo
   // Briefly, because healthzBindAddress may be another one.
   try_await(clock, "kube-proxy", Seconds(3), [&] {
     const auto health = dial({.url = "http://127.0.0.1:10256"})->get("/healthz");
-    const auto synced = string_in(Json::parse(health.body, nullptr, false), "/lastUpdated");
+    const auto synced = string_in(parse_json(health.body), "/lastUpdated");
     return synced.starts_with("0001-") ? "it has not written its rules yet" : Reason();
   });
 }

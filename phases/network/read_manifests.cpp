@@ -53,6 +53,11 @@ std::string text_of(const ManifestSource& source, const Ports& ports) {
                             source.name(), response.status),
                 "check the URL");
   }
+  if (ports.files.look(ports.files.resolved(source.location)).value_or(Stat()).size >
+      kLargestManifest)
+    throw Error(fmt::format("the manifest {} is larger than {} MiB", source.location,
+                            kLargestManifest >> 20),
+                "check that this is the right file", Exit::usage);
   if (auto text = ports.files.read(source.location)) return std::move(*text);
   throw Error(
       "the manifest " + source.location + " does not exist",

@@ -17,8 +17,7 @@ constexpr const char* kHistory = "kcluster-settings";
 Json settings_in(const Json& history, const Json& node, const Json& stored) {
   const auto key = string_in(node, kBehindPointer);  // a kubelet can write anything there
   const auto& data = value_in(history, "/data");
-  auto settings =
-      data.contains(key) ? Json::parse(data[key].get<std::string>(), nullptr, false) : Json();
+  auto settings = data.contains(key) ? parse_json(data[key].get<std::string>()) : Json();
   if (!settings.is_object()) return stored;
   for (const auto* managed : {"kubernetesVersion", "controlPlaneEndpoint"})  // by other commands
     if (stored.contains(managed)) settings[managed] = stored[managed];

@@ -19,7 +19,7 @@ std::string ChangeJournal::state() const {
 std::optional<ChangeJournal> read_change(const Files& files) {
   const auto text = files.read(journal_path());
   if (!text) return std::nullopt;
-  const auto root = Json::parse(*text, nullptr, false);
+  const auto root = parse_json(*text);
   const auto journal = attempt([&] {
     return ChangeJournal{parse_change(root.at("change")), root.at("phase"), root.at("finished")};
   });

@@ -23,7 +23,7 @@ constexpr int kListVersion = 1;
 Json read_list(const std::string& path, const Files& files) {
   const auto text = files.read(path);
   if (!text) return Json::object();
-  const auto root = Json::parse(*text, nullptr, false);
+  const auto root = parse_json(*text);
   if (value_in(root, "/version") == kListVersion && value_in(root, "/files").is_object())
     return root["files"];
   throw Error(path + " is damaged, or from a newer kcluster",
@@ -35,8 +35,7 @@ unsigned id_of(const std::string& name, const char* database, const System& syst
   const bool is_number = name.find_first_not_of("0123456789") == std::string::npos;
   const auto entry =
       split(is_number ? "::" + name : system.ask({"getent", database, name}).out, ':');
-  const auto id =
-      name.empty() ? Json(0U) : Json::parse(entry.size() > 2 ? entry[2] : "", nullptr, false);
+  const auto id = name.empty() ? Json(0U) : parse_json(entry.size() > 2 ? entry[2] : "");
   if (id.is_number_unsigned()) return id.get<unsigned>();
   throw Error(fmt::format("there is no {} \"{}\" to own a file",
                           std::string_view(database) == "group" ? "group" : "user", name),
@@ -101,7 +100,8 @@ std::string file_list_path(const std::string& set) {
 }
 
 FileSet read_file_set(const std::string& path, const Files& files) {
-  auto set = attempt([&] { return parse_file_set(Json::parse(files.read(path).value())); });
+  auto set =
+      attempt([&] { return parse_file_set(require_json(files.read(path).value(), "the file")); });
   if (set) return std::move(*set.value);
   throw Error(path + " is not a set of files from kcluster apply", "run kcluster apply again",
               Exit::usage);

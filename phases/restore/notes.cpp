@@ -26,7 +26,7 @@ void save(const std::string& name, const Json& root, Files& files) {
 
 /// Null unless it is of that restore.
 Json of(const std::string& name, const std::string& id, const Files& files) {
-  const auto root = Json::parse(files.read(place(name)).value_or(""), nullptr, false);
+  const auto root = parse_json(files.read(place(name)).value_or(""));
   return string_in(root, "/id") == id ? root : Json();
 }
 
@@ -41,7 +41,7 @@ void replace(const Path& to, const Path& from, Files& files) {
 
 /// A finished restore can be undone as long as no later one has taken its place for good.
 void keep_earlier(const std::string& id, Files& files) {
-  const auto root = Json::parse(files.read(place("restore")).value_or(""), nullptr, false);
+  const auto root = parse_json(files.read(place("restore")).value_or(""));
   if (string_in(root, "/state") != kStates[1] || string_in(root, "/spec/id") == id) return;
   for (const char* name : kNotes) replace(earlier(name), place(name), files);
 }
@@ -105,7 +105,7 @@ void write_before(const std::string& id, const BeforeNote& note, Files& files) {
 std::optional<BegunRestore> read_begun_restore(const Files& files) {
   const auto text = files.read(place("restore"));
   if (!text) return std::nullopt;
-  const auto root = Json::parse(*text, nullptr, false);
+  const auto root = parse_json(*text);
   BegunRestore begun{parse_restore_spec(value_in(root, "/spec").dump(), place("restore").string()),
                      string_in(root, "/file")};
   const auto state = string_in(root, "/state");

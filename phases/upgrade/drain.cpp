@@ -164,7 +164,7 @@ constexpr Row kReturn[] = {
 std::optional<DrainedNode> read_drained(const Files& files) {
   const auto text = files.read(drain_note());
   if (!text) return std::nullopt;
-  const auto root = Json::parse(*text, nullptr, false);
+  const auto root = parse_json(*text);
   const auto& ours = value_in(root, "/ours");
   DrainedNode drained{string_in(root, "/node"), string_in(root, "/version"), ours == true};
   if (drained.node.empty() || !ours.is_boolean())

@@ -18,7 +18,7 @@ constexpr std::size_t kKept = 3;
 /// none, or that upgrade had ended before this one began.
 std::string first_backup(const UpgradePlan& plan, Files& files) {
   const auto path = Path(paths::upgrade) / "first-backup.json";
-  const auto note = Json::parse(files.read(path).value_or(""), nullptr, false);
+  const auto note = parse_json(files.read(path).value_or(""));
   const auto from = Version::parse(plan.spec.from).value_or(Version());
   if (const auto end = Version::parse(string_in(note, "/finalVersion")); end && from.minor < end->minor)
     return string_in(note, "/backup");

@@ -110,7 +110,7 @@ void await_control_plane(const UpgradePlan& plan, const OpenEtcd& open, const Re
 
 void prove_version(const UpgradePlan& plan, const std::string& version, const ReadPorts& ports) {
   const auto answer = ports.http(strongest_endpoint(plan.api, ports.files))->get("/version");
-  const auto told = string_in(Json::parse(answer.body, nullptr, false), "/gitVersion");
+  const auto told = string_in(parse_json(answer.body), "/gitVersion");
   if (told != version)
     throw differs("kube-apiserver", fmt::format("it reports version {}, not {}", told, version));
 }

@@ -40,7 +40,7 @@ std::string_view words_of(BegunUpgrade::State state) {
 std::optional<BegunUpgrade> read_upgrade(const Files& files) {
   const auto text = files.read(place());
   if (!text) return std::nullopt;
-  const auto root = Json::parse(*text, nullptr, false);
+  const auto root = parse_json(*text);
   BegunUpgrade begun;
   begun.spec = {string_in(root, "/id"), string_in(root, "/from"), string_in(root, "/to"),
                 time_in(root)};

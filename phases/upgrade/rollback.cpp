@@ -28,7 +28,7 @@ void refuse_newer_kubelets(const BegunUpgrade& begun, const UpgradePlan& plan, P
     return ports.http(strongest_endpoint(plan.api, ports.files))->get("/api/v1/nodes").body;
   });
   const auto old = Version::parse(begun.spec.from);
-  const auto list = nodes ? Json::parse(*nodes, nullptr, false) : Json();
+  const auto list = nodes ? parse_json(*nodes) : Json();
   for (const auto& node : list_in(list, "/items")) {
     const auto version = string_in(node, "/status/nodeInfo/kubeletVersion");
     const auto kubelet = Version::parse(version);
@@ -81,7 +81,7 @@ void restore_saved_data(RollbackData& data, const Tell& sink) {
 /// Released versions recorded this in a file of its own, not in the history.
 std::string upgrade_rollback_blocker(const std::string& id, Runner& runner) {
   const auto text = runner.observed().files.read(Path(paths::upgrade) / "superseded.json");
-  const auto note = Json::parse(text.value_or(""), nullptr, false);
+  const auto note = parse_json(text.value_or(""));
   return string_in(note, "/id") == id ? string_in(note, "/by") : runner.rollback_blocker(id);
 }
 

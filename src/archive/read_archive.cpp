@@ -46,7 +46,11 @@ void take_manifest(ArchiveSeen& seen, const FileBytes& bytes, const Kind& kind) 
 }
 
 Json parse_manifest(const std::string& text, const Kind& kind) {
-  auto manifest = Json::parse(text, nullptr, false);
+  auto manifest = parse_json(text);
+  if (manifest.is_discarded())
+    throw Error(fmt::format("the archive's manifest is not JSON of at most {} levels and {} values",
+                            kDeepestJson, kMostJsonValues),
+                kind.remedy);
   if (!manifest.is_object() || string_in(manifest, "/kind") != kind.name)
     throw Error("the archive is not a " + std::string(kind.name), kind.remedy);
   if (manifest.value("version", Json()) != kind.version)

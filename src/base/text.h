@@ -13,6 +13,9 @@ std::string_view trim(std::string_view text);          ///< without blanks at bo
 std::string lower(std::string_view text);              ///< ASCII only
 std::string hex(std::string_view bytes);               ///< lower case
 
+/// Length of the UTF-8 sequence at the front, 0 when it is none (overlong, surrogate, cut off).
+std::size_t utf8_length(std::string_view text);
+
 /// "%2F" for every byte but ASCII letters, digits and those of `kept`.
 std::string percent_encoded(std::string_view text, std::string_view kept = {});
 

@@ -22,6 +22,8 @@ namespace {
 
 constexpr std::size_t kMaxDepth = 250;        // half of what yaml-cpp's own stack guard allows
 constexpr std::size_t kMaxAliased = 200'000;  // nodes made by aliases, in all documents
+constexpr std::size_t kMaxCopiedBytes = 64u << 20;  // for anchors and aliases, likewise
+constexpr std::size_t kMaxPieces = 4'000'000;  // lines, commas and brackets; yaml-cpp may queue them all
 constexpr std::size_t kMaxPointerBytes = 64u << 20;  // beyond it lines are known for parents only
 constexpr std::string_view kCore = "tag:yaml.org,2002:";
 
@@ -29,11 +31,22 @@ constexpr std::string_view kCore = "tag:yaml.org,2002:";
   throw Error(fmt::format("{}:{}: {}", source, line, what), "correct the YAML", Exit::usage);
 }
 
-std::size_t count_nodes(const Json& node) {
-  std::size_t count = 1;
-  if (node.is_structured())
-    for (const auto& child : node) count += count_nodes(child);
-  return count;
+struct Extent {
+  std::size_t nodes = 1, depth = 0, bytes = sizeof(Json);
+};
+
+Extent extent_of(const Json& node) {
+  Extent extent;
+  if (node.is_string()) extent.bytes += node.get_ref<const std::string&>().size();
+  if (!node.is_structured()) return extent;
+  extent.depth = 1;
+  for (auto each = node.begin(); each != node.end(); ++each) {
+    const auto child = extent_of(*each);
+    extent.nodes += child.nodes;
+    extent.depth = std::max(extent.depth, child.depth + 1);
+    extent.bytes += child.bytes + (node.is_object() ? sizeof(std::string) + each.key().size() : 0);
+  }
+  return extent;
 }
 
 std::string escape(std::string_view key) {
@@ -96,6 +109,8 @@ class Builder : public YAML::EventHandler {
     return !levels_.empty() && levels_.back().value.is_object() && !levels_.back().key &&
            !levels_.back().merging;
   }
+  Extent count_copy(const YAML::Mark& mark, const Json& value);
+  void keep_anchor(const YAML::Mark& mark, const Json& value, YAML::anchor_t anchor);
   void take_key(const YAML::Mark& mark, const Json& key);
   void open(const YAML::Mark& mark, Json empty, YAML::anchor_t anchor);
   void close();
@@ -115,7 +130,7 @@ class Builder : public YAML::EventHandler {
   std::vector<Level> levels_;
   std::map<YAML::anchor_t, Json> anchors_;
   std::string path_;  // the JSON pointer of the node being read
-  std::size_t pointer_bytes_ = 0, aliased_ = 0;
+  std::size_t pointer_bytes_ = 0, aliased_ = 0, copied_bytes_ = 0;
 };
 
 void Builder::OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
@@ -153,13 +168,29 @@ Json Builder::scalar(const YAML::Mark& mark, const std::string& tag,
 void Builder::OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) {
   const auto found = anchors_.find(anchor);
   if (found == anchors_.end()) fail_at(mark, "an alias inside the value it refers to");
-  aliased_ += count_nodes(found->second);
+  const auto extent = count_copy(mark, found->second);
+  aliased_ += extent.nodes;
   if (aliased_ > kMaxAliased) fail_at(mark, "aliases expand to too many values");
+  if (levels_.size() + extent.depth > kMaxDepth) fail_at(mark, "nested too deeply");
   add(mark, found->second, 0);
 }
 
+Extent Builder::count_copy(const YAML::Mark& mark, const Json& value) {
+  const auto extent = extent_of(value);
+  copied_bytes_ += extent.bytes;
+  if (copied_bytes_ > kMaxCopiedBytes)
+    fail_at(mark, fmt::format("anchors and aliases expand to more than {} MiB", kMaxCopiedBytes >> 20));
+  return extent;
+}
+
+void Builder::keep_anchor(const YAML::Mark& mark, const Json& value, YAML::anchor_t anchor) {
+  if (anchor == 0) return;
+  count_copy(mark, value);
+  anchors_[anchor] = value;
+}
+
 void Builder::add(const YAML::Mark& mark, Json value, YAML::anchor_t anchor) {
-  if (anchor != 0) anchors_[anchor] = value;
+  keep_anchor(mark, value, anchor);
   if (expects_key()) return take_key(mark, value);
   enter(mark);
   attach(mark, std::move(value));
@@ -200,7 +231,7 @@ void Builder::close() {
   for (auto& source : level.merged)
     for (auto& [key, value] : source.items())
       if (!level.value.contains(key)) level.value[key] = value;
-  if (level.anchor != 0) anchors_[level.anchor] = level.value;
+  keep_anchor(level.mark, level.value, level.anchor);
   attach(level.mark, std::move(level.value));
 }
 
@@ -230,30 +261,12 @@ void Builder::merge(const YAML::Mark& mark, Json value) {
   }
 }
 
-/// Length of the UTF-8 sequence at the front, 0 when it is none (overlong, surrogate, cut off).
-std::size_t utf8_length(std::string_view text) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const unsigned first = byte(0);
-  const std::size_t size = first < 0x80   ? 1
-                           : first < 0xc2 ? 0
-                           : first < 0xe0 ? 2
-                           : first < 0xf0 ? 3
-                           : first < 0xf5 ? 4
-                                          : 0;
-  if (size == 0 || size > text.size()) return 0;
-  for (std::size_t i = 1; i < size; ++i)
-    if ((byte(i) & 0xc0) != 0x80) return 0;
-  const bool overlong = (first == 0xe0 && byte(1) < 0xa0) || (first == 0xf0 && byte(1) < 0x90);
-  const bool outside = (first == 0xed && byte(1) > 0x9f) || (first == 0xf4 && byte(1) > 0x8f);
-  return overlong || outside ? 0 : size;
-}
-
 void check_text(std::string_view text, std::string_view source, std::size_t largest) {
   if (text.size() > largest)
     throw Error(fmt::format("{}:1: larger than {} MiB", source, largest >> 20),
                 "check that this is the right file", Exit::usage);
   int line = 1;
-  for (std::size_t at = 0; at < text.size();) {
+  for (std::size_t at = 0, pieces = 0; at < text.size();) {
     const auto size = utf8_length(text.substr(at, 4));
     if (size == 0)
       throw Error(fmt::format("{}:{}: not UTF-8 text", source, line), "save the file as UTF-8",
@@ -261,6 +274,8 @@ void check_text(std::string_view text, std::string_view source, std::size_t larg
     const auto c = static_cast<unsigned char>(text[at]);
     const bool control = (c < ' ' && c != '\n' && c != '\r' && c != '\t') || c == 0x7f;
     if (control) fail(source, line, "a control character, so this is not YAML text");
+    if ((c == '\n' || c == ',' || c == '[' || c == '{') && ++pieces > kMaxPieces)
+      fail(source, line, fmt::format("more than {} lines, commas and brackets", kMaxPieces));
     if (c == '\n') ++line;
     at += size;
   }

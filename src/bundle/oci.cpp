@@ -84,7 +84,7 @@ Blob blob_in(const Json& root, const std::string& where) {
 }
 
 Json parse_object(std::string_view text, const std::string& where) {
-  auto made = Json::parse(text, nullptr, false);
+  auto made = parse_json(text);
   if (!made.is_object()) throw Error(where + " cannot be read");
   return made;
 }

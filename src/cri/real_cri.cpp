@@ -140,7 +140,7 @@ class GrpcCri : public Cri, public RuntimeFacts {
     look(calls::container_status, asked, answer, "status of container " + container_id);
     const auto info = answer.info().find("info");
     if (info == answer.info().end()) return std::nullopt;
-    const auto said = Json::parse(info->second, nullptr, false);
+    const auto said = parse_json(info->second);
     const auto pid = said.is_object() ? said.find("pid") : said.end();
     if (pid == said.end() || !pid->is_number_unsigned()) return std::nullopt;
     const auto number = pid->get<std::uint64_t>();

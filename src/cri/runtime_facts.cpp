@@ -30,7 +30,7 @@ std::vector<std::string> plugin_directories(const Json& config) {
 }  // namespace
 
 RuntimeSettings parse_settings(const std::string& config) {
-  const auto root = Json::parse(config, nullptr, false);
+  const auto root = parse_json(config);
   if (!root.is_object()) return {};
   return {string_in(root, "/sandboxImage"), cgroup_driver(root), plugin_directories(root)};
 }

@@ -138,7 +138,7 @@ Evidence gather(const Attempt<std::vector<Container>>& containers, const System&
 std::string readable(const std::string& line) {
   const auto message = without_stamp(line);
   if (message.rfind("{\"", 0) != 0) return message;
-  const auto root = Json::parse(message, nullptr, false);
+  const auto root = parse_json(message);
   const auto text = [&](const char* key) {
     return root.contains(key) && root[key].is_string() ? root[key].get<std::string>() : "";
   };

@@ -52,7 +52,7 @@ Json mask_tree(const Json& root) {
 
 std::string mask_file(std::string_view text, std::string_view source) {
   if (const auto start = trim(text); start.starts_with("{")) {
-    const auto root = Json::parse(text, nullptr, false);
+    const auto root = parse_json(text);
     if (root.is_object()) return mask_tree(root).dump(2) + "\n";
   }
   const auto documents = attempt([&] { return read_yaml(text, source); });

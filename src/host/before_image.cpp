@@ -39,7 +39,7 @@ unsigned number_in(const Json& root, const char* pointer) {
 }
 
 std::optional<BeforeImage> parse_image(const std::string& text) {
-  const auto root = Json::parse(text, nullptr, false);
+  const auto root = parse_json(text);
   BeforeImage image{string_in(root, "/path"), std::nullopt, {}, {}};
   if (!image.path.is_absolute()) return std::nullopt;
   for (const auto& written : list_in(root, "/written"))
@@ -109,7 +109,7 @@ void note_before_image(const Path& path, Files& files, const Path& folder) {
 
 void note_written(const Path& path, std::string_view bytes, Files& files, const Path& folder) {
   const Path place = folder / note_name(path.string());
-  auto root = Json::parse(files.read(place).value_or(""), nullptr, false);
+  auto root = parse_json(files.read(place).value_or(""));
   if (!root.is_object()) return;  // read_before_images tells of it
   auto& written = root["written"];
   const Json text = base64(bytes);

@@ -19,6 +19,7 @@ namespace kcluster {
 namespace {
 
 constexpr unsigned kPermissions = 07777;
+constexpr off_t kLargestWholeFile = 512 << 20;  // larger ones are read in pieces, with open()
 
 struct stat stat_of(const Fd& fd) {
   struct stat seen {};
@@ -80,6 +81,10 @@ std::optional<std::string> RealFiles::read(const Path& path) const {
   return naming("read", path, [&]() -> std::optional<std::string> {
     const Fd file = rooted_.try_open(path, O_RDONLY | O_NONBLOCK);
     if (!file) return std::nullopt;
+    if (stat_of(file).st_size > kLargestWholeFile)
+      throw Error(fmt::format("cannot read {}: it is larger than {} MiB", path.string(),
+                              kLargestWholeFile >> 20),
+                  "check that this is the right file");
     return read_regular(file);
   });
 }

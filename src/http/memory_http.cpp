@@ -112,7 +112,7 @@ std::optional<Json> MemoryHttp::find(const std::string& path) const {
   if (const auto held = objects_.find(path); held != objects_.end()) return held->second;
   if (!below_) return held_lease(path);
   const auto answer = below_->get(path);
-  return answer.ok() ? std::optional(Json::parse(answer.body)) : std::nullopt;
+  return answer.ok() ? std::optional(require_json(answer.body, "the API server's response")) : std::nullopt;
 }
 
 Response MemoryHttp::list(const ApiPath& path) const {
@@ -120,7 +120,7 @@ Response MemoryHttp::list(const ApiPath& path) const {
   if (below_) {
     const auto answer = below_->get(path.listing());
     if (!answer.ok()) return answer;
-    for (const auto& item : Json::parse(answer.body).value("items", Json::array()))
+    for (const auto& item : require_json(answer.body, "the API server's response").value("items", Json::array()))
       if (!objects_.contains(path_of(path, item)) && selected(item, path.query))
         items.push_back(item);
   }
@@ -209,7 +209,7 @@ Response MemoryHttp::patch(const Request& request, const ApiPath& path, Sent& re
 
 bool MemoryHttp::meets_conditions(const Request& request, const ApiPath& path) const {
   const auto old = find(path.object());
-  const auto body = Json::parse(request.body, nullptr, false);
+  const auto body = parse_json(request.body);
   const auto conditions = body.is_object() ? body.value("preconditions", Json()) : Json();
   if (!old || !conditions.is_object()) return true;
   for (const auto& [key, value] : conditions.items())

@@ -51,7 +51,8 @@ void persist(const Http& http, const Patience& patience, const std::string& what
 }
 
 Json parse(const Response& response, const std::string& path) {
-  auto body = Json::parse(response.body, nullptr, false);
+  // One object that a kubelet has nested too deeply must not hide the others of its list.
+  auto body = parse_json(response.body, TooDeep::becomes_null);
   if (!body.is_object())
     throw Silence("the API server's response for " + path + " is not a JSON object",
                   "check that there is no proxy between this node and the API server");

@@ -54,7 +54,7 @@ void read_cluster(ClusterInfo& info) {
 
 ClusterInfo read_cluster_info(std::string_view body) {
   if (body.size() > largest_cluster_info) throw odd("it is too large");
-  const auto root = Json::parse(body, nullptr, false);
+  const auto root = parse_json(body);
   if (!root.is_object() || root.value("kind", Json()) != "ConfigMap" || !root.contains("data") ||
       !root["data"].is_object())
     throw odd("it is not a ConfigMap with data");

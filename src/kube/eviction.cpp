@@ -32,7 +32,7 @@ std::optional<std::string> evict(const Json& pod, Client& api) {
   const Json typed = {{"apiVersion", "v1"}, {"kind", "Pod"}, {"metadata", meta}};
   const auto response = api.post(api.path_of(typed) + "/eviction", eviction);
   if (response.ok() || response.status == gone) return std::nullopt;
-  const auto status = Json::parse(response.body, nullptr, false);
+  const auto status = parse_json(response.body);
   if (auto cause = passing_cause(status); !cause.empty()) return cause;
   const auto message = string_in(status, "/message");
   if (message.find("more than one PodDisruptionBudget") != message.npos)

@@ -39,7 +39,7 @@ class Paged : public Http {
       auto response = below_->get(list.listing());
       const bool only = number == 0 && response.body.find("\"continue\"") == std::string::npos;
       if (!response.ok() || only) return response;
-      auto page = Json::parse(response.body, nullptr, false);
+      auto page = parse_json(response.body, TooDeep::becomes_null);
       if (!page.is_object()) return response;
       bytes += response.body.size();
       for (auto& item : page["items"]) items.push_back(std::move(item));

@@ -22,7 +22,7 @@ void add_fields(const Json& tree, FieldPath& path, FieldSet& fields) {
 
 /// A manifest may leave out a key that has a default, such as a port's protocol.
 bool is_item(const Json& item, const std::string& step) {
-  const auto wanted = Json::parse(step.substr(2), nullptr, false);
+  const auto wanted = parse_json(step.substr(2));
   if (step.starts_with("v:")) return item == wanted;
   if (!step.starts_with("k:") || !wanted.is_object() || !item.is_object()) return false;
   for (const auto& key : wanted.items())
@@ -45,7 +45,7 @@ std::optional<Json> erase_below(Json& parent, std::span<const std::string> steps
 }
 
 std::string item_name(const std::string& step) {
-  const auto key = Json::parse(step.substr(2), nullptr, false);
+  const auto key = parse_json(step.substr(2));
   const auto text = [](const Json& value) {
     return value.is_string() ? value.get<std::string>() : value.dump();
   };

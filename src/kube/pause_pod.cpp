@@ -58,7 +58,7 @@ std::string exec_error(const std::string& pod, Http& api) {
   const auto& body = response.body;
   const auto begin = body.find(response.status == kSwitchingProtocols ? "{\"" : "{");
   const auto text = begin == body.npos ? "" : body.substr(begin, body.rfind('}') + 1 - begin);
-  const auto status = Json::parse(text, nullptr, false);
+  const auto status = parse_json(text);
   const auto message = string_in(status, "/message");
   const auto says = [&](const char* words) { return message.find(words) != message.npos; };
   if (response.status == kSwitchingProtocols) {

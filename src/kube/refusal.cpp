@@ -14,7 +14,7 @@ struct Status {
 /// What the body says; a body that is no Status (a proxy's page) gives its beginning as the
 /// message.
 Status read_status(const Response& response) {
-  const auto body = Json::parse(response.body, nullptr, false);
+  const auto body = parse_json(response.body);
   if (string_in(body, "/kind") != "Status") return {"", response.body.substr(0, 200), ""};
   return {string_in(body, "/reason"), string_in(body, "/message"),
           string_in(body, "/details/kind")};

@@ -113,7 +113,7 @@ long long max_unavailable(const Json& live, long long all) {
       value_in(live, is_deployment ? "/spec/strategy/rollingUpdate/maxUnavailable"
                                    : "/spec/updateStrategy/rollingUpdate/maxUnavailable");
   if (!limit.is_string()) return count_in(limit, "");
-  const auto percent = Json::parse(split(string_in(limit, ""), '%').front(), nullptr, false);
+  const auto percent = parse_json(split(string_in(limit, ""), '%').front());
   return (all * count_in(percent, "") + (is_deployment ? 0 : 99)) / 100;
 }
 

@@ -44,7 +44,7 @@ Request apply_request(const std::string& path, const Json& object, const std::st
 }
 
 Response readable_refusal(Response refusal, const Json& object) {
-  auto status = Json::parse(refusal.body, nullptr, false);
+  auto status = parse_json(refusal.body);
   if (string_in(status, "/kind") != "Status") return refusal;
   auto message = string_in(status, "/message");
   shorten_quotes(message, list_in(status, "/details/causes"));

@@ -35,7 +35,7 @@ std::string watch_collection(Http& api, const std::string& path, std::string ver
   request.stream = [&](std::string_view piece) {
     unread += piece;
     for (auto end = unread.find('\n'); end != unread.npos; end = unread.find('\n')) {
-      const auto event = Json::parse(unread.substr(0, end), nullptr, false);
+      const auto event = parse_json(unread.substr(0, end), TooDeep::becomes_null);
       unread.erase(0, end + 1);
       dispatch(event, path, handlers);
       version = string_in(event, "/object/metadata/resourceVersion");

@@ -118,7 +118,7 @@ std::string connection_error(const Json& service, const Client& api, const Http&
         fmt::format("/api/v1/namespaces/{}/services/https:{}:{}/proxy/", space, name, port));
   });
   if (!answer) return "its pods do not respond";
-  const auto message = string_in(Json::parse(answer->body, nullptr, false), "/message");
+  const auto message = string_in(parse_json(answer->body), "/message");
   return message.find("dial tcp") != message.npos ? message : "";
 }
 
@@ -187,7 +187,7 @@ std::string blamed_webhook(const std::string& message) {
 }
 
 std::optional<BlockingWebhook> find_blamed_webhook(const Client& api, const Response& answer) {
-  const auto message = string_in(Json::parse(answer.body, nullptr, false), "/message");
+  const auto message = string_in(parse_json(answer.body), "/message");
   const auto blamed = blamed_webhook(message);
   if (blamed.empty()) return std::nullopt;
   BlockingWebhook found{"", blamed, "", message, true};

@@ -18,14 +18,14 @@ constexpr Millis kPatience{10000};
 
 std::string kind_of(const Response& response) {
   if (response.body.size() > largest_cluster_info) return "";
-  const auto root = Json::parse(response.body, nullptr, false);
+  const auto root = parse_json(response.body);
   if (!root.is_object()) return "";
   const auto kind = root.find("kind");
   return kind != root.end() && kind->is_string() ? kind->get<std::string>() : "";
 }
 
 std::optional<Time> made_at(const std::string& body) {
-  const auto root = Json::parse(body, nullptr, false);
+  const auto root = parse_json(body);
   const auto pointer = "/metadata/creationTimestamp"_json_pointer;
   if (!root.is_object() || !root.contains(pointer) || !root.at(pointer).is_string())
     return std::nullopt;

@@ -125,7 +125,7 @@ Examination::Cni examine_cni(const Files& files, const std::vector<std::string>&
   cni.used = files.look(kCniResults).has_value();
   if (cni.configuration.empty()) return cni;
   const auto text = attempt([&] { return files.read(cni.configuration).value_or(""); });
-  const auto parsed = Json::parse(text.value.value_or(""), nullptr, false);
+  const auto parsed = parse_json(text.value.value_or(""));
   if (!parsed.is_object()) {
     cni.fault = text ? "it is not a JSON object" : text.why;
     return cni;

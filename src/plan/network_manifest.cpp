@@ -41,7 +41,7 @@ bool is_named(const Json& object, std::string_view kind, std::string_view name) 
 
 Json flannel_settings(const Json& object) {
   if (string_in(object, "/kind") != "ConfigMap") return nullptr;
-  return Json::parse(string_in(object, kFlannelSettings), nullptr, false);
+  return parse_json(string_in(object, kFlannelSettings));
 }
 
 template <class Test>

@@ -10,7 +10,7 @@
 namespace kcluster {
 namespace {
 
-Json parsed(const std::string& text) { return Json::parse(text, nullptr, false); }
+Json parsed(const std::string& text) { return parse_json(text); }
 
 std::string field(const Json& object, const char* name) {
   return object.is_object() && object.contains(name) && object[name].is_string()

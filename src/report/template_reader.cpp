@@ -94,7 +94,7 @@ std::optional<Json> TemplateReader::literal() {
   if (take_word("true")) return Json(true);
   if (take_word("false")) return Json(false);
   const auto digits = rest_.substr(0, rest_.find_first_not_of("-0123456789."));
-  auto number = Json::parse(digits, nullptr, false);
+  auto number = parse_json(digits);
   if (!number.is_number()) return std::nullopt;
   rest_.remove_prefix(digits.size());
   return number;

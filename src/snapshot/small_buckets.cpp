@@ -97,7 +97,7 @@ bool take_member(const SmallItem& item, SnapshotContents& contents) {
   const auto end = item.key.data() + item.key.size();
   const auto read = std::from_chars(item.key.data(), end, member.id, 16);
   if (read.ec != std::errc() || read.ptr != end) return false;
-  const auto root = Json::parse(item.value.head(kLongest), nullptr, false);
+  const auto root = parse_json(item.value.head(kLongest));
   if (!root.is_object()) return false;
   member.name = string_in(root, "/name");
   member.peer_urls = strings(root, "/peerURLs");

@@ -51,8 +51,7 @@ std::optional<Finding> find_balancer_fault(const ReadPorts& ports) {
 Path api_balancer_state_path() { return Path(paths::state) / "api-balancer.json"; }
 
 std::vector<std::string> balanced_servers(const Files& files) {
-  const auto state =
-      Json::parse(files.read(api_balancer_state_path()).value_or(""), nullptr, false);
+  const auto state = parse_json(files.read(api_balancer_state_path()).value_or(""));
   std::vector<std::string> servers;
   for (const auto& each : list_in(state, "/servers")) servers.push_back(string_in(each, ""));
   return servers;

@@ -20,7 +20,7 @@ constexpr std::size_t kKubeletsTried = 16;
 /// The API server's own refusals are a Status; those of the kubelet are plain text.
 std::string proxy_error(const Response& response) {
   constexpr int kUnauthorized = 401, kForbidden = 403;
-  const auto body = Json::parse(response.body, nullptr, false);
+  const auto body = parse_json(response.body);
   auto message = string_in(body, "/message");
   if (message.find("error trying to reach service") != message.npos) return message;
   const bool denied = response.status == kUnauthorized || response.status == kForbidden;

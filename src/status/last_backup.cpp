@@ -26,7 +26,7 @@ void note_backup(const LastBackup& backup, Files& files, BackupEvent event) {
 std::optional<LastBackup> last_backup(const Files& files, BackupEvent event) {
   const auto text = files.read(note_of(event));
   if (!text) return std::nullopt;
-  const auto note = Json::parse(*text, nullptr, false);
+  const auto note = parse_json(*text);
   const auto taken = parse_time(string_in(note, "/time"));
   const auto& revision = value_in(note, "/revision");
   if (!taken || !revision.is_number_integer())

@@ -26,7 +26,7 @@ constexpr std::int64_t kLeastRestoreBump = 1'000'000'000;
 Path replaced_note() { return Path(paths::etcd_restore) / "replaced.json"; }
 
 Json read_replaced(const Files& files) {
-  const auto note = Json::parse(files.read(replaced_note()).value_or(""), nullptr, false);
+  const auto note = parse_json(files.read(replaced_note()).value_or(""));
   return note.is_object() ? note : Json::object();
 }
 

@@ -26,7 +26,7 @@ std::optional<Finding> find_conflict(const Files& files, const System& system) {
 Path virtual_ip_state_path() { return Path(paths::state) / "virtual-ip.json"; }
 
 std::optional<VirtualIp> read_virtual_ip(const Files& files) {
-  const auto root = Json::parse(files.read(virtual_ip_state_path()).value_or(""), nullptr, false);
+  const auto root = parse_json(files.read(virtual_ip_state_path()).value_or(""));
   VirtualIp ip{string_in(root, "/address"), string_in(root, "/own")};
   for (const auto& [peer, left] : value_in(root, "/peers").items())
     ip.peers[peer] = string_in(left, "");

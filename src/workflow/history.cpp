@@ -32,8 +32,7 @@ std::string_view command_in(std::string_view name) {
 }
 
 std::optional<HistoryEntry> read_entry(const std::string& name, const Files& files) {
-  return parse_history_entry(
-      Json::parse(files.read(kHistoryDirectory / name).value_or(""), nullptr, false));
+  return parse_history_entry(parse_json(files.read(kHistoryDirectory / name).value_or("")));
 }
 
 void write_entry(const Path& file, const HistoryEntry& entry, Files& files) {

@@ -51,7 +51,7 @@ std::optional<Journal> read_journal(const Files& files, Journaled command) {
   const auto text = files.read(journal_path(command));
   if (!text) return std::nullopt;
   try {
-    const Json root = Json::parse(*text);
+    const Json root = parse_json(*text);
     Journal journal;
     journal.command = command;
     journal.wishes = root.at("wishes");

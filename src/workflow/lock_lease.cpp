@@ -52,7 +52,7 @@ std::optional<Json> read(const Http& api, const std::string& name) {
   const auto response = api.get(path(name));
   if (response.status == kNotFound) return std::nullopt;
   if (!response.ok()) refuse(response, "read Lease kube-system/" + name);
-  return Json::parse(response.body, nullptr, false);
+  return parse_json(response.body);
 }
 
 /// Whether it went through; false: another one was faster.

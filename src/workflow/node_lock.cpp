@@ -61,7 +61,7 @@ std::string to_text(const NodeHolder& holder) {
 }
 
 std::optional<NodeHolder> parse_holder(const std::string& text) {
-  const auto root = Json::parse(text, nullptr, false);
+  const auto root = parse_json(text);
   const auto since = parse_time(string_in(root, "/since"));
   const auto& pid = value_in(root, "/pid");
   NodeHolder holder{string_in(root, "/command"), 0, since.value_or(Time{})};

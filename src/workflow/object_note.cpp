@@ -60,7 +60,7 @@ Reason not_ours_by_old_note(const ObjectNote& note, const Json& now) {
 }  // namespace
 
 std::optional<ObjectNote> parse_object_note(const std::string& text) {
-  const auto root = Json::parse(text, nullptr, false);
+  const auto root = parse_json(text);
   ObjectNote note{string_in(root, "/path"), value_in(root, "/before")};
   if (!ApiPath::parse(note.path) || !root.contains("before")) return std::nullopt;
   if (root.contains("cluster")) note.cluster = string_in(root, "/cluster");
@@ -82,7 +82,7 @@ std::string object_note_text(const ObjectNote& note) {
 void note_request(ObjectNote& note, const Request& request) {
   note.sent = {{"method", request.method}};
   if (!request.body.empty() && request.method != "DELETE")
-    note.sent["body"] = Json::parse(request.body, nullptr, false);
+    note.sent["body"] = parse_json(request.body);
   if (note.sent.value("body", Json()).is_discarded()) note.sent.erase("body");
 }
 
@@ -91,7 +91,7 @@ void note_answer(ObjectNote& note, const Request& request, const Response& answe
   note.deleted = request.method == "DELETE";
   note.made = nullptr;
   if (note.deleted) return;
-  const auto object = Json::parse(answer.body, nullptr, false);
+  const auto object = parse_json(answer.body);
   note.made = {{"uid", string_in(object, kUid)},
                {"resourceVersion", string_in(object, kVersion)},
                {"digest", digest(object)}};

@@ -22,12 +22,12 @@ std::optional<std::string> object_of(const Request& request) {
   auto path = ApiPath::parse(request.path);
   if (!path || !path->subresource.empty()) return std::nullopt;
   if (path->name.empty())
-    path->name = string_in(Json::parse(request.body, nullptr, false), "/metadata/name");
+    path->name = string_in(parse_json(request.body), "/metadata/name");
   return path->name.empty() ? std::nullopt : std::optional(path->object());
 }
 
 [[noreturn]] void refused(const std::string& path, const Response& answer) {
-  const auto said = string_in(Json::parse(answer.body, nullptr, false), "/message");
+  const auto said = string_in(parse_json(answer.body), "/message");
   throw Error("the API server answers " + std::to_string(answer.status) + " for " + path +
                   (said.empty() ? "" : ": " + said),
               "check its health: kcluster status");
@@ -38,13 +38,13 @@ Json look(const std::string& path, const Http& api) {
   const auto answer = api.get(path);
   if (answer.status == 404) return nullptr;
   if (!answer.ok()) refused(path, answer);
-  return Json::parse(answer.body);
+  return require_json(answer.body, "the API server's response");
 }
 
 /// "": who asks may not see it.
 std::string cluster_of(const Http& api) {
   const auto answer = api.get(kSystem);
-  return answer.ok() ? string_in(Json::parse(answer.body, nullptr, false), "/metadata/uid") : "";
+  return answer.ok() ? string_in(parse_json(answer.body), "/metadata/uid") : "";
 }
 
 void write_note(const ObjectNote& note, const Path& place, Files& files) {

@@ -84,7 +84,7 @@ ReadyCounts count_ready(const std::string& node, const Client& api) {
 ReadyCounts noted_counts(const Json& node) {
   const auto& annotations = value_in(node, "/metadata/annotations");
   if (!annotations.contains(kReadyBefore)) return {};
-  const auto noted = Json::parse(string_in(annotations.at(kReadyBefore), ""), nullptr, false);
+  const auto noted = parse_json(string_in(annotations.at(kReadyBefore), ""));
   ReadyCounts counts;
   for (const auto& [key, ready] : noted.items())
     if (const auto parts = split(key, '/'); parts.size() == 3 && ready.is_number_unsigned())

@@ -59,7 +59,7 @@ std::optional<Finding> refused_replacement(const Json& pod, Client& api) {
   const auto id = PodSummary(pod).workload;
   const auto response = api.post(
       "/api/v1/namespaces/" + percent_encoded(id.space) + "/pods?dryRun=All", replacement_of(pod));
-  const auto why = string_in(Json::parse(response.body, nullptr, false), "/message");
+  const auto why = string_in(parse_json(response.body), "/message");
   const auto says = [&](const char* words) { return why.find(words) != std::string::npos; };
   if (response.ok() || says("exceeded quota") || says("is being terminated") ||
       says("cannot create resource") || says("does not support dry run") ||

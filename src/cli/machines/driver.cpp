@@ -157,7 +157,7 @@ void add_agent(CLI::App& command, Session& session) {
     if (hook->count() > 0) {
       LocalRunner runner(session.globals);
       const auto request = read_configuration(hook->as<std::string>(), runner.ports().files);
-      return run_requested_hook(Json::parse(request), runner);
+      return run_requested_hook(require_json(request, "the hook"), runner);
     }
     auto globals = without_progress(session.globals);
     globals.log.reset();  // its steps keep their own

@@ -67,7 +67,7 @@ std::map<std::string, Json> AddonCluster::list_collections_of(
   std::map<std::string, Json> listed;
   const auto responses = leader_.send_to_api(requests);
   for (std::size_t i = 0; i < responses.size(); ++i) {
-    const auto list = Json::parse(responses[i].body, nullptr, false);
+    const auto list = parse_json(responses[i].body);
     const auto collection = requests[i].path.substr(0, requests[i].path.find('?'));
     const auto kind = string_in(list, "/kind");
     for (auto item : list_in(list, "/items")) {
@@ -84,7 +84,7 @@ std::map<std::string, Json> AddonCluster::list_collections_of(
 Json AddonCluster::object_in(const Response& response, const std::string& path) {
   constexpr int kNotFound = 404;
   if (response.status == kNotFound) return nullptr;
-  auto object = Json::parse(response.body, nullptr, false);
+  auto object = parse_json(response.body);
   return response.ok() && object.is_object() ? object : api_.get(path).value_or(Json());
 }
 

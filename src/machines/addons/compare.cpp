@@ -58,7 +58,7 @@ class Comparer {
   }
 
   static void take_dry_run(const Response& dry_run, Comparison& one) {
-    one.result = dry_run.ok() ? Json::parse(dry_run.body) : Json();
+    one.result = dry_run.ok() ? require_json(dry_run.body, "the API server's response") : Json();
     one.refusal = dry_run.ok() ? Response() : readable_refusal(dry_run, one.wanted);
   }
 
@@ -129,7 +129,7 @@ class Comparer {
                           edits.dump(), "application/json-patch+json"};
       const auto response = cluster_.leader().send_to_api({patch}).front();
       if (!response.ok()) return;
-      one.result = Json::parse(response.body);
+      one.result = require_json(response.body, "the API server's response");
     }
     one.inherits = true;
   }
@@ -145,7 +145,7 @@ bool Comparison::differs() const {
 }
 
 std::string Comparison::refusal_message() const {
-  auto message = string_in(Json::parse(refusal.body, nullptr, false), "/message");
+  auto message = string_in(parse_json(refusal.body), "/message");
   if (!message.empty()) return message;
   return refusal.status == 0 ? refusal.body : "HTTP status " + std::to_string(refusal.status);
 }

@@ -83,7 +83,8 @@ Release Helm::render(const std::optional<Release>& installed) {
         run(with_release({"upgrade", "--install", "--reset-values", "--output=json",
                           version_ >= kServerDryRunSince ? "--dry-run=server" : "--dry-run"}));
     // Helm 3 reports the pull of an OCI chart there too.
-    return parse_release(Json::parse(printed.substr(std::min(printed.find('{'), printed.size()))));
+    return parse_release(
+        require_json(printed.substr(std::min(printed.find('{'), printed.size())), "Helm's output"));
   } catch (const Error& error) {
     if (!mentions(error.what(), {"invalid ownership metadata", "no matches for kind",
                                  "another operation", "has no deployed releases"}))

@@ -45,8 +45,7 @@ bool is_undecided(const Comparison& compared) {
 
 bool lacks_namespace(const Comparison& compared) {
   return compared.refusal.status == kNotFound &&
-         string_in(Json::parse(compared.refusal.body, nullptr, false), "/details/kind") ==
-             "namespaces";
+         string_in(parse_json(compared.refusal.body), "/details/kind") == "namespaces";
 }
 
 /// The claims that a StatefulSet with `whenScaled: Delete` gives up.

@@ -38,7 +38,7 @@ Json stored_release(const Json& secret) {
       text += piece;
       if (text.size() > kLargestManifest) throw Error("it is too large");
     });
-    return Json::parse(text);
+    return require_json(text, "the release");
   });
   if (decoded) return *decoded;
   throw Error("cannot read Helm's Secret " + name,

@@ -69,7 +69,7 @@ Ending follow_step(Ports& ports, const std::function<void(const Json&)>& event,
     for (auto end = text.find('\n', seen); end != text.npos; end = text.find('\n', seen)) {
       const auto line = text.substr(seen, end + 1 - seen);
       seen = end + 1;
-      if (const auto parsed = Json::parse(line, nullptr, false); parsed.contains("event"))
+      if (const auto parsed = parse_json(line); parsed.contains("event"))
         event(parsed);
       else
         outcome.err += line;
@@ -77,7 +77,7 @@ Ending follow_step(Ports& ports, const std::function<void(const Json&)>& event,
     if (!running) break;
   }
   outcome.out = read_step("out", ports);
-  const auto code = Json::parse(read_step("exit", ports), nullptr, false);
+  const auto code = parse_json(read_step("exit", ports));
   outcome.exit = code.is_number_integer() ? code.get<int>() : 1;
   auto ending = ending_of(std::move(outcome), read_step("error", ports));
   if (!code.is_number_integer()) ending.error = "the step was killed";

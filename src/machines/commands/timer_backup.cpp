@@ -41,6 +41,9 @@ std::string open_uploaded(const std::string& url, const BackupSchedule& backup, 
     return SealSource{SealSource::Kind::key_file, key ? key->clone() : Secret()};
   };
   const BackupFile opened({url, false, read_key, backup.store}, runner, {});
+  if (backup.encrypts() && !opened.is_encrypted())
+    throw Error(url + " is not encrypted, so it is not what the timer has uploaded",
+                "find out who else writes to the bucket");
   require_sound(examine_snapshot(opened.snapshot(), opened.digest()), url);
   return {};
 }
@@ -57,8 +60,7 @@ void take_timer_backup(const MachinesFile& file, const std::string& control_plan
   auto& remote = fleet.at(control_plane);
   request_backup(remote);
   run_backup_service(remote);
-  const auto name =
-      string_in(Json::parse(remote.read(paths::last_backup), nullptr, false), "/file");
+  const auto name = string_in(parse_json(remote.read(paths::last_backup)), "/file");
   const auto& backup = file.backup.value();
   if (backup.destination.empty() || !name.starts_with(S3Location::parse(backup.destination).url()))
     return;

@@ -19,7 +19,7 @@ class DialogConnection : public Connection {
     dialog_->send(message_line(request) + bytes);  // in one call, so that no heartbeat is between
     bytes.clear();
     while (const auto line = dialog_->receive()) {
-      auto message = Json::parse(*line, nullptr, false);
+      auto message = parse_json(*line);
       if (message.contains("bytes")) {
         auto piece = dialog_->receive(message["bytes"].get<std::size_t>());
         if (!piece) break;

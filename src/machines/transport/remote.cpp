@@ -85,7 +85,11 @@ void Remote::lock(const std::string& who) { call("lock", {{"who", who}}); }
 void Remote::attach() { call("attach"); }
 void Remote::record(const HistoryEntry& run) { call("record", {{"run", history_document(run)}}); }
 MachineFacts Remote::facts() { return call("facts"); }
-Time Remote::now() { return Time(Millis(call("time").get<std::int64_t>())); }
+
+Time Remote::now() {
+  constexpr Millis kLatest = std::chrono::years(200);  // a Time holds little more
+  return Time(std::clamp(Millis(call("time").get<std::int64_t>()), Millis(0), kLatest));
+}
 
 Ending Remote::run_program(const Words& argv, std::string_view input) {
   return call("run", {{"argv", argv}, {"input", base64(input)}});
@@ -94,15 +98,14 @@ Ending Remote::run_program(const Words& argv, std::string_view input) {
 void Remote::run(const NodeCommand& command, const Tell& warn) {
   const Ending ending = call("run", launch_request(command));
   for (const auto& line : split(ending.err, '\n'))
-    if (const auto event = Json::parse(line, nullptr, false);
-        string_in(event, "/event") == "warning")
+    if (const auto event = parse_json(line); string_in(event, "/event") == "warning")
       tell(warn, {Event::Kind::warning, string_in(event, "/subject"), string_in(event, "/text")});
   require_success(ending);
 }
 
 Json Remote::query(const NodeCommand& command) {
   const Ending ending = call("run", launch_request(command));
-  if (auto result = Json::parse(ending.out, nullptr, false); result.is_object()) return result;
+  if (auto result = parse_json(ending.out); result.is_object()) return result;
   require_success(ending);
   throw Error("`kcluster " + join(command.words, " ") + "` printed no result",
               "run it on that machine");
@@ -120,7 +123,7 @@ void Remote::step_of_program(const std::string& summary, const Words& argv) {
 Json Remote::step(const std::string& summary, const NodeCommand& command) {
   const Ending ending = call("step", step_request(summary, command));
   require_success(ending);
-  return command.prints_json ? Json::parse(ending.out, nullptr, false) : Json();
+  return command.prints_json ? parse_json(ending.out) : Json();
 }
 
 void Remote::begin_step(const std::string& summary, const NodeCommand& command) {

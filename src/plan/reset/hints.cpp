@@ -21,7 +21,7 @@ std::string to_text(const ResetHints& hints) {
 }
 
 ResetHints parse_reset_hints(std::string_view text) {
-  const auto root = Json::parse(text, nullptr, false);
+  const auto root = parse_json(text);
   if (!root.is_object()) return {};
   return {text_at(root, "certificatesDir"), text_at(root, "etcdDataDir"),
           text_at(root, "criSocket"), text_at(root, "externalEtcd")};

@@ -44,7 +44,7 @@ Json to_json(const RestoreSpec& spec) {
 }
 
 RestoreSpec parse_restore_spec(const std::string& text, const std::string& source) {
-  const auto root = Json::parse(text, nullptr, false);
+  const auto root = parse_json(text);
   RestoreSpec spec;
   bool whole = string_in(root, "/kind") == "kcluster-etcd-restore";
   for (const char* name : kFields) {

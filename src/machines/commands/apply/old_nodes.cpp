@@ -17,7 +17,7 @@ std::map<std::string, Json> read_inheritances(const Client& api) {
   const auto stored = api.get(system_config_map(kOldNodes)).value_or(Json());
   std::map<std::string, Json> all;
   for (const auto& [node, text] : value_in(stored, "/data").items())
-    all[node] = inheritance_of(Json::parse(string_in(text, ""), nullptr, false));
+    all[node] = inheritance_of(parse_json(string_in(text, "")));
   return all;
 }
 

@@ -75,7 +75,7 @@ class MirrorCheck {
         (!server_.credentials || issued.at("status") != kUnauthorized))
       return {{"status", kOk}};
     if (value_in(issued, "/status") != kOk) return issued;
-    const auto body = Json::parse(string_in(issued, "/body"), nullptr, false);
+    const auto body = parse_json(string_in(issued, "/body"));
     const auto token = string_in(body, body.contains("token") ? "/token" : "/access_token");
     if (token.empty() || std::ranges::any_of(token, [](char each) { return each <= ' '; }))
       return {{"failure", "its token service returned no token"}};
@@ -95,7 +95,7 @@ class MirrorCheck {
     if (status >= kBadRequest && status != kNotFound)
       return fmt::format("{} responds with HTTP status {}", name, status);
     if (status == kOk && !image_.empty() &&
-        !Json::parse(string_in(response, "/body"), nullptr, false).contains("schemaVersion"))
+        !parse_json(string_in(response, "/body")).contains("schemaVersion"))
       return name + " returns something other than the manifest of " + image_;
     return {};
   }
