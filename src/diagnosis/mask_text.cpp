@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <optional>
 
 #include "base/text.h"
 #include "diagnosis/mask.h"
@@ -34,8 +35,74 @@ std::size_t value_begin(std::string_view line, std::size_t name_end, bool is_fla
   return is_flag && at > name_end ? at : std::string_view::npos;
 }
 
-/// "token: x", "--token x", "token=x", "\"token\":\"x\"".
-std::string mask_named(std::string_view line) {
+/// A secret value that goes on in the next lines.
+struct OpenValue {
+  std::string quote;                  ///< that closes it; "": none
+  std::optional<std::size_t> indent;  ///< of the key of a block in YAML
+};
+
+/// What stands before a value and opens it: ", ', three of them as in TOML, or \" as in JSON that
+/// is itself in a string. "": it is not quoted.
+std::string_view opening_quote(std::string_view before) {
+  for (const std::string_view quote : {R"(""")", "'''", R"(\")"})
+    if (before.ends_with(quote)) return quote;
+  if (before.ends_with(R"("")") || before.ends_with("''")) return {};  // an empty value
+  return before.ends_with('"') ? "\"" : before.ends_with('\'') ? "'" : "";
+}
+
+/// npos: it does not close in this line.
+std::size_t closing_quote(std::string_view line, std::size_t at, std::string_view quote) {
+  for (; at < line.size(); ++at) {
+    const auto rest = line.substr(at);
+    if (quote == "'" && rest.starts_with("''"))
+      ++at;
+    else if (rest.starts_with(quote))
+      return at;
+    else if (quote.ends_with('"') && rest.starts_with('\\'))
+      ++at;
+  }
+  return std::string_view::npos;
+}
+
+/// "|", ">-" or "|2", perhaps with a comment.
+bool opens_block(std::string_view value) {
+  const auto header = value.substr(0, value.find_first_of(" \t\r"));
+  return (header.starts_with('|') || header.starts_with('>')) &&
+         header.find_first_not_of("+-0123456789", 1) == header.npos;
+}
+
+/// Whether the name that begins there is the key of a setting, whose value is the rest of the line.
+bool is_key_of_line(std::string_view line, std::size_t name_begin) {
+  auto before = trim(line.substr(0, name_begin));
+  if (before.ends_with('.')) before = before.substr(0, before.find_last_of(" \t") + 1);  // db.password
+  before = trim(before);
+  return (before.empty() || before == "-" || before == "#" || before == "export") &&
+         !line.substr(name_begin).starts_with("--");
+}
+
+/// Where the value that begins there ends. `name` and `begin` are places in the line.
+std::size_t value_end(std::string_view line, std::size_t name, std::size_t begin, OpenValue& open) {
+  const auto before = line.substr(0, begin);
+  // Blanks may follow the opening quote, and value_begin() has passed them.
+  const auto quote = opening_quote(before.substr(0, before.find_last_not_of(" \t") + 1));
+  const bool is_key = is_key_of_line(line, before.substr(0, name).ends_with('"') ? name - 1 : name);
+  if (!quote.empty()) {
+    const auto end = closing_quote(line, begin, quote);
+    if (end == line.npos && is_key) open.quote = quote;
+    return std::min(end, line.size());
+  }
+  if (before.ends_with('"') || before.ends_with('\'')) return begin;
+  if (is_key && opens_block(line.substr(begin))) {
+    open.indent = line.find_first_not_of(" \t-");
+    return begin;
+  }
+  const auto word = run_end(line, begin, [](char c) { return !ends_value(c); });
+  if (!is_key || !is_secret_value(line.substr(begin, word - begin)) || line[begin] == '{') return word;
+  return line.find_last_not_of(" \t\r,") + 1;
+}
+
+/// "token: x", "--token x", "token=x", "\"token\":\"x y\"".
+std::string mask_named(std::string_view line, OpenValue& open) {
   std::string out;
   for (std::size_t at = 0; at < line.size();) {
     const auto end = run_end(line, at, of_name);
@@ -44,18 +111,27 @@ std::string mask_named(std::string_view line) {
       continue;
     }
     const auto name = line.substr(at, end - at);
+    const auto begin = is_secret_name(name) ? value_begin(line, end, name.starts_with("--")) : line.npos;
+    const auto finish = begin == line.npos ? end : std::max(begin, value_end(line, at, begin, open));
     out += name;
-    at = end;
-    if (!is_secret_name(name)) continue;
-    const auto begin = value_begin(line, end, name.starts_with("--"));
+    at = finish;
     if (begin == line.npos) continue;
-    const auto finish = run_end(line, begin, [](char c) { return !ends_value(c); });
     const auto value = line.substr(begin, finish - begin);
     out += line.substr(end, begin - end);
     out += is_secret_value(value) ? masked : std::string(value);
-    at = finish;
   }
   return out;
+}
+
+/// Whether the line belongs to a value that began in an earlier one.
+bool continues_value(std::string_view line, OpenValue& open) {
+  const auto indent = line.find_first_not_of(" \t\r");
+  if (indent == line.npos) return false;
+  if (open.indent && indent > *open.indent) return true;
+  open.indent.reset();
+  if (open.quote.empty()) return false;
+  if (closing_quote(line, indent, open.quote) != line.npos) open.quote.clear();
+  return true;
 }
 
 /// Words that show by themselves what they are, and what follows Bearer and Basic. A word may hold
@@ -111,6 +187,7 @@ bool names_secret(std::string_view line) {
 std::string mask_text(std::string_view text) {
   std::vector<std::string> lines;
   bool in_key = false, after_name = false;
+  OpenValue open;
   for (const auto& line : split(text, '\n')) {
     const bool begins =
         line.find("PRIVATE KEY-----") != line.npos && line.find("-----BEGIN") != line.npos;
@@ -120,7 +197,13 @@ std::string mask_text(std::string_view text) {
       in_key = line.find("-----END") == line.npos;
       continue;
     }
-    auto clean = mask_user(mask_words(mask_named(line)));
+    if (continues_value(line, open)) {
+      lines.push_back(line.substr(0, line.find_first_not_of(" \t")) + masked);
+      continue;
+    }
+    auto clean = mask_user(mask_words(mask_named(line, open)));
+    if (const auto key = line.find("value:"); after_name && key != line.npos)
+      value_end(line, key, value_begin(line, line.find(':', key), false), open);
     lines.push_back(after_name ? mask_value_line(clean) : clean);
     after_name = names_secret(line);
   }

@@ -81,6 +81,7 @@ bool is_secret_value(std::string_view value) {
 
 bool is_secret_word(std::string_view word, std::string_view before) {
   if (is_bootstrap_token(word) || is_encoded_key(word) || is_web_token(word)) return true;
+  if (word.find("AGE-SECRET-KEY-") != word.npos || word.starts_with("AGE-PLUGIN-")) return true;
   return word.size() == kHexKey && all_of(word, is_hex) && !ends_with_any(before, kIdentities);
 }
 

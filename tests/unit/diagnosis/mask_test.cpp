@@ -30,6 +30,20 @@ const Planted planted[] = {
     {"header Basic dXNlcjpwYXNz end", "dXNlcjpwYXNz"},
     {"HTTPS_PROXY=http://user:hunter2@proxy:3128/", "hunter2"},
     {"  password = \"hunter2\"", "hunter2"},
+    {"password = \"two hunter2\"", "hunter2"},
+    {"error: password 'x' failed, password='a, it''s hunter2' is wrong", "hunter2"},
+    {"{\"token\":\"a \\\" hunter2\",\"x\":1}", "hunter2"},
+    {"msg=\"{\\\"token\\\":\\\"a hunter2\\\"}\"", "hunter2"},
+    {"password = \" hunter2\"", "hunter2"},
+    {"db.password=one,two hunter2", "hunter2"},
+    {"export API_TOKEN=a;hunter2", "hunter2"},
+    {"  - password: two hunter2\r", "hunter2"},
+    {"a:\n  password: |\n    one\n\n    hunter2\n", "hunter2"},
+    {"- password: >- # folded\n    hunter2\n", "hunter2"},
+    {"password = \"\"\"\nhunter2\n\"\"\"", "hunter2"},
+    {"password: \"one\n  hunter2\"", "hunter2"},
+    {"- name: DB_PASSWORD\n  value: |\n    hunter2", "hunter2"},
+    {"AGE-SECRET-KEY-1QQPQZRFR7ZZ2WCV", "QQPQZRFR7ZZ2WCV"},
     {"- name: DB_PASSWORD\n  value: hunter2", "hunter2"},
     {"data LS0tLS1CRUdJTiBSU0EgUFJJVkFURSBLRVk= end", "LS0tLS1CRUdJTiBSU0EgUFJJVkFURSBLRVk="},
 };
@@ -43,6 +57,8 @@ const std::string harmless[] = {
     "certificate-authority-data: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0t",
     "etcd: connection refused, 12 tries",
     "--authorization-mode=Node,RBAC",
+    "password = \"\"\nuser = \"ana\"",
+    "tokenFile: /var/run/token # or another",
 };
 
 }  // namespace
@@ -61,6 +77,12 @@ TEST_CASE("what only sounds like a secret stays") {
 }
 
 TEST_CASE("what stands behind a key stays") { CHECK(holds(mask_text(planted[0].text), "after")); }
+
+TEST_CASE("what follows a quoted value or a block stays") {
+  CHECK(mask_text("password = \"two words\" # old\nport = 1") == "password = \"(masked)\" # old\nport = 1");
+  CHECK(mask_text("- password: |\n    one\n  user: ana\n") == "- password: |\n    (masked)\n  user: ana\n");
+  CHECK(mask_text("secret = \"\"\"\none\n\"\"\"\nport = 1") == "secret = \"\"\"\n(masked)\n(masked)\nport = 1");
+}
 
 TEST_CASE("of documents the values of telling keys and names are taken") {
   const Json root = {
