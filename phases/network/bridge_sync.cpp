@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
+#include "host/pod_routes.h"
 #include "host/routes.h"
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
@@ -74,13 +75,21 @@ std::string owner(const BridgeWork& work, const PodRoute& route) {
   return {};
 }
 
-void route(const BridgeWork& work, System& system, const Tell& sink) {
+/// A kubelet chooses its own address, so a route that is refused stops no other.
+void route(BridgeWork& work, System& system, const Tell& sink) {
   for (const auto& old : work.remove) {
     system.remove_pod_route(old);
     tell(sink, {Event::Kind::did, old.pods.text(), "removed the route to"});
   }
   for (const auto& fresh : work.set) {
-    system.set_pod_route(fresh);
+    try {
+      system.set_pod_route(fresh);
+    } catch (const RefusedGateway& refused) {
+      work.findings.push_back({Finding::Weight::warning, "node " + owner(work, fresh), "",
+                               refused.what(), "check that node's InternalIP: kubectl get nodes -o wide"});
+      std::erase_if(work.routes, [&](const NodeRoute& each) { return each.route == fresh; });
+      continue;
+    }
     tell(sink, {Event::Kind::did, fresh.pods.text(),
                 fmt::format("set the route via {} ({}) to", fresh.via.text(), owner(work, fresh))});
   }
@@ -95,7 +104,8 @@ BridgeNode bridge_node(const Json& object) {
     if (const auto cidr = parse_cidr(string_in(range, ""))) node.pods.push_back(*cidr);
   for (const auto& address : list_in(object, "/status/addresses"))
     if (string_in(address, "/type") == "InternalIP")
-      if (const auto ip = parse_ip(string_in(address, "/address"))) node.addresses.push_back(*ip);
+      if (const auto ip = parse_ip(string_in(address, "/address")); ip && ip->global_unicast())
+        node.addresses.push_back(*ip);
   if (const auto& annotations = value_in(object, "/metadata/annotations"); annotations.contains(kTunnelAnnotation))
     std::istringstream(string_in(annotations.at(kTunnelAnnotation), "")) >> node.tunnel.port >> node.tunnel.mtu;
   return node;

@@ -65,8 +65,10 @@ void read_family(Netlink& kernel, Ip::Family family, std::vector<PodRoute>& rout
     throw Error(what + ": another route to that subnet exists",
                 fmt::format("see `ip route show {}` and delete what is not needed", pods));
   if (code == EPERM) throw Error(what + ": not permitted", "run as root");
-  throw Error(fmt::format("{}: {}", what, std::strerror(code)),
-              "check that this node reaches that address directly, without a router");
+  const auto why = fmt::format("{}: {}", what, std::strerror(code));
+  const auto* remedy = "check that this node reaches that address directly, without a router";
+  if (code == EINVAL || code == ENETUNREACH || code == EHOSTUNREACH) throw RefusedGateway(why, remedy);
+  throw Error(why, remedy);
 }
 
 void send(const PodRoute& route, const char* doing, const NetlinkMessage& request) {

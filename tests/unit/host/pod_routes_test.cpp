@@ -68,9 +68,11 @@ TEST_CASE("a route by another hand is neither ours nor replaced") {
   });
 }
 
-TEST_CASE("a node beyond the segment cannot be a way") {
+TEST_CASE("an address beyond the segment, its broadcast address and our own are refused as gateways") {
   within([] {
-    CHECK_THROWS_AS(write_pod_route(route("10.244.1.0/24", "198.51.100.1")), Error);
+    for (const auto* via : {"198.51.100.1", "192.0.2.255"})
+      CHECK_THROWS_AS(write_pod_route(route("10.244.1.0/24", via)), RefusedGateway);
+    CHECK_THROWS_AS(write_pod_route(route("fd00:1:1::/64", "fd00::1")), RefusedGateway);
     CHECK(read_pod_routes().empty());
   });
 }

@@ -7,6 +7,7 @@
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "host/pod_routes.h"
 #include "kube/kubeconfig.h"
 #include "kube/watch.h"
 #include "kubernetes/paths.h"
@@ -218,6 +219,28 @@ TEST_CASE("a node elsewhere is warned of, and the way to the others is there") {
   CHECK(work.findings.size() == 1);
   CHECK(b.warnings() == 1);
   CHECK(b.system.pod_routes().size() == 1);
+}
+
+TEST_CASE("a node's address that the kernel refuses stops neither other routes nor masquerading") {
+  struct Refusing : MemorySystem {
+    using MemorySystem::MemorySystem;
+    void set_pod_route(const PodRoute& wanted) override {
+      if (wanted.via.text() == "192.168.1.255") throw RefusedGateway("Invalid argument");
+      MemorySystem::set_pod_route(wanted);
+    }
+  } system{machine()};
+  Bridge bridge;
+  bridge.node("bad", {"10.244.2.0/24"}, "192.168.1.255", "2025-01-01T00:00:00Z");
+  sync_bridge(bridge.plan, bridge.api, bridge.files, system, bridge.clock, bridge.tell);
+  CHECK(system.pod_routes() == std::vector{route("10.244.1.0/24", "192.168.1.21")});
+  CHECK(system.masquerades().size() == 1);
+  CHECK(bridge.warnings() == 1);
+}
+
+TEST_CASE("an address that no machine can have never becomes the end of a tunnel") {
+  for (const auto* address : {"0.0.0.0", "127.0.0.1", "224.0.0.1", "255.255.255.255", "fe80::1"})
+    CHECK(bridge_node({{"status", {{"addresses", {{{"type", "InternalIP"}, {"address", address}}}}}}})
+              .addresses.empty());
 }
 
 TEST_CASE("of two nodes with one range the older has it, whatever their names") {
