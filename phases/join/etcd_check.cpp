@@ -4,6 +4,7 @@
 #include "base/json_in.h"
 #include "etcd/health.h"
 #include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
 #include "phases/join/etcd_join.h"
 
 namespace kcluster {
@@ -35,13 +36,18 @@ std::optional<Finding> unreachable(const std::string& node, const std::string& u
                  "open the port of " + url + " between the control planes"};
 }
 
+/// Any kubelet can create a mirror pod with these labels, so those of control planes come first.
 std::vector<std::string> announced(const std::string& own_url, const Client& api) {
   const auto pods = api.get(kPods).value_or(Json());
-  std::vector<std::string> out;
-  for (const auto& pod : list_in(pods, "/items"))
-    if (auto url = string_in(pod, kClientUrl); url.starts_with("https://") && url != own_url)
-      out.push_back(std::move(url));
-  return out;
+  std::vector<std::string> of_control_planes, of_others;
+  for (const auto& pod : list_in(pods, "/items")) {
+    auto url = string_in(pod, kClientUrl);
+    if (!url.starts_with("https://") || url == own_url) continue;
+    const auto name = string_in(pod, "/spec/nodeName");
+    const auto node = name.empty() ? std::nullopt : api.get("/api/v1/nodes/" + name);
+    (node && is_control_plane_node(*node) ? of_control_planes : of_others).push_back(std::move(url));
+  }
+  return of_control_planes.empty() ? of_others : of_control_planes;
 }
 
 }  // namespace

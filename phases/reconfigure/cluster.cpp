@@ -12,6 +12,7 @@
 #include "kube/objects.h"
 #include "kube/readiness.h"
 #include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
 #include "plan/images.h"
 
 namespace kcluster {
@@ -59,9 +60,7 @@ std::string system_config_map(const std::string& name) {
 }
 
 NodeRole role_of(const Json& node) {
-  return value_in(node, "/metadata/labels").contains(names::control_plane_label)
-             ? NodeRole::control_plane
-             : NodeRole::worker;
+  return is_control_plane_node(node) ? NodeRole::control_plane : NodeRole::worker;
 }
 
 std::vector<Json> cluster_nodes(const Client& api) {

@@ -11,19 +11,12 @@ namespace {
 constexpr const char* kConfig = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config";
 const Json::json_pointer kStatus("/data/ClusterStatus");
 
-const EtcdMember* member_of(const NodeRemovePlan& plan, const std::vector<EtcdMember>& members) {
-  if (const auto* named = find_by_name(members, plan.node)) return named;
-  for (const auto& url : plan.peer_urls)
-    if (const auto* found = find_by_peer_url(members, url)) return found;
-  return nullptr;
-}
-
 }  // namespace
 
 bool remove_etcd_member(const NodeRemovePlan& plan, Etcd& etcd, const Clock& clock,
                         Report& report) {
   const auto members = etcd.members(Etcd::Reading::linearizable);
-  const auto* member = member_of(plan, members);
+  const auto* member = plan.member.find(members);
   if (member == nullptr) return false;
   remove_member(member_id_text(member->id),
                 plan.allow_quorum_loss ? QuorumLoss::allowed : QuorumLoss::refused, etcd, clock,

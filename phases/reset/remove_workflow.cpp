@@ -12,6 +12,7 @@
 #include "observe/reset.h"
 #include "phases/drain.h"
 #include "phases/reach.h"
+#include "phases/reconfigure/cluster.h"
 #include "phases/reset/remove_node.h"
 #include "phases/user/steps.h"
 #include "workflow/steps.h"
@@ -46,6 +47,7 @@ NodeRemovePlan prepare(const RemoveOptions& options, Runner& runner) {
   const auto seen = observe_cluster_node(options.node, cluster.api, ports.clock);
   auto plan = plan_node_remove(options.node, here, seen, choices);
   plan.kubeconfig = cluster.path;
+  plan.member = MemberMatch(options.node, cluster_nodes(cluster.api));
   if (!seen && !has_member(options.node, plan.etcd, ports))
     refuse_unknown(options.node, cluster.api);
   if (seen && !seen->ready)

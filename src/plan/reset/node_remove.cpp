@@ -1,7 +1,6 @@
 #include "plan/reset/node_remove.h"
 
 #include "base/error.h"
-#include "plan/pods/etcd.h"
 
 namespace kcluster {
 
@@ -20,8 +19,6 @@ NodeRemovePlan plan_node_remove(const std::string& node, const SeenReset& here,
   plan.drain = {node, choices.timeout,
                 choices.force ? DrainPlan::Unmanaged::evicted : DrainPlan::Unmanaged::refused,
                 choices.workload_timeout};
-  if (seen)
-    for (const auto& address : seen->addresses) plan.peer_urls.push_back(etcd_peer_url(address));
   plan.allow_quorum_loss = choices.allow_quorum_loss;
   return plan;
 }

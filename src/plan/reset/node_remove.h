@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "plan/drain.h"
+#include "plan/reset/member_match.h"
 #include "plan/reset/plan.h"
 #include "plan/seen_cluster.h"
 
@@ -23,7 +24,7 @@ struct NodeRemovePlan {
   std::string node;
   std::string kubeconfig;  ///< path, of an administrator
   EtcdFiles etcd;  ///< of this node; without endpoints: the cluster has no etcd on its nodes
-  std::vector<std::string> peer_urls;  ///< by which an etcd member is the node's, beside its name
+  MemberMatch member;
   bool allow_quorum_loss = false;
 };
 

@@ -306,3 +306,21 @@ TEST_CASE("before etcd is judged, its quorum gets time to come back") {
   await_quorum(world.plan, world.etcd, world.clock);
   CHECK(world.clock.now() <= start + world.plan.limit);
 }
+
+TEST_CASE("a worker's mirror pod does not tell a joining control plane where etcd is") {
+  EtcdJoinWorld world;
+  const auto api = std::make_shared<FakeApi>();
+  for (const std::string node : {"control", "worker"}) {
+    api->put("/api/v1/nodes/" + node,
+             {{"metadata", {{"name", node}, {"labels", {{"node-role.kubernetes.io/" + node + "-plane", ""}}}}}});
+    api->put("/api/v1/namespaces/kube-system/pods/etcd-" + node,
+             {{"metadata",
+               {{"name", "etcd-" + node},
+                {"namespace", "kube-system"},
+                {"labels", {{"component", "etcd"}, {"tier", "control-plane"}}},
+                {"annotations", {{"kubeadm.kubernetes.io/etcd.advertise-client-urls", "https://" + node}}}}},
+              {"spec", {{"nodeName", node}}}});
+  }
+  CHECK(etcd_endpoints(world.plan, Client(api), world.clock) ==
+        std::vector<std::string>{"https://control"});
+}

@@ -25,21 +25,19 @@ MemoryEtcd three() {
 NodeRemovePlan of(const std::string& node) {
   NodeRemovePlan plan;
   plan.node = node;
+  plan.member = MemberMatch(node, {});
   return plan;
 }
 
 }  // namespace
 
-TEST_CASE("a dead control plane's member is removed, by its name or its address") {
+TEST_CASE("a dead control plane's member is removed once") {
   auto etcd = three();
   Report report;
   etcd.cluster.silent = {0xa3};
   CHECK(remove_etcd_member(of("c"), etcd, MemoryClock(), report));
   CHECK(etcd.cluster.members.size() == 2);
   CHECK_FALSE(remove_etcd_member(of("c"), etcd, MemoryClock(), report));
-  auto renamed = of("node-b");
-  renamed.peer_urls = {"https://10.0.0.2:2380"};
-  CHECK(remove_etcd_member(renamed, etcd, MemoryClock(), report));
 }
 
 TEST_CASE("a worker has no member") {

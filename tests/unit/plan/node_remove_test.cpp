@@ -34,14 +34,6 @@ TEST_CASE("a node that answers is drained, a dead one is not") {
   CHECK_FALSE(plan_node_remove("b", here, std::nullopt, {}).drained);
 }
 
-TEST_CASE("its etcd member is known by its addresses as well") {
-  auto seen = node(true);
-  seen.addresses = {"10.0.0.2", "fd00::2"};
-  const auto plan = plan_node_remove("b", {}, seen, {});
-  CHECK(plan.peer_urls ==
-        std::vector<std::string>{"https://10.0.0.2:2380", "https://[fd00::2]:2380"});
-}
-
 TEST_CASE("pods without a controller are let go on demand") {
   NodeRemoveChoices choices;
   CHECK(plan_node_remove("b", {}, std::nullopt, choices).drain.unmanaged ==
