@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "diagnosis/mask.h"
 #include "host/await.h"
-#include "report/printable.h"
+#include "phases/user/named_programs.h"
 
 namespace kcluster {
 namespace {
@@ -51,7 +51,7 @@ std::string last_lines_of(const Outcome& outcome) {
   std::erase(lines, "");
   std::string text;
   for (auto i = lines.size() - std::min(lines.size(), kLines); i < lines.size(); ++i)
-    text += "\n    " + printable(lines[i].substr(0, kWidth));
+    text += "\n    " + lines[i].substr(0, kWidth);
   return text.empty() ? "" : ":" + text;
 }
 
@@ -96,7 +96,7 @@ std::string program_path(const std::vector<std::string>& command) {
 }
 
 void require_trusted_program(const std::vector<std::string>& command, const Files& files) {
-  require_only_root_changes(program_path(command), files);
+  for (const auto& path : named_programs(command)) require_only_root_changes(path, files);
 }
 
 void run_user_program(const UserProgram& program, ProgramAction action, const PhaseFacts& facts,

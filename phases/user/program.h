@@ -22,7 +22,7 @@ enum class ProgramAction { run, undo };
 void require_only_root_changes(const Path& path, const Files& files);
 /// The program of that command, if it is named by its absolute path; else "".
 std::string program_path(const std::vector<std::string>& command);
-/// require_only_root_changes() for that.
+/// require_only_root_changes() for each of its named_programs().
 void require_trusted_program(const std::vector<std::string>& command, const Files& files);
 
 /// Runs it in that directory within its timeout, and repeats it if it asks for that. Throws Error

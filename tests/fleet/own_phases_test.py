@@ -101,6 +101,7 @@ class PhasesOfARunningNode(FleetTest):
         for text, mode, says in (
             (phase(**good), 0o666, "others can change it"),
             (phase(**good, run="/opt/work now"), 0o644, "would run /opt/work as root"),
+            (phase(**good, run="bash '/opt/work'"), 0o644, "would run /opt/work as root"),
             (phase(command="reset", before="cleanup-nod"), 0o644, "did you mean cleanup-node?"),
             (phase(command="status", before="x"), 0o644, 'the command "status" runs no phases'),
             (phase(**good, undo="back"), 0o644, "never rolled back"),
