@@ -13,6 +13,7 @@
 #include "phases/network/api_forwarding.h"
 #include "phases/network/virtual_ip.h"
 #include "status/health_probes.h"
+#include "status/leftovers.h"
 
 namespace kcluster {
 namespace {
@@ -48,16 +49,15 @@ void hold_new_connections(const std::string& program, const Files& files, System
   attempt([&] {
     const auto command = component_command("kube-apiserver", files);
     const auto address = parse_ip(flag_value(command, flag_names::advertise_address).value());
-    const auto iptables = [&](const char* verb) {
+    const auto iptables = [&](const char* verb, int seconds_for_lock) {
       return fmt::format(
-          "{} -w 2 {} INPUT ! -i lo -p tcp --syn --dport {} -m comment --comment kcluster-api-hold "
-          "-j DROP",
-          iptables_for(address.value().family), verb,
-          std::stoi(flag_value(command, flag_names::secure_port).value_or("6443")));
+          "{} -w {} {} INPUT ! -i lo -p tcp --syn --dport {} -m comment --comment {} -j DROP",
+          iptables_for(address.value().family), seconds_for_lock, verb,
+          std::stoi(flag_value(command, flag_names::secure_port).value_or("6443")), kHoldComment);
     };
-    return system.run({"systemd-run", "--quiet", "--collect", "--unit=kcluster-api-hold",
-                       "--property=ExecStartPre=" + iptables("-I"),
-                       "--property=ExecStopPost=" + iptables("-D"),
+    return system.run({"systemd-run", "--quiet", "--collect", std::string("--unit=") + kHoldComment,
+                       "--property=ExecStartPre=" + iptables("-I", 2),
+                       "--property=ExecStopPost=" + iptables("-D", 60),
                        fmt::format("--property=RuntimeMaxSec={}", kLongestHold.count()), program,
                        "agent", "--await-api-restart"});
   });

@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <set>
+
 #include "base/attempt.h"
 #include "kubernetes/paths.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reach.h"
 #include "status/api_balancer.h"
 #include "status/backup_timer.h"
+#include "status/leftovers.h"
 
 namespace kcluster {
 namespace {
@@ -61,12 +64,19 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeR
     status.virtual_ip_fault = conflict->what;
   if (const auto fault = api_balancer_fault(read_only(ports)))
     status.api_balancer_fault = fault->what;
+  std::set<std::string> leftovers;
+  for (const auto& each : node_leftovers(ports.files, ports.system, ports.clock.now())) {
+    leftovers.insert(each.name);
+    (each.weight == Finding::Weight::error ? status.request_faults : status.warnings)
+        .push_back(each.what + "; " + each.remedy);
+  }
   status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
   if (cluster && !status.endpoint.empty() && status.nodes.empty() && !status.late.empty())
     status.warnings.push_back(
         fmt::format("the cluster was asked with {}; to use another: --kubeconfig FILE",
                     kubeconfig_file.string()));
   ports.report.results = cluster_status_results(status, ports.clock.now(), rows);
+  if (!leftovers.empty()) ports.report.results.push_back({"leftovers", leftovers, ""});
   report_virtual_ip(ports, ports.report.results);
   report_api_balancer(ports, ports.report.results);
   return status;

@@ -11,13 +11,12 @@
 #include "kubernetes/control_plane.h"
 #include "plan/pods/static_pod.h"
 #include "status/health_probes.h"
+#include "status/leftovers.h"
 #include "status/virtual_ip.h"
 
 namespace kcluster {
 namespace {
 
-/// It ends with a reboot, as the rules do.
-constexpr const char* kNote = "/run/kcluster-api-forwarding.json";
 /// For the server to begin its shutdown, and then to come back.
 constexpr Seconds kUntilStop{30}, kUntilReady{180};
 
@@ -25,11 +24,12 @@ struct Forwarding {
   std::string address, port, peer;
   NewConnections mode = NewConnections::forwarded;
   bool has_stopped = false;  ///< this node's API server has been seen not ready
+  bool is_over = false;      ///< but its rules could not be deleted yet
 
   /// In the order in which they are added: TABLE, then the rule. Each only matters for the first
   /// packet of a connection.
   std::vector<std::pair<std::string, std::string>> rules() const {
-    const auto* comment = "-m comment --comment kcluster-virtual-ip";
+    const auto comment = std::string("-m comment --comment ") + kForwardingComment;
     if (mode == NewConnections::held)
       return {{"raw", fmt::format("PREROUTING -d {} -p tcp --syn --dport {} {} -j DROP", address,
                                   port, comment)}};
@@ -55,16 +55,20 @@ void write_note(const Forwarding& forwarding, Files& files) {
                   {"port", forwarding.port},
                   {"peer", forwarding.peer},
                   {"held", forwarding.mode == NewConnections::held},
-                  {"hasStopped", forwarding.has_stopped}};
-  files.write(kNote, note.dump() + "\n", {0600});
+                  {"hasStopped", forwarding.has_stopped},
+                  {"isOver", forwarding.is_over}};
+  files.write(kForwardingNote, note.dump() + "\n", {0600});
 }
 
 std::optional<Forwarding> read_note(const Files& files) {
-  const auto note = Json::parse(files.read(kNote).value_or(""), nullptr, false);
+  const auto note = parse_json(files.read(kForwardingNote).value_or(""));
   Forwarding found{
-      string_in(note, "/address"), string_in(note, "/port"), string_in(note, "/peer"),
+      string_in(note, "/address"),
+      string_in(note, "/port"),
+      string_in(note, "/peer"),
       value_in(note, "/held") == true ? NewConnections::held : NewConnections::forwarded,
-      value_in(note, "/hasStopped") == true};
+      value_in(note, "/hasStopped") == true,
+      value_in(note, "/isOver") == true};
   if (!parse_ip(found.address)) return std::nullopt;
   return found;
 }
@@ -112,11 +116,12 @@ bool forward_virtual_ip(NewConnections mode, Files& files, System& system, const
 
 bool tend_forwarding(bool own_is_ready, const std::function<bool(const std::string&)>& is_ready,
                      Time now, Files& files, System& system) {
-  const auto note = files.look(kNote);
+  const auto note = files.look(kForwardingNote);
   auto forwarding = read_note(files);
   if (!note || !forwarding) return false;
   const auto age = now - note->modified;
-  if (own_is_ready ? forwarding->has_stopped || age > kUntilStop : age > kUntilReady)
+  if (forwarding->is_over ||
+      (own_is_ready ? forwarding->has_stopped || age > kUntilStop : age > kUntilReady))
     return stop_forwarding(files, system), false;
   if (!own_is_ready && !std::exchange(forwarding->has_stopped, true))
     write_note(*forwarding, files);
@@ -130,12 +135,14 @@ bool tend_forwarding(bool own_is_ready, const std::function<bool(const std::stri
 }
 
 void stop_forwarding(Files& files, System& system) {
-  const auto forwarding = read_note(files);
+  auto forwarding = read_note(files);
   if (!forwarding) return;
   const auto rules = forwarding->rules();
-  for (auto rule = rules.rbegin(); rule != rules.rend(); ++rule)
+  for (auto rule = rules.rbegin(); rule != rules.rend() && !forwarding->is_over; ++rule)
     run_iptables("-D", *forwarding, *rule, system);
-  files.remove(kNote);
+  if (remove_firewall_rules(kForwardingComment, system)) return files.remove(kForwardingNote);
+  forwarding->is_over = true;
+  write_note(*forwarding, files);
 }
 
 }  // namespace kcluster

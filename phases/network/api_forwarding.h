@@ -24,6 +24,7 @@ bool forward_virtual_ip(NewConnections mode, Files& files, System& system, const
 bool tend_forwarding(bool own_is_ready, const std::function<bool(const std::string& url)>& is_ready,
                      Time now, Files& files, System& system);
 
+/// While a rule cannot be deleted, the note stays, and tend_forwarding() tries again.
 void stop_forwarding(Files& files, System& system);
 
 }  // namespace kcluster

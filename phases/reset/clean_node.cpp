@@ -20,6 +20,7 @@
 #include "phases/stop_pod.h"
 #include "phases/timer_unit.h"
 #include "plan/machines/recovery.h"
+#include "status/leftovers.h"
 
 namespace kcluster {
 namespace {
@@ -216,6 +217,9 @@ void leave_timers(Files& files, System& system, const Tell& sink) {
     return true;
   });
   if (!done) warn(sink, "timers", "they cannot be removed: " + done.why);
+  for (const std::string comment : {kForwardingComment, kHoldComment})
+    if (!remove_firewall_rules(comment, system))
+      warn(sink, "firewall", "the rules with the comment " + comment + " cannot be removed; run reset again");
 }
 
 void unmount_volumes(const CleanupPlan& plan, const Files& files, System& system,

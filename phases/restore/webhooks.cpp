@@ -3,18 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "base/json_in.h"
 #include "base/text.h"
 #include "config/syntax.h"
 #include "host/await.h"
+#include "kube/suspended_webhooks.h"
 #include "kube/webhooks.h"
 
 namespace kcluster {
 namespace {
 
-constexpr const char* kSuspension = "kcluster.dev/restore";
 constexpr Millis kWebhookStart = std::chrono::minutes(2);
 
 // The webhook is called if this is true.
@@ -26,14 +25,8 @@ constexpr const char* kNotClusterRequest =
     "!(request.namespace in ['kube-system', '{}']) && "
     "!(has(object.spec.hostNetwork) && object.spec.hostNetwork))";
 
-bool is_suspension(const Json& condition) { return string_in(condition, "/name") == kSuspension; }
-
-bool is_suspended(const Json& webhook) {
-  return std::ranges::any_of(list_in(webhook, "/matchConditions"), is_suspension);
-}
-
 void resume_webhook(Json& webhook) {
-  if (!is_suspended(webhook)) return;
+  if (std::ranges::none_of(list_in(webhook, "/matchConditions"), is_suspension)) return;
   auto& conditions = webhook["matchConditions"];
   conditions.erase(std::find_if(conditions.begin(), conditions.end(), is_suspension));
 }
@@ -48,18 +41,8 @@ void suspend_webhook(SuspendedFor scope, Json& webhook) {
        {"expression", all ? std::string("false") : fmt::format(kNotClusterRequest, space)}});
 }
 
-void for_each_configuration(
-    const Client& api, const std::function<void(const std::string& path, const Json&)>& visit) {
-  for (const auto* kind : {"mutating", "validating"}) {
-    const auto list =
-        fmt::format("/apis/admissionregistration.k8s.io/v1/{}webhookconfigurations", kind);
-    for (const auto& each : api.list(list))
-      visit(list + "/" + string_in(each, "/metadata/name"), each);
-  }
-}
-
 void change_webhooks(Client& api, const std::function<void(Json& webhook)>& change) {
-  for_each_configuration(api, [&](const std::string& path, const Json&) {
+  for_each_webhook_configuration(api, [&](const std::string& path, const Json&) {
     api.change(path, [&](Json& configuration) {
       if (!configuration.contains("webhooks")) return;
       for (auto& webhook : configuration["webhooks"]) change(webhook);
@@ -73,15 +56,6 @@ void suspend_webhooks(SuspendedFor scope, Client& api, const Tell& sink) {
   change_webhooks(api, [scope](Json& webhook) { suspend_webhook(scope, webhook); });
   if (const auto names = suspended_webhooks(api); !names.empty())
     tell(sink, {Event::Kind::did, join(names, ", "), "suspended the webhooks of"});
-}
-
-std::vector<std::string> suspended_webhooks(const Client& api) {
-  std::set<std::string> names;
-  for_each_configuration(api, [&](const std::string&, const Json& configuration) {
-    if (std::ranges::any_of(list_in(configuration, "/webhooks"), is_suspended))
-      names.insert(string_in(configuration, "/metadata/name"));
-  });
-  return {names.begin(), names.end()};
 }
 
 void resume_webhooks(Client& api, const Clock& clock, const Tell& sink) {

@@ -20,9 +20,6 @@ enum class SuspendedFor {
 
 void suspend_webhooks(SuspendedFor scope, Client& api, const Tell& sink);
 
-/// The names of the configurations with a suspended webhook.
-std::vector<std::string> suspended_webhooks(const Client& api);
-
 /// Gives their pods some time to start, and then puts them into force, whether they run or not.
 void resume_webhooks(Client& api, const Clock& clock, const Tell& sink);
 

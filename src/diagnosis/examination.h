@@ -129,6 +129,7 @@ struct Examination {
     std::vector<Finding> unreachable_kubelets = {}, shared_pod_addresses = {};
     std::vector<Finding> network_pods = {}, unenforced_policies = {};  ///< status/pod_network.h
     std::vector<Finding> returned_control_planes = {};  ///< status/replaced.h
+    std::vector<Finding> leftovers = {};  ///< status/leftovers.h
     std::string pod_subnet = {};                                        ///< "": not seen
   };
 
@@ -154,6 +155,7 @@ struct Examination {
   std::string backup_fault = {};    ///< why scheduled backups fail (status/backup_timer.h)
   std::optional<Finding> virtual_ip_conflict = {}, foreign_virtual_ip = {};
   std::optional<Finding> api_balancer_fault = {};
+  std::vector<Finding> leftovers = {};  ///< status/leftovers.h
   std::vector<std::string> unseen;  ///< what could not be looked at, and why
 
   const Manifest* manifest(std::string_view component) const;

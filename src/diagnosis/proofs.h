@@ -71,6 +71,10 @@ MaybeProof prove_unstarted(const Examination& seen);
 MaybeProof prove_slow_disk(const Examination& seen);
 MaybeProof prove_etcd_down(const Examination& seen);
 // prove_cluster.cpp
+MaybeProof prove_left_rules(const Examination& seen);
+MaybeProof prove_left_secrets(const Examination& seen);
+MaybeProof prove_suspended_webhooks(const Examination& seen);
+MaybeProof prove_held_workloads(const Examination& seen);
 MaybeProof prove_starting(const Examination& seen);
 MaybeProof prove_late(const Examination& seen);
 MaybeProof prove_api_down(const Examination& seen);

@@ -51,7 +51,20 @@ MaybeProof proof_of(const std::vector<Finding>& findings) {
   return proof;
 }
 
+MaybeProof proof_of(std::vector<Finding> findings, Finding::Weight weight) {
+  std::erase_if(findings, [&](const Finding& each) { return each.weight != weight; });
+  return proof_of(findings);
+}
+
 }  // namespace
+
+MaybeProof prove_left_rules(const Examination& seen) { return proof_of(seen.leftovers, Finding::Weight::error); }
+
+MaybeProof prove_left_secrets(const Examination& seen) { return proof_of(seen.leftovers, Finding::Weight::warning); }
+
+MaybeProof prove_suspended_webhooks(const Examination& seen) { return proof_of(seen.api.leftovers, Finding::Weight::error); }
+
+MaybeProof prove_held_workloads(const Examination& seen) { return proof_of(seen.api.leftovers, Finding::Weight::warning); }
 
 MaybeProof prove_starting(const Examination& seen) {
   Proof proof;

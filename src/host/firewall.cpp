@@ -37,4 +37,25 @@ std::vector<FilterRule> read_filter_rules(const std::string& tool, const System&
   return rules;
 }
 
+std::vector<std::string> CommentedRule::deletion() const {
+  return split(tool + " -w 5 -t " + table + " -D" + text.substr(2), ' ');
+}
+
+std::vector<CommentedRule> read_commented_rules(const std::vector<std::string>& comments,
+                                                const System& system) {
+  std::vector<CommentedRule> rules;
+  for (const std::string tool : {"iptables", "ip6tables"}) {
+    const auto saved = attempt([&] { return system.ask({tool + "-save"}); });
+    std::string table;
+    for (auto line : split(saved ? saved->out : "", '\n')) {
+      if (line.starts_with('*')) table = line.substr(1);
+      std::erase(line, '"');
+      for (const auto& comment : comments)
+        if (line.starts_with("-A ") && line.find(" --comment " + comment + " -j ") != line.npos)
+          rules.push_back({tool, table, comment, line});
+    }
+  }
+  return rules;
+}
+
 }  // namespace kcluster

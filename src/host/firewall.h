@@ -20,4 +20,16 @@ struct FilterRule {
 /// `tool` is "iptables" or "ip6tables". Empty if it is not installed or may not be run.
 std::vector<FilterRule> read_filter_rules(const std::string& tool, const System& system);
 
+/// A rule of any table and IP family.
+struct CommentedRule {
+  std::string tool, table, comment;
+  std::string text;  ///< "-A INPUT …"
+
+  std::vector<std::string> deletion() const;  ///< the command
+};
+
+/// Those with one of these comments, which have no blanks. It takes no lock and loads no module.
+std::vector<CommentedRule> read_commented_rules(const std::vector<std::string>& comments,
+                                                const System& system);
+
 }  // namespace kcluster

@@ -12,6 +12,7 @@
 #include "status/replaced.h"
 #include "status/virtual_ip.h"
 #include "status/api_balancer.h"
+#include "status/leftovers.h"
 
 namespace kcluster {
 namespace {
@@ -52,6 +53,7 @@ void look_at_machine(const ReadPorts& ports, Examination& seen) {
   seen.foreign_virtual_ip =
       attempt([&] { return foreign_virtual_ip(ports); }).value.value_or(std::nullopt);
   seen.api_balancer_fault = api_balancer_fault(ports);
+  seen.leftovers = node_leftovers(ports.files, ports.system, seen.now);
   seen.disks = examine_disks(ports.files, ports.system, seen.unseen);
   if (ports.files.look(paths::rest)) seen.at_rest = paths::rest;
   if (seen.role == Examination::Role::control_plane)

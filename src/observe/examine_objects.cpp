@@ -7,6 +7,7 @@
 #include "observe/examine_parts.h"
 #include "observe/stored_configuration.h"
 #include "status/cluster_faults.h"
+#include "status/leftovers.h"
 #include "status/pod_network.h"
 
 namespace kcluster {
@@ -122,8 +123,10 @@ void examine_objects(Client& api, Role role, const std::string& node, Time now,
   if (role == Role::control_plane) {
     auto apis =
         std::async(in_thread, [&] { return attempt([&] { return unavailable_apis(api, now); }); });
+    auto leftovers = std::async(in_thread, [&] { return attempt([&] { return cluster_leftovers(api); }); });
     found.api.dead_webhooks = taken(look_at_webhooks(api), found.unseen);
     sort_out(apis.get().value.value_or(std::vector<Finding>{}), found.api.unavailable_apis, found.unseen);
+    found.api.leftovers = leftovers.get().value.value_or(std::vector<Finding>{});
   }
   found.api.pod_subnet = stored.get().value.value_or("");
   found.api.node = taken(object.get(), found.unseen);

@@ -12,6 +12,7 @@
 #include "status/certificates.h"
 #include "status/cluster_faults.h"
 #include "status/components.h"
+#include "status/leftovers.h"
 #include "status/pod_network.h"
 #include "status/time_left.h"
 #include "workloads/redundancy.h"
@@ -172,6 +173,7 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   auto hooks = std::async(std::launch::async, [&] {
     return attempt([&] { return unreachable_webhooks(api, *http); });
   });
+  auto leftovers = std::async(std::launch::async, [&] { return attempt([&] { return cluster_leftovers(api); }); });
   const auto apis = attempt([&] { return unavailable_apis(api, query.clock.now()); });
   RequestSide side;
   try_pod_network(api, *http, query.clock.now(), side);
@@ -184,6 +186,8 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   for (const auto& hook : hooks.get().value.value_or(std::vector<BlockingWebhook>{}))
     if (hook.concerns_cluster) side.faults.push_back(hook.what());
   side.add(apis.value.value_or(std::vector<Finding>{}));
+  for (const auto& each : leftovers.get().value.value_or(std::vector<Finding>{}))
+    (each.weight == Finding::Weight::error ? side.faults : side.warnings).push_back(each.what + "; " + each.remedy);
   return side;
 }
 

@@ -9,6 +9,7 @@
 #include "host/held_files.h"
 #include "host/told_files.h"
 #include "kubernetes/paths.h"
+#include "status/leftovers.h"
 #include "workflow/dry_run.h"
 #include "workflow/history_recorder.h"
 #include "workflow/node_lock.h"
@@ -97,6 +98,7 @@ struct Runner::State {
     if (node_lock || dry) return;
     respect_fleet_run();
     node_lock = hold_node(real, policy.patience);
+    remove_leftovers(real.files, real.system, real.clock.now());
   }
 
   void lock_cluster(const RunOptions& options) {

@@ -10,7 +10,6 @@
 #include "etcd/memory_etcd.h"
 #include "host/await.h"
 #include "host/probe.h"
-#include "host/random.h"
 #include "host/rfc3339.h"
 #include "host/scratch_folder.h"
 #include "kube/kubelet_flag.h"
@@ -35,6 +34,7 @@
 #include "phases/restore/notes.h"
 #include "phases/restore/pod_addresses.h"
 #include "phases/restore/survivor.h"
+#include "status/leftovers.h"
 #include "status/responding.h"
 #include "workflow/history.h"
 #include "workflow/node_lock.h"
@@ -109,6 +109,7 @@ class NodeAgent : public Agent {
     };
     if (!try_await(ports_.clock, "the lock", Seconds(3), taken)) {
       fleet_run_ = who;
+      remove_leftovers(ports_.files, ports_.system, ports_.clock.now());
       return {};
     }
     throw Error(holder(), fmt::format("wait for that run; the lock ends {} s after its connection",
@@ -361,7 +362,7 @@ class NodeAgent : public Agent {
 
   /// A directory on disk that ends with the connection.
   Json spool(const Json&) {
-    spool_.emplace(ports_.files, Path(kAgentCache) / ("agent-" + hex(random_bytes(4))));
+    spool_.emplace(ports_.files, agent_directory(kAgentCache, host_.pid()));
     return spool_->path().string();
   }
 

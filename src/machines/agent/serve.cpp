@@ -10,10 +10,10 @@
 #include "host/lock.h"
 #include "host/probe.h"
 #include "host/process.h"
-#include "host/random.h"
 #include "host/scratch_folder.h"
 #include "machines/agent/agent.h"
 #include "machines/agent/step.h"
+#include "status/leftovers.h"
 #include "workflow/node_lock.h"
 
 namespace kcluster {
@@ -25,14 +25,14 @@ class RealAgentHost : public AgentHost {
       : requests_(input),
         output_(output),
         ports_(ports),
-        scratch_(ports.files, "/run/kcluster/agent-" + hex(random_bytes(4))) {}
+        scratch_(ports.files, agent_directory(paths::agent_run, ::getpid())) {}
 
   void serve() {
     const auto agent = make_agent(*this, ports_);
     write_all(output_, std::string(kAgentReady) + "\n");
     while (const auto line = requests_.next(kDriverGone)) {
       if (line->empty()) continue;
-      const auto request = Json::parse(*line, nullptr, false);
+      const auto request = parse_json(*line);
       auto bytes = request.contains("bytes")
                        ? requests_.take(request["bytes"].get<std::size_t>(), kDriverGone)
                        : "";

@@ -112,6 +112,14 @@ const Recorded recorded[] = {
      [](auto& s) {
        s.api.returned_control_planes = {{{}, "control plane", "", "a runs again", "`fix`"}};
      }},
+    {"left-firewall-rule",
+     [](auto& s) { s.leftovers = {{Finding::Weight::error, "rule", "", "it is left", "`fix`"}}; }},
+    {"left-secrets",
+     [](auto& s) { s.leftovers = {{Finding::Weight::warning, "/a", "", "it is left", "`fix`"}}; }},
+    {"suspended-webhooks",
+     [](auto& s) { s.api.leftovers = {{Finding::Weight::error, "hooks", "", "off", "`fix`"}}; }},
+    {"held-workloads",
+     [](auto& s) { s.api.leftovers = {{Finding::Weight::warning, "copy", "", "held", "`fix`"}}; }},
     {"api-balancer",
      [](auto& s) { s.api_balancer_fault = {{}, "API balancer", "", "it is not running", "`fix`"}; }},
     {"foreign-virtual-ip",

@@ -105,4 +105,22 @@ TEST_CASE_METHOD(Holder, "an API server gets the time that its flags ask for, un
   CHECK(api_server_grace(20, files) == 65);
 }
 
+TEST_CASE_METHOD(Holder, "a rule that cannot be deleted stays on record, and is tried again") {
+  divert_virtual_ip(files, system, {});
+  system.machine.programs["iptables"] = {4, "",
+                                         "Another app is currently holding the xtables lock"};
+  system.machine.programs["iptables-save"] = {
+      0, "*nat\n-A OUTPUT -p tcp -m comment --comment kcluster-virtual-ip -j DNAT\nCOMMIT\n"};
+  stop_forwarding(files, system);
+  REQUIRE(files.look("/run/kcluster-api-forwarding.json"));
+  const auto before = system.changes().size();
+  CHECK_FALSE(check(false));
+  REQUIRE(system.changes().size() > before);
+  CHECK(join(system.changes().back().argv, " ") ==
+        "iptables -w 5 -t nat -D OUTPUT -p tcp -m comment --comment kcluster-virtual-ip -j DNAT");
+  system.machine.programs.clear();
+  check(false);
+  CHECK_FALSE(files.look("/run/kcluster-api-forwarding.json"));
+}
+
 }  // namespace kcluster
