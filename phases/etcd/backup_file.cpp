@@ -1,8 +1,11 @@
 #include "phases/etcd/backup_file.h"
 
+#include <fmt/format.h>
+
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "host/rfc3339.h"
 #include "phases/etcd/archive.h"
 #include "phases/etcd/backup_store.h"
 #include "phases/etcd/open_backup.h"
@@ -10,12 +13,32 @@
 #include "report/template.h"
 
 namespace kcluster {
+namespace {
+
+/// A restore holds these files in memory.
+void require_small_files(const ArchiveSeen& archive) {
+  std::uint64_t total = 0;
+  for (const auto& entry : archive.files)
+    if (entry.name != archive::snapshot_name) total += entry.size;
+  if (total > archive::largest_files)
+    throw Error(fmt::format("beside its snapshot, the archive has more than {} MiB of files",
+                            archive::largest_files >> 20),
+                "use another backup, or extract snapshot.db with tar and specify that");
+}
+
+}  // namespace
 
 BackupFile::BackupFile(const BackupChoice& choice, Runner& runner, const Advance& pace)
     : digest_(choice.skip_hash_check ? Digest::optional : Digest::required) {
-  if (choice.file != "-" && open_newest(choice, runner, pace)) return;
-  name_ = choice.file == "-" ? kStandardInput : std::filesystem::absolute(choice.file).string();
-  open(open_backup(name_, runner.observed(), runner.stop()), choice, runner, pace);
+  if (choice.file == "-" || !open_newest(choice, runner, pace)) {
+    name_ = choice.file == "-" ? kStandardInput : std::filesystem::absolute(choice.file).string();
+    open(open_backup(name_, runner.observed(), runner.stop()), choice, runner, pace);
+  }
+  if (!is_encrypted() && choice.expects_encryption())
+    tell(runner.observed().tell,
+         {Event::Kind::warning, name_,
+          "it is not encrypted, so the key was not used; anybody who can write there could have "
+          "made it"});
 }
 
 /// False: it is a local path that holds no backups. Only damage is a reason to take an older one.
@@ -24,15 +47,21 @@ bool BackupFile::open_newest(const BackupChoice& choice, Runner& runner, const A
   const auto stat = ports.files.look(ports.files.resolved(std::filesystem::absolute(choice.file)));
   if (!is_s3_url(choice.file) && (!stat || stat->kind != Stat::Kind::folder)) return false;
   const BackupStore store(choice.file, choice.store, runner);
-  const auto candidates = store.candidates();
+  const bool only_encrypted = choice.expects_encryption();
+  const auto candidates =
+      store.candidates(only_encrypted ? PlainBackups::refused : PlainBackups::accepted);
   for (const auto& each : candidates) {
     name_ = store.location(each.name);
     if (!each.name.empty()) tell(ports.tell, {Event::Kind::notice, "backup", name_});
     auto file = store.open(each);
     try {
+      if (only_encrypted && !each.name.empty() && !sealed_kind(*file))
+        throw Error(name_ + " has the name of an encrypted backup, but it is not encrypted",
+                    "find out who wrote it; to use it anyway, specify that file");
       open(std::move(file), choice, runner, pace);
       if (!archive_ && !each.name.empty())
         require_sound(examine_snapshot(snapshot(), digest_, pace), name_);
+      warn_if_renamed(each, ports.tell);
       return true;
     } catch (const Error& error) {
       if (error.exit != Exit::failed || dynamic_cast<const WrongKey*>(&error) ||
@@ -54,6 +83,26 @@ BackupFile::BackupFile(const Path& path, const SealSource* seal, const Files& fi
   if (seal && sealed_kind(*file_)) unsealed_ = std::make_unique<SealedBytes>(*file_, *seal);
   snapshot_ = &bytes();
   if (is_archive(bytes())) open_archive({});
+}
+
+/// A key proves who wrote a backup, but not that it is the newest.
+void BackupFile::warn_if_renamed(const StoredBackup& stored, const Tell& sink) const {
+  if (stored.name.empty() || !is_encrypted() || !archive_) return;
+  if (const auto created = parse_time(string_in(archive_->manifest, "/created"));
+      created && stored.taken > *created + std::chrono::days(1))
+    tell(sink, {Event::Kind::warning, name_,
+                "it was taken at " + rfc3339(*created) +
+                    ", long before the time in its name, so it may hide a newer backup"});
+}
+
+std::string BackupFile::protection() const {
+  const auto kind = sealed_kind(*file_);
+  if (!kind) return "The backup is not encrypted, so nothing proves who wrote it.";
+  if (kind == SealSource::Kind::public_key)
+    return "The backup is encrypted for your public key; anybody who has that key could have "
+           "written it.";
+  return fmt::format("The backup is encrypted with your {}, so its writer had that too.",
+                     kind == SealSource::Kind::passphrase ? "passphrase" : "key file");
 }
 
 RestoreSource BackupFile::source(const Advance& pace) const {
@@ -81,7 +130,9 @@ void BackupFile::open(std::unique_ptr<FileBytes> file, const BackupChoice& choic
 }
 
 void BackupFile::open_archive(const Advance& pace) {
-  archive_ = read_archive(bytes(), pace);
+  archive_ = kcluster::open_archive(bytes());
+  require_small_files(*archive_);
+  check_archive(*archive_, bytes(), archive::backup, pace);
   const auto* entry = archive_->find(archive::snapshot_name);
   if (!entry) throw Error("the archive contains no snapshot", "take another backup");
   section_ = std::make_unique<SectionBytes>(bytes(), entry->offset, entry->size);

@@ -6,6 +6,7 @@
 #include "archive/archive.h"
 #include "archive/sealed_file.h"
 #include "base/s3_location.h"
+#include "phases/etcd/backup_names.h"
 #include "phases/restore/table.h"
 #include "snapshot/verify.h"
 #include "workflow/runner.h"
@@ -22,6 +23,9 @@ struct BackupChoice {
   std::function<SealSource(const std::string& name, SealSource::Kind kind, Runner& runner)>
       read_key;
   S3Options store = {};
+  /// Whether a key was given, or encryption is configured. Anybody who can write to a bucket can
+  /// put a plain backup there, so one is then opened only if `file` names it.
+  std::function<bool()> expects_encryption = [] { return false; };
 };
 
 /// A backup, opened: unsealed if need be, an archive held against its sums. Throws Error (usage)
@@ -39,6 +43,9 @@ class BackupFile {
   const FileBytes& snapshot() const { return *snapshot_; }
   Digest digest() const { return digest_; }
   const FileBytes& bytes() const { return unsealed_ ? *unsealed_ : *file_; }
+  bool is_encrypted() const { return unsealed_ != nullptr; }
+  /// A sentence on how it was protected, and what that says about who wrote it.
+  std::string protection() const;
   /// For a restore; this object must outlive it.
   RestoreSource source(const Advance& pace) const;
   /// Tells what an archive says that it lacks.
@@ -49,6 +56,7 @@ class BackupFile {
             const Advance& pace);
   bool open_newest(const BackupChoice& choice, Runner& runner, const Advance& pace);
   void open_archive(const Advance& pace);
+  void warn_if_renamed(const StoredBackup& stored, const Tell& sink) const;
 
   std::string name_;
   std::optional<SealSource> key_;  ///< a passphrase can be read only once

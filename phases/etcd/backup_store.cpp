@@ -6,10 +6,14 @@
 #include <map>
 #include <utility>
 
+#include "archive/sealed_file.h"
+#include "archive/unpack.h"
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/parallel.h"
 #include "base/text.h"
 #include "host/files.h"
+#include "host/memory_stream.h"
 #include "host/random.h"
 #include "host/rfc3339.h"
 #include "host/stream.h"
@@ -39,6 +43,24 @@ std::vector<StoredBackup> backups_in(const Path& directory, const Files& files) 
     all.push_back(*std::move(backup));
   }
   return all;
+}
+
+bool has_encrypted_name(const StoredBackup& backup) {
+  return backup.kind == sealed_names || backup.kind == age_names;
+}
+
+/// `all` is sorted by time.
+void drop_plain_backups(std::vector<StoredBackup>& all, const BackupStore& store,
+                        const Tell& sink) {
+  const auto newest = all.back();
+  std::erase_if(all, std::not_fn(has_encrypted_name));
+  if (all.empty())
+    throw Error(store.location() + " has no encrypted backup, although there is a key for it",
+                "if you trust a plain one, specify it, such as " + store.location(newest.name),
+                Exit::usage);
+  if (!has_encrypted_name(newest))
+    tell(sink, {Event::Kind::warning, store.location(newest.name),
+                "not used, because it is not encrypted; if you trust it, specify that file"});
 }
 
 void require_one_cluster(const std::vector<StoredBackup>& all, const BackupStore& store) {
@@ -190,9 +212,10 @@ std::vector<StoredBackup> BackupStore::named_object() const {
   return {};
 }
 
-std::vector<StoredBackup> BackupStore::candidates() const {
+std::vector<StoredBackup> BackupStore::candidates(PlainBackups plain) const {
   auto all = list();
   if (all.empty()) return bucket_ && !prefix_.key.empty() ? named_object() : all;
+  if (plain == PlainBackups::refused) drop_plain_backups(all, *this, runner_.observed().tell);
   require_one_cluster(all, *this);
   const BackupHistories histories(std::exchange(all, {}));
   require_one_history(histories, *this);
@@ -202,9 +225,29 @@ std::vector<StoredBackup> BackupStore::candidates() const {
   return all;
 }
 
+bool BackupStore::is_encrypted(const StoredBackup& backup) const {
+  if (!has_encrypted_name(backup)) return false;
+  const auto seen = attempt([&] {
+    if (!bucket_) {
+      const auto file = runner_.observed().files.open(directory_ / backup.name);
+      return !file || sealed_kind(*file).has_value();
+    }
+    std::string head;
+    bucket_->download(
+        {key_of(backup.name), std::min<std::uint64_t>(backup.size, sealed::header_bytes)},
+        [&](std::string_view piece) { head += piece; }, {});
+    return sealed_kind(MemoryBytes(head)).has_value();
+  });
+  return seen.value.value_or(true);
+}
+
 std::unique_ptr<FileBytes> BackupStore::open(const StoredBackup& backup) const {
   const auto& ports = runner_.observed();
   if (!bucket_) return open_backup(location(backup.name), ports, runner_.stop());
+  if (backup.size > kLargestUnpacked)
+    throw Error(
+        fmt::format("{} is larger than {} GiB", location(backup.name), kLargestUnpacked >> 30),
+        "specify another backup");
   auto file = std::make_unique<TemporaryFile>(temporary_directory(ports));
   bucket_->download(
       {key_of(backup.name), backup.size}, [&](std::string_view piece) { file->append(piece); },
@@ -300,8 +343,12 @@ void report_backups(const std::string& location, const S3Options& options, Runne
   const auto all = store.list();
   auto labels = history_labels(BackupHistories(all));
   const auto yes_no = [](bool value) { return value ? "yes" : "no"; };
-  for (const auto& each : all) {
-    const bool encrypted = each.kind == sealed_names || each.kind == age_names;
+  constexpr std::size_t kReadsAtOnce = 16;
+  std::vector<char> are_encrypted(all.size());
+  in_parallel(all.size(), kReadsAtOnce,
+              [&](std::size_t i) { are_encrypted[i] = store.is_encrypted(all[i]) ? 1 : 0; });
+  for (std::size_t i = 0; const auto& each : all) {
+    const bool encrypted = are_encrypted[i++] != 0;
     list.push_back({{"file", store.location(each.name)},
                     {"taken", rfc3339(each.taken)},
                     {"bytes", each.size},

@@ -11,6 +11,8 @@
 
 namespace kcluster {
 
+enum class PlainBackups { accepted, refused };
+
 /// A place that holds backups: a directory, or a prefix in a bucket. In a bucket a backup counts as
 /// verified once NAME.sha256 lies beside it, and a marker in histories/ names its history.
 class BackupStore {
@@ -30,8 +32,11 @@ class BackupStore {
 
   /// What a user means by the location, best first: the object that it names (with the name ""), or
   /// the backups below it, newest first. Throws Error (exit usage) if they are of several clusters,
-  /// or of rival histories.
-  std::vector<StoredBackup> candidates() const;
+  /// or of rival histories, or if all are refused.
+  std::vector<StoredBackup> candidates(PlainBackups plain = PlainBackups::accepted) const;
+
+  /// By its first bytes; by its name if those cannot be read. Any thread may call it.
+  bool is_encrypted(const StoredBackup& backup) const;
 
   /// A remote one is downloaded into a temporary file.
   std::unique_ptr<FileBytes> open(const StoredBackup& backup) const;

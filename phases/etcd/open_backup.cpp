@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <unistd.h>
+#include <utility>
 
 #include "archive/archive.h"
 #include "archive/sealed_file.h"
@@ -73,6 +74,17 @@ std::unique_ptr<FileBytes> temporary(const std::function<void(const TakeBytes&)>
   return file;
 }
 
+/// What is no backup is refused by its first bytes, however much would follow.
+void gunzip_backup(const FileBytes& file, const std::string& path, const TakeBytes& take) {
+  bool is_first = true;
+  gunzip(file, path, [&](std::string_view piece) {
+    if (std::exchange(is_first, false) && !is_backup(piece) && !has_at(piece, 257, "ustar"))
+      throw Error(path + " contains neither an etcd snapshot nor a tar file",
+                  "to see what it is: zcat " + shell_quoted(path) + " | file -");
+    take(piece);
+  });
+}
+
 /// Signals come as a stop, which does not end a read: so an empty piece comes now and then.
 void read_standard_input(const TakeBytes& take) {
   if (::isatty(STDIN_FILENO) != 0)
@@ -126,7 +138,7 @@ std::unique_ptr<FileBytes> unpack_backup(std::unique_ptr<FileBytes> file, const 
                                          const Ports& ports, const std::stop_token& stop) {
   if (head_of(*file).starts_with("\x1f\x8b")) {
     tell(ports.tell, {Event::Kind::notice, path, "compressed with gzip; unpacking it"});
-    file = temporary([&](const TakeBytes& take) { gunzip(*file, path, take); }, ports, stop);
+    file = temporary([&](const TakeBytes& take) { gunzip_backup(*file, path, take); }, ports, stop);
   }
   if (is_archive(*file) && !is_own_archive(head_of(*file))) {
     tell(ports.tell, {Event::Kind::notice, path, "a tar file; extracting the snapshot"});

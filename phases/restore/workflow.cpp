@@ -45,12 +45,12 @@ BegunRestore chosen(const RestoreOptions& options, const BackupFile& backup, con
   return {begin_restore(options, backup, pace, seen, ports.clock), backup.name()};
 }
 
-std::string question(const EtcdRestorePlan& plan) {
+std::string question(const EtcdRestorePlan& plan, const BackupFile& backup) {
   return fmt::format(
-      "This stops the control plane and restores etcd from {}.\nEverything written since that "
+      "This stops the control plane and restores etcd from {}.\n{}\nEverything written since that "
       "backup is lost; the current data is kept in {}.\nAfterwards, {}.\nAre you sure you want to "
       "proceed?",
-      plan.file, plan.old, kStaleAddressesNotice);
+      plan.file, backup.protection(), plan.old, kStaleAddressesNotice);
 }
 
 std::string client_ca_path(const Files& archived) {
@@ -123,7 +123,7 @@ void restore_here(const RestoreOptions& options, const Confirm& confirm, Runner&
       result.words += fmt::format("  {:<16}{}\n", row.name, row.summary);
     ports.report.results.push_back(std::move(result));
   } else {
-    confirm(question(settled.plan));
+    confirm(question(settled.plan, backup));
     restore_settled(settled, runner);
   }
 }

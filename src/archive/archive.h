@@ -29,6 +29,8 @@ struct Kind {
   const char* remedy = "";  ///< of a damaged one
 };
 inline constexpr Kind backup{"kcluster-backup", 1, 64 << 20, false, "take another backup"};
+/// Of all files of a backup but its snapshot, in bytes.
+inline constexpr std::uint64_t largest_files = 512 << 20;
 /// What the file sum_name holds, as sha256sum writes it.
 std::string sum_line(std::string_view manifest);
 }  // namespace archive

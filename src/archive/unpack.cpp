@@ -2,10 +2,14 @@
 
 #include <archive.h>
 #include <archive_entry.h>
+#include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 
 #include "base/error.h"
+#include "base/text.h"
+#include "host/files.h"
 
 namespace kcluster {
 namespace {
@@ -17,20 +21,36 @@ class Reader {
   Reader(const FileBytes& bytes, std::string path) : bytes_(bytes), path_(std::move(path)) {}
   ::archive* raw() const { return raw_.get(); }
 
-  void extract(const Wants& wants, const TakeBytes& take) {
+  void for_each(const std::function<void(archive_entry* entry, const std::string& name)>& visit) {
     checked(archive_read_open(raw(), this, nullptr, feed, nullptr));
     archive_entry* entry = nullptr;
     for (int state = 0; (state = archive_read_next_header(raw(), &entry)) != ARCHIVE_EOF;) {
       if (state != ARCHIVE_WARN) checked(state);  // of a name in another encoding
-      if (archive_entry_filetype(entry) != AE_IFREG) continue;
       const char* name = archive_entry_pathname(entry);
-      auto piece = read(kHead);
-      if (!wants(name ? name : "", piece)) continue;
-      for (; !piece.empty(); piece = read(kPiece)) take(piece);
+      visit(entry, name ? name : "");
     }
   }
 
+  void extract(const Wants& wants, const TakeBytes& take) {
+    for_each([&](archive_entry* entry, const std::string& name) {
+      if (archive_entry_filetype(entry) != AE_IFREG) return;
+      auto piece = read(kHead);
+      if (!wants(name, piece)) return;
+      require_small(archive_entry_size(entry));  // a sparse file takes no room in a tar
+      for (std::int64_t size = 0; !piece.empty(); piece = read(kPiece)) {
+        require_small(size += std::ssize(piece));
+        take(piece);
+      }
+    });
+  }
+
  private:
+  void require_small(std::int64_t size) const {
+    if (static_cast<std::uint64_t>(size) > kLargestUnpacked)
+      throw Error(fmt::format("{} unpacks to more than {} GiB", path_, kLargestUnpacked >> 30),
+                  "use another backup");
+  }
+
   static la_ssize_t feed(::archive*, void* user, const void** piece) {
     auto& self = *static_cast<Reader*>(user);
     try {
@@ -80,6 +100,26 @@ void untar(const FileBytes& bytes, const std::string& path, const Wants& wants,
   Reader reader(bytes, path);
   archive_read_support_format_tar(reader.raw());
   reader.extract(wants, take);
+}
+
+void require_only_paths(const FileBytes& tar, const std::string& source,
+                        const std::vector<std::string>& paths) {
+  Reader reader(tar, source);
+  archive_read_support_format_tar(reader.raw());
+  reader.for_each([&](archive_entry* entry, const std::string& name) {
+    const auto path = (Path("/") / name).lexically_normal();
+    const auto is_below = [&](const std::string& asked) {
+      const auto rest = path.lexically_relative(Path(asked).lexically_normal());
+      return !rest.empty() && *rest.begin() != "..";
+    };
+    const auto kind = archive_entry_filetype(entry);
+    if ((kind == AE_IFREG || kind == AE_IFDIR) && archive_entry_hardlink(entry) == nullptr &&
+        std::ranges::count(split(name, '/'), "..") == 0 && std::ranges::any_of(paths, is_below))
+      return;
+    throw Error(
+        fmt::format("{} contains {}, which is not one of the requested files", source, name),
+        "check that machine, and copy the files yourself: " + join(paths, ", "));
+  });
 }
 
 }  // namespace kcluster

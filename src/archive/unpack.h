@@ -1,11 +1,15 @@
 #pragma once
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "host/stream.h"
 
 /// What other programs packed. Nothing is ever written under a name that an archive gives.
 namespace kcluster {
+
+/// Of one file. etcd advises at most 8 GiB.
+inline constexpr std::uint64_t kLargestUnpacked = 64ULL << 30;
 
 using TakeBytes = std::function<void(std::string_view)>;
 /// Gets a file's name and its first kilobyte.
@@ -15,5 +19,10 @@ using Wants = std::function<bool(const std::string& name, std::string_view head)
 void gunzip(const FileBytes& bytes, const std::string& path, const TakeBytes& take);
 void untar(const FileBytes& bytes, const std::string& path, const Wants& wants,
            const TakeBytes& take);
+
+/// Throws Error, naming `source`, unless the tar file has only regular files and directories, each
+/// at or below one of these absolute paths.
+void require_only_paths(const FileBytes& tar, const std::string& source,
+                        const std::vector<std::string>& paths);
 
 }  // namespace kcluster

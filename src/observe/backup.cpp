@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "base/attempt.h"
@@ -19,6 +20,7 @@ namespace kcluster {
 namespace {
 
 constexpr std::uint64_t kLargest = 16 << 20;  // bytes of one file; configurations are far smaller
+constexpr std::uint64_t kLargestTotal = 500 << 20;  // a restore takes a little more (archive/archive.h)
 constexpr std::size_t kMostEntries = 2000;    // of one directory tree, likewise
 
 class Collect {
@@ -46,13 +48,17 @@ class Collect {
   void lacks(const std::string& what) { warnings_.insert("the backup lacks " + what); }
 
   void finish(BackupSeen& seen) {
-    for (const auto& path : found_) {
-      if (is_left_out(path)) continue;
-      if (look(path).value_or(Stat{}).size <= kLargest)
-        seen.files.push_back(path);
-      else
+    std::multimap<std::uint64_t, Path> by_size;  // keys and manifests are among the smallest
+    for (const auto& path : found_)
+      if (!is_left_out(path)) by_size.emplace(look(path).value_or(Stat{}).size, path);
+    for (std::uint64_t total = 0; const auto& [size, path] : by_size)
+      if (size > kLargest)
         lacks(fmt::format("{}: it is larger than {} MiB", path.string(), kLargest >> 20));
-    }
+      else if ((total += size) > kLargestTotal)
+        lacks(fmt::format("{}: the files would be larger than {} MiB in all", path.string(), kLargestTotal >> 20));
+      else
+        seen.files.push_back(path);
+    std::sort(seen.files.begin(), seen.files.end());
     seen.warnings.assign(warnings_.begin(), warnings_.end());
   }
 

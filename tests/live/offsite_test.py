@@ -125,6 +125,17 @@ class AnyStore:
             seen = self.result("verify", place, "--key-file=/key")["snapshot"]
             self.assertEqual((seen["file"], seen["revision"]), (listed["file"], listed["revision"]))
 
+    def test_with_a_key_a_plain_backup_that_somebody_put_there_is_not_chosen(self):
+        name = self.back_up()
+        plain = self.kcluster("decrypt", self.location, "--key-file=/key", "--to=-").stdout
+        forged = "kcluster-20990101T000000Z" + name[len("kcluster-20990101T000000Z") :]
+        for each in (forged, forged.removesuffix(".sealed"), OTHER_CLUSTER.removesuffix(".sealed")):
+            self.store.write(f"{self.prefix}/{each}", plain)
+        chosen = self.result("verify", self.location, "--key-file=/key")["snapshot"]["file"]
+        self.assertEqual(chosen, f"{self.location}/{name}")
+        listed = self.result("backups", self.location)["backups"]
+        self.assertEqual([each["file"] for each in listed if each["encrypted"]], [chosen])
+
     def test_retention_touches_only_this_clusters_backups(self):
         first = self.back_up()
         ancient = "kcluster-20200102T000000Z" + first[len("kcluster-20200102T000000Z") :]

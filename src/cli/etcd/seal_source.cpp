@@ -140,6 +140,7 @@ SealSource read_seal_source(const SealOptions& options, Ask times, const Files& 
 std::shared_ptr<SealOptions> add_backup_choice(CLI::App& command, BackupChoice& choice) {
   auto seal = std::make_shared<SealOptions>();
   add_seal_options(command, *seal);
+  choice.expects_encryption = [seal] { return !seal->key_file.empty() || seal->passphrase_fd >= 0; };
   choice.read_key = [seal](const std::string& name, SealSource::Kind kind, Runner& runner) {
     if (kind == SealSource::Kind::key_file && seal->key_file.empty())
       throw Error(name + " was encrypted with a key file", "specify it with --key-file",
@@ -166,8 +167,7 @@ ChosenBackup add_backup_argument(CLI::App& command, BackupChoice& choice) {
   return [&command, &choice, machines, seal = add_backup_choice(command, choice)](Runner& runner) {
     if (machines->count() > 0) {
       const auto file = read_machines_file(machines->as<std::string>(), runner.observed());
-      use_store_of(file, choice.file, choice.store);
-      if (seal->key_file.empty() && file.backup) seal->key_file = file.backup->key_file;
+      use_backup_settings(file, choice, seal->key_file);
     }
     if (choice.file.empty())
       throw Error("a backup is required, or -f with a file that has a backup.destination",

@@ -14,6 +14,7 @@
 #include "cli/machines/driver.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "config/machines.h"
 #include "machines/commands/apply/workflow.h"
 #include "machines/commands/reboot.h"
@@ -24,7 +25,6 @@
 #include "machines/executor/user_kubeconfig.h"
 #include "machines/transport/remote.h"
 #include "plan/machines/differences.h"
-#include "report/printable.h"
 #include "workflow/confirm.h"
 
 namespace kcluster {
@@ -127,9 +127,9 @@ void run_on_control_plane(const Globals& globals, const MachinesOptions& options
     };
     if (!machine.control_plane || !driver.fleet.attempt_on(machine.name, is_member)) continue;
     const auto ending = driver.fleet.at(machine).relay(words);
-    fmt::print("{}", printable(ending.out));
+    print_text(ending.out);
     require_success(ending);
-    return fmt::print(stderr, "{}", printable(ending.err));
+    return print_text(ending.err, stderr);
   }
   driver.fleet.require_no_failure();
 }
@@ -144,8 +144,7 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
   drop_machines(driver.file, [&](const MachineSpec& each) {
     return std::ranges::count(destroyed, each.name) > 0;
   });
-  use_store_of(driver.file, backup.file, backup.store);
-  if (key_file.empty() && driver.file.backup) key_file = driver.file.backup->key_file;
+  use_backup_settings(driver.file, backup, key_file);
   if (!restore.restore.undo) {
     if (backup.file.empty() && !restore.from_member)
       throw Error("no backup specified, and the file has no backup.destination",

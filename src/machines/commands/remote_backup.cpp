@@ -40,6 +40,13 @@ void use_store_of(const MachinesFile& file, std::string& location, S3Options& st
     if ((store.*setting).empty()) store.*setting = file.backup->store.*setting;
 }
 
+void use_backup_settings(const MachinesFile& file, BackupChoice& choice, std::string& key_file) {
+  if (!file.backup) return;
+  use_store_of(file, choice.file, choice.store);
+  if (key_file.empty()) key_file = file.backup->key_file;
+  if (file.backup->encrypts()) choice.expects_encryption = [] { return true; };
+}
+
 std::optional<Secret> private_key_at_hand(const BackupSchedule& backup, const Files& files) {
   auto key = attempt([&] { return Secret(files.read(backup.key_file).value()); }).value;
   const bool is_locked = key && !backup.public_key.empty() &&

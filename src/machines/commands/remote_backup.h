@@ -3,6 +3,7 @@
 #include "machines/executor/fleet.h"
 #include "machines/transport/remote.h"
 #include "phases/etcd/backup_destination.h"
+#include "phases/etcd/backup_file.h"
 #include "phases/etcd/backup_timer.h"
 
 namespace kcluster {
@@ -10,6 +11,8 @@ namespace kcluster {
 /// Fills in what the command line leaves out from the file's `backup`: the location with its
 /// destination, and the store's settings.
 void use_store_of(const MachinesFile& file, std::string& location, S3Options& store);
+/// The same for opening a backup, with the file's key unless one is given.
+void use_backup_settings(const MachinesFile& file, BackupChoice& choice, std::string& key_file);
 
 /// The content of its keyFile. With a public key, that may be kept elsewhere or be encrypted
 /// itself.

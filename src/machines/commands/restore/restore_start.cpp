@@ -46,7 +46,6 @@
 #include "plan/machines/recovery_plan.h"
 #include "plan/restore/plan.h"
 #include "report/columns.h"
-#include "report/printable.h"
 #include "report/tokens.h"
 #include "snapshot/contents.h"
 #include "snapshot/verify.h"
@@ -313,6 +312,10 @@ class RecoveryStart {
                    {"undoable", recovery.undoable}},
                   fmt::format("restoring {}: {} keys, revision {}\n", name_, seen.contents.keys,
                               seen.contents.revision)};
+    if (!options_.from_member) result.value["encrypted"] = backup_->is_encrypted();
+    if (!options_.from_member &&
+        (options_.unattended || runner_.dry_run()))  // else the question has it
+      result.words += backup_->protection() + "\n";
     if (taken) {
       result.value["taken"] = rfc3339(*taken);
       result.words +=
@@ -328,13 +331,11 @@ class RecoveryStart {
       result.value["newerData"] = newer;
       result.words += "THERE IS NEWER DATA: " + newer + "\n";
     }
-    result.words = printable(result.words);
     members_.here.report.results.push_back(result);
     if (!known_.has_quorum) return;
     const auto data = attempt([&] { return members_.fleet.at(survivors_.front()).etcd_data(); });
     if (!data || !data->revision) return;
     auto lost = lost_result(lost_writes(backup_->snapshot(), seen, *data));
-    lost.words = printable(lost.words);
     members_.here.report.results.push_back(lost);
   }
 
@@ -358,20 +359,21 @@ class RecoveryStart {
           few_names(names));
     Result result{"differences", Json::array(), ""};
     for (const auto& line : lines) {
-      result.value.push_back(printable(line));
-      result.words += printable(line) + "\n";
+      result.value.push_back(line);
+      result.words += line + "\n";
     }
     members_.here.report.results.push_back(result);
     members_.here.report.results.push_back(planned_settings(forecast.survey));
   }
 
   std::string question(const ClusterRecovery& recovery) const {
-    if (rehearses()) return "Rehearse the recovery on these machines?";
+    if (rehearses()) return backup_->protection() + "\nRehearse the recovery on these machines?";
     const auto open = last_recovery(members_.survey);
     return (open && open->stage != ClusterRecovery::Stage::done
                 ? "The unfinished restore of " + open->backup + " is given up.\n"
                 : "") +
            (options_.apply.choices.prune ? "Nodes that are not in the file are removed.\n" : "") +
+           (options_.from_member ? "" : backup_->protection() + "\n") +
            (recovery.undoable ? "The current data is kept, so --undo can bring it back.\n" : "") +
            "Restore the cluster?";
   }
