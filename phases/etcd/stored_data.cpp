@@ -4,6 +4,7 @@
 #include "config/syntax.h"
 #include "kubernetes/names.h"
 #include "plan/encryption.h"
+#include "plan/machines/marks.h"
 #include "snapshot/resources.h"
 #include "snapshot/stored_object.h"
 #include "snapshot/verify.h"
@@ -13,8 +14,8 @@ namespace {
 
 /// "" for any other key.
 std::string settings_map_name(std::string_view key) {
-  for (std::string name :
-       {names::kubeadm_config, names::kubelet_config, "kube-proxy", "kcluster-apply"})
+  for (std::string name : {names::kubeadm_config, names::kubelet_config, "kube-proxy",
+                           "kcluster-apply", kMachineRecords})
     if (key.ends_with("/configmaps/kube-system/" + name)) return name;
   return {};
 }

@@ -25,6 +25,7 @@ std::string runtime_unit(std::string_view socket);
 struct SshTarget {
   std::string host, user, identity_file;
   unsigned port = 0;
+  bool needs_known_key = false;  ///< no flag, setting or prompt may accept a new host key
 };
 
 struct MachineSpec {

@@ -35,6 +35,7 @@ class Run:
     calls: list[Call]
     progress: list[dict[str, Any]]
     struck: bool
+    logins: list[list[Any]]  # the host, and whether only a known host key will do
     meanwhile: list[Any]
     programs: list[str]  # those on any machine that are not kcluster
     incidents: list[str]
@@ -124,10 +125,27 @@ class Fleet:
         self.drop(name)
         self.power(name, "off")
 
-    def run(self, *words: str, fault: dict[str, Any] | None = None, **where: str) -> Run:
+    def reinstall(self, name: str, new_name: str, role: str) -> None:
+        self.request(do="reinstall", on=name, name=new_name)
+        self.names[self.names.index(name)] = new_name
+        self.spec(name).update(name=new_name, role=role)
+        self.file["machines"].sort(key=lambda machine: machine["name"])
+
+    def spec(self, name: str) -> dict[str, Any]:
+        """That machine's entry in the file."""
+        return next(each for each in self.file["machines"] if each["name"] == name)
+
+    def report(self, name: str, patch: dict[str, Any]) -> None:
+        """From now on its kubelet merges that into its Node."""
+        self.request(do="report", on=name, patch=patch)
+
+    def run(
+        self, *words: str, fault: dict[str, Any] | None = None, lies: dict[str, Any] | None = None, **where: str
+    ) -> Run:
+        """simulator/liar.h describes `lies`."""
         self.write("laptop", FILE, f"{json.dumps(self.file)}\n---\n{json.dumps(self.cluster)}\n")
         self.wait(60)
-        return Run(**self.request(**command(*words, **where), fault=fault))
+        return Run(**self.request(**command(*words, **where), fault=fault, lies=lies))
 
     def wait(self, seconds: int) -> None:
         self.request(do="wait", seconds=seconds)
@@ -161,7 +179,7 @@ class Fleet:
 
     def changes(self) -> dict[str, list[str]]:
         """All that was ever done to each machine's files and units, but for what ends with a connection."""
-        passing = re.compile(r"/input|/var/cache/kcluster/agent-\w{8}(/.*)?")
+        passing = re.compile(r"/input|/var/cache/kcluster/agent-\w{8}-1(/.*)?")
         every = {name: self.request(do="changes", on=name) for name in self.names}
         return {name: [each for each in done if not passing.fullmatch(each)] for name, done in every.items()}
 

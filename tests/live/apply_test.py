@@ -200,9 +200,12 @@ class Apply(Applying):
 
     def test_3_labels_and_taints_follow_the_file(self):
         machine, taint = self.site.machines[self.worker.name], {"key": "batch", "effect": "NoSchedule"}
-        for labels, taints in (({"disk": "ssd"}, [taint]), ({}, None)):
+        for labels, taints, removed in (
+            ({"disk": "ssd"}, [taint], "label round"),
+            ({}, None, "label disk, taint batch:NoSchedule"),
+        ):
             machine.update(labels=labels, taints=taints)
-            self.assertEqual(self.site.apply(), ["cka-worker1: set labels and taints"])
+            self.assertEqual(self.site.apply(), [f"cka-worker1: set labels and taints; remove {removed}"])
             node = self.node(self.worker.name)
             self.assertEqual(
                 (node["metadata"]["labels"].get("disk"), node["spec"].get("taints")), (labels.get("disk"), taints)

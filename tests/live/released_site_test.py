@@ -53,7 +53,7 @@ class ReleasedSite:
     def test_3_a_label_that_it_set_goes_with_its_line(self):
         self.assertIn("disk", self.node()["metadata"]["labels"])
         self.edit_file(machines=[self.site.machines[CONTROL]])
-        self.assertEqual(self.apply(), ["set labels and taints"])
+        self.assertEqual(self.apply(), ["set labels and taints; remove label disk"])
         self.assertNotIn("disk", self.node()["metadata"]["labels"])
 
 

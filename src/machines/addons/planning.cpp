@@ -8,7 +8,6 @@
 #include "base/json_in.h"
 #include "kube/rollout.h"
 #include "machines/addons/records.h"
-#include "report/printable.h"
 
 namespace kcluster {
 
@@ -57,8 +56,7 @@ void Planning::refuse(const std::string& addon, const std::string& what, const s
 }
 
 void Planning::require_no_faults() const {
-  if (!faults_.empty())
-    throw Error("the add-ons cannot be applied" + printable(faults_), "", Exit::preflight);
+  if (!faults_.empty()) throw Error("the add-ons cannot be applied" + faults_, "", Exit::preflight);
 }
 
 void keep_to_the_plan(const AddonChange& shown, AddonChange& fresh, AddonCluster& cluster) {

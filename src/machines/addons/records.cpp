@@ -42,7 +42,8 @@ AddonRecords read_addon_records(AddonCluster& cluster) {
            fmt::format("{}?labelSelector={}", kSystemSecrets, percent_encoded(kAddonLabel)))) {
     const auto name = string_in(secret, "/metadata/labels/kcluster.dev~1addon");
     const auto parsed = attempt([&] {
-      return parse_record(Json::parse(unbase64(string_in(secret, "/data/record")).value()));
+      return parse_record(
+          require_json(unbase64(string_in(secret, "/data/record")).value(), "the record"));
     });
     if (!parsed)
       throw Error("the record of the add-on " + name + " is damaged, or from a newer kcluster",

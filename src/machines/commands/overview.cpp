@@ -8,13 +8,11 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "machines/commands/restore/loss.h"
-#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/plan.h"
 #include "plan/machines/upkeep.h"
 #include "report/columns.h"
 #include "report/history.h"
-#include "report/printable.h"
 #include "report/tokens.h"
 
 namespace kcluster {
@@ -51,7 +49,7 @@ Report table_of(const MachinesFile& file, const Fleet& fleet, const Answers& ans
       rows.push_back(cells);
     }
   }
-  return {{{"machines", list, printable(columns(rows))}}};
+  return {{{"machines", list, columns(rows)}}};
 }
 
 std::string loss_words(const Finding& loss) {
@@ -80,25 +78,10 @@ Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluste
   for (const auto& component : list_in(own, "/components"))
     if (string_in(component, "/node") == machine.name && value_in(component, "/well") != true)
       notes.push_back(string_in(component, "/name") + ": " + string_in(component, "/why"));
+  for (const auto& leftover : list_in(own, "/leftovers"))
+    notes.push_back("left over: " + string_in(leftover, ""));
   row.push_back(or_dash(join(notes, "; ")));
   return {row};
-}
-
-/// A worker that was off during a reset has outlived the control planes, whose CAs would identify
-/// it. Then its API server does. An address on loopback, as the balancer has, says nothing.
-void accept_left_over_workers(Survey& survey, const std::string& endpoint) {
-  auto& leader = *std::ranges::find(survey.machines, survey.leader,
-                                    [](const SeenMachine& each) { return each.spec.name; });
-  for (const auto& worker : survey.machines) {
-    if (!leader.facts->cas.empty() || worker.spec.control_plane || !worker.is_member()) continue;
-    const auto host = url_host(worker.facts->server);
-    const auto is_there = [&](const SeenMachine& each) {
-      return each.spec.control_plane && each.spec.address == host;
-    };
-    if (!host.starts_with("127.") && (worker.facts->server == "https://" + endpoint ||
-                                      std::ranges::any_of(survey.machines, is_there)))
-      leader.facts->cas = worker.facts->cas;
-  }
 }
 
 }  // namespace
@@ -126,8 +109,7 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
                         ? std::nullopt
                         : loss_or_blank(file, fleet, runner);
   if (loss) words += loss_words(*loss);
-  report.results.insert(report.results.begin(),
-                        {"health", value_in(cluster, "/health"), printable(words)});
+  report.results.insert(report.results.begin(), {"health", value_in(cluster, "/health"), words});
   if (!report.results.front().value.is_null()) return {report};
   return {report, Error("the cluster did not respond", "kcluster doctor -f " + file_name)};
 }
@@ -154,7 +136,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
   Overview overview{table_of(file, fleet, answers, {"STATE", "FINDING"}, rows_of)};
   if (const auto loss = loss_or_blank(file, fleet, runner)) {
     found.findings.insert(found.findings.begin(), *loss);
-    overview.report.results.front().words += "\n" + printable(loss_words(*loss));
+    overview.report.results.front().words += "\n" + loss_words(*loss);
   }
   if (!found.findings.empty()) overview.error = found;
   return overview;
@@ -170,7 +152,8 @@ Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFi
   const auto rows_of = [&](const MachineSpec& machine, const Json& certificates) {
     Rows rows;
     for (const auto& each : certificates) {
-      const Seconds left(each.value("secondsLeft", std::int64_t{0}));
+      const auto& seconds = value_in(each, "/secondsLeft");
+      const Seconds left(seconds.is_number_integer() ? seconds.get<std::int64_t>() : 0);
       rows.push_back({string_in(each, "/expires"), left < Seconds(0) ? "expired" : short_span(left),
                       string_in(each, "/file")});
       if (warn_days && left < std::chrono::days(*warn_days)) expiring.insert(machine.name);
@@ -206,11 +189,17 @@ Overview exec_overview(std::vector<std::string> argv, const MachinesFile& file, 
 }
 
 Overview history_overview(const MachinesFile& file, Fleet& fleet) {
-  const auto answers = ask_all(file, fleet, [](const MachineSpec&, Remote& remote) {
-    return remote.query(node_command::history());
+  const auto answers = ask_all(file, fleet, [](const MachineSpec& machine, Remote& remote) {
+    auto answer = remote.query(node_command::history());
+    if (machine.control_plane) return answer;
+    auto own = Json::array();  // only control planes record the runs with -f
+    for (const auto& entry : list_in(answer, "/history"))
+      if (!string_in(entry, "/command").ends_with(" -f")) own.push_back(entry);
+    answer["history"] = own;
+    return answer;
   });
   auto report = table_of(file, fleet, answers, {"HISTORY"}, [](auto&, auto&) { return Rows{}; });
-  report.results.front().words = printable(fleet_history_text(answers));
+  report.results.front().words = fleet_history_text(answers);
   return {report};
 }
 
@@ -218,8 +207,7 @@ Overview reset_all(const ResetChoices& choices, const MachinesFile& file, Execut
   auto members = executor.members();
   auto& fleet = members.fleet;
   accept_changing_cas(members.survey);
-  accept_left_over_workers(members.survey, file.endpoint());
-  fleet.refuse_if_unfit(identity_faults(members.survey));
+  fleet.refuse_if_unfit(reset_faults(members.survey, file.endpoint()));
   Answers before;
   for (const auto& machine : members.survey.machines)
     before[machine.spec.name] = {{"wasMember", machine.is_member()}};

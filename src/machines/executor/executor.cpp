@@ -11,7 +11,6 @@
 #include "plan/machines/maintenance.h"
 #include "report/columns.h"
 #include "report/impact.h"
-#include "report/printable.h"
 
 namespace kcluster {
 namespace {
@@ -153,12 +152,12 @@ void Executor::report_plan(const FleetPlan& plan) {
     add(action.machine,
         action.summary + (action.restarts.empty() ? "" : " (restarts " + action.restarts + ")"));
   for (const auto& [machine, remark] : plan.remarks) add(machine, remark);
-  result->words = printable(columns(rows));
+  result->words = columns(rows);
   if (!plan.impact.empty()) results.push_back(impact_result(plan.impact));
 }
 
 bool Executor::approve(const FleetPlan& plan) {
-  if (!approve_(printable(plan.question))) return false;
+  if (!approve_(plan.question)) return false;
   for (const auto& action : plan.actions()) shown_.emplace(action.machine, action.summary);
   return true;
 }
@@ -201,7 +200,7 @@ RunOutcome Executor::execute(const FleetPlan& plan, const Handlers& handlers, Me
 }
 
 void Executor::report_end(const std::string& summary, const Members& members) {
-  Result performed{"performed", Json::array(), summary.empty() ? "" : printable(summary) + "\n"};
+  Result performed{"performed", Json::array(), summary.empty() ? "" : summary + "\n"};
   for (const auto& each : members.survey.performed)
     performed.value.push_back({{"machine", each.machine}, {"action", each.summary}});
   auto& results = runner_.observed().report.results;

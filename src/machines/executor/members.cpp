@@ -31,8 +31,8 @@ Survey gather_facts(const MachinesFile& file, Fleet& fleet) {
   survey.file_name = file.source.empty() ? "FILE" : shell_word(file.source);
   for (const auto& spec : file.machines) survey.machines.push_back({spec});
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
-    auto& machine = survey.machine(spec.name);
-    machine.facts = remote.facts();
+    const auto said = remote.facts();
+    survey.machine(spec.name).facts = spec.control_plane ? said : worker_facts(said);
   });
   return survey;
 }

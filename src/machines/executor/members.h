@@ -49,6 +49,7 @@ class Members {
   Runner& runner;
   Ports& here;
   Survey survey;
+  std::mutex recording;  ///< lanes take turns at the machines' records, which are one object
 
  private:
   std::mutex inviting_;

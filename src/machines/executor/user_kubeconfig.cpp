@@ -17,7 +17,6 @@
 #include "machines/executor/user_access.h"
 #include "phases/reach.h"
 #include "plan/machines/recovery.h"
-#include "report/printable.h"
 
 namespace kcluster {
 namespace {
@@ -109,9 +108,9 @@ Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remo
   ports.files.write(path, write_yaml(merged), {0600, Secrecy::secret});
   const bool selected =
       string_in(merged, "/current-context") != string_in(before, "/current-context");
-  result.words = printable(fmt::format("saved as context {} in {}{}\n", context, path.string(),
-                                       selected ? ", now your current context" : "") +
-                           access_words(access, context));
+  result.words = fmt::format("saved as context {} in {}{}\n", context, path.string(),
+                             selected ? ", now your current context" : "") +
+                 access_words(access, context);
   return result;
 }
 

@@ -178,7 +178,10 @@ Login::Session Login::log_in(const SshTarget& target, bool prompt,
                                 "-oServerAliveInterval=5",
                                 "-oServerAliveCountMax=3",
                                 prompt ? "-oBatchMode=no" : "-oBatchMode=yes"};
-  if (options_.accept_new_host_keys) argv.emplace_back("-oStrictHostKeyChecking=accept-new");
+  if (target.needs_known_key)
+    argv.emplace_back("-oStrictHostKeyChecking=yes");
+  else if (options_.accept_new_host_keys)
+    argv.emplace_back("-oStrictHostKeyChecking=accept-new");
   if (!target.user.empty()) argv.insert(argv.end(), {"-l", target.user});
   if (target.port != 0) argv.insert(argv.end(), {"-p", std::to_string(target.port)});
   if (!target.identity_file.empty()) argv.insert(argv.end(), {"-i", target.identity_file});

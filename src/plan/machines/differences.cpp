@@ -6,7 +6,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
-#include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
 #include "plan/endpoint.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
@@ -17,29 +17,8 @@
 namespace kcluster {
 namespace {
 
-constexpr const char* kApplied = "/metadata/annotations/kcluster~1applied";
-
 Finding fault(const std::string& subject, const std::string& what, const std::string& remedy) {
   return {Finding::Weight::error, subject, "", what, remedy};
-}
-
-bool has_taint(const Json& taints, const Json& taint) {
-  return std::any_of(taints.begin(), taints.end(), [&](const Json& each) {
-    return string_in(each, "/key") == string_in(taint, "/key") &&
-           string_in(each, "/effect") == string_in(taint, "/effect");
-  });
-}
-
-void replace_taints(const Json& before, const Json& wanted, Json& node) {
-  const auto present = list_in(node, "/spec/taints");
-  Json taints = Json::array();
-  for (const auto& taint : present)
-    if (std::count(wanted.begin(), wanted.end(), taint) > 0 ||
-        (!has_taint(before, taint) && !has_taint(wanted, taint)))
-      taints.push_back(taint);
-  for (const auto& taint : wanted)
-    if (!has_taint(taints, taint)) taints.push_back(taint);
-  if (taints != present) node["spec"]["taints"] = taints;
 }
 
 std::optional<Finding> half_rotated_cluster(const Survey& survey) {
@@ -77,25 +56,28 @@ std::optional<Finding> identity_fault(const SeenMachine& machine,
   return std::nullopt;
 }
 
+/// Whether that worker says that its API server is the endpoint or one of the control planes.
+bool names_own_server(const SeenMachine& worker, const Survey& survey,
+                      const std::string& endpoint) {
+  const auto host = url_host(worker.facts->server);
+  const auto is_there = [&](const SeenMachine& each) {
+    return each.spec.control_plane && (each.spec.address == host || each.spec.name == host);
+  };
+  return host == endpoint_host(endpoint) || std::ranges::any_of(survey.machines, is_there);
+}
+
 /// No control plane has a cluster, but a worker still belongs to one at their address.
 std::optional<Finding> reinstalled_control_plane(const Survey& survey,
                                                  const std::string& endpoint) {
   if (!survey.machine(survey.leader).facts->cas.empty()) return std::nullopt;
-  for (const auto& worker : survey.machines) {
-    if (!worker.is_member()) continue;
-    const auto& server = worker.facts->server;
-    const auto host = url_host(server);
-    const auto is_there = [&](const SeenMachine& each) {
-      return each.spec.control_plane && (each.spec.address == host || each.spec.name == host);
-    };
-    if (host == endpoint_host(endpoint) || std::ranges::any_of(survey.machines, is_there))
+  for (const auto& worker : survey.machines)
+    if (worker.is_member() && names_own_server(worker, survey, endpoint))
       return fault(survey.leader,
                    fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
-                               worker.spec.name, server),
+                               worker.spec.name, worker.facts->server),
                    "restore a backup: `kcluster etcd restore -f " + survey.file_name +
                        " BACKUP`; without one, run "
                        "`kcluster reset` on each worker to start a new cluster");
-  }
   return std::nullopt;
 }
 
@@ -240,15 +222,19 @@ std::vector<std::string> lost_control_planes(const MachinesFile& file, const Sur
     const auto& node = survey.nodes.at(name);
     const auto* ready = of_type(list_in(node, "/status/conditions"), "Ready");
     if (survey.unresponsive_members.contains(name)) return false;
-    return !value_in(node, "/metadata/labels").contains(names::control_plane_label) || !ready ||
-           string_in(*ready, "/status") != "Unknown";
+    return !is_control_plane_node(node) || !ready || string_in(*ready, "/status") != "Unknown";
   });
   return lost;
 }
 
 bool has_predecessor(const Survey& survey, const SeenMachine& machine) {
   const auto& name = machine.spec.name;
-  return machine.facts && !machine.is_member() && machine.facts->unfinished.empty() &&
+  // A token lets its holder register under any name, so a worker cannot simply ask for another.
+  const bool has_joined =
+      !machine.spec.control_plane && survey.nodes.contains(name) && survey.records.contains(name) &&
+      value_in(survey.records.at(name), "/uid") == value_in(survey.nodes.at(name), "/metadata/uid");
+  return machine.facts && !machine.is_member() &&
+         (machine.facts->unfinished.empty() || has_joined) &&
          (survey.nodes.contains(name) || survey.unresponsive_members.contains(name));
 }
 
@@ -280,28 +266,37 @@ std::string internal_address(const Json& node) {
   return ip ? ip->text() : "";
 }
 
-Json applied_marks(const Json& node) {
-  return Json::parse(string_in(node, kApplied), nullptr, false);
+std::string last_known_address(const Survey& survey, const std::string& node) {
+  const auto recorded = survey.records.contains(node)
+                            ? parse_ip(string_in(survey.records.at(node), "/address"))
+                            : std::nullopt;
+  return recorded ? recorded->text() : internal_address(survey.nodes.at(node));
 }
 
-Json marked_node(Json node, const MachineSpec& spec) {
-  const auto before = applied_marks(node);
-  if (!before.is_object() && spec.labels.empty() && spec.taints.is_null()) return node;
-  auto& labels = node["metadata"]["labels"];
-  labels.update(spec.labels);
-  for (const auto& [key, value] : value_in(before, "/labels").items())
-    if (!spec.labels.contains(key)) labels.erase(key);
-
-  Json usual = Json::array();
-  if (spec.control_plane)
-    usual.push_back({{"key", names::control_plane_label}, {"effect", "NoSchedule"}});
-  const auto& old = value_in(before, "/taints");
-  if (old.is_array() || spec.taints.is_array())
-    replace_taints(old.is_array() ? old : usual, spec.taints.is_array() ? spec.taints : usual,
-                   node);
-  node[Json::json_pointer(kApplied)] =
-      Json{{"labels", spec.labels}, {"taints", spec.taints}}.dump();
-  return node;
+MachineFacts worker_facts(const MachineFacts& said) {
+  constexpr std::string_view kOwnCommands[] = {"init", "join", "upgrade node", "drain"};
+  const bool is_own_command = std::ranges::count(kOwnCommands, said.unfinished) > 0;
+  return {.addresses = said.addresses,
+          .program = said.program,
+          .same_program = said.same_program,
+          .kubelet = said.kubelet,
+          .cri_sockets = said.cri_sockets,
+          .node = said.node,
+          .cas = said.cas,
+          .server = said.server,
+          .control_plane = said.control_plane,  // only to refuse a machine with the other role
+          .unfinished = is_own_command ? said.unfinished : "",
+          .networks = said.networks,
+          .cni_file = said.cni_file,
+          .images = said.images,
+          .bridge_timer = said.bridge_timer,
+          .kubelet_socket = said.kubelet_socket,
+          .file_sets = said.file_sets,
+          .newer_kcluster = said.newer_kcluster,
+          .packaged_program = said.packaged_program,
+          .needs_reboot = said.needs_reboot,
+          .haproxy = said.haproxy,
+          .balanced_servers = said.balanced_servers};
 }
 
 void accept_changing_cas(Survey& survey) {
@@ -333,6 +328,22 @@ std::vector<Finding> identity_faults(const Survey& survey, const std::string& en
   return faults;
 }
 
+std::vector<Finding> reset_faults(const Survey& survey, const std::string& endpoint) {
+  auto others = survey;
+  std::vector<Finding> faults;
+  for (auto& worker : others.machines) {
+    // An address on loopback, as the API balancer has, leads to any cluster.
+    if (!survey.machine(survey.leader).facts->cas.empty() || worker.spec.control_plane ||
+        !worker.is_member() || is_loopback_host(url_host(worker.facts->server)) ||
+        !names_own_server(worker, survey, endpoint))
+      continue;
+    if (const auto found = identity_fault(worker, worker.facts->cas)) faults.push_back(*found);
+    worker.facts.reset();
+  }
+  std::ranges::move(identity_faults(others), std::back_inserter(faults));
+  return faults;
+}
+
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
                                   const ApplyChoices& choices) {
   std::vector<Finding> faults;
@@ -358,9 +369,8 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
                                "if it is gone for good, add --prune, which removes it first: " +
                                    file.command("apply") + " --prune"));
   for (const auto& name : unlisted_nodes(file, survey)) {
-    const auto& node = survey.nodes.at(name);
     if (may_remove(choices, name) && !survey.endpoint.empty() &&
-        internal_address(node) == endpoint_host(survey.endpoint))
+        last_known_address(survey, name) == endpoint_host(survey.endpoint))
       faults.push_back(fault(name, "its address is the cluster's endpoint",
                              "keep it, or first run on every node: kcluster reconfigure endpoint"));
     if (survey.version != file.version())

@@ -35,12 +35,11 @@ bool has_lost_address(const SeenMachine& machine);
 bool needs_move(const MachinesFile& file, const Survey& survey, const SeenMachine& machine);
 /// "" unless the Node has a valid one.
 std::string internal_address(const Json& node);
+/// Where the file last had that node; if `apply` has no record of it, where its kubelet says it is.
+std::string last_known_address(const Survey& survey, const std::string& node);
 
-/// The Node with the file's labels and taints. An annotation remembers them, so that those which
-/// leave the file are removed and all others stay.
-Json marked_node(Json node, const MachineSpec& spec);
-/// That annotation: labels and taints.
-Json applied_marks(const Json& node);
+/// What a worker says of itself, without anything that would decide about other machines.
+MachineFacts worker_facts(const MachineFacts& said);
 
 /// Half way through `certs rotate-ca --compromised`, the nodes of one cluster share no CA. This
 /// gives each of them both.
@@ -49,6 +48,9 @@ void accept_changing_cas(Survey& survey);
 /// Machines that are not what the file calls them, or are of another cluster than the leader.
 /// `endpoint` is the file's; "": it has none.
 std::vector<Finding> identity_faults(const Survey& survey, const std::string& endpoint = {});
+/// The same for `reset`. A worker that was off during an earlier one has outlived the CAs that
+/// would identify it; then it must name the file's API server. No worker vouches for another.
+std::vector<Finding> reset_faults(const Survey& survey, const std::string& endpoint);
 /// What else the file asks for that cannot be done.
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
                                   const ApplyChoices& choices);

@@ -5,7 +5,7 @@
 #include "config/print.h"
 #include "config/schema.h"
 #include "config/settings.h"
-#include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
 #include "plan/components.h"
 #include "plan/endpoint.h"
 #include "plan/machines/differences.h"
@@ -24,6 +24,8 @@ Json document_of(const MachinesFile& file, const std::string& kind) {
 
 Json init_of(const MachinesFile& file, const MachineSpec& machine) {
   auto init = document_of(file, "InitConfiguration");
+  if (!machine.control_plane)
+    for (const auto* secret : {"certificateKey", "bootstrapTokens"}) init.erase(secret);
   init["localAPIEndpoint"]["advertiseAddress"] = machine.address;
   auto& node = init["nodeRegistration"];
   node["name"] = machine.name;
@@ -94,16 +96,17 @@ std::string settings_documents(const MachinesFile& file) {
   return with_components(cluster, file);
 }
 
-std::string describe_cluster(Json machines, const std::vector<Json>& nodes, const Json& settings,
+std::string describe_cluster(Json machines, const std::vector<Json>& nodes,
+                             const MachineRecords& records, const Json& settings,
                              const JoinConfiguration& member) {
   machines.update({{"apiVersion", kMachinesApi}, {"kind", "Machines"}});
   for (const auto& node : nodes) {
-    const bool control_plane =
-        value_in(node, "/metadata/labels").contains(names::control_plane_label);
-    Json machine{{"name", string_in(node, "/metadata/name")},
+    const bool control_plane = is_control_plane_node(node);
+    const auto name = string_in(node, "/metadata/name");
+    const auto applied = records.contains(name) ? records.at(name) : annotated_marks(node);
+    Json machine{{"name", name},
                  {"address", internal_address(node)},
                  {"role", control_plane ? "control-plane" : "worker"}};
-    const auto applied = applied_marks(node);
     if (!value_in(applied, "/labels").empty()) machine["labels"] = applied["labels"];
     if (value_in(applied, "/taints").is_array()) machine["taints"] = applied["taints"];
     machines["machines"].push_back(machine);

@@ -4,6 +4,7 @@
 
 #include "config/join.h"
 #include "config/machines.h"
+#include "plan/machines/marks.h"
 
 /// The configuration files that `kcluster apply` feeds to commands on the machines.
 namespace kcluster {
@@ -20,7 +21,8 @@ std::string join_document(const MachinesFile& file, const MachineSpec& machine,
 std::string settings_documents(const MachinesFile& file);
 
 /// The file of a cluster that exists. `machines`: its Machines document so far.
-std::string describe_cluster(Json machines, const std::vector<Json>& nodes, const Json& settings,
+std::string describe_cluster(Json machines, const std::vector<Json>& nodes,
+                             const MachineRecords& records, const Json& settings,
                              const JoinConfiguration& member);
 
 }  // namespace kcluster

@@ -5,12 +5,11 @@
 
 #include "base/json_in.h"
 #include "kubernetes/names.h"
-#include "plan/machines/differences.h"
+#include "kubernetes/nodes.h"
+#include "plan/machines/marks.h"
 
 namespace kcluster {
 namespace {
-
-constexpr std::string_view kAppliedKey = "kcluster/applied";
 
 // By how their keys begin. The kubelet, the controllers or the pod network set them again.
 constexpr std::string_view kMachineLabels[] = {"kubernetes.io/arch", "kubernetes.io/os",
@@ -41,16 +40,12 @@ bool begins_with_any(std::string_view key, std::span<const std::string_view> pre
 Json without_keys(const Json& map, std::span<const std::string_view> prefixes) {
   auto kept = Json::object();
   for (const auto& [key, value] : map.items())
-    if (key == kAppliedKey || !begins_with_any(key, prefixes)) kept[key] = value;
+    if (key == kAppliedAnnotation || !begins_with_any(key, prefixes)) kept[key] = value;
   return kept;
 }
 
-bool was_control_plane(const Json& inheritance) {
-  return value_in(inheritance, "/metadata/labels").contains(names::control_plane_label);
-}
-
 bool is_role_label(const std::string& key, const Json& inheritance) {
-  return was_control_plane(inheritance) &&
+  return is_control_plane_node(inheritance) &&
          (key == names::control_plane_label || key == names::exclude_balancers_label);
 }
 
@@ -87,30 +82,32 @@ std::vector<std::string> inherited_marks(const Json& inheritance) {
   for (const auto& taint : taints)
     if (!is_role_taint(taint))
       marks.push_back("taint " + string_in(taint, "/key") + ":" + string_in(taint, "/effect"));
-  if (was_control_plane(inheritance) && std::none_of(taints.begin(), taints.end(), is_role_taint))
+  if (is_control_plane_node(inheritance) &&
+      std::none_of(taints.begin(), taints.end(), is_role_taint))
     marks.emplace_back("no control-plane taint");
   for (const auto& entry : value_in(inheritance, "/metadata/annotations").items())
-    if (entry.key() != kAppliedKey) marks.push_back("annotation " + entry.key());
+    if (entry.key() != kAppliedAnnotation) marks.push_back("annotation " + entry.key());
   if (value_in(inheritance, "/spec/unschedulable") == true) marks.emplace_back("cordoned");
   return marks;
 }
 
-MachineSpec with_inherited_taints(MachineSpec spec, const Json& inheritance) {
+MachineSpec with_inherited_taints(MachineSpec spec, const Json& inheritance, const Json& applied) {
   auto node = inheritance;
   auto& taints = node["spec"]["taints"];
-  if (was_control_plane(inheritance) != spec.control_plane) {
+  if (is_control_plane_node(inheritance) != spec.control_plane) {
     taints.erase(std::remove_if(taints.begin(), taints.end(), is_role_taint), taints.end());
     if (spec.control_plane)
       taints.push_back({{"key", names::control_plane_label}, {"effect", "NoSchedule"}});
   }
-  spec.taints = list_in(marked_node(node, spec), "/spec/taints");
+  spec.taints = list_in(marked_node(node, spec, applied), "/spec/taints");
   return spec;
 }
 
 Json with_inheritance(Json node, const Json& inheritance) {
   for (const std::string part : {"labels", "annotations"})
     for (const auto& [key, value] : value_in(inheritance, "/metadata/" + part).items())
-      if (!is_role_label(key, inheritance)) node["metadata"][part].emplace(key, value);
+      if (!is_role_label(key, inheritance) && key != kAppliedAnnotation)
+        node["metadata"][part].emplace(key, value);
   if (value_in(inheritance, "/spec/unschedulable") == true) node["spec"]["unschedulable"] = true;
   return node;
 }

@@ -16,7 +16,8 @@ Json inheritance_of(const Json& node);
 std::vector<std::string> inherited_marks(const Json& inheritance);
 
 /// With the taints that the machine registers with, so that no pod is scheduled there before.
-MachineSpec with_inherited_taints(MachineSpec spec, const Json& inheritance);
+/// `applied` is of applied_marks().
+MachineSpec with_inherited_taints(MachineSpec spec, const Json& inheritance, const Json& applied);
 
 /// The new Node with the rest; what it has already stays.
 Json with_inheritance(Json node, const Json& inheritance);

@@ -11,6 +11,7 @@
 #include "plan/machines/together.h"
 #include "plan/machines/upgrade.h"
 #include "plan/machines/upgrade_stages.h"
+#include "plan/reset/member_match.h"
 
 namespace kcluster {
 namespace {
@@ -79,6 +80,9 @@ class Planner {
     side_by_side(&Planner::prepare, {.essential = upgrade_.spans_several_minors()});
     plan_.needs_all_images = upgrade_.spans_several_minors() && !file_.ignores("ImagePull");
     create_cluster();
+    if (survey_.has_stale_hold)
+      add({{{{Do::release_workloads, survey_.leader,
+              "start the workloads that a rehearsal's backup holds"}}}});
     const auto lost = lost_control_planes(file_, survey_);
     remove(lost);
     replace();
@@ -272,6 +276,24 @@ class Planner {
     add(stage);
   }
 
+  /// "": its Node has what the file asks for.
+  std::string mark_summary(const SeenMachine& machine) const {
+    const auto& name = machine.spec.name;
+    const auto old = survey_.inheritances.find(name);
+    const bool inherits = old != survey_.inheritances.end();
+    auto node = machine.is_member() ? survey_.nodes.at(name) : Json::object();
+    const auto applied = applied_marks(survey_.records, name, inherits ? old->second : node);
+    if (inherits) node = with_inheritance(node, old->second);
+    const auto marked = marked_node(node, machine.spec, applied);
+    if (!inherits && marked == node) return {};
+    std::string summary = "set labels and taints";
+    if (inherits)
+      summary += ", also those of its old node: " + few_names(inherited_marks(old->second));
+    if (const auto removed = removed_marks(node, marked); !removed.empty())
+      summary += "; remove " + join(removed, ", ");
+    return summary;
+  }
+
   Lane complete(const SeenMachine& machine) const {
     const auto& spec = machine.spec;
     Lane lane;
@@ -280,13 +302,8 @@ class Planner {
           {Do::pod_network, spec.name, "apply " + join(file_.pod_network.names(), ", ")});
     if (machine.is_member() && machine.facts->bridge_timer)
       lane.push_back({Do::watch_nodes, spec.name, "replace the bridge network's timer"});
-    const auto node = machine.is_member() ? survey_.nodes.at(spec.name) : Json::object();
-    if (const auto old = survey_.inheritances.find(spec.name); old != survey_.inheritances.end())
-      lane.push_back({Do::mark, spec.name,
-                      "set labels and taints, also those of its old node: " +
-                          few_names(inherited_marks(old->second))});
-    else if (marked_node(node, spec) != node)
-      lane.push_back({Do::mark, spec.name, "set labels and taints"});
+    if (const auto summary = mark_summary(machine); !summary.empty())
+      lane.push_back({Do::mark, spec.name, summary});
     if (machine.backup_due)
       lane.push_back({Do::backup_timer, spec.name,
                       "schedule backups: " + file_.backup->schedule +
@@ -322,22 +339,39 @@ class Planner {
     add({.lanes = {lane}, .after_all = true, .closing = true});
   }
 
+  /// As `kcluster node remove` will find it.
+  std::string with_etcd_member(const std::string& node) const {
+    std::vector<Json> nodes;
+    for (const auto& each : survey_.nodes) nodes.push_back(each.second);
+    const auto* member = MemberMatch(node, nodes).find(survey_.listed_members);
+    if (member == nullptr) return {};
+    return " and its etcd member " +
+           (member->name.empty() ? member->peer_urls.front() : member->name);
+  }
+
+  std::string removal_summary(const std::string& node) const {
+    const auto summary = "drain, remove the node" + with_etcd_member(node);
+    const auto heir =
+        std::ranges::find(file_.machines, last_known_address(survey_, node), &MachineSpec::address);
+    return heir == file_.machines.end()
+               ? summary + ", reset"
+               : summary + "; no reset, because " + heir->name + " has its address now";
+  }
+
   void replace() {
     Lane lane;
     for (const auto& machine : reached_)
       if (const auto& name = machine.spec.name;
           has_predecessor(survey_, machine) && std::ranges::count(choices_.replace, name) > 0)
         lane.push_back({Do::replace, survey_.leader,
-                        "remove the old node " + name +
-                            (machine.spec.control_plane ? " and its etcd member" : ""),
-                        "", name});
+                        "remove the old node " + name + with_etcd_member(name), "", name});
     add({{lane}});
   }
 
   void remove(const std::vector<std::string>& nodes) {
     for (const auto& name : nodes) {
       if (may_remove(choices_, name))
-        add({{{{Do::remove, name, "drain, remove from the cluster, reset", "pods"}}}, true});
+        add({{{{Do::remove, name, removal_summary(name), "pods"}}}, true});
       else
         plan_.unlisted.push_back(name);
     }

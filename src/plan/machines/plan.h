@@ -9,6 +9,7 @@
 #include "config/machines.h"
 #include "plan/drain.h"
 #include "plan/machines/addons.h"
+#include "plan/machines/marks.h"
 #include "plan/machines/node_commands.h"
 #include "plan/machines/runtime.h"
 #include "plan/network_manifest.h"
@@ -85,6 +86,11 @@ struct SeenMachine {
   }
 };
 
+struct ListedMember {
+  std::string name;
+  std::vector<std::string> peer_urls;
+};
+
 struct PerformedAction {
   std::string machine, summary;
   Json output = {};  ///< what its command has printed as JSON
@@ -121,6 +127,9 @@ struct Survey {
   std::set<std::string> without_tunnel = {};  ///< the nodes that lack the file's
   bool proxy_skips_balancer = false;  ///< kube-proxy does not use the file's API balancer yet
   std::vector<PerformedAction> performed = {};  ///< by this run so far
+  bool has_stale_hold = false;  ///< a real restore has brought back the policy of a rehearsal
+  MachineRecords records = {};
+  std::vector<ListedMember> listed_members = {};  ///< of etcd; only read if a node may be removed
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
@@ -168,6 +177,7 @@ struct MachineAction {
     prune_addon,
     remove,
     resume_webhooks,
+    release_workloads,
     backup,
     // reboot, upgrade rollback, certs
     reboot,

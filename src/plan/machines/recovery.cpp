@@ -10,7 +10,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "config/machines.h"
-#include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
 #include "plan/machines/together.h"
 #include "plan/pods/etcd.h"
 #include "plan/pods/static_pod.h"
@@ -36,7 +36,7 @@ std::vector<std::string> texts_in(const Json& root, const char* pointer) {
 }
 
 std::optional<ClusterRecovery> parse_recovery(const std::string& text) {
-  const auto root = Json::parse(text, nullptr, false);
+  const auto root = parse_json(text);
   const auto* stage = std::ranges::find(kStages, string_in(root, "/stage"));
   if (value_in(root, "/version") != 1 || stage == std::end(kStages) ||
       list_in(root, "/machines").empty())
@@ -124,7 +124,7 @@ std::string recovery_text(const ClusterRecovery& recovery) {
 }
 
 bool is_rehearsal(const std::string& journal) {
-  return rehearsal_in(Json::parse(journal, nullptr, false)) != Rehearsal::none;
+  return rehearsal_in(parse_json(journal)) != Rehearsal::none;
 }
 
 std::vector<std::string> rehearsal_flags(Rehearsal rehearsal) {
@@ -218,7 +218,7 @@ bool is_lost_node(const std::string& name, const Json& node, const ClusterRecove
   if (recovery.restores(name)) return false;
   for (const auto& machine : survey.machines)
     if (machine.spec.name == name) return machine.facts && !machine.is_member();
-  return prune || value_in(node, "/metadata/labels").contains(names::control_plane_label);
+  return prune || is_control_plane_node(node);
 }
 
 std::optional<Finding> blank_machines_fault(const MachinesFile& file, const Survey& survey) {
@@ -237,7 +237,7 @@ std::optional<Finding> blank_machines_fault(const MachinesFile& file, const Surv
 bool can_continue(const ClusterRecovery& recovery, const Survey& survey) {
   return std::ranges::all_of(recovery.machines, [&](const std::string& name) {
     return std::ranges::any_of(survey.machines, [&](const SeenMachine& each) {
-      return each.spec.name == name && each.facts &&
+      return each.spec.name == name && each.spec.control_plane && each.facts &&
              (each.is_member() || (recovery.onto_new_machine && !each.facts->recovery.empty()));
     });
   });

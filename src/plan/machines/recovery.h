@@ -62,7 +62,7 @@ std::vector<std::string> rehearsal_flags(Rehearsal rehearsal);
 /// first control plane. So the file may keep the original's.
 void adapt_to_rehearsal(Rehearsal rehearsal, MachinesFile& file);
 
-/// The newest that any machine knows, as far as it has got.
+/// The newest that any control plane knows, as far as it has got.
 std::optional<ClusterRecovery> last_recovery(const Survey& survey);
 
 /// A journal that is damaged, or of a newer kcluster. It may stand for an unfinished restore.

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/json_in.h"
-#include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
 
 namespace kcluster {
 namespace {
@@ -22,8 +22,7 @@ bool is_listed_control_plane(const MachinesFile& file, const std::string& name) 
 
 bool has_joined(const Survey& survey, const std::string& name) {
   const auto node = survey.nodes.find(name);
-  return node != survey.nodes.end() &&
-         value_in(node->second, "/metadata/labels").contains(names::control_plane_label);
+  return node != survey.nodes.end() && is_control_plane_node(node->second);
 }
 
 }  // namespace

@@ -51,8 +51,9 @@ std::vector<UpgradeStep> path_of(const MachinesFile& file, const Survey& survey)
     }
   }
   const auto is_behind = [&](const SeenMachine& each) {
-    const auto version =
-        each.is_member() ? Version::parse(each.facts->control_plane) : std::nullopt;
+    const auto version = each.spec.control_plane && each.is_member()
+                             ? Version::parse(each.facts->control_plane)
+                             : std::nullopt;
     return version &&
            (start.version == target ? *version != target : version->minor < start.version.minor);
   };

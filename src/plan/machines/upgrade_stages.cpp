@@ -34,7 +34,7 @@ class UpgradePlanner {
         plan_.add_rolling(std::move(stage), survey_, batch_);
       }
     const auto is_unfinished = [](const SeenMachine* each) {
-      return each->facts->unfinished.starts_with("upgrade");
+      return each->spec.control_plane && each->facts->unfinished.starts_with("upgrade");
     };
     if (std::ranges::any_of(members_, is_unfinished)) return;
     check_cluster();
@@ -143,7 +143,8 @@ class UpgradePlanner {
     for (auto& stage : plan_.stages)
       for (auto& lane : stage.lanes)
         if (auto& action = lane.front();
-            action.kind == Do::upgrade_kubelet && checked.insert(action.machine).second) {
+            action.kind == Do::upgrade_kubelet && checked.insert(action.machine).second &&
+            survey_.machine(action.machine).facts->unfinished != "upgrade node") {
           action.check = node_command::upgrade_node_preflight(
               file_, fixed_by_settings(survey_.machine(action.machine)));
           action.early_warnings = {kLostChanges};

@@ -163,6 +163,8 @@ Computer::Computer(Site& its_site, std::string its_name, std::string its_address
   furnish(*files);
   files->write("/etc/os-release", "ID=debian\nVERSION_ID=12\n", {0644});
   files->write(kCachedProgram, kOwnBuild, {0755});
+  files->write(fmt::format("/proc/{}/cmdline", kAgentPid), fmt::format("kcluster{0}agent{0}", '\0'),
+               {0444});
   files->write("/proc/sys/kernel/random/boot_id", name + "-0\n", {0644});
 }
 

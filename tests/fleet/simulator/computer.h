@@ -19,6 +19,7 @@ class Datastore;
 using Words = std::vector<std::string>;
 
 inline constexpr const char* kCachedProgram = "/var/cache/kcluster/kcluster";
+inline constexpr long kAgentPid = 1;
 /// The content of a kcluster program on a simulated disk is its version.
 inline constexpr const char* kOwnBuild = "v" KCLUSTER_VERSION;
 
@@ -75,6 +76,7 @@ class Computer {
   std::string runtime_version = "containerd://2.2.0", previous_runtime_version;
   std::optional<Kubelet> kubelet;
   Time kubelet_stopped;
+  Json node_patch = Json::object();       ///< a merge patch for what its kubelet reports
   std::map<std::string, StaticPod> pods;  ///< by component
   std::set<std::string> locks, images;
   unsigned boots = 0;              ///< connections and locks end when it changes

@@ -87,6 +87,7 @@ void report_node(Computer& computer, Datastore& store) {
        {{"kubeletVersion", computer.kubelet->version},
         {"containerRuntimeVersion", computer.runtime_version},
         {"bootID", trim(computer.files->read("/proc/sys/kernel/random/boot_id").value())}}}};
+  node.merge_patch(computer.node_patch);
   store.objects.put(path, node);
   store.objects.put(fmt::format("{}kube-node-lease/leases/{}", kLeaseBase, computer.name),
                     {{"spec", {{"renewTime", rfc3339(now)}}}});

@@ -37,7 +37,8 @@ class DriverProcess::Line : public Connection {
       : driver_(driver), name_(machine.name), session_(machine) {}
 
   Json exchange(const Json& request, std::string& bytes, const Events& events) override {
-    if (!driver_.note_call(name_, request)) return session_.answer(request, bytes, events);
+    if (!driver_.note_call(name_, request))
+      return driver_.liar_.respond(name_, request, session_.answer(request, bytes, events));
     const auto response = attempt([&] { return session_.answer(request, bytes, events); });
     driver_.strike();
     session_.require_machine();  // the response is lost with it
@@ -51,15 +52,20 @@ class DriverProcess::Line : public Connection {
 };
 
 DriverProcess::DriverProcess(Computer& computer, const std::string& user, Json fatal_call,
-                             std::function<bool()> strike)
+                             std::function<bool()> strike, Json lies)
     : Process(computer, {{"HOME", "/root"}, {"PATH", "/usr/sbin:/usr/bin"}, {"USER", user}}),
       fatal_call_(std::move(fatal_call)),
-      strike_(std::move(strike)) {}
+      strike_(std::move(strike)),
+      liar_(std::move(lies)) {}
 
 std::unique_ptr<Connection> DriverProcess::connect(const SshTarget& target,
                                                    const std::function<void()>& responds) {
   auto& computers = computer().site.computers;
-  if (const std::lock_guard held(logging_); killed_) throw Interrupted();
+  {
+    const std::lock_guard held(logging_);
+    if (killed_) throw Interrupted();
+    logins_.push_back(Json::array({target.host, target.needs_known_key}));
+  }
   if (!computers.contains(target.host)) throw Unreachable("no route to " + target.host);
   auto line = std::make_unique<Line>(*this, computers.at(target.host));
   responds();
@@ -93,7 +99,7 @@ void DriverProcess::show(const std::string& machine, const Json& event) {
 
 Json DriverProcess::log() const {
   const std::lock_guard held(logging_);
-  return {{"calls", calls_}, {"progress", progress_}, {"struck", struck_}};
+  return {{"calls", calls_}, {"progress", progress_}, {"struck", struck_}, {"logins", logins_}};
 }
 
 }  // namespace kcluster::simulated

@@ -26,7 +26,8 @@ class Simulator {
         {"api", &Simulator::api},         {"power", &Simulator::power},
         {"script", &Simulator::script},   {"wait", &Simulator::wait},
         {"state", &Simulator::state},     {"changes", &Simulator::changes},
-        {"runtime", &Simulator::runtime}, {"remove", &Simulator::remove}};
+        {"runtime", &Simulator::runtime}, {"remove", &Simulator::remove},
+        {"report", &Simulator::report},   {"reinstall", &Simulator::reinstall}};
     return (this->*operations.at(request.at("do")))(request);
   }
 
@@ -44,10 +45,13 @@ class Simulator {
   Json run(const Json& request) {
     const auto& fault = value_in(request, "/fault");
     Json meanwhile = Json::array();
-    DriverProcess driver(machine(request), request.at("user"), value_in(fault, "/call"), [&] {
-      for (const auto& each : list_in(fault, "/requests")) meanwhile.push_back(answer(each));
-      return value_in(fault, "/kills") == true;
-    });
+    DriverProcess driver(
+        machine(request), request.at("user"), value_in(fault, "/call"),
+        [&] {
+          for (const auto& each : list_in(fault, "/requests")) meanwhile.push_back(answer(each));
+          return value_in(fault, "/kills") == true;
+        },
+        value_in(request, "/lies"));
     Json result = driver.run(request.at("words"));
     result.update(driver.log());
     result["meanwhile"] = meanwhile;
@@ -100,6 +104,17 @@ class Simulator {
 
   Json runtime(const Json& request) {
     return machine(request).runtime_version = request.at("version");
+  }
+
+  Json report(const Json& request) { return machine(request).node_patch = request.at("patch"); }
+
+  /// Its disk is wiped but for the system, and it gets another name.
+  Json reinstall(const Json& request) {
+    const auto address = machine(request).address, kubelet = machine(request).kubelet_package;
+    machine(request).lose_power();
+    site_.control_planes.erase(&machine(request));
+    site_.computers.erase(address);
+    return add({{"name", request.at("name")}, {"address", address}, {"kubelet", kubelet}});
   }
 
   Json changes(const Json& request) { return machine(request).changes(); }

@@ -20,7 +20,7 @@ class AgentSession : public AgentHost {
   Json answer(const Json& request, std::string& bytes, const Connection::Events& events);
 
   void say(const Json& event) override { events_(event); }
-  long pid() const override { return 1; }
+  long pid() const override { return kAgentPid; }
   std::unique_ptr<HeldLock> lock(const std::string& note) override;
   bool answers_tcp(const TcpTarget&) const override { return true; }
   Ending run(const Launch& launch) override;

@@ -29,6 +29,12 @@ TEST_CASE("lines that are no message are skipped, and a hang-up is no verdict") 
   CHECK_THROWS_AS(remote.etcd_revision(), Unreachable);
 }
 
+TEST_CASE("a response that is nested too deeply is skipped like any other noise") {
+  const Interrupt ignores_sigpipe;
+  const auto deep = std::string(50000, '[') + std::string(50000, ']');
+  CHECK(scripted("{\"result\": " + deep + "}\n{\"result\": 7}").etcd_revision() == 7);
+}
+
 TEST_CASE("a command's error arrives with its remedy and without secrets") {
   try {
     const Error failure("bad token abcdef.0123456789abcdef", "again");

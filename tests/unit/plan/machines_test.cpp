@@ -290,12 +290,19 @@ TEST_CASE("labels and taints of others stay") {
     {"key": "theirs", "effect": "NoExecute"},
     {"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}]}})");
   const MachineSpec open{.control_plane = true, .labels = {{"ours", "1"}}, .taints = Json::array()};
-  const auto marked = marked_node(node, open);
+  const auto marked = marked_node(node, open, {});
+  const auto record = machine_record(open, marked);
   CHECK(marked["spec"]["taints"] == Json::array({node["spec"]["taints"][0]}));
-  CHECK(marked_node(marked, open) == marked);
-  auto back = marked_node(marked, {.control_plane = true});
-  back["metadata"].erase("annotations");
-  CHECK(back == node);
+  CHECK(marked_node(marked, open, record) == marked);
+  CHECK(marked_node(marked, {.control_plane = true}, record) == node);
+}
+
+TEST_CASE("a worker is sent neither the certificate key nor the tokens of the file") {
+  Site site(1, 1);
+  site.file.documents["InitConfiguration"] = {{"certificateKey", "s3cr3t"},
+                                              {"bootstrapTokens", {{{"token", "s3cr3t"}}}}};
+  CHECK_THAT(init_documents(site.file, site.file.machines[0]), Catch::Contains("s3cr3t"));
+  CHECK_THAT(init_documents(site.file, site.file.machines[1]), !Catch::Contains("s3cr3t"));
 }
 
 TEST_CASE("a member that the cluster knows by another address is moved") {
@@ -345,10 +352,11 @@ TEST_CASE("a reinstalled control plane loses its old member only on the user's w
   CHECK_THAT(faults[0].remedy, Catch::EndsWith("kcluster apply -f FILE --replace c1"));
   CHECK(apply_faults(site.file, site.survey, {.prune = true}).size() == 1);
   const ApplyChoices word{.replace = {"c1"}};
+  site.survey.listed_members = {{"c0"}, {"c1"}, {"c2"}};
   CHECK(apply_faults(site.file, site.survey, word).empty());
   CHECK(site.order(word) == "c1 c0 c1");  // set up, remove, join
   CHECK(site.actions_of("c0", word) ==
-        std::vector<std::string>{"remove the old node c1 and its etcd member"});
+        std::vector<std::string>{"remove the old node c1 and its etcd member c1"});
 }
 
 TEST_CASE("an unlisted control plane whose member is silent is removed before another joins") {

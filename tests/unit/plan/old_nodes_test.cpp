@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "base/yaml.h"
-#include "plan/machines/differences.h"
+#include "plan/machines/marks.h"
 
 namespace kcluster {
 namespace {
@@ -36,7 +36,7 @@ TEST_CASE("a new node gets what people set on the old one, and nothing of the ol
   CHECK(node["metadata"]["labels"] == Json({{"disk", "ssd"}, {"kubernetes.io/arch", "amd64"}}));
   CHECK(node["metadata"]["annotations"].size() == 1);
   CHECK(node["spec"]["unschedulable"] == true);
-  CHECK(with_inherited_taints({"w", "10.0.0.2"}, old).taints.dump() ==
+  CHECK(with_inherited_taints({"w", "10.0.0.2"}, old, {}).taints.dump() ==
         R"([{"effect":"NoSchedule","key":"gpu"}])");
 }
 
@@ -49,21 +49,22 @@ TEST_CASE("a node that was being rebooted at the time of the backup is not cordo
 TEST_CASE("a control plane that ran workloads still does, and the role follows the file") {
   const auto old = old_node(kUntaintedControlPlane);
   CHECK(inherited_marks(old) == std::vector<std::string>{"no control-plane taint"});
-  CHECK(with_inherited_taints({"c", "10.0.0.1", true}, old).taints == Json::array());
+  CHECK(with_inherited_taints({"c", "10.0.0.1", true}, old, {}).taints == Json::array());
   CHECK(with_inheritance(Json::object(), old).empty());
-  CHECK(with_inherited_taints({"w", "10.0.0.2", true}, old_node(kLivedIn)).taints.size() == 2);
+  CHECK(with_inherited_taints({"w", "10.0.0.2", true}, old_node(kLivedIn), {}).taints.size() == 2);
 }
 
 TEST_CASE("a label or taint that has left the file does not come back with the old node's") {
   MachineSpec spec{"w", "10.0.0.2"};
   spec.labels["pool"] = "a";
   spec.taints = Json::parse(R"([{"key": "pool", "effect": "NoSchedule"}])");
-  const auto old = inheritance_of(marked_node(old_node(kLivedIn), spec));
+  const auto old = inheritance_of(marked_node(old_node(kLivedIn), spec, {}));
+  const auto record = machine_record(spec, old);
   const MachineSpec plain{"w", "10.0.0.2"};
-  CHECK(with_inherited_taints(plain, old).taints.size() == 1);
+  CHECK(with_inherited_taints(plain, old, record).taints.size() == 1);
   CHECK_FALSE(
-      marked_node(with_inheritance(Json::object(), old), plain)["metadata"]["labels"].contains(
-          "pool"));
+      marked_node(with_inheritance(Json::object(), old), plain, record)["metadata"]["labels"]
+          .contains("pool"));
 }
 
 }  // namespace kcluster

@@ -41,7 +41,7 @@ TEST_CASE("a file keeps the documents it lacks, and what other commands manage")
 }
 
 TEST_CASE("what a running cluster cannot change is refused with what to do instead") {
-  const auto [assignment, says] = GENERATE(table<std::string, std::string>(
+  const auto [assignment, says] = GENERATE(Catch::Generators::table<std::string, std::string>(
       {{"networking.dnsDomain=a.test", "rewrite rule"},
        {"kubernetesVersion=v1.37.4", "kcluster upgrade apply"},
        {"etcd.local.dataDir=/data", "reconfigure adopt"},

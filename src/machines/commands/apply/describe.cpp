@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "kube/objects.h"
 #include "kubernetes/names.h"
+#include "machines/commands/apply/machine_records.h"
 #include "observe/membership.h"
 #include "observe/settings.h"
 #include "phases/network/bridge.h"
@@ -60,11 +61,12 @@ std::string describe_own_cluster(Ports& ports) {
     machines["endpoint"]["virtualIP"] = address;
   if (const auto user = ports.environment("SUDO_USER")) machines["ssh"]["user"] = *user;
   const auto stored = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");
-  const auto keys = Json::parse(unbase64(stored).value_or(""), nullptr, false);
+  const auto keys = parse_json(unbase64(stored).value_or(""));
   auto settings = observe_settings(api, member);
   if (keys.is_object()) machines.update(keys);
   if (machines.contains("files")) settings = without_file_volumes(settings);
-  return describe_cluster(machines, cluster_nodes(api), settings, member);
+  return describe_cluster(machines, cluster_nodes(api), read_machine_records(api), settings,
+                          member);
 }
 
 }  // namespace kcluster

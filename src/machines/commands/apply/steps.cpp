@@ -11,6 +11,7 @@
 #include "kube/client.h"
 #include "machines/addons/prune.h"
 #include "machines/addons/run.h"
+#include "machines/commands/apply/machine_records.h"
 #include "machines/commands/apply/old_nodes.h"
 #include "machines/commands/apply/send_file_sets.h"
 #include "machines/commands/apply/survey.h"
@@ -27,6 +28,7 @@
 #include "plan/machines/old_nodes.h"
 #include "plan/machines/setup.h"
 #include "plan/machines/upgrade.h"
+#include "status/leftovers.h"
 
 namespace kcluster {
 namespace {
@@ -120,6 +122,7 @@ class ApplySteps {
         {Do::addon, [&] { addon(action); }},
         {Do::prune_addon, [&] { addon(action); }},
         {Do::remove, [&] { remove(action); }},
+        {Do::release_workloads, [&] { release_workloads(); }},
         {Do::resume_webhooks, [&] { resume(); }},
         {Do::backup, [&] { take_timer_backup(file_, name, fleet_, members_.runner); }}};
     work.at(action.kind)();
@@ -282,7 +285,8 @@ class ApplySteps {
 
   void join_cluster(const MachineAction& action) {
     auto spec = seen(action.machine).spec;
-    if (const auto* old = inheritance(spec.name)) spec = with_inherited_taints(spec, *old);
+    if (const auto* old = inheritance(spec.name))
+      spec = with_inherited_taints(spec, *old, applied_marks(survey_.records, spec.name, *old));
     const bool needs_keys = std::ranges::any_of(survey_.machines, [this](const SeenMachine& each) {
       return each.spec.control_plane && !each.is_member() && each.spec.name != survey_.leader;
     });
@@ -303,10 +307,21 @@ class ApplySteps {
   void mark(const MachineSpec& spec) {
     auto client = api();
     const auto* old = inheritance(spec.name);
+    // As the plan saw it: meanwhile a kubelet may have changed the annotation.
+    const auto planned = seen(spec.name).is_member() ? survey_.nodes.at(spec.name) : Json();
+    const auto applied = applied_marks(survey_.records, spec.name, old ? *old : planned);
+    Json marked;
     client.change("/api/v1/nodes/" + spec.name, [&](Json& node) {
-      node = marked_node(old ? with_inheritance(node, *old) : node, spec);
+      marked = node = marked_node(old ? with_inheritance(node, *old) : node, spec, applied);
     });
+    const std::lock_guard held(members_.recording);
+    record_machine(spec, marked, client);
     if (old) forget_inheritance(spec.name, client);
+  }
+
+  void release_workloads() {
+    auto client = api();
+    for (const auto* path : {kRehearsalPolicy, kRehearsalBinding}) client.remove(path);
   }
 
   void resume() {
@@ -315,11 +330,11 @@ class ApplySteps {
                     [this](const Event& event) { fleet_.warn(survey_.leader, event.text); });
   }
 
-  /// A Node says its own address, so the machine there is reset only if it is that very node.
+  /// An address is no identity, so the machine there is reset only if it is that very node.
   void remove(const MachineAction& action) {
-    MachineSpec spec{action.machine, internal_address(survey_.nodes.at(action.machine)), false,
-                     file_.ssh};
+    MachineSpec spec{action.machine, last_known_address(survey_, action.machine), false, file_.ssh};
     spec.ssh.host = spec.address;
+    spec.ssh.needs_known_key = !survey_.records.contains(spec.name);  // its kubelet chose it
     const MachineAction removal{action.kind, survey_.leader, "remove " + spec.name, "", spec.name};
     if (std::ranges::count(file_.machines, spec.address, &MachineSpec::address) > 0)
       return remove_predecessor(removal);

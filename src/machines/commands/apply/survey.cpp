@@ -12,11 +12,13 @@
 #include "host/await.h"
 #include "kube/client.h"
 #include "kube/objects.h"
+#include "kube/suspended_webhooks.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "machines/addons/plan.h"
 #include "machines/commands/apply/backup_changes.h"
+#include "machines/commands/apply/machine_records.h"
 #include "machines/commands/apply/old_nodes.h"
 #include "machines/commands/apply/package_check.h"
 #include "machines/commands/apply/send_file_sets.h"
@@ -29,7 +31,6 @@
 #include "phases/network/bridge.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/cluster.h"
-#include "phases/restore/webhooks.h"
 #include "plan/cilium_pool.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
@@ -40,6 +41,7 @@
 #include "plan/machines/upgrade.h"
 #include "plan/pods/args.h"
 #include "plan/pods/shutdown.h"
+#include "status/leftovers.h"
 #include "workloads/kubelet_settings.h"
 #include "workloads/replicas.h"
 
@@ -68,6 +70,17 @@ void read_etcd_members(Remote& leader, Survey& survey) {
     survey.etcd_members[string_in(member, "/name")] = !list_in(member, "/clientURLs").empty();
 }
 
+/// So that the plan can name those that go with their nodes.
+void list_removable_members(const MachinesFile& file, Remote& leader, Survey& survey) {
+  const auto is_replaced = [&](const SeenMachine& each) { return has_predecessor(survey, each); };
+  if (file.config.cluster.external_etcd ||
+      (unlisted_nodes(file, survey).empty() && std::ranges::none_of(survey.machines, is_replaced)))
+    return;
+  const auto listed = leader.query(node_command::etcd_members());
+  for (const auto& member : list_in(listed, "/members"))
+    survey.listed_members.push_back({string_in(member, "/name"), member.at("peerURLs")});
+}
+
 void find_unresponsive_members(const MachinesFile& file, Remote& leader, Survey& survey) {
   const auto is_new = [](const SeenMachine& each) {
     return each.spec.control_plane && !each.is_member();
@@ -89,6 +102,23 @@ void find_inheritances(const Client& api, Survey& survey) {
     auto inheritance = inheritance_of(old->second);
     inheritance["spec"].erase("unschedulable");
     if (!inherited_marks(inheritance).empty()) survey.inheritances[old->first] = inheritance;
+  }
+}
+
+/// They left the file while the only record of them was one that the kubelet can write.
+void warn_of_unverified_marks(const Fleet& fleet, const Survey& survey) {
+  for (const auto& machine : survey.machines) {
+    const auto& spec = machine.spec;
+    if (!machine.is_member() || !survey.nodes.contains(spec.name) ||
+        survey.records.contains(spec.name))
+      continue;
+    const auto& node = survey.nodes.at(spec.name);
+    const auto kept = removed_marks(marked_node(node, spec, applied_marks({}, spec.name, node)),
+                                    marked_node(node, spec, annotated_marks(node)));
+    if (!kept.empty())
+      fleet.warn(spec.name, "it keeps its " + join(kept, ", ") +
+                                ": only its kubelet says that an earlier apply set that; to remove "
+                                "it, use `kubectl label` or `kubectl taint`");
   }
 }
 
@@ -117,10 +147,14 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
   survey.virtual_ip = shared_virtual_ip(api);
   for (const auto& node : cluster_nodes(api))
     survey.nodes[string_in(node, "/metadata/name")] = node;
+  survey.records = read_machine_records(api);
   if (needs_etcd_members(survey)) read_etcd_members(leader, survey);
   find_unresponsive_members(file, leader, survey);
+  list_removable_members(file, leader, survey);
   find_inheritances(api, survey);
   if (!file.holds_workloads) survey.suspended_webhooks = suspended_webhooks(api);
+  survey.has_stale_hold = !file.holds_workloads && last_recovery(survey) &&
+                          api.look(kRehearsalBinding) == Presence::present;
   read_builtin_network(file, api, survey);
   complete_from_cluster(stored, file);
   survey.proxy_skips_balancer =
@@ -136,9 +170,10 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
 std::vector<Cidr> machine_networks(const MachinesFile& file, const Survey& survey) {
   std::vector<Cidr> networks;
   for (const auto& machine : survey.machines)
-    for (const auto& text : machine.facts ? machine.facts->networks : std::vector<std::string>{})
-      if (const auto network = parse_cidr(text)) networks.push_back(*network);
-  for (const auto& machine : file.machines)  // an unreachable one may be in another network
+    if (machine.spec.control_plane && machine.facts)
+      for (const auto& text : machine.facts->networks)
+        if (const auto network = parse_cidr(text)) networks.push_back(*network);
+  for (const auto& machine : file.machines)  // a worker may be in another network
     if (const auto ip = parse_ip(machine.address)) networks.push_back({*ip, ip->bits()});
   return networks;
 }
@@ -343,7 +378,7 @@ void add_api_server_args(const std::vector<Arg>& args, MachinesFile& file) {
 /// An init that was interrupted only continues with the configuration that it began with.
 bool starts_with_graceful_shutdown(const Survey& survey) {
   for (const auto& machine : survey.machines)
-    if (machine.facts && machine.facts->unfinished == "init")
+    if (machine.spec.control_plane && machine.facts && machine.facts->unfinished == "init")
       return machine.facts->init_has_graceful_shutdown;
   return survey.control_planes().size() > 1;
 }
@@ -392,11 +427,14 @@ void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   const auto is_upgrading = [](const SeenMachine& each) {
     return each.facts && each.facts->unfinished.starts_with("upgrade");
   };
-  const bool upgrading = std::ranges::any_of(survey.machines, is_upgrading);
+  const bool upgrading = std::ranges::any_of(survey.machines, [&](const SeenMachine& each) {
+    return each.spec.control_plane && is_upgrading(each);
+  });
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     auto& machine = survey.machine(spec.name);
     find_due_file_sets(file, machine, remote, fleet);
-    if (upgrading && machine.is_member() && machine.due_file_sets.erase(kFilesSet) > 0)
+    if ((upgrading || is_upgrading(machine)) && machine.is_member() &&
+        machine.due_file_sets.erase(kFilesSet) > 0)
       fleet.warn(spec.name, "the interrupted upgrade comes first; run apply again for its files");
   });
   fleet.refuse_if_unfit();
@@ -422,6 +460,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
     fleet.attempt_on(survey.leader,
                      [&] { read_cluster(file, fleet.at(survey.leader), here, survey); });
   fleet.refuse_if_unfit();
+  warn_of_unverified_marks(fleet, survey);
   if (survey.network_due) fit_network(survey.network.manifests, file, fleet, survey);
   fit_network_addon(file, fleet, survey);
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));

@@ -9,6 +9,7 @@
 #include "kube/readiness.h"
 #include "machines/commands/apply/backup_changes.h"
 #include "machines/commands/apply/describe.h"
+#include "machines/commands/apply/machine_records.h"
 #include "machines/commands/apply/steps.h"
 #include "machines/commands/apply/survey.h"
 #include "machines/commands/check.h"
@@ -29,7 +30,6 @@
 #include "report/apply_changes.h"
 #include "report/columns.h"
 #include "report/impact.h"
-#include "report/printable.h"
 #include "report/reconfigure.h"
 
 #include <algorithm>
@@ -73,7 +73,6 @@ std::vector<Result> plan_results(const ApplyRequest& request, const Survey& surv
       impact_result(plan.impact),
       unlisted_result("unlisted", "in the cluster", plan.unlisted),
       unlisted_result("unlistedAddons", "add-ons in the cluster", plan.unlisted_addons)};
-  for (auto& result : results) result.words = printable(result.words);
   return results;
 }
 
@@ -96,7 +95,7 @@ std::string changes_text(const FleetPlan& plan, const Fleet& fleet) {
   std::string text;
   for (const auto& [summary, machines] : done)
     text += fmt::format("changed: {}: {}\n", few_names(machines), summary);
-  return printable(text);
+  return text;
 }
 
 Result warnings_result(const Fleet& fleet) {
@@ -104,7 +103,7 @@ Result warnings_result(const Fleet& fleet) {
   for (const auto& [text, machines] : fleet.warnings()) {
     const std::vector<std::string> names(machines.begin(), machines.end());
     result.value.push_back({{"machines", names}, {"warning", text}});
-    result.words += printable(fmt::format("warning: {}: {}\n", few_names(names), text));
+    result.words += fmt::format("warning: {}: {}\n", few_names(names), text);
   }
   return result;
 }
@@ -184,8 +183,12 @@ std::string verdict_line(const CheckReport& check, bool after_changes) {
 /// Notes on the machines and in the cluster that the file has been applied.
 void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
   close_recovery(survey, fleet);
+  std::vector<MachineSpec> done;
+  for (const auto& machine : survey.machines)
+    if (machine.facts && !fleet.failure(machine.spec.name)) done.push_back(machine.spec);
   const auto saved = attempt([&] {
     Client api(fleet.at(survey.leader).api());
+    record_machines(done, file, api);
     return save_setup_keys(file, api), true;
   });
   if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
@@ -260,8 +263,8 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   if (round.applied) summary += warnings.words;
   if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
   if (kubeconfig && !check.error && !summary.empty())
-    summary += printable(fmt::format("next: kubectl --context {} get nodes\n",
-                                     string_in(kubeconfig->value, "/context")));
+    summary += fmt::format("next: kubectl --context {} get nodes\n",
+                           string_in(kubeconfig->value, "/context"));
   warnings.words = summary;  // as one paragraph
   results.push_back(warnings);
   if (kubeconfig) results.push_back(*kubeconfig);
@@ -273,7 +276,6 @@ Result planned_settings(const Survey& survey) {
   for (const auto& each : survey.settings)
     settings.push_back({string_in(each, "/key"), value_in(each, "/from"), value_in(each, "/to")});
   auto result = settings_result(settings);
-  result.words = printable(result.words);
   return result;
 }
 

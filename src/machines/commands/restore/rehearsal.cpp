@@ -7,7 +7,6 @@
 #include "base/json_in.h"
 #include "host/await.h"
 #include "report/columns.h"
-#include "report/printable.h"
 
 namespace kcluster {
 namespace {
@@ -68,7 +67,7 @@ Result rehearsal_result(const ClusterRecovery& recovery, Members& members) {
            {"objects", objects.value},
            {"secretsRead", secrets},
            {"workloadsStarted", !file.holds_workloads}},
-          printable(words) + "\n"};
+          words + "\n"};
 }
 
 }  // namespace kcluster

@@ -70,6 +70,8 @@ class Forecaster {
 
   void take_backups_nodes() {
     for (const auto& [name, node] : stored_.nodes) {
+      if (const auto record = stored_.setting(kMachineRecords, name); !record.empty())
+        survey_.records[name] = parse_json(record);
       const auto inheritance = inheritance_of(node);
       const auto marks = inherited_marks(inheritance);
       if (!is_lost_node(name, node, recovery_, members_.survey, request_.choices.prune)) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "archive/unpack.h"
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "config/machines.h"
@@ -11,6 +12,7 @@
 #include "kube/client.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
 #include "machines/commands/apply/old_nodes.h"
 #include "machines/transport/remote.h"
 #include "observe/stored_configuration.h"
@@ -57,8 +59,7 @@ void await_registration(const std::string& name, Members& members) {
                               : std::nullopt;
       });
   const auto& spec = members.survey.machine(name).spec;
-  if (spec.control_plane &&
-      !value_in(node, "/metadata/labels").contains(names::control_plane_label))
+  if (spec.control_plane && !is_control_plane_node(node))
     members.fleet.at(name).step("mark the control plane",
                                 node_command::init_phase("mark-control-plane", members.file, spec));
 }
@@ -86,11 +87,14 @@ void copy_cluster_files(const ClusterRecovery& recovery, Members& members) {
   if (joining.empty() || paths.empty()) return;
   auto& leader = members.control_plane();
   const auto packed = leader.spool() / "files.tar";
-  paths.insert(paths.begin(), {"tar", "--create", "--dereference", "--ignore-failed-read", "--file",
-                               packed, "--"});
-  require_success(leader.run_program(paths));
+  Members::Names pack{
+      "tar",  "--create", "--dereference", "--hard-dereference", "--ignore-failed-read", "--file",
+      packed, "--"};
+  pack.insert(pack.end(), paths.begin(), paths.end());
+  require_success(leader.run_program(pack));
   TemporaryFile archive(temporary_directory(members.here));
   leader.download(packed, [&](std::string_view piece) { archive.append(piece); });
+  require_only_paths(archive, "the archive from " + members.survey.leader, paths);
   for (const auto& name : joining) {
     auto& remote = members.fleet.at(name);
     const auto path = remote.spool() / "files.tar";

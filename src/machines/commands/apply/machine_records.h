@@ -1,0 +1,18 @@
+#pragma once
+#include "config/machines.h"
+#include "kube/client.h"
+#include "plan/machines/marks.h"
+
+/// The ConfigMap with `apply`'s record of each machine.
+namespace kcluster {
+
+MachineRecords read_machine_records(const Client& api);
+
+/// Its Node has the file's labels and taints now.
+void record_machine(const MachineSpec& spec, const Json& node, Client& api);
+
+/// The same for those that have a Node. Also forgets every machine that has none and is not in the
+/// file.
+void record_machines(const std::vector<MachineSpec>& done, const MachinesFile& file, Client& api);
+
+}  // namespace kcluster

@@ -1,0 +1,44 @@
+"""What kcluster sets up for a while is named by status and doctor until the next run has removed it."""
+
+from fleet.cases import RESTORE, back_up_and_write
+from fleet.simulation import APPLY, FleetTest
+
+ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+SPOOL = "/var/cache/kcluster/agent-0123abcd-4711"
+
+
+class Leftovers(FleetTest):
+    def reports(self, on):
+        return [self.fleet.run(command, on=on).out for command in ("status", "doctor")]
+
+    def test_a_dead_agents_files_are_named_and_then_removed(self):
+        self.fleet.write("c2", f"{SPOOL}/backup", "keys")
+        for report in (*self.reports("c2"), *self.reports("laptop")):
+            self.assertIn(SPOOL, report)
+        for words, on in ((APPLY, "laptop"), (("certs", "renew", "all"), "c2"), (("reset", "--force"), "c2")):
+            with self.subTest(words), self.fleet.scenario():
+                self.fleet.run(*words, "--dry-run", on=on).check()
+                self.assertEqual(self.fleet.read("c2", f"{SPOOL}/backup"), "keys")
+                self.fleet.run(*words, on=on).check()
+                self.assertIsNone(self.fleet.read("c2", f"{SPOOL}/backup"))
+
+    def test_suspended_webhooks_degrade_the_cluster_until_apply_resumes_them(self):
+        webhook = {"name": "policy.example.com", "matchConditions": [{"name": "kcluster.dev/restore"}]}
+        configuration = {"metadata": {"name": "policy"}, "webhooks": [webhook]}
+        self.fleet.api(f"{ADMISSION}/validatingwebhookconfigurations", "POST", configuration)
+        for report in (*self.reports("c1"), self.reports("laptop")[0]):
+            self.assertIn("suspended the webhooks of policy", " ".join(report.split()))
+        self.assertIn("cluster health: degraded", self.reports("c1")[0])
+        self.fleet.run(*APPLY).check()
+        for report in self.reports("c1"):
+            self.assertNotIn("suspended", report)
+
+    def test_only_a_real_restore_starts_the_workloads_that_a_rehearsal_held(self):
+        bindings = f"{ADMISSION}/validatingadmissionpolicybindings"
+        self.fleet.api(bindings, "POST", {"metadata": {"name": "kcluster-rehearsal"}})
+        for report in self.reports("c1"):
+            self.assertIn("no workload starts", report)
+        self.assertEqual(self.fleet.run(*APPLY).check().actions(), [])
+        back_up_and_write(self.fleet)
+        self.assertEqual(self.fleet.run(*RESTORE).exit, 0)
+        self.assertIsNone(self.fleet.api(f"{bindings}/kcluster-rehearsal"))
