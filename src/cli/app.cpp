@@ -193,7 +193,7 @@ void read_command_line(CLI::App& app, Session& session, std::vector<std::string>
   try {
     app.parse(reversed_words(app, words));
   } catch (const CLI::Success&) {
-    session.run = [&] { fmt::print("{}", help_for_chosen(app, session.globals)); };
+    session.run = [&] { print_text(help_for_chosen(app, session.globals)); };
   } catch (const CLI::ParseError& slip) {
     throw slip_of(app, slip);
   }

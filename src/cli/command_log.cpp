@@ -18,6 +18,7 @@
 #include "host/real_files.h"
 #include "host/rfc3339.h"
 #include "phases/etcd/archive.h"
+#include "report/printable.h"
 
 namespace kcluster {
 namespace {
@@ -102,7 +103,7 @@ struct CommandLog::State {
 
   /// Line by line, so that a peer's text cannot pass for an entry of its own.
   void write(spdlog::logger& to, Level level, const std::string& text) const {
-    for (const auto& line : split(mask_text(conceal(text)), '\n'))
+    for (const auto& line : split(mask_text(printable(conceal(text))), '\n'))
       if (!line.empty()) to.log(level, spdlog::string_view_t(line));
   }
 

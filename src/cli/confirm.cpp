@@ -1,6 +1,5 @@
 #include "cli/confirm.h"
 
-#include <fmt/format.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -40,7 +39,7 @@ Approve plan_approval(bool yes, const Globals& globals, Runner& runner) {
     if (globals.output == "text") {
       print_results(report, globals.output);
       for (auto& result : report.results) result.words.clear();
-      fmt::print("\n");
+      print_text("\n");
       std::fflush(stdout);
     } else if (!yes) {
       throw Error("-o " + globals.output + " leaves no room for a prompt", "add --yes or --dry-run",

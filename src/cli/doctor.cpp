@@ -48,7 +48,7 @@ void run_doctor(const Globals& globals, const DoctorOptions& options) {
     const auto path = absolute(options.bundle);
     const auto count = save_support_bundle(path, seen, report, ports);
     if (globals.output == "text" || globals.output == "table")
-      fmt::print("\nsupport bundle: {} ({} files, secrets masked)\n", path, count);
+      print_text(fmt::format("\nsupport bundle: {} ({} files, secrets masked)\n", path, count));
   }
   if (const auto roots = report.roots())
     throw Error(fmt::format("{} root cause{} found on {}", roots, roots == 1 ? " was" : "s were",

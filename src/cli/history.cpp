@@ -5,7 +5,6 @@
 #include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "report/history.h"
-#include "report/printable.h"
 #include "workflow/history.h"
 
 namespace kcluster {
@@ -18,7 +17,7 @@ Result history_result(const std::vector<HistoryEntry>& entries) {
     for (const auto* internal : {"pid", "invalidates"}) document.erase(internal);
     list.push_back(document);
   }
-  return {"history", list, printable(history_text(list))};
+  return {"history", list, history_text(list)};
 }
 
 /// Says what the next changing command would be refused with.
@@ -29,7 +28,7 @@ Result unfinished_result(Runner& runner) {
   } catch (const Error& error) {
     return {"unfinished",
             {{"message", error.what()}, {"remedy", error.remedy}},
-            printable(fmt::format("{}\n  try: {}\n", error.what(), error.remedy))};
+            fmt::format("{}\n  try: {}\n", error.what(), error.remedy)};
   }
 }
 

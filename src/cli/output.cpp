@@ -57,10 +57,9 @@ void add_output(CLI::App& command, Globals& globals) {
 }
 
 void print_value(const Json& value, const std::string& output) {
-  clear_live_line();
-  if (output == "yaml") return fmt::print("{}", write_yaml(value));
+  if (output == "yaml") return print_data(write_yaml(value));
   // the name of a file may be no UTF-8: that is no reason to say nothing
-  fmt::print("{}\n", json_text(value, 4));
+  print_data(fmt::format("{}\n", json_text(value, 4)));
 }
 
 void add_object_output(CLI::App& command, Globals& globals) {
@@ -78,7 +77,7 @@ void add_object_output(CLI::App& command, Globals& globals) {
 }
 
 void print_object(const Json& object, const Globals& globals) {
-  if (globals.output == "kyaml") return fmt::print("---\n{}\n", flow_yaml(object, ""));
+  if (globals.output == "kyaml") return print_data(fmt::format("---\n{}\n", flow_yaml(object, "")));
   const auto* kind = template_kind(globals.output);
   if (!kind) return print_value(object, globals.output);
   const auto given = globals.output.substr(kind->prefix.size());
@@ -87,8 +86,7 @@ void print_object(const Json& object, const Globals& globals) {
                         : given;
   if (!text)
     throw Error("there is no template file " + given, "check the path in --output", Exit::usage);
-  fmt::print(
-      "{}", kind->render(*text, object,
+  print_data(kind->render(*text, object,
                          globals.allow_missing_keys ? MissingKeys::allowed : MissingKeys::refused));
 }
 
@@ -111,11 +109,11 @@ void print_results(const Report& report, const std::string& output) {
 void print_outcome(const Report& report, const std::string& would_change,
                    const std::string& output) {
   clear_live_line();
-  if (output == "text" && would_change.empty() && !report.results.empty()) fmt::print("\n");
+  if (output == "text" && would_change.empty() && !report.results.empty()) print_text("\n");
   if (would_change.empty())
     print_results(report, output);
   else if (output == "text")
-    fmt::print("{}", would_change);
+    print_text(would_change);
   else
     print_value({{"wouldChange", would_change}}, output);
   std::fflush(stdout);

@@ -1,10 +1,10 @@
 #include <CLI/App.hpp>
-#include <fmt/format.h>
 
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "phases/network/bridge_commands.h"
 #include "phases/network/bridge_watch.h"
 
@@ -27,7 +27,7 @@ constexpr Action kActions[] = {
 void run_action(const Action& action, const Globals& globals) {
   LocalRunner runner(globals);
   action.run(runner, [&] {
-    if (globals.output == "text") fmt::print("{}", would_change(runner));
+    if (globals.output == "text") print_text(would_change(runner));
     print_results(runner.ports().report, globals.output);
   });
 }

@@ -15,6 +15,7 @@
 #include "base/json.h"
 #include "base/program.h"
 #include "cli/terminal.h"
+#include "report/template.h"
 
 namespace kcluster {
 namespace {
@@ -150,7 +151,7 @@ struct Screen {
       root["done"] = event.done;
       root["total"] = event.total;
     }
-    std::fputs((root.dump() + "\n").c_str(), stderr);
+    print_text(json_text(root) + "\n", stderr);
   }
 };
 

@@ -93,7 +93,7 @@ void write_metrics(const Globals& globals, const StatusOptions& options) {
                                     NodeRows::summarized, {}, ports);
   const auto text = metrics_text(status, observe_upkeep(runner), ports.clock.now());
   if (options.textfile.empty() || runner.dry_run())
-    fmt::print("{}", text);
+    print_text(text);
   else
     RealFiles(globals.rootfs).write(absolute(options.textfile), text, {0644});
   if (options.exit_code) exit_by_health(judge(status, ports.clock.now()));
@@ -124,7 +124,7 @@ void run_status(const Globals& globals, const StatusOptions& options) {
   Parts parts;
   const auto show = [&](const ClusterStatus& status) {
     parts.print(cluster_status_results(status, ports.clock.now(), rows));
-    fmt::print(stderr, "waiting for {} (up to {})\n", join(status.pending, ", "), options.timeout);
+    print_text(fmt::format("waiting for {} (up to {})\n", join(status.pending, ", "), options.timeout), stderr);
   };
   const bool text = globals.output == "text";
   const auto status = look(text ? ShowSoon{show} : ShowSoon{});

@@ -10,6 +10,7 @@
 
 #include "base/program.h"
 #include "base/text.h"
+#include "report/printable.h"
 
 namespace kcluster {
 namespace {
@@ -106,7 +107,7 @@ std::size_t table_width() {
 }
 
 std::string fit_to_row(std::string_view text, const TerminalSize& size) {
-  return std::string(text.substr(0, std::min(text.find('\n'), size.columns - 1)));
+  return printable(text.substr(0, std::min(text.find('\n'), size.columns - 1)));
 }
 
 void show_live_line(std::string_view text) {
@@ -124,9 +125,14 @@ std::string with_colors(std::string_view text) {
   return join(lines, "\n");
 }
 
+void print_data(std::string_view data) {
+  clear_live_line();
+  fmt::print("{}", ::isatty(STDOUT_FILENO) != 0 ? printable(data) : std::string(data));
+}
+
 void print_text(std::string_view text, std::FILE* stream) {
   clear_live_line();
-  const auto shown = shows_colors(stream) ? with_colors(text) : std::string(text);
+  const auto shown = shows_colors(stream) ? with_colors(printable(text)) : printable(text);
   // Output that is lost is a failure, but a closed stderr must not stop a change halfway.
   if (stream == stderr)
     std::fwrite(shown.data(), 1, shown.size(), stream);

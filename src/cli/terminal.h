@@ -30,6 +30,10 @@ std::string with_colors(std::string_view text);
 
 /// Writes text for people. It has colors on a terminal, unless NO_COLOR is set, TERM is "dumb", or
 /// the program is called as kubeadm.
+/// Text from machines, pods and archives cannot send commands to the terminal through it.
 void print_text(std::string_view text, std::FILE* stream = stdout);
+
+/// For programs: JSON, YAML or a template's result. Only a terminal gets it filtered.
+void print_data(std::string_view data);
 
 }  // namespace kcluster

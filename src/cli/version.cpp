@@ -7,6 +7,7 @@
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "kubernetes/versions.h"
 #include "observe/node.h"
 
@@ -48,15 +49,14 @@ void print_version(const Globals& globals) {
   const auto version =
       called_as_kubeadm() ? kubernetes_version(globals) : *Version::parse(KCLUSTER_VERSION);
   if (output == "json" || output == "yaml") return print_value(facts(version), output);
-  if (output == "short") return fmt::print("{}\n", version.text());
+  if (output == "short") return print_text(fmt::format("{}\n", version.text()));
   if (called_as_kubeadm())
-    return fmt::print(
-        "kubeadm version: &version.Info{{Major:\"1\", Minor:\"{}\", GitVersion:\"{}\", "
+    return print_text(fmt::format("kubeadm version: &version.Info{{Major:\"1\", Minor:\"{}\", GitVersion:\"{}\", "
         "Compiler:\"kcluster\", Platform:\"linux/{}\"}}\n",
-        version.minor, version.text(), architecture);
+        version.minor, version.text(), architecture));
   const auto minors = known_minors();
-  fmt::print("kcluster version v{}, for Kubernetes v1.{} to v1.{}\n", KCLUSTER_VERSION,
-             minors.front().minor, minors.back().minor);
+  print_text(fmt::format("kcluster version v{}, for Kubernetes v1.{} to v1.{}\n", KCLUSTER_VERSION,
+             minors.front().minor, minors.back().minor));
 }
 
 }  // namespace

@@ -7,7 +7,6 @@
 
 #include "diagnosis/check_causes.h"
 #include "report/columns.h"
-#include "report/printable.h"
 
 namespace kcluster {
 namespace {
@@ -161,7 +160,6 @@ CheckReport check_report(const CheckEvidence& seen) {
               "apply each remedy on the node that it names, then run kcluster check again");
   for (auto finding : explain_check(seen)) {
     const bool fails = finding.weight == Finding::Weight::error;
-    finding.what = printable(finding.what);
     findings.push_back({{"severity", fails ? "error" : "warning"},
                         {"cause", finding.name},
                         {"node", finding.place},
@@ -178,7 +176,7 @@ CheckReport check_report(const CheckEvidence& seen) {
   for (const auto& part :
        {node_table(seen), cluster_line(seen, error.findings), path_table(seen)}) {
     report.result.value[part.name] = part.value;
-    report.result.words += printable(part.words);
+    report.result.words += part.words;
   }
   if (!error.findings.empty()) report.error = error;
   if (!report.error) report.result.words += "\n" + report.verdict() + "\n";

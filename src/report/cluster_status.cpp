@@ -10,7 +10,6 @@
 #include "plan/machines/few_names.h"
 #include "report/columns.h"
 #include "report/etcd.h"
-#include "report/printable.h"
 #include "report/tokens.h"
 #include "status/verdict.h"
 
@@ -41,7 +40,7 @@ Result health_result(const ClusterStatus& status, Time now) {
     for (const auto& reason : verdict.why)
       if (faults.size() < kMostProblemLines && std::ranges::count(faults, reason) == 0)
         faults.push_back(reason);
-  for (const auto& fault : faults) words += "problem: " + printable(fault) + "\n";
+  for (const auto& fault : faults) words += "problem: " + fault + "\n";
   if (status.etcd && status.etcd->quorum().margin() < 0)
     words +=
         "problem: etcd has no quorum; start the other members, or if they are lost for good: "
@@ -74,7 +73,7 @@ std::string tally(const std::vector<NodeStatus>& nodes, std::string (*kind_of)(c
   std::ranges::stable_sort(kinds, std::greater(), [](const auto& kind) { return kind.second; });
   std::vector<std::string> parts;
   for (const auto& [kind, count] : kinds) parts.push_back(fmt::format("{} {}", count, kind));
-  return printable(join(parts, ", "));
+  return join(parts, ", ");
 }
 
 /// Lists the nodes that take no pods, those that are not ready first.
@@ -207,7 +206,7 @@ Result single_points_result(const ClusterStatus& status) {
   for (const auto& [node, lost] : single_points_of_failure(status)) {
     result.value.push_back({{"node", node}, {"stops", lost}});
     if (result.value.size() <= kShown)
-      result.words += printable(fmt::format("losing {} would stop {}\n", node, few_names(lost)));
+      result.words += fmt::format("losing {} would stop {}\n", node, few_names(lost));
   }
   if (result.value.size() > kShown)
     result.words += fmt::format("and so for {} more nodes; -o json lists all\n",
@@ -217,7 +216,7 @@ Result single_points_result(const ClusterStatus& status) {
 
 Result warnings_result(const std::vector<std::string>& warnings) {
   std::string words;
-  for (const auto& each : warnings) words += "warning: " + printable(each) + "\n";
+  for (const auto& each : warnings) words += "warning: " + each + "\n";
   return {"warnings", warnings, words};
 }
 

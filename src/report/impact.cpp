@@ -4,7 +4,6 @@
 
 #include "base/text.h"
 #include "plan/machines/few_names.h"
-#include "report/printable.h"
 
 namespace kcluster {
 
@@ -17,8 +16,8 @@ Result impact_result(const std::vector<Finding>& impact) {
       if (!trim(name).empty()) nodes.emplace_back(trim(name));
     result.value.push_back({{"object", each.name}, {"nodes", nodes}, {"effect", each.what}});
     if (result.value.size() <= kShown)
-      result.words += printable(fmt::format(
-          "  {}{}{}: {}\n", each.name, nodes.empty() ? "" : " on ", few_names(nodes), each.what));
+      result.words += fmt::format("  {}{}{}: {}\n", each.name, nodes.empty() ? "" : " on ",
+                                  few_names(nodes), each.what);
   }
   if (impact.size() > kShown)
     result.words += fmt::format("  and {} more; -o json lists all\n", impact.size() - kShown);

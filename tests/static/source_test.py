@@ -35,6 +35,15 @@ class Architecture(Tool):
     def test_includes_and_calls_follow_the_table(self):
         self.assert_passes("scripts/check-includes")
 
+    def test_only_the_terminal_prints_so_that_its_filter_sees_everything(self):
+        found = subprocess.run(
+            ["grep", "-rlE", r"fmt::print\(|fputs\(", "src"], cwd=REPOSITORY, capture_output=True, text=True, check=True
+        )
+        # The other two move the cursor, and filter what they draw.
+        self.assertEqual(
+            sorted(found.stdout.split()), ["src/cli/machines/board.cpp", "src/cli/terminal.cpp", "src/cli/watch.cpp"]
+        )
+
 
 class Lint(Tool):
     def test_clang_format(self):

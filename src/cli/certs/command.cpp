@@ -9,6 +9,7 @@
 #include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/reconfigure/command.h"
+#include "cli/terminal.h"
 #include "phases/init/upload_certs.h"
 #include "report/expiration.h"
 
@@ -33,7 +34,7 @@ void check_expiration(const Globals& globals, const ExpirationOptions& options) 
   const auto info = look_at_expiration(renewal_plan(options.choice, runner), runner.ports().files);
   const auto now = runner.ports().clock.now();
   if (globals.output == "text")
-    fmt::print("{}", table(info, now));
+    print_text(table(info, now));
   else
     print_object(to_json(info, now), globals);
   std::fflush(stdout);
@@ -60,7 +61,7 @@ void add_check_expiration(CLI::App& certs, Session& session) {
 
 void add_certificate_key(CLI::App& certs, Session& session) {
   auto* c = certs.add_subcommand("certificate-key", "print a random key for init --upload-certs");
-  runs(*c, session, [] { fmt::print("{}\n", make_certificate_key().reveal()); });
+  runs(*c, session, [] { print_text(fmt::format("{}\n", make_certificate_key().reveal())); });
 }
 
 }  // namespace

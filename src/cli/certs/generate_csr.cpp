@@ -4,6 +4,7 @@
 #include "cli/certs/command.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
+#include "cli/terminal.h"
 #include "phases/certs/credentials.h"
 
 namespace kcluster {
@@ -14,8 +15,8 @@ Json to_json(const GeneratedRequests& made) {
 }
 
 void print_names(const GeneratedRequests& made) {
-  fmt::print("generating keys and CSRs in {}\n", made.directory);
-  for (const auto& name : made.names) fmt::print("  {}\n", name);
+  print_text(fmt::format("generating keys and CSRs in {}\n", made.directory));
+  for (const auto& name : made.names) print_text(fmt::format("  {}\n", name));
 }
 
 void generate(const Globals& globals, const CsrOptions& options) {

@@ -5,6 +5,7 @@
 #include "cli/certs/command.h"
 #include "cli/local_runner.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "phases/certs/credentials.h"
 
 namespace kcluster {
@@ -14,7 +15,7 @@ void print_user(const Globals& globals, const UserOptions& options) {
   if (options.client_name.empty())
     throw Error("--client-name is empty", "specify the user name", Exit::usage);
   LocalRunner runner(globals);
-  fmt::print("{}\n", user_kubeconfig(options, runner.ports()).reveal());
+  print_data(fmt::format("{}\n", user_kubeconfig(options, runner.ports()).reveal()));
 }
 
 }  // namespace

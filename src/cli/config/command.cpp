@@ -1,10 +1,10 @@
 #include "cli/config/command.h"
 
-#include <fmt/format.h>
 #include <CLI/App.hpp>
 
 #include "cli/machines/commands.h"
 #include "cli/local_runner.h"
+#include "cli/terminal.h"
 #include "config/join.h"
 #include "config/load.h"
 #include "config/print.h"
@@ -19,7 +19,7 @@ namespace {
 void validate_file(const Globals& globals, const std::string& path) {
   LocalRunner runner(globals);
   validate_configuration(path, runner.ports());
-  fmt::print("ok\n");
+  print_text("ok\n");
 }
 
 struct MigrateOptions {
@@ -28,7 +28,7 @@ struct MigrateOptions {
 
 void migrate_config(const Globals& globals, const MigrateOptions& options) {
   LocalRunner runner(globals);
-  fmt::print("{}", migrate_configuration(options.old_config, options.new_config, runner.ports()));
+  print_data(migrate_configuration(options.old_config, options.new_config, runner.ports()));
 }
 
 void print_defaults(const std::vector<std::string>& kinds) {
@@ -37,7 +37,7 @@ void print_defaults(const std::vector<std::string>& kinds) {
   for (const auto& kind : kinds)
     documents.push_back(kind == "KubeletConfiguration" ? complete_kubelet(config)
                                                        : complete_proxy(config));
-  fmt::print("{}", print_init_defaults(documents));
+  print_data(print_init_defaults(documents));
 }
 
 void add_validate(CLI::App& config, Session& session) {
@@ -67,13 +67,13 @@ void add_migrate(CLI::App& config, Session& session) {
 
 void add_reset_defaults(CLI::App& print, Session& session) {
   auto* command = print.add_subcommand("reset-defaults", "print the default ResetConfiguration");
-  runs(*command, session, [] { fmt::print("{}", print_reset_defaults()); });
+  runs(*command, session, [] { print_data(print_reset_defaults()); });
 }
 
 void add_upgrade_defaults(CLI::App& print, Session& session) {
   auto* command =
       print.add_subcommand("upgrade-defaults", "print the default UpgradeConfiguration");
-  runs(*command, session, [] { fmt::print("{}", print_upgrade_defaults()); });
+  runs(*command, session, [] { print_data(print_upgrade_defaults()); });
 }
 
 void add_print(CLI::App& config, Session& session) {
@@ -90,7 +90,7 @@ void add_print(CLI::App& config, Session& session) {
   runs(*command, session, [kinds] { print_defaults(*kinds); });
   auto* join = print->add_subcommand("join-defaults",
                                      "print a default join configuration with example values");
-  runs(*join, session, [] { fmt::print("{}", print_join_defaults()); });
+  runs(*join, session, [] { print_data(print_join_defaults()); });
 }
 
 }  // namespace

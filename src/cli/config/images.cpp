@@ -5,6 +5,7 @@
 #include "cli/config/command.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
+#include "cli/terminal.h"
 #include "phases/images/required.h"
 
 namespace kcluster {
@@ -18,7 +19,7 @@ Json images_object(const std::vector<std::string>& names) {
 void print_images(const std::vector<std::string>& names, const Globals& globals,
                   const char* prefix = "") {
   if (globals.output != "text") return print_object(images_object(names), globals);
-  for (const auto& name : names) fmt::print("{}{}\n", prefix, name);
+  for (const auto& name : names) print_text(fmt::format("{}{}\n", prefix, name));
 }
 
 struct ImageOptions : InitFlags {

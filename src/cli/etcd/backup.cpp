@@ -10,6 +10,7 @@
 #include "cli/machines/commands.h"
 #include "cli/machines/driver.h"
 #include "cli/output.h"
+#include "cli/terminal.h"
 #include "config/duration.h"
 #include "host/fault.h"
 #include "host/fd.h"
@@ -17,8 +18,6 @@
 #include "phases/etcd/backup_timer.h"
 #include "phases/etcd/commands.h"
 #include "phases/timer_unit.h"
-
-#include <fmt/format.h>
 
 namespace kcluster {
 namespace {
@@ -131,7 +130,7 @@ SealSource read_backup_key(const BackupOptions& options, Runner& runner) {
 void print_backup_results(const BackupOptions& options, const Report& report,
                           const Globals& globals) {
   if (options.place != "-") return print_results(report, globals.output);
-  for (const auto& result : report.results) fmt::print(stderr, "{}", result.words);
+  for (const auto& result : report.results) print_text(result.words, stderr);
 }
 
 void add_etcd_backup(CLI::App& etcd, Session& session) {

@@ -1,4 +1,3 @@
-#include <fmt/format.h>
 #include <CLI/App.hpp>
 
 #include "cli/dry_run_text.h"
@@ -91,7 +90,7 @@ void run_etcd_command(const Globals& globals, const EtcdCommand& row, const Etcd
   run_on_etcd(options.access, row.effect, runner,
               [&](Etcd& etcd) { row.run(options, etcd, runner.ports()); });
   if (runner.dry_run() && globals.output == "text")
-    fmt::print("{}", would_change(runner));
+    print_text(would_change(runner));
   else
     print_results(runner.ports().report, globals.output);
 }

@@ -1,10 +1,10 @@
 #include "cli/help/completion.h"
 
-#include <fmt/format.h>
 #include <CLI/App.hpp>
 
 #include "cli/app.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 
 namespace kcluster {
 namespace {
@@ -30,7 +30,7 @@ void add_completion(CLI::App& command, Session& session) {
     runs(*made, session, [script = shell.script] {
       auto top = whole_program();
       std::erase_if(top.commands, [](const Outline& each) { return each.group.empty(); });
-      fmt::print("{}", script(top));
+      print_text(script(top));
     });
   }
 }

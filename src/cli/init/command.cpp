@@ -1,12 +1,11 @@
 #include "cli/init/command.h"
 
-#include <fmt/format.h>
-
 #include "base/text.h"
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/tables.h"
+#include "cli/terminal.h"
 #include "phases/init/table.h"
 #include "phases/init/workflow.h"
 #include "phases/network/api_balancer.h"
@@ -17,7 +16,7 @@ namespace {
 
 void print_standing(const std::string& output) {
   if (output != "text") return print_value({{"finished", true}, {"changed", false}}, output);
-  fmt::print("Already initialized with this configuration; nothing was changed.\n");
+  print_text("Already initialized with this configuration; nothing was changed.\n");
 }
 
 void run_init(const Globals& globals, const InitOptions& options, const std::string& phase) {

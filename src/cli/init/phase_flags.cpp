@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/yaml.h"
 #include "cli/init/command.h"
+#include "cli/terminal.h"
 #include "manifest/addons.h"
 #include "phases/reach.h"
 
@@ -58,7 +59,7 @@ void print_addons(const InitPlan& plan, const std::string& phase) {
   };
   add("coredns", plan.coredns.wanted, coredns_objects(plan.coredns));
   add("kube-proxy", plan.proxy.wanted, proxy_objects(plan.proxy));
-  for (const auto& object : objects) fmt::print("---\n{}", write_yaml(object));
+  for (const auto& object : objects) print_data(fmt::format("---\n{}", write_yaml(object)));
 }
 
 }  // namespace kcluster

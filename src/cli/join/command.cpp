@@ -1,6 +1,5 @@
 #include "cli/join/command.h"
 
-#include <fmt/format.h>
 #include <CLI/App.hpp>
 
 #include "base/text.h"
@@ -8,6 +7,7 @@
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/tables.h"
+#include "cli/terminal.h"
 #include "phases/join/workflow.h"
 
 namespace kcluster {
@@ -27,7 +27,7 @@ void run_join(const Globals& globals, const JoinOptions& options, const std::str
   PreparedJoin prepared =
       prepare_join(options, phase.empty() ? Scope::whole : Scope::part, runner.observed());
   if (prepared.finished && phase.empty()) {
-    fmt::print("This node has already joined the cluster; nothing was changed.\n");
+    print_text("This node has already joined the cluster; nothing was changed.\n");
     return;
   }
   run_join_phases(prepared, phase, runner, [&] {

@@ -1,12 +1,13 @@
 #include <fmt/format.h>
 #include <CLI/App.hpp>
 
+#include "base/text.h"
 #include "cli/dry_run_text.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "phases/join/invite_node.h"
-#include "base/text.h"
 
 namespace kcluster {
 namespace {
@@ -34,7 +35,8 @@ std::string validity(const Invitation& invitation) {
   std::string text = until.empty() ? "Valid until its token is deleted.\n"
                                    : fmt::format("Valid until {}.\n", until);
   if (invitation.servers.size() > 1)
-    text += "It works with the address of any control plane: " + join(invitation.servers, ", ") + "\n";
+    text +=
+        "It works with the address of any control plane: " + join(invitation.servers, ", ") + "\n";
   if (invitation.earlier_key_void)
     text +=
         "Earlier control-plane join commands no longer work: the certificate key was "
@@ -45,12 +47,12 @@ std::string validity(const Invitation& invitation) {
 void run_join_command(const Globals& globals, const InviteRequest& options) {
   LocalRunner runner(globals);
   const auto invitation = invite_node(options, runner);
-  fmt::print("{}", would_change(runner));
+  print_text(would_change(runner));
   if (globals.output != "text") return print_value(to_json(invitation), globals.output);
   // the line alone goes to stdout, so that it can be piped to the machine that joins
-  fmt::print("{}\n", join_command_line(invitation.words));
+  print_text(fmt::format("{}\n", join_command_line(invitation.words)));
   std::fflush(stdout);
-  fmt::print(stderr, "{}", validity(invitation));
+  print_text(validity(invitation), stderr);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/join/token_commands.h"
 #include "report/tokens.h"
@@ -20,13 +21,13 @@ struct TokenOptions {
 void create(const Globals& globals, const TokenOptions& common, const TokenRequest& options) {
   LocalRunner runner(globals);
   const auto shown = create_tokens(options, common.kubeconfig, runner);
-  fmt::print("{}{}\n", would_change(runner), shown);
+  print_text(fmt::format("{}{}\n", would_change(runner), shown));
 }
 
 void print_all(const std::vector<TokenSecret>& tokens, const Globals& globals, Time now) {
-  if (globals.output == "text") return fmt::print("{}", table(tokens, now));
+  if (globals.output == "text") return print_text(table(tokens, now));
   for (const auto& token : tokens) {
-    if (globals.output == "yaml" && &token != &tokens.front()) fmt::print("---\n");
+    if (globals.output == "yaml" && &token != &tokens.front()) print_text("---\n");
     print_object(to_json(token), globals);
   }
 }
@@ -39,9 +40,10 @@ void list(const Globals& globals, const TokenOptions& common) {
 void remove(const Globals& globals, const TokenOptions& common,
             const std::vector<std::string>& words) {
   LocalRunner runner(globals);
-  delete_tokens(words, common.kubeconfig, runner,
-                [](const std::string& id) { fmt::print("bootstrap token \"{}\" deleted\n", id); });
-  fmt::print("{}", would_change(runner));
+  delete_tokens(words, common.kubeconfig, runner, [](const std::string& id) {
+    print_text(fmt::format("bootstrap token \"{}\" deleted\n", id));
+  });
+  print_text(would_change(runner));
 }
 
 using Common = std::shared_ptr<TokenOptions>;
@@ -80,7 +82,7 @@ void add_delete(CLI::App& token, Session& session, const Common& common) {
 
 void add_generate(CLI::App& token, Session& session) {
   auto* c = token.add_subcommand("generate", "print a random token without creating it");
-  runs(*c, session, [] { fmt::print("{}\n", make_token().bearer()->reveal()); });
+  runs(*c, session, [] { print_text(fmt::format("{}\n", make_token().bearer()->reveal())); });
 }
 
 }  // namespace

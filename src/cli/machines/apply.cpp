@@ -12,6 +12,7 @@
 #include "cli/machines/driver.h"
 #include "cli/output.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "config/json_schema.h"
 #include "machines/addons/sources.h"
 #include "machines/commands/apply/describe.h"
@@ -81,7 +82,7 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
 
 void print_machines(const Globals& globals) {
   LocalRunner runner(globals);
-  fmt::print("{}", describe_own_cluster(runner.ports()));
+  print_data(describe_own_cluster(runner.ports()));
 }
 
 }  // namespace
@@ -123,12 +124,12 @@ void add_apply(CLI::App& command, Session& session) {
 
 void add_print_machines(CLI::App& print, Session& session) {
   runs(*print.add_subcommand("machines-defaults", "print an example file for kcluster apply"),
-       session, [] { fmt::print("{}", find_template("machines-defaults").text); });
+       session, [] { print_data(find_template("machines-defaults").text); });
   runs(*print.add_subcommand("machines", "print this cluster as a file for kcluster apply"),
        session, [&session] { print_machines(session.globals); });
   runs(
       *print.add_subcommand("schema", "print a JSON Schema of the configuration file, for editors"),
-      session, [] { fmt::print("{}\n", configuration_schema().dump(2)); });
+      session, [] { print_data(fmt::format("{}\n", configuration_schema().dump(2))); });
 }
 
 }  // namespace kcluster

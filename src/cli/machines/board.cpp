@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/json_in.h"
+#include "base/text.h"
 #include "cli/terminal.h"
 #include "host/pause.h"
 #include "report/printable.h"
@@ -16,6 +17,11 @@ using Steady = std::chrono::steady_clock;
 
 double seconds_since(Steady::time_point began) {
   return std::chrono::duration<double>(Steady::now() - began).count();
+}
+
+/// Further lines are indented, so that none passes for another machine's.
+std::string line_of(const std::string& machine, const std::string& words) {
+  return machine + ": " + join(split(words, '\n'), "\n  ") + "\n";
 }
 
 }  // namespace
@@ -35,7 +41,7 @@ void Board::tick(const std::stop_token& stop) {
 void Board::draw(const std::string& above) {
   clear_live_line();
   const auto size = terminal_size(stderr);
-  auto screen = (drawn_ > 0 ? fmt::format("\033[{}A\r\033[J", drawn_) : "") + above;
+  auto screen = (drawn_ > 0 ? fmt::format("\033[{}A\r\033[J", drawn_) : "") + printable(above);
   drawn_ = 0;
   std::size_t width = 0;
   for (const auto& entry : lines_) width = std::max(width, entry.first.size());
@@ -51,15 +57,15 @@ void Board::draw(const std::string& above) {
 }
 
 void Board::update(const std::string& machine, const Json& event) {
-  const auto kind = string_in(event, "/event"), subject = printable(string_in(event, "/subject")),
-             text = printable(string_in(event, "/text"));
+  const auto kind = string_in(event, "/event"), subject = string_in(event, "/subject"),
+             text = string_in(event, "/text");
   const auto print = [&](const std::string& words) {
-    if (progress_ == Progress::lines) fmt::print(stderr, "{}: {}\n", machine, words);
+    if (progress_ == Progress::lines) print_text(line_of(machine, words), stderr);
   };
   if (kind == "warning" || kind == "notice") {
     const auto words =
         (kind == "warning" ? "warning: " : "") + subject + (subject.empty() ? "" : ": ") + text;
-    return progress_ == Progress::live ? draw(machine + ": " + words + "\n") : print(words);
+    return progress_ == Progress::live ? draw(line_of(machine, words)) : print(words);
   }
   if (kind != "began" && kind != "ended" && kind != "failed") return;
   auto& line = lines_[machine];
@@ -81,7 +87,7 @@ void Board::show(const std::string& machine, Json event) {
   const std::lock_guard held(lock_);
   update(machine, event);
   event["machine"] = machine;
-  if (progress_ == Progress::json) fmt::print(stderr, "{}\n", json_text(event));
+  if (progress_ == Progress::json) print_text(json_text(event) + "\n", stderr);
 }
 
 void Board::close() {

@@ -70,4 +70,14 @@ TEST_CASE("many small items and bytes leave no lines in a pipe") {
             .empty());
 }
 
+TEST_CASE("no warning and no wait sends a command to the terminal") {
+  const std::string text = "a\033]0;b\007\302\2332J\233c\r\342\200\256d \303\274";
+  for (const auto progress : {Progress::lines, Progress::live})
+    CHECK(shown(progress, {{Event::Kind::warning, "", text}}) == "warning: a]0;b2J?cd \303\274\n");
+  CHECK_THAT(shown(Progress::live, {{Event::Kind::waiting, "pod", text}}),
+             Catch::EndsWith("pod: a]0;b2J?cd \303\274"));
+  CHECK_THAT(shown(Progress::json, {{Event::Kind::warning, "", text}}),
+             !Catch::Contains("\302\233"));
+}
+
 }  // namespace kcluster
