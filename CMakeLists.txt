@@ -84,6 +84,7 @@ fuzzer(snapshot_file snapshot)
 fuzzer(archive_file archive)
 fuzzer(bundle_file bundle)
 fuzzer(serving_request phases)
+fuzzer(parsers machines)
 
 add_executable(kcluster src/cli/main.cpp)
 target_link_libraries(kcluster PRIVATE cli settings)

@@ -14,11 +14,13 @@ TEST_CASE("what an upgrade would refuse is corrected first") {
 
 TEST_CASE("each kind of drift has a command that goes back to the configuration") {
   const auto config = init_defaults();
-  const auto [kind, subject, command] = GENERATE(table<std::string, std::string, std::string>(
-      {{"manifest", "/m/a.yaml", "kcluster upgrade node --reset-manual-changes"},
-       {"kubelet", "/var/lib/kubelet/config.yaml", "kcluster upgrade node"},
-       {"certificate", "/etc/kubernetes/pki/apiserver.crt", "kcluster init phase certs apiserver"},
-       {"object", "ConfigMap kube-proxy", "kubectl -n kube-system edit cm kubeadm-config"}}));
+  const auto [kind, subject, command] =
+      GENERATE(Catch::Generators::table<std::string, std::string, std::string>(
+          {{"manifest", "/m/a.yaml", "kcluster upgrade node --reset-manual-changes"},
+           {"kubelet", "/var/lib/kubelet/config.yaml", "kcluster upgrade node"},
+           {"certificate", "/etc/kubernetes/pki/apiserver.crt",
+            "kcluster init phase certs apiserver"},
+           {"object", "ConfigMap kube-proxy", "kubectl -n kube-system edit cm kubeadm-config"}}));
   const std::vector<Drift> drifts{{kind, subject, "x\n"}};
   CHECK_THAT(drift_remedy(drifts, config), Catch::Contains(command));
 }

@@ -44,7 +44,7 @@ TEST_CASE("several control planes get the API balancer, unless the file has an e
 }
 
 TEST_CASE("a fault in a file of machines is one finding with its line") {
-  const auto [line, says] = GENERATE(table<std::string, std::string>(
+  const auto [line, says] = GENERATE(Catch::Generators::table<std::string, std::string>(
       {{"- {name: w, address: 10.0.0.3, role: worker}",
         ":11: machines[2].name: w is already used in line 9"},
        {"- {name: x, address: 10.0.0.1, role: worker}", "10.0.0.1 is already used in line 10"},

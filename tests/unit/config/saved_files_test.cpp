@@ -43,7 +43,7 @@ TEST_CASE("lines may end with a carriage return alone") {
 
 TEST_CASE("what copying from a web page put into a file is named, with its line") {
   const std::string begin(kText);
-  const auto [line, words] = GENERATE(table<std::string, std::string>(
+  const auto [line, words] = GENERATE(Catch::Generators::table<std::string, std::string>(
       {{"```\n", "a code fence"},
        {"networking:\n\tpodSubnet: 10.244.0.0/16\n", "a tab"},
        {"networking:\n\xc2\xa0\xc2\xa0podSubnet: 10.244.0.0/16\n", "no-break space"}}));

@@ -28,13 +28,13 @@ TEST_CASE("a flag that is set again keeps its place, and --unset removes it") {
 }
 
 TEST_CASE("a bad --set is refused with its cause") {
-  const auto [assignment, says] =
-      GENERATE(table<std::string, std::string>({{"kubelet.maxPods", "KEY=VALUE"},
-                                                {"kubelet.maxpod=1", "unknown key \"maxpod\""},
-                                                {"kubelet.maxPods=", "needs a value"},
-                                                {"clusterName.x=1", "has no key"},
-                                                {"apiServer.extraVolumes.a=/b", "takes a mapping"},
-                                                {"kubelet=1", "takes a mapping"}}));
+  const auto [assignment, says] = GENERATE(Catch::Generators::table<std::string, std::string>(
+      {{"kubelet.maxPods", "KEY=VALUE"},
+       {"kubelet.maxpod=1", "unknown key \"maxpod\""},
+       {"kubelet.maxPods=", "needs a value"},
+       {"clusterName.x=1", "has no key"},
+       {"apiServer.extraVolumes.a=/b", "takes a mapping"},
+       {"kubelet=1", "takes a mapping"}}));
   Json settings;
   CHECK_THROWS_WITH(set_setting(settings, assignment), Catch::Contains(says));
 }

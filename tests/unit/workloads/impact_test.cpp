@@ -70,7 +70,7 @@ TEST_CASE_METHOD(Forecasting, "a single replica is named by its Deployment") {
 }
 
 TEST_CASE("a pod that fits nowhere else is named with the reason") {
-  const auto [more, reason] = GENERATE(table<const char*, const char*>(
+  const auto [more, reason] = GENERATE(Catch::Generators::table<const char*, const char*>(
       {{R"({"spec": {"nodeSelector": {"kubernetes.io/hostname": "w1"}}})", "no other node accepts"},
        {R"({"spec": {"affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {
           "nodeSelectorTerms": [{"matchExpressions": [
@@ -157,7 +157,7 @@ TEST_CASE_METHOD(Forecasting, "a webhook for nodes is refused only if its pod ha
 }
 
 TEST_CASE("a policy that refuses a replacement is an error, a quota or an invalid copy is not") {
-  const auto [status, message, refused] = GENERATE(table<int, const char*, bool>(
+  const auto [status, message, refused] = GENERATE(Catch::Generators::table<int, const char*, bool>(
       {{403, "violates PodSecurity \"restricted:latest\"", true},
        {422, "ValidatingAdmissionPolicy 'limits' denied request", true},
        {400, "admission webhook \"gate\" denied the request", true},
