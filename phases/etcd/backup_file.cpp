@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
@@ -24,6 +26,15 @@ void require_small_files(const ArchiveSeen& archive) {
     throw Error(fmt::format("beside its snapshot, the archive has more than {} MiB of files",
                             archive::largest_files >> 20),
                 "use another backup, or extract snapshot.db with tar and specify that");
+}
+
+/// Whoever empties a prefix can put an object in its place, which the user then has not named.
+void require_named_object(const std::string& url) {
+  constexpr const char* kEndings[] = {".db",   ".tar",      ".gz",     ".tgz",
+                                      ".snap", ".snapshot", ".sealed", ".age"};
+  if (std::ranges::any_of(kEndings, [&](const char* each) { return url.ends_with(each); })) return;
+  throw Error(url + " is not a prefix with encrypted backups, but one object that is not encrypted",
+              "if you trust it, download it, and specify the local file", Exit::usage);
 }
 
 }  // namespace
@@ -55,7 +66,9 @@ bool BackupFile::open_newest(const BackupChoice& choice, Runner& runner, const A
     if (!each.name.empty()) tell(ports.tell, {Event::Kind::notice, "backup", name_});
     auto file = store.open(each);
     try {
-      if (only_encrypted && !each.name.empty() && !sealed_kind(*file))
+      const bool is_suspect = only_encrypted && !sealed_kind(*file);
+      if (is_suspect && each.name.empty()) require_named_object(name_);
+      if (is_suspect && !each.name.empty())
         throw Error(name_ + " has the name of an encrypted backup, but it is not encrypted",
                     "find out who wrote it; to use it anyway, specify that file");
       open(std::move(file), choice, runner, pace);

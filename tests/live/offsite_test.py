@@ -136,6 +136,15 @@ class AnyStore:
         listed = self.result("backups", self.location)["backups"]
         self.assertEqual([each["file"] for each in listed if each["encrypted"]], [chosen])
 
+    def test_with_a_key_a_plain_object_in_the_place_of_the_prefix_is_refused_and_a_named_one_opens(self):
+        self.back_up()
+        plain = self.kcluster("decrypt", self.location, "--key-file=/key", "--to=-").stdout
+        for name in ("emptied", "old.tar"):
+            self.store.write(f"{self.prefix}/{name}", plain)
+        self.assert_fails(["verify", f"{self.location}/emptied", "--key-file=/key"], "not encrypted", 3)
+        named = self.kcluster("verify", f"{self.location}/old.tar", "--key-file=/key")
+        self.assertEqual((named.returncode, "the key was not used" in named.stderr), (0, True), named.stderr)
+
     def test_retention_touches_only_this_clusters_backups(self):
         first = self.back_up()
         ancient = "kcluster-20200102T000000Z" + first[len("kcluster-20200102T000000Z") :]
