@@ -28,8 +28,7 @@ std::vector<std::string> MachinesReader::items_of(const std::string& pointer) co
 
 std::string MachinesReader::beside_file(const std::string& path) const {
   if (path.starts_with('~')) return path;
-  return std::filesystem::absolute(std::filesystem::path(faults_.source()).parent_path() / path)
-      .lexically_normal();
+  return (std::filesystem::absolute(faults_.source()).parent_path() / path).lexically_normal();
 }
 
 std::string MachinesReader::local_file(const std::string& pointer) const {

@@ -46,6 +46,8 @@ ManifestSource parse_manifest_source(const std::string& word,
                                      const std::filesystem::path& directory) {
   const auto mark = word.rfind(kChecksumMark);
   ManifestSource source{word.substr(0, mark), ""};
+  if (source.location.empty())
+    throw Error("a manifest has no name", "use a path or an https URL", Exit::usage);
   if (source.location.find(kSchemeEnd) != std::string::npos)
     check_url(source);
   else
