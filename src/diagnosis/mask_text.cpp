@@ -41,13 +41,12 @@ struct OpenValue {
   std::optional<std::size_t> indent;  ///< of the key of a block in YAML
 };
 
-/// What stands before a value and opens it: ", ', three of them as in TOML, or \" as in JSON that
-/// is itself in a string. "": it is not quoted.
-std::string_view opening_quote(std::string_view before) {
-  for (const std::string_view quote : {R"(""")", "'''", R"(\")"})
-    if (before.ends_with(quote)) return quote;
-  if (before.ends_with(R"("")") || before.ends_with("''")) return {};  // an empty value
-  return before.ends_with('"') ? "\"" : before.ends_with('\'') ? "'" : "";
+/// What opens a value: ", ', three of them as in TOML, or \" as in JSON that is itself in a string.
+/// "": it is not quoted.
+std::string_view opening_quote(std::string_view start) {
+  for (const std::string_view quote : {R"(""")", "'''", R"(\")", "\"", "'"})
+    if (start.starts_with(quote)) return quote;
+  return {};
 }
 
 /// npos: it does not close in this line.
@@ -73,6 +72,8 @@ bool opens_block(std::string_view value) {
 
 /// Whether the name that begins there is the key of a setting, whose value is the rest of the line.
 bool is_key_of_line(std::string_view line, std::size_t name_begin) {
+  constexpr std::size_t kWidestMargin = 200;
+  if (name_begin > kWidestMargin) return false;
   auto before = trim(line.substr(0, name_begin));
   if (before.ends_with('.')) before = before.substr(0, before.find_last_of(" \t") + 1);  // db.password
   before = trim(before);
@@ -83,15 +84,16 @@ bool is_key_of_line(std::string_view line, std::size_t name_begin) {
 /// Where the value that begins there ends. `name` and `begin` are places in the line.
 std::size_t value_end(std::string_view line, std::size_t name, std::size_t begin, OpenValue& open) {
   const auto before = line.substr(0, begin);
-  // Blanks may follow the opening quote, and value_begin() has passed them.
-  const auto quote = opening_quote(before.substr(0, before.find_last_not_of(" \t") + 1));
+  // value_begin() has passed all blanks and quotes, also those within the value.
+  const auto passed = trim(before.substr(before.find_last_not_of(" \t\"'\\") + 1));
+  const auto quote = opening_quote(passed);
   const bool is_key = is_key_of_line(line, before.substr(0, name).ends_with('"') ? name - 1 : name);
   if (!quote.empty()) {
+    if (passed.substr(quote.size()).starts_with(quote)) return begin;  // it is empty
     const auto end = closing_quote(line, begin, quote);
     if (end == line.npos && is_key) open.quote = quote;
     return std::min(end, line.size());
   }
-  if (before.ends_with('"') || before.ends_with('\'')) return begin;
   if (is_key && opens_block(line.substr(begin))) {
     open.indent = line.find_first_not_of(" \t-");
     return begin;

@@ -35,6 +35,7 @@ const Planted planted[] = {
     {"{\"token\":\"a \\\" hunter2\",\"x\":1}", "hunter2"},
     {"msg=\"{\\\"token\\\":\\\"a hunter2\\\"}\"", "hunter2"},
     {"password = \" hunter2\"", "hunter2"},
+    {"password = \"'a' hunter2\"", "hunter2"},
     {"db.password=one,two hunter2", "hunter2"},
     {"export API_TOKEN=a;hunter2", "hunter2"},
     {"  - password: two hunter2\r", "hunter2"},
