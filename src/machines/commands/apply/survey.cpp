@@ -76,7 +76,9 @@ void list_removable_members(const MachinesFile& file, Remote& leader, Survey& su
   if (file.config.cluster.external_etcd ||
       (unlisted_nodes(file, survey).empty() && std::ranges::none_of(survey.machines, is_replaced)))
     return;
-  const auto listed = leader.query(node_command::etcd_members());
+  // Without this list no member can be removed either.
+  const auto listed =
+      attempt([&] { return leader.query(node_command::etcd_members()); }).value.value_or(Json());
   for (const auto& member : list_in(listed, "/members"))
     survey.listed_members.push_back({string_in(member, "/name"), member.at("peerURLs")});
 }
