@@ -14,7 +14,7 @@ from live.clusters import own_lab
 from live.internet import Internet
 from live.protected_site import FROM_FILE, ProtectedSite
 from live.ssh_site import VIRTUAL_IP
-from live.strike import at_action, at_phase, strike
+from live.strike import at_action, at_phase, kill_at, strike
 from servers import registry
 
 IMAGE = f"registry.k8s.io/etcd:{ETCD_STEP}-0"
@@ -41,10 +41,6 @@ class UpgradeOfThree(Applying):
     def assert_members_run(self, version):
         members = result(self.first, "etcd", "status")["etcd"]["members"]
         self.assertEqual([each["version"] for each in members], [version] * 3)
-
-    def assert_killed(self, argv, moment):
-        struck = strike(self.site.laptop, argv, moment)
-        self.assertTrue(struck.killed, struck.words)
 
     @contextmanager
     def offline(self):
@@ -93,7 +89,7 @@ class UpgradeOfThree(Applying):
             with self.offline():  # all was fetched before the first node changed
                 steps = [line.partition(": ")[2] for line in self.site.apply("--dry-run") if "etcd" in line]
                 self.assertEqual(steps, ["finish the upgrade of etcd", STEP, STEP])
-                self.assert_killed(EVENTS, at_phase("control-plane/swap"))
+                kill_at(self.site.laptop, EVENTS, at_phase("control-plane/swap"))
                 self.site.apply()
         self.assert_ready()
         self.assert_members_run(ETCD_OF[CURRENT])
@@ -107,7 +103,7 @@ class UpgradeOfThree(Applying):
         rollback, data = ["upgrade", "rollback", *FROM_FILE, "--yes"], self.site.data()
         self.site.version = PREVIOUS
         self.site.write()
-        self.assert_killed(["kcluster", *rollback, "--progress=json"], at_action("roll the control plane back"))
+        kill_at(self.site.laptop, ["kcluster", *rollback, "--progress=json"], at_action("roll the control plane back"))
         self.site.drive(*rollback)
         self.site.await_health()
         self.assert_ready(PREVIOUS)

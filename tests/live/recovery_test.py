@@ -18,7 +18,7 @@ from live.changes import kcluster, result, sh
 from live.clusters import own_lab
 from live.protected_site import FROM_FILE, PREFIX, RESTORE, ProtectedSite
 from live.ssh_site import APPLY, FILE, VIRTUAL_IP
-from live.strike import at_action, strike
+from live.strike import at_action, kill_at
 
 WORKERS = ("cka-worker1", "cka-worker2")
 TIMER = "systemctl start kcluster-etcd-backup || { journalctl -u kcluster-etcd-backup -n 30 >&2; false; }"
@@ -55,8 +55,7 @@ class Recovering(unittest.TestCase):
     def restore_killed_at(self, actions, *flags):
         self.site.write()
         for action in actions:
-            struck = strike(self.site.laptop, ["kcluster", *RESTORE, *flags, "--progress=json"], at_action(action))
-            self.assertTrue(struck.killed, (action, struck.words))
+            kill_at(self.site.laptop, ["kcluster", *RESTORE, *flags, "--progress=json"], at_action(action))
 
     def assert_whole(self):
         """Exactly the machines of the file, each with its role, and nothing left to do."""

@@ -65,6 +65,13 @@ def strike(node: Node, argv: Sequence[str], moment: Moment, how: int = signal.SI
         return _end(program, struck, out)
 
 
+def kill_at(node: Node, argv: Sequence[str], moment: Moment) -> None:
+    """Fails unless that moment comes, and the program dies of the signal."""
+    struck = strike(node, argv, moment)
+    if not struck.killed:
+        raise AssertionError(f"{' '.join(argv)} ended with {struck.code} before its kill: {struck.words}")
+
+
 def cut_session(node: Node, argv: Sequence[str], moment: Moment) -> Struck:
     """As when a terminal goes away: SIGHUP at that moment, and nobody reads what comes after."""
     with tempfile.TemporaryFile() as out:

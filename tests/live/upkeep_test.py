@@ -21,7 +21,7 @@ from live.clusters import own_lab
 from live.ended import count_of_ended, end_kubelet, kubelet_is_well, make_short_lived
 from live.protected_site import FROM_FILE, ProtectedSite
 from live.ssh_site import VIRTUAL_IP
-from live.strike import at_action, at_phase, strike
+from live.strike import at_action, at_phase, kill_at, strike
 
 WORKER = "cka-worker1"
 REBOOT = ["reboot", *FROM_FILE, "--yes"]
@@ -42,8 +42,7 @@ class Upkeep(unittest.TestCase):
 
     def killed_at(self, action, *words):
         self.site.write()
-        struck = strike(self.site.laptop, ["kcluster", *words, "--progress=json"], at_action(action))
-        self.assertTrue(struck.killed, struck.words)
+        kill_at(self.site.laptop, ["kcluster", *words, "--progress=json"], at_action(action))
 
     def assert_all_differ(self, before, after):
         self.assertEqual([old == new for old, new in zip(before, after, strict=True)], [False] * len(before))
