@@ -26,18 +26,18 @@ def digests(preset: str, root: Path = REPOSITORY) -> set[str]:
     }
 
 
-def note(preset: str) -> None:
+def note(preset: str, root: Path = REPOSITORY) -> None:
     if file := _note_file(preset):
         file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text("\n".join(digests(preset)))
+        file.write_text("\n".join(digests(preset, root)))
 
 
-def is_warm(preset: str) -> bool:
+def is_warm(preset: str, root: Path = REPOSITORY) -> bool:
     """True if at least half of its units are as they were when this machine last built it."""
     file = _note_file(preset)
     if not file or not file.exists():
         return False
-    if subprocess.run(["cmake", "--preset", preset], cwd=REPOSITORY, capture_output=True).returncode:
+    if subprocess.run(["cmake", "--preset", preset], cwd=root, capture_output=True).returncode:
         return True  # its build will report the error
-    units = digests(preset)
+    units = digests(preset, root)
     return 2 * len(units.intersection(file.read_text().split())) >= len(units)
