@@ -40,12 +40,12 @@ class Cluster:
                 raise LabError(f"{KCLUSTER} is not built", "scripts/lab up")
             node.push(KCLUSTER, "/usr/bin/kcluster", "0755")
 
-    def init(self, version: str = KUBERNETES, config: Path | None = None) -> int:
+    def init(self, version: str = KUBERNETES, config: Path | None = None, *options: str) -> int:
         """Makes the first control plane, its words on this terminal. Gives its exit code."""
         self.equip(self.control)
         wishes = configured(self.control, version, config, self.endpoint)
         self.control.push(wishes, _TARGET)
-        code = self.control.attach(self.init_command())
+        code = self.control.attach([*self.init_command(), *options])
         if code == 0:
             self.control.exec(["mkdir", "-p", "/root/.kube"]).check()
             link = ["ln", "-sfn", "/etc/kubernetes/admin.conf", "/root/.kube/config"]

@@ -49,7 +49,8 @@ def up(chosen: Namespace) -> int:
     say("the nodes share this machine's clock and cgroups; warnings about those, or the runtime's age, do no harm here")
     say(f"{' '.join(cluster.init_command())}")
     with activity(f"{chosen.tool} init"):
-        code = cluster.init(version, Path(chosen.config) if chosen.config else None)
+        # Its token is deleted at the end, so its join command would not work.
+        code = cluster.init(version, Path(chosen.config) if chosen.config else None, "--skip-token-print")
     if code:
         raise LabError(f"{chosen.tool} init: exit {code}", f"{_typed(lab)} node exec {CONTROL}")
     _add_control_planes(cluster, control_planes[1:])
