@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "config/syntax.h"
 #include "host/await.h"
+#include "kube/readiness.h"
 #include "kube/suspended_webhooks.h"
 #include "kube/webhooks.h"
 
@@ -50,6 +51,18 @@ void change_webhooks(Client& api, const std::function<void(Json& webhook)>& chan
   });
 }
 
+/// The node controller removes it some seconds after the node is ready. If a webhook refused that,
+/// the node's pods would be evicted.
+std::optional<std::string> stale_taint(const Client& api) {
+  for (const auto& node : api.list("/api/v1/nodes"))
+    for (const auto& taint : list_in(node, "/spec/taints"))
+      if (const auto key = string_in(taint, "/key");
+          readiness(node).ready &&
+          (key == "node.kubernetes.io/not-ready" || key == "node.kubernetes.io/unreachable"))
+        return string_in(node, "/metadata/name") + " is ready and still has the taint " + key;
+  return std::nullopt;
+}
+
 }  // namespace
 
 void suspend_webhooks(SuspendedFor scope, Client& api, const Tell& sink) {
@@ -61,9 +74,9 @@ void suspend_webhooks(SuspendedFor scope, Client& api, const Tell& sink) {
 void resume_webhooks(Client& api, const Clock& clock, const Tell& sink) {
   const auto missing = [&]() -> std::optional<std::string> {
     const auto dead = dead_webhooks(api);
-    return dead.empty() ? std::nullopt : std::optional(dead.front().what());
+    return dead.empty() ? stale_taint(api) : std::optional(dead.front().what());
   };
-  const auto why = try_await(clock, "the webhooks' pods", kWebhookStart, missing);
+  const auto why = try_await(clock, "the webhooks' pods and their nodes", kWebhookStart, missing);
   change_webhooks(api, resume_webhook);
   if (why) tell(sink, {Event::Kind::warning, "", "the webhooks are in force again, but: " + *why});
 }

@@ -20,7 +20,8 @@ enum class SuspendedFor {
 
 void suspend_webhooks(SuspendedFor scope, Client& api, const Tell& sink);
 
-/// Gives their pods some time to start, and then puts them into force, whether they run or not.
+/// Gives their pods some time to start and new nodes to lose their taints, and then puts them into
+/// force, whether they run or not.
 void resume_webhooks(Client& api, const Clock& clock, const Tell& sink);
 
 }  // namespace kcluster

@@ -11,6 +11,11 @@ class Leftovers(FleetTest):
     def reports(self, on):
         return [self.fleet.run(command, on=on).out for command in ("status", "doctor")]
 
+    def suspend_webhook(self):
+        webhook = {"name": "policy.example.com", "matchConditions": [{"name": "kcluster.dev/restore"}]}
+        configuration = {"metadata": {"name": "policy"}, "webhooks": [webhook]}
+        self.fleet.api(f"{ADMISSION}/validatingwebhookconfigurations", "POST", configuration)
+
     def test_a_dead_agents_files_are_named_and_then_removed(self):
         self.fleet.write("c2", f"{SPOOL}/backup", "keys")
         for report in (*self.reports("c2"), *self.reports("laptop")):
@@ -23,15 +28,18 @@ class Leftovers(FleetTest):
                 self.assertIsNone(self.fleet.read("c2", f"{SPOOL}/backup"))
 
     def test_suspended_webhooks_degrade_the_cluster_until_apply_resumes_them(self):
-        webhook = {"name": "policy.example.com", "matchConditions": [{"name": "kcluster.dev/restore"}]}
-        configuration = {"metadata": {"name": "policy"}, "webhooks": [webhook]}
-        self.fleet.api(f"{ADMISSION}/validatingwebhookconfigurations", "POST", configuration)
+        self.suspend_webhook()
         for report in (*self.reports("c1"), self.reports("laptop")[0]):
             self.assertIn("suspended the webhooks of policy", " ".join(report.split()))
         self.assertIn("cluster health: degraded", self.reports("c1")[0])
         self.fleet.run(*APPLY).check()
         for report in self.reports("c1"):
             self.assertNotIn("suspended", report)
+
+    def test_webhooks_are_resumed_only_after_a_wait_for_a_ready_node_to_lose_its_taint(self):
+        self.suspend_webhook()
+        self.fleet.report("w1", {"spec": {"taints": [{"key": "node.kubernetes.io/not-ready", "effect": "NoExecute"}]}})
+        self.assertRegex(self.fleet.run(*APPLY).check().out, "timed out .* w1 is ready and still has the taint")
 
     def test_only_a_real_restore_starts_the_workloads_that_a_rehearsal_held(self):
         bindings = f"{ADMISSION}/validatingadmissionpolicybindings"
