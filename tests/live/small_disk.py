@@ -35,7 +35,7 @@ class SmallDisk:
 
         def fill(event: Event) -> bool:
             told.append(event["event"] if event["event"] == "amount" else event["subject"])
-            if told[-1] == "amount" and work in told and told.count("amount") == 1:
+            if told[-1] == "amount" and work in told and told[told.index(work):].count("amount") == 1:
                 self._sh(f"! dd if=/dev/zero of={FILLER} bs=1M")
             return False
 
