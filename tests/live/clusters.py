@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import os
 import unittest
 
@@ -21,6 +22,7 @@ def own_lab(test: Test, name: str) -> Lab:
     lab = Lab(name)
     lab.down()
     test.addClassCleanup(lab.down)
+    atexit.register(lab.down)  # no cleanup of a class runs if its setUpClass is interrupted
     return lab
 
 
