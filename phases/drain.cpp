@@ -15,6 +15,7 @@
 #include "kube/eviction.h"
 #include "kube/refusal.h"
 #include "kubernetes/maintenance.h"
+#include "kubernetes/readiness.h"
 #include "workloads/endpoints.h"
 #include "workloads/redundancy.h"
 #include "workloads/survey.h"
@@ -37,9 +38,7 @@ std::string uid_of(const Json& pod) { return string_in(pod, "/metadata/uid"); }
 
 /// Whether the cluster has given up waiting for a word of the node's kubelet.
 bool silent(const std::string& node, const Client& api) {
-  const auto live = api.get(node_path(node));
-  const auto* ready = live ? of_type(list_in(*live, "/status/conditions"), "Ready") : nullptr;
-  return ready && string_in(*ready, "/status") == "Unknown";
+  return readiness(api.get(node_path(node)).value_or(Json())).unknown;
 }
 
 std::vector<Json> due_pods(const std::string& node, const Client& api) {

@@ -4,9 +4,9 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "host/rfc3339.h"
-#include "kube/readiness.h"
 #include "kube/webhooks.h"
 #include "kubernetes/names.h"
+#include "kubernetes/readiness.h"
 #include "phases/certs/recover_kubelet.h"
 
 namespace kcluster {

@@ -6,7 +6,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/eviction.h"
-#include "kube/readiness.h"
+#include "kubernetes/readiness.h"
 #include "workloads/redundancy.h"
 
 namespace kcluster {

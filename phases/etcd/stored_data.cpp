@@ -8,6 +8,7 @@
 #include "snapshot/resources.h"
 #include "snapshot/stored_object.h"
 #include "snapshot/verify.h"
+#include "status/leftovers.h"
 
 namespace kcluster {
 namespace {
@@ -38,6 +39,9 @@ void add_stored_object(std::string_view key, std::string_view value, StoredData&
   if (is_built_in(prefix, "/validatingwebhookconfigurations/") ||
       is_built_in(prefix, "/mutatingwebhookconfigurations/"))
     data.webhooks.insert(name);
+  if (is_built_in(prefix, "/validatingadmissionpolicybindings/") &&
+      name == Path(kRehearsalBinding).filename())
+    data.holds_workloads = true;
   if (is_built_in(prefix, "/configmaps/") && needs_whole_value(key))
     data.config_maps[settings_map_name(key)] = value;
   if (!is_built_in(prefix, "/pods/")) return;

@@ -19,6 +19,7 @@ struct StoredData {
   std::set<std::string> webhooks = {};                    ///< the names of their configurations
   /// The stored form of the ConfigMaps in which kubeadm and kcluster keep the cluster's settings.
   std::map<std::string, std::string> config_maps = {};
+  bool holds_workloads = false;  ///< it has the admission policy of a rehearsal
 
   /// "" if there is none, or if it is encrypted.
   std::string setting(const std::string& config_map, const std::string& key) const;

@@ -6,8 +6,8 @@
 #include "base/json_in.h"
 #include "host/rfc3339.h"
 #include "kube/pause_pod.h"
-#include "kube/readiness.h"
 #include "kube/refusal.h"
+#include "kubernetes/readiness.h"
 #include "status/pod_network.h"
 
 namespace kcluster {

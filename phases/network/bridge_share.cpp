@@ -3,8 +3,8 @@
 #include "base/json_in.h"
 #include "config/pod_network.h"
 #include "kube/objects.h"
-#include "kube/readiness.h"
 #include "kubernetes/names.h"
+#include "kubernetes/readiness.h"
 #include "phases/network/bridge.h"
 #include "plan/machines/differences.h"
 

@@ -6,7 +6,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "host/await.h"
-#include "kube/readiness.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {

@@ -10,9 +10,9 @@
 #include "config/settings.h"
 #include "host/rfc3339.h"
 #include "kube/objects.h"
-#include "kube/readiness.h"
 #include "kubernetes/names.h"
 #include "kubernetes/nodes.h"
+#include "kubernetes/readiness.h"
 #include "plan/images.h"
 
 namespace kcluster {

@@ -8,9 +8,9 @@
 #include "base/text.h"
 #include "config/syntax.h"
 #include "host/await.h"
-#include "kube/readiness.h"
 #include "kube/suspended_webhooks.h"
 #include "kube/webhooks.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {

@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "host/files.h"
+#include "host/mounts.h"
 
 namespace kcluster {
 namespace {
@@ -109,8 +110,7 @@ void require_only_paths(const FileBytes& tar, const std::string& source,
   reader.for_each([&](archive_entry* entry, const std::string& name) {
     const auto path = (Path("/") / name).lexically_normal();
     const auto is_below = [&](const std::string& asked) {
-      const auto rest = path.lexically_relative(Path(asked).lexically_normal());
-      return !rest.empty() && *rest.begin() != "..";
+      return lies_in(path, (Path(asked) / "").lexically_normal().parent_path());
     };
     const auto kind = archive_entry_filetype(entry);
     if ((kind == AE_IFREG || kind == AE_IFDIR) && archive_entry_hardlink(entry) == nullptr &&

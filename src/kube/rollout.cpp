@@ -8,7 +8,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
-#include "kube/readiness.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {
@@ -123,9 +123,7 @@ bool has_no_working_node(const Json& pod, const Client& api) {
     const auto* scheduled = of_type(list_in(pod, "/status/conditions"), "PodScheduled");
     return scheduled && string_in(*scheduled, "/reason") == "Unschedulable";
   }
-  const auto found = api.get("/api/v1/nodes/" + node).value_or(Json());
-  const auto* ready = of_type(list_in(found, "/status/conditions"), "Ready");
-  return ready && string_in(*ready, "/status") == "Unknown";
+  return readiness(api.get("/api/v1/nodes/" + node).value_or(Json())).unknown;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "base/json_in.h"
 #include "config/syntax.h"
 #include "host/rfc3339.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {
@@ -28,8 +29,7 @@ std::optional<SeenNode> observe_cluster_node(const std::string& name, const Clie
   const auto node = api.get(std::string(kNodes) + "/" + name);
   if (!node) return std::nullopt;
   SeenNode seen;
-  const auto* ready = of_type(list_in(*node, "/status/conditions"), "Ready");
-  seen.ready = ready && string_in(*ready, "/status") == "True";
+  seen.ready = readiness(*node).ready;
   seen.cordoned = value_in(*node, "/spec/unschedulable") == true;
   seen.kubelet_version = string_in(*node, "/status/nodeInfo/kubeletVersion");
   for (const auto& address : list_in(*node, "/status/addresses"))

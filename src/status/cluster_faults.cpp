@@ -8,8 +8,8 @@
 #include "base/parallel.h"
 #include "base/shell.h"
 #include "base/text.h"
-#include "kube/readiness.h"
 #include "kube/rollout.h"
+#include "kubernetes/readiness.h"
 #include "status/pod_network.h"
 
 namespace kcluster {

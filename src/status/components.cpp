@@ -6,9 +6,9 @@
 #include "base/json_in.h"
 #include "base/timed_out.h"
 #include "host/rfc3339.h"
-#include "kube/readiness.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/readiness.h"
 #include "status/health_probes.h"
 #include "status/time_left.h"
 

@@ -49,7 +49,7 @@ std::vector<CommentedRule> abandoned_rules(const Files& files, const System& sys
   return rules;
 }
 
-/// Of "agent-RANDOM-PID". Releases up to 0.2.0 did not name the process.
+/// Of "agent-RANDOM-PID". Earlier releases did not name the process.
 bool has_running_agent(const std::string& name, const Files& files) {
   using namespace std::string_view_literals;
   const auto parts = split(name, '-');
@@ -77,6 +77,25 @@ std::vector<std::string> abandoned_directories(const Files& files) {
   return found;
 }
 
+struct Leftovers {
+  std::vector<CommentedRule> rules;
+  std::vector<std::string> directories;
+
+  Leftovers(const Files& files, const System& system, Time now)
+      : rules(abandoned_rules(files, system, now)), directories(abandoned_directories(files)) {}
+
+  std::vector<std::string> names() const {
+    auto all = directories;
+    for (const auto& rule : rules) all.push_back("the firewall rule \"" + rule.text + "\"");
+    return all;
+  }
+};
+
+void report_leftover(Event::Kind kind, const std::string& verb, const std::string& name,
+                     const Tell& sink) {
+  tell(sink, {kind, "cleanup", verb + " " + name + ", which an interrupted command has left"});
+}
+
 }  // namespace
 
 Path agent_directory(const Path& parent, long pid) {
@@ -99,20 +118,35 @@ std::vector<Finding> node_leftovers(const Files& files, const System& system, Ti
   return found;
 }
 
-void remove_leftovers(Files& files, System& system, Time now) {
-  for (const auto& rule : abandoned_rules(files, system, now))
-    attempt([&] { return system.run(rule.deletion()); });
-  for (const auto& path : abandoned_directories(files))
-    attempt([&] { return files.remove_tree(path), true; });
+void remove_leftovers(Files& files, System& system, Time now, const Tell& sink) {
+  const Leftovers found(files, system, now);
+  if (found.names().empty()) return;
+  for (const auto& rule : found.rules) attempt([&] { return system.run(rule.deletion()); });
+  for (const auto& path : found.directories) attempt([&] { return files.remove_tree(path), true; });
+  const auto left = Leftovers(files, system, now).names();
+  for (const auto& name : found.names())
+    if (std::ranges::count(left, name) > 0)
+      report_leftover(Event::Kind::warning, "cannot remove", name, sink);
+    else
+      report_leftover(Event::Kind::notice, "removed", name, sink);
+}
+
+void announce_leftovers(const Files& files, const System& system, Time now, const Tell& sink) {
+  for (const auto& name : Leftovers(files, system, now).names())
+    report_leftover(Event::Kind::notice, "would remove", name, sink);
 }
 
 bool remove_firewall_rules(const std::string& comment, System& system) {
   constexpr int kAttempts = 3;
-  for (int round = 0;; ++round) {
+  const auto is_deleted = [&](const CommentedRule& rule) {
+    const auto ran = attempt([&] { return system.run(rule.deletion()); });
+    return ran && ran->exit == 0;
+  };
+  for (int round = 0; round < kAttempts; ++round) {
     const auto rules = read_commented_rules({comment}, system);
-    if (rules.empty() || round == kAttempts) return rules.empty();
-    for (const auto& rule : rules) attempt([&] { return system.run(rule.deletion()); });
+    if (std::ranges::count_if(rules, is_deleted) == std::ssize(rules)) return true;
   }
+  return false;
 }
 
 std::vector<Finding> cluster_leftovers(const Client& api) {

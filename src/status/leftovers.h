@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "base/event.h"
 #include "base/finding.h"
 #include "host/clock.h"
 #include "host/files.h"
@@ -24,10 +25,12 @@ Path agent_directory(const Path& parent, long pid);
 /// Firewall rules and agents' directories whose owners are gone.
 std::vector<Finding> node_leftovers(const Files& files, const System& system, Time now);
 
-/// Removes those. What stays is still found by node_leftovers().
-void remove_leftovers(Files& files, System& system, Time now);
+/// Removes those, then checks again, and reports what is gone and what is still there.
+void remove_leftovers(Files& files, System& system, Time now, const Tell& sink);
+/// For a dry run: reports what that would remove.
+void announce_leftovers(const Files& files, const System& system, Time now, const Tell& sink);
 
-/// Whether no rule with that comment is left, after several attempts.
+/// Whether every rule with that comment could be deleted, in several attempts.
 bool remove_firewall_rules(const std::string& comment, System& system);
 
 /// Webhooks that a restore has suspended, and workloads that a rehearsal holds. In a rehearsal both

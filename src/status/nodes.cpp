@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "base/json_in.h"
-#include "kube/readiness.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {
@@ -32,8 +32,7 @@ NodeStatus node_status(const Json& node) {
     status.address = string_in(*internal, "/address");
   const auto said = readiness(node);
   status.ready = said.ready;
-  const auto* condition = of_type(list_in(node, "/status/conditions"), "Ready");
-  status.silent = condition && string_in(*condition, "/status") == "Unknown";
+  status.silent = said.unknown;
   status.why = said.why;
   if (!said.ready && said.why.empty()) status.why = "its kubelet has not reported that it is ready";
   return status;

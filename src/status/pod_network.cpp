@@ -10,9 +10,9 @@
 #include "diagnosis/evidence.h"
 #include "diagnosis/mask.h"
 #include "host/rfc3339.h"
-#include "kube/readiness.h"
 #include "kube/rollout.h"
 #include "kubernetes/names.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {

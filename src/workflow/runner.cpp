@@ -95,10 +95,12 @@ struct Runner::State {
   }
 
   void lock_node() {
+    if (dry && !std::exchange(leftovers_announced, true))
+      announce_leftovers(real.files, real.system, real.clock.now(), real.tell);
     if (node_lock || dry) return;
     respect_fleet_run();
     node_lock = hold_node(real, policy.patience);
-    remove_leftovers(real.files, real.system, real.clock.now());
+    remove_leftovers(real.files, real.system, real.clock.now(), real.tell);
   }
 
   void lock_cluster(const RunOptions& options) {
@@ -144,7 +146,7 @@ struct Runner::State {
   std::unique_ptr<HeldLock> node_lock;
   std::unique_ptr<ClusterLock> cluster_lock;
   int exceptions_before = std::uncaught_exceptions();
-  bool rolled_back = false, interrupted = false;
+  bool rolled_back = false, interrupted = false, leftovers_announced = false;
 };
 
 Runner::Runner(Platform platform, Invocation invocation)

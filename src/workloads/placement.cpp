@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/json_in.h"
-#include "kube/readiness.h"
 #include "kubernetes/quantity.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {

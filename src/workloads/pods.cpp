@@ -8,9 +8,9 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "host/rfc3339.h"
-#include "kube/readiness.h"
 #include "kube/rollout.h"
 #include "kubernetes/quantity.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {

@@ -22,9 +22,9 @@ class Leftovers(FleetTest):
             self.assertIn(SPOOL, report)
         for words, on in ((APPLY, "laptop"), (("certs", "renew", "all"), "c2"), (("reset", "--force"), "c2")):
             with self.subTest(words), self.fleet.scenario():
-                self.fleet.run(*words, "--dry-run", on=on).check()
+                self.assertIn(f"would remove {SPOOL}", self.fleet.run(*words, "--dry-run", on=on).check().said())
                 self.assertEqual(self.fleet.read("c2", f"{SPOOL}/backup"), "keys")
-                self.fleet.run(*words, on=on).check()
+                self.assertIn(f"removed {SPOOL}", self.fleet.run(*words, on=on).check().said())
                 self.assertIsNone(self.fleet.read("c2", f"{SPOOL}/backup"))
 
     def test_suspended_webhooks_degrade_the_cluster_until_apply_resumes_them(self):
@@ -48,5 +48,6 @@ class Leftovers(FleetTest):
             self.assertIn("no workload starts", report)
         self.assertEqual(self.fleet.run(*APPLY).check().actions(), [])
         back_up_and_write(self.fleet)
+        self.assertIn("start the workloads", self.fleet.run(*RESTORE, "--dry-run").check().out)
         self.assertEqual(self.fleet.run(*RESTORE).exit, 0)
         self.assertIsNone(self.fleet.api(f"{bindings}/kcluster-rehearsal"))

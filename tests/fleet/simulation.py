@@ -48,6 +48,10 @@ class Run:
     def events(self, kind: str) -> list[str]:
         return [f"{each['machine']}: {each['text']}" for each in self.progress if each["event"] == kind]
 
+    def said(self) -> str:
+        """Its output, with the notices and warnings of the command and of its machines."""
+        return "\n".join([self.out, self.err, *self.events("notice"), *self.events("warning")])
+
     def actions(self) -> list[str]:
         """Those that have begun, as "MACHINE: SUMMARY"."""
         return self.events("began")

@@ -109,11 +109,16 @@ class NodeAgent : public Agent {
     };
     if (!try_await(ports_.clock, "the lock", Seconds(3), taken)) {
       fleet_run_ = who;
-      remove_leftovers(ports_.files, ports_.system, ports_.clock.now());
+      remove_leftovers(ports_.files, ports_.system, ports_.clock.now(), warnings());
       return {};
     }
     throw Error(holder(), fmt::format("wait for that run; the lock ends {} s after its connection",
                                       kDriverGone.count()));
+  }
+
+  Json leftovers(const Json&) {
+    announce_leftovers(ports_.files, ports_.system, ports_.clock.now(), warnings());
+    return {};
   }
 
   Json record(const Json& request) {
@@ -448,6 +453,7 @@ class NodeAgent : public Agent {
       {"step-begin", &NodeAgent::begin_step},
       {"step-running", &NodeAgent::is_step_running},
       {"step-end", &NodeAgent::follow},
+      {"leftovers", &NodeAgent::leftovers},
       {"attach", &NodeAgent::attach},
       {"etcd-members", &NodeAgent::etcd_members},
       {"etcd-data", &NodeAgent::etcd_data},

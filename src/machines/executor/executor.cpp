@@ -45,7 +45,10 @@ Executor::Executor(const MachinesFile& file, Fleet& fleet, Runner& runner, Appro
              .by = user_and_host(runner.observed())} {}
 
 void Executor::locked(const std::function<void()>& work) {
-  if (runner_.dry_run()) return work();
+  if (runner_.dry_run()) {
+    fleet_.each([](const MachineSpec&, Remote& remote) { remote.announce_leftovers(); });
+    return work();
+  }
   fleet_.lock(fmt::format("{} ({})", entry_.by, runner_.command()));
   try {
     work();

@@ -5,8 +5,8 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
-#include "kube/readiness.h"
 #include "kubernetes/api_balancer.h"
+#include "kubernetes/readiness.h"
 #include "machines/agent/hook.h"
 #include "machines/executor/queues.h"
 #include "phases/drain.h"

@@ -82,6 +82,7 @@ Json Remote::exchange(const std::string& operation, Json request, std::string& b
 }
 
 void Remote::lock(const std::string& who) { call("lock", {{"who", who}}); }
+void Remote::announce_leftovers() { call("leftovers"); }
 void Remote::attach() { call("attach"); }
 void Remote::record(const HistoryEntry& run) { call("record", {{"run", history_document(run)}}); }
 MachineFacts Remote::facts() { return call("facts"); }

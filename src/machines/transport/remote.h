@@ -39,6 +39,8 @@ class Remote {
   void lock(const std::string& who);
   /// Waits for a step of an earlier run.
   void attach();
+  /// For a dry run: it reports what lock() would remove of interrupted commands.
+  void announce_leftovers();
   /// Notes a run in its history, or the end of that run.
   void record(const HistoryEntry& run);
   MachineFacts facts();

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/nodes.h"
+#include "kubernetes/readiness.h"
 #include "plan/endpoint.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
@@ -220,9 +221,8 @@ std::vector<std::string> lost_control_planes(const MachinesFile& file, const Sur
   auto lost = unlisted_nodes(file, survey);
   std::erase_if(lost, [&](const std::string& name) {
     const auto& node = survey.nodes.at(name);
-    const auto* ready = of_type(list_in(node, "/status/conditions"), "Ready");
     if (survey.unresponsive_members.contains(name)) return false;
-    return !is_control_plane_node(node) || !ready || string_in(*ready, "/status") != "Unknown";
+    return !is_control_plane_node(node) || !readiness(node).unknown;
   });
   return lost;
 }

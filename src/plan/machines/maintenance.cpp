@@ -9,16 +9,12 @@
 #include "base/json_in.h"
 #include "config/duration.h"
 #include "kubernetes/maintenance.h"
+#include "kubernetes/readiness.h"
 
 namespace kcluster {
 namespace {
 
 using Moment = Hook::Moment;
-
-bool is_ready_node(const Json& node) {
-  const auto* ready = of_type(list_in(node, "/status/conditions"), "Ready");
-  return ready != nullptr && string_in(*ready, "/status") == "True";
-}
 
 class HookPlanner {
  public:
@@ -96,7 +92,7 @@ std::vector<std::string> end_interrupted_maintenance(const Survey& survey, Fleet
     if (!machine.is_member() || !is_in_maintenance(survey, name) || drained.contains(name) ||
         machine.facts->unfinished == "drain")
       continue;
-    if (is_ready_node(survey.nodes.at(name)))
+    if (readiness(survey.nodes.at(name)).ready)
       stage.lanes.push_back({{MachineAction::Kind::end_maintenance, name,
                               "bring it back into service after an interrupted run"}});
     else

@@ -12,7 +12,7 @@ namespace kcluster {
 
 /// In kube-system, where no kubelet can write. It has a record for each machine.
 inline constexpr const char* kMachineRecords = "kcluster-machines";
-/// Where releases up to 0.2.0 kept the labels and taints. A kubelet can write it.
+/// Where earlier releases kept the labels and taints. A kubelet can write it.
 inline constexpr const char* kAppliedAnnotation = "kcluster/applied";
 
 /// By machine: its "labels", "taints" and "address" in the file, and the "uid" of its Node.

@@ -112,4 +112,11 @@ Json with_inheritance(Json node, const Json& inheritance) {
   return node;
 }
 
+Json applied_marks_of(const SeenMachine& machine, const Survey& survey) {
+  const auto& name = machine.spec.name;
+  if (survey.inheritances.contains(name))
+    return applied_marks(survey.records, name, survey.inheritances.at(name));
+  return applied_marks(survey.records, name, machine.is_member() ? survey.nodes.at(name) : Json());
+}
+
 }  // namespace kcluster

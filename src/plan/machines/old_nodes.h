@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "config/machines.h"
+#include "plan/machines/plan.h"
 
 /// A machine that was reinstalled joins with a new Node. That gets what people had set on the old
 /// one, but nothing that describes the old machine.
@@ -21,5 +22,9 @@ MachineSpec with_inherited_taints(MachineSpec spec, const Json& inheritance, con
 
 /// The new Node with the rest; what it has already stays.
 Json with_inheritance(Json node, const Json& inheritance);
+
+/// The labels and taints that an earlier `apply` has set on the machine's Node, or on the old Node
+/// that it inherits from. They are those of the survey, whatever a kubelet has written since.
+Json applied_marks_of(const SeenMachine& machine, const Survey& survey);
 
 }  // namespace kcluster

@@ -282,9 +282,8 @@ class Planner {
     const auto old = survey_.inheritances.find(name);
     const bool inherits = old != survey_.inheritances.end();
     auto node = machine.is_member() ? survey_.nodes.at(name) : Json::object();
-    const auto applied = applied_marks(survey_.records, name, inherits ? old->second : node);
     if (inherits) node = with_inheritance(node, old->second);
-    const auto marked = marked_node(node, machine.spec, applied);
+    const auto marked = marked_node(node, machine.spec, applied_marks_of(machine, survey_));
     if (!inherits && marked == node) return {};
     std::string summary = "set labels and taints";
     if (inherits)

@@ -2,6 +2,7 @@
 
 #include "base/json_in.h"
 #include "kubernetes/nodes.h"
+#include "kubernetes/readiness.h"
 #include "plan/pods/etcd.h"
 
 namespace kcluster {
@@ -15,11 +16,6 @@ std::set<std::string> peer_urls_of(const Json& node) {
   return urls;
 }
 
-bool reports_ready(const Json& node) {
-  const auto* ready = of_type(list_in(node, "/status/conditions"), "Ready");
-  return ready != nullptr && string_in(*ready, "/status") == "True";
-}
-
 }  // namespace
 
 MemberMatch::MemberMatch(std::string node, const std::vector<Json>& nodes)
@@ -30,7 +26,7 @@ MemberMatch::MemberMatch(std::string node, const std::vector<Json>& nodes)
     const auto name = string_in(each, "/metadata/name");
     if (name != node_) {
       other_nodes_.insert(name);
-      if (is_control_plane_node(each) && reports_ready(each)) running.merge(peer_urls_of(each));
+      if (is_control_plane_node(each) && readiness(each).ready) running.merge(peer_urls_of(each));
     } else if (is_control_plane_node(each)) {
       own_urls_ = peer_urls_of(each);
     } else {

@@ -34,12 +34,12 @@ TEST_CASE_METHOD(LeftOn, "a rule that holds connections is left over once its un
   has_rule(kHoldComment);
   for (const auto* state : {"activating\n", "active\n", "deactivating\n"}) {
     system.machine.programs["systemctl"] = {0, state};
-    remove_leftovers(files, system, now());
+    remove_leftovers(files, system, now(), {});
     CHECK(found() + system.changes().size() == 0);
   }
   system.machine.programs["systemctl"] = {3, "inactive\n"};
   CHECK(found() == 1);
-  remove_leftovers(files, system, now());
+  remove_leftovers(files, system, now(), {});
   CHECK(join(system.changes().at(0).argv, " ") ==
         "ip6tables -w 5 -t filter -D INPUT -m comment --comment kcluster-api-hold -j DROP");
 }
@@ -68,7 +68,16 @@ TEST_CASE_METHOD(LeftOn, "only the directories of agents that have ended are rem
     files.write(cache / name / "backup", "keys", {0600});
   files.write(agent_directory(paths::agent_run, 9) / "input", "token", {0600});
   CHECK(found() == 4);
-  remove_leftovers(files, system, now());
+  remove_leftovers(files, system, now(), {});
   CHECK(files.list(cache) == std::vector<std::string>{"agent-0123abcd-7", "agent-of-ana"});
   CHECK(found() == 0);
+}
+
+TEST_CASE_METHOD(LeftOn, "a rule that is still there after its deletion gets a warning") {
+  has_rule(kForwardingComment);
+  std::vector<Event> events;
+  remove_leftovers(files, system, now(), [&](const Event& event) { events.push_back(event); });
+  REQUIRE(events.size() == 1);
+  CHECK(events[0].kind == Event::Kind::warning);
+  CHECK_THAT(events[0].text, Catch::StartsWith("cannot remove the firewall rule \"-A INPUT"));
 }

@@ -65,8 +65,8 @@ std::string describe_own_cluster(Ports& ports) {
   auto settings = observe_settings(api, member);
   if (keys.is_object()) machines.update(keys);
   if (machines.contains("files")) settings = without_file_volumes(settings);
-  return describe_cluster(machines, cluster_nodes(api), read_machine_records(api), settings,
-                          member);
+  return describe_cluster(machines, cluster_nodes(api), read_json_entries(kMachineRecords, api),
+                          settings, member);
 }
 
 }  // namespace kcluster

@@ -18,12 +18,12 @@ void change_records(Client& api, const Client::Change& change) {
 
 }  // namespace
 
-MachineRecords read_machine_records(const Client& api) {
-  const auto stored = api.get(system_config_map(kMachineRecords)).value_or(Json());
-  MachineRecords records;
-  for (const auto& [machine, text] : value_in(stored, "/data").items())
-    records[machine] = parse_json(string_in(text, ""));
-  return records;
+std::map<std::string, Json> read_json_entries(const std::string& config_map, const Client& api) {
+  const auto stored = api.get(system_config_map(config_map)).value_or(Json());
+  std::map<std::string, Json> entries;
+  for (const auto& [key, text] : value_in(stored, "/data").items())
+    entries[key] = parse_json(string_in(text, ""));
+  return entries;
 }
 
 void record_machine(const MachineSpec& spec, const Json& node, Client& api) {

@@ -6,7 +6,8 @@
 /// The ConfigMap with `apply`'s record of each machine.
 namespace kcluster {
 
-MachineRecords read_machine_records(const Client& api);
+/// The parsed values of that ConfigMap in kube-system; none if it does not exist.
+std::map<std::string, Json> read_json_entries(const std::string& config_map, const Client& api);
 
 /// Its Node has the file's labels and taints now.
 void record_machine(const MachineSpec& spec, const Json& node, Client& api);

@@ -3,6 +3,7 @@
 #include "base/json_in.h"
 #include "kube/objects.h"
 #include "kubernetes/names.h"
+#include "machines/commands/apply/machine_records.h"
 #include "phases/reconfigure/cluster.h"
 #include "plan/machines/old_nodes.h"
 
@@ -14,10 +15,8 @@ constexpr const char* kOldNodes = "kcluster-old-nodes";
 }  // namespace
 
 std::map<std::string, Json> read_inheritances(const Client& api) {
-  const auto stored = api.get(system_config_map(kOldNodes)).value_or(Json());
-  std::map<std::string, Json> all;
-  for (const auto& [node, text] : value_in(stored, "/data").items())
-    all[node] = inheritance_of(parse_json(string_in(text, "")));
+  auto all = read_json_entries(kOldNodes, api);
+  for (auto& entry : all) entry.second = inheritance_of(entry.second);
   return all;
 }
 

@@ -286,7 +286,7 @@ class ApplySteps {
   void join_cluster(const MachineAction& action) {
     auto spec = seen(action.machine).spec;
     if (const auto* old = inheritance(spec.name))
-      spec = with_inherited_taints(spec, *old, applied_marks(survey_.records, spec.name, *old));
+      spec = with_inherited_taints(spec, *old, applied_marks_of(seen(spec.name), survey_));
     const bool needs_keys = std::ranges::any_of(survey_.machines, [this](const SeenMachine& each) {
       return each.spec.control_plane && !each.is_member() && each.spec.name != survey_.leader;
     });
@@ -307,9 +307,7 @@ class ApplySteps {
   void mark(const MachineSpec& spec) {
     auto client = api();
     const auto* old = inheritance(spec.name);
-    // As the plan saw it: meanwhile a kubelet may have changed the annotation.
-    const auto planned = seen(spec.name).is_member() ? survey_.nodes.at(spec.name) : Json();
-    const auto applied = applied_marks(survey_.records, spec.name, old ? *old : planned);
+    const auto applied = applied_marks_of(seen(spec.name), survey_);
     Json marked;
     client.change("/api/v1/nodes/" + spec.name, [&](Json& node) {
       marked = node = marked_node(old ? with_inheritance(node, *old) : node, spec, applied);

@@ -64,23 +64,25 @@ void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
   for (const auto& node : list_in(plan, "/behind")) note(node);
 }
 
-void read_etcd_members(Remote& leader, Survey& survey) {
-  const auto listed = leader.query(node_command::etcd_members());
-  for (const auto& member : list_in(listed, "/members"))
-    survey.etcd_members[string_in(member, "/name")] = !list_in(member, "/clientURLs").empty();
+bool removes_node(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices) {
+  const auto is_removed = [&](const std::string& name) { return may_remove(choices, name); };
+  return !choices.replace.empty() || std::ranges::any_of(unlisted_nodes(file, survey), is_removed);
 }
 
-/// So that the plan can name those that go with their nodes.
-void list_removable_members(const MachinesFile& file, Remote& leader, Survey& survey) {
-  const auto is_replaced = [&](const SeenMachine& each) { return has_predecessor(survey, each); };
-  if (file.config.cluster.external_etcd ||
-      (unlisted_nodes(file, survey).empty() && std::ranges::none_of(survey.machines, is_replaced)))
+/// A removal needs the list, so that the plan can name the member that goes with the node.
+void read_etcd_members(const MachinesFile& file, const ApplyChoices& choices, Remote& leader,
+                       Survey& survey) {
+  const bool for_initial = needs_etcd_members(survey);
+  if (!for_initial && (file.config.cluster.external_etcd || !removes_node(file, survey, choices)))
     return;
-  // Without this list no member can be removed either.
-  const auto listed =
-      attempt([&] { return leader.query(node_command::etcd_members()); }).value.value_or(Json());
-  for (const auto& member : list_in(listed, "/members"))
-    survey.listed_members.push_back({string_in(member, "/name"), member.at("peerURLs")});
+  const auto listed = leader.query(node_command::etcd_members());
+  if (list_in(listed, "/members").empty())
+    throw Error("it cannot list etcd's members", "check etcd: " + file.command("status"));
+  for (const auto& member : list_in(listed, "/members")) {
+    const auto name = string_in(member, "/name");
+    survey.listed_members.push_back({name, member.at("peerURLs")});
+    if (for_initial) survey.etcd_members[name] = !list_in(member, "/clientURLs").empty();
+  }
 }
 
 void find_unresponsive_members(const MachinesFile& file, Remote& leader, Survey& survey) {
@@ -138,7 +140,8 @@ void read_builtin_network(const MachinesFile& file, const Client& api, Survey& s
     if (bridge_node(node).tunnel.port != wanted) survey.without_tunnel.insert(name);
 }
 
-void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey& survey) {
+void read_cluster(MachinesFile& file, const ApplyChoices& choices, Remote& leader,
+                  const Ports& here, Survey& survey) {
   const Client api(leader.api(), {&here.clock, Seconds(30)});
   const auto stored = stored_configuration(api);
   survey.version = stored.kubernetes_version.text();
@@ -149,10 +152,9 @@ void read_cluster(MachinesFile& file, Remote& leader, const Ports& here, Survey&
   survey.virtual_ip = shared_virtual_ip(api);
   for (const auto& node : cluster_nodes(api))
     survey.nodes[string_in(node, "/metadata/name")] = node;
-  survey.records = read_machine_records(api);
-  if (needs_etcd_members(survey)) read_etcd_members(leader, survey);
+  survey.records = read_json_entries(kMachineRecords, api);
+  read_etcd_members(file, choices, leader, survey);
   find_unresponsive_members(file, leader, survey);
-  list_removable_members(file, leader, survey);
   find_inheritances(api, survey);
   if (!file.holds_workloads) survey.suspended_webhooks = suspended_webhooks(api);
   survey.has_stale_hold = !file.holds_workloads && last_recovery(survey) &&
@@ -460,7 +462,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
     add_api_server_args(graceful_shutdown_args(), file);
   if (survey.exists)
     fleet.attempt_on(survey.leader,
-                     [&] { read_cluster(file, fleet.at(survey.leader), here, survey); });
+                     [&] { read_cluster(file, choices, fleet.at(survey.leader), here, survey); });
   fleet.refuse_if_unfit();
   warn_of_unverified_marks(fleet, survey);
   if (survey.network_due) fit_network(survey.network.manifests, file, fleet, survey);

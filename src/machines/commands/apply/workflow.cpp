@@ -6,7 +6,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/client.h"
-#include "kube/readiness.h"
+#include "kubernetes/readiness.h"
 #include "machines/commands/apply/backup_changes.h"
 #include "machines/commands/apply/describe.h"
 #include "machines/commands/apply/machine_records.h"

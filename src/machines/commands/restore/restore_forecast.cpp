@@ -47,6 +47,7 @@ class Forecaster {
     survey_.initial_control_planes.clear();
     if (recovery_.suspends_webhooks && !file_.holds_workloads)
       survey_.suspended_webhooks.assign(stored_.webhooks.begin(), stored_.webhooks.end());
+    survey_.has_stale_hold = stored_.holds_workloads && !file_.holds_workloads;
     if (recovery_.rehearsal == Rehearsal::none) take_backups_nodes();
     for (auto& machine : survey_.machines)
       if (machine.facts) restore(machine);

@@ -10,6 +10,7 @@ namespace kcluster {
 struct Readiness {
   bool ready = false;
   std::string why;  ///< why it is not, in the words of whoever set it; "" where it says nothing
+  bool unknown = false;  ///< the cluster has stopped waiting for the kubelet to report
 };
 Readiness readiness(const Json& object);
 /// The same as what is still missing while it is waited for; nullopt: it is ready.
