@@ -1,16 +1,18 @@
 """What a worker or its kubelet says or writes decides only what happens to that worker."""
 
+import io
 import json
 import random
 import re
+import tarfile
 import unittest
 from collections import Counter
 
 from extent import ALL
-from fleet.cases import BACKUP, CASES, MARKER, RESTORE, Case, back_up_and_write, membership
+from fleet.cases import BACKUP, CASES, CONTROL_PLANES, MARKER, RESTORE, Case, back_up_and_write, membership
 from fleet.laws import UNPLANNED
 from fleet.laws_test import SEED, naming
-from fleet.simulation import APPLY, NEW, OLD, FleetTest, kill_driver
+from fleet.simulation import APPLY, NEW, OLD, FleetTest, blank_fleet, kill_driver
 
 PRUNE = (*APPLY, "--prune")
 JOURNAL = "/var/lib/kcluster/etcd-restore/recovery.json"
@@ -18,7 +20,15 @@ RECORDS = "/api/v1/namespaces/kube-system/configmaps/kcluster-machines"
 QUARANTINE = {"key": "quarantine", "effect": "NoSchedule"}
 RESTRICTED = "node-restriction.kubernetes.io/zone"
 KUBELET_CONF = "/etc/kubernetes/kubelet.conf"
+POLICY = "/etc/site/audit.yaml"
 LIES_EACH = 25 if ALL else 2
+
+
+def tar_with(path):
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        archive.addfile(tarfile.TarInfo(path.lstrip("/")))
+    return packed.getvalue().decode()
 
 
 def at_address(address):
@@ -70,6 +80,11 @@ class Removal(BadWorkerTest):
     def test_the_plan_names_the_etcd_member_that_goes_with_a_node(self):
         self.fleet.drop("c3")
         self.assertIn("remove the node and its etcd member c3, reset", self.fleet.run(*PRUNE, "--dry-run").out)
+
+    def test_nothing_is_removed_if_the_plan_cannot_list_etcds_members(self):
+        self.fleet.drop("c3")
+        self.fleet.request(do="remove", on="c1", path="/etc/kubernetes/pki/etcd/ca.crt")
+        self.assertRegex(self.refused(*PRUNE), "(?s)c1: .*etcd")
 
     def test_a_node_is_reset_where_the_file_had_it_and_not_where_its_kubelet_says(self):
         self.fleet.report("w2", at_address("10.9.9.9"))
@@ -127,6 +142,37 @@ class Facts(BadWorkerTest):
         run = self.fleet.run(*APPLY, lies={"machine": "w1", "facts": {"unfinished": "join"}})
         self.assertEqual(run.actions(), [])
         self.assertIn("--replace w1", run.error)
+
+
+class NewCluster(FleetTest):
+    start = staticmethod(blank_fleet)
+
+    def test_only_a_control_planes_networks_can_rule_out_a_pod_range(self):
+        pool = {"name": "CALICO_IPV4POOL_CIDR", "value": "192.168.0.0/16"}
+        agent = {"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": "calico-node"}}
+        agent["spec"] = {"template": {"spec": {"containers": [{"name": "calico-node", "env": [pool]}]}}}
+        self.fleet.write("laptop", "/root/network.yaml", json.dumps(agent))
+        self.fleet.file["podNetwork"] = "/root/network.yaml"
+        for name, is_refused in (("c2", True), ("w1", False)):
+            lies = {"machine": name, "facts": {"networks": ["192.168.0.0/24"]}}
+            run = self.fleet.run(*APPLY, "--dry-run", lies=lies)
+            self.assertEqual((run.exit != 0, "overlaps" in run.error), (is_refused, is_refused), run.error)
+
+
+class Archive(FleetTest):
+    def test_an_archive_with_a_file_that_was_not_asked_for_is_unpacked_nowhere(self):
+        for name in CONTROL_PLANES:
+            self.fleet.write(name, POLICY, "{}")
+        self.fleet.cluster["apiServer"] = {"extraArgs": [{"name": "audit-policy-file", "value": POLICY}]}
+        self.fleet.run(*APPLY).check()
+        back_up_and_write(self.fleet)
+        self.fleet.reinstall("c3", "c4", "control-plane")
+        for path, is_unpacked in ((POLICY, True), ("/etc/cron.d/job", False)):
+            with self.subTest(path), self.fleet.scenario():
+                self.fleet.request(do="script", text="tar --create", exit=0, output=tar_with(path), times=1)
+                run = self.fleet.run(*RESTORE)
+                self.assertEqual(any("tar --extract" in each for each in run.programs), is_unpacked, run.error)
+                self.assertEqual("not one of the requested files" in run.error, not is_unpacked)
 
 
 class Marks(BadWorkerTest):

@@ -4,6 +4,7 @@ import hashlib
 import http.client
 import json
 import os
+import re
 import signal
 import subprocess
 import tempfile
@@ -29,7 +30,7 @@ OTHER_CLUSTER = "kcluster-20200101T000000Z-0123456789ab-7.tar.sealed"
 
 
 @contextmanager
-def proxy_to(store, refusal=lambda _: None, damage=False):
+def proxy_to(store, refusal=lambda _: None, damage=False, listed_size=None):
     """A proxy for what our stores do not do on request. `refusal` returns an error code for a request."""
 
     class Relay(BaseHTTPRequestHandler):
@@ -46,6 +47,8 @@ def proxy_to(store, refusal=lambda _: None, damage=False):
             upstream.close()
             if damage and "Range" in self.headers:
                 body[len(body) // 2] ^= 1
+            if listed_size:
+                body = re.sub(rb"<Size>\d+", b"<Size>%d" % listed_size, body)
             return self.respond(response.status, body, response.getheader("ETag", ""))
 
         def respond(self, status, body, tag=""):
@@ -269,6 +272,11 @@ class OnMinio(AnyStore, Offsite):
 
     def refuse(self, refusal):
         self.variables["AWS_ENDPOINT_URL"] = self.enterContext(proxy_to(self.store, refusal))
+
+    def test_a_backup_beyond_the_limit_is_not_downloaded(self):
+        self.back_up()
+        self.variables["AWS_ENDPOINT_URL"] = self.enterContext(proxy_to(self.store, listed_size=(64 << 30) + 1))
+        self.assert_fails(["verify", self.location, "--key-file=/key"], "is larger than 64 GiB")
 
     def test_a_key_that_is_limited_to_its_prefix_finds_the_newest_backup(self):
         def outside(request):

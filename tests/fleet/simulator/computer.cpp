@@ -296,9 +296,13 @@ Outcome Computer::execute(const Words& argv) {
   if (line.ends_with("kcluster version --output=short")) return {0, *files->read(argv.front())};
   if (argv.front() == "sha256sum") return {0, hex(sha256(files->read(argv.back()).value()))};
   if (argv.front() == "dpkg-query") return {argv.back().starts_with("/usr/bin/") ? 0 : 1};
-  if (std::ranges::count(Words{"bash", "env", "systemctl", "timeout"}, argv.front()) == 0)
+  if (std::ranges::count(Words{"bash", "env", "systemctl", "tar", "timeout"}, argv.front()) == 0)
     return {127, "", argv.front() + ": no such program"};
-  if (const auto scripted = site.note_program(*this, line)) return *scripted;
+  if (const auto scripted = site.note_program(*this, line)) {
+    if (line.starts_with("tar --create"))  // the script's output is the archive
+      files->write(*(std::ranges::find(argv, "--file") + 1), scripted->out, {0600});
+    return *scripted;
+  }
   if (line.find("setup-kubetools.sh") != std::string::npos && argv.back() != "--download-only")
     kubelet_package = argv.at(2);
   if (line.find("upgrade-runtime.sh") != std::string::npos) change_runtime(argv);

@@ -7,7 +7,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "host/rfc3339.h"
-#include "kube/readiness.h"
+#include "kubernetes/readiness.h"
 #include "pki/certificate.h"
 #include "tests/fleet/simulator/site.h"
 

@@ -79,6 +79,25 @@ TEST_CASE("a backup takes what the control plane needs, and nothing of kubeadm's
   CHECK(seen.warnings.empty());
 }
 
+TEST_CASE("a backup leaves out the largest files once all would exceed what a restore takes") {
+  struct LargeFiles : MemoryFiles {
+    std::optional<Stat> look(const Path& path) const override {
+      auto stat = MemoryFiles::look(path);
+      if (stat && path.extension() == ".large") stat->size = 10 << 20;
+      return stat;
+    }
+  } files;
+  for (int number = 0; number < 50; ++number)
+    files.write("/etc/kubernetes/" + std::to_string(number) + ".large", "", {0600});
+  CHECK(observe_backup(files).files.size() == 50);
+  files.write("/etc/kubernetes/pki/ca.key", "x", {0600});
+  const auto seen = observe_backup(files);
+  CHECK(seen.files.size() == 50);
+  CHECK(seen.files.back() == "/etc/kubernetes/pki/ca.key");
+  REQUIRE(seen.warnings.size() == 1);
+  CHECK_THAT(seen.warnings.front(), Catch::EndsWith("larger than 500 MiB in all"));
+}
+
 TEST_CASE("a KMS plugin and a manifest that cannot be read are warned about") {
   MemoryFiles files;
   files.write("/etc/kubernetes/enc.yaml", "kind: EncryptionConfiguration\nresources:\n- kms: {}\n",
