@@ -48,11 +48,13 @@ void divert_virtual_ip(Files& files, System& system, const Tell& sink) {
 void hold_new_connections(const std::string& program, const Files& files, System& system) {
   attempt([&] {
     const auto command = component_command("kube-apiserver", files);
-    const auto address = parse_ip(flag_value(command, flag_names::advertise_address).value());
+    const auto address =
+        required(parse_ip(flag_value(command, flag_names::advertise_address).value_or("")),
+                 "the API server advertises no address");
     const auto iptables = [&](const char* verb, int seconds_for_lock) {
       return fmt::format(
           "{} -w {} {} INPUT ! -i lo -p tcp --syn --dport {} -m comment --comment {} -j DROP",
-          iptables_for(address.value().family), seconds_for_lock, verb,
+          iptables_for(address.family), seconds_for_lock, verb,
           std::stoi(flag_value(command, flag_names::secure_port).value_or("6443")), kHoldComment);
     };
     return system.run({"systemd-run", "--quiet", "--collect", std::string("--unit=") + kHoldComment,

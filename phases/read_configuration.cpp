@@ -48,7 +48,7 @@ std::string read_pipe(int number, const std::string& path) {
 std::string read_configuration(const std::string& named, const Files& files) {
   if (const auto pipe = open_pipe(named)) return read_pipe(*pipe, named);
   const auto path = absolute(named);
-  const auto stat = attempt([&] { return files.look(files.resolved(path)).value(); });
+  const auto stat = attempt([&] { return required(files.look(files.resolved(path)), "no such file"); });
   if (stat && stat->size > kMaxBytes && stat->kind == Stat::Kind::file)
     refuse(path + " is larger than 3 MiB");
   const auto text = attempt([&] { return files.read(path); });

@@ -8,6 +8,7 @@
 #include "observe/stored_configuration.h"
 #include "phases/init/prepare.h"
 #include "phases/reach.h"
+#include "status/certificates.h"
 #include "status/health_probes.h"
 
 namespace kcluster {
@@ -37,8 +38,7 @@ ClusterConfiguration by_manifests(const Files& files) {
   ClusterConfiguration cluster;
   const auto command = attempt([&] { return component_command("kube-apiserver", files); });
   if (!command) return cluster;
-  const Path authority = flag_value(*command, flag_names::client_ca_file).value_or("");
-  if (authority.has_parent_path()) cluster.certificates_dir = authority.parent_path();
+  cluster.certificates_dir = certificates_directory(files);
   if (!manifest_place(files, "etcd")) cluster.external_etcd.emplace();
   return cluster;
 }

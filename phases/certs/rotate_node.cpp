@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "kube/kubeconfig.h"
@@ -64,7 +65,8 @@ void point_signer(const Rotation& rotation, const std::string& folder, Files& fi
     throw Error(
         fmt::format("the controller manager signs with \"{}\", not with {}", present, bundle),
         fmt::format("remove --{} from its configuration first", kFlag), Exit::usage);
-  const bool last = read_certificates(files, bundle).value().size() == 1;
+  const bool last =
+      required(read_certificates(files, bundle), "a CA bundle is missing").size() == 1;
   if (last)
     files.remove(single);
   else

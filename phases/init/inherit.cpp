@@ -69,7 +69,8 @@ class Stored {
   }
 
   std::string from_etcd(const std::string& map, const std::string& key) const {
-    auto access = etcd_access(observe_etcd(ports_.files).value(), ports_.files);
+    auto access =
+        etcd_access(required(observe_etcd(ports_.files), "this node has no etcd"), ports_.files);
     access.timeout = kPatience;
     const auto name = "/registry/configmaps/kube-system/" + map;
     for (const auto& head : ports_.etcd(access)->heads({name}, kLargestObject).heads)
@@ -109,7 +110,9 @@ void set_components(const Json& kubelet, const Json& proxy, Config& config) {
 /// What init was told, for the settings that no file shows.
 void read_init_journal(const Files& files, Config& config) {
   const auto cluster = attempt([&] {
-    return load_stored_cluster(write_yaml(read_journal(files).value().wishes.at("cluster")), "it");
+    return load_stored_cluster(
+        write_yaml(required(read_journal(files), "init has left no journal").wishes.at("cluster")),
+        "it");
   });
   if (cluster) config.cluster = *cluster;
 }
@@ -132,7 +135,7 @@ void rebuild(const std::string& phase, const Ports& ports, Config& config) {
   });
   if (whole) config = *whole;
   if (!sound.look(manifest_path("kube-apiserver")) && ports.files.look(paths::encryption_config))
-    attempt([&] { return encrypt_secrets(config.cluster), true; });  // unless it names another file
+    attempt([&] { encrypt_secrets(config.cluster); });  // unless it names another file
 }
 
 /// A node that an upgrade has not reached yet keeps its version, but does not store it.

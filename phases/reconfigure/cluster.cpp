@@ -136,7 +136,8 @@ void edit_objects(const NodeChange& change, Client& api, const Tell& sink) {
 
 void refuse_if_overtaken(const NodeChange& change, const Client& api) {
   for (const auto& edit : change.objects) {
-    const auto object = attempt([&] { return api.get(edit.path).value(); });
+    const auto object =
+        attempt([&] { return required(api.get(edit.path), edit.path + " does not exist"); });
     if (object && value_in(*object, edit.pointer) != edit.after)
       throw Error(object_title(*object) + " was changed after `" + change.command + "`",
                   "see `kcluster reconfigure status`, and set the previous values with `kcluster "

@@ -100,8 +100,9 @@ std::string file_list_path(const std::string& set) {
 }
 
 FileSet read_file_set(const std::string& path, const Files& files) {
-  auto set =
-      attempt([&] { return parse_file_set(require_json(files.read(path).value(), "the file")); });
+  auto set = attempt([&] {
+    return parse_file_set(require_json(required(files.read(path), "no such file"), "the file"));
+  });
   if (set) return std::move(*set.value);
   throw Error(path + " is not a set of files from kcluster apply", "run kcluster apply again",
               Exit::usage);

@@ -49,7 +49,8 @@ std::vector<EtcdMember> stored_members(const Files& files) {
 
 /// Only the user can say that a silent member is gone.
 void require_alone(const RestoreOptions& options, const Ports& ports) {
-  const auto own = observe_etcd_pod(ports.files).value().name;
+  const auto own =
+      required(observe_etcd_pod(ports.files), "this node has no manifest for etcd").name;
   auto [others, responding, has_quorum] = known_members(ports);
   std::erase(others, own);
   std::erase(responding, own);

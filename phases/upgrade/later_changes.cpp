@@ -25,7 +25,9 @@ struct Merged {
   std::string text, words;
 };
 
-Json mapping_of(const std::string& text) { return first_mapping(text, "it").value(); }
+Json mapping_of(const std::string& text) {
+  return required(first_mapping(text, "it"), "it is empty");
+}
 
 /// Journals of the first release do not record what they wrote, so it is generated again.
 std::string written_by_upgrade(const BeforeImage& image, const UpgradePlan& plan) {

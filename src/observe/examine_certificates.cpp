@@ -11,6 +11,7 @@
 #include "pki/certificate.h"
 #include "pki/table.h"
 #include "plan/endpoint.h"
+#include "status/certificates.h"
 #include "status/misplaced.h"
 
 namespace kcluster {
@@ -19,13 +20,13 @@ namespace {
 using Shown = Examination::Certificate;
 using Chain = std::vector<Certificate>;
 
-std::string file_of(const CertificateRow& row) {
-  return std::string(paths::pki) + "/" + std::string(row.file) + ".crt";
+std::string file_of(const CertificateRow& row, const Files& files) {
+  return certificates_directory(files) + "/" + std::string(row.file) + ".crt";
 }
 
-std::string file_of_authority(const CertificateRow& row) {
+std::string file_of_authority(const CertificateRow& row, const Files& files) {
   for (const auto& other : certificate_table())
-    if (other.name == row.authority) return file_of(other);
+    if (other.name == row.authority) return file_of(other, files);
   return "";
 }
 
@@ -112,9 +113,9 @@ void look_whose(const std::string& name, CaKey signs, const Files& files, Shown&
 
 std::optional<Shown> look_at(const CertificateRow& row, const Files& files) {
   Shown seen;
-  seen.file = file_of(row);
+  seen.file = file_of(row, files);
   if (!files.look(seen.file)) return std::nullopt;
-  seen.authority_file = row.authority.empty() ? "" : file_of_authority(row);
+  seen.authority_file = row.authority.empty() ? "" : file_of_authority(row, files);
   const auto chain =
       attempt([&] { return Certificate::parse(files.read(seen.file).value_or(""), seen.file); });
   if (!chain) {
@@ -133,7 +134,7 @@ std::optional<Shown> look_at(const CertificateRow& row, const Files& files) {
 
 /// Whether one of the authorities it trusts is the cluster's.
 std::string trust_fault(const std::string& authorities, const Files& files) {
-  const std::string own = std::string(paths::pki) + "/ca.crt";
+  const std::string own = certificates_directory(files) + "/ca.crt";
   const auto roots = chain_in(own, files);
   const auto trusted = attempt([&] { return Certificate::parse(authorities, "kubeconfig"); });
   if (!roots || authorities.empty()) return "";
@@ -148,7 +149,7 @@ std::optional<Shown> look_at_kubeconfig(const std::string& path, const Files& fi
   Shown seen;
   seen.file = path;
   seen.kubelets = path == paths::kubelet_conf;
-  seen.authority_file = std::string(paths::pki) + "/ca.crt";
+  seen.authority_file = certificates_directory(files) + "/ca.crt";
   const auto config = attempt([&] { return read_kubeconfig(path, files); });
   const auto chain = attempt([&] {
     return config && !config->certificate.empty() ? Certificate::parse(config->certificate, path)

@@ -3,10 +3,14 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/yaml.h"
+#include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "pki/certificate.h"
 #include "pki/table.h"
+#include "status/health_probes.h"
 
 namespace kcluster {
 namespace {
@@ -31,6 +35,22 @@ std::optional<CertificateStatus> of_kubeconfig(const std::string& path, const Fi
 
 }  // namespace
 
+std::string certificates_directory(const Files& files) {
+  const auto command = attempt([&] { return component_command("kube-apiserver", files); });
+  std::vector<Path> used;
+  for (const auto* flag : {flag_names::client_ca_file, flag_names::tls_cert_file})
+    if (command) used.emplace_back(flag_value(*command, flag).value_or(""));
+  attempt([&] {
+    const auto kubelet = first_mapping(files.read(paths::kubelet_config).value_or(""), "it");
+    used.emplace_back(string_in(kubelet.value_or(Json()), "/authentication/x509/clientCAFile"));
+  });
+  // Any of these settings may name a file of the user's in another directory.
+  for (const auto& file : used)
+    if (file.is_absolute() && (file.filename() == "ca.crt" || file.filename() == "apiserver.crt"))
+      return file.parent_path();
+  return paths::pki;
+}
+
 std::vector<CertificateStatus> node_certificates(const Files& files,
                                                  std::vector<std::string>& unseen) {
   std::vector<CertificateStatus> found;
@@ -41,9 +61,10 @@ std::vector<CertificateStatus> node_certificates(const Files& files,
     else if (*seen)
       found.push_back(**seen);
   };
+  const auto directory = certificates_directory(files);
   for (const auto& row : certificate_table())
     add([&] {
-      return of_file(std::string(paths::pki) + "/" + std::string(row.file) + ".crt", files);
+      return of_file(directory + "/" + std::string(row.file) + ".crt", files);
     });
   for (const auto* path : kControlPlaneKubeconfigs) add([&] { return of_kubeconfig(path, files); });
   std::stable_sort(found.begin(), found.end(),

@@ -53,8 +53,9 @@ std::vector<CommentedRule> abandoned_rules(const Files& files, const System& sys
 bool has_running_agent(const std::string& name, const Files& files) {
   using namespace std::string_view_literals;
   const auto parts = split(name, '-');
+  if (parts.size() < 3) return false;
   const auto command =
-      attempt([&] { return files.read(Path("/proc") / parts.at(2) / "cmdline").value(); });
+      attempt([&] { return files.read(Path("/proc") / parts[2] / "cmdline").value_or(""); });
   return command && command->ends_with("\0agent\0"sv);
 }
 
@@ -69,7 +70,8 @@ bool is_agent_directory(const std::string& name) {
 std::vector<std::string> abandoned_directories(const Files& files) {
   std::vector<std::string> found;
   for (const Path parent : {paths::agent_cache, paths::agent_run}) {
-    const auto names = attempt([&] { return files.list(parent).value(); });
+    const auto names =
+        attempt([&] { return files.list(parent).value_or(std::vector<std::string>{}); });
     for (const auto& name : names.value.value_or(std::vector<std::string>{}))
       if (is_agent_directory(name) && !has_running_agent(name, files))
         found.push_back(parent / name);
@@ -122,7 +124,7 @@ void remove_leftovers(Files& files, System& system, Time now, const Tell& sink) 
   const Leftovers found(files, system, now);
   if (found.names().empty()) return;
   for (const auto& rule : found.rules) attempt([&] { return system.run(rule.deletion()); });
-  for (const auto& path : found.directories) attempt([&] { return files.remove_tree(path), true; });
+  for (const auto& path : found.directories) attempt([&] { files.remove_tree(path); });
   const auto left = Leftovers(files, system, now).names();
   for (const auto& name : found.names())
     if (std::ranges::count(left, name) > 0)

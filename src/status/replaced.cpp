@@ -42,7 +42,7 @@ std::shared_ptr<Http> api_server_at(const std::string& address, const ReadPorts&
 
 /// Throws unless it responds.
 Json node_list_at(const std::string& address, const ReadPorts& ports) {
-  return Client(api_server_at(address, ports)).get("/api/v1/nodes").value();
+  return required(Client(api_server_at(address, ports)).get("/api/v1/nodes"), "it lists no nodes");
 }
 
 std::int64_t revision_of(const Json& list) {

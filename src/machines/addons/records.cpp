@@ -42,8 +42,9 @@ AddonRecords read_addon_records(AddonCluster& cluster) {
            fmt::format("{}?labelSelector={}", kSystemSecrets, percent_encoded(kAddonLabel)))) {
     const auto name = string_in(secret, "/metadata/labels/kcluster.dev~1addon");
     const auto parsed = attempt([&] {
-      return parse_record(
-          require_json(unbase64(string_in(secret, "/data/record")).value(), "the record"));
+      return parse_record(require_json(
+          required(unbase64(string_in(secret, "/data/record")), "the record is not base64"),
+          "the record"));
     });
     if (!parsed)
       throw Error("the record of the add-on " + name + " is damaged, or from a newer kcluster",

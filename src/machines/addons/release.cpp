@@ -32,7 +32,8 @@ Json stored_release(const Json& secret) {
   const auto name = string_in(secret, "/metadata/name");
   const auto decoded = attempt([&] {
     const MemoryBytes packed(
-        unbase64(unbase64(string_in(secret, "/data/release")).value()).value());
+        required(unbase64(unbase64(string_in(secret, "/data/release")).value_or("?")),
+                 "the release is not base64"));
     std::string text;
     gunzip(packed, name, [&](std::string_view piece) {
       text += piece;
@@ -74,7 +75,7 @@ Release parse_release(const Json& document) {
   add_rendered(string_in(document, "/manifest"), name, space, release);
   // A hook may leave its name to the server. It is then always a new object.
   for (const auto& hook : list_in(document, "/hooks"))
-    attempt([&] { return add_rendered(string_in(hook, "/manifest"), name, space, release), true; });
+    attempt([&] { add_rendered(string_in(hook, "/manifest"), name, space, release); });
   return release;
 }
 

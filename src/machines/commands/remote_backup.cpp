@@ -48,7 +48,8 @@ void use_backup_settings(const MachinesFile& file, BackupChoice& choice, std::st
 }
 
 std::optional<Secret> private_key_at_hand(const BackupSchedule& backup, const Files& files) {
-  auto key = attempt([&] { return Secret(files.read(backup.key_file).value()); }).value;
+  auto key =
+      attempt([&] { return Secret(required(files.read(backup.key_file), "no such file")); }).value;
   const bool is_locked = key && !backup.public_key.empty() &&
                          (key->reveal().find(" ENCRYPTED ") != std::string::npos ||
                           key->reveal().starts_with(age::magic));

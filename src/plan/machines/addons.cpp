@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "pki/digest.h"
@@ -47,7 +48,7 @@ Json record_document(const AddonRecord& record) {
 }
 
 AddonRecord parse_record(const Json& document) {
-  if (document.at("version") != kRecordVersion) throw std::invalid_argument("unknown version");
+  if (document.at("version") != kRecordVersion) throw Error("unknown version");
   AddonRecord record{document.at("digest"), document.at("chartVersion"),
                      document.at("releaseNamespace"), document.at("once"),
                      document.at("podNetwork")};

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <tuple>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
 #include "base/yaml.h"
@@ -18,7 +19,8 @@ namespace kcluster {
 namespace {
 
 std::shared_ptr<const Secret> decoded(const Json& text) {
-  return std::make_shared<const Secret>(unbase64(text.get<std::string>()).value());
+  return std::make_shared<const Secret>(
+      required(unbase64(text.get<std::string>()), "a file is not base64"));
 }
 
 bool is_mounted(const std::string& path, const ControlPlaneComponent& component,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "config/duration.h"
@@ -52,10 +53,10 @@ Json state_document(const FileState& state) {
 
 FileState parse_state(const Json& document) {
   if (document.is_null()) return {};
-  return {
-      document.at("link") ? FileState::Kind::link : FileState::Kind::file,
-      std::make_shared<const Secret>(unbase64(document.at("content").get<std::string>()).value()),
-      document.at("mode"), document.value("uid", 0U), document.value("gid", 0U)};
+  return {document.at("link") ? FileState::Kind::link : FileState::Kind::file,
+          std::make_shared<const Secret>(required(
+              unbase64(document.at("content").get<std::string>()), "a file is not base64")),
+          document.at("mode"), document.value("uid", 0U), document.value("gid", 0U)};
 }
 
 NodeChange reversed(NodeChange change) {
@@ -87,7 +88,7 @@ Json change_document(const NodeChange& change) {
 NodeChange parse_change(const Json& document) {
   NodeChange change;
   each_field(change, [&](const char* name, auto& field) { document.at(name).get_to(field); });
-  change.limit = parse_duration(string_in(document, "/limit")).value();
+  change.limit = required(parse_duration(string_in(document, "/limit")), "invalid limit");
   for (const auto& file : document.at("files"))
     change.files.push_back(
         {file.at("path"), parse_state(file.at("before")), parse_state(file.at("after"))});

@@ -215,10 +215,11 @@ class RecoveryStart {
     auto& remote = members_.fleet.at(survivors_.front());
     const auto previous = attempt([&] { return pins_of(remote.read(paths::previous_ca), name_); });
     const auto uid = attempt([&] {
-      return string_in(Client(remote.api()).get("/api/v1/namespaces/kube-system").value(),
+      return string_in(Client(remote.api()).get("/api/v1/namespaces/kube-system").value_or(Json()),
                        "/metadata/uid");
     });
-    return !(previous && shares_ca(*previous)) && !(uid && *uid == stored_.cluster);
+    return !(previous && shares_ca(*previous)) &&
+           !(uid && !uid->empty() && *uid == stored_.cluster);
   }
 
   std::vector<Finding> isolation_faults(const Config& archived,
