@@ -16,6 +16,7 @@
 #include "phases/rest.h"
 #include "phases/restart.h"
 #include "status/health_probes.h"
+#include "workflow/own_control_plane.h"
 
 namespace kcluster {
 namespace {
@@ -51,12 +52,10 @@ std::vector<Container> running(const CertificateUser& user, const Cri& cri) {
 }
 
 /// An API server that is alone drains in vain: nobody else would answer what it refuses meanwhile.
-unsigned grace_of(const CertificateUser& user, const RestartPlan& plan, const Files& files) {
+unsigned grace_of(const CertificateUser& user, const RestartPlan& plan, const Ports& ports) {
   if (user.component != kApiServer) return user.grace_seconds;
-  const auto members =
-      attempt([&] { return plan.etcd()->members(Etcd::Reading::serializable).size(); });
-  const bool alone = (!members || *members == 1) && files.look(manifest_path(kEtcd));
-  return api_server_grace(alone ? kNoGrace : user.grace_seconds, files);
+  const bool is_only = is_only_control_plane(ports, plan.etcd);
+  return api_server_grace(is_only ? kNoGrace : user.grace_seconds, ports.files);
 }
 
 /// Who serves with that pair is trusted, and nobody else.
@@ -156,7 +155,7 @@ bool stop_older(const CertificateUser& user, std::int64_t since, const RestartPl
     spare_member_if_running(*plan.etcd(), ports.tell, loss);
   if (!old.empty() && is_needed_for_api(user.component))
     divert_virtual_ip(ports.files, ports.system, ports.tell);
-  const auto grace = old.empty() ? 0 : grace_of(user, plan, ports.files);
+  const auto grace = old.empty() ? 0 : grace_of(user, plan, ports);
   if (!old.empty() && grace == kNoGrace)
     hold_new_connections(ports.system.facts().program, ports.files, ports.system);
   for (const auto& one : old) {
@@ -191,7 +190,7 @@ void restart_with_etcd(const RestartPlan& plan, Ports& ports) {
   };
   if (is_stale(etcd)) {
     AsidePlan aside{{}, paths::restart_aside, plan.cri_socket,
-                    ports.system.facts().program, grace_of(api_server_user(), plan, ports.files)};
+                    ports.system.facts().program, grace_of(api_server_user(), plan, ports)};
     for (const auto& user : plan.users)
       if (std::ranges::count(plan.skipped, user.component) == 0 && is_stale(user))
         aside.pods.push_back(user.component);

@@ -59,6 +59,13 @@ std::function<std::shared_ptr<Etcd>()> own_etcd(const Ports& ports) {
   };
 }
 
+bool is_only_control_plane(const Ports& ports, const std::function<std::shared_ptr<Etcd>()>& etcd) {
+  auto count = attempt([&] { return ApiServers(access(ports), ports.http).find_all(); });
+  if (count.value.value_or(0) == 0 && manifest_place(ports.files, "etcd"))
+    count = attempt([&] { return etcd()->members(Etcd::Reading::serializable).size(); });
+  return count.value == 1U;
+}
+
 ClusterLockPlan plan_cluster_lock(const std::string& command, const Ports& ports) {
   ClusterLockPlan plan{name_of_node(ports), command, access(ports)};
   plan.unhealthy = [&ports] { return unhealthy(ports); };

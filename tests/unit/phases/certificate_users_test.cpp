@@ -207,6 +207,13 @@ TEST_CASE("an API server that is not alone is given time to end its requests") {
   CHECK(node.cri.stopped == Names{"kube-apiserver 30"});
 }
 
+TEST_CASE("an API server is given that time too if neither the API nor etcd responds") {
+  CertificateUsersNode node;
+  node.restarts.etcd = []() -> std::shared_ptr<Etcd> { throw Silence("timed out"); };
+  CHECK(node.restart("apiserver"));
+  CHECK(node.cri.stopped == Names{"kube-apiserver 30"});
+}
+
 TEST_CASE("what is younger than its certificate is not stopped again") {
   CertificateUsersNode node;
   CHECK(node.restart("apiserver"));
