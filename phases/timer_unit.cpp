@@ -51,6 +51,24 @@ void install_service(const std::string& name, const std::string& text, const std
   system.unit(timer, UnitAction::reload);
 }
 
+bool keep_service_running(const std::string& service, const std::string& text, Files& files,
+                          System& system) {
+  const bool runs = system.active(service);
+  if (files.write(unit_path(service), text, {0644}) || !runs)
+    system.unit(service, UnitAction::refresh);
+  if (system.unit_file_state(service) != "enabled") system.unit(service, UnitAction::enable);
+  if (!runs) system.unit(service, UnitAction::start);
+  return runs;
+}
+
+void remove_service(const std::string& service, Files& files, System& system) {
+  if (files.look(unit_path(service)) && system.unit_file_state(service)) {
+    system.unit(service, UnitAction::stop);
+    system.unit(service, UnitAction::disable);
+  }
+  files.remove(unit_path(service));
+}
+
 Result timer_result(const std::string& name, const std::string& schedule,
                     const std::vector<std::string>& command) {
   return {"timer",

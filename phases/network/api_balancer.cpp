@@ -35,7 +35,6 @@ constexpr const char* kBalancerSync = "kcluster-api-balancer-sync";
 constexpr const char* kHasBalancer = "kcluster/api-balancer";  // an annotation of the Node
 
 Path haproxy_config_path() { return Path(paths::state) / "haproxy.cfg"; }
-Path balancer_unit_path() { return Path(paths::systemd_units) / api_balancer::unit; }
 
 /// The text goes into haproxy's configuration, so nothing but an address may pass.
 std::optional<HostPort> parse_server(const std::string& text) {
@@ -141,14 +140,9 @@ void start_api_balancer(const Servers& servers, Files& files, System& system) {
   const bool changed =
       files.write(haproxy_config_path(), haproxy_config(sorted, system.facts()), {0600}) ||
       files.read(api_balancer_state_path()) != state;
-  files.write(balancer_unit_path(),
-              fill_plain("api-balancer.service",
-                         {{"haproxy", api_balancer::haproxy}, {"config", haproxy_config_path()}}),
-              {0644});
-  if (!system.active(api_balancer::unit)) {
-    for (const auto action : {UnitAction::refresh, UnitAction::enable, UnitAction::start})
-      system.unit(api_balancer::unit, action);
-  } else if (changed) {  // a restart would refuse connections for a moment
+  const auto unit = fill_plain("api-balancer.service", {{"haproxy", api_balancer::haproxy},
+                                                        {"config", haproxy_config_path()}});
+  if (keep_service_running(api_balancer::unit, unit, files, system) && changed) {
     if (const auto reload = system.run({"systemctl", "reload", api_balancer::unit});
         reload.exit != 0)
       throw Error("cannot reload haproxy: " + reload.err,
@@ -184,12 +178,8 @@ void install_api_balancer_timer(Ports& ports) {
 
 void leave_api_balancer(Files& files, System& system) {
   remove_timer(kBalancerSync, files, system);
-  if (files.look(balancer_unit_path()) && system.unit_file_state(api_balancer::unit)) {
-    system.unit(api_balancer::unit, UnitAction::stop);
-    system.unit(api_balancer::unit, UnitAction::disable);
-  }
-  for (const auto& path : {balancer_unit_path(), haproxy_config_path(), api_balancer_state_path()})
-    files.remove(path);
+  remove_service(api_balancer::unit, files, system);
+  for (const auto& path : {haproxy_config_path(), api_balancer_state_path()}) files.remove(path);
 }
 
 void retire_api_balancer(Client& api, Ports& ports) {

@@ -36,7 +36,6 @@ constexpr const char* kPeers = "/metadata/annotations/kcluster~1vrrp-peers";
 constexpr std::chrono::hours kFarewell{1};
 
 Path config_path() { return Path(paths::state) / "keepalived.conf"; }
-Path unit_path() { return Path(paths::systemd_units) / kUnit; }
 
 std::vector<std::string> addresses_of(const VirtualIp& ip) {
   std::vector<std::string> addresses;
@@ -69,14 +68,10 @@ void run_keepalived(const VirtualIp& ip, Files& files, System& system) {
   if (!files.look(paths::state)) files.make_dir(paths::state, 0700);
   const bool changed = files.write(config_path(), config_text(ip, system), {0600}) ||
                        files.read(virtual_ip_state_path()) != state;
-  files.write(unit_path(), virtual_ip_service(system.facts().program, config_path()), {0644});
-  if (!system.active(kUnit)) {
-    files.write(virtual_ip_state_path(), state,
-                {0600});  // first: it shows a second run whose address it is
-    system.unit(kUnit, UnitAction::refresh);
-    system.unit(kUnit, UnitAction::enable);
-    system.unit(kUnit, UnitAction::start);
-  } else if (changed) {  // a restart would give the address away
+  // Before it starts, so that a second run knows whose address that is.
+  if (!system.active(kUnit)) files.write(virtual_ip_state_path(), state, {0600});
+  const auto unit = virtual_ip_service(system.facts().program, config_path());
+  if (keep_service_running(kUnit, unit, files, system) && changed) {
     const auto reload = system.run({"systemctl", "kill", "--kill-who=main", "--signal=HUP", kUnit});
     if (reload.exit != 0)
       throw Error("cannot reload keepalived: " + reload.err,
@@ -87,11 +82,8 @@ void run_keepalived(const VirtualIp& ip, Files& files, System& system) {
 
 void stop_keepalived(Files& files, System& system) {
   stop_forwarding(files, system);
-  if (files.look(unit_path()) && system.unit_file_state(kUnit)) {
-    system.unit(kUnit, UnitAction::stop);
-    system.unit(kUnit, UnitAction::disable);
-  }
-  for (const auto& path : {unit_path(), config_path(), virtual_ip_state_path()}) files.remove(path);
+  remove_service(kUnit, files, system);
+  for (const auto& path : {config_path(), virtual_ip_state_path()}) files.remove(path);
 }
 
 void keep_leaving_peers(const VirtualIp& before, Time now, VirtualIp& ip) {
@@ -206,7 +198,7 @@ void hand_over_virtual_ip(const Files& files, System& system, const Tell& sink) 
   const auto is_member = [](const auto& peer) { return peer.second.empty(); };
   if (!ip || std::ranges::none_of(ip->peers, is_member) || !has_address(ip->address, system))
     return;
-  const auto done = attempt([&] { return system.unit(kUnit, UnitAction::restart), true; });
+  const auto done = attempt([&] { system.unit(kUnit, UnitAction::restart); });
   if (done)
     tell(sink, {Event::Kind::did, ip->address, "handed over the virtual IP"});
   else

@@ -64,6 +64,17 @@ TEST_CASE("the API balancer follows the cluster's list, and is only reloaded for
   CHECK(worker.system.changes().size() == changes);
 }
 
+TEST_CASE("a running balancer whose unit was changed and disabled is repaired without a restart") {
+  BalancedWorker worker;
+  worker.files.write(Path(paths::systemd_units) / api_balancer::unit, "an older one", {0644});
+  worker.system.unit(api_balancer::unit, UnitAction::disable);
+  const auto before = worker.system.changes().size();
+  start_api_balancer({"10.0.0.1"}, worker.files, worker.system);
+  REQUIRE(worker.system.changes().size() == before + 2);
+  CHECK(worker.system.changes()[before].action == UnitAction::refresh);
+  CHECK(worker.system.unit_file_state(api_balancer::unit) == "enabled");
+}
+
 TEST_CASE("the API balancer keeps its servers when a restored list names only dead ones, or none") {
   BalancedWorker worker;
   CHECK(worker.after_sync({{"old", "10.9.9.9:6443"}}) == ServerList{"10.0.0.1:6443"});
