@@ -76,11 +76,16 @@ class Evictions {
                        kept.empty() ? title(pods.front()) : join(kept, "; "));
   }
 
+  bool keeps_last_replica(const std::vector<Json>& pods) {
+    return std::ranges::any_of(pods, [&](const Json& pod) { return tried_for(pod).is_last_replica; });
+  }
+
  private:
   struct Tried {
     Time at;
     std::string why;
     std::optional<Refusal> refusal;
+    bool is_last_replica = false;
   };
 
   Tried& tried_for(const Json& pod) { return tried_[uid_of(pod)]; }
@@ -94,8 +99,10 @@ class Evictions {
     }
     if (tried.at != Time{} && clock_.now() < tried.at + kBetweenTries) return tried.why;
     try {
-      const auto refused = guard_ ? guard_->evict(pod, api_, clock_.now()) : evict(pod, api_);
-      tried = {clock_.now(), refused.value_or(""), std::nullopt};
+      const auto refused =
+          guard_ ? guard_->evict(pod, api_, clock_.now()).value_or(ReplicaGuard::Refused())
+                 : ReplicaGuard::Refused{evict(pod, api_).value_or("")};
+      tried = {clock_.now(), refused.why, std::nullopt, refused.is_last_replica};
     } catch (const Refusal& refusal) {
       tried = {clock_.now(), refusal.what(), refusal};
     }
@@ -197,14 +204,15 @@ void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& s
   };
   Evictions evictions(api, clock, sink, guard);
   const auto missing = [&]() -> std::optional<std::string> {
-    auto left = evictions.go_on(remaining());
+    const auto pods = remaining();
+    auto left = evictions.go_on(pods);
     if (!left) return std::nullopt;
     if (silent(plan.node, api)) {
       tell(sink, {Event::Kind::warning, plan.node,
                   "the node is not responding: its pods are deleted without being stopped"});
       return std::nullopt;
     }
-    if (left->find(kLastReplica) != std::string::npos) throw Silence(*left, kWithoutWaiting);
+    if (evictions.keeps_last_replica(pods)) throw Silence(*left, kWithoutWaiting);
     return left;
   };
   clock.await("node " + plan.node + " to be drained",
@@ -253,7 +261,7 @@ void uncordon_on_failure(const std::string& node, Client& api, const std::functi
   } catch (const Interrupted&) {
     throw;
   } catch (const Error&) {
-    attempt([&] { return uncordon_after_maintenance(node, api), true; });
+    attempt([&] { uncordon_after_maintenance(node, api); });
     throw;
   }
 }
@@ -290,7 +298,7 @@ void forget_moved_workloads(const std::string& node, Client& api) {
 }
 
 void try_to_spread_dns(Client& api, const Clock& clock, const Tell& sink) {
-  if (const auto spread = attempt([&] { return spread_dns(api, clock), true; }); !spread)
+  if (const auto spread = attempt([&] { spread_dns(api, clock); }); !spread)
     tell(sink,
          {Event::Kind::warning, "CoreDNS", "it was not spread over two nodes: " + spread.why});
 }

@@ -10,8 +10,7 @@ namespace {
 constexpr JournalKind kJournals[] = {
     {.name = kUpgradeJournal, .require_finished = refuse_open_upgrade, .last_id = last_upgrade_id},
     {.name = kChangeJournal, .require_finished = refuse_open_change},
-    // A restore itself is never refused: it may be the only way to make the others work again.
-    {.name = "restore", .require_finished = refuse_while_restoring},
+    {.name = kRestoreJournal, .require_finished = refuse_while_restoring},
 };
 
 }  // namespace

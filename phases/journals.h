@@ -5,8 +5,7 @@
 
 namespace kcluster {
 
-/// Every journal that can be left unfinished on a node. This table is the only place that knows
-/// them all: the runner refuses a new transaction while another one's is unfinished.
+/// The readers of the journals that block other commands (kubernetes/state_files.h).
 std::span<const JournalKind> node_journals();
 
 }  // namespace kcluster

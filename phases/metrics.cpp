@@ -23,7 +23,6 @@ bool has_unfinished_command(Runner& runner) {
   return files.look(paths::rest) || read_drained(files) || !attempt([&] {
            runner.require_finished();
            refuse_open_restore(files);
-           return true;
          });
 }
 

@@ -34,7 +34,7 @@ Path aside(const std::string& folder, const std::string& pod) {
 // a full disk does not keep a rename from its end; where there can be none, between file systems, a
 // copy is whole before the other one goes, so it is never nowhere
 void carry(const Path& from, const Path& to, Files& files) {
-  if (attempt([&] { return files.move(from, to), true; })) return;
+  if (attempt([&] { files.move(from, to); })) return;
   if (const auto text = files.read(from)) files.write(to, *text, {0600});
   files.remove(from);
 }

@@ -13,7 +13,7 @@ void stop_pod(const Sandbox& pod, const std::vector<Container>& containers, unsi
     if (container.pod_id == pod.id && container.state == Container::State::running)
       stopping.push_back(std::async(std::launch::async, [&cri, &container, grace_seconds] {
         // one that cannot be stopped is for the removal to tell
-        attempt([&] { return cri.stop(container.id, grace_seconds), true; });
+        attempt([&] { cri.stop(container.id, grace_seconds); });
       }));
   for (auto& each : stopping) each.wait();
   for (auto& each : stopping) each.get();

@@ -75,6 +75,7 @@ void judge(const std::vector<Finding>& findings) {
                 "--ignore-preflight-errors=NAME,…",
                 Exit::preflight);
   failure.findings = findings;
+  failure.can_be_ignored = true;
   throw failure;
 }
 

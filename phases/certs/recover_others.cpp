@@ -61,7 +61,7 @@ void tell_silent_nodes(Ports& ports) {
 }  // namespace
 
 void report_nodes_to_recover(Ports& ports) {
-  const auto told = attempt([&] { return tell_silent_nodes(ports), true; });
+  const auto told = attempt([&] { tell_silent_nodes(ports); });
   if (!told)
     tell(ports.tell, {Event::Kind::warning, "certs",
                       "could not check whether other nodes need it as well: " + told.why});

@@ -39,6 +39,7 @@ void renew_node(const RenewRequest& request, Runner& runner) {
   if (request.within_days)
     plan.names = expiring(plan.certificates, plan.names, std::chrono::days(*request.within_days),
                           ports.files, ports.clock.now());
+  if (!plan.names.empty()) runner.require_finished(Operation::renewal);
   plan.restarts = plan_restarts(plan.certificates, plan.names, ports);
   plan.restarts.enabled = !request.no_restart && !runner.dry_run();
   for (const auto& component : plan.restarts.static_pods())

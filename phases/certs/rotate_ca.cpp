@@ -24,7 +24,7 @@
 #include "phases/certs/rotate_cluster.h"
 #include "phases/certs/rotate_node.h"
 #include "phases/certs/workloads.h"
-#include "phases/encryption/notes.h"
+#include "phases/cluster_changes.h"
 #include "phases/join/kubelet_certificate.h"
 #include "phases/reach.h"
 #include "phases/reconfigure/draft.h"
@@ -170,7 +170,7 @@ class RotateCa {
   void begin() {
     require_control_plane();
     auto client = api();
-    refuse_during_encryption_change(client);
+    require_no_cluster_change(Operation::ca_rotation, client);
     const auto cluster = stored_configuration(client);
     const auto parts = chosen_parts(cluster);
     const auto old = signing_keys(parts, cluster.certificates_dir, ports_.files);
@@ -195,7 +195,7 @@ class RotateCa {
 
   void proceed(const Rotation& rotation) {
     for (const auto& name : options_.parts)
-      if (name != "all" && !rotation.parts.contains(name)) refuse_during_rotation(api());
+      if (name != "all" && !rotation.parts.contains(name)) throw rotation_under_way();
     if (options_.rollback && !rotation.reversed) {
       require_control_plane();
       return enter(rotation, rolled_back(rotation));
@@ -228,7 +228,6 @@ class RotateCa {
       const auto restarted = attempt([&] {
         restart_stale_pods(rotation.settled, limit(), client, ports_.clock,
                            RestartScope::kube_proxy_and_coredns);
-        return true;
       });
       if (!restarted)
         tell(ports_.tell, {Event::Kind::warning, "kube-proxy and CoreDNS",

@@ -14,7 +14,7 @@
 #include "kubernetes/paths.h"
 #include "observe/stored_configuration.h"
 #include "phases/certs/token_secrets.h"
-#include "phases/encryption/notes.h"
+#include "phases/cluster_changes.h"
 #include "phases/reconfigure/cluster.h"
 #include "pki/digest.h"
 #include "pki/seal.h"
@@ -22,7 +22,7 @@
 namespace kcluster {
 namespace {
 
-constexpr const char* kName = "kcluster-ca-rotation";
+constexpr const char* kName = kRotationMap;
 constexpr const char* kMark = "/metadata/annotations/kcluster~1ca-rotation";
 constexpr const char* kKeys = "/api/v1/namespaces/kube-system/secrets/kcluster-ca-rotation";
 
@@ -153,12 +153,6 @@ std::optional<Rotation> read_rotation(const Client& api) {
   return map ? std::optional(rotation_in(*map)) : std::nullopt;
 }
 
-void refuse_during_rotation(const Client& api) {
-  if (read_rotation(api))
-    throw Error("a CA rotation is under way",
-                "finish it first; see `kcluster certs rotate-ca --status`");
-}
-
 void begin_rotation(const NewRotation& made, const RotationKeys& old, Client& api) {
   auto secret = keys_secret();
   for (const auto& [name, key] : old) {
@@ -177,7 +171,7 @@ void begin_rotation(const NewRotation& made, const RotationKeys& old, Client& ap
   if (made.rotation.compromised)
     api.create_or_update(map);
   else if (!api.create_or_keep(map))
-    refuse_during_rotation(api);
+    throw rotation_under_way();
 }
 
 void update_rotation(const Rotation& before, const Rotation& after, Client& api) {

@@ -14,8 +14,6 @@
 namespace kcluster {
 
 std::optional<Rotation> read_rotation(const Client& api);
-/// Throws Error while one is under way.
-void refuse_during_rotation(const Client& api);
 
 /// Stores a new one. Keys of a compromised cluster are not stored: `old` is empty then.
 void begin_rotation(const NewRotation& made, const RotationKeys& old, Client& api);

@@ -230,10 +230,8 @@ class ClusterCheck {
     if (!not_checked.empty()) return "";
     const auto pod = pods_.find(objects_.pod_name(role, index));
     if (pod == pods_.end()) {
-      const auto created = attempt([&] {
-        return objects_.create_pod(role, index, seen_.nodes[index].name, images_[index], api_),
-               true;
-      });
+      const auto created = attempt(
+          [&] { objects_.create_pod(role, index, seen_.nodes[index].name, images_[index], api_); });
       if (created || !is_denied_by_policy(created.why))
         return created ? "it was only just created" : created.why;
       not_checked = created.why;
@@ -500,7 +498,7 @@ CheckEvidence check_from_this_node(const std::string& kubeconfig, Millis timeout
   const auto run = new_check_run();
   const auto clean_up = [&] {  // if this fails, their deadline removes them
     Client api(access.api(kCleanUpTimeout));
-    attempt([&] { return CheckObjects(run).remove(api), true; });
+    attempt([&] { CheckObjects(run).remove(api); });
   };
   CheckEvidence seen;
   const Step step{.name = "check",

@@ -12,7 +12,7 @@
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
-#include "phases/certs/rotate_cluster.h"
+#include "phases/cluster_changes.h"
 #include "phases/encryption/keys.h"
 #include "phases/stored_configuration.h"
 
@@ -162,7 +162,7 @@ std::optional<EncryptionChange> settled_change(const EncryptionPlan& plan, const
     require_alike(servers, run.ports.files);
     change = wished_change(plan, run, servers.size());
     if (!change) return std::nullopt;
-    refuse_during_rotation(api);  // which may replace the key that seals the change
+    require_no_cluster_change(Operation::encryption, api);
     begin_encryption_change(*change, key, api);
     change = read_encryption_change(api, key);  // another node may have been first
   }

@@ -71,18 +71,6 @@ std::optional<std::string> encryption_change_name(const Client& api) {
   return map ? std::optional(string_in(*map, std::string("/data/") + kChange)) : std::nullopt;
 }
 
-void refuse_during_encryption_change(const Client& api) {
-  const auto change = encryption_change_name(api);
-  if (!change) return;
-  throw Error(
-      "the encryption of Secrets is being changed: no control plane can join or change until that "
-      "is complete",
-      std::string("finish it on the existing control planes: kcluster encryption ") +
-          name_of(wish_of(*change)) +
-          "; for a join, then: kcluster join-command --control-plane (if a join has already "
-          "started, run kcluster reset on that node first)");
-}
-
 std::optional<EncryptionChange> read_encryption_change(const Client& api, const Secret& key) {
   const auto map = api.get(map_path());
   if (!map) return std::nullopt;
@@ -103,10 +91,6 @@ void begin_encryption_change(const EncryptionChange& change, const Secret& key, 
   api.create_or_keep(
       config_map(names::kube_system, names::encryption,
                  {{kChange, name_of(change.wish)}, {kSealed, base64(seal(text_of(change), key))}}));
-}
-
-void unshare_certificates(Client& api) {
-  api.remove(std::string("/api/v1/namespaces/kube-system/secrets/") + names::kubeadm_certs);
 }
 
 void end_encryption_change(Client& api) { api.remove(map_path()); }

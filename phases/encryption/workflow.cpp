@@ -15,6 +15,7 @@
 #include "phases/rest.h"
 #include "report/encryption.h"
 #include "status/health_probes.h"
+#include "workflow/own_control_plane.h"
 
 namespace kcluster {
 namespace {
@@ -109,12 +110,10 @@ void encrypt_cluster(EncryptionWish wish, const std::string& kind, Runner& runne
   refuse_copied_manifests(ports.files);
   plan.rehearsal = runner.dry_run();
   runner.reach(local_endpoint(plan.api, plan.api.admin_conf, ports.files));
-  runner.begin_transaction();
+  runner.begin_transaction(Operation::encryption);
   recover(ports.files, ports.system);
   const auto store = secret_store(ports);
-  const auto members =
-      attempt([&] { return store.etcd->members(Etcd::Reading::serializable).size(); });
-  if (!members || *members > 1 || !ports.files.look(manifest_path("etcd")))
+  if (!is_only_control_plane(runner.observed(), own_etcd(runner.observed())))
     plan.aside.grace = kGrace;
   const auto locked = [&](const auto& work) { runner.with_cluster_lock(work); };
   const auto outcome = change_encryption(plan, {ports, runner.observed().http, store, locked});

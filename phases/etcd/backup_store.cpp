@@ -157,7 +157,7 @@ void BackupStore::check_access() {
   const std::string text = "kcluster wrote this to test its access. You can delete it.\n";
   bucket_->put(key, text);
   const auto clean_up = [&] {  // a key without that right still takes backups
-    attempt([&] { return bucket_->remove(key), true; });
+    attempt([&] { bucket_->remove(key); });
   };
   try {
     bucket_->download({key, text.size()}, [](std::string_view) {}, {});
@@ -263,8 +263,7 @@ void BackupStore::abort_old_uploads(const StoredBackup& newest) {
     return backup && backup->position.cluster == newest.position.cluster &&
            newest.taken - backup->taken > std::chrono::days(1);
   };
-  if (const auto done = attempt([&] { return bucket_->abort_uploads(prefix, abandoned), true; });
-      !done)
+  if (const auto done = attempt([&] { bucket_->abort_uploads(prefix, abandoned); }); !done)
     tell(runner_.observed().tell,
          {Event::Kind::warning, "",
           done.why + "; allow s3:ListBucketMultipartUploads and s3:AbortMultipartUpload, or have a "
@@ -276,7 +275,7 @@ void BackupStore::remove_stray_markers(const StoredBackup& newest) {
   for (const auto& each : stray_markers_)
     if (each.position.cluster == newest.position.cluster &&
         newest.taken - each.taken > std::chrono::days(1) &&
-        !attempt([&] { return bucket_->remove(marker_key(each)), true; }))
+        !attempt([&] { bucket_->remove(marker_key(each)); }))
       return;
 }
 
@@ -296,7 +295,7 @@ std::string BackupStore::read_back(const std::string& name, const FileBytes& fil
   };
   bucket_->download({key, file.size()}, compare, told_advance("read back", sink, runner_.stop()));
   if (!same) {
-    attempt([&] { return bucket_->remove(key), true; });
+    attempt([&] { bucket_->remove(key); });
     throw Error("the stored copy of " + location(name) + " differs from what was uploaded",
                 "check the store and its disks; no older backup was removed");
   }

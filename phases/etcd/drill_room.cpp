@@ -97,7 +97,7 @@ DrillRoom::DrillRoom(const Path& work_folder, Files& files, System& system)
 }
 
 DrillRoom::~DrillRoom() {
-  if (there_) attempt([this] { return files_.remove_tree(path_), true; });
+  if (there_) attempt([this] { files_.remove_tree(path_); });
 }
 
 void DrillRoom::remove() {

@@ -169,7 +169,7 @@ void await_etcd_identity(const Path& note, const Etcd& etcd, const Files& files,
 }
 
 void begin_restarts(const ReopenEtcd& open, Files& files) {
-  attempt([&] { return note_etcd_identity(etcd_notes::restarts, *open(), files), true; });
+  attempt([&] { note_etcd_identity(etcd_notes::restarts, *open(), files); });
 }
 
 void end_restarts(const ReopenEtcd& open, Files& files, const Clock& clock) {

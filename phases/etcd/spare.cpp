@@ -20,7 +20,7 @@ void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink, Quorum
         !quorum_fault(each, health.alarms_fault).empty())
       continue;
     // Without it the others elect a leader, which only takes a moment longer.
-    if (const auto moved = attempt([&] { return etcd.move_leader(each.member.id), true; }); !moved)
+    if (const auto moved = attempt([&] { etcd.move_leader(each.member.id); }); !moved)
       return tell(sink, {Event::Kind::warning, "etcd", "leadership was not moved: " + moved.why});
     return tell(sink, {Event::Kind::did, "etcd", "moved leadership to another member"});
   }

@@ -169,13 +169,12 @@ class Backup {
   void note(const LastBackup& backup) {
     note_for_status(backup, BackupEvent::backup, runner_);
     auto& files = runner_.ports().files;
-    if (files.look(paths::backup_due))
-      attempt([&] { return files.remove(paths::backup_due), true; });
+    if (files.look(paths::backup_due)) attempt([&] { files.remove(paths::backup_due); });
     if (!is_s3_url(request_.place)) return;
     note_for_status(backup, BackupEvent::upload, runner_);
     const auto conflict = destination_.warn_of_conflict();
     if (!request_.once_per.empty())
-      attempt([&] { return note_backup_conflict(conflict, runner_.ports().files), true; });
+      attempt([&] { note_backup_conflict(conflict, runner_.ports().files); });
   }
 
   const BackupRequest& request_;
@@ -205,7 +204,6 @@ void note_for_status(const LastBackup& backup, BackupEvent event, Runner& runner
   const auto noted = attempt([&] {
     if (event == BackupEvent::backup) runner.lock_node();
     note_backup(backup, ports.files, event);
-    return true;
   });
   if (!noted && event == BackupEvent::backup)
     tell(ports.tell,

@@ -29,10 +29,7 @@ Findings failed(const std::string& image, const std::string& why) {
 Findings pull_one(const std::string& image, Cri& cri, const Clock& clock) {
   std::string why;
   for (unsigned tried = 1; tried <= kTries; ++tried) {
-    const auto pulled = attempt([&] {
-      cri.pull(image);
-      return true;
-    });
+    const auto pulled = attempt([&] { cri.pull(image); });
     if (pulled) return {};
     why = pulled.why;
     if (tried < kTries) pause(clock, kPause * tried);

@@ -11,8 +11,7 @@
 #include "kube/tokens.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
-#include "phases/certs/rotate_cluster.h"
-#include "phases/encryption/notes.h"
+#include "phases/cluster_changes.h"
 #include "pki/seal.h"
 
 namespace kcluster {
@@ -120,8 +119,7 @@ Json seal_shared_files(const UploadCertsPlan& plan, const Secret& certificate_ke
 UploadedCerts upload_certs(const UploadCertsPlan& plan, const Secret& certificate_key,
                            const Files& files, Client& api, const Clock& clock) {
   const auto key = certificate_key_bytes(certificate_key);
-  refuse_during_encryption_change(api);
-  refuse_during_rotation(api);
+  require_no_cluster_change(Operation::join, api);
   const auto contents = read_files(plan, files);
   const auto now = clock.now();
   Json secret = {{"apiVersion", "v1"},

@@ -4,8 +4,7 @@
 #include "kube/kubelet_access.h"
 #include "kube/renamed_host.h"
 #include "phases/api.h"
-#include "phases/certs/rotate_cluster.h"
-#include "phases/encryption/notes.h"
+#include "phases/cluster_changes.h"
 #include "phases/images/bundle.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/control_plane.h"
@@ -89,8 +88,7 @@ void check_cluster(const JoinPlan& plan, Ports& ports) {
 }
 
 void check_members(const JoinPlan& plan, Ports& ports) {
-  refuse_during_encryption_change(cluster_admin(plan, ports));
-  refuse_during_rotation(cluster_admin(plan, ports));
+  require_no_cluster_change(Operation::join, cluster_admin(plan, ports));
   if (const auto shared = shared_virtual_ip(cluster_admin(plan, ports)); !shared.empty()) {
     require_keepalived(ports.files);
     virtual_ip_interface(shared, plan.wait.advertise_address, ports.system);
@@ -105,7 +103,7 @@ void check_members(const JoinPlan& plan, Ports& ports) {
 
 void announce_etcd(const JoinPlan& plan, Ports& ports) {
   etcd_join(plan.etcd, *etcd_of(plan, ports), ports.files, ports.clock, ports.tell);
-  refuse_during_encryption_change(cluster_admin(plan, ports));  // one may have begun meanwhile
+  require_no_cluster_change(Operation::join, cluster_admin(plan, ports));  // one may have begun meanwhile
 }
 
 void pod_network(const JoinPlan& plan, Ports& ports) {

@@ -93,7 +93,7 @@ void await_pod_address(const PodNetworkPlan& plan, Client& api, const Clock& clo
     clock.await("a pod on " + plan.node + " to get an address",
                 std::chrono::duration_cast<Millis>(plan.limit), [&] { return check.missing(); });
   } catch (const Error&) {
-    attempt([&] { return check.remove_pod(), true; });
+    attempt([&] { check.remove_pod(); });
     throw;
   }
   check.remove_pod();

@@ -63,7 +63,6 @@ void replace_bridge_timer(Runner& runner) {
       let_nodes_watch_nodes(admin);
     }
     keep_bridge({"", ports.system.facts().program}, ports.files, ports.system, ports.tell);
-    return true;
   });
   if (!replaced)
     tell(ports.tell, {Event::Kind::warning, "pod network",

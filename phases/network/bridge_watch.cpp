@@ -88,8 +88,7 @@ class BridgeWatcher {
   /// A webhook may refuse it for a while; the next repair tries again.
   void announce(const BridgeWork& work) {
     auto client = api();
-    if (const auto done = attempt([&] { return announce_tunnel(node_, work, client), true; });
-        !done)
+    if (const auto done = attempt([&] { announce_tunnel(node_, work, client); }); !done)
       report("cannot announce the tunnel: " + done.why);
   }
 
@@ -123,7 +122,7 @@ void watch_bridge(Ports& ports) {
   BridgeWatcher watcher(ports);
   try {
     for (;;) {
-      const auto followed = attempt([&] { return watcher.follow(), true; });
+      const auto followed = attempt([&] { watcher.follow(); });
       if (!followed) watcher.report(followed.why);
       pause(ports.clock, followed || followed.silence ? kAfterSilence : kPeriod);
     }

@@ -59,8 +59,7 @@ void restart_runtime(const std::string& socket, Ports& ports) {
   constexpr unsigned kLines = 8;
   const auto unit = runtime_unit(socket);
   ports.system.unit(unit, UnitAction::reload);
-  const auto restarted =
-      attempt([&] { return ports.system.unit(unit, UnitAction::restart), true; });
+  const auto restarted = attempt([&] { ports.system.unit(unit, UnitAction::restart); });
   if (restarted) return;
   auto text = runtime_of_socket(socket) + " does not start with its new files: " + restarted.why;
   for (const auto& line : ports.system.journal(unit, kLines)) text += "\n  " + mask_text(line);

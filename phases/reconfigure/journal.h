@@ -19,7 +19,6 @@ struct ChangeJournal {
   std::string state() const;
 };
 
-inline constexpr std::string_view kChangeJournal = "change";  ///< in phases/journals.h
 inline const Path kChangeFolder = Path(paths::state) / "reconfigure";
 
 /// Throws Error for a journal that cannot be read.

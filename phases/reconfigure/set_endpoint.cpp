@@ -77,7 +77,7 @@ void set_endpoint(const EndpointOptions& options, Runner& runner) {
   auto plan = plan_of(options, runner.observed());
   plan.leaves_balancer =
       plan.url != api_balancer::url && !balanced_servers(runner.observed().files).empty();
-  runner.begin_transaction();
+  runner.begin_transaction(Operation::endpoint);
   reach_cluster(plan, runner);
   Ports& ports = runner.ports();
   runner.run(endpoint_table(), plan, {"", options.skip_phases});

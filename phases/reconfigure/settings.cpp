@@ -16,8 +16,7 @@
 #include "observe/membership.h"
 #include "observe/settings.h"
 #include "observe/surroundings.h"
-#include "phases/certs/rotate_cluster.h"
-#include "phases/encryption/notes.h"
+#include "phases/cluster_changes.h"
 #include "phases/read_configuration.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/configure.h"
@@ -207,8 +206,7 @@ void adopt_settings(const SettingsOptions& options, const Approve& approve, Runn
   resume_change(options, runner);
   const View view(ports);
   require_control_plane(view);
-  refuse_during_rotation(view.api);
-  refuse_during_encryption_change(view.api);
+  require_no_cluster_change(Operation::reconfigure, view.api);
   if (affects_node(settings_on(view.own_node(), view.stored, view.api), view.stored,
                    NodeRole::control_plane))
     throw Error("this node is behind the cluster's settings",
@@ -244,7 +242,7 @@ void report_change_status(Runner& runner) {
 
 void roll_back_change(const SettingsOptions& options, const Approve& approve, Runner& runner) {
   auto& ports = runner.observed();
-  runner.begin_transaction(kChangeJournal);
+  runner.begin_transaction(Operation::reconfigure);
   const auto journal = read_change(ports.files);
   if (!journal || journal->state() == "undone")
     throw Error("there is no change to roll back on this node", "see `kcluster reconfigure status`",

@@ -30,7 +30,7 @@ Duration change_limit(const ChangeOptions& options) {
 std::optional<NodeChange> resume_change(const ChangeOptions& options, Runner& runner) {
   auto& ports = runner.observed();
   const auto limit = change_limit(options);
-  runner.begin_transaction(kChangeJournal);
+  runner.begin_transaction(Operation::reconfigure);
   auto journal = read_change(ports.files);
   if (!journal || journal->finished) return std::nullopt;
   if (runner.dry_run() || journal->change.command != runner.command())

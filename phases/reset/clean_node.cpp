@@ -43,7 +43,6 @@ std::string title(const Sandbox& pod) { return pod.namespace_ + "/" + pod.name; 
 std::string remove_pod(const Sandbox& pod, const Containers& containers, Cri& cri) {
   const auto removed = attempt([&] {
     stop_pod(pod, containers, kGrace, cri);
-    return true;
   });
   return removed ? "" : removed.why;
 }
@@ -156,7 +155,6 @@ UnmountFlags flags_of(const std::vector<std::string>& names) {
 void unmount(const Path& point, UnmountFlags flags, System& system, const Tell& sink) {
   const auto done = attempt([&] {
     system.unmount(point.string(), flags);
-    return true;
   });
   if (!done) warn(sink, point.string(), done.why);
 }
@@ -195,7 +193,6 @@ void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, bool cluster
     PodRemoval removal(*cri, files, clock, sink, delete_task);
     for (int round = 0; round < kRounds; ++round)
       if (!removal.remove_new_pods(!cluster_goes_on && network_needs_the_api(files))) break;
-    return true;
   });
   if (files.look(loopback_file())) files.remove(loopback_file());
   if (!answered) warn(sink, "pods", "they cannot be stopped: " + answered.why);
@@ -204,7 +201,6 @@ void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, bool cluster
 void leave_bridge(Files& files, System& system, const Tell& sink) {
   const auto done = attempt([&] {
     remove_bridge(files, system, sink);
-    return true;
   });
   if (!done) warn(sink, "pod network", "not everything can be removed: " + done.why);
 }
@@ -214,7 +210,6 @@ void leave_timers(Files& files, System& system, const Tell& sink) {
     leave_virtual_ip(files, system);
     leave_api_balancer(files, system);
     remove_timers(files, system);
-    return true;
   });
   if (!done) warn(sink, "timers", "they cannot be removed: " + done.why);
   for (const std::string comment : {kForwardingComment, kHoldComment})

@@ -59,7 +59,6 @@ void leave(const LeaveEtcdPlan& plan, Etcd& etcd, const Clock& clock, const Tell
   const auto limit = std::chrono::duration_cast<Millis>(patience(health, *member, plan, sink));
   const auto removed = attempt([&] {
     remove_member(*member, limit, etcd, clock, sink);
-    return true;
   });
   if (removed) return;
   if (!plan.allow_quorum_loss) throw Error(removed.why, "kcluster etcd status");

@@ -109,8 +109,11 @@ std::optional<BegunRestore> read_begun_restore(const Files& files) {
   BegunRestore begun{parse_restore_spec(value_in(root, "/spec").dump(), place("restore").string()),
                      string_in(root, "/file")};
   const auto state = string_in(root, "/state");
-  for (std::size_t i = 0; i < std::size(kStates); ++i)
-    if (state == kStates[i]) begun.state = static_cast<BegunRestore::State>(i);
+  const auto* known = std::ranges::find(kStates, state);
+  if (known == std::end(kStates))
+    throw Error(place("restore").string() + " has the unknown state \"" + state + "\"",
+                "use the kcluster that began the restore, or remove that file to give the restore up");
+  begun.state = static_cast<BegunRestore::State>(known - kStates);
   if (begun.state == BegunRestore::State::open && init_completed_it(files))
     begun.state = BegunRestore::State::finished;
   return begun;

@@ -95,7 +95,7 @@ void publish_server(const ApiPlan& plan, const std::string& restore_id, const Fi
 void publish_control_plane(const ApiPlan& plan, const std::string& restore_id, const Files& files,
                            Client& api, const Clock& clock, const Tell& sink) {
   const auto correct = [&](const char* subject, const char* remedy, const auto& step) {
-    if (const auto done = attempt([&] { return step(), true; }); !done)
+    if (const auto done = attempt([&] { step(); }); !done)
       tell(sink, {Event::Kind::warning, subject,
                   "it may still be as in the backup: " + done.why + "; to correct it: " + remedy});
   };

@@ -31,7 +31,7 @@ void regain_virtual_ip(Ports& ports) {
   if (!ports.files.look(paths::admin_conf)) return;
   const auto joined = attempt([&] {
     auto api = own_client(ports);
-    return join_virtual_ip(api, ports), true;
+    join_virtual_ip(api, ports);
   });
   if (!joined)
     tell(ports.tell,
@@ -73,7 +73,6 @@ void check_pod_addresses(const EtcdRestorePlan& plan, Ports& ports) {
     recreate_misaddressed_pods(plan.spec.id,
                                alone ? kRestartedKubeletReports : kRunningKubeletReports,
                                ports.files, api, ports.clock, ports.tell);
-    return true;
   });
   if (!checked)
     tell(ports.tell, {Event::Kind::warning, "pod addresses",

@@ -62,7 +62,7 @@ bool put_back_version(const std::string& object, const UpgradeSpec& spec, Client
 void note_etcd_before_rollback(const UpgradePlan& plan, Files& files, const OpenEtcd& open) {
   const auto access = etcd_access_of(plan.etcd_client, files);
   if (!access) return;
-  attempt([&] { return renew_etcd_identity(etcd_notes::upgrade, *open(*access), files), true; });
+  attempt([&] { renew_etcd_identity(etcd_notes::upgrade, *open(*access), files); });
 }
 
 void put_back_node(const UpgradePlan& plan, Files& files, System& system,

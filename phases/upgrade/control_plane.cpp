@@ -4,6 +4,7 @@
 
 #include "base/program.h"
 #include "base/text.h"
+#include "phases/cluster_changes.h"
 #include "phases/etcd/identity.h"
 #include "phases/reach.h"
 #include "phases/rest.h"
@@ -155,6 +156,8 @@ void upgrade_control_plane(const UpgradeRequest& wanted, const Confirm& confirm,
   plan.pull.bundle = wanted.bundle;
   plan.final_version = final_version_of(wanted);
   if (!plan.whole) plan.kubelet.on_node.kept = kubelet_edits_of(begun.saved.choices, wanted.phase);
+  if (begun.row.empty() && plan.whole)
+    require_no_cluster_change(Operation::upgrade, reach(wanted.kubeconfig, runner, api_patience).api);
   if (begun.row.empty() && plan.whole && selected(selection, kPreflight))
     plan.preflight = checks_of(wanted, begun, runner.observed());
   if (selected(selection, kPreflight) || plan.here.reset)

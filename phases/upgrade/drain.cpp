@@ -34,7 +34,8 @@ constexpr Millis kRecreationLimit = std::chrono::seconds(30);
 Path drain_note() { return Path(paths::upgrade) / "drain.json"; }
 
 void note(const DrainedNode& drained, Files& files) {
-  const Json root{{"node", drained.node}, {"version", drained.version}, {"ours", drained.ours}};
+  const Json root{{"node", drained.node}, {"version", drained.version}, {"ours", drained.ours},
+                  {"annotated", drained.is_annotated}};
   files.make_dir(paths::state, 0700);
   files.make_dir(paths::upgrade, 0700);
   files.write(drain_note(), root.dump(2) + "\n", {0600});
@@ -166,7 +167,8 @@ std::optional<DrainedNode> read_drained(const Files& files) {
   if (!text) return std::nullopt;
   const auto root = parse_json(*text);
   const auto& ours = value_in(root, "/ours");
-  DrainedNode drained{string_in(root, "/node"), string_in(root, "/version"), ours == true};
+  DrainedNode drained{string_in(root, "/node"), string_in(root, "/version"), ours == true,
+                      value_in(root, "/annotated") == true};
   if (drained.node.empty() || !ours.is_boolean())
     throw Error(drain_note().string() + " names no drained node",
                 "remove it; if the node is still cordoned: kubectl uncordon NODE");
@@ -184,9 +186,9 @@ void drain_for_upgrade(const UpgradeDrainPlan& plan, Files& files, Client& api, 
     SeenNode seen;
     const auto node = node_of(plan, api);
     seen.cordoned = is_cordoned(node) && !is_cordoned_for_maintenance(node);
-    refuse_unmanaged(plan.drain, api);  // before anything is noted of the node
-    note({plan.drain.node, plan.version, cordon_is_ours(seen, read_drained(files), plan.version)},
-         files);
+    if (!plan.is_drained) refuse_unmanaged(plan.drain, api);  // before anything is noted
+    note(drain_to_note(seen, read_drained(files), plan), files);
+    if (plan.is_drained) return;
     ReplicaGuard guard;
     uncordon_on_failure(plan.drain.node, api,
                         [&] { drain_for_maintenance(plan.drain, api, clock, sink, guard); });
@@ -222,12 +224,11 @@ void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const 
 void end_drain(const UpgradeDrainPlan& plan, Files& files, Client& api, const Tell& sink) {
   const auto drained = read_drained(files);
   if (!drained) return;
-  if (drained->ours)
-    with_words(plan, [&] {
-      uncordon_after_maintenance(plan.drain.node, api);
-      uncordon(plan.drain.node, api);  // 0.2.0 noted its cordon only on the node
-    });
-  else
+  with_words(plan, [&] {
+    uncordon_after_maintenance(plan.drain.node, api);
+    if (drained->ours && !drained->is_annotated) uncordon(plan.drain.node, api);
+  });
+  if (is_cordoned(node_of(plan, api)))
     tell(sink, {Event::Kind::warning, plan.drain.node,
                 "is still cordoned, as it was before; to uncordon it: kubectl uncordon " +
                     plan.drain.node});

@@ -23,6 +23,7 @@ UpgradeDrainPlan plan_of(const UpgradeRequest& wanted, const NodeUpgrade& upgrad
   plan.drain = {kubelet_access(here.files).node, drain_limit(wanted.drain)};
   if (wanted.drain.force) plan.drain.unmanaged = DrainPlan::Unmanaged::evicted;
   plan.drain.workload_limit = workload_timeout(wanted.drain.workload_timeout);
+  plan.is_drained = wanted.drain.is_done;
   plan.version = upgrade.version;
   plan.control_plane = upgrade.control_plane;
   plan.installed = kubelet_version(here.system).value_or("");
@@ -92,7 +93,7 @@ void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, R
   }
   kubelet_is_replaced(seen, plan);  // one that is too new is refused before anything is done
   Client observed(runner.observed().http(drain_access(plan, ports.files)));
-  check_drain_impact(plan.drain, {plan.drain.node}, observed, ports.tell);
+  if (!plan.is_drained) check_drain_impact(plan.drain, {plan.drain.node}, observed, ports.tell);
   run(upgrade_drain_table());
   if (upgrade.due) upgrade.run();
   plan.installed = kubelet_version(ports.system).value_or("");

@@ -52,7 +52,7 @@ void prune_backups(const UpgradePlan& plan, Files& files, const Tell& sink) {
     const Path path = Path(paths::upgrade) / names[i];
     if (path == plan.backup.file || path == first || (begun && path == begun->backup)) continue;
     // a full disk tomorrow is no reason to take an upgrade back
-    if (const auto gone = attempt([&] { return files.remove(path), true; }); !gone)
+    if (const auto gone = attempt([&] { files.remove(path); }); !gone)
       tell(sink, {Event::Kind::warning, path.string(), "stays: " + gone.why});
   }
 }

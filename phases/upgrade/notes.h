@@ -32,7 +32,6 @@ struct BegunUpgrade {
 std::optional<BegunUpgrade> read_upgrade(const Files& files);
 void write_upgrade(const BegunUpgrade& begun, Files& files);
 /// For the table of journals (phases/journals.h).
-inline constexpr std::string_view kUpgradeJournal = "upgrade";
 /// Throws Error (exit usage) while an upgrade or its rollback is unfinished.
 void refuse_open_upgrade(const Files& files);
 /// "": no upgrade was ever started.

@@ -13,6 +13,7 @@ struct DrainOptions {
   bool force = false;  ///< also evict pods without a controller
   std::string timeout;
   std::string workload_timeout = {};
+  bool is_done = false;  ///< `apply` has drained the node already
 };
 
 /// What the user asks of one of upgrade's commands. The flags are bound to its fields.

@@ -88,7 +88,7 @@ std::string upgrade_rollback_blocker(const std::string& id, Runner& runner) {
 void roll_back_upgrade(bool restore_data, const Confirm& confirm, Runner& runner) {
   auto& ports = runner.ports();
   undoable(ports.files);  // do not wait for the lock if there is nothing to roll back
-  runner.begin_transaction(kUpgradeJournal);
+  runner.begin_transaction(Operation::upgrade);
   const auto begun = undoable(ports.files);
   refuse_if_invalidated(begun.spec.id, runner);
   const auto plan = plan_of(begun, ports);

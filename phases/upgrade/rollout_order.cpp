@@ -38,7 +38,7 @@ class ProxyAfterDns : public Http {
   Response send(const Request& request) override {
     if (request.path.starts_with(kKubeProxy.path()) && !has_waited_) {
       has_waited_ = true;
-      if (const auto done = attempt([this] { return await_dns(), true; }); !done)
+      if (const auto done = attempt([this] { await_dns(); }); !done)
         tell(sink_, {Event::Kind::warning, "kube-proxy",
                      "some DNS queries may fail while it restarts: " + done.why});
     }

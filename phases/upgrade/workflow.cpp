@@ -128,7 +128,7 @@ void upgrade_this_node(const UpgradeRequest& request, const Confirm& confirm, Ru
   tell_lost_patches(wanted, here);
   if (wanted.drain.wanted && wanted.bundle)  // nothing is evicted for a damaged one
     open_bundle_file(wanted.bundle, here.files, told_advance("bundle", here.tell, runner.stop()));
-  runner.begin_transaction(kUpgradeJournal);
+  runner.begin_transaction(Operation::upgrade);
   check_node(wanted, here);
   if (wanted.which == UpgradeCommand::node) check_final_version(wanted, runner);
   if (wanted.which == UpgradeCommand::apply)

@@ -20,6 +20,7 @@ class Error : public std::runtime_error {
   std::string remedy;               ///< one sentence or command the user can act on; may be empty
   std::vector<Finding> findings;    ///< all configuration faults, all preflight results
   Exit exit = Exit::failed;
+  bool can_be_ignored = false;  ///< preflight checks have failed, which the user may skip
 };
 
 /// No answer came: refused, timed out, cut off. Waiting may try again; a certificate fault is never one.

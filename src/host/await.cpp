@@ -40,7 +40,7 @@ std::string in_words(Millis span) {
 
 std::optional<std::string> try_await(const Clock& clock, const std::string& what, Millis limit,
                                      const Missing& missing) {
-  const auto done = attempt([&] { return clock.await(what, limit, missing), true; });
+  const auto done = attempt([&] { clock.await(what, limit, missing); });
   return done ? std::nullopt : std::optional(done.why);
 }
 

@@ -20,7 +20,6 @@ void note(int fd, std::string_view text) {
   attempt([&] {
     checked(::ftruncate(fd, 0));
     write_all(fd, text);
-    return true;
   });
 }
 

@@ -16,7 +16,7 @@ class ScratchFolder {
   ScratchFolder& operator=(const ScratchFolder&) = delete;
   /// After a failure, which counts for more than a folder that cannot be removed.
   ~ScratchFolder() {
-    if (there_) attempt([this] { return files_.remove_tree(path_), true; });
+    if (there_) attempt([this] { files_.remove_tree(path_); });
   }
 
   const Path& path() const { return path_; }

@@ -195,7 +195,6 @@ std::optional<BlockingWebhook> find_blamed_webhook(const Client& api, const Resp
     each_webhook(api, [&](const char* kind, const std::string& name, const Json& hook) {
       if (string_in(hook, "/name") == blamed) found = {kind, name, service_of(hook), message, true};
     });
-    return true;
   });
   return found;
 }

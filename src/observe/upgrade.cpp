@@ -27,7 +27,7 @@ class Looks {
   explicit Looks(std::vector<std::string>& unseen) : unseen_(unseen) {}
   template <class Do>
   void at(const std::string& what, Do&& look) {
-    if (const auto done = attempt([&] { return look(), true; }); !done)
+    if (const auto done = attempt([&] { look(); }); !done)
       unseen_.push_back(what + ": " + done.why);
   }
 

@@ -177,7 +177,7 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   const auto apis = attempt([&] { return unavailable_apis(api, query.clock.now()); });
   RequestSide side;
   try_pod_network(api, *http, query.clock.now(), side);
-  if (seen.nodes.size() > 1) attempt([&] { return find_confined_workloads(api, side), true; });
+  if (seen.nodes.size() > 1) attempt([&] { find_confined_workloads(api, side); });
   const auto kubelets = asked.get();
   for (const auto& fault : kubelets.faults) side.faults.push_back(fault.what);
   for (const auto& node : kubelets.late)

@@ -53,7 +53,7 @@ void ApiServers::reopen() {
 void ApiServers::ask(const std::function<void(const std::shared_ptr<Http>&)>& call) const {
   if (open_.empty()) throw Error("there is no administrator's kubeconfig");
   for (std::size_t i = 0; i + 1 < open_.size(); ++i)
-    if (attempt([&] { return call(open_[i]), true; })) return;
+    if (attempt([&] { call(open_[i]); })) return;
   call(open_.back());
 }
 

@@ -105,10 +105,8 @@ void ClusterLock::acquire() {
 
 void ClusterLock::release() {
   if (!held_) return;
-  const auto healthy = attempt([&] {
-    clock_.await("this control plane to be healthy", kRecovery, plan_.unhealthy);
-    return true;
-  });
+  const auto healthy = attempt(
+      [&] { clock_.await("this control plane to be healthy", kRecovery, plan_.unhealthy); });
   if (!healthy) tell(tell_, {Event::Kind::warning, "control plane", healthy.why});
   release_now();
 }

@@ -17,7 +17,7 @@ void HistoryRecorder::save() {
 }
 
 void HistoryRecorder::try_save() {
-  attempt([&] { return save(), true; });
+  attempt([&] { save(); });
 }
 
 void HistoryRecorder::begin() {

@@ -19,7 +19,7 @@ constexpr Millis kNoted{300};
 std::unique_ptr<HeldLock> try_lock(Ports& ports) {
   if (ports.system.facts().uid == 0) return ports.system.lock(paths::rest_lock);
   std::unique_ptr<HeldLock> held;
-  const auto allowed = attempt([&] { return held = ports.system.lock(paths::rest_lock), true; });
+  const auto allowed = attempt([&] { held = ports.system.lock(paths::rest_lock); });
   return allowed ? std::move(held) : std::make_unique<HeldLock>();
 }
 

@@ -210,15 +210,15 @@ void Runner::run_transaction(std::span<const Step> steps, const Transaction& tra
   transaction.commit();
 }
 
-void Runner::begin_transaction(std::string_view own_journal) {
+void Runner::begin_transaction(Operation operation) {
   lock_node();
-  require_finished(own_journal);
+  require_finished(operation);
 }
 
-void Runner::require_finished(std::string_view except) {
+void Runner::require_finished(std::optional<Operation> operation) {
   const auto& files = observed().files;
   for (const auto& journal : state_->platform.journals)
-    if (journal.name != except) journal.require_finished(files);
+    if (!operation || blocks(journal.name, *operation)) journal.require_finished(files);
 }
 
 void Runner::with_cluster_lock(const std::function<void()>& work) {

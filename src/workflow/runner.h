@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "kubernetes/state_files.h"
 #include "ports/ports.h"
 #include "workflow/steps.h"
 
@@ -15,7 +16,7 @@ struct DryRunChanges;
 
 /// A journal that a feature keeps in a format of its own.
 struct JournalKind {
-  std::string_view name;
+  std::string_view name;  ///< in state_files(), which says what it blocks
   /// Throws Error (exit usage) that says how to finish it, if it is unfinished.
   void (*require_finished)(const Files&) = nullptr;
   /// The ID of the last transaction, if it saved credentials for its rollback; else "".
@@ -94,11 +95,10 @@ class Runner {
   /// Takes the node lock; call it before reading what a plan depends on. The first change takes it
   /// in any case. Throws Error that names the holder (node_lock_policy.h). A dry run takes none.
   void lock_node();
-  /// Takes the node lock, and throws Error (exit usage) while a transaction is unfinished, unless
-  /// it is in the named journal, which the caller will continue.
-  void begin_transaction(std::string_view own_journal = {});
-  /// Throws as begin_transaction() does, without taking the lock.
-  void require_finished(std::string_view except = {});
+  /// Takes the node lock, and throws Error (exit usage) if an unfinished journal blocks this.
+  void begin_transaction(Operation operation);
+  /// Throws that Error without taking the lock; without an operation, for any unfinished journal.
+  void require_finished(std::optional<Operation> operation = {});
   /// For work outside a table that stops etcd or the API server.
   void with_cluster_lock(const std::function<void()>& work);
   /// Starts the log and the history entry. Phases, files and API writes do this by themselves.

@@ -131,16 +131,21 @@ void ReplicaGuard::expect(const ReadyCounts& counts) {
   merge_counts(counts, expected_);
 }
 
-std::optional<std::string> ReplicaGuard::evict(const Json& pod, Client& api, Time now) {
+std::optional<ReplicaGuard::Refused> ReplicaGuard::evict(const Json& pod, Client& api, Time now) {
+  const auto ask_server = [&] {
+    const auto why = kcluster::evict(pod, api);
+    return why ? std::optional(Refused{*why}) : std::nullopt;
+  };
   const PodSummary own(pod);
-  if (!own.ready || !own.workload.keeps_replicas()) return kcluster::evict(pod, api);
+  if (!own.ready || !own.workload.keeps_replicas()) return ask_server();
   const std::lock_guard held(turn_);  // until the eviction shows in the next drain's list
   const LiveWorkload live(own.workload, own.node, api);
   const bool another_is_coming =
       live.reachable(expected_[own.workload]) > 1 ||
       std::ranges::any_of(live.pods, [&](const PodSummary& each) { return each.is_starting(now); });
-  if (live.count(&PodSummary::ready) > 1 || !another_is_coming) return kcluster::evict(pod, api);
-  return kLastReplica + own.workload.title() + live.explanation(api);
+  if (live.count(&PodSummary::ready) > 1 || !another_is_coming) return ask_server();
+  return Refused{"it is the last ready replica of " + own.workload.title() + live.explanation(api),
+                 true};
 }
 
 }  // namespace kcluster

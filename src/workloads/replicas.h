@@ -35,9 +35,6 @@ enum class NodeState { open, closed };
 std::optional<std::string> missing_replica(const ReadyCounts& before, const std::string& node,
                                            NodeState state, const Client& api);
 
-/// How the guard's refusal begins.
-inline constexpr const char* kLastReplica = "it is the last ready replica of ";
-
 /// Evicts pods, but not the last ready one of a workload while another is on its way. Drains that
 /// run at the same time share one guard.
 class ReplicaGuard {
@@ -45,8 +42,12 @@ class ReplicaGuard {
   /// Their missing replicas are waited for, however long they have been missing.
   void expect(const ReadyCounts& counts);
 
-  /// As evict() in kube/eviction.h.
-  std::optional<std::string> evict(const Json& pod, Client& api, Time now);
+  struct Refused {
+    std::string why;
+    bool is_last_replica = false;  ///< else the API server has refused
+  };
+  /// nullopt: the pod is evicted. Throws as evict() in kube/eviction.h.
+  std::optional<Refused> evict(const Json& pod, Client& api, Time now);
 
  private:
   std::mutex turn_;

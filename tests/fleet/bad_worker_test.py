@@ -148,13 +148,13 @@ class NewCluster(FleetTest):
     start = staticmethod(blank_fleet)
 
     def test_only_a_control_planes_networks_can_rule_out_a_pod_range(self):
-        pool = {"name": "CALICO_IPV4POOL_CIDR", "value": "192.168.0.0/16"}
+        pool = {"name": "CALICO_IPV4POOL_CIDR", "value": "172.20.0.0/16"}
         agent = {"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": "calico-node"}}
         agent["spec"] = {"template": {"spec": {"containers": [{"name": "calico-node", "env": [pool]}]}}}
         self.fleet.write("laptop", "/root/network.yaml", json.dumps(agent))
         self.fleet.file["podNetwork"] = "/root/network.yaml"
         for name, is_refused in (("c2", True), ("w1", False)):
-            lies = {"machine": name, "facts": {"networks": ["192.168.0.0/24"]}}
+            lies = {"machine": name, "facts": {"networks": ["172.20.0.0/24"]}}
             run = self.fleet.run(*APPLY, "--dry-run", lies=lies)
             self.assertEqual((run.exit != 0, "overlaps" in run.error), (is_refused, is_refused), run.error)
 

@@ -41,6 +41,7 @@ void add_drain_flags(CLI::App& command, DrainOptions& drain) {
                    "installed, wait until the node is ready and uncordon it");
   command.add_option("--drain-timeout", drain.timeout,
                      "with --drain: timeout for draining the node (default 5m)");
+  command.add_flag("--already-drained", drain.is_done)->group("");
   const std::string with_drain = "with --drain: ";
   command.add_option("--workload-timeout", drain.workload_timeout,
                      with_drain + kWorkloadTimeoutHelp);

@@ -149,8 +149,9 @@ MachineFacts observe_machine(const Files& files, const System& system,
   if (const auto init = read_journal(files);
       init && (!init->finished || files.look(paths::kubelet_conf))) {
     facts.initial_control_planes = initial_control_planes(*init);
-    facts.init_has_graceful_shutdown =
-        init->wishes.dump().find(flag_names::shutdown_delay) != std::string::npos;
+    facts.init_has_graceful_shutdown = std::ranges::any_of(
+        list_in(init->wishes, "/cluster/apiServer/extraArgs"),
+        [](const Json& arg) { return string_in(arg, "/name") == flag_names::shutdown_delay; });
   }
   for (const auto* set : {kProxySet, kRegistriesSet, kFilesSet})
     if (has_file_set(set, files)) facts.file_sets.emplace_back(set);

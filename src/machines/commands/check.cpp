@@ -26,7 +26,7 @@ CheckReport check_machines(const MachinesFile& file, const std::string& leader, 
   const bool ran = fleet.perform(leader, "check that the cluster works", [&] {
     fleet.at(leader).begin_check(run);
     report = check_report(check_cluster(run, access, timeout, clock));
-    attempt([&] { return fleet.at(leader).end_check(), true; });
+    attempt([&] { fleet.at(leader).end_check(); });
   });
   if (!ran) fleet.require_no_failure();
   for (const auto& warning : report.warnings)

@@ -66,8 +66,7 @@ void Executor::record() {
   Queues queues;
   for (const auto& machine : file_.machines)
     if (machine.control_plane && !fleet_.is_unreachable(machine.name))
-      queues.add({machine.name},
-                 [&] { attempt([&] { return fleet_.at(machine).record(entry_), true; }); });
+      queues.add({machine.name}, [&] { attempt([&] { fleet_.at(machine).record(entry_); }); });
   queues.await_all();
 }
 

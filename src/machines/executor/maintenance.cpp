@@ -152,7 +152,6 @@ void Maintenance::service(const MachineAction& action, bool hooks_follow,
     const auto ended = attempt([&] {
       end(name, hooks_follow);
       if (auto api = members_.api(name); !lacks_replicas(name)) forget_moved_workloads(name, api);
-      return true;
     });
     if (!ended)
       members_.fleet.warn(name, "it stays cordoned until this command runs again: " + ended.why);

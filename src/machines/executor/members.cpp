@@ -94,7 +94,6 @@ void Members::withdraw_invitations() {
          client.list(secrets + "?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken"))
       if (string_in(each, "/data/description") == base64(kFleetTokenDescription))
         client.remove(secrets + "/" + string_in(each, "/metadata/name"));
-    return true;
   });
 }
 

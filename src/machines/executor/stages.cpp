@@ -230,7 +230,7 @@ class StageRunner {
     if (turn.action->kind == Kind::hook) --action;
     for (; action != turn.lane.rend() && action->kind == Kind::hook; ++action) {
       if (hook_of(*action, file_).undo.empty()) continue;
-      const auto undone = attempt([&] { return run_hook(*action, ProgramAction::undo), true; });
+      const auto undone = attempt([&] { run_hook(*action, ProgramAction::undo); });
       if (undone)
         fleet_.notify(action->machine, "the hook " + action->member + " was undone");
       else

@@ -7,6 +7,7 @@
 namespace kcluster {
 
 std::string error_file_text(Error error) {
+  if (error.can_be_ignored) error.remedy = kIgnoreInFile;
   const auto remedy = std::exchange(error.remedy, "");
   const auto text = render(error);
   return std::string(trim(std::string_view(text).substr(text.find(' ')))) + '\0' + remedy;

@@ -30,6 +30,10 @@ inline constexpr std::size_t kTransferPiece = 1U << 20;
 /// A kcluster or a set-up script that fails writes "ERROR\0REMEDY" to the file that this names.
 inline constexpr const char* kErrorFileVariable = "KCLUSTER_ERROR_FILE";
 
+/// The remedy for a failed preflight check; `kcluster apply` has no flag for it.
+inline constexpr const char* kIgnoreInFile =
+    "fix that, or list the check in nodeRegistration.ignorePreflightErrors of an InitConfiguration";
+
 /// How a program on a machine has ended.
 struct Ending {
   int exit = 0;

@@ -53,10 +53,7 @@ class Remote::Api : public Http {
 
 void require_success(const Ending& ending) {
   if (ending.exit == 0) return;
-  if (!ending.error.empty()) {
-    const bool is_ignorable = ending.remedy.find("--ignore-preflight-errors") != std::string::npos;
-    throw Error(mask_text(ending.error), is_ignorable ? kIgnoreInFile : mask_text(ending.remedy));
-  }
+  if (!ending.error.empty()) throw Error(mask_text(ending.error), mask_text(ending.remedy));
   const auto text = "\n" + mask_text(trim(ending.err));
   throw Error(fmt::format("exit code {}:{}", ending.exit,
                           text.substr(text.size() - std::min(text.size(), kLastWords))));

@@ -140,10 +140,6 @@ class Remote {
   std::mutex calling_;
 };
 
-/// The remedy for a failed preflight check; `kcluster apply` has no flag for it.
-inline constexpr const char* kIgnoreInFile =
-    "fix that, or list the check in nodeRegistration.ignorePreflightErrors of an InitConfiguration";
-
 /// Throws the program's error or last words, unless it succeeded.
 void require_success(const Ending& ending);
 

@@ -196,9 +196,8 @@ NodeCommand upgrade_node_preflight(const MachinesFile& file, const Words& fixed)
 }
 
 /// The executor has drained the node, and waits for its workloads.
-NodeCommand upgrade_drained_node(const MachinesFile& file, bool force) {
-  return upgrade_with(
-      appended({"node", "--drain", "--workload-timeout=0"}, flag_if(force, "--force")), file);
+NodeCommand upgrade_drained_node(const MachinesFile& file) {
+  return upgrade_with({"node", "--drain", "--already-drained", "--workload-timeout=0"}, file);
 }
 
 NodeCommand restart_kubelet() { return {{"upgrade", "rollback", "--restart-kubelet"}}; }

@@ -79,7 +79,7 @@ NodeCommand upgrade_node(const MachinesFile& file, const std::string& version);
 NodeCommand upgrade_preflight(const MachinesFile& file, const std::string& version,
                               const Words& fixed);
 NodeCommand upgrade_node_preflight(const MachinesFile& file, const Words& fixed);
-NodeCommand upgrade_drained_node(const MachinesFile& file, bool force);
+NodeCommand upgrade_drained_node(const MachinesFile& file);
 NodeCommand restart_kubelet();
 NodeCommand roll_back_upgrade();
 

@@ -201,13 +201,13 @@ class Planner {
     std::vector<std::string> parts, restarts;
     if (const auto due = survey_.reconfigured.find(name); due != survey_.reconfigured.end()) {
       parts.emplace_back("apply the changed settings");
-      if (!due->second.empty()) restarts.push_back(due->second);
+      restarts = due->second;
     }
     if (const auto due = machine.due_file_sets.find(kFilesSet);
         due != machine.due_file_sets.end()) {
       parts.push_back(files_summary(due->second));
       for (const auto& each : due->second.restarts)
-        if (join(restarts, ", ").find(each) == std::string::npos) restarts.push_back(each);
+        if (std::ranges::count(restarts, each) == 0) restarts.push_back(each);
     }
     if (parts.empty()) return {};
     const bool leads = name == survey_.leader;

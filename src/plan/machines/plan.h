@@ -107,7 +107,7 @@ struct Survey {
   bool network_due = false;
   /// Of `kcluster reconfigure plan`: the settings that change, and what restarts on which node.
   Json settings = Json::array();
-  std::map<std::string, std::string> reconfigured;
+  std::map<std::string, std::vector<std::string>> reconfigured;
   /// As in MachineFacts: those that start together, or did. The first creates the cluster.
   std::vector<std::string> initial_control_planes = {};
   /// Whether each has ever run, by name. Only read while some of those may not have joined yet.

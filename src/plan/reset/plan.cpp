@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/state_files.h"
 #include "pki/table.h"
 
 namespace kcluster {
@@ -34,40 +35,12 @@ const ManagedFolder kHardening{paths::hardening,
                                ManagedFolder::Folder::goes};
 const ManagedFolder kNetwork{"/etc/cni/net.d", {"10-kcluster.conflist", ".10-kcluster*.kcluster"}};
 const ManagedFolder kAddresses{"/var/lib/cni/networks", {"kcluster"}};
-// The archive of before an upgrade stays: it is the last that is left of the cluster's data.
-const ManagedFolder kUpgrade{paths::upgrade,
-                             {"files", "objects", "aside", "upgrade.json", "drain.json",
-                              "etcd.json", "superseded.json", kTemporary},
-                             ManagedFolder::Folder::goes};
-const ManagedFolder kState{paths::state,
-                           {"init.json",
-                            "join.json",
-                            "last-backup.json",
-                            "last-upload.json",
-                            "last-drill.json",
-                            "backup-conflict",
-                            "backup-due",
-                            "backup-timer",
-                            "etcd-restore",
-                            "encryption-aside",
-                            "restart-aside",
-                            "runtime-upgrade",
-                            "rest.json",
-                            "rest.lock",
-                            "renewal.json",
-                            "certs-recovery.json",
-                            "certs-before",
-                            "encryption-etcd.json",
-                            "restarts-etcd.json",
-                            "reconfigure",
-                            "ca-rotation",
-                            "rotation.json",
-                            "previous-ca.crt",
-                            "history",
-                            "undo",
-                            kTemporary,
-                            "reset.json"},
-                           ManagedFolder::Folder::goes};
+
+ManagedFolder state_folder(const char* path, std::string_view below_state) {
+  auto names = removed_by_reset(below_state);
+  names.insert(names.begin(), kTemporary);
+  return {path, names, ManagedFolder::Folder::goes};
+}
 
 std::string first_of(std::initializer_list<std::string> values) {
   for (const auto& value : values)
@@ -131,7 +104,8 @@ CleanupPlan plan_cleanup(const ResetConfiguration& wanted, const SeenReset& seen
     plan.folders.push_back(std::move(folder));
   plan.folders.push_back({paths::kubelet, kKubeletNames});
   if (wanted.cleanup_tmp_dir) plan.folders.push_back(kTemporaryFolders);
-  for (const auto& folder : {kHardening, kNetwork, kAddresses, kUpgrade, kState})
+  for (const auto& folder : {kHardening, kNetwork, kAddresses,
+                             state_folder(paths::upgrade, "upgrade"), state_folder(paths::state, "")})
     plan.folders.push_back(folder);
   return plan;
 }

@@ -7,15 +7,17 @@
 
 namespace kcluster {
 
-bool cordon_is_ours(const SeenNode& node, const std::optional<DrainedNode>& noted,
-                    const std::string& version) {
-  return !node.cordoned || (noted && noted->ours && noted->version == version);
+DrainedNode drain_to_note(const SeenNode& node, const std::optional<DrainedNode>& noted,
+                          const UpgradeDrainPlan& plan) {
+  if (node.cordoned && noted && !noted->is_annotated && noted->version == plan.version)
+    return *noted;
+  return {plan.drain.node, plan.version, !node.cordoned, true};
 }
 
 bool drain_is_due(const SeenNode& node, const std::optional<DrainedNode>& noted,
                   const UpgradeDrainPlan& plan) {
   if (node.kubelet_version != plan.version) return true;
-  return node.cordoned && noted && cordon_is_ours(node, noted, plan.version);
+  return node.cordoned && noted && noted->ours && noted->version == plan.version;
 }
 
 bool kubelet_is_replaced(const SeenNode& node, const UpgradeDrainPlan& plan) {

@@ -12,6 +12,8 @@ namespace kcluster {
 struct DrainedNode {
   std::string node, version;
   bool ours = true;  ///< false: its user had cordoned it before, and it stays so
+  /// Whether the Node's annotation says whose the cordon is. Earlier releases had only this file.
+  bool is_annotated = false;
 };
 
 /// What `upgrade node --drain` does before and after the upgrade of the node itself.
@@ -24,12 +26,13 @@ struct UpgradeDrainPlan {
   WaitPlan wait;
   /// A kubelet of another minor version recreates the static pods, etcd included.
   bool control_plane = false;
+  bool is_drained = false;  ///< by the caller, so nothing is evicted again
   std::string program = {};  ///< as in AsidePlan
 };
 
-/// Whether the cordon of a node is this upgrade's: it was open, or was noted so by an earlier run.
-bool cordon_is_ours(const SeenNode& node, const std::optional<DrainedNode>& noted,
-                    const std::string& version);
+/// What to note before a drain. `node.cordoned` is false for a cordon that has kcluster's annotation.
+DrainedNode drain_to_note(const SeenNode& node, const std::optional<DrainedNode>& noted,
+                          const UpgradeDrainPlan& plan);
 
 /// Whether a drain is due when the node itself needs nothing: its kubelet is another one, or an
 /// earlier run has cordoned it and did not come to an end.

@@ -218,7 +218,7 @@ TEST_CASE("CRI-O's answers are understood") {
   CHECK(cri->version().version == "1.36.3");
   CHECK(settings_of(*cri).sandbox_image == "pause:3.10.1");
   CHECK_NOTHROW(cri->remove_pod("unknown"));
-  const auto pulled = attempt([&] { return cri->pull("absent:1"), true; });
+  const auto pulled = attempt([&] { cri->pull("absent:1"); });
   CHECK_THAT(pulled.why, Catch::Contains("manifest unknown"));
   CHECK_FALSE(pulled.silence);
 }

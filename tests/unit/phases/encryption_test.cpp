@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "encryption_world.h"
+#include "phases/cluster_changes.h"
 #include "phases/rest.h"
 #include "tests/support/mortal_ports.h"
 #include "tests/unit/phases/forgetful_etcd.h"
@@ -164,12 +165,12 @@ TEST_CASE("what was shared before a change brings no control plane into it") {
   world.http->put(kShared, {{"kind", "Secret"}, {"metadata", {{"name", "kubeadm-certs"}}}});
   world.clock.advance(Seconds(60));
   const Client api(world.http);
-  CHECK_NOTHROW(refuse_during_encryption_change(api));
+  CHECK_NOTHROW(require_no_cluster_change(Operation::join, api));
   CHECK_FALSE(world.run("control1", kRotate).finished);
   CHECK_FALSE(world.http->object(kShared));
-  CHECK_THROWS_WITH(refuse_during_encryption_change(api), Catch::Contains("no control plane can"));
+  CHECK_THROWS_WITH(require_no_cluster_change(Operation::join, api), Catch::Contains("no control plane can"));
   world.run_all(kRotate);
-  CHECK_NOTHROW(refuse_during_encryption_change(api));
+  CHECK_NOTHROW(require_no_cluster_change(Operation::join, api));
 }
 
 TEST_CASE("a control plane whose etcd is announced already is waited for") {

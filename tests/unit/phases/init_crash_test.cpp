@@ -103,7 +103,6 @@ bool readable(const std::string& path, const std::string& content) {
   return !attempt([&] {
             if (ends_with(path, ".crt")) Certificate::parse(content, path);
             if (ends_with(path, ".key")) Key::parse(content, path);
-            return true;
           }).why.size();
 }
 

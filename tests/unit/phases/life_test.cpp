@@ -230,8 +230,8 @@ TEST_CASE("a restore blocks other transactions only while it has the control pla
     if (!crashes([&] { cluster.perform(life_operation("etcd restore"), last); })) break;
     recover_if_cut_off(cluster.cluster.files, cluster.cluster.system, {});
     const bool stopped = !cluster.cluster.files.look(manifest_path("kube-scheduler"));
-    const auto begin = [](Runner& runner) { runner.begin_transaction(); };
-    const auto allowed = attempt([&] { return cluster.cluster.run("upgrade apply", begin), true; });
+    const auto begin = [](Runner& runner) { runner.begin_transaction(Operation::upgrade); };
+    const auto allowed = attempt([&] { cluster.cluster.run("upgrade apply", begin); });
     CHECK(static_cast<bool>(allowed) == !stopped);
     seen.insert(stopped);
   }

@@ -28,13 +28,17 @@ const DrainedNode kOurs{"w1", kNew, true}, kUsers{"w1", kNew, false}, kEarlier{"
 
 }  // namespace
 
-TEST_CASE("the cordon is the upgrade's when the node was open, or when it noted so itself") {
-  CHECK(cordon_is_ours(node(kOld, false), {}, kNew));
-  CHECK(cordon_is_ours(node(kOld, true), kOurs, kNew));
-  CHECK(cordon_is_ours(node(kOld, false), kUsers, kNew));
-  CHECK_FALSE(cordon_is_ours(node(kOld, true), {}, kNew));
-  CHECK_FALSE(cordon_is_ours(node(kOld, true), kUsers, kNew));
-  CHECK_FALSE(cordon_is_ours(node(kOld, true), kEarlier, kNew));
+TEST_CASE("a cordon is the upgrade's if the node was open, or an earlier release has noted it so") {
+  const auto is_ours = [](bool cordoned, const std::optional<DrainedNode>& noted) {
+    return drain_to_note(node(kOld, cordoned), noted, plan(kNew)).ours;
+  };
+  CHECK(is_ours(false, {}));
+  CHECK(is_ours(true, kOurs));
+  CHECK(is_ours(false, kUsers));
+  CHECK_FALSE(is_ours(true, {}));
+  CHECK_FALSE(is_ours(true, kUsers));
+  CHECK_FALSE(is_ours(true, kEarlier));
+  CHECK_FALSE(is_ours(true, DrainedNode{"w1", kNew, true, true}));
 }
 
 TEST_CASE(

@@ -91,7 +91,7 @@ struct RunnerNode {
   }
   void run(const BannerPlan& plan) {
     auto one = runner();
-    one.begin_transaction();
+    one.begin_transaction(Operation::reconfigure);
     one.run<BannerPlan>(kBanner, plan);
   }
 
@@ -126,7 +126,7 @@ TEST_CASE("a table runs, and the history says that it succeeded") {
   REQUIRE(history.size() == 1);
   CHECK(history[0].command == "kcluster banner");
   CHECK(history[0].state == Ending::succeeded);
-  CHECK_NOTHROW(node.runner("kcluster other").begin_transaction());
+  CHECK_NOTHROW(node.runner("kcluster other").begin_transaction(Operation::reconfigure));
 }
 
 TEST_CASE("the history says at which phase a table failed, and who ran it") {
@@ -206,15 +206,17 @@ TEST_CASE("Ctrl-C stops a transaction, but not its rollback") {
 
 TEST_CASE("an unfinished journal refuses every transaction but its own") {
   RunnerNode node;
-  node.journals = {{"upgrade", [](const Files&) { throw Error("an upgrade is unfinished"); }}};
+  node.journals = {
+      {kUpgradeJournal, [](const Files&) { throw Error("an upgrade is unfinished"); }}};
   CHECK_THROWS_WITH(node.run({"new"}), "an upgrade is unfinished");
-  CHECK_NOTHROW(node.runner().begin_transaction("upgrade"));
+  CHECK_NOTHROW(node.runner().begin_transaction(Operation::upgrade));
   CHECK(read_history(node.files).empty());
 }
 
 TEST_CASE("the history keeps 20 runs of a command, and what made a rollback unsafe") {
   RunnerNode node;
-  node.journals = {{"upgrade", [](const Files&) {}, [](const Files&) { return std::string("7"); }}};
+  node.journals = {
+      {kUpgradeJournal, [](const Files&) {}, [](const Files&) { return std::string("7"); }}};
   CHECK(node.runner().rollback_blocker("7").empty());
   node.runner().invalidate_rollbacks();
   node.runner("kcluster other").run<BannerPlan>(kBanner, {"other"});

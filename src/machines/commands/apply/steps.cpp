@@ -276,7 +276,7 @@ class ApplySteps {
   /// The first run leaves the node drained until the new kubelet is there.
   void upgrade_kubelet(const MachineAction& action) {
     upgrade_runtime(action);
-    const auto upgrade = node_command::upgrade_drained_node(file_, plan_.force);
+    const auto upgrade = node_command::upgrade_drained_node(file_);
     step(action, upgrade);
     if (seen(action.machine).facts->kubelet == action.version) return;
     install(action, {"kubelet"});

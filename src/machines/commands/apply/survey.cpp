@@ -54,8 +54,7 @@ void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
   const auto files = send_files_for_reconfigure(file, survey.machine(survey.leader), leader);
   const auto plan = leader.query(node_command::plan_settings(file, files));
   const auto note = [&](const Json& node) {
-    survey.reconfigured[node.at("node")] =
-        join(node.at("restarts").get<std::vector<std::string>>(), ", ");
+    node.at("restarts").get_to(survey.reconfigured[node.at("node")]);
   };
   survey.settings = plan.at("settings");
   if ((files.empty() && !list_in(plan, "/change/files").empty()) ||
@@ -202,7 +201,7 @@ void fit_network_addon(MachinesFile& file, const Fleet& fleet, Survey& survey) {
 std::string unsupported_system(Remote& remote) {
   const auto outcome = remote.run_program({"bash", "-c", ". ./input && require_system"},
                                           find_template("setup-common.sh").text);
-  return attempt([&] { return require_success(outcome), true; }).why;
+  return attempt([&] { require_success(outcome); }).why;
 }
 
 /// The findings that setup-container.sh fixes.
@@ -347,7 +346,7 @@ bool gets_kubelet_settings(const SeenMachine& machine, const Survey& survey) {
   const auto settings = survey.reconfigured.find(machine.spec.name);
   const auto files = machine.due_file_sets.find(kFilesSet);
   return (settings != survey.reconfigured.end() &&
-          settings->second.find("kubelet") != std::string::npos) ||
+          std::ranges::count(settings->second, "kubelet") > 0) ||
          (files != machine.due_file_sets.end() &&
           std::ranges::count(files->second.paths, paths::kubelet_overrides) > 0);
 }

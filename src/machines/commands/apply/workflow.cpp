@@ -189,7 +189,7 @@ void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
   const auto saved = attempt([&] {
     Client api(fleet.at(survey.leader).api());
     record_machines(done, file, api);
-    return save_setup_keys(file, api), true;
+    save_setup_keys(file, api);
   });
   if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
 }

@@ -51,10 +51,10 @@ class Forecaster {
     if (recovery_.rehearsal == Rehearsal::none) take_backups_nodes();
     for (auto& machine : survey_.machines)
       if (machine.facts) restore(machine);
-    if (const auto read = attempt([&] { return compare_settings(), true; }); !read)
+    if (const auto read = attempt([&] { compare_settings(); }); !read)
       note("the file's settings cannot be compared with the backup's: " + read.why);
     // If that fails, the restore goes on without timers, and says why.
-    if (attempt([&] { return survey_timers(runner), true; }).value != true) file_.backup.reset();
+    if (!attempt([&] { survey_timers(runner); })) file_.backup.reset();
     for (const auto& fault : apply_faults(file_, survey_, request_.choices))
       note(fmt::format("the file cannot be applied afterwards: {}: {}; {}", fault.name, fault.what,
                        fault.remedy));
@@ -98,7 +98,7 @@ class Forecaster {
       facts.keepalived = facts.haproxy = true;
       facts.unfinished.clear();
     } else {
-      attempt([&] { return preview_file_sets(file_, machine, members_.fleet.at(name)), true; });
+      attempt([&] { preview_file_sets(file_, machine, members_.fleet.at(name)); });
       if (machine.is_member()) compare_node(machine);
     }
     if (recovery_.restores(name)) facts.same_program = true;
@@ -165,12 +165,12 @@ class Forecaster {
         before, {settings_documents(file_), "the file", {}, {}, {}}, leader(), {});
     for (const auto& change : setting_changes(before, after))
       survey_.settings.push_back({{"key", change.key}, {"from", change.from}, {"to", change.to}});
-    if (!survey_.settings.empty()) survey_.reconfigured[survey_.leader] = "";
+    if (!survey_.settings.empty()) survey_.reconfigured[survey_.leader] = {};
     for (const auto& machine : survey_.machines) {
       const auto role = machine.spec.control_plane ? NodeRole::control_plane : NodeRole::worker;
       if (machine.is_member() && affects_node(before, after, role))
-        survey_.reconfigured[machine.spec.name] =
-            machine.spec.control_plane ? "the components whose settings change" : "kubelet";
+        survey_.reconfigured[machine.spec.name] = {
+            machine.spec.control_plane ? "the components whose settings change" : "kubelet"};
     }
   }
 

@@ -42,7 +42,6 @@ void delete_managed_pods(const std::string& node, Members& members) {
         without_retries.remove(fmt::format("/api/v1/namespaces/{}/pods/{}?gracePeriodSeconds=0",
                                            string_in(pod, "/metadata/namespace"),
                                            string_in(pod, "/metadata/name")));
-    return true;
   });
   if (!deleted)
     members.fleet.warn(members.survey.leader,
@@ -69,8 +68,7 @@ void check_pod_addresses(const ClusterRecovery& recovery, Members& members) {
     return each.is_member() && !recovery.restores(each.spec.name);
   };
   if (std::ranges::none_of(members.survey.machines, survives)) return;
-  const auto checked =
-      attempt([&] { return members.control_plane().recreate_misaddressed_pods(), true; });
+  const auto checked = attempt([&] { members.control_plane().recreate_misaddressed_pods(); });
   if (!checked)
     members.fleet.warn(members.survey.leader,
                        "cannot compare the pods' addresses with the backup: " + checked.why +
