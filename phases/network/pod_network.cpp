@@ -4,9 +4,12 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/text.h"
+#include "kube/objects.h"
 #include "kube/rollout.h"
 #include "kube/server_side.h"
 #include "kube/webhooks.h"
+#include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "phases/network/address_check.h"
 #include "phases/network/bridge.h"
@@ -101,6 +104,12 @@ void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports, const La
   }
   if (plan.kind == PodNetworkPlan::Kind::manifest)
     install_manifests(plan, api, clock, logs ? logs : logs_in(ports.files), ports.tell);
+}
+
+Json network_receipt(const PodNetwork& network) {
+  std::vector<std::string> digests;
+  for (const auto& manifest : network.manifests) digests.push_back("sha256:" + manifest.sha256);
+  return config_map(names::kube_system, "kcluster-apply", {{"podNetwork", join(digests, ",")}});
 }
 
 }  // namespace kcluster

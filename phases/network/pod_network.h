@@ -22,4 +22,7 @@ int apply_rank(const Json& object);
 void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports,
                  const LastLogLine& logs = {});
 
+/// The ConfigMap that says which manifests of a pod network were applied.
+Json network_receipt(const PodNetwork& network);
+
 }  // namespace kcluster

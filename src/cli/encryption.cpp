@@ -4,8 +4,9 @@
 #include "cli/local_runner.h"
 #include "cli/machines/commands.h"
 #include "cli/output.h"
-#include "machines/commands/credentials.h"
+#include "machines/executor/executor.h"
 #include "machines/executor/members.h"
+#include "machines/features/encryption/plan/fleet.h"
 #include "manifest/encryption.h"
 #include "phases/encryption/workflow.h"
 
@@ -50,7 +51,8 @@ void add_change(CLI::App& command, Session& session, const EncryptionCommand& ro
   runs(*c, session, [&session, &row, kind, machines] {
     if (machines->file.empty()) return change(session.globals, row.wish, *kind);
     run_upkeep(session.globals, *machines, {.control_planes_only = true}, [&](Executor& executor, Members& members) {
-      change_cluster_encryption(name_of(row.wish), *kind, executor, members);
+      const auto plan = [&](const Survey& survey) { return plan_encryption(members.file, survey, name_of(row.wish), *kind); };
+      executor.run({plan}, members);
     });
   });
 }

@@ -1,6 +1,6 @@
 #pragma once
 #include "base/report.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 /// The details of an `apply` plan.
 namespace kcluster {

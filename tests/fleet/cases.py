@@ -42,6 +42,13 @@ def encrypting_servers(fleet):
     return sum("--encryption-provider-config=" in text for text in manifests.values())
 
 
+def has_defragmented(fleet):
+    entries = (
+        fleet.read(name, path) for name, paths in fleet.changes().items() for path in paths if "/history/" in path
+    )
+    return any('etcd defrag"' in (text or "") for text in entries)
+
+
 def grow(fleet):
     fleet.add("c4", "control-plane")
     fleet.add("w3", "worker")
@@ -116,6 +123,7 @@ CASES = {
         ("encryption", "rotate"), on_control_planes("/etc/kubernetes/encryption/config.yaml"), prepare=enable_encryption
     ),
     "decrypt": Case(("encryption", "disable"), encrypting_servers, 0, enable_encryption),
+    "defrag": Case(("etcd", "defrag"), has_defragmented, True),
     "back_up": Case(
         ("etcd", "backup", BACKUP, "--no-encrypt"), lambda fleet: fleet.read("laptop", BACKUP) is not None, True
     ),

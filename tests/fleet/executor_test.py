@@ -69,7 +69,18 @@ class Refusals(FleetTest):
         dry, real = (self.fleet.run("etcd", "defrag", *flags).check() for flags in (["--dry-run"], []))
         self.assertIn("would", dry.out)
         self.assertNotIn("would", real.out)
-        self.assertEqual(self.fleet.run("history", on="c1").out.count("etcd defrag"), 1)
+        self.assertEqual(self.fleet.run("history", on="c1").out.count("etcd defrag -f"), 1)
+
+    def test_a_backup_and_a_defragmentation_do_without_a_control_plane_that_is_off(self):
+        self.fleet.power("c1", "off")
+        self.assertIn("c2", self.fleet.run("etcd", "backup", BACKUP, "--no-encrypt").check().out)
+        self.assertEqual(self.fleet.run("etcd", "defrag").actions(), ["c2: defragment etcd's members"])
+
+    def test_beside_another_command_a_backup_is_taken_and_a_defragmentation_is_refused(self):
+        others = (command("etcd", "backup", BACKUP, "--no-encrypt", user="bo"), command("etcd", "defrag", user="bo"))
+        backup, defrag = self.fleet.run(*APPLY, fault=meanwhile(["c1", "facts", 1], *others)).meanwhile
+        self.assertEqual(backup["exit"], 0, backup["error"])
+        self.assertIn("ana@laptop", defrag["error"])
 
     def test_without_an_answer_nothing_is_changed(self):
         for words in (("reboot",), ("reset",), ("certs", "rotate-ca", "all")):
@@ -163,6 +174,12 @@ class SeveralVersions(FleetTest):
             self.assertRegex(self.refused(*words), r"(?s)w1: it has kcluster v99.0.0.*--allow-downgrade")
         self.assertIn("although the machine has v99.0.0", self.fleet.run(*APPLY, "--allow-downgrade").check().out)
         self.assertEqual(self.fleet.read("w1", INSTALLED), self.fleet.read("w2", INSTALLED))
+
+    def test_a_backup_and_a_defragmentation_respect_it_too(self):
+        self.fleet.write("c1", INSTALLED, "v99.0.0")
+        for words in (("etcd", "backup", BACKUP, "--no-encrypt"), ("etcd", "defrag")):
+            self.assertRegex(self.refused(*words), r"(?s)c1: it has kcluster v99.0.0.*--allow-downgrade")
+            self.fleet.run(*words, "--allow-downgrade").check()
 
     def test_the_packages_program_stays(self):
         self.fleet.add("w3", "worker")

@@ -12,7 +12,13 @@ READING = re.compile(
     r"etcd-(members|data|revision)|api GET .*|api POST .*dryRun.*|run bash .*|"
     r"run kcluster .*(status|plan|preflight|members|--dry-run).*)"
 )
-UNPLANNED = ("wait until the node is ready", "wait until its workloads are ready")
+# Waits, and the only steps of commands that show no plan.
+UNPLANNED = (
+    "wait until the node is ready",
+    "wait until its workloads are ready",
+    "fetch a backup",
+    "defragment etcd's members",
+)
 
 
 def changing_calls(run: Run) -> list:

@@ -9,7 +9,7 @@ from itertools import product
 from cli.help_pages import commands, flags_in
 from extent import ALL
 from fleet.cases import CASES
-from fleet.laws import broken_laws, changing_calls, leftovers
+from fleet.laws import UNPLANNED, broken_laws, changing_calls, leftovers
 from fleet.simulation import SimulationError, kill_driver, lose_machine
 
 SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
@@ -63,7 +63,7 @@ class EachCommand:
             run = self.run_to_the_end(fleet, self.case)
             self.assertEqual(run.exit, 0)
             self.assert_done(fleet, self.case, before)
-            if run.actions():
+            if [each for each in run.actions() if not each.endswith(UNPLANNED)]:
                 self.assertEqual(plan_rows(run.out)[: len(plan_rows(dry.out))], plan_rows(dry.out))
                 self.assertNotEqual(plan_rows(dry.out), [])
 

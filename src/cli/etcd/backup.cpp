@@ -157,10 +157,9 @@ void add_etcd_backup(CLI::App& etcd, Session& session) {
   add_etcd_access(*command, options->access);
   add_dry_run(*command, "show what would be saved; save nothing");
   add_output(*command, session.globals);
-  const auto machines =
-      add_machines_file(*command, {"place", "--snapshot-only", "--encrypt", "--no-encrypt",
-                                   "--key-file", "--public-key", "--passphrase-fd", "--keep",
-                                   "--keep-for", "--drill", "--dry-run"});
+  const auto machines = add_changed_machines(
+      *command, {"place", "--snapshot-only", "--encrypt", "--no-encrypt", "--key-file",
+                 "--public-key", "--passphrase-fd", "--keep", "--keep-for", "--drill"});
   add_store_options(*command, options->store);
   runs(*command, session, [&session, options, machines, place] {
     if (machines->file.empty()) return run_backup(session.globals, *options);

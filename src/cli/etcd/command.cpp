@@ -131,11 +131,11 @@ void add_etcd(CLI::App& command, Session& session) {
     row.add(*made, *options);
     add_shared(*made, *options, row.effect);
     add_output(*made, session.globals);
-    const auto machines = row.effect == EtcdEffect::pauses ? add_machines_file(*made, {"--dry-run"}) : nullptr;
+    const auto machines = row.effect == EtcdEffect::pauses ? add_changed_machines(*made, {}) : nullptr;
     runs(*made, session, [&session, &row, options, machines] {
       if (!machines || machines->file.empty())
         return run_etcd_command(session.globals, row, *options);
-      run_on_control_plane(session.globals, *machines, {"etcd", row.name});
+      defragment_from_file(session.globals, *machines);
     });
   }
   add_etcd_backup(command, session);

@@ -22,7 +22,7 @@
 #include "machines/commands/restore/loss.h"
 #include "manifest/template.h"
 #include "phases/reach.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "ports/ports.h"
 
 namespace kcluster {

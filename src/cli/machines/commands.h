@@ -70,6 +70,8 @@ void run_upkeep(const Globals& globals, const MachinesOptions& options, const Up
 void run_on_control_plane(const Globals& globals, const MachinesOptions& options,
                           std::vector<std::string> words);
 
+void defragment_from_file(const Globals& globals, const MachinesOptions& options);
+
 /// `key_file` is that of `restore`'s backup; if it is empty, it becomes the file's.
 void restore_from_file(const Globals& globals, const MachinesOptions& options,
                        ClusterRestoreOptions restore, std::string& key_file, bool yes);

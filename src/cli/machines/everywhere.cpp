@@ -94,7 +94,8 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
   const auto* flag = is_public              ? "--public-key=input"
                      : key.key_file.empty() ? "--passphrase-fd=0"
                                             : "--key-file=input";
-  back_up_remotely({backup, seal, flag, input}, driver.file, driver.fleet, driver.runner);
+  back_up_remotely({backup, seal, flag, input}, driver.file, driver.executor);
+  driver.board.close();
   print_backup_results(backup, ports.report, globals);
 }
 

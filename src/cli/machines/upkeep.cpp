@@ -23,6 +23,7 @@
 #include "machines/commands/restore/restore.h"
 #include "machines/executor/members.h"
 #include "machines/executor/user_kubeconfig.h"
+#include "machines/features/etcd/fleet.h"
 #include "machines/transport/remote.h"
 #include "plan/machines/differences.h"
 #include "workflow/confirm.h"
@@ -35,6 +36,20 @@ void drop_machines(MachinesFile& file, const std::function<bool(const MachineSpe
   if (file.machines.empty() || !file.machines.front().control_plane)
     throw Error("no control plane is left in the file", "add a new machine with that role",
                 Exit::usage);
+}
+
+/// Throws Error with all failures if none responds and is in a cluster.
+std::string first_control_plane(Driver& driver) {
+  for (const auto& machine : driver.file.machines) {
+    const auto require_member = [&] {
+      if (driver.fleet.at(machine).facts().control_plane.empty())
+        throw Error("it is not a control plane of any cluster", driver.file.command("apply"));
+    };
+    if (machine.control_plane && driver.fleet.attempt_on(machine.name, require_member))
+      return machine.name;
+  }
+  driver.fleet.require_no_failure();
+  throw Error("the file has no control plane");
 }
 
 /// A recovery must not wait for the credentials or the key that only future backups need.
@@ -50,18 +65,6 @@ void skip_backup_timers_if_unusable(Driver& driver) {
   file.backup.reset();
 }
 
-bool approve_after_restore(bool agreed, FleetPlan plan, Driver& driver) {
-  plan.question = agreed ? "" : "The restore's plan did not show all of this. Apply it?";
-  try {
-    return driver.executor.approve(plan);
-  } catch (const Interrupted&) {
-    throw;
-  } catch (const Error&) {
-    throw Error("the cluster is restored, but the file was not applied",
-                "to finish the recovery: " + driver.file.command("apply"));
-  }
-}
-
 void restore_and_apply(const ClusterRestoreOptions& options, Driver& driver,
                        std::optional<Error>& failed_check) {
   auto& ports = driver.runner.observed();
@@ -70,10 +73,8 @@ void restore_and_apply(const ClusterRestoreOptions& options, Driver& driver,
   if (!approved) return;
   skip_backup_timers_if_unusable(driver);
   auto results = std::exchange(ports.report.results, {});
-  const auto approve = [&](const Survey& survey, const FleetPlan& plan) {
-    return approve_after_restore(approved->forecast.covers(survey, plan), plan, driver);
-  };
-  const ApplyHooks hooks{[&] { driver.board.close(); }, approve};
+  const ApplyHooks hooks{[&] { driver.board.close(); },
+                         std::bind_front(&RestoreForecast::covers, &approved->forecast)};
   failed_check = plan_and_apply(options.apply, hooks, driver.file, driver.executor);
   ports.report.results.push_back(failures_result(driver.fleet));
   Result applied{"apply", object_of(ports.report), ""};
@@ -120,18 +121,27 @@ void run_on_control_plane(const Globals& globals, const MachinesOptions& options
   Driver driver(globals, options);
   words.push_back("--output=" + globals.output);
   if (globals.dry_run) words.emplace_back("--dry-run");
-  for (const auto& machine : driver.file.machines) {
-    const auto is_member = [&] {
-      if (driver.fleet.at(machine).facts().control_plane.empty())
-        throw Error("it is not a control plane of any cluster", driver.file.command("apply"));
-    };
-    if (!machine.control_plane || !driver.fleet.attempt_on(machine.name, is_member)) continue;
-    const auto ending = driver.fleet.at(machine).relay(words);
-    print_text(ending.out);
-    require_success(ending);
-    return print_text(ending.err, stderr);
-  }
+  const auto ending = driver.fleet.at(first_control_plane(driver)).relay(words);
+  print_text(ending.out);
+  require_success(ending);
+  print_text(ending.err, stderr);
+}
+
+/// Every other command with -f needs that control plane too, so its lock is enough.
+void defragment_from_file(const Globals& globals, const MachinesOptions& options) {
+  if (globals.dry_run) return run_on_control_plane(globals, options, {"etcd", "defrag"});
+  Driver driver(globals, options);
+  const auto chosen = first_control_plane(driver);
+  drop_machines(driver.file, [&](const MachineSpec& each) { return each.name != chosen; });
+  driver.fleet.retry();
+  Ending ending;
+  driver.locked([&] {
+    auto members = driver.executor.members();
+    ending = defragment_members(globals.output, driver.executor, members);
+  });
+  print_text(ending.out);
   driver.fleet.require_no_failure();
+  print_text(ending.err, stderr);
 }
 
 void restore_from_file(const Globals& globals, const MachinesOptions& options,

@@ -1,7 +1,7 @@
 #pragma once
 #include "config/machines.h"
 #include "machines/transport/remote.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "ports/ports.h"
 
 namespace kcluster {

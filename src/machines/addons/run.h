@@ -3,7 +3,7 @@
 
 #include "config/machines.h"
 #include "machines/transport/remote.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "ports/ports.h"
 
 namespace kcluster {

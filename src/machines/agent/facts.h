@@ -2,7 +2,7 @@
 #include <string>
 
 #include "host/system.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "ports/ports.h"
 
 namespace kcluster {

@@ -1,6 +1,7 @@
 #include "machines/agent/hook.h"
 
 #include "base/error.h"
+#include "machines/transport/protocol.h"
 
 namespace kcluster {
 

@@ -4,7 +4,7 @@
 
 #include "machines/executor/executor.h"
 
-/// `certs` and `encryption` with -f. A run that is interrupted goes on when it is repeated.
+/// `certs` with -f. A run that is interrupted goes on when it is repeated.
 namespace kcluster {
 
 /// `arguments`: the names and flags of `certs renew`.
@@ -15,9 +15,5 @@ void recover_certificates(Executor& executor, Members& members);
 
 /// Through all stages, to the end of the rotation or of its rollback.
 void rotate_cluster_cas(const RotationChoices& choices, Executor& executor, Members& members);
-
-/// `change`: enable, rotate or disable. `provider` may be empty.
-void change_cluster_encryption(const std::string& change, const std::string& provider,
-                               Executor& executor, Members& members);
 
 }  // namespace kcluster

@@ -8,9 +8,9 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "machines/commands/restore/loss.h"
+#include "machines/features/reset/plan/fleet.h"
 #include "plan/machines/differences.h"
-#include "plan/machines/plan.h"
-#include "plan/machines/upkeep.h"
+#include "plan/machines/survey.h"
 #include "report/columns.h"
 #include "report/history.h"
 #include "report/tokens.h"
@@ -214,7 +214,7 @@ Overview reset_all(const ResetChoices& choices, const MachinesFile& file, Execut
   const auto plan = [&](const Survey& survey) {
     return plan_reset_of_machines(survey, choices.clean_network);
   };
-  const bool ran = executor.run({plan}, members);
+  const bool ran = executor.run({plan}, members).outcome != RunOutcome::only_shown;
   auto report = table_of(file, fleet, before, {"STATE"},
                          [](const MachineSpec&, const Json&) { return Rows{{"reset"}}; });
   if (ran) return {report};

@@ -1,6 +1,6 @@
 #pragma once
 #include "machines/executor/executor.h"
-#include "plan/machines/upkeep.h"
+#include "machines/features/reboot/plan/fleet.h"
 
 namespace kcluster {
 

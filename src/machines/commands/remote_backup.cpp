@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "host/memory_stream.h"
 #include "host/stream.h"
+#include "machines/executor/action_run.h"
 #include "manifest/units.h"
 #include "phases/etcd/backup_file.h"
 #include "pki/age.h"
@@ -28,6 +29,44 @@ Json fetch_backup(Remote& remote, const std::vector<std::string>& flags, const S
     throw Error("the backup was damaged on its way", "run the same command again");
   file.keep();
   return result;
+}
+
+/// Its output is what the machine's `etcd backup` has printed.
+struct FetchBackup {
+  const RemoteBackup* backup = nullptr;
+  BackupDestination* destination = nullptr;
+
+  void run(ActionRun& run) const {
+    const auto& request = backup->request;
+    if (is_s3_url(request.place) && is_rehearsal(run.remote().read(kRecoveryJournal)))
+      throw Error("it runs a rehearsal, whose backups do not belong in a bucket",
+                  "use the original's file, or name a local directory");
+    std::vector<std::string> flags;
+    if (request.snapshot_only) flags = {"--snapshot-only"};
+    if (request.encrypt) flags = {"--encrypt", backup->key_flag};
+    if (request.drill) flags.emplace_back("--drill");
+    const auto saved = destination->files().create(destination->file(), {0600, Secrecy::secret});
+    run.output = fetch_backup(run.remote(), flags, backup->input, *saved);
+  }
+};
+
+/// Null if that control plane has failed. It takes no lock and needs no facts, because a backup
+/// must also work beside another command, and on a node that is damaged.
+Json try_to_fetch(const FetchBackup& fetch, const MachineSpec& machine, const MachinesFile& file,
+                  Executor& executor) {
+  auto& fleet = executor.fleet();
+  Members members(file, fleet, executor.runner(),
+                  {.machines = {{machine}}, .leader = machine.name});
+  const auto connect = [&] {
+    auto& remote = fleet.at(machine);
+    members.survey.machines.front().facts = attempt([&] { return remote.facts(); }).value;
+  };
+  if (!fleet.attempt_on(machine.name, connect)) return {};
+  const auto plan = [&](const Survey&) {
+    return FleetPlan{{step_alone({machine.name, "fetch a backup", fetch})}};
+  };
+  executor.run({.plan = plan, .has_own_ending = true, .hides_plan = true}, members);
+  return members.survey.performed.empty() ? Json() : members.survey.performed.back().output;
 }
 
 }  // namespace
@@ -137,25 +176,15 @@ void try_backup_remotely(const std::string& place, const MachinesFile& file, Fle
   fleet.require_no_failure();
 }
 
-void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Fleet& fleet,
-                      Runner& runner) {
+void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Executor& executor) {
+  auto& fleet = executor.fleet();
+  auto& runner = executor.runner();
   const auto& request = backup.request;
   BackupDestination destination(request, runner);
-  std::vector<std::string> words;
-  if (request.snapshot_only) words = {"--snapshot-only"};
-  if (request.encrypt) words = {"--encrypt", backup.key_flag};
-  if (request.drill) words.emplace_back("--drill");
   for (const auto& machine : file.machines) {
     if (!machine.control_plane) break;
-    const auto saved = destination.files().create(destination.file(), {0600, Secrecy::secret});
-    Json taken;
-    if (!fleet.attempt_on(machine.name, [&] {
-          if (is_s3_url(request.place) && is_rehearsal(fleet.at(machine).read(kRecoveryJournal)))
-            throw Error("it runs a rehearsal, whose backups do not belong in a bucket",
-                        "use the original's file, or name a local directory");
-          taken = fetch_backup(fleet.at(machine), words, backup.input, *saved);
-        }))
-      continue;
+    const auto taken = try_to_fetch({&backup, &destination}, machine, file, executor);
+    if (taken.is_null()) continue;
     for (const auto& skipped : fleet.failures()) fleet.warn(skipped.name, skipped.what);
     if (!request.snapshot_only && !request.encrypt)
       fleet.warn(machine.name, "the backup contains the cluster's private keys: store it safely");

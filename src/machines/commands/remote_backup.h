@@ -1,5 +1,6 @@
 #pragma once
 #include "config/machines.h"
+#include "machines/executor/executor.h"
 #include "machines/executor/fleet.h"
 #include "machines/transport/remote.h"
 #include "phases/etcd/backup_destination.h"
@@ -40,8 +41,7 @@ struct RemoteBackup {
 };
 
 /// Takes the backup on the first control plane that can, and delivers it from this machine.
-void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Fleet& fleet,
-                      Runner& runner);
+void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Executor& executor);
 
 /// Its dry run: asks the first control plane that could take the backup.
 void try_backup_remotely(const std::string& place, const MachinesFile& file, Fleet& fleet,

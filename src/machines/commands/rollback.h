@@ -1,6 +1,6 @@
 #pragma once
 #include "machines/executor/executor.h"
-#include "plan/machines/maintenance.h"
+#include "machines/plan/maintenance.h"
 
 namespace kcluster {
 

@@ -7,8 +7,8 @@
 #include "base/attempt.h"
 #include "machines/executor/queues.h"
 #include "machines/executor/user_kubeconfig.h"
+#include "machines/plan/maintenance.h"
 #include "phases/drain.h"
-#include "plan/machines/maintenance.h"
 #include "report/columns.h"
 #include "report/impact.h"
 
@@ -50,6 +50,7 @@ void Executor::locked(const std::function<void()>& work) {
     return work();
   }
   fleet_.lock(fmt::format("{} ({})", entry_.by, runner_.command()));
+  is_locked_ = true;
   try {
     work();
   } catch (const Interrupted&) {
@@ -79,8 +80,7 @@ void Executor::end_record(bool failed) {
   record();
 }
 
-Survey Executor::gather() {
-  auto survey = gather_facts(file_, fleet_);
+void Executor::refuse_newer_kcluster(const Survey& survey) const {
   std::vector<Finding> newer;
   for (const auto& machine : survey.machines)
     if (machine.facts && !machine.facts->newer_kcluster.empty() && !choices_.allow_downgrade)
@@ -90,6 +90,11 @@ Survey Executor::gather() {
                        "upgrade kcluster on this computer; to go back on purpose, add "
                        "--allow-downgrade"});
   if (!newer.empty()) fleet_.refuse_if_unfit(newer);
+}
+
+Survey Executor::gather() {
+  auto survey = gather_facts(file_, fleet_);
+  refuse_newer_kcluster(survey);
   return survey;
 }
 
@@ -158,10 +163,25 @@ void Executor::report_plan(const FleetPlan& plan) {
   if (!plan.impact.empty()) results.push_back(impact_result(plan.impact));
 }
 
-bool Executor::approve(const FleetPlan& plan) {
-  if (!approve_(plan.question)) return false;
+bool Executor::approve(const FleetPlan& plan, const std::optional<Error>& declined) {
+  try {
+    if (!approve_(plan.question)) return false;
+  } catch (const Interrupted&) {
+    throw;
+  } catch (const Error&) {
+    if (declined) throw Error(*declined);
+    throw;
+  }
   for (const auto& action : plan.actions()) shown_.emplace(action.machine, action.summary);
   return true;
+}
+
+bool Executor::show_and_approve(const FleetCommand& command, FleetPlan& plan) {
+  if (command.hides_plan) return !runner_.dry_run();
+  if (command.show) command.show(plan);
+  if (plan.stages.empty()) return true;
+  if (!command.show) report_plan(plan);
+  return approve(plan, command.declined);
 }
 
 void Executor::approve_changes(const FleetPlan& plan) {
@@ -178,27 +198,16 @@ void Executor::approve_changes(const FleetPlan& plan) {
   if (!plan.question.empty() && std::ranges::any_of(added.stages, &FleetStage::runs_alone))
     added.question = "The plan did not show these steps. Go on?";
   report_plan(added);
-  try {
-    approve(added);
-  } catch (const Interrupted&) {
-    throw;
-  } catch (const Error&) {
-    throw Error("stopped before the new steps", "run the same command again to continue");
-  }
+  approve(added, Error("stopped before the new steps", "run the same command again to continue"));
 }
 
-RunOutcome Executor::execute(const FleetPlan& plan, const Handlers& handlers, Members& members) {
-  const auto actions = plan.actions();
-  for (const auto& action : actions)
-    if (!shown_.contains({action.machine, action.summary}))
-      throw Error(
-          fmt::format("the plan did not show \"{}\" for {}", action.summary, action.machine),
-          "this is a bug in kcluster; please report it");
-  if (!actions.empty() && !std::exchange(recorded_, true)) record();
-  return run_stages(plan, handlers, members, [&] {
+RunOutcome Executor::execute(const FleetPlan& plan, const FleetCommand& command, Members& members) {
+  if (is_locked_ && !plan.actions().empty() && !std::exchange(recorded_, true)) record();
+  const auto refresh_kubeconfig = [&] {
     auto saved = save_kubeconfig("", file_, members.control_plane(), members.here);
     if (!kubeconfig_ || !saved.words.empty()) kubeconfig_ = std::move(saved);
-  });
+  };
+  return run_stages(plan, {command.checkpoint, refresh_kubeconfig}, members);
 }
 
 void Executor::report_end(const std::string& summary, const Members& members) {
@@ -210,7 +219,9 @@ void Executor::report_end(const std::string& summary, const Members& members) {
   if (kubeconfig_) results.push_back(*kubeconfig_);
 }
 
-bool Executor::run(const FleetCommand& command, Members& members) {
+FleetRun Executor::run(const FleetCommand& command, Members& members) {
+  refuse_newer_kcluster(members.survey);
+  FleetRun result;
   const auto most = kMostPlansEach * (members.survey.control_planes().size() + 1);
   for (std::size_t round = 0; round < most; ++round) {
     command.survey();
@@ -218,13 +229,17 @@ bool Executor::run(const FleetCommand& command, Members& members) {
     prepare(plan, members);
     if (round > 0) {
       approve_changes(plan);
-    } else if (!plan.stages.empty()) {
-      report_plan(plan);
-      if (!approve(plan)) return false;
+    } else {
+      if (!show_and_approve(command, plan)) return {plan, RunOutcome::only_shown};
+      result.plan = plan;
+      command.begin();
     }
-    const auto outcome = execute(plan, command.handlers, members);
-    if (outcome == RunOutcome::stopped) fleet_.require_no_failure();
-    if (outcome == RunOutcome::complete) return report_end(plan.summary, members), true;
+    result.outcome = execute(plan, command, members);
+    if (result.outcome == RunOutcome::plans_again) continue;
+    if (command.has_own_ending) return result;
+    if (result.outcome == RunOutcome::stopped) fleet_.require_no_failure();
+    report_end(plan.summary, members);
+    return result;
   }
   throw Error("the change is not making progress", "check its state: " + file_.command("doctor"));
 }

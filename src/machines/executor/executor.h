@@ -22,7 +22,21 @@ struct FleetCommand {
   std::function<FleetPlan(const Survey&)> plan;
   /// Before each planning: adds to the survey what the planner needs. It changes nothing.
   std::function<void()> survey = [] {};
-  Handlers handlers = {};
+  /// Adds the first plan to the report, also an empty one, and may change its question. By default
+  /// a plan with stages is shown as a table.
+  std::function<void(FleetPlan&)> show = {};
+  std::optional<Error> declined = {};   ///< is thrown in place of the usual error, after a "no"
+  std::function<void()> begin = [] {};  ///< once the first plan is approved
+  std::function<void(const std::string& name)> checkpoint = {};  ///< as in FleetStage
+  /// The command reports the end itself, and a failure does not throw.
+  bool has_own_ending = false;
+  /// For one step without a question, whose own output is all that the command prints.
+  bool hides_plan = false;
+};
+
+struct FleetRun {
+  FleetPlan plan;  ///< the first
+  RunOutcome outcome = RunOutcome::complete;
 };
 
 /// Carries out the plans of one command with -f. It owns the lock, the dry run, the question, the
@@ -41,23 +55,12 @@ class Executor {
   /// The same, with a leader.
   Members members();
 
-  /// Plans, checks, asks and executes until nothing is left, then reports. False in a dry run.
-  /// Throws Error if a step has stopped the run.
-  bool run(const FleetCommand& command, Members& members);
+  /// Plans, checks, asks and executes until nothing is left, then reports. A dry run only shows the
+  /// plan. Throws Error if a step has stopped the run.
+  FleetRun run(const FleetCommand& command, Members& members);
 
-  // The parts of run(), for commands that show more than a list of actions.
-
-  /// Adds the hooks and what an interrupted run has left. If the plan has a question, and in a dry
-  /// run, adds its impact, and throws Error (exit preflight) for all that cannot succeed.
-  void prepare(FleetPlan& plan, Members& members);
-  /// Adds the plan's table to the report.
+  /// Adds the default table of a plan to the report.
   void report_plan(const FleetPlan& plan);
-  /// Shows the report, which has the plan, and asks the plan's question. False in a dry run.
-  bool approve(const FleetPlan& plan);
-  /// It refuses any action that approve() has not shown.
-  RunOutcome execute(const FleetPlan& plan, const Handlers& handlers, Members& members);
-  /// Adds what was performed to the report.
-  void report_end(const std::string& summary, const Members& members);
   /// For a failure that the command reports only after its results.
   void note_failure(const std::string& what) { failure_ = what; }
 
@@ -65,9 +68,18 @@ class Executor {
   Runner& runner() { return runner_; }
 
  private:
+  void refuse_newer_kcluster(const Survey& survey) const;
+  /// Adds the hooks and what an interrupted run has left. If the plan has a question, and in a dry
+  /// run, adds its impact, and throws Error (exit preflight) for all that cannot succeed.
+  void prepare(FleetPlan& plan, Members& members);
   void refuse_what_would_fail(const FleetPlan& plan, Members& members);
+  /// Shows the report, which has the plan, and asks the plan's question. False in a dry run.
+  bool approve(const FleetPlan& plan, const std::optional<Error>& declined);
+  bool show_and_approve(const FleetCommand& command, FleetPlan& plan);
   /// Shows what the earlier plans did not have, and asks if that is disruptive.
   void approve_changes(const FleetPlan& plan);
+  RunOutcome execute(const FleetPlan& plan, const FleetCommand& command, Members& members);
+  void report_end(const std::string& summary, const Members& members);
   void record();
   void end_record(bool failed);
 
@@ -78,7 +90,7 @@ class Executor {
   RunChoices choices_;
   std::set<std::pair<std::string, std::string>> shown_;  ///< machine and action
   HistoryEntry entry_;
-  bool recorded_ = false;
+  bool is_locked_ = false, recorded_ = false;
   std::string failure_;
   std::optional<Result> kubeconfig_;
 };

@@ -13,9 +13,9 @@
 #include "kube/rollout.h"
 #include "kubernetes/maintenance.h"
 #include "kubernetes/readiness.h"
+#include "machines/plan/maintenance.h"
 #include "phases/drain.h"
 #include "plan/drain.h"
-#include "plan/machines/maintenance.h"
 #include "workflow/cluster_lock.h"
 #include "workloads/endpoints.h"
 #include "workloads/redundancy.h"
@@ -53,15 +53,13 @@ std::vector<PlannedDrain> planned_drains(const std::vector<FleetStage>& stages,
     for (const auto& lane : stage.lanes)
       for (auto action = lane.begin(); action != lane.end(); ++action) {
         if (!evicts_pods(*action, survey)) continue;
-        // An upgrade through several minor versions drains the same nodes again.
-        if (action->kind == MachineAction::Kind::upgrade_kubelet &&
-            !planned.insert(action->machine).second)
-          continue;
+        // A plan may drain a node several times, with the same impact.
+        if (!planned.insert(action->machine).second) continue;
         (action->drains ? batch : removed).insert(action->machine);
         drains.push_back({action->machine,
                           {},
                           !action->drains,
-                          action != lane.begin() && action[-1].kind == MachineAction::Kind::hook});
+                          action != lane.begin() && action[-1].work.as<RunHook>() != nullptr});
       }
     for (auto i = first; i < drains.size(); ++i) drains[i].beside = batch.empty() ? removed : batch;
   }
@@ -242,15 +240,13 @@ void Maintenance::await_addons(Rollout extent) {
 }
 
 bool evicts_pods(const MachineAction& action, const Survey& survey) {
-  return action.drains || (action.kind == MachineAction::Kind::remove &&
-                           readiness(survey.nodes.at(action.machine)).ready);
+  return action.drains || (action.removes_node && readiness(survey.nodes.at(action.machine)).ready);
 }
 
 std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Members& members) {
   const auto drains = planned_drains(stages, members.survey);
   const bool grows = members.survey.exists &&
-                     std::ranges::count(FleetPlan{stages}.actions(), MachineAction::Kind::join,
-                                        &MachineAction::kind) > 0;
+                     std::ranges::any_of(FleetPlan{stages}.actions(), &MachineAction::adds_node);
   if (drains.empty() && !grows) return {};
   Client api(members.control_plane().api());
   auto findings = drains.empty() ? std::vector<Finding>() : survey_impact(drains, api);
@@ -258,8 +254,8 @@ std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Members& m
   if (grows && dns && is_crowded(*dns))
     findings.push_back({Finding::Weight::warning, kCoreDns.title(), dns->front().node,
                         "one of its pods is evicted, so that it runs on two nodes", ""});
-  const auto upgrades = [](const FleetStage& stage) { return stage.upgrades_control_plane(); };
-  if (std::ranges::any_of(stages, upgrades))
+  if (std::ranges::any_of(stages,
+                          [](const FleetStage& stage) { return stage.rollout.has_value(); }))
     if (const auto refused = refused_update(kKubeProxy, api)) findings.push_back(*refused);
   return findings;
 }

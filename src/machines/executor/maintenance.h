@@ -5,13 +5,10 @@
 #include <string>
 
 #include "machines/executor/members.h"
+#include "machines/plan/fleet_plan.h"
 #include "workloads/replicas.h"
 
 namespace kcluster {
-
-/// Replacing all pods of a DaemonSet takes long in a large cluster, so one new pod that is ready
-/// may do. Not before another upgrade: kube-proxy would fall further and further behind.
-enum class Rollout { begun, complete };
 
 /// The one drain of all commands with -f.
 class Maintenance {
@@ -41,7 +38,7 @@ class Maintenance {
   /// for its clients.
   void expect_api_restart();
 
-  /// Before an upgrade: notes which of kube-proxy and CoreDNS are ready.
+  /// Before a rollout: notes which of kube-proxy and CoreDNS are ready.
   void note_addons();
   /// Until those have taken their new version well.
   void await_addons(Rollout extent);

@@ -5,13 +5,12 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
-#include "kubernetes/api_balancer.h"
 #include "kubernetes/readiness.h"
-#include "machines/agent/hook.h"
+#include "machines/executor/action_run.h"
+#include "machines/executor/hooks.h"
 #include "machines/executor/queues.h"
+#include "machines/plan/maintenance.h"
 #include "phases/drain.h"
-#include "phases/reach.h"
-#include "plan/machines/maintenance.h"
 
 namespace kcluster {
 namespace {
@@ -20,12 +19,11 @@ constexpr Millis kHealthy = std::chrono::minutes(5);
 
 class StageRunner {
  public:
-  using Kind = MachineAction::Kind;
   using Names = std::vector<std::string>;
 
-  StageRunner(const FleetPlan& plan, const Handlers& handlers, Members& members)
+  StageRunner(const FleetPlan& plan, const StageCallbacks& callbacks, Members& members)
       : plan_(plan),
-        handlers_(handlers),
+        callbacks_(callbacks),
         members_(members),
         file_(members.file),
         survey_(members.survey),
@@ -33,17 +31,13 @@ class StageRunner {
         maintenance_(plan, members),
         has_drains_(std::ranges::any_of(plan.actions(), &MachineAction::drains)) {}
 
-  RunOutcome run(const std::function<void()>& refresh_kubeconfig) {
+  RunOutcome run() {
     for (const auto& stage : plan_.stages) {
       if (!stage.closing) start(stage);
-      if (stage.refreshes_kubeconfig && !stopped_) refresh_kubeconfig();
+      if (stage.refreshes_kubeconfig && !stopped_) callbacks_.refresh_kubeconfig();
       if (stage.plans_again) return stopped_ ? RunOutcome::stopped : RunOutcome::plans_again;
     }
-    if (plan_.awaits_nodes) await_newcomers();
-    queues_.await_all();
-    if (plan_.awaits_nodes && file_.has_api_balancer() && !plan_.stages.empty())
-      sync_api_balancers();
-    if (plan_.awaits_nodes) spread_dns_over_newcomers();
+    await_newcomers();
     if (members_.has_invited()) members_.withdraw_invitations();
     for (const auto& stage : plan_.stages)
       if (stage.closing) close(stage);
@@ -63,8 +57,8 @@ class StageRunner {
     const bool alone = stage.runs_alone() || !stage.checkpoint.empty();
     alone || stage.after_all ? queues_.await_all() : queues_.await(survey_.leader);
     if (stopped_) return;
-    if (!stage.checkpoint.empty()) handlers_.checkpoint(stage.checkpoint);
-    if (stage.upgrades_control_plane()) maintenance_.note_addons();
+    if (!stage.checkpoint.empty()) callbacks_.checkpoint(stage.checkpoint);
+    if (stage.rollout) maintenance_.note_addons();
     if (has_drains_ && may_restart_api(stage)) maintenance_.expect_api_restart();
     if (stage.disruptive) lanes_left_ = stage.lanes.size();
     for (const auto& lane : stage.lanes) {
@@ -83,15 +77,13 @@ class StageRunner {
            });
   }
 
-  /// No webhook stays suspended just because a timer or an add-on has failed.
   void close(const FleetStage& stage) {
     const auto& lane = stage.lanes.front();
     for (auto action = lane.begin(); action != lane.end(); ++action) {
       const Turn turn{stage, lane, action};
       if (!stopped_ && !fleet_.failure(action->machine))
         perform(turn);
-      else if (action->kind == Kind::resume_webhooks &&
-               (stopped_ || !attempt([&] { return dispatch(turn); })))
+      else if (action->is_cleanup && (stopped_ || !attempt([&] { return dispatch(turn); })))
         fleet_.warn(action->machine,
                     "left to the next `apply`, after a failure: " + action->summary);
     }
@@ -104,12 +96,15 @@ class StageRunner {
       const bool failed_before = fleet_.failure(action->machine).has_value();
       const Turn turn{stage, lane, action};
       if (!failed_before && perform(turn) && await_workloads(turn)) continue;
-      if (stage.runs_alone()) return void(stage_failed_ = true);
+      if (stage.runs_alone()) {
+        stage_failed_ = true;
+        return;
+      }
       if (failed_before && stage.after_all)
         fleet_.warn(action->machine, "skipped after an earlier failure: " + action->summary);
       if (failed_before) continue;
       // No other step needs these, and the user needs the kubeconfig to find out why they fail.
-      if (action->kind == Kind::backup_timer || stage.after_all) return;
+      if (action->is_optional || stage.after_all) return;
       if (survey_.machine(action->machine).spec.control_plane) stopped_ = true;
     }
   }
@@ -119,7 +114,7 @@ class StageRunner {
     return fleet_.perform(action.machine, action.summary, [&] {
       try {
         auto output = dispatch(turn);
-        if (turn.stage.disruptive && action.kind != Kind::hook) await_health(turn.stage);
+        if (turn.stage.disruptive && hook_of(action) == nullptr) await_health(turn.stage);
         const std::lock_guard held(recording_);
         survey_.performed.push_back({action.machine, action.summary, std::move(output)});
       } catch (const Interrupted&) {
@@ -143,7 +138,7 @@ class StageRunner {
     const auto& action = *turn.action;
     const auto& name = action.machine;
     if (is_followed_by_hook(turn) ||
-        !(action.drains || action.kind == Kind::end_maintenance || is_after_ready(action)))
+        !(action.drains || action.work.as<EndMaintenance>() != nullptr || is_after_ready(action)))
       return true;
     bool waits = false;
     const auto finish_at_once = [&] {
@@ -157,110 +152,34 @@ class StageRunner {
                                      [&] { maintenance_.await_workloads(name); }));
   }
 
-  /// Both pods of CoreDNS start on the first node.
-  void spread_dns_over_newcomers() {
-    const auto has_joined = [](const SeenMachine& each) { return each.facts && !each.is_member(); };
-    if (!stopped_ && !file_.holds_workloads && !fleet_.failure(survey_.leader) &&
-        std::ranges::any_of(survey_.machines, has_joined))
-      maintenance_.spread_dns(survey_.leader);
-  }
-
   /// Once for the whole batch, since the answer grows with the cluster.
   void await_health(const FleetStage& stage) {
     if (--lanes_left_ > 0) return;
     Names machines;
     for (const auto& lane : stage.lanes)
-      if (lane.front().kind != Kind::remove) machines.push_back(lane.front().machine);
+      if (!lane.front().removes_node) machines.push_back(lane.front().machine);
     members_.here.clock.await("the cluster to be healthy", kHealthy, [&] {
       return unhealthy_component(file_, machines, members_.control_plane());
     });
-    if (!stage.upgrades_control_plane()) return;
-    const bool is_last = stage.lanes.front().front().version == file_.version();
-    maintenance_.await_addons(is_last ? Rollout::begun : Rollout::complete);
+    if (stage.rollout) maintenance_.await_addons(*stage.rollout);
   }
 
   Json dispatch(const Turn& turn) {
     const auto& action = *turn.action;
-    const bool hooks_follow = is_followed_by_hook(turn);
-    Json output;
-    const auto work = [&] {
-      if (action.kind != Kind::command) return handlers_.act(action, maintenance_);
-      output = fleet_.at(action.machine).step(action.summary, action.command.value());
-      if (action.drains) maintenance_.await_node(action.machine);
-    };
-    if (action.kind == Kind::hook)
-      run_hook(action, ProgramAction::run);
-    else if (action.kind == Kind::end_maintenance)
-      maintenance_.end(action.machine, hooks_follow);
-    else if (action.drains)
-      maintenance_.service(action, hooks_follow, work);
-    else if (action.kind == Kind::reconfigure || action.kind == Kind::follow)
-      maintenance_.keep_workloads(action.machine, work);
+    ActionRun run{action, plan_, members_, maintenance_, is_followed_by_hook(turn)};
+    if (action.drains)
+      maintenance_.service(action, run.hooks_follow, [&] { action.work.perform(run); });
     else
-      work();
-    if (is_after_ready(action) && !hooks_follow) maintenance_.note_hooks_due(action.machine, false);
-    return output;
-  }
-
-  bool is_after_ready(const MachineAction& action) const {
-    return action.kind == Kind::hook && hook_of(action, file_).moment == Hook::Moment::after_ready;
-  }
-
-  void run_hook(const MachineAction& action, ProgramAction which) {
-    const auto& hook = hook_of(action, file_);
-    const auto& spec = survey_.machine(action.machine).spec;
-    const auto& command = members_.runner.command();
-    const PhaseFacts facts{.command = command.substr(command.find(' ') + 1),
-                           .node = spec.name,
-                           .role = spec.control_plane ? "control-plane" : "worker",
-                           .address = spec.address,
-                           .version = action.version.empty() ? file_.version() : action.version,
-                           .moment = std::string(moment_name(hook.moment))};
-    if (hook.local)
-      return run_user_program(hook, which, facts, members_.here,
-                              Path(absolute(file_.source)).parent_path());
-    fleet_.at(spec).step(
-        action.summary,
-        node_command::hook(hook, which == ProgramAction::run ? "run" : "undo", facts));
+      action.work.perform(run);
+    return std::move(run.output);
   }
 
   /// Those that came just before the failed action, and that one itself, the last one first.
   void undo_hooks(const Turn& turn) {
     auto action = std::make_reverse_iterator(turn.action);
-    if (turn.action->kind == Kind::hook) --action;
-    for (; action != turn.lane.rend() && action->kind == Kind::hook; ++action) {
-      if (hook_of(*action, file_).undo.empty()) continue;
-      const auto undone = attempt([&] { run_hook(*action, ProgramAction::undo); });
-      if (undone)
-        fleet_.notify(action->machine, "the hook " + action->member + " was undone");
-      else
-        fleet_.warn(action->machine,
-                    "the hook " + action->member + " was not undone: " + undone.why);
-    }
-  }
-
-  /// Their timers would do it within seconds; twice, as a newcomer waits until the others know it.
-  void sync_virtual_ips(const Names& control_planes) {
-    const Names sync{"systemctl", "start", "kcluster-virtual-ip-sync.service"};
-    for (int round = 0; round < 2 && !stopped_; ++round) {
-      Queues all;
-      for (const auto& name : control_planes)
-        all.add({name},
-                [&] { fleet_.attempt_on(name, [&] { fleet_.at(name).run_program(sync); }); });
-      all.await_all();
-    }
-  }
-
-  /// So that the run can end, and any control plane fail, before their timers get to it.
-  void sync_api_balancers() {
-    for (const auto& machine : survey_.machines)
-      if (const auto& name = machine.spec.name; machine.facts && !stopped_ && !fleet_.failure(name))
-        queues_.add({name}, [this, &name] {
-          fleet_.attempt_on(name, [&] {
-            fleet_.at(name).run_program({"systemctl", "start", api_balancer::sync_unit});
-          });
-        });
-    queues_.await_all();
+    if (hook_of(*turn.action) != nullptr) --action;
+    for (; action != turn.lane.rend() && hook_of(*action) != nullptr; ++action)
+      undo_hook(*action, members_);
   }
 
   void await_ready(const std::string& node) {
@@ -273,27 +192,20 @@ class StageRunner {
                      [&] { members_.here.clock.await("the node to be ready", kHealthy, missing); });
   }
 
+  /// Both pods of CoreDNS start on the first node, so one moves afterwards.
   void await_newcomers() {
+    const auto& newcomers = plan_.newcomers;
     queues_.await(survey_.leader);
-    Names control_planes;
-    for (const auto& machine : file_.machines)
-      if (machine.control_plane) control_planes.push_back(machine.name);
-    const auto is_new = [this](const std::string& name) {
-      return !survey_.machine(name).is_member();
-    };
-    if (!file_.virtual_ip.empty() && std::ranges::any_of(control_planes, is_new))
-      queues_.add(control_planes, [this, control_planes] { sync_virtual_ips(control_planes); });
-    if (!file_.has_pod_network() || (file_.holds_workloads && !file_.has_bridge()))
-      return;  // without one no node becomes ready
-    if (file_.pod_network.kind == PodNetworkChoice::Kind::none && fleet_.failure(survey_.leader))
-      return;  // it is an add-on, and may be what failed
-    for (const auto& machine : file_.machines)
-      if (is_new(machine.name))
-        queues_.add({machine.name}, [this, &machine] { await_ready(machine.name); });
+    if (!newcomers.need_leader || !fleet_.failure(survey_.leader))
+      for (const auto& name : newcomers.awaited)
+        queues_.add({name}, [this, &name] { await_ready(name); });
+    queues_.await_all();
+    if (newcomers.get_dns && !stopped_ && !fleet_.failure(survey_.leader))
+      maintenance_.spread_dns(survey_.leader);
   }
 
   const FleetPlan& plan_;
-  const Handlers& handlers_;
+  const StageCallbacks& callbacks_;
   Members& members_;
   const MachinesFile& file_;
   Survey& survey_;
@@ -308,9 +220,17 @@ class StageRunner {
 
 }  // namespace
 
-RunOutcome run_stages(const FleetPlan& plan, const Handlers& handlers, Members& members,
-                      const std::function<void()>& refresh_kubeconfig) {
-  return StageRunner(plan, handlers, members).run(refresh_kubeconfig);
+void RunCommand::run(ActionRun& run) const {
+  run.output = run.step(command);
+  if (run.action.drains) run.maintenance.await_node(run.action.machine);
+}
+
+void EndMaintenance::run(ActionRun& run) const {
+  run.maintenance.end(run.action.machine, run.hooks_follow);
+}
+
+RunOutcome run_stages(const FleetPlan& plan, const StageCallbacks& callbacks, Members& members) {
+  return StageRunner(plan, callbacks, members).run();
 }
 
 }  // namespace kcluster

@@ -8,8 +8,9 @@
 #include "host/system.h"
 #include "kubernetes/paths.h"
 #include "phases/restore/survivor.h"
+#include "phases/user/program.h"
 #include "plan/cluster.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 /// `kcluster apply` keeps one ssh connection to each machine, with `kcluster agent` at its other
 /// end. Both are the same build. They exchange lines of JSON: a request {"op": …}, any number of
@@ -66,6 +67,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    upgrade_target, haproxy, balanced_servers)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KnownMembers, all, responding, has_quorum)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PhaseFacts, command, node, role, address, version,
+                                   previous_version, moment)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TcpTarget, name, address, port)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Ending, exit, out, err, error, remedy)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SharedFile, key, path)

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "config/machines.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 /// Where machines and their Nodes differ from the file.
 namespace kcluster {

@@ -4,7 +4,7 @@
 
 #include "base/json.h"
 #include "config/machines.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 /// A machine that was reinstalled joins with a new Node. That gets what people had set on the old
 /// one, but nothing that describes the old machine.

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "plan/restore/plan.h"
 
 namespace kcluster {

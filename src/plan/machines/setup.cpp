@@ -48,4 +48,11 @@ std::vector<std::string> setup_command(const MachinesFile& file, const std::stri
   return command;
 }
 
+MachinesFile with_version(MachinesFile file, const std::string& version) {
+  if (version.empty()) return file;
+  file.config.cluster.kubernetes_version = version;
+  file.documents["ClusterConfiguration"]["kubernetesVersion"] = version;
+  return file;
+}
+
 }  // namespace kcluster

@@ -11,4 +11,7 @@ namespace kcluster {
 std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
                                        const std::string& directory);
 
+/// The file with another kubernetesVersion; "": its own.
+MachinesFile with_version(MachinesFile file, const std::string& version);
+
 }  // namespace kcluster

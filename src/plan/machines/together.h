@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "base/finding.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 /// Which of a new cluster's control planes start together; phases/init/together.h says how they do.
 namespace kcluster {

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "plan/images.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/setup.h"
 #include "plan/upgrade/etcd_step.h"
 #include "plan/upgrade/removals.h"
 #include "plan/upgrade/versions.h"
@@ -202,13 +203,6 @@ Findings FleetUpgrade::faults() const {
     if (!file_.install_packages) check_installed(machine, faults);
   }
   return faults;
-}
-
-MachinesFile with_version(MachinesFile file, const std::string& version) {
-  if (version.empty()) return file;
-  file.config.cluster.kubernetes_version = version;
-  file.documents["ClusterConfiguration"]["kubernetesVersion"] = version;
-  return file;
 }
 
 }  // namespace kcluster

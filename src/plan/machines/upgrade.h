@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "config/machines.h"
-#include "plan/machines/plan.h"
 #include "plan/machines/runtime.h"
+#include "plan/machines/survey.h"
 #include "plan/upgrade/path.h"
 
 namespace kcluster {
@@ -39,8 +39,5 @@ class FleetUpgrade {
   const Survey& survey_;
   std::vector<UpgradeStep> path_;
 };
-
-/// The file with another kubernetesVersion; "": its own.
-MachinesFile with_version(MachinesFile file, const std::string& version);
 
 }  // namespace kcluster

@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "kubernetes/names.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 using namespace kcluster;
 

@@ -10,10 +10,10 @@
 #include "base/text.h"
 #include "host/rfc3339.h"
 #include "machines/commands/remote_backup.h"
+#include "machines/features/backup/plan/fleet.h"
 #include "phases/etcd/backup_histories.h"
 #include "phases/etcd/backup_store.h"
 #include "pki/digest.h"
-#include "plan/machines/credentials.h"
 #include "s3/access.h"
 #include "s3/no_credentials.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 #include "config/machines.h"
 #include "machines/executor/fleet.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "ports/ports.h"
 #include "workflow/runner.h"
 

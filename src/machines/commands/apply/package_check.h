@@ -1,6 +1,6 @@
 #pragma once
 #include "machines/executor/fleet.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 namespace kcluster {
 

@@ -4,7 +4,7 @@
 #include "config/machines.h"
 #include "machines/executor/fleet.h"
 #include "machines/transport/remote.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 /// The driver's side of a machine's FileSets (plan/machines/file_sets.h).
 namespace kcluster {

@@ -29,6 +29,7 @@
 #include "observe/stored_configuration.h"
 #include "phases/network/api_balancer.h"
 #include "phases/network/bridge.h"
+#include "phases/network/pod_network.h"
 #include "phases/network/virtual_ip.h"
 #include "phases/reconfigure/cluster.h"
 #include "plan/cilium_pool.h"
@@ -396,12 +397,6 @@ void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& fil
     file.use_api_balancer();
   keep_named_file_volumes(stored, file);
   add_api_server_args(shutdown_args_of(stored), file);
-}
-
-Json network_receipt(const PodNetwork& network) {
-  std::vector<std::string> digests;
-  for (const auto& manifest : network.manifests) digests.push_back("sha256:" + manifest.sha256);
-  return config_map(names::kube_system, "kcluster-apply", {{"podNetwork", join(digests, ",")}});
 }
 
 std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) {

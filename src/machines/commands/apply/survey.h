@@ -5,7 +5,7 @@
 
 #include "config/machines.h"
 #include "machines/executor/fleet.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "ports/ports.h"
 
 /// Looks at a file's machines before anything changes. Each function throws Error (exit preflight)
@@ -34,6 +34,4 @@ void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& fil
 /// clock.
 std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets);
 
-/// The ConfigMap that says which manifests of a pod network were applied.
-Json network_receipt(const PodNetwork& network);
 }  // namespace kcluster

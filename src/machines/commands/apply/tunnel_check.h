@@ -1,7 +1,7 @@
 #pragma once
 #include "host/clock.h"
 #include "machines/executor/fleet.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 
 namespace kcluster {
 

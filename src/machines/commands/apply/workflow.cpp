@@ -10,20 +10,20 @@
 #include "machines/commands/apply/backup_changes.h"
 #include "machines/commands/apply/describe.h"
 #include "machines/commands/apply/machine_records.h"
-#include "machines/commands/apply/steps.h"
 #include "machines/commands/apply/survey.h"
 #include "machines/commands/check.h"
 #include "machines/commands/restore/loss.h"
 #include "machines/commands/timer_backup.h"
 #include "machines/executor/user_kubeconfig.h"
+#include "machines/features/apply/plan/planner.h"
 #include "machines/inputs.h"
+#include "machines/plan/maintenance.h"
 #include "machines/transport/remote.h"
 #include "phases/images/bundle.h"
 #include "phases/network/read_manifests.h"
 #include "plan/images.h"
 #include "plan/machines/few_names.h"
-#include "plan/machines/maintenance.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "plan/reconfigure/settings.h"
 #include "plan/settle.h"
 #include "ports/ports.h"
@@ -72,7 +72,7 @@ std::vector<Result> plan_results(const ApplyRequest& request, const Survey& surv
       {"plan", list, list.empty() ? "no changes\n" : columns(rows)},
       impact_result(plan.impact),
       unlisted_result("unlisted", "in the cluster", plan.unlisted),
-      unlisted_result("unlistedAddons", "add-ons in the cluster", plan.unlisted_addons)};
+      unlisted_result("unlistedAddons", "add-ons in the cluster", survey.addon_plan.unlisted)};
   return results;
 }
 
@@ -158,21 +158,28 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   auto& runner = executor.runner();
   Members members(file, fleet, runner, checked_survey(request, file, executor));
   const auto& survey = members.survey;
-  auto plan = plan_apply(file, survey, request.choices);
-  executor.prepare(plan, members);
-  if (!survey.exists) warn_of_backups(file, survey.leader, fleet, runner);
-  for (const auto& skipped : fleet.failures())
-    fleet.warn(skipped.name, "left out: " + skipped.what);
-  members.here.report.results = plan_results(request, survey, plan);
-  const bool applied = !plan.stages.empty() &&
-                       (hooks.approve ? hooks.approve(survey, plan) : executor.approve(plan));
-  const Handlers steps{
-      [&](const MachineAction& action, Maintenance&) { run_apply_step(action, plan, members); }};
-  const bool complete = !applied || executor.execute(plan, steps, members) == RunOutcome::complete;
+  FleetCommand command{
+      .plan = [&](const Survey& seen) { return plan_apply(file, seen, request.choices); },
+      .has_own_ending = true};
+  command.show = [&](FleetPlan& shown) {
+    if (!survey.exists) warn_of_backups(file, survey.leader, fleet, runner);
+    for (const auto& skipped : fleet.failures())
+      fleet.warn(skipped.name, "left out: " + skipped.what);
+    members.here.report.results = plan_results(request, survey, shown);
+    if (hooks.was_agreed)
+      shown.question = hooks.was_agreed(survey, shown)
+                           ? ""
+                           : "The restore's plan did not show all of this. Apply it?";
+  };
+  if (hooks.was_agreed)
+    command.declined = Error("the cluster is restored, but the file was not applied",
+                             "to finish the recovery: " + file.command("apply"));
+  auto [plan, outcome] = executor.run(command, members);
+  const bool applied = !plan.stages.empty() && outcome != RunOutcome::only_shown;
   // A run that was killed has left its token.
   if (!runner.dry_run() && survey.exists && !members.has_invited()) members.withdraw_invitations();
   hooks.round_ended();
-  return {std::move(members.survey), std::move(plan), applied, complete};
+  return {std::move(members.survey), std::move(plan), applied, outcome != RunOutcome::stopped};
 }
 
 std::string verdict_line(const CheckReport& check, bool after_changes) {

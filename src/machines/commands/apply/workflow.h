@@ -4,7 +4,7 @@
 #include <string>
 
 #include "machines/executor/executor.h"
-#include "plan/machines/plan.h"
+#include "plan/machines/survey.h"
 #include "workflow/runner.h"
 
 namespace kcluster {
@@ -24,8 +24,8 @@ struct ApplyRequest {
 struct ApplyHooks {
   /// Closes the progress display, before the next plan is shown.
   std::function<void()> round_ended;
-  /// Shows the report, which has that plan, and asks; by default as the executor does.
-  std::function<bool(const Survey&, FleetPlan)> approve = {};
+  /// After a restore: whether its plan has shown all of this one, so that nobody is asked again.
+  std::function<bool(const Survey&, const FleetPlan&)> was_agreed = {};
 };
 
 /// Reads what the file refers to, except for add-ons and backups. Throws Error for what is wrong on

@@ -6,8 +6,8 @@
 #include "base/finding.h"
 #include "config/machines.h"
 #include "machines/executor/fleet.h"
-#include "plan/machines/plan.h"
 #include "plan/machines/recovery.h"
+#include "plan/machines/survey.h"
 #include "workflow/runner.h"
 
 namespace kcluster {

@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "machines/commands/restore/restore_run.h"
 #include "machines/commands/restore/restore_start.h"
-#include "plan/machines/recovery_plan.h"
+#include "machines/features/recovery/plan/fleet.h"
 
 namespace kcluster {
 namespace {
@@ -40,16 +40,6 @@ ClusterRecovery undoable_recovery(const ClusterRestoreOptions& options, Members&
   return *recovery;
 }
 
-/// False in a dry run.
-bool show_and_run(FleetPlan plan, const ClusterRecovery& recovery,
-                  const ClusterRestoreOptions& options, Executor& executor, Members& members) {
-  executor.prepare(plan, members);
-  executor.report_plan(plan);
-  if (!executor.approve(plan)) return false;
-  run_recovery(plan, recovery, options.apply.choices.prune, executor, members);
-  return true;
-}
-
 /// Another backup, or the loss of a machine meanwhile, begins a new restore.
 std::optional<ClusterRecovery> recovery_to_continue(const ClusterRestoreOptions& options,
                                                     const Members& members) {
@@ -77,17 +67,17 @@ std::optional<ApprovedRecovery> restore_machines(const ClusterRestoreOptions& op
   if (const auto fault = unreadable_recovery_fault(members.survey))
     throw Error(fault->what, fault->remedy, Exit::preflight);
   refuse_over_rehearsal(options, members);
-  const bool keep_tokens = options.restore.choices.keep_tokens;
+  const RecoveryChoices choices{options.restore.choices.keep_tokens, options.apply.choices.prune};
   if (options.restore.undo) {
     const auto recovery = undoable_recovery(options, members);
-    show_and_run(plan_recovery_undo(members.file, members.survey, recovery, keep_tokens), recovery,
-                 options, executor, members);
+    run_recovery(plan_recovery_undo(members.file, members.survey, recovery, choices), recovery,
+                 executor, members);
     return std::nullopt;
   }
   const auto recovery = recovery_to_continue(options, members);
   if (!recovery) return begin_cluster_recovery(options, executor, members);
-  auto plan = plan_recovery_run(members.file, members.survey, *recovery, keep_tokens);
-  if (!show_and_run(std::move(plan), *recovery, options, executor, members)) return std::nullopt;
+  const auto plan = plan_recovery_run(members.file, members.survey, *recovery, choices);
+  if (!run_recovery(plan, *recovery, executor, members)) return std::nullopt;
   return ApprovedRecovery{*recovery};
 }
 

@@ -14,6 +14,11 @@
 #include "machines/commands/apply/send_file_sets.h"
 #include "machines/commands/apply/survey.h"
 #include "machines/commands/remote_backup.h"
+#include "machines/features/apply/plan/planner.h"
+#include "machines/features/backup/plan/fleet.h"
+#include "machines/features/network/plan/fleet.h"
+#include "machines/features/reconfigure/plan/fleet.h"
+#include "phases/network/pod_network.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/few_names.h"
@@ -191,10 +196,10 @@ class Forecaster {
 };
 
 bool needs_consent(const MachineAction& action, const Survey& survey) {
-  using Kind = MachineAction::Kind;
-  if (action.kind == Kind::backup_timer) return survey.machine(action.machine).retention_changes;
-  return !action.restarts.empty() || action.kind == Kind::reconfigure ||
-         action.kind == Kind::follow || action.kind == Kind::pod_network;
+  if (action.work.as<ScheduleBackups>() != nullptr)
+    return survey.machine(action.machine).retention_changes;
+  return !action.restarts.empty() || action.work.as<ApplySettings>() != nullptr ||
+         action.work.as<ApplyPodNetwork>() != nullptr;
 }
 
 }  // namespace
@@ -210,7 +215,7 @@ bool RestoreForecast::covers(const Survey& found, const FleetPlan& real) const {
   return std::ranges::all_of(real.actions(), [&](const MachineAction& action) {
     return !needs_consent(action, found) ||
            std::ranges::any_of(shown, [&](const MachineAction& each) {
-             return each.kind == action.kind && each.machine == action.machine;
+             return each.work.has_type_of(action.work) && each.machine == action.machine;
            });
   });
 }

@@ -3,9 +3,11 @@
 
 namespace kcluster {
 
-/// Executes a plan of plan/machines/recovery_plan.h, and reports its end. `prepare` carries out the
-/// actions before its first checkpoint. Throws Error if it does not reach its end.
-void run_recovery(const FleetPlan& plan, ClusterRecovery recovery, bool prune, Executor& executor,
-                  Members& members, const std::function<void(const MachineAction&)>& prepare = {});
+/// Shows and runs a plan of plan/fleet.h, up to where `apply` takes over. `began` is when the
+/// command began a new restore. Returns the recovery as the machines have it; nullopt in a dry run.
+/// Throws Error if it does not reach its end.
+std::optional<ClusterRecovery> run_recovery(const FleetPlan& plan, ClusterRecovery recovery,
+                                            Executor& executor, Members& members,
+                                            std::optional<Time> began = {});
 
 }  // namespace kcluster

@@ -22,11 +22,12 @@
 #include "kube/kubeconfig.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
-#include "machines/commands/apply/steps.h"
 #include "machines/commands/apply/survey.h"
 #include "machines/commands/restore/original_cluster.h"
 #include "machines/commands/restore/restore_run.h"
 #include "machines/executor/members.h"
+#include "machines/features/apply/plan/planner.h"
+#include "machines/features/recovery/plan/fleet.h"
 #include "machines/transport/remote.h"
 #include "phases/etcd/backup_file.h"
 #include "phases/etcd/backup_names.h"
@@ -41,9 +42,8 @@
 #include "phases/restore/workflow.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/few_names.h"
-#include "plan/machines/plan.h"
 #include "plan/machines/recovery.h"
-#include "plan/machines/recovery_plan.h"
+#include "plan/machines/survey.h"
 #include "plan/restore/plan.h"
 #include "report/columns.h"
 #include "report/tokens.h"
@@ -95,11 +95,11 @@ class RecoveryStart {
     const auto seen = examine_snapshot(backup_->snapshot(), backup_->digest(), pace_);
     require_sound(seen, name_);
     stored_ = read_stored_data(backup_->snapshot());
-    auto recovery = plan(seen);
+    const auto recovery = plan(seen);
     members_.fleet.refuse_if_unfit(recovery.onto_new_machine || rehearses()
                                        ? new_machine_faults(seen)
                                        : survivor_faults(recovery));
-    return show_and_restore(std::move(recovery), seen, start);
+    return show_and_restore(recovery, seen, start);
   }
 
  private:
@@ -379,32 +379,24 @@ class RecoveryStart {
            "Restore the cluster?";
   }
 
-  std::optional<ApprovedRecovery> show_and_restore(ClusterRecovery recovery,
+  std::optional<ApprovedRecovery> show_and_restore(const ClusterRecovery& recovery,
                                                    const SnapshotReport& seen, Time start) {
-    const auto& clock = members_.here.clock;
     const auto completed = with_backups_balancer();
     Members unprepared(completed, members_.fleet, runner_, members_.survey);
     auto forecast = forecast_restore(recovery, stored_, options_.apply, unprepared, runner_);
     const auto preparation = recovery.onto_new_machine ? prepare(unprepared) : FleetPlan();
     report_loss(recovery, seen);
     report_differences(recovery, forecast);
-    auto plan = plan_new_recovery(file_, members_.survey, recovery,
-                                  options_.restore.choices.keep_tokens, preparation, forecast.plan);
+    const auto& choices = options_.restore.choices;
+    const LockedBytes backup(backup_->bytes(), reading_);
+    auto plan = plan_new_recovery(
+        file_, members_.survey, {recovery, &backup, choices.another_cluster},
+        {choices.keep_tokens, options_.apply.choices.prune}, preparation, forecast.plan);
     plan.question = question(recovery);
     if (runner_.dry_run() || !options_.unattended) try_on_survivors(recovery);
-    executor_.prepare(plan, members_);
-    executor_.report_plan(plan);
-    const auto planning = clock.now() - start;
-    if (!executor_.approve(plan)) return std::nullopt;
-    recovery.began =
-        std::chrono::floor<Seconds>((clock.now() - planning).time_since_epoch()).count();
-    run_recovery(plan, recovery, options_.apply.choices.prune, executor_, members_,
-                 [&](const MachineAction& action) {
-                   action.kind == MachineAction::Kind::receive_data
-                       ? send(recovery, action.machine)
-                       : run_apply_step(action, preparation, unprepared);
-                 });
-    return ApprovedRecovery{recovery, std::move(forecast)};
+    const auto restored = run_recovery(plan, recovery, executor_, members_, start);
+    if (!restored) return std::nullopt;
+    return ApprovedRecovery{*restored, std::move(forecast)};
   }
 
   /// A file with one control plane need not name the API balancer that its cluster has.
@@ -439,21 +431,6 @@ class RecoveryStart {
       remote.remove({path});
     });
     members_.fleet.refuse_if_unfit();
-  }
-
-  /// A machine that could not use the data says so now, while all are running.
-  void send(const ClusterRecovery& recovery, const std::string& name) {
-    auto& remote = members_.fleet.at(name);
-    const auto& facts = members_.facts(name);
-    if (!facts.same_program) remote.install_kcluster(facts.program);
-    remote.make_directory(paths::etcd_restore);
-    remote.upload(LockedBytes(backup_->bytes(), reading_), kSentBackup);
-    if (recovery.onto_new_machine) return;
-    if (!facts.restore.empty() && !facts.restore_finished)  // the data that it set aside stay
-      remote.remove({Path(paths::etcd_restore) / "restore.json"});
-    const auto trial =
-        node_command::try_restore(recovery, kSentBackup, options_.restore.choices.another_cluster);
-    transact([&] { remote.run(trial); }, [&] { remote.remove({kSentBackup}); });
   }
 
   const ClusterRestoreOptions& options_;

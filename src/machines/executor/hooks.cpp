@@ -1,0 +1,58 @@
+#include "machines/executor/hooks.h"
+
+#include "base/attempt.h"
+#include "machines/executor/action_run.h"
+#include "machines/plan/maintenance.h"
+#include "phases/reach.h"
+#include "phases/user/program.h"
+
+namespace kcluster {
+namespace {
+
+void run_hook(const Hook& hook, const MachineAction& action, ProgramAction which,
+              Members& members) {
+  const auto& file = members.file;
+  const auto& spec = members.survey.machine(action.machine).spec;
+  const auto& command = members.runner.command();
+  const PhaseFacts facts{.command = command.substr(command.find(' ') + 1),
+                         .node = spec.name,
+                         .role = spec.control_plane ? "control-plane" : "worker",
+                         .address = spec.address,
+                         .version = action.version.empty() ? file.version() : action.version,
+                         .moment = std::string(moment_name(hook.moment))};
+  if (hook.local)
+    return run_user_program(hook, which, facts, members.here,
+                            Path(absolute(file.source)).parent_path());
+  members.fleet.at(spec).step(
+      action.summary,
+      node_command::hook(hook, which == ProgramAction::run ? "run" : "undo", facts));
+}
+
+}  // namespace
+
+const Hook* hook_of(const MachineAction& action) {
+  const auto* work = action.work.as<RunHook>();
+  return work == nullptr ? nullptr : &work->hook;
+}
+
+bool is_after_ready(const MachineAction& action) {
+  const auto* hook = hook_of(action);
+  return hook != nullptr && hook->moment == Hook::Moment::after_ready;
+}
+
+void RunHook::run(ActionRun& run) const {
+  run_hook(hook, run.action, ProgramAction::run, run.members);
+  if (is_after_ready(run.action) && !run.hooks_follow)
+    run.maintenance.note_hooks_due(run.action.machine, false);
+}
+
+void undo_hook(const MachineAction& action, Members& members) {
+  const auto* hook = hook_of(action);
+  if (hook == nullptr || hook->undo.empty()) return;
+  if (const auto undone = attempt([&] { run_hook(*hook, action, ProgramAction::undo, members); }))
+    members.fleet.notify(action.machine, "the hook " + hook->name + " was undone");
+  else
+    members.fleet.warn(action.machine, "the hook " + hook->name + " was not undone: " + undone.why);
+}
+
+}  // namespace kcluster

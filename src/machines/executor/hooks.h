@@ -1,0 +1,15 @@
+#pragma once
+
+#include "machines/executor/members.h"
+#include "machines/plan/fleet_plan.h"
+
+namespace kcluster {
+
+/// nullptr: the action is no hook.
+const Hook* hook_of(const MachineAction& action);
+bool is_after_ready(const MachineAction& action);
+
+/// Runs the `undo` of that action's hook, if it has one. A failure is only a warning.
+void undo_hook(const MachineAction& action, Members& members);
+
+}  // namespace kcluster

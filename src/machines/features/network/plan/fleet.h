@@ -1,0 +1,50 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "machines/plan/fleet_plan.h"
+
+/// What `apply` does for the pod network, the API balancer and the virtual IP.
+namespace kcluster {
+
+/// The file's manifests.
+struct ApplyPodNetwork {
+  void run(ActionRun& run) const;
+};
+
+/// With the service that watches the Nodes.
+struct ReplaceBridgeTimer {
+  void run(ActionRun& run) const;
+};
+
+struct ShareTunnel {
+  void run(ActionRun& run) const;
+};
+
+struct StartTunnel {
+  void run(ActionRun& run) const;
+};
+
+/// On all control planes. Their timers would do it within seconds.
+struct SyncVirtualIps {
+  void run(ActionRun& run) const;
+};
+
+struct SyncApiBalancer {
+  void run(ActionRun& run) const;
+};
+
+/// For nodes whose API balancer knows none of the control planes.
+void add_balancer_repairs(const MachinesFile& file, const Survey& survey, FleetPlan& plan);
+
+/// Moves the built-in network to the file's tunnel.
+void add_tunnel(const MachinesFile& file, const Survey& survey, FleetPlan& plan);
+
+/// The manifests on the leader, and the built-in network's service on a node of an earlier release.
+FleetLane plan_pod_network_on(const SeenMachine& machine, const MachinesFile& file,
+                              const Survey& survey);
+
+/// After the plan's changes, so that any control plane may fail as soon as the run has ended.
+void add_balancer_updates(const MachinesFile& file, const Survey& survey, FleetPlan& plan);
+
+}  // namespace kcluster

@@ -1,0 +1,29 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "machines/plan/fleet_plan.h"
+
+/// `kcluster reboot`.
+namespace kcluster {
+
+struct RebootOptions {
+  DrainChoices drain;
+  bool if_needed = false;
+  std::string run;  ///< a shell command for each drained machine, before its reboot
+};
+
+inline constexpr const char *kRebootBegins = "begin", *kRebootEnds = "end";  ///< checkpoints
+
+/// Its output says whether it has "rebooted".
+struct RebootMachine {
+  bool if_needed = false;
+  std::string command;  ///< as RebootOptions::run
+  void run(ActionRun& run) const;
+};
+
+/// The survey has the Nodes. An interrupted run has `done` those machines.
+FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
+                      const std::vector<std::string>& done);
+
+}  // namespace kcluster

@@ -1,0 +1,23 @@
+#pragma once
+#include <optional>
+#include <string>
+
+#include "machines/plan/fleet_plan.h"
+#include "plan/machines/runtime.h"
+
+namespace kcluster {
+
+/// On a drained node.
+struct DowngradeKubelet {
+  std::string version;
+  std::optional<RuntimeUpgrade> runtime = {};
+  void run(ActionRun& run) const;
+};
+
+/// The kubelets first, as none may be newer than its API server, then the control planes in the
+/// reverse order of their upgrades. The survey has the Nodes and each machine's upgrade. Throws
+/// Error with all that is in the way.
+FleetPlan plan_rollback(const MachinesFile& file, const Survey& survey,
+                        const DrainChoices& choices);
+
+}  // namespace kcluster

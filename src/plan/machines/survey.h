@@ -1,0 +1,138 @@
+#pragma once
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/finding.h"
+#include "config/machines.h"
+#include "plan/machines/addons.h"
+#include "plan/machines/choices.h"
+#include "plan/machines/marks.h"
+#include "plan/machines/node_commands.h"
+#include "plan/network_manifest.h"
+
+namespace kcluster {
+
+/// What a machine says of itself.
+struct MachineFacts {
+  std::vector<std::string> addresses;
+  std::string program;  ///< where its kcluster is, or belongs
+  bool same_program = false;
+  std::string kubelet;  ///< the installed version; "": none
+  std::vector<std::string> cri_sockets;
+  bool keepalived = false;
+  std::string node;              ///< its registered name; "": it is in no cluster
+  std::vector<std::string> cas;  ///< pins of its cluster's CAs
+  std::string server;            ///< at which it reaches its cluster
+  std::string control_plane;     ///< the version of its API server; "": it has none
+  /// "init", "join", "upgrade etcd", "upgrade apply", "upgrade node", "drain" or ""
+  std::string unfinished;
+  std::string backup_units;  ///< the backup's service and timer, and its files' checksums
+  std::vector<std::string> networks = {};  ///< that it has an address in, as CIDRs
+  std::string cni_file = {};               ///< the first in /etc/cni/net.d; "": none
+  std::string advertise_address = {};      ///< of its API server; "": it has none
+  std::vector<std::string> images = {};    ///< that its runtime has
+  bool bridge_timer = false;  ///< it polls for the bridge network, as earlier releases did
+  /// "NAME=ADDRESS" of those that its init started with (phases/init/together.h).
+  std::vector<std::string> initial_control_planes = {};
+  std::string etcd_member = {};  ///< "NAME=PEER_URL"; "": it has no etcd
+  std::string restore = {};      ///< the ID of its last restore; "": it has had none
+  bool restore_finished = false;
+  std::string recovery = {};        ///< the text of its ClusterRecovery (plan/machines/recovery.h)
+  std::string kubelet_socket = {};  ///< of a member's runtime
+  std::vector<std::string> file_sets = {};  ///< the names of those that it has (file_sets.h)
+  std::string etcd_image = {};              ///< in its manifest; "": it has no etcd
+  bool owes_backup = false;           ///< an earlier run did not get to the one that it planned
+  std::string newer_kcluster = {};    ///< the version that it has, if that is newer than this one
+  std::string packaged_program = {};  ///< another build that belongs to dpkg, and so stays
+  bool needs_reboot = false;
+  /// While it leads `certs rotate-ca --compromised`: the pins of the old and the new cluster CA.
+  std::vector<std::string> changing_cas = {};
+  bool init_has_graceful_shutdown = false;  ///< in the journal of its unfinished init
+  std::string upgrade_target = {};          ///< of an unfinished upgrade of its control plane
+  bool haproxy = false;
+  std::vector<std::string> balanced_servers = {};  ///< of its API balancer; none: it has none
+};
+
+/// What writing a FileSet would do.
+struct FileSetPreview {
+  std::vector<std::string> paths, restarts;
+  std::vector<std::string> removed = {};  ///< those of the paths that it deletes
+  /// By path: what is more than a change of content, such as a new mode.
+  std::map<std::string, std::string> notes = {};
+  std::map<std::string, std::string> diffs = {};  ///< by path; masked
+  std::vector<std::string> warnings = {};
+};
+
+struct SeenMachine {
+  MachineSpec spec;
+  std::optional<MachineFacts> facts;  ///< nullopt: unreachable
+  bool backup_due = false;
+  std::string unsupported_system = {};  ///< why the set-up scripts would refuse it; "": they run
+  std::map<std::string, FileSetPreview> due_file_sets = {};
+  std::string backup_changes = {};  ///< what a timer that is due changes, besides its schedule
+  bool backup_untested = false;     ///< that timer is new, or has another destination or key
+  bool retention_changes = false;
+  Json upgrade = {};                 ///< of `kcluster upgrade status`
+  bool settings_need_drain = false;  ///< its kubelet's new ones do not apply to running pods
+  bool keeps_runtime = false;        ///< its CRI-O is of no package, so apply cannot upgrade it
+
+  bool is_member() const {
+    return facts && !facts->node.empty() && facts->unfinished != "init" &&
+           facts->unfinished != "join";
+  }
+};
+
+struct ListedMember {
+  std::string name;
+  std::vector<std::string> peer_urls;
+};
+
+struct PerformedAction {
+  std::string machine, summary;
+  Json output = {};  ///< what its command has printed as JSON
+};
+
+/// The machines of a file and their cluster. Each command fills in what its planner needs.
+struct Survey {
+  std::vector<SeenMachine> machines;
+  std::string leader;  ///< the control plane through which the cluster is managed
+  bool exists = false;
+  std::string version, endpoint, virtual_ip;
+  std::map<std::string, Json> nodes;
+  PodNetwork network;  ///< with its ranges fitted to the cluster, if it is due
+  bool network_due = false;
+  /// Of `kcluster reconfigure plan`: the settings that change, and what restarts on which node.
+  Json settings = Json::array();
+  std::map<std::string, std::vector<std::string>> reconfigured;
+  /// As in MachineFacts: those that start together, or did. The first creates the cluster.
+  std::vector<std::string> initial_control_planes = {};
+  /// Whether each has ever run, by name. Only read while some of those may not have joined yet.
+  std::map<std::string, bool> etcd_members = {};
+
+  /// etcd's members that have run and do not respond now. Only read when a control plane is new.
+  std::set<std::string> unresponsive_members = {};
+  std::string file_name = "FILE";                       ///< for remedies
+  std::optional<std::vector<ListedAddon>> addons = {};  ///< nullopt: this run leaves them alone
+  AddonPlan addon_plan = {};
+  std::vector<std::string> bundled_images = {};      ///< the names of those in the file's bundle
+  std::map<std::string, Json> inheritances = {};     ///< by machine (plan/machines/old_nodes.h)
+  std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
+  unsigned vxlan_port = 0;                    ///< of its built-in network; 0: that has no tunnel
+  std::set<std::string> without_tunnel = {};  ///< the nodes that lack the file's
+  bool proxy_skips_balancer = false;  ///< kube-proxy does not use the file's API balancer yet
+  std::vector<PerformedAction> performed = {};  ///< by this run so far
+  bool has_stale_hold = false;  ///< a real restore has brought back the policy of a rehearsal
+  MachineRecords records = {};
+  std::vector<ListedMember> listed_members = {};  ///< of etcd; only read if a node may be removed
+
+  /// It must be in the file.
+  const SeenMachine& machine(const std::string& name) const;
+  SeenMachine& machine(const std::string& name);
+  std::vector<std::string> control_planes() const;  ///< the leader first
+  std::vector<std::string> workers() const;         ///< those that were reached
+};
+
+}  // namespace kcluster
