@@ -6,7 +6,7 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/pod_networks.h"
 #include "kubernetes/removals.h"
-#include "plan/upgrade/removals.h"
+#include "plan/versions/removals.h"
 #include "preflight/checks.h"
 
 // What the cluster as a whole says before an upgrade.

@@ -5,8 +5,8 @@
 #include "base/text.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
-#include "plan/upgrade/corefile_migration.h"
-#include "plan/upgrade/removals.h"
+#include "plan/versions/corefile_migration.h"
+#include "plan/versions/removals.h"
 #include "preflight/cgroups.h"
 #include "preflight/checks.h"
 

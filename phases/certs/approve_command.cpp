@@ -1,9 +1,9 @@
 #include "phases/certs/approve_command.h"
 
 #include "base/error.h"
+#include "node/certs/approve_serving.h"
+#include "node/reach.h"
 #include "observe/stored_configuration.h"
-#include "phases/certs/approve_serving.h"
-#include "phases/reach.h"
 #include "plan/certs/api_names.h"
 
 namespace kcluster {

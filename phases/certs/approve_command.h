@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "phases/certs/approval_timer.h"
+#include "node/certs/approval_timer.h"
 #include "workflow/runner.h"
 
 namespace kcluster {

@@ -7,8 +7,8 @@
 
 #include "base/event.h"
 #include "etcd/etcd.h"
-#include "phases/etcd/identity.h"
-#include "phases/wait_control_plane.h"
+#include "node/etcd/identity.h"
+#include "node/wait_control_plane.h"
 #include "plan/certs/renewal.h"
 #include "ports/ports.h"
 

@@ -4,10 +4,10 @@
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
+#include "node/reach.h"
+#include "node/read_configuration.h"
 #include "observe/etcd.h"
 #include "observe/stored_configuration.h"
-#include "phases/init/prepare.h"
-#include "phases/reach.h"
 #include "status/certificates.h"
 #include "status/health_probes.h"
 

@@ -5,16 +5,16 @@
 #include "base/error.h"
 #include "config/duration.h"
 #include "config/print.h"
+#include "kubernetes/api_balancer.h"
 #include "kubernetes/versions.h"
+#include "node/certs/kubeconfig.h"
+#include "node/certs/signing_requests.h"
+#include "node/reach.h"
+#include "node/read_configuration.h"
 #include "observe/node.h"
-#include "phases/certs/kubeconfig.h"
-#include "phases/certs/signing_requests.h"
-#include "phases/init/prepare.h"
-#include "phases/reach.h"
 #include "plan/certs/kubeconfigs.h"
 #include "plan/endpoint.h"
 #include "plan/settle.h"
-#include "kubernetes/api_balancer.h"
 
 namespace kcluster {
 namespace {

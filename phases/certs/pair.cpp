@@ -3,7 +3,7 @@
 #include "base/json.h"
 #include "base/json_in.h"
 #include "kubernetes/paths.h"
-#include "phases/certs/authority.h"
+#include "node/certs/authority.h"
 
 namespace kcluster {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "phases/certs/recover_kubelet.h"
 #include "phases/certs/renew.h"
-#include "plan/join/kubelet_bootstrap.h"
+#include "phases/join/plan/kubelet_bootstrap.h"
 
 namespace kcluster {
 

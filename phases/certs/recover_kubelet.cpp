@@ -7,7 +7,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/kubelet_files.h"
-#include "phases/certs/authority.h"
+#include "node/certs/authority.h"
 #include "phases/join/kubelet_certificate.h"
 
 namespace kcluster {

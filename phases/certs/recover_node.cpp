@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include "base/error.h"
-#include "observe/discovery.h"
+#include "node/read_configuration.h"
 #include "observe/etcd.h"
 #include "phases/certs/recover.h"
-#include "phases/read_configuration.h"
+#include "phases/join/observe/discovery.h"
 #include "workflow/steps.h"
 
 namespace kcluster {

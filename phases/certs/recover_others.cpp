@@ -9,6 +9,7 @@
 #include "phases/certs/recover_node.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/join/invite.h"
+#include "plan/machines/node_commands.h"
 #include "workflow/node_lock.h"
 
 namespace kcluster {

@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "kube/kubeconfig.h"
-#include "phases/certs/authority.h"
+#include "node/certs/authority.h"
 #include "phases/certs/pair.h"
 #include "status/expiration.h"
 #include "status/misplaced.h"

@@ -6,9 +6,9 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "manifest/static_pod.h"
+#include "node/rest.h"
+#include "node/user_phases/steps.h"
 #include "observe/node.h"
-#include "phases/rest.h"
-#include "phases/user/steps.h"
 #include "workflow/own_control_plane.h"
 
 namespace kcluster {

@@ -1,8 +1,8 @@
 #include "phases/certs/renewal_timer.h"
 
 #include "manifest/units.h"
-#include "phases/reach.h"
-#include "phases/timer_unit.h"
+#include "node/reach.h"
+#include "node/timer_unit.h"
 
 namespace kcluster {
 namespace {

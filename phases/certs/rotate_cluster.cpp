@@ -12,10 +12,10 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
+#include "node/cluster_changes.h"
+#include "node/cluster_objects.h"
 #include "observe/stored_configuration.h"
 #include "phases/certs/token_secrets.h"
-#include "phases/cluster_changes.h"
-#include "phases/reconfigure/cluster.h"
 #include "pki/digest.h"
 #include "pki/seal.h"
 

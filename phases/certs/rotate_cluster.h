@@ -5,8 +5,8 @@
 
 #include "base/event.h"
 #include "kube/client.h"
+#include "phases/certs/plan/rotation.h"
 #include "phases/certs/rotate_node.h"
-#include "plan/certs/rotation.h"
 
 /// A rotation as the cluster keeps it, under the name kcluster-ca-rotation in kube-system. The
 /// ConfigMap has what is public. The Secret has each new key encrypted with the old one and the

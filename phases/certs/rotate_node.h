@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "host/files.h"
+#include "phases/certs/plan/rotation.h"
 #include "pki/certificate.h"
 #include "pki/key.h"
-#include "plan/certs/rotation.h"
 
 /// A rotation's part on one node. Each stage is a state to reach, so a node can be brought to it
 /// from any other, and again.

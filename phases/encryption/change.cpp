@@ -12,9 +12,9 @@
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
-#include "phases/cluster_changes.h"
+#include "node/cluster_changes.h"
+#include "node/stored_configuration.h"
 #include "phases/encryption/keys.h"
-#include "phases/stored_configuration.h"
 
 namespace kcluster {
 namespace {

@@ -7,7 +7,7 @@
 #include "base/event.h"
 #include "cri/cri.h"
 #include "host/system.h"
-#include "phases/api.h"
+#include "node/api.h"
 #include "phases/encryption/notes.h"
 #include "plan/cluster.h"
 #include "plan/rest.h"

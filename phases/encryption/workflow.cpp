@@ -9,11 +9,11 @@
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
+#include "node/rest.h"
 #include "observe/endpoint_node.h"
 #include "observe/etcd.h"
 #include "observe/node.h"
-#include "phases/rest.h"
-#include "report/encryption.h"
+#include "phases/encryption/report/encryption.h"
 #include "status/health_probes.h"
 #include "workflow/own_control_plane.h"
 

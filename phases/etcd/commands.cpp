@@ -4,10 +4,10 @@
 #include "etcd/health.h"
 #include "host/rfc3339.h"
 #include "host/stream.h"
-#include "phases/advance.h"
-#include "phases/reach.h"
+#include "node/advance.h"
+#include "node/reach.h"
+#include "phases/backup/report/snapshot.h"
 #include "report/etcd.h"
-#include "report/snapshot.h"
 
 namespace kcluster {
 namespace {

@@ -2,7 +2,7 @@
 #include <functional>
 
 #include "observe/etcd.h"
-#include "phases/etcd/backup_file.h"
+#include "phases/backup/backup_file.h"
 #include "workflow/runner.h"
 
 namespace kcluster {

@@ -3,7 +3,8 @@
 #include <algorithm>
 
 #include "base/error.h"
-#include "phases/etcd/members.h"
+#include "node/etcd/members.h"
+#include "phases/etcd/defragment.h"
 
 namespace kcluster {
 namespace {

@@ -49,7 +49,7 @@ void pin_images(const Bundle& bundle, ImageStore& store);
 std::vector<std::string> load_bundle(const OpenBundle& from, ImageStore& store, const Cri& cri,
                                      const Clock& clock, const Tell& tell);
 
-/// The images of a plan, out of its bundle where it has one, else pulled (phases/preflight.h).
+/// The images of a plan, out of its bundle where it has one, else pulled (node/preflight.h).
 /// Throws Error (exit preflight) for a bundle that lacks an image which the runtime lacks, too.
 void provide_images(const PullPlan& plan, const std::string& socket, Ports& ports);
 

@@ -5,14 +5,15 @@
 #include "base/platform.h"
 #include "bundle/oci.h"
 #include "cri/sandbox_image.h"
+#include "node/advance.h"
+#include "node/reach.h"
+#include "node/read_configuration.h"
 #include "observe/node.h"
-#include "phases/advance.h"
+#include "phases/images/report/bundle.h"
 #include "phases/images/skopeo.h"
-#include "phases/reach.h"
 #include "plan/images.h"
 #include "plan/settle.h"
-#include "plan/upgrade/etcd_step.h"
-#include "report/bundle.h"
+#include "plan/versions/etcd_step.h"
 
 namespace kcluster {
 namespace {

@@ -2,8 +2,9 @@
 #include <optional>
 #include <string>
 
+#include "config/flags.h"
 #include "phases/images/bundle.h"
-#include "phases/init/prepare.h"
+#include "ports/ports.h"
 #include "workflow/runner.h"
 
 namespace kcluster {

@@ -8,10 +8,10 @@
 #include "base/error.h"
 #include "bundle/oci.h"
 #include "cri/sandbox_image.h"
+#include "node/preflight.h"
 #include "phases/images/bundle.h"
 #include "phases/images/registry.h"
 #include "phases/images/skopeo.h"
-#include "phases/preflight.h"
 #include "preflight/checks.h"
 
 namespace kcluster {

@@ -2,8 +2,9 @@
 
 #include "base/error.h"
 #include "cri/sandbox_image.h"
+#include "node/preflight.h"
+#include "node/read_configuration.h"
 #include "observe/node.h"
-#include "phases/preflight.h"
 #include "plan/images.h"
 #include "plan/settle.h"
 

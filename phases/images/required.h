@@ -2,7 +2,8 @@
 #include <string>
 #include <vector>
 
-#include "phases/init/prepare.h"
+#include "config/flags.h"
+#include "ports/ports.h"
 
 namespace kcluster {
 

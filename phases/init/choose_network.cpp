@@ -5,8 +5,8 @@
 #include "base/text.h"
 #include "kube/node_network.h"
 #include "kubernetes/paths.h"
+#include "node/reach.h"
 #include "observe/stored_configuration.h"
-#include "phases/reach.h"
 
 namespace kcluster {
 namespace {

@@ -1,8 +1,8 @@
 #include "base/json_in.h"
 #include "kube/pod_command.h"
 #include "manifest/addons.h"
-#include "phases/init/addons.h"
-#include "plan/upgrade/corefile_migration.h"
+#include "node/core_addons.h"
+#include "plan/versions/corefile_migration.h"
 
 namespace kcluster {
 namespace {

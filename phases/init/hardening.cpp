@@ -5,9 +5,9 @@
 #include "base/error.h"
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
-#include "manifest/hardening.h"
-#include "phases/certs/approval_timer.h"
-#include "phases/certs/approve_serving.h"
+#include "node/certs/approval_timer.h"
+#include "node/certs/approve_serving.h"
+#include "phases/init/hardening_files.h"
 
 namespace kcluster {
 namespace {

@@ -10,6 +10,9 @@
 #include "host/environment.h"
 #include "kube/kubeconfig.h"
 #include "manifest/patches.h"
+#include "node/endpoint/api_balancer.h"
+#include "node/reach.h"
+#include "node/read_configuration.h"
 #include "observe/node.h"
 #include "observe/surroundings.h"
 #include "phases/init/bootstrap_token.h"
@@ -18,10 +21,7 @@
 #include "phases/init/table.h"
 #include "phases/init/unused_parts.h"
 #include "phases/init/upload_certs.h"
-#include "phases/network/api_balancer.h"
 #include "phases/network/read_manifests.h"
-#include "phases/reach.h"
-#include "phases/read_configuration.h"
 #include "plan/certs/kubeconfigs.h"
 #include "plan/encryption.h"
 #include "plan/hardening.h"
@@ -50,12 +50,6 @@ void add_certificate_key(Config& config, const std::optional<Journal>& journal) 
   const bool kept = journal && !journal->certificate_key.empty();
   config.init.certificate_key = std::make_shared<const Secret>(
       kept ? journal->certificate_key.clone() : make_certificate_key());
-}
-
-Config with_flags(Config config, const InitFlags& flags) {
-  auto wishes = merge_flags(std::move(config), flags);
-  wishes.init.patches_directory = absolute(wishes.init.patches_directory);
-  return wishes;
 }
 
 Config profiled(Config wishes, const InitOptions& options, const Tell& sink) {
@@ -148,14 +142,6 @@ Selection Prepared::selection(const std::string& phase) const {
 
 void check_phase_names(const std::string& phase, const std::vector<std::string>& skipped) {
   check_names({phase, skipped}, row_names<InitPlan>(init_table()));
-}
-
-Config read_wishes(const InitFlags& flags, const Ports& ports) {
-  Loaded loaded;
-  if (flags.config)
-    loaded = load_init(read_configuration(*flags.config, ports.files), *flags.config);
-  tell_warnings(ports.tell, loaded.warnings);
-  return with_flags(std::move(loaded.config), flags);
 }
 
 Json node_wishes(const NodeRegistration& node, const std::string& patches) {

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "config/flags.h"
+#include "phases/init/plan/plan.h"
 #include "phases/init/together.h"
-#include "plan/init.h"
 #include "ports/ports.h"
 #include "workflow/steps.h"
 
@@ -72,9 +72,6 @@ Config settle_valid(Config wanted, const Seen& seen, const Tell& sink);
 /// Throws Error (exit usage) for a name that is no phase, with the nearest one.
 void check_phase_names(const std::string& phase, const std::vector<std::string>& skipped);
 
-/// The configuration file with the flags laid over it; warnings are told. Throws Error (exit
-/// usage).
-Config read_wishes(const InitFlags& flags, const Ports& ports);
 
 /// What of a node's registration a journal keeps.
 Json node_wishes(const NodeRegistration& node, const std::string& patches);

@@ -2,7 +2,7 @@
 #include "base/report.h"
 #include "base/secret.h"
 #include "host/files.h"
-#include "plan/init.h"
+#include "phases/init/plan/plan.h"
 
 namespace kcluster {
 

@@ -1,7 +1,7 @@
 #pragma once
 #include <span>
 
-#include "plan/init.h"
+#include "phases/init/plan/plan.h"
 #include "workflow/phase.h"
 
 namespace kcluster {

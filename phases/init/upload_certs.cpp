@@ -11,7 +11,7 @@
 #include "kube/tokens.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
-#include "phases/cluster_changes.h"
+#include "node/cluster_changes.h"
 #include "pki/seal.h"
 
 namespace kcluster {

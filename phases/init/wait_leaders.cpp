@@ -7,7 +7,7 @@
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "manifest/static_pod.h"
-#include "phases/wait_doctor.h"
+#include "node/wait_doctor.h"
 
 namespace kcluster {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 #include "kube/client.h"
-#include "phases/wait_control_plane.h"
+#include "node/wait_control_plane.h"
 
 namespace kcluster {
 

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "config/node_range.h"
+#include "node/endpoint/api_balancer.h"
+#include "node/preflight.h"
+#include "node/user_phases/steps.h"
 #include "phases/init/table.h"
-#include "phases/network/api_balancer.h"
 #include "phases/network/virtual_ip_commands.h"
-#include "phases/preflight.h"
-#include "phases/user/steps.h"
 #include "plan/settle.h"
 #include "preflight/run.h"
 #include "workflow/journalled.h"
@@ -40,13 +41,17 @@ std::vector<Step> init_steps(const Prepared& prepared, const std::string& phase,
 
 // Errors are reported before anything is written, even the lock. With the lock the node is read
 // again, because another command may have changed it in between.
-PreflightReport check_before_init(const InitOptions& options, Ports& observed) {
+PreflightReport check_before_init(const InitOptions& options, Runner& runner) {
+  auto& observed = runner.observed();
   const Prepared prepared = prepare_init(options, Scope::part, observed);
   require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, observed);
   if (options.api_balancer) require_api_balancer(observed.files, observed.system);
   const auto& plan = prepared.plan.preflight;
   PreflightReport report{"init",
                          run_all_checks("init", init_checks(), plan.checks, read_only(observed))};
+  if (const auto placed = attempt([&] { runner.check_user_phases(); });
+      !placed && std::ranges::count(report.checks, "UserPhases", &Checked::name) == 0)
+    report.checks.push_back(invalid_user_phases(placed.why));
   apply_ignores(report.checks, plan.ignored);
   return report;
 }

@@ -9,7 +9,7 @@
 namespace kcluster {
 
 /// `kcluster preflight`: runs init's checks and changes nothing.
-PreflightReport check_before_init(const InitOptions& options, Ports& observed);
+PreflightReport check_before_init(const InitOptions& options, Runner& runner);
 /// Throws Error (exit preflight) if the report has an error.
 void require_preflight_passed(const PreflightReport& report);
 

@@ -1,6 +1,6 @@
 #pragma once
 #include "host/files.h"
-#include "plan/join/plan.h"
+#include "phases/join/plan/plan.h"
 
 namespace kcluster {
 

@@ -8,8 +8,8 @@
 #include "etcd/health.h"
 #include "etcd/refusal.h"
 #include "kubernetes/paths.h"
+#include "node/wait_doctor.h"
 #include "phases/init/etcd_pod.h"
-#include "phases/wait_doctor.h"
 
 namespace kcluster {
 namespace {

@@ -5,9 +5,9 @@
 #include "host/files.h"
 #include "http/http.h"
 #include "kube/client.h"
-#include "phases/api.h"
-#include "phases/wait_control_plane.h"
-#include "plan/join/etcd.h"
+#include "node/api.h"
+#include "node/wait_control_plane.h"
+#include "phases/join/plan/etcd.h"
 
 namespace kcluster {
 

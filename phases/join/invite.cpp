@@ -4,9 +4,9 @@
 
 #include "kube/cluster_info.h"
 #include "kube/tokens.h"
+#include "node/endpoint/api_balancer.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/upload_certs.h"
-#include "phases/network/api_balancer.h"
 
 namespace kcluster {
 namespace {

@@ -11,9 +11,6 @@
 
 namespace kcluster {
 
-/// The description of the tokens that a command with -f has created for itself. It deletes them at
-/// its end, also those of an earlier run that was killed.
-inline constexpr const char* kFleetTokenDescription = "for a kcluster command with -f";
 
 /// What a node that shall join is to be given.
 struct InvitePlan {

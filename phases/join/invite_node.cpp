@@ -2,10 +2,11 @@
 
 #include "base/error.h"
 #include "config/token_flags.h"
+#include "node/reach.h"
 #include "observe/stored_configuration.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/upload_certs.h"
-#include "phases/reach.h"
+#include "plan/machines/node_commands.h"
 #include "workflow/node_lock.h"
 
 namespace kcluster {

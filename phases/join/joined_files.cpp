@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/error.h"
-#include "phases/certs/generate.h"
-#include "phases/certs/kubeconfig.h"
+#include "node/certs/generate.h"
+#include "node/certs/kubeconfig.h"
 
 namespace kcluster {
 namespace {

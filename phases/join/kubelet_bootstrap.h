@@ -2,7 +2,7 @@
 #include "host/clock.h"
 #include "host/files.h"
 #include "kube/client.h"
-#include "plan/join/kubelet_bootstrap.h"
+#include "phases/join/plan/kubelet_bootstrap.h"
 
 namespace kcluster {
 

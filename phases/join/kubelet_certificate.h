@@ -4,9 +4,9 @@
 #include "host/clock.h"
 #include "host/files.h"
 #include "kube/client.h"
+#include "phases/join/plan/kubelet_bootstrap.h"
 #include "pki/certificate.h"
 #include "pki/key.h"
-#include "plan/join/kubelet_bootstrap.h"
 
 namespace kcluster {
 

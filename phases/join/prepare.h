@@ -1,10 +1,10 @@
 #pragma once
 #include "config/join.h"
 #include "phases/init/prepare.h"
+#include "phases/join/plan/plan.h"
 #include "phases/join/table.h"
-#include "plan/join/plan.h"
-#include "workflow/journal.h"
 #include "ports/ports.h"
+#include "workflow/journal.h"
 
 namespace kcluster {
 

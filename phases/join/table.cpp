@@ -3,8 +3,13 @@
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_access.h"
 #include "kube/renamed_host.h"
-#include "phases/api.h"
-#include "phases/cluster_changes.h"
+#include "node/api.h"
+#include "node/cluster_changes.h"
+#include "node/endpoint/api_balancer.h"
+#include "node/endpoint/virtual_ip.h"
+#include "node/kubelet.h"
+#include "node/preflight.h"
+#include "node/wait_control_plane.h"
 #include "phases/images/bundle.h"
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/control_plane.h"
@@ -14,12 +19,7 @@
 #include "phases/join/etcd_join.h"
 #include "phases/join/joined_files.h"
 #include "phases/join/kubelet_bootstrap.h"
-#include "phases/kubelet.h"
-#include "phases/network/api_balancer.h"
 #include "phases/network/bridge.h"
-#include "phases/network/virtual_ip.h"
-#include "phases/preflight.h"
-#include "phases/wait_control_plane.h"
 
 namespace kcluster {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 #include <span>
 
-#include "plan/join/plan.h"
+#include "phases/join/plan/plan.h"
 #include "workflow/phase.h"
 
 namespace kcluster {

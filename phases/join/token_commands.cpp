@@ -5,10 +5,10 @@
 #include "base/error.h"
 #include "kube/join_command.h"
 #include "kube/tokens.h"
+#include "node/endpoint/api_balancer.h"
+#include "node/reach.h"
+#include "node/read_configuration.h"
 #include "phases/init/bootstrap_token.h"
-#include "phases/init/prepare.h"
-#include "phases/network/api_balancer.h"
-#include "phases/reach.h"
 
 namespace kcluster {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "base/program.h"
+#include "node/user_phases/steps.h"
 #include "phases/init/together.h"
-#include "phases/user/steps.h"
 #include "workflow/journalled.h"
 
 namespace kcluster {

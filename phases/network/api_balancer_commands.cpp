@@ -2,8 +2,8 @@
 
 #include "base/attempt.h"
 #include "kubernetes/paths.h"
-#include "phases/network/api_balancer.h"
-#include "phases/reconfigure/table.h"
+#include "node/api.h"
+#include "node/endpoint/api_balancer.h"
 
 namespace kcluster {
 

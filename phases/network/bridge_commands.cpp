@@ -6,8 +6,8 @@
 #include "base/error.h"
 #include "kube/kubelet_access.h"
 #include "manifest/static_pod.h"
+#include "node/api.h"
 #include "phases/network/bridge.h"
-#include "phases/reconfigure/table.h"
 
 namespace kcluster {
 namespace {

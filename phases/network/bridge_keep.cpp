@@ -2,9 +2,9 @@
 
 #include "kubernetes/paths.h"
 #include "manifest/units.h"
+#include "node/timer_unit.h"
 #include "phases/network/bridge.h"
 #include "phases/network/forward_rules.h"
-#include "phases/timer_unit.h"
 
 namespace kcluster {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "manifest/cni.h"
 #include "phases/network/bridge.h"
+#include "phases/network/cni.h"
 
 namespace kcluster {
 namespace {

@@ -10,9 +10,9 @@
 #include "host/routes.h"
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
-#include "manifest/cni.h"
 #include "observe/node.h"
 #include "phases/network/bridge.h"
+#include "phases/network/cni.h"
 #include "phases/network/forward_rules.h"
 
 namespace kcluster {

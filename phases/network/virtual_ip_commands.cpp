@@ -5,10 +5,10 @@
 #include "kube/client.h"
 #include "kubernetes/ports.h"
 #include "manifest/static_pod.h"
+#include "node/api.h"
+#include "node/endpoint/api_forwarding.h"
+#include "node/endpoint/virtual_ip.h"
 #include "observe/membership.h"
-#include "phases/network/api_forwarding.h"
-#include "phases/network/virtual_ip.h"
-#include "phases/reconfigure/table.h"
 #include "plan/pods/static_pod.h"
 #include "status/replaced.h"
 

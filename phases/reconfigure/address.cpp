@@ -13,6 +13,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
+#include "node/cluster_objects.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/draft.h"
 #include "status/health_probes.h"

@@ -4,7 +4,7 @@
 #include "base/event.h"
 #include "host/files.h"
 #include "kube/client.h"
-#include "plan/reconfigure/change.h"
+#include "phases/reconfigure/plan/change.h"
 
 namespace kcluster {
 

@@ -13,6 +13,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/nodes.h"
 #include "kubernetes/readiness.h"
+#include "node/cluster_objects.h"
 #include "plan/images.h"
 
 namespace kcluster {
@@ -54,26 +55,6 @@ void await_addon(const std::string& app, const std::string& id, const Client& ap
 }
 
 }  // namespace
-
-std::string system_config_map(const std::string& name) {
-  return "/api/v1/namespaces/kube-system/configmaps/" + name;
-}
-
-NodeRole role_of(const Json& node) {
-  return is_control_plane_node(node) ? NodeRole::control_plane : NodeRole::worker;
-}
-
-std::vector<Json> cluster_nodes(const Client& api) {
-  std::vector<Json> nodes = api.list("/api/v1/nodes");
-  std::stable_partition(nodes.begin(), nodes.end(),
-                        [](const Json& node) { return role_of(node) == NodeRole::control_plane; });
-  return nodes;
-}
-
-void share_with_nodes(const std::string& name, Client& api) {
-  api.create_or_update(role_to_get(names::kube_system, name, "configmaps", name));
-  api.create_or_update(role_binding(names::kube_system, name, {{"Group", names::nodes}}));
-}
 
 bool plan_edit(const std::string& path, const std::string& pointer, const Json& value,
                const Client& api, NodeChange& change) {
@@ -151,12 +132,6 @@ void await_addons(const NodeChange& change, const Client& api, const Clock& cloc
   for (const auto& edit : change.objects)
     if (edit.pointer == kRestartPointer)
       await_addon(edit.path == kCoreDns ? "kube-dns" : "kube-proxy", change.id, api, clock, sink);
-}
-
-void replace_proxy_pod(const std::string& node, Client& api) {
-  for (const auto& pod : api.list(fmt::format(
-           "{}?labelSelector=k8s-app%3Dkube-proxy&fieldSelector=spec.nodeName%3D{}", kPods, node)))
-    api.remove(fmt::format("{}/{}", kPods, string_in(pod, "/metadata/name")));
 }
 
 }  // namespace kcluster

@@ -4,24 +4,15 @@
 
 #include "base/event.h"
 #include "kube/client.h"
+#include "phases/reconfigure/plan/change.h"
 #include "plan/preflight.h"
-#include "plan/reconfigure/change.h"
 
 /// The cluster's part of a NodeChange.
 namespace kcluster {
 
-inline constexpr const char* kProxyDaemonSet =
-    "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy";
 /// An annotation of a pod template: a new value replaces the pods.
 inline constexpr const char* kRestartPointer =
     "/spec/template/metadata/annotations/kcluster~1reconfigured";
-
-std::string system_config_map(const std::string& name);
-NodeRole role_of(const Json& node);
-/// Control planes first.
-std::vector<Json> cluster_nodes(const Client& api);
-/// Lets kubelets read that ConfigMap of kube-system.
-void share_with_nodes(const std::string& name, Client& api);
 
 /// Adds an edit to the change, unless the object is missing or has that value. Whether it did.
 bool plan_edit(const std::string& path, const std::string& pointer, const Json& value,
@@ -41,7 +32,5 @@ void refuse_if_overtaken(const NodeChange& change, const Client& api);
 /// Waits for the first new pod of each changed addon. Throws Error if it crashes or has no image.
 void await_addons(const NodeChange& change, const Client& api, const Clock& clock,
                   const Tell& tell);
-/// Deletes this node's kube-proxy pod: a rollout may be stuck on nodes that are still cut off.
-void replace_proxy_pod(const std::string& node, Client& api);
 
 }  // namespace kcluster

@@ -12,8 +12,8 @@
 #include "kubernetes/control_plane.h"
 #include "manifest/pod_form.h"
 #include "manifest/static_pod.h"
-#include "phases/certs/authority.h"
-#include "phases/rest.h"
+#include "node/certs/authority.h"
+#include "node/rest.h"
 #include "pki/certificate.h"
 #include "plan/pods/mounts.h"
 

@@ -6,8 +6,8 @@
 #include "host/clock.h"
 #include "host/memory_files.h"
 #include "kubernetes/paths.h"
+#include "phases/reconfigure/plan/change.h"
 #include "pki/subject.h"
-#include "plan/reconfigure/change.h"
 
 /// A NodeChange is drafted by editing MemoryFiles that lie over the node's files.
 namespace kcluster {

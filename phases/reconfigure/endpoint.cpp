@@ -1,9 +1,9 @@
 #include "phases/reconfigure/endpoint.h"
 
 #include "base/text.h"
-#include "phases/network/api_balancer.h"
-#include "phases/network/virtual_ip.h"
-#include "phases/reconfigure/table.h"
+#include "node/api.h"
+#include "node/endpoint/api_balancer.h"
+#include "node/endpoint/virtual_ip.h"
 #include "plan/endpoint.h"
 
 namespace kcluster {

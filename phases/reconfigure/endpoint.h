@@ -5,7 +5,7 @@
 #include "host/files.h"
 #include "host/system.h"
 #include "kube/client.h"
-#include "phases/api.h"
+#include "node/api.h"
 #include "plan/reconfigure/endpoint.h"
 #include "workflow/phase.h"
 

@@ -2,10 +2,10 @@
 #include "base/json_in.h"
 #include "kube/cluster_info.h"
 #include "kube/kubeconfig.h"
+#include "node/cluster_objects.h"
+#include "node/stored_configuration.h"
 #include "phases/reconfigure/endpoint.h"
-#include "phases/stored_configuration.h"
 
-#include "phases/reconfigure/cluster.h"
 
 namespace kcluster {
 namespace {

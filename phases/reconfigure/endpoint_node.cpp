@@ -3,7 +3,7 @@
 #include "base/net.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
-#include "phases/certs/authority.h"
+#include "node/certs/authority.h"
 #include "phases/reconfigure/endpoint.h"
 
 #include "phases/reconfigure/draft.h"

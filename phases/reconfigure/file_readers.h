@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "plan/reconfigure/change.h"
+#include "phases/reconfigure/plan/change.h"
 #include "ports/ports.h"
 
 /// The runtime and the kubelet read their files only when they start. A change to one of those is

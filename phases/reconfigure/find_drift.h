@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "config/types.h"
+#include "phases/reconfigure/report/drift.h"
 #include "ports/ports.h"
-#include "report/drift.h"
 
 namespace kcluster {
 

@@ -5,6 +5,7 @@
 #include "config/settings.h"
 #include "kube/objects.h"
 #include "kubernetes/names.h"
+#include "node/cluster_objects.h"
 #include "phases/reconfigure/cluster.h"
 #include "pki/digest.h"
 #include "plan/reconfigure/settings.h"

@@ -1,6 +1,6 @@
 #pragma once
 #include "kube/client.h"
-#include "plan/reconfigure/change.h"
+#include "phases/reconfigure/plan/change.h"
 
 /// Which nodes still have to follow a change of the settings. Such a Node has an annotation that
 /// names the settings it runs with, which ConfigMap kube-system/kcluster-settings keeps. A node

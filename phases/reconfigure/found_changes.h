@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "host/files.h"
-#include "report/drift.h"
+#include "phases/reconfigure/report/drift.h"
 
 namespace kcluster {
 

@@ -1,7 +1,7 @@
 #pragma once
 #include "base/event.h"
 #include "etcd/etcd.h"
-#include "plan/reconfigure/change.h"
+#include "phases/reconfigure/plan/change.h"
 
 /// Changing a cluster whose etcd has raised the alarm NOSPACE and accepts no writes.
 namespace kcluster {

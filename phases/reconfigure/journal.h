@@ -4,7 +4,7 @@
 
 #include "host/files.h"
 #include "kubernetes/paths.h"
-#include "plan/reconfigure/change.h"
+#include "phases/reconfigure/plan/change.h"
 
 namespace kcluster {
 

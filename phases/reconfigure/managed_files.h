@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "base/event.h"
+#include "phases/reconfigure/plan/change.h"
 #include "plan/machines/file_sets.h"
-#include "plan/reconfigure/change.h"
 #include "ports/read_ports.h"
 
 namespace kcluster {

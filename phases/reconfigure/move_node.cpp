@@ -19,6 +19,7 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
+#include "node/api.h"
 #include "observe/cluster_node.h"
 #include "observe/endpoint_node.h"
 #include "observe/membership.h"
@@ -27,12 +28,11 @@
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/endpoint.h"
 #include "phases/reconfigure/journal.h"
-#include "phases/reconfigure/table.h"
+#include "phases/reconfigure/plan/change.h"
+#include "phases/reconfigure/report/reconfigure.h"
 #include "plan/machines/differences.h"
-#include "plan/reconfigure/change.h"
 #include "plan/reconfigure/endpoint.h"
 #include "ports/ports.h"
-#include "report/reconfigure.h"
 #include "status/health_probes.h"
 
 namespace kcluster {

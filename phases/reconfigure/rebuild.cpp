@@ -14,7 +14,7 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
-#include "phases/etcd/identity.h"
+#include "node/etcd/identity.h"
 #include "phases/reconfigure/draft.h"
 #include "plan/pods/mounts.h"
 

@@ -6,13 +6,13 @@
 #include "base/text.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
+#include "node/api.h"
+#include "node/endpoint/api_balancer.h"
+#include "node/endpoint/virtual_ip.h"
 #include "observe/endpoint_node.h"
 #include "observe/membership.h"
-#include "phases/network/api_balancer.h"
-#include "phases/network/virtual_ip.h"
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/endpoint.h"
-#include "phases/reconfigure/table.h"
 #include "plan/pods/static_pod.h"
 
 namespace kcluster {

@@ -14,8 +14,15 @@
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "manifest/static_pod.h"
-#include "phases/certs/authority.h"
-#include "phases/etcd/identity.h"
+#include "node/api.h"
+#include "node/certs/authority.h"
+#include "node/cluster_objects.h"
+#include "node/etcd/identity.h"
+#include "node/reach.h"
+#include "node/rest.h"
+#include "node/restart.h"
+#include "node/wait_control_plane.h"
+#include "node/wait_doctor.h"
 #include "phases/images/bundle.h"
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/cluster.h"
@@ -23,11 +30,6 @@
 #include "phases/reconfigure/file_readers.h"
 #include "phases/reconfigure/followers.h"
 #include "phases/reconfigure/full_etcd.h"
-#include "phases/reset/leave_etcd.h"
-#include "phases/rest.h"
-#include "phases/restart.h"
-#include "phases/wait_control_plane.h"
-#include "phases/wait_doctor.h"
 #include "pki/digest.h"
 #include "plan/cluster.h"
 #include "status/health_probes.h"
@@ -274,16 +276,5 @@ constexpr Phase<NodeChange> kChange[] = {
 }  // namespace
 
 std::span<const Phase<NodeChange>> change_table() { return kChange; }
-
-Endpoint own_endpoint(const Files& files) {
-  if (!files.look(manifest_path(kServer))) return kubelet_access(files).endpoint;
-  auto own = endpoint(read_kubeconfig(paths::admin_conf, files));
-  own.url = component_probe(kServer, {}, own, files).endpoint.url;
-  return own;
-}
-
-Client own_client(const Ports& ports) {
-  return Client(ports.http(own_endpoint(ports.files)), {&ports.clock, std::chrono::minutes(1)});
-}
 
 }  // namespace kcluster

@@ -3,7 +3,7 @@
 
 #include "kube/client.h"
 #include "kubernetes/paths.h"
-#include "plan/reconfigure/change.h"
+#include "phases/reconfigure/plan/change.h"
 #include "ports/ports.h"
 #include "workflow/phase.h"
 
@@ -11,9 +11,5 @@ namespace kcluster {
 
 /// All that applying a NodeChange does, in order; its rollback runs the same rows.
 std::span<const Phase<NodeChange>> change_table();
-
-/// As the administrator at this node's own API server; on a worker as its kubelet.
-Endpoint own_endpoint(const Files& files);
-Client own_client(const Ports& ports);
 
 }  // namespace kcluster

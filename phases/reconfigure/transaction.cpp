@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "base/error.h"
-#include "phases/etcd/identity.h"
+#include "node/etcd/identity.h"
+#include "node/rest.h"
+#include "node/user_phases/steps.h"
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/table.h"
-#include "phases/rest.h"
-#include "phases/user/steps.h"
 
 namespace kcluster {
 namespace {

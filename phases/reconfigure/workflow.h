@@ -4,7 +4,7 @@
 
 #include "kube/client.h"
 #include "phases/reconfigure/journal.h"
-#include "plan/reconfigure/change.h"
+#include "phases/reconfigure/plan/change.h"
 #include "workflow/confirm.h"
 #include "workflow/runner.h"
 

@@ -6,9 +6,10 @@
 
 #include "base/attempt.h"
 #include "etcd/health.h"
-#include "phases/etcd/members.h"
+#include "node/etcd/members.h"
+#include "node/reach.h"
+#include "node/stop_pod.h"
 #include "phases/reset/clearing.h"
-#include "phases/stop_pod.h"
 
 namespace kcluster {
 namespace {
@@ -112,20 +113,6 @@ bool is_data(const std::string& name) {
 }
 
 }  // namespace
-
-std::optional<EtcdAccess> etcd_access_of(const EtcdFiles& client, const Files& files) {
-  if (client.endpoints.empty() || client.authority.empty()) return std::nullopt;
-  const auto authorities = files.read(client.authority);
-  const auto certificate = files.read(client.certificate);
-  auto key = files.read(client.key);
-  if (!authorities || !certificate || !key) return std::nullopt;
-  EtcdAccess access;
-  access.endpoints = client.endpoints;
-  access.authorities = *authorities;
-  access.client_certificate = *certificate;
-  access.client_key = std::make_shared<const Secret>(std::move(*key));
-  return access;
-}
 
 void leave_etcd(const LeaveEtcdPlan& plan, Files& files, const System& system, const OpenEtcd& open,
                 const std::function<std::shared_ptr<Cri>()>& cri, const Clock& clock,

@@ -11,8 +11,6 @@
 
 namespace kcluster {
 
-/// How this node speaks to etcd; nullopt without endpoints or when a file is not there.
-std::optional<EtcdAccess> etcd_access_of(const EtcdFiles& client, const Files& files);
 
 /// Removes this node's member from etcd's cluster, unless it is the last one or gone already; then
 /// its static pod, and then its data. Throws Error when the others would not have quorum (unless

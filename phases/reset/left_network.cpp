@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "host/routes.h"
 #include "kubernetes/pod_networks.h"
-#include "manifest/cni.h"
+#include "phases/network/cni.h"
 #include "phases/reset/left_behind.h"
 
 namespace kcluster {

@@ -1,6 +1,7 @@
 #include "base/error.h"
 #include "kube/kubeconfig.h"
-#include "phases/drain.h"
+#include "node/drain.h"
+#include "node/reach.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/reset/remove_node.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/yaml.h"
-#include "phases/etcd/members.h"
+#include "node/etcd/members.h"
 
 namespace kcluster {
 namespace {

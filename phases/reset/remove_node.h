@@ -5,7 +5,7 @@
 #include "etcd/etcd.h"
 #include "host/clock.h"
 #include "kube/client.h"
-#include "plan/reset/node_remove.h"
+#include "phases/reset/plan/node_remove.h"
 #include "workflow/phase.h"
 
 namespace kcluster {

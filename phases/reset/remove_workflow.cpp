@@ -7,14 +7,14 @@
 #include "base/text.h"
 #include "config/duration.h"
 #include "etcd/etcd.h"
+#include "node/cluster_objects.h"
+#include "node/drain.h"
+#include "node/reach.h"
+#include "node/user_phases/steps.h"
 #include "observe/cluster_node.h"
 #include "observe/etcd.h"
 #include "observe/reset.h"
-#include "phases/drain.h"
-#include "phases/reach.h"
-#include "phases/reconfigure/cluster.h"
 #include "phases/reset/remove_node.h"
-#include "phases/user/steps.h"
 #include "workflow/steps.h"
 
 namespace kcluster {

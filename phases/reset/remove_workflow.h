@@ -1,7 +1,7 @@
 #pragma once
 #include <string>
 
-#include "plan/reset/node_remove.h"
+#include "phases/reset/plan/node_remove.h"
 #include "workflow/runner.h"
 
 namespace kcluster {

@@ -1,8 +1,8 @@
 #include "phases/reset/table.h"
 
 #include "base/error.h"
-#include "phases/network/virtual_ip.h"
-#include "phases/preflight.h"
+#include "node/endpoint/virtual_ip.h"
+#include "node/preflight.h"
 #include "phases/reset/clean_node.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/reset/left_behind.h"

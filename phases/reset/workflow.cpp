@@ -1,9 +1,9 @@
 #include "phases/reset/workflow.h"
 
 #include "base/warnings.h"
+#include "node/read_configuration.h"
+#include "node/user_phases/steps.h"
 #include "observe/reset.h"
-#include "phases/read_configuration.h"
-#include "phases/user/steps.h"
 
 namespace kcluster {
 namespace {

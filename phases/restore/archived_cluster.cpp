@@ -9,11 +9,11 @@
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
 #include "observe/surroundings.h"
-#include "phases/etcd/archive.h"
+#include "phases/backup/archive.h"
+#include "phases/backup/archived_files.h"
 #include "phases/reconfigure/configure.h"
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/rebuild.h"
-#include "phases/restore/files.h"
 #include "plan/pods/static_pod.h"
 
 namespace kcluster {

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "config/types.h"
-#include "phases/etcd/backup_file.h"
+#include "phases/backup/backup_file.h"
 
 namespace kcluster {
 

@@ -8,8 +8,8 @@
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
+#include "node/stored_configuration.h"
 #include "phases/encryption/keys.h"
-#include "phases/stored_configuration.h"
 
 namespace kcluster {
 namespace {

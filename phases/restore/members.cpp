@@ -4,10 +4,10 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "node/advance.h"
+#include "node/reach.h"
 #include "observe/etcd.h"
 #include "observe/etcd_restore.h"
-#include "phases/advance.h"
-#include "phases/reach.h"
 #include "phases/restore/notes.h"
 #include "phases/restore/workflow.h"
 #include "plan/restore/receipt.h"

@@ -7,10 +7,10 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
-#include "phases/advance.h"
-#include "phases/reach.h"
 #include "etcd/responding.h"
-#include "phases/etcd/archive.h"
+#include "node/advance.h"
+#include "node/reach.h"
+#include "phases/backup/archive.h"
 
 namespace kcluster {
 namespace {

@@ -14,7 +14,7 @@
 #include "host/rfc3339.h"
 #include "kube/node_network.h"
 #include "kubernetes/paths.h"
-#include "phases/etcd/backup_names.h"
+#include "phases/backup/backup_names.h"
 #include "phases/network/bridge.h"
 #include "phases/restore/notes.h"
 #include "status/cluster_faults.h"

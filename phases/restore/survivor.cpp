@@ -13,7 +13,7 @@
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
 #include "observe/reset.h"
-#include "phases/etcd/backup.h"
+#include "phases/backup/backup.h"
 #include "phases/restore/table.h"
 #include "snapshot/verify.h"
 #include "workflow/confirm.h"

@@ -9,20 +9,13 @@
 #include "host/clock.h"
 #include "host/files.h"
 #include "host/system.h"
-#include "phases/wait_control_plane.h"
+#include "node/wait_control_plane.h"
+#include "phases/backup/restore_source.h"
 #include "plan/restore/plan.h"
 #include "snapshot/verify.h"
 #include "workflow/phase.h"
 
 namespace kcluster {
-
-/// A backup's snapshot, opened.
-struct RestoreSource {
-  const FileBytes& snapshot;
-  Digest digest = Digest::required;
-  Advance pace;
-  std::shared_ptr<const Files> archived = {};  ///< the node's files in an archive; null: none
-};
 
 /// A restore that this node has begun, from before its first step: `restore` run again goes on with
 /// it, and --undo knows by it what to put back.

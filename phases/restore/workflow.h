@@ -2,7 +2,7 @@
 #include <memory>
 #include <string>
 
-#include "phases/etcd/backup_file.h"
+#include "phases/backup/backup_file.h"
 #include "phases/restore/table.h"
 #include "workflow/confirm.h"
 

@@ -4,12 +4,12 @@
 
 #include "base/program.h"
 #include "base/text.h"
-#include "phases/cluster_changes.h"
-#include "phases/etcd/identity.h"
-#include "phases/reach.h"
-#include "phases/rest.h"
+#include "node/cluster_changes.h"
+#include "node/etcd/identity.h"
+#include "node/reach.h"
+#include "node/rest.h"
+#include "node/user_phases/steps.h"
 #include "phases/upgrade/pods.h"
-#include "phases/user/steps.h"
 #include "report/manual_changes.h"
 #include "workflow/undo_ports.h"
 

@@ -14,12 +14,12 @@
 #include "kubernetes/readiness.h"
 #include "kubernetes/versions.h"
 #include "manifest/static_pod.h"
+#include "node/api_shutdown.h"
+#include "node/drain.h"
+#include "node/endpoint/virtual_ip.h"
+#include "node/etcd/spare.h"
+#include "node/rest.h"
 #include "observe/etcd.h"
-#include "phases/api_shutdown.h"
-#include "phases/drain.h"
-#include "phases/etcd/spare.h"
-#include "phases/network/virtual_ip.h"
-#include "phases/rest.h"
 
 namespace kcluster {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "host/files.h"
 #include "kube/client.h"
-#include "phases/wait_control_plane.h"
-#include "plan/upgrade/drain.h"
+#include "node/wait_control_plane.h"
+#include "phases/upgrade/plan/drained_node.h"
 #include "workflow/phase.h"
 
 namespace kcluster {

@@ -6,13 +6,13 @@
 #include "host/system.h"
 #include "kube/kubelet_access.h"
 #include "manifest/static_pod.h"
+#include "node/drain.h"
+#include "node/reach.h"
+#include "node/user_phases/steps.h"
 #include "observe/cluster_node.h"
 #include "observe/membership.h"
 #include "observe/node.h"
-#include "phases/drain.h"
-#include "phases/reach.h"
 #include "phases/upgrade/drain.h"
-#include "phases/user/steps.h"
 
 namespace kcluster {
 namespace {

@@ -10,7 +10,7 @@
 #include "host/before_image.h"
 #include "kube/pod_command.h"
 #include "manifest/static_pod.h"
-#include "phases/reset/leave_etcd.h"
+#include "node/reach.h"
 #include "phases/upgrade/notes.h"
 #include "phases/upgrade/pods.h"
 #include "phases/upgrade/table.h"

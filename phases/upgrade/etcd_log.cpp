@@ -6,7 +6,7 @@
 #include "base/parallel.h"
 #include "host/stream.h"
 #include "manifest/static_pod.h"
-#include "phases/etcd/identity.h"
+#include "node/etcd/identity.h"
 #include "phases/upgrade/pods.h"
 
 namespace kcluster {

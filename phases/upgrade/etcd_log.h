@@ -2,7 +2,7 @@
 #include "base/event.h"
 #include "etcd/etcd.h"
 #include "host/files.h"
-#include "plan/upgrade/plan.h"
+#include "phases/upgrade/plan/plan.h"
 
 namespace kcluster {
 

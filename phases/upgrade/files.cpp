@@ -4,8 +4,8 @@
 #include "base/json_in.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
+#include "phases/backup/archive.h"
 #include "phases/certs/renew_certs.h"
-#include "phases/etcd/archive.h"
 #include "phases/upgrade/notes.h"
 #include "phases/upgrade/table.h"
 

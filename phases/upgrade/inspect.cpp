@@ -4,16 +4,16 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/json_in.h"
+#include "base/yaml.h"
 #include "host/environment.h"
+#include "kubernetes/paths.h"
 #include "manifest/addons.h"
+#include "node/reach.h"
 #include "observe/membership.h"
 #include "observe/node.h"
 #include "observe/surroundings.h"
-#include "observe/upgrade.h"
-#include "phases/reach.h"
-#include "base/json_in.h"
-#include "base/yaml.h"
-#include "kubernetes/paths.h"
+#include "phases/upgrade/observe/upgrade.h"
 
 namespace kcluster {
 namespace {

@@ -2,9 +2,9 @@
 #include <string>
 
 #include "kube/kubeconfig.h"
+#include "phases/upgrade/plan/plan.h"
 #include "plan/pods/static_pod.h"
 #include "plan/preflight.h"
-#include "plan/upgrade/plan.h"
 #include "ports/ports.h"
 
 namespace kcluster {

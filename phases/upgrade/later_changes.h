@@ -3,7 +3,7 @@
 
 #include "base/event.h"
 #include "host/before_image.h"
-#include "plan/upgrade/plan.h"
+#include "phases/upgrade/plan/plan.h"
 
 namespace kcluster {
 

@@ -7,7 +7,7 @@
 #include "base/json_in.h"
 #include "host/before_image.h"
 #include "manifest/static_pod.h"
-#include "phases/etcd/identity.h"
+#include "node/etcd/identity.h"
 #include "workflow/journal.h"
 
 namespace kcluster {
@@ -107,18 +107,6 @@ Manifests manifests_of(const BegunUpgrade& begun, Manifests here, const Files& f
     for (const auto& component : begun.saved.seen.pods)
       if (image.path == manifest_path(component) && image.stat) here[component] = image.bytes;
   return here;
-}
-
-std::string patches_before(const Files& files) {
-  const auto begun = attempt([&] { return read_upgrade(files); });
-  if (begun && *begun && (*begun)->state == BegunUpgrade::State::finished)
-    return (*begun)->saved.choices.patches;
-  for (const auto& [command, place] :
-       {std::pair{Journaled::join, "/patches"}, std::pair{Journaled::init, "/node/patches"}}) {
-    const auto journal = attempt([&, which = command] { return read_journal(files, which); });
-    if (journal && *journal) return string_in((*journal)->wishes, place);
-  }
-  return {};
 }
 
 void forget_before(Files& files) {

@@ -5,7 +5,7 @@
 
 #include "host/files.h"
 #include "kubernetes/paths.h"
-#include "plan/upgrade/saved.h"
+#include "phases/upgrade/plan/saved.h"
 
 /// What an upgrade leaves on the node while it runs and for as long as it can be undone, below
 /// paths::upgrade; nothing secret but what lay in the files before.
@@ -31,7 +31,7 @@ struct BegunUpgrade {
 /// nullopt: none was ever begun. Throws Error for a journal that cannot be read.
 std::optional<BegunUpgrade> read_upgrade(const Files& files);
 void write_upgrade(const BegunUpgrade& begun, Files& files);
-/// For the table of journals (phases/journals.h).
+/// For the table of journals (phases/catalog/catalog.h).
 /// Throws Error (exit usage) while an upgrade or its rollback is unfinished.
 void refuse_open_upgrade(const Files& files);
 /// "": no upgrade was ever started.
@@ -49,9 +49,6 @@ void forget_before(Files& files);
 /// it.
 Manifests manifests_of(const BegunUpgrade& begun, Manifests here, const Files& files);
 
-/// The folder of patches that this node's manifests and kubelet configuration were made with, as
-/// far as kcluster noted it: in its last upgrade, else in its join or init. "": none is known of.
-std::string patches_before(const Files& files);
 
 /// "open", "going back", "finished", "undone".
 std::string_view words_of(BegunUpgrade::State state);

@@ -10,18 +10,18 @@
 #include "config/print.h"
 #include "kubernetes/removals.h"
 #include "kubernetes/versions.h"
+#include "node/kubelet.h"
+#include "node/preflight.h"
+#include "node/reach.h"
 #include "observe/etcd.h"
 #include "observe/upgrade_node.h"
-#include "phases/kubelet.h"
-#include "phases/preflight.h"
-#include "phases/reach.h"
 #include "phases/upgrade/diff.h"
+#include "phases/upgrade/plan/path.h"
 #include "phases/upgrade/pods.h"
+#include "phases/upgrade/report/plan.h"
 #include "plan/pods/control_plane.h"
 #include "plan/pods/etcd.h"
-#include "plan/upgrade/path.h"
 #include "preflight/run.h"
-#include "report/upgrade_plan.h"
 
 namespace kcluster {
 namespace {

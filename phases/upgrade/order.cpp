@@ -4,10 +4,10 @@
 #include "base/error.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
+#include "node/reach.h"
 #include "observe/membership.h"
-#include "phases/reach.h"
 #include "phases/upgrade/inspect.h"
-#include "report/upgrade_order.h"
+#include "phases/upgrade/report/order.h"
 
 namespace kcluster {
 namespace {

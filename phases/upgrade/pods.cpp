@@ -9,7 +9,7 @@
 #include "manifest/merge_kubelet.h"
 #include "manifest/merge_pod.h"
 #include "plan/pods/mounts.h"
-#include "plan/upgrade/versions.h"
+#include "plan/versions/versions.h"
 
 namespace kcluster {
 namespace {

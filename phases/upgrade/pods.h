@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "base/json.h"
+#include "phases/upgrade/plan/plan.h"
 #include "plan/pods/manual_changes.h"
-#include "plan/upgrade/plan.h"
 
 namespace kcluster {
 

@@ -3,8 +3,8 @@
 #include "base/error.h"
 #include "base/warnings.h"
 #include "config/duration.h"
-#include "phases/reach.h"
-#include "phases/read_configuration.h"
+#include "node/reach.h"
+#include "node/read_configuration.h"
 #include "plan/drain.h"
 
 namespace kcluster {

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "config/upgrade.h"
-#include "plan/upgrade/plan.h"
+#include "phases/upgrade/plan/plan.h"
 #include "ports/ports.h"
 
 namespace kcluster {

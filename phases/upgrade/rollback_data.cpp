@@ -1,8 +1,8 @@
 #include "phases/upgrade/rollback_data.h"
 
 #include "base/error.h"
-#include "phases/advance.h"
-#include "phases/reset/leave_etcd.h"
+#include "node/advance.h"
+#include "node/reach.h"
 
 namespace kcluster {
 namespace {

@@ -1,5 +1,5 @@
 #pragma once
-#include "phases/etcd/backup_file.h"
+#include "phases/backup/backup_file.h"
 #include "phases/restore/lost_writes.h"
 #include "phases/restore/workflow.h"
 #include "phases/upgrade/notes.h"

@@ -9,15 +9,15 @@
 #include "host/files.h"
 #include "host/system.h"
 #include "kube/client.h"
-#include "phases/api.h"
-#include "phases/wait_control_plane.h"
-#include "plan/upgrade/plan.h"
+#include "node/api.h"
+#include "node/wait_control_plane.h"
+#include "phases/upgrade/plan/plan.h"
 #include "workflow/phase.h"
 
 namespace kcluster {
 
 /// Saves etcd's data, the keys and this node's files in one verified archive
-/// (phases/etcd/archive.h), unless that was done already.
+/// (phases/backup/archive.h), unless that was done already.
 void back_up_before_upgrade(const UpgradePlan& plan, Files& files, const OpenEtcd& open,
                             const Clock& clock, const Tell& tell);
 

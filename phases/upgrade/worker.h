@@ -2,8 +2,8 @@
 #include <span>
 #include <string>
 
+#include "phases/upgrade/plan/plan.h"
 #include "phases/upgrade/request.h"
-#include "plan/upgrade/plan.h"
 #include "workflow/runner.h"
 
 namespace kcluster {

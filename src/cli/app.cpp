@@ -26,7 +26,8 @@
 #include "cli/typed_words.h"
 #include "host/real_files.h"
 #include "machines/transport/protocol.h"
-#include "phases/user/declared.h"
+#include "node/user_phases/declared.h"
+#include "phases/catalog/user_phase_places.h"
 
 namespace kcluster {
 namespace {
@@ -168,7 +169,11 @@ int fail(const Error& error, std::span<char* const> argv, CommandLog& log) {
 void add_user_phases(CLI::App& command, std::vector<std::string> names, const Globals& globals) {
   if (names.back() == "phase") names.pop_back();
   const auto rows = attempt(
-      [&] { return user_phase_rows(declared_phases(join(names, " "), RealFiles(globals.rootfs))); });
+      [&] {
+        const RealFiles files(globals.rootfs);
+        check_user_phase_places(files);
+        return user_phase_rows(declared_phases(join(names, " "), files));
+      });
   if (!rows || rows->size() == 1) return;
   auto footer = command.get_footer();
   for (const auto& row : *rows) footer += fmt::format("  {} {}\n", row.path, row.summary);

@@ -6,8 +6,8 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "phases/audit.h"
-#include "report/audit.h"
+#include "phases/overview/audit.h"
+#include "phases/overview/report/audit.h"
 
 namespace kcluster {
 namespace {

@@ -6,8 +6,8 @@
 #include "cli/local_runner.h"
 #include "cli/output.h"
 #include "cli/sign_key.h"
+#include "node/reach.h"
 #include "phases/images/bundle_commands.h"
-#include "phases/reach.h"
 
 namespace kcluster {
 namespace {

@@ -7,8 +7,8 @@
 #include "cli/machines/driver.h"
 #include "cli/output.h"
 #include "cli/terminal.h"
-#include "machines/commands/check.h"
 #include "phases/check/check.h"
+#include "phases/check/fleet.h"
 
 namespace kcluster {
 namespace {

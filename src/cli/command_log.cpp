@@ -17,7 +17,7 @@
 #include "diagnosis/mask.h"
 #include "host/real_files.h"
 #include "host/rfc3339.h"
-#include "phases/etcd/archive.h"
+#include "phases/backup/archive.h"
 #include "report/printable.h"
 
 namespace kcluster {

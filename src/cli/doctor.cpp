@@ -10,10 +10,10 @@
 #include "cli/output.h"
 #include "cli/terminal.h"
 #include "kubernetes/paths.h"
+#include "node/reach.h"
 #include "observe/examine.h"
-#include "phases/reach.h"
-#include "phases/support_bundle.h"
-#include "report/doctor.h"
+#include "phases/overview/report/doctor.h"
+#include "phases/overview/support_bundle.h"
 
 namespace kcluster {
 namespace {

@@ -6,8 +6,8 @@
 #include "cli/output.h"
 #include "machines/executor/executor.h"
 #include "machines/executor/members.h"
-#include "machines/features/encryption/plan/fleet.h"
 #include "manifest/encryption.h"
+#include "phases/encryption/plan/fleet.h"
 #include "phases/encryption/workflow.h"
 
 namespace kcluster {

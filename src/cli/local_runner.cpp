@@ -21,7 +21,7 @@
 #include "http/shared_peers.h"
 #include "kube/flow_control.h"
 #include "kubernetes/paths.h"
-#include "phases/journals.h"
+#include "phases/catalog/catalog.h"
 #include "workflow/node_lock.h"
 
 namespace kcluster {
@@ -128,8 +128,8 @@ Platform LocalMachine::platform() {
     if (parts->log && parts->may_log)
       parts->log->keep(paths::logs, parts->command, parts->clock.now());
   };
-  return {parts->ports(),  node_journals(), [parts] { return parts->interrupt.token(); },
-          clear_interrupt, keep_log,        [parts] { parts->interrupt.stop(); }};
+  return {parts->ports(),  feature_catalog(), [parts] { return parts->interrupt.token(); },
+          clear_interrupt, keep_log,          [parts] { parts->interrupt.stop(); }};
 }
 
 LocalRunner::LocalRunner(const Globals& globals)

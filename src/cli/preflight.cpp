@@ -18,7 +18,7 @@ void print(const PreflightReport& report, const std::string& output) {
 
 void run_preflight(const Globals& globals, const InitOptions& options) {
   LocalRunner runner(globals);
-  const auto report = check_before_init(options, runner.observed());
+  const auto report = check_before_init(options, runner);
   print(report, globals.output);
   require_preflight_passed(report);
 }

@@ -1,8 +1,8 @@
 #include "cli/local_runner.h"
 #include "cli/session.h"
 #include "kubernetes/paths.h"
+#include "node/rest.h"
 #include "phases/certs/pair.h"
-#include "phases/rest.h"
 
 namespace kcluster {
 

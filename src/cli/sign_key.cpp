@@ -3,7 +3,7 @@
 #include <CLI/App.hpp>
 
 #include "cli/etcd/seal_source.h"
-#include "phases/reach.h"
+#include "node/reach.h"
 
 namespace kcluster {
 

@@ -6,7 +6,7 @@
 #include "base/error.h"
 #include "cli/output.h"
 #include "host/pause.h"
-#include "phases/preflight.h"
+#include "node/preflight.h"
 
 namespace kcluster {
 

@@ -11,7 +11,7 @@
 #include "config/user_phase.h"
 
 /// What a Machines file adds to a bare cluster. Members marked "read later" come from other files
-/// and from variables, and only the commands that apply them read those (machines/inputs.h).
+/// and from variables, and only the commands that apply them read those (phases/setup/inputs.h).
 namespace kcluster {
 
 struct Credentials {

@@ -10,7 +10,7 @@
 
 /// kubeadm.k8s.io/v1beta4 UpgradeConfiguration as the user writes it: an empty string or list means
 /// "not given". What depends on the cluster (the version it goes to) is settled by
-/// plan/upgrade/versions.h.
+/// plan/versions/versions.h.
 namespace kcluster {
 
 /// What plan, apply and node have in common.

@@ -7,7 +7,7 @@
 namespace kcluster {
 
 // What a control plane consists of. Its certificates are in plan/certs/certificates.h, and whatever
-// other files a node's flags name are found in its manifests (observe/backup.h).
+// other files a node's flags name are found in its manifests (phases/backup/observe/backup.h).
 
 /// In the order in which they start: each needs the one before it.
 inline constexpr const char* kControlPlanePods[] = {"etcd", "kube-apiserver",

@@ -38,7 +38,7 @@ inline constexpr const char* proxy_environment = "/etc/kcluster/proxy.env";
 /// kcluster's own: the journals of init and join, 0600.
 inline constexpr const char* state = "/var/lib/kcluster";
 inline constexpr const char* restart_aside = "/var/lib/kcluster/restart-aside";
-/// Says that the kubelet is at rest, and what is to be put back (phases/rest.h).
+/// Says that the kubelet is at rest, and what is to be put back (node/rest.h).
 inline constexpr const char* rest = "/var/lib/kcluster/rest.json";
 inline constexpr const char* rest_lock = "/var/lib/kcluster/rest.lock";
 /// A key and its certificate that are about to be put in place (phases/certs/pair.h); 0600.

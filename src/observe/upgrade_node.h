@@ -3,7 +3,7 @@
 #include "host/files.h"
 #include "host/system.h"
 #include "kube/client.h"
-#include "plan/upgrade/plan.h"
+#include "plan/versions/origin.h"
 
 namespace kcluster {
 

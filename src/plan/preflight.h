@@ -9,7 +9,7 @@
 #include "kubernetes/versions.h"
 #include "plan/seen.h"
 #include "plan/seen_cluster.h"
-#include "plan/upgrade/needs.h"
+#include "plan/versions/needs.h"
 
 namespace kcluster {
 

@@ -32,7 +32,7 @@ struct SeenCluster {
   Json kubelet = Json::object();       ///< KubeletConfiguration of kubelet-config
   SharedCertificates shared;           ///< looked at where a certificate key is there to open them
   std::optional<SeenNode> same_name;   ///< a Node that has this node's name already
-  std::optional<std::chrono::seconds> clock_ahead;  ///< see observe/discovery.h
+  std::optional<std::chrono::seconds> clock_ahead;  ///< see phases/join/observe/discovery.h
   bool bridge = false;                              ///< its pod network is kcluster's bridge
   std::string bridge_peer = {};  ///< a node's address in the bridge's segment; "": not known
   bool tunnels = false;          ///< that network uses VXLAN, so any segment will do

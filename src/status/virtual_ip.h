@@ -10,7 +10,7 @@
 
 namespace kcluster {
 
-/// This node's part in the virtual IP (phases/network/virtual_ip.h).
+/// This node's part in the virtual IP (node/endpoint/virtual_ip.h).
 struct VirtualIp {
   std::string address, own;
   /// The other control planes' addresses, each with the time at which it left the cluster, or "".

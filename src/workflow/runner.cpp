@@ -217,9 +217,11 @@ void Runner::begin_transaction(Operation operation) {
 
 void Runner::require_finished(std::optional<Operation> operation) {
   const auto& files = observed().files;
-  for (const auto& journal : state_->platform.journals)
+  for (const auto& journal : state_->platform.catalog.journals)
     if (!operation || blocks(journal.name, *operation)) journal.require_finished(files);
 }
+
+void Runner::check_user_phases() { state_->platform.catalog.check_user_phases(observed().files); }
 
 void Runner::with_cluster_lock(const std::function<void()>& work) {
   state_->lock_cluster({});
@@ -231,7 +233,7 @@ void Runner::with_cluster_lock(const std::function<void()>& work) {
 void Runner::invalidate_rollbacks() {
   if (dry_run()) return;
   std::vector<std::string> ids;
-  for (const auto& journal : state_->platform.journals)
+  for (const auto& journal : state_->platform.catalog.journals)
     if (journal.last_id) ids.push_back(journal.last_id(observed().files));
   std::erase_if(ids, [&](const auto& id) { return id.empty() || !rollback_blocker(id).empty(); });
   if (!ids.empty()) state_->history.invalidate(ids);

@@ -23,10 +23,17 @@ struct JournalKind {
   std::string (*last_id)(const Files&) = nullptr;
 };
 
+/// What the runner needs to know of all features together (phases/catalog).
+struct Catalog {
+  std::span<const JournalKind> journals = {};
+  /// Throws Error for a user's phase that has no place in its command.
+  void (*check_user_phases)(const Files&) = [](const Files&) {};
+};
+
 /// What a command runs on: this machine, or one in memory.
 struct Platform {
   Ports ports;
-  std::span<const JournalKind> journals = {};
+  Catalog catalog = {};
   std::function<std::stop_token()> stop_token = [] { return std::stop_token(); };
   /// Called before a rollback, so that the Ctrl-C that caused it does not stop it too.
   std::function<void()> clear_interrupt = [] {};
@@ -99,6 +106,8 @@ class Runner {
   void begin_transaction(Operation operation);
   /// Throws that Error without taking the lock; without an operation, for any unfinished journal.
   void require_finished(std::optional<Operation> operation = {});
+  /// As in Catalog.
+  void check_user_phases();
   /// For work outside a table that stops etcd or the API server.
   void with_cluster_lock(const std::function<void()>& work);
   /// Starts the log and the history entry. Phases, files and API writes do this by themselves.

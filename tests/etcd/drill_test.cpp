@@ -5,7 +5,7 @@
 #include "host/interrupt.h"
 #include "host/real_files.h"
 #include "host/real_system.h"
-#include "phases/etcd/drill.h"
+#include "phases/backup/drill.h"
 #include "tests/etcd/samples.h"
 
 namespace kcluster {

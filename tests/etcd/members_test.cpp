@@ -3,7 +3,7 @@
 #include "etcd/health.h"
 #include "etcd/real_etcd.h"
 #include "etcd/refusal.h"
-#include "phases/etcd/members.h"
+#include "node/etcd/members.h"
 #include "tests/etcd/real_cluster.h"
 
 namespace kcluster {

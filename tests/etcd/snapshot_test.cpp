@@ -6,7 +6,7 @@
 #include "base/json.h"
 #include "etcd/refusal.h"
 #include "host/real_files.h"
-#include "phases/etcd/backup.h"
+#include "phases/backup/backup.h"
 #include "snapshot/raft_log.h"
 #include "snapshot/restore.h"
 #include "tests/etcd/samples.h"

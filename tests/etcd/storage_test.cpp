@@ -8,7 +8,8 @@
 #include "base/text.h"
 #include "etcd/real_etcd.h"
 #include "etcd/refusal.h"
-#include "phases/etcd/members.h"
+#include "node/etcd/members.h"
+#include "phases/etcd/defragment.h"
 #include "pki/digest.h"
 #include "tests/etcd/real_cluster.h"
 

@@ -8,10 +8,10 @@
 #include "host/memory_files.h"
 #include "host/memory_system.h"
 #include "observe/cluster.h"
-#include "observe/cluster_info_fetch.h"
 #include "phases/init/mark_control_plane.h"
 #include "phases/join/download_certs.h"
 #include "phases/join/kubelet_certificate.h"
+#include "phases/join/observe/cluster_info_fetch.h"
 #include "phases/network/bridge.h"
 
 namespace {

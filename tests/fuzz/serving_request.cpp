@@ -10,7 +10,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/text.h"
-#include "phases/certs/serving_request.h"
+#include "node/certs/serving_request.h"
 #include "pki/request.h"
 
 namespace {

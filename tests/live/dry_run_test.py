@@ -20,7 +20,7 @@ LISTING = "find %s -printf '%%M %%u %%s %%p %%l\\n' 2>/dev/null | sort; find %s 
 STANDING = "/etc /var/lib/kcluster /var/lib/kubelet/config.yaml /var/lib/kubelet/kubeadm-flags.env"
 UNITS = ["systemctl", "show", "-p", "ActiveState,UnitFileState,InvocationID", "kubelet", "containerd"]
 OURS = {"init.json"}  # the journal, which kubeadm lacks
-CONTROLLERS = 36  # src/plan/controller_accounts.cpp
+CONTROLLERS = 36  # phases/init/plan/controller_accounts.cpp
 
 
 class DryRun(unittest.TestCase):

@@ -10,8 +10,8 @@
 #include "cli/output.h"
 #include "cli/reconfigure/command.h"
 #include "cli/terminal.h"
+#include "phases/certs/report/expiration.h"
 #include "phases/init/upload_certs.h"
-#include "report/expiration.h"
 
 namespace kcluster {
 namespace {

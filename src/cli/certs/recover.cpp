@@ -7,7 +7,7 @@
 #include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/tables.h"
-#include "machines/commands/credentials.h"
+#include "phases/certs/fleet.h"
 #include "phases/certs/recover.h"
 #include "phases/certs/recover_node.h"
 

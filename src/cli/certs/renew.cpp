@@ -11,10 +11,10 @@
 #include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/tables.h"
-#include "machines/commands/credentials.h"
 #include "machines/executor/members.h"
+#include "node/timer_unit.h"
+#include "phases/certs/fleet.h"
 #include "phases/certs/renewal_timer.h"
-#include "phases/timer_unit.h"
 
 namespace kcluster {
 namespace {

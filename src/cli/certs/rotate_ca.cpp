@@ -2,8 +2,8 @@
 
 #include "cli/machines/commands.h"
 #include "cli/reconfigure/command.h"
-#include "machines/commands/credentials.h"
 #include "machines/executor/members.h"
+#include "phases/certs/fleet.h"
 #include "phases/certs/rotate_ca.h"
 
 namespace kcluster {

@@ -2,15 +2,15 @@
 
 #include <CLI/App.hpp>
 
-#include "cli/machines/commands.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/terminal.h"
 #include "config/join.h"
 #include "config/load.h"
 #include "config/print.h"
 #include "config/reset.h"
 #include "config/upgrade.h"
-#include "phases/read_configuration.h"
+#include "node/read_configuration.h"
 #include "plan/components.h"
 
 namespace kcluster {

@@ -6,7 +6,7 @@
 #include "cli/config/drift_remedy.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
-#include "phases/reach.h"
+#include "node/reach.h"
 #include "phases/reconfigure/find_drift.h"
 
 namespace kcluster {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "config/types.h"
-#include "report/drift.h"
+#include "phases/reconfigure/report/drift.h"
 
 namespace kcluster {
 

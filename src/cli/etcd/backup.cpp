@@ -14,10 +14,10 @@
 #include "config/duration.h"
 #include "host/fault.h"
 #include "host/fd.h"
-#include "machines/commands/remote_backup.h"
-#include "phases/etcd/backup_timer.h"
+#include "node/timer_unit.h"
+#include "phases/backup/backup_timer.h"
+#include "phases/backup/remote_backup.h"
 #include "phases/etcd/commands.h"
-#include "phases/timer_unit.h"
 
 namespace kcluster {
 namespace {

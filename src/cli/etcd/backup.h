@@ -1,7 +1,7 @@
 #pragma once
 #include "cli/etcd/seal_source.h"
 #include "cli/etcd/snapshot.h"
-#include "phases/etcd/take_backup.h"
+#include "phases/backup/take_backup.h"
 
 namespace kcluster {
 

@@ -7,8 +7,9 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
+#include "node/etcd/members.h"
 #include "phases/etcd/commands.h"
-#include "phases/etcd/members.h"
+#include "phases/etcd/defragment.h"
 
 namespace kcluster {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/etcd/snapshot.h"
 #include "cli/local_runner.h"
 #include "cli/output.h"
-#include "phases/etcd/drill_backup.h"
+#include "phases/backup/drill_backup.h"
 #include "report/columns.h"
 
 namespace kcluster {

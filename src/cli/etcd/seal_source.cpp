@@ -13,7 +13,7 @@
 #include "cli/machines/driver.h"
 #include "host/fault.h"
 #include "host/fd.h"
-#include "machines/commands/remote_backup.h"
+#include "phases/backup/remote_backup.h"
 
 namespace kcluster {
 namespace {

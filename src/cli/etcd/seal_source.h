@@ -5,7 +5,7 @@
 #include "archive/sealed_file.h"
 #include "cli/cli11.h"
 #include "host/files.h"
-#include "phases/etcd/backup_file.h"
+#include "phases/backup/backup_file.h"
 
 namespace kcluster {
 

@@ -12,7 +12,7 @@
 #include "cli/help/value_names.h"
 #include "cli/local_runner.h"
 #include "cli/session.h"
-#include "phases/reach.h"
+#include "node/reach.h"
 
 namespace kcluster {
 namespace {

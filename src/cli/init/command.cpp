@@ -6,9 +6,9 @@
 #include "cli/output.h"
 #include "cli/tables.h"
 #include "cli/terminal.h"
+#include "node/endpoint/api_balancer.h"
 #include "phases/init/table.h"
 #include "phases/init/workflow.h"
-#include "phases/network/api_balancer.h"
 #include "phases/network/virtual_ip_commands.h"
 
 namespace kcluster {

@@ -8,7 +8,7 @@
 #include "cli/init/command.h"
 #include "cli/terminal.h"
 #include "manifest/addons.h"
-#include "phases/reach.h"
+#include "node/reach.h"
 
 namespace kcluster {
 namespace {

@@ -5,17 +5,17 @@
 #include <CLI/App.hpp>
 #include <algorithm>
 
+#include "agent/hook.h"
+#include "agent/serve.h"
 #include "base/warnings.h"
 #include "cli/command_host.h"
 #include "cli/confirm.h"
 #include "cli/etcd/seal_source.h"
 #include "cli/local_runner.h"
 #include "host/fd.h"
-#include "machines/agent/hook.h"
-#include "machines/agent/serve.h"
-#include "machines/inputs.h"
-#include "phases/api_shutdown.h"
-#include "phases/read_configuration.h"
+#include "node/api_shutdown.h"
+#include "node/read_configuration.h"
+#include "phases/setup/inputs.h"
 
 namespace kcluster {
 namespace {

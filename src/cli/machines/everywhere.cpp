@@ -13,9 +13,9 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "cli/watch.h"
-#include "machines/commands/overview.h"
-#include "machines/commands/remote_backup.h"
-#include "phases/reach.h"
+#include "node/reach.h"
+#include "phases/backup/remote_backup.h"
+#include "phases/overview/fleet.h"
 
 namespace kcluster {
 namespace {

@@ -16,15 +16,15 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "config/machines.h"
-#include "machines/commands/apply/workflow.h"
-#include "machines/commands/reboot.h"
-#include "machines/commands/remote_backup.h"
-#include "machines/commands/restore/rehearsal.h"
-#include "machines/commands/restore/restore.h"
 #include "machines/executor/members.h"
 #include "machines/executor/user_kubeconfig.h"
-#include "machines/features/etcd/fleet.h"
 #include "machines/transport/remote.h"
+#include "phases/apply/workflow.h"
+#include "phases/backup/remote_backup.h"
+#include "phases/etcd/fleet.h"
+#include "phases/reboot/fleet.h"
+#include "phases/recovery/rehearsal.h"
+#include "phases/recovery/restore.h"
 #include "plan/machines/differences.h"
 #include "workflow/confirm.h"
 
@@ -137,7 +137,7 @@ void defragment_from_file(const Globals& globals, const MachinesOptions& options
   Ending ending;
   driver.locked([&] {
     auto members = driver.executor.members();
-    ending = defragment_members(globals.output, driver.executor, members);
+    ending = defragment_through_leader(globals.output, driver.executor, members);
   });
   print_text(ending.out);
   driver.fleet.require_no_failure();

@@ -1,8 +1,8 @@
 #include <CLI/App.hpp>
 
 #include "cli/bundle.h"
-#include "phases/reach.h"
 #include "cli/upgrade/command.h"
+#include "node/reach.h"
 
 namespace kcluster {
 namespace {

@@ -6,8 +6,8 @@
 #include "cli/output.h"
 #include "cli/tables.h"
 #include "cli/upgrade/command.h"
-#include "machines/commands/rollback.h"
 #include "phases/upgrade/drained.h"
+#include "phases/upgrade/fleet_rollback.h"
 #include "phases/upgrade/workflow.h"
 
 namespace kcluster {

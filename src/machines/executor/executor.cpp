@@ -8,7 +8,7 @@
 #include "machines/executor/queues.h"
 #include "machines/executor/user_kubeconfig.h"
 #include "machines/plan/maintenance.h"
-#include "phases/drain.h"
+#include "node/drain.h"
 #include "report/columns.h"
 #include "report/impact.h"
 

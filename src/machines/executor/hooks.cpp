@@ -3,8 +3,8 @@
 #include "base/attempt.h"
 #include "machines/executor/action_run.h"
 #include "machines/plan/maintenance.h"
-#include "phases/reach.h"
-#include "phases/user/program.h"
+#include "node/reach.h"
+#include "node/user_phases/program.h"
 
 namespace kcluster {
 namespace {

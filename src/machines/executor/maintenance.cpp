@@ -14,7 +14,7 @@
 #include "kubernetes/maintenance.h"
 #include "kubernetes/readiness.h"
 #include "machines/plan/maintenance.h"
-#include "phases/drain.h"
+#include "node/drain.h"
 #include "plan/drain.h"
 #include "workflow/cluster_lock.h"
 #include "workloads/endpoints.h"

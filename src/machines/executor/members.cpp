@@ -6,10 +6,10 @@
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
-#include "phases/join/invite.h"
-#include "phases/reach.h"
-#include "phases/reconfigure/cluster.h"
+#include "node/cluster_objects.h"
+#include "node/reach.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/node_commands.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
 

@@ -10,7 +10,7 @@
 #include "machines/executor/hooks.h"
 #include "machines/executor/queues.h"
 #include "machines/plan/maintenance.h"
-#include "phases/drain.h"
+#include "node/drain.h"
 
 namespace kcluster {
 namespace {

@@ -15,7 +15,7 @@
 #include "kube/merge_kubeconfig.h"
 #include "kubernetes/paths.h"
 #include "machines/executor/user_access.h"
-#include "phases/reach.h"
+#include "node/reach.h"
 #include "plan/machines/recovery.h"
 
 namespace kcluster {

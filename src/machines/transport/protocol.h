@@ -3,13 +3,10 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "diagnosis/check_evidence.h"
 #include "host/clock.h"
 #include "host/system.h"
 #include "kubernetes/paths.h"
-#include "phases/restore/survivor.h"
-#include "phases/user/program.h"
-#include "plan/cluster.h"
+#include "node/user_phases/program.h"
 #include "plan/machines/survey.h"
 
 /// `kcluster apply` keeps one ssh connection to each machine, with `kcluster agent` at its other
@@ -66,17 +63,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    needs_reboot, changing_cas, init_has_graceful_shutdown,
                                    upgrade_target, haproxy, balanced_servers)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KnownMembers, all, responding, has_quorum)
+
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PhaseFacts, command, node, role, address, version,
                                    previous_version, moment)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TcpTarget, name, address, port)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Ending, exit, out, err, error, remedy)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SharedFile, key, path)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,
-                                   addresses, urls)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropRule, text, forward, packets)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeNetwork, forwards_ipv4, forwards_ipv6, bypasses_iptables,
-                                   ufw, drop_rules, unrouted, interface, mtu)
 
 }  // namespace kcluster

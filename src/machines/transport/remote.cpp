@@ -158,34 +158,8 @@ void Remote::write_files(const FileSet& set) {
   call("write-files", {{"set", file_set_document(set)}});
 }
 
-Json Remote::export_cas(const std::vector<SharedFile>& files, const Secret& key) {
-  return call("export-cas", {{"files", files}, {"key", key.reveal()}});
-}
-
-void Remote::import_cas(const std::vector<SharedFile>& files, const Secret& key,
-                        const Json& sealed) {
-  call("import-cas", {{"files", files}, {"key", key.reveal()}, {"sealed", sealed}});
-}
-
 std::vector<TcpTarget> Remote::blocked(const std::vector<TcpTarget>& targets) {
   return call("probe", {{"targets", targets}});
-}
-
-bool Remote::listen_for_tunnel(const std::string& own, unsigned port) {
-  return call("udp-listen", {{"own", own}, {"port", port}});
-}
-
-void Remote::send_udp(const std::string& own, const std::vector<std::string>& targets,
-                      unsigned port) {
-  call("udp-send", {{"own", own}, {"targets", targets}, {"port", port}});
-}
-
-std::set<std::string> Remote::udp_senders() { return call("udp-senders", Json::object()); }
-
-void Remote::stop_listening() { call("udp-close", Json::object()); }
-
-void Remote::check_virtual_ip(const std::string& address, const std::string& own, bool is_new) {
-  call("virtual-ip", {{"address", address}, {"own", own}, {"new", is_new}});
 }
 
 Json Remote::fetch(const Fetch& request) {
@@ -202,37 +176,9 @@ Remote::Words Remote::responding(const Words& urls, const std::string& ca) {
   return call("responding", {{"urls", urls}, {"ca", ca}});
 }
 
-KnownMembers Remote::etcd_members() { return call("etcd-members"); }
-
-LiveData Remote::etcd_data() {
-  const auto data = call("etcd-data");
-  if (data.is_null()) return {};
-  return {data.at("revision").get<std::int64_t>(),
-          data.at("objects").get<std::map<std::string, std::uint64_t>>()};
-}
-
-std::int64_t Remote::etcd_revision() { return call("etcd-revision"); }
-
-std::pair<std::string, std::int64_t> Remote::copy_etcd() {
-  const auto copy = call("etcd-copy");
-  return {copy.at("path").get<std::string>(), copy.at("revision").get<std::int64_t>()};
-}
-
 void Remote::prepare_reboot() { call("prepare-reboot"); }
 
 void Remote::check_quorum() { call("check-quorum"); }
-std::map<std::string, std::uint64_t> Remote::restored_objects() { return call("restored-objects"); }
-void Remote::recreate_misaddressed_pods() { call("pod-addresses"); }
-
-void Remote::begin_check(const std::string& run) { call("check-begin", {{"run", run}}); }
-NodeProbes Remote::probe_from_pod(const NodeProbes& task) {
-  return call("check-probe", {{"task", task}});
-}
-NodeNetwork Remote::describe_network(const std::string& address, const Words& destinations) {
-  return call("check-network", {{"address", address}, {"destinations", destinations}});
-}
-void Remote::end_check() { call("check-end"); }
-
 void Remote::upload(const FileBytes& file, const std::string& path) {
   const auto write = [&](std::string_view piece) {
     std::string bytes(piece);

@@ -1,10 +1,8 @@
 #pragma once
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -12,7 +10,6 @@
 #include "http/http.h"
 #include "machines/transport/connection.h"
 #include "machines/transport/protocol.h"
-#include "phases/restore/lost_writes.h"
 #include "plan/machines/file_sets.h"
 #include "workflow/history.h"
 
@@ -84,43 +81,22 @@ class Remote {
   /// nullopt: the machine has the files already.
   std::optional<FileSetPreview> preview_files(const FileSet& set, bool even_if_current);
   void write_files(const FileSet& set);
-  Json export_cas(const std::vector<SharedFile>& files, const Secret& key);
-  void import_cas(const std::vector<SharedFile>& files, const Secret& key, const Json& sealed);
 
   /// Those that do not answer from there.
   std::vector<TcpTarget> blocked(const std::vector<TcpTarget>& targets);
-  /// False if its tunnel has that UDP port already. Throws if something else has.
-  bool listen_for_tunnel(const std::string& own, unsigned port);
-  void send_udp(const std::string& own, const std::vector<std::string>& targets, unsigned port);
-  /// Whom it has heard since it began to listen.
-  std::set<std::string> udp_senders();
-  void stop_listening();
-  /// Throws unless it can hold the address and, if that is new, nobody else does.
-  void check_virtual_ip(const std::string& address, const std::string& own, bool is_new);
   /// "status", "body" and "challenge"; or "failure" and "unreachable".
   Json fetch(const Fetch& request);
   /// Those of the API servers that respond with a certificate of that CA.
   Words responding(const Words& urls, const std::string& ca);
 
-  KnownMembers etcd_members();
-  LiveData etcd_data();
-  std::int64_t etcd_revision();
-  /// The path of a copy of its member's database, and the revision of that.
-  std::pair<std::string, std::int64_t> copy_etcd();
   /// Throws if etcd would lose its quorum without this machine.
   void check_quorum();
   /// The same; then it hands over etcd's leadership and the virtual IP. An API server with a
   /// shutdown delay stops before that address moves.
   void prepare_reboot();
-  /// How many of each kind the backup of its last restore had.
-  std::map<std::string, std::uint64_t> restored_objects();
-  void recreate_misaddressed_pods();
 
-  /// The agent removes that run's objects if the connection ends before end_check().
-  void begin_check(const std::string& run);
-  NodeProbes probe_from_pod(const NodeProbes& task);
-  NodeNetwork describe_network(const std::string& address, const Words& destinations);
-  void end_check();
+  /// Any operation of the agent, for the features' own calls.
+  Json call(const std::string& operation, Json request = Json::object());
 
   /// The machine's own API server, as its administrator.
   std::shared_ptr<Http> api(Millis timeout = Endpoint().timeout);
@@ -131,7 +107,6 @@ class Remote {
  private:
   class Api;
 
-  Json call(const std::string& operation, Json request = Json::object());
   /// Sends `bytes` after the request, and replaces them by those that follow the result.
   Json exchange(const std::string& operation, Json request, std::string& bytes);
 

@@ -11,16 +11,11 @@
 #include "plan/endpoint.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
-#include "plan/machines/upgrade.h"
 #include "plan/pods/args.h"
 #include "plan/pods/static_pod.h"
 
 namespace kcluster {
 namespace {
-
-Finding fault(const std::string& subject, const std::string& what, const std::string& remedy) {
-  return {Finding::Weight::error, subject, "", what, remedy};
-}
 
 std::optional<Finding> half_rotated_cluster(const Survey& survey) {
   for (const auto& leader : survey.machines) {
@@ -28,7 +23,7 @@ std::optional<Finding> half_rotated_cluster(const Survey& survey) {
     for (const auto& machine : survey.machines)
       if (machine.facts && share_a_pin(machine.facts->cas, leader.facts->changing_cas) &&
           !share_a_pin(machine.facts->cas, leader.facts->cas))
-        return fault(
+        return machine_fault(
             machine.spec.name, "it still has the CA that an unfinished rotation replaces",
             "finish that first: kcluster certs rotate-ca all --compromised -f " + survey.file_name);
   }
@@ -40,20 +35,21 @@ std::optional<Finding> identity_fault(const SeenMachine& machine,
   const auto& spec = machine.spec;
   const auto& facts = *machine.facts;
   if (std::ranges::count(facts.addresses, spec.address) == 0)
-    return fault(spec.name, spec.address + " is not an address of this machine",
-                 "use one of " + join(facts.addresses, ", ") +
-                     "; an address only for ssh goes into ssh.host");
+    return machine_fault(spec.name, spec.address + " is not an address of this machine",
+                         "use one of " + join(facts.addresses, ", ") +
+                             "; an address only for ssh goes into ssh.host");
   if (facts.node.empty()) return std::nullopt;
   if (!share_a_pin(facts.cas, cas))
-    return fault(spec.name,
-                 fmt::format("it is node {} of another cluster, at {}", facts.node, facts.server),
-                 "check its address, or run `kcluster reset` there");
+    return machine_fault(
+        spec.name, fmt::format("it is node {} of another cluster, at {}", facts.node, facts.server),
+        "check its address, or run `kcluster reset` there");
   if (facts.node != spec.name)
-    return fault(spec.name, "it is registered as " + facts.node,
-                 "use that name: nodes cannot be renamed");
+    return machine_fault(spec.name, "it is registered as " + facts.node,
+                         "use that name: nodes cannot be renamed");
   if (machine.is_member() && spec.control_plane == facts.control_plane.empty())
-    return fault(spec.name, "it has the other role",
-                 "remove it from the file, apply with --prune, then add it with its new role");
+    return machine_fault(
+        spec.name, "it has the other role",
+        "remove it from the file, apply with --prune, then add it with its new role");
   return std::nullopt;
 }
 
@@ -73,12 +69,13 @@ std::optional<Finding> reinstalled_control_plane(const Survey& survey,
   if (!survey.machine(survey.leader).facts->cas.empty()) return std::nullopt;
   for (const auto& worker : survey.machines)
     if (worker.is_member() && names_own_server(worker, survey, endpoint))
-      return fault(survey.leader,
-                   fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
-                               worker.spec.name, worker.facts->server),
-                   "restore a backup: `kcluster etcd restore -f " + survey.file_name +
-                       " BACKUP`; without one, run "
-                       "`kcluster reset` on each worker to start a new cluster");
+      return machine_fault(
+          survey.leader,
+          fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
+                      worker.spec.name, worker.facts->server),
+          "restore a backup: `kcluster etcd restore -f " + survey.file_name +
+              " BACKUP`; without one, run "
+              "`kcluster reset` on each worker to start a new cluster");
   return std::nullopt;
 }
 
@@ -90,69 +87,12 @@ std::optional<Finding> copy_beside_original(const Survey& survey) {
   if (copy == survey.machines.end()) return std::nullopt;
   for (const auto& other : survey.machines)
     if (other.is_member() && other.facts->server != copy->facts->server)
-      return fault(copy->spec.name,
-                   fmt::format("it runs a rehearsal, but {} belongs to the cluster at {}",
-                               other.spec.name, other.facts->server),
-                   "keep them in separate files, or remove the copy: `kcluster reset` on " +
-                       copy->spec.name);
+      return machine_fault(copy->spec.name,
+                           fmt::format("it runs a rehearsal, but {} belongs to the cluster at {}",
+                                       other.spec.name, other.facts->server),
+                           "keep them in separate files, or remove the copy: `kcluster reset` on " +
+                               copy->spec.name);
   return std::nullopt;
-}
-
-bool is_on_segment_of(const SeenMachine& machine, const std::string& address) {
-  const auto ip = parse_ip(address);
-  return std::ranges::any_of(machine.facts->networks, [&](const std::string& text) {
-    const auto network = parse_cidr(text);
-    // With a single address on its interface, as in some clouds, only its routes could tell.
-    return !network || !ip || network->contains(*ip) ||
-           (network->host_bits() == 0 && network->network == parse_ip(machine.spec.address));
-  });
-}
-
-void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
-                   std::vector<Finding>& faults) {
-  const auto& name = machine.spec.name;
-  if (machine.is_member() && !survey.nodes.contains(name))
-    return faults.push_back(fault(name, "its node was removed from the cluster",
-                                  "run `kcluster reset` there, and it joins again"));
-  if (const auto& first = machine.facts->cni_file;
-      !machine.is_member() && !first.empty() && first < cni_file_of(survey.network) &&
-      first.find("multus") == std::string::npos && !file.ignores("PreviousPodNetwork"))
-    faults.push_back(fault(
-        name,
-        "its runtime would use /etc/cni/net.d/" + first + " instead of this cluster's network",
-        "run `kcluster reset --clean-network` there, or move that file away"));
-  if (const auto& leader = survey.machine(survey.leader).spec;
-      file.has_bridge() && file.pod_network.vxlan_port == 0 && !machine.is_member() &&
-      !machine.facts->networks.empty() && !is_on_segment_of(machine, leader.address) &&
-      !file.ignores("BridgeSegment"))
-    faults.push_back(
-        fault(name,
-              fmt::format("the bridge network needs all nodes on one network segment, "
-                          "but it is not on that of {} ({})",
-                          leader.name, leader.address),
-              "move it there, or set `podNetwork: vxlan`, which works across routers"));
-  if (file.install_packages) return;
-  auto missing = missing_packages(file, machine);
-  std::ranges::replace(missing, std::string("kubelet"), "kubelet " + file.version());
-  if (!missing.empty())
-    faults.push_back(
-        fault(name, "it lacks " + join(missing, ", "), "install that, or set `install: packages`"));
-}
-
-void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<Finding>& faults) {
-  const auto wanted = *Version::parse(file.version()),
-             running = Version::parse(survey.version).value_or(wanted);
-  if (wanted < running)
-    faults.push_back(fault(
-        "kubernetesVersion", "the cluster already runs " + survey.version,
-        "set that version; to undo an upgrade, on each control plane: kcluster upgrade rollback"));
-  if (!survey.endpoint.empty() && !file.endpoint().empty() &&
-      (survey.endpoint != file.endpoint() ||
-       (survey.virtual_ip != file.virtual_ip && !file.has_api_balancer())))
-    faults.push_back(fault(
-        "endpoint",
-        "the cluster's is " + survey.endpoint + (survey.virtual_ip.empty() ? "" : ", a virtual IP"),
-        "write that into the file, or change it on every node: kcluster reconfigure endpoint"));
 }
 
 }  // namespace
@@ -344,40 +284,9 @@ std::vector<Finding> reset_faults(const Survey& survey, const std::string& endpo
   return faults;
 }
 
-std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
-                                  const ApplyChoices& choices) {
-  std::vector<Finding> faults;
-  if (survey.exists) check_cluster(file, survey, faults);
-  if (!faults.empty()) return faults;
-  faults = FleetUpgrade(file, survey).faults();
-  for (const auto& machine : survey.machines) {
-    const auto& name = machine.spec.name;
-    if (machine.facts) check_machine(file, survey, machine, faults);
-    if (has_predecessor(survey, machine) && std::ranges::count(choices.replace, name) == 0)
-      faults.push_back(fault(
-          name, "the cluster has a node of this name, but this machine is in no cluster",
-          "if it was reinstalled or replaced: " + file.command("apply") + " --replace " + name));
-  }
-  std::ranges::move(abandoned_member_faults(file, survey, choices), std::back_inserter(faults));
-  const auto joins = [](const SeenMachine& each) {
-    return each.spec.control_plane && !each.is_member();
-  };
-  if (!file.config.cluster.external_etcd && std::ranges::any_of(survey.machines, joins))
-    for (const auto& name : lost_control_planes(file, survey))
-      if (!may_remove(choices, name))
-        faults.push_back(fault(name, "no control plane can join while this one is down",
-                               "if it is gone for good, add --prune, which removes it first: " +
-                                   file.command("apply") + " --prune"));
-  for (const auto& name : unlisted_nodes(file, survey)) {
-    if (may_remove(choices, name) && !survey.endpoint.empty() &&
-        last_known_address(survey, name) == endpoint_host(survey.endpoint))
-      faults.push_back(fault(name, "its address is the cluster's endpoint",
-                             "keep it, or first run on every node: kcluster reconfigure endpoint"));
-    if (survey.version != file.version())
-      faults.push_back(fault(name, "it is not in the file, so the upgrade would leave it behind",
-                             "add it, or remove it with --prune before you raise the version"));
-  }
-  return faults;
+Finding machine_fault(const std::string& subject, const std::string& what,
+                      const std::string& remedy) {
+  return {Finding::Weight::error, subject, "", what, remedy};
 }
 
 }  // namespace kcluster

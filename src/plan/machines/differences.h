@@ -51,9 +51,6 @@ std::vector<Finding> identity_faults(const Survey& survey, const std::string& en
 /// The same for `reset`. A worker that was off during an earlier one has outlived the CAs that
 /// would identify it; then it must name the file's API server. No worker vouches for another.
 std::vector<Finding> reset_faults(const Survey& survey, const std::string& endpoint);
-/// What else the file asks for that cannot be done.
-std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
-                                  const ApplyChoices& choices);
 
 /// Whether two lists of CA pins have one in common.
 bool share_a_pin(const std::vector<std::string>& some, const std::vector<std::string>& others);
@@ -62,5 +59,8 @@ bool share_a_pin(const std::vector<std::string>& some, const std::vector<std::st
 std::string api_server_of(const MachinesFile& file, const MachineSpec& machine);
 /// The same of the control planes that are in the cluster, as they are now.
 std::vector<std::string> running_api_servers(const MachinesFile& file, const Survey& survey);
+
+Finding machine_fault(const std::string& subject, const std::string& what,
+                      const std::string& remedy);
 
 }  // namespace kcluster

@@ -30,6 +30,10 @@ struct ClusterRecovery;
 inline constexpr const char* kSentBackup = "/var/lib/kcluster/etcd-restore/backup";
 inline constexpr const char* kSentRestoreFile = "/var/lib/kcluster/etcd-restore/plan.json";
 
+/// The description of the tokens that a command with -f has created for itself. It deletes them at
+/// its end, also those of an earlier run that was killed.
+inline constexpr const char* kFleetTokenDescription = "for a kcluster command with -f";
+
 namespace node_command {
 
 using Words = std::vector<std::string>;

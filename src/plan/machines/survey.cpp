@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/text.h"
+
 namespace kcluster {
 
 const SeenMachine& Survey::machine(const std::string& name) const {
@@ -26,6 +28,22 @@ std::vector<std::string> Survey::workers() const {
   for (const auto& each : machines)
     if (!each.spec.control_plane && each.facts) names.push_back(each.spec.name);
   return names;
+}
+
+std::string files_summary(const FileSetPreview& preview) {
+  constexpr std::size_t kNamed = 3;
+  auto paths = preview.paths;
+  std::erase_if(paths, [&](const auto& path) {
+    return std::ranges::count(preview.removed, path) > 0 || preview.notes.contains(path);
+  });
+  std::vector<std::string> parts;
+  if (!paths.empty())
+    parts.push_back("update " + (paths.size() > kNamed ? std::to_string(paths.size()) + " files"
+                                                       : join(paths, ", ")));
+  for (const auto& [path, note] : preview.notes)
+    parts.push_back("update " + path + " (" + note + ")");
+  if (!preview.removed.empty()) parts.push_back("remove " + join(preview.removed, ", "));
+  return parts.empty() ? "update its files" : join(parts, "; ");
 }
 
 }  // namespace kcluster

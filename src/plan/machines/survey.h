@@ -135,4 +135,7 @@ struct Survey {
   std::vector<std::string> workers() const;         ///< those that were reached
 };
 
+/// What it does to the machine's `files`, for a plan.
+std::string files_summary(const FileSetPreview& preview);
+
 }  // namespace kcluster

@@ -8,7 +8,7 @@
 #include "kubernetes/versions.h"
 #include "plan/images.h"
 #include "plan/pods/args.h"
-#include "plan/upgrade/versions.h"
+#include "plan/versions/versions.h"
 
 namespace kcluster {
 namespace {

@@ -12,7 +12,7 @@
 #include "kube/kubelet_access.h"
 #include "kube/pod_command.h"
 #include "kubernetes/paths.h"
-#include "phases/metrics.h"
+#include "phases/overview/metrics.h"
 #include "pki/digest.h"
 #include "plan/pods/mounts.h"
 #include "tests/fleet/simulator/site.h"

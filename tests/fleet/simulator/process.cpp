@@ -3,7 +3,7 @@
 #include <cstdio>
 
 #include "cli/app.h"
-#include "phases/journals.h"
+#include "phases/catalog/catalog.h"
 #include "tests/fleet/simulator/network.h"
 #include "tests/fleet/simulator/site.h"
 
@@ -79,7 +79,7 @@ Platform Process::platform() {
            [this](const Endpoint& peer) { return dial(computer_, peer.url); },
            [this](const std::string&) { return computer_.runtime; }, variable, note,
            [this](const EtcdAccess& access) { return open_etcd(computer_, access); }},
-          node_journals()};
+          feature_catalog()};
 }
 
 std::unique_ptr<Connection> Process::connect(const SshTarget&, const std::function<void()>&) {

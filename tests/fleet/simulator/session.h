@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "machines/agent/agent.h"
+#include "agent/agent.h"
 #include "tests/fleet/simulator/process.h"
 
 namespace kcluster::simulated {

@@ -1,9 +1,9 @@
-#include "plan/upgrade/corefile.h"
+#include "plan/versions/corefile.h"
 
 #include <catch2/catch.hpp>
 
 #include "base/error.h"
-#include "plan/upgrade/corefile_migration.h"
+#include "plan/versions/corefile_migration.h"
 
 namespace kcluster {
 namespace {

@@ -1,4 +1,4 @@
-#include "plan/upgrade/removals.h"
+#include "plan/versions/removals.h"
 
 #include <catch2/catch.hpp>
 

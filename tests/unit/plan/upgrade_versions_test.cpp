@@ -1,4 +1,4 @@
-#include "plan/upgrade/versions.h"
+#include "plan/versions/versions.h"
 
 #include <catch2/catch.hpp>
 

@@ -82,7 +82,7 @@ struct RunnerNode {
              [server](const Endpoint&) { return server; },
              {},
              [this](const std::string& name) { return environment[name]; }},
-            journals,
+            {journals},
             [this] { return stop.get_token(); },
             [this] { stop = {}; }};
   }

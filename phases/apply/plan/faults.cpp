@@ -1,0 +1,114 @@
+#include "phases/apply/plan/faults.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "base/text.h"
+#include "phases/upgrade/plan/fleet_path.h"
+#include "plan/endpoint.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/together.h"
+#include "plan/pods/static_pod.h"
+
+namespace kcluster {
+namespace {
+
+bool is_on_segment_of(const SeenMachine& machine, const std::string& address) {
+  const auto ip = parse_ip(address);
+  return std::ranges::any_of(machine.facts->networks, [&](const std::string& text) {
+    const auto network = parse_cidr(text);
+    // With a single address on its interface, as in some clouds, only its routes could tell.
+    return !network || !ip || network->contains(*ip) ||
+           (network->host_bits() == 0 && network->network == parse_ip(machine.spec.address));
+  });
+}
+
+void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
+                   std::vector<Finding>& faults) {
+  const auto& name = machine.spec.name;
+  if (machine.is_member() && !survey.nodes.contains(name))
+    return faults.push_back(machine_fault(name, "its node was removed from the cluster",
+                                          "run `kcluster reset` there, and it joins again"));
+  if (const auto& first = machine.facts->cni_file;
+      !machine.is_member() && !first.empty() && first < cni_file_of(survey.network) &&
+      first.find("multus") == std::string::npos && !file.ignores("PreviousPodNetwork"))
+    faults.push_back(machine_fault(
+        name,
+        "its runtime would use /etc/cni/net.d/" + first + " instead of this cluster's network",
+        "run `kcluster reset --clean-network` there, or move that file away"));
+  if (const auto& leader = survey.machine(survey.leader).spec;
+      file.has_bridge() && file.pod_network.vxlan_port == 0 && !machine.is_member() &&
+      !machine.facts->networks.empty() && !is_on_segment_of(machine, leader.address) &&
+      !file.ignores("BridgeSegment"))
+    faults.push_back(
+        machine_fault(name,
+                      fmt::format("the bridge network needs all nodes on one network segment, "
+                                  "but it is not on that of {} ({})",
+                                  leader.name, leader.address),
+                      "move it there, or set `podNetwork: vxlan`, which works across routers"));
+  if (file.install_packages) return;
+  auto missing = missing_packages(file, machine);
+  std::ranges::replace(missing, std::string("kubelet"), "kubelet " + file.version());
+  if (!missing.empty())
+    faults.push_back(machine_fault(name, "it lacks " + join(missing, ", "),
+                                   "install that, or set `install: packages`"));
+}
+
+void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<Finding>& faults) {
+  const auto wanted = *Version::parse(file.version()),
+             running = Version::parse(survey.version).value_or(wanted);
+  if (wanted < running)
+    faults.push_back(machine_fault(
+        "kubernetesVersion", "the cluster already runs " + survey.version,
+        "set that version; to undo an upgrade, on each control plane: kcluster upgrade rollback"));
+  if (!survey.endpoint.empty() && !file.endpoint().empty() &&
+      (survey.endpoint != file.endpoint() ||
+       (survey.virtual_ip != file.virtual_ip && !file.has_api_balancer())))
+    faults.push_back(machine_fault(
+        "endpoint",
+        "the cluster's is " + survey.endpoint + (survey.virtual_ip.empty() ? "" : ", a virtual IP"),
+        "write that into the file, or change it on every node: kcluster reconfigure endpoint"));
+}
+
+}  // namespace
+
+std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
+                                  const ApplyChoices& choices) {
+  std::vector<Finding> faults;
+  if (survey.exists) check_cluster(file, survey, faults);
+  if (!faults.empty()) return faults;
+  faults = FleetUpgrade(file, survey).faults();
+  for (const auto& machine : survey.machines) {
+    const auto& name = machine.spec.name;
+    if (machine.facts) check_machine(file, survey, machine, faults);
+    if (has_predecessor(survey, machine) && std::ranges::count(choices.replace, name) == 0)
+      faults.push_back(machine_fault(
+          name, "the cluster has a node of this name, but this machine is in no cluster",
+          "if it was reinstalled or replaced: " + file.command("apply") + " --replace " + name));
+  }
+  std::ranges::move(abandoned_member_faults(file, survey, choices), std::back_inserter(faults));
+  const auto joins = [](const SeenMachine& each) {
+    return each.spec.control_plane && !each.is_member();
+  };
+  if (!file.config.cluster.external_etcd && std::ranges::any_of(survey.machines, joins))
+    for (const auto& name : lost_control_planes(file, survey))
+      if (!may_remove(choices, name))
+        faults.push_back(
+            machine_fault(name, "no control plane can join while this one is down",
+                          "if it is gone for good, add --prune, which removes it first: " +
+                              file.command("apply") + " --prune"));
+  for (const auto& name : unlisted_nodes(file, survey)) {
+    if (may_remove(choices, name) && !survey.endpoint.empty() &&
+        last_known_address(survey, name) == endpoint_host(survey.endpoint))
+      faults.push_back(
+          machine_fault(name, "its address is the cluster's endpoint",
+                        "keep it, or first run on every node: kcluster reconfigure endpoint"));
+    if (survey.version != file.version())
+      faults.push_back(
+          machine_fault(name, "it is not in the file, so the upgrade would leave it behind",
+                        "add it, or remove it with --prune before you raise the version"));
+  }
+  return faults;
+}
+
+}  // namespace kcluster

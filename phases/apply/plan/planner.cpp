@@ -1,0 +1,109 @@
+#include "phases/apply/plan/planner.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "machines/plan/maintenance.h"
+#include "phases/addons/plan/fleet.h"
+#include "phases/backup/plan/fleet.h"
+#include "phases/init/plan/fleet.h"
+#include "phases/join/plan/fleet.h"
+#include "phases/network/plan/fleet.h"
+#include "phases/reconfigure/plan/fleet.h"
+#include "phases/reset/plan/fleet.h"
+#include "phases/restore/plan/fleet.h"
+#include "phases/setup/plan/fleet.h"
+#include "phases/upgrade/plan/fleet.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/few_names.h"
+#include "plan/machines/old_nodes.h"
+
+namespace kcluster {
+namespace {
+
+FleetLane one_lane(std::initializer_list<FleetLane> parts) {
+  FleetLane lane;
+  for (const auto& part : parts) lane.insert(lane.end(), part.begin(), part.end());
+  return lane;
+}
+
+FleetLane preparation_of(const SeenMachine& machine, const MachinesFile& file,
+                         const FleetUpgrade& upgrade) {
+  return one_lane({plan_setup(file, machine), plan_downloads(machine, file, upgrade)});
+}
+
+FleetLane plan_marks(const SeenMachine& machine, const Survey& survey) {
+  const auto& name = machine.spec.name;
+  const auto old = survey.inheritances.find(name);
+  const bool inherits = old != survey.inheritances.end();
+  auto node = machine.is_member() ? survey.nodes.at(name) : Json::object();
+  if (inherits) node = with_inheritance(node, old->second);
+  const auto marked = marked_node(node, machine.spec, applied_marks_of(machine, survey));
+  if (!inherits && marked == node) return {};
+  std::string summary = "set labels and taints";
+  if (inherits)
+    summary += ", also those of its old node: " + few_names(inherited_marks(old->second));
+  if (const auto removed = removed_marks(node, marked); !removed.empty())
+    summary += "; remove " + join(removed, ", ");
+  return {{name, summary, SetLabelsAndTaints()}};
+}
+
+/// The backup comes last, so that it has all that the run did. No webhook stays suspended just
+/// because a timer or an add-on has failed.
+void add_closing(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
+  FleetLane lane;
+  if (!survey.suspended_webhooks.empty())
+    lane.push_back({.machine = survey.leader,
+                    .summary = "resume the webhooks of " + few_names(survey.suspended_webhooks),
+                    .work = ResumeWebhooks(),
+                    .is_cleanup = true});
+  if (ends_with_backup(file, survey, plan))
+    lane.push_back({survey.leader, "take a backup", TakeTimerBackup()});
+  plan.add({.lanes = {lane}, .after_all = true, .closing = true});
+}
+
+}  // namespace
+
+FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices) {
+  const FleetUpgrade upgrade(file, survey);
+  const auto lost = lost_control_planes(file, survey);
+  auto unlisted = unlisted_nodes(file, survey);
+  std::erase_if(unlisted, [&](const auto& name) { return std::ranges::count(lost, name) > 0; });
+
+  auto plan = plan_with_drains(choices.drain);
+  // An upgrade through several minor versions only begins if nothing is missing for any of them.
+  plan.add_for_each({.essential = upgrade.spans_several_minors()}, survey,
+                    [&](const SeenMachine& each) { return preparation_of(each, file, upgrade); });
+  add_cluster_creation(file, survey, plan);
+  if (survey.has_stale_hold)
+    plan.add({{{{survey.leader, "start the workloads that a rehearsal's backup holds",
+                 ReleaseWorkloads()}}}});
+  add_removals(lost, file, survey, choices, plan);  // etcd takes no new member beside them
+  add_replacements(survey, choices, plan);
+  add_balancer_repairs(file, survey, plan);
+  add_reconfiguration(file, survey, choices.drain.batch, plan);
+  add_tunnel(file, survey, plan);
+  add_upgrade_stages(file, survey, upgrade, choices.drain.batch, plan);
+  add_joins(file, survey, plan);
+  plan.add_for_each({}, survey, [&](const SeenMachine& each) {
+    return one_lane({plan_pod_network_on(each, file, survey), plan_marks(each, survey),
+                     plan_backup_schedule(each, file, survey, plan)});
+  });
+  add_addons(survey, plan);
+  add_removals(unlisted, file, survey, choices, plan);
+  add_balancer_updates(file, survey, plan);
+  add_closing(file, survey, plan);
+  plan.question = "Apply this plan?";
+  return plan;
+}
+
+FleetPlan plan_preparation(const MachinesFile& file, const Survey& survey) {
+  const FleetUpgrade upgrade(file, survey);
+  auto plan = plan_with_drains({});
+  plan.add_for_each({}, survey, [&](const SeenMachine& each) {
+    return each.is_member() ? FleetLane() : preparation_of(each, file, upgrade);
+  });
+  return plan;
+}
+
+}  // namespace kcluster

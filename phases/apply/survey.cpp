@@ -1,0 +1,490 @@
+#include "phases/apply/survey.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/shell.h"
+#include "base/text.h"
+#include "base/yaml.h"
+#include "config/syntax.h"
+#include "host/await.h"
+#include "kube/client.h"
+#include "kube/objects.h"
+#include "kube/suspended_webhooks.h"
+#include "kubernetes/names.h"
+#include "kubernetes/paths.h"
+#include "kubernetes/ports.h"
+#include "machines/records/machine_records.h"
+#include "machines/records/old_nodes.h"
+#include "manifest/template.h"
+#include "manifest/units.h"
+#include "node/cluster_objects.h"
+#include "node/endpoint/api_balancer.h"
+#include "node/endpoint/virtual_ip.h"
+#include "observe/stored_configuration.h"
+#include "phases/addons/plan.h"
+#include "phases/apply/plan/cilium_pool.h"
+#include "phases/apply/plan/faults.h"
+#include "phases/backup/backup_changes.h"
+#include "phases/network/agent_calls.h"
+#include "phases/network/bridge.h"
+#include "phases/network/pod_network.h"
+#include "phases/network/tunnel_check.h"
+#include "phases/reconfigure/send_files.h"
+#include "phases/restore/agent_calls.h"
+#include "phases/restore/loss.h"
+#include "phases/setup/send_file_sets.h"
+#include "phases/upgrade/package_check.h"
+#include "phases/upgrade/plan/fleet_path.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/documents.h"
+#include "plan/machines/file_sets.h"
+#include "plan/machines/old_nodes.h"
+#include "plan/machines/recovery.h"
+#include "plan/machines/together.h"
+#include "plan/pods/args.h"
+#include "plan/pods/shutdown.h"
+#include "status/leftovers.h"
+#include "workloads/kubelet_settings.h"
+#include "workloads/replicas.h"
+
+namespace kcluster {
+namespace {
+
+constexpr Seconds kClockSkew{5};
+
+void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
+  const auto files = send_files_for_reconfigure(file, survey.machine(survey.leader), leader);
+  const auto plan = leader.query(node_command::plan_settings(file, files));
+  const auto note = [&](const Json& node) {
+    node.at("restarts").get_to(survey.reconfigured[node.at("node")]);
+  };
+  survey.settings = plan.at("settings");
+  if ((files.empty() && !list_in(plan, "/change/files").empty()) ||
+      !list_in(plan, "/change/objects").empty())
+    note(plan["change"]);
+  for (const auto& node : list_in(plan, "/behind")) note(node);
+}
+
+bool removes_node(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices) {
+  const auto is_removed = [&](const std::string& name) { return may_remove(choices, name); };
+  return !choices.replace.empty() || std::ranges::any_of(unlisted_nodes(file, survey), is_removed);
+}
+
+/// A removal needs the list, so that the plan can name the member that goes with the node.
+void read_etcd_members(const MachinesFile& file, const ApplyChoices& choices, Remote& leader,
+                       Survey& survey) {
+  const bool for_initial = needs_etcd_members(survey);
+  if (!for_initial && (file.config.cluster.external_etcd || !removes_node(file, survey, choices)))
+    return;
+  const auto listed = leader.query(node_command::etcd_members());
+  if (list_in(listed, "/members").empty())
+    throw Error("it cannot list etcd's members", "check etcd: " + file.command("status"));
+  for (const auto& member : list_in(listed, "/members")) {
+    const auto name = string_in(member, "/name");
+    survey.listed_members.push_back({name, member.at("peerURLs")});
+    if (for_initial) survey.etcd_members[name] = !list_in(member, "/clientURLs").empty();
+  }
+}
+
+void find_unresponsive_members(const MachinesFile& file, Remote& leader, Survey& survey) {
+  const auto is_new = [](const SeenMachine& each) {
+    return each.spec.control_plane && !each.is_member();
+  };
+  if (file.config.cluster.external_etcd || std::ranges::none_of(survey.machines, is_new)) return;
+  const auto silent = attempt([&] { return unresponsive_members(agent::etcd_members(leader)); });
+  for (const auto& name : silent.value.value_or(std::vector<std::string>{}))
+    if (!survey.etcd_members.contains(name) ||
+        survey.etcd_members.at(name))  // else it has never run
+      survey.unresponsive_members.insert(name);
+}
+
+/// People cordon a broken node, so `--replace` does not pass that on.
+void find_inheritances(const Client& api, Survey& survey) {
+  survey.inheritances = read_inheritances(api);
+  for (const auto& machine : survey.machines) {
+    const auto old = survey.nodes.find(machine.spec.name);
+    if (old == survey.nodes.end() || !has_predecessor(survey, machine)) continue;
+    auto inheritance = inheritance_of(old->second);
+    inheritance["spec"].erase("unschedulable");
+    if (!inherited_marks(inheritance).empty()) survey.inheritances[old->first] = inheritance;
+  }
+}
+
+/// They left the file while the only record of them was one that the kubelet can write.
+void warn_of_unverified_marks(const Fleet& fleet, const Survey& survey) {
+  for (const auto& machine : survey.machines) {
+    const auto& spec = machine.spec;
+    if (!machine.is_member() || !survey.nodes.contains(spec.name) ||
+        survey.records.contains(spec.name))
+      continue;
+    const auto& node = survey.nodes.at(spec.name);
+    const auto kept = removed_marks(marked_node(node, spec, applied_marks({}, spec.name, node)),
+                                    marked_node(node, spec, annotated_marks(node)));
+    if (!kept.empty())
+      fleet.warn(spec.name, "it keeps its " + join(kept, ", ") +
+                                ": only its kubelet says that an earlier apply set that; to remove "
+                                "it, use `kubectl label` or `kubectl taint`");
+  }
+}
+
+void read_builtin_network(const MachinesFile& file, const Client& api, Survey& survey) {
+  if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
+    throw Error("a running cluster cannot change to or from the bridge network",
+                "set `podNetwork: none` to leave its network as it is");
+  if (!file.has_bridge()) return;
+  survey.vxlan_port = shared_vxlan_port(api);
+  const auto wanted = file.pod_network.vxlan_port;
+  if (wanted == 0 && survey.vxlan_port != 0)
+    throw Error("the cluster's pod network uses VXLAN, and its nodes may depend on that",
+                "set `podNetwork: " + builtin_network_name(survey.vxlan_port) + "`");
+  for (const auto& [name, node] : survey.nodes)
+    if (bridge_node(node).tunnel.port != wanted) survey.without_tunnel.insert(name);
+}
+
+void read_cluster(MachinesFile& file, const ApplyChoices& choices, Remote& leader,
+                  const Ports& here, Survey& survey) {
+  const Client api(leader.api(), {&here.clock, Seconds(30)});
+  const auto stored = stored_configuration(api);
+  survey.version = stored.kubernetes_version.text();
+  auto endpoint = parse_host_port(stored.control_plane_endpoint);
+  if (endpoint && endpoint->port.empty())
+    endpoint->port = std::to_string(file.config.init.local_api.bind_port);
+  survey.endpoint = endpoint ? endpoint->text() : "";
+  survey.virtual_ip = shared_virtual_ip(api);
+  for (const auto& node : cluster_nodes(api))
+    survey.nodes[string_in(node, "/metadata/name")] = node;
+  survey.records = read_json_entries(kMachineRecords, api);
+  read_etcd_members(file, choices, leader, survey);
+  find_unresponsive_members(file, leader, survey);
+  find_inheritances(api, survey);
+  if (!file.holds_workloads) survey.suspended_webhooks = suspended_webhooks(api);
+  survey.has_stale_hold = !file.holds_workloads && last_recovery(survey) &&
+                          api.look(kRehearsalBinding) == Presence::present;
+  read_builtin_network(file, api, survey);
+  complete_from_cluster(stored, file);
+  survey.proxy_skips_balancer =
+      file.has_api_balancer() &&
+      kube_proxy_server(api).value_or(api_balancer::url) != api_balancer::url;
+  if (!file.has_network_manifest()) return;
+  const auto receipt = network_receipt(survey.network);
+  survey.network_due =
+      !file.holds_workloads &&
+      value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") != receipt["data"];
+}
+
+std::vector<Cidr> machine_networks(const MachinesFile& file, const Survey& survey) {
+  std::vector<Cidr> networks;
+  for (const auto& machine : survey.machines)
+    if (machine.spec.control_plane && machine.facts)
+      for (const auto& text : machine.facts->networks)
+        if (const auto network = parse_cidr(text)) networks.push_back(*network);
+  for (const auto& machine : file.machines)  // a worker may be in another network
+    if (const auto ip = parse_ip(machine.address)) networks.push_back({*ip, ip->bits()});
+  return networks;
+}
+
+void fit_network(std::vector<NetworkManifest>& manifests, MachinesFile& file, const Fleet& fleet,
+                 const Survey& survey) {
+  if (!survey.exists) require_complete_network(manifests);
+  const auto fitted = fit_ranges(manifests, file.config.cluster.networking.pod_subnet,
+                                 PodSubnetIs::open, machine_networks(file, survey));
+  if (!fitted.pod_subnet.empty()) file.set_pod_subnet(fitted.pod_subnet);
+  for (const auto& notice : fitted.notices) fleet.notify(survey.leader, notice);
+}
+
+void fit_network_addon(MachinesFile& file, const Fleet& fleet, Survey& survey) {
+  if (!survey.addons) return;
+  for (auto& addon : *survey.addons)
+    if (addon.spec.pod_network && !addon.manifests.empty())
+      fit_network(addon.manifests, file, fleet, survey);
+}
+
+/// By the scripts' own test, so that none of them refuses after other machines have changed.
+std::string unsupported_system(Remote& remote) {
+  const auto outcome = remote.run_program({"bash", "-c", ". ./input && require_system"},
+                                          find_template("setup-common.sh").text);
+  return attempt([&] { require_success(outcome); }).why;
+}
+
+/// The findings that setup-container.sh fixes.
+constexpr const char* kFixedBySetup[] = {"CRI", "CgroupDriver", "ContainerRuntimeVersion",
+                                         "FileContent--proc-sys-net-ipv4-ip_forward",
+                                         "FileContent--proc-sys-net-ipv6-conf-default-forwarding"};
+
+/// The file as it would be if the machine's runtime were set up already.
+MachinesFile with_runtime_set_up(MachinesFile file, const SeenMachine& machine) {
+  const auto runtime = runtime_to_set_up(file, machine);
+  if (std::ranges::count(packages_to_set_up(file, machine), runtime) == 0) return file;
+  auto& node = file.documents["InitConfiguration"]["nodeRegistration"];
+  if (file.config.init.node.cri_socket.empty()) node["criSocket"] = socket_of_runtime(runtime);
+  if (!file.ignores("all"))
+    for (const auto* check : kFixedBySetup) node["ignorePreflightErrors"].push_back(check);
+  return file;
+}
+
+/// The same once it has the files that it is about to get.
+MachinesFile with_files_written(MachinesFile file, const SeenMachine& machine) {
+  if (!machine.due_file_sets.contains(kFilesSet)) return file;
+  const auto& etcd = file.config.cluster.external_etcd;
+  const auto& patches = file.config.init.patches_directory;
+  auto& init = file.documents["InitConfiguration"];
+  for (const auto& path : machine.due_file_sets.at(kFilesSet).paths) {
+    if (!patches.empty() && path.starts_with(patches) && init.is_object()) init.erase("patches");
+    if (etcd && !file.ignores("all") &&
+        (path == etcd->ca_file || path == etcd->cert_file || path == etcd->key_file))
+      for (const auto* check : {"ExternalEtcdClientCertificates", "ExternalEtcdVersion"})
+        init["nodeRegistration"]["ignorePreflightErrors"].push_back(check);
+  }
+  if (init.is_null()) file.documents.erase("InitConfiguration");
+  return file;
+}
+
+/// Before its packages are installed, only the machine itself can be judged.
+bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
+  return check == "Disk" || check == "Clock" ||
+         (spec.control_plane &&
+          (check == "NumCPU" || check == "Mem" || check == "Port" || check == "NetworkRanges"));
+}
+
+void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote& remote,
+                   const Fleet& fleet) {
+  auto missing = missing_packages(file, machine);
+  std::erase(missing, "keepalived");
+  std::erase(missing, "haproxy");
+  const auto assumed = with_files_written(with_runtime_set_up(file, machine), machine);
+  const auto warn = [&](const std::string& check, const std::string& text) {
+    const auto is_fixed = [&](const char* each) { return check == each; };
+    const bool sets_up = assumed.documents != file.documents;
+    if (!sets_up || std::ranges::none_of(kFixedBySetup, is_fixed))
+      fleet.warn(machine.spec.name, check + ": " + text);
+  };
+  if (missing.empty() && !machine.spec.control_plane)
+    return remote.run(node_command::join_preflight(assumed, machine.spec),
+                      [&](const Event& event) { warn(event.subject, event.text); });
+  const auto report = remote.query(node_command::preflight(assumed, machine.spec));
+  std::string faults;
+  for (const auto& check : list_in(report, "/checks"))
+    for (const auto& finding : list_in(check, "/findings")) {
+      if (!missing.empty() && !is_about_hardware(check.at("name"), machine.spec)) continue;
+      const auto name = string_in(finding, "/name"), remedy = string_in(finding, "/remedy");
+      const auto text = string_in(finding, "/what") + (remedy.empty() ? "" : "; " + remedy);
+      if (finding.at("weight") == "error")
+        faults += fmt::format("\n  {}: {}", name, text);
+      else
+        warn(name, text);
+    }
+  if (!faults.empty()) throw Error("preflight failed" + faults, kIgnoreInFile);
+}
+
+/// Between members, the cluster's health says more.
+void check_ports(const MachinesFile& file, const Survey& survey, const SeenMachine& from,
+                 Remote& remote) {
+  std::vector<TcpTarget> targets;
+  for (const auto& to : survey.machines) {
+    if (!to.facts || &to == &from || (to.is_member() && from.is_member())) continue;
+    const auto add = [&](unsigned port) {
+      targets.push_back({to.spec.name, to.spec.address, port});
+    };
+    if (to.spec.control_plane) add(file.config.init.local_api.bind_port);
+    if (from.spec.control_plane) add(ports::kubelet);
+    if (!from.spec.control_plane || !to.spec.control_plane || file.config.cluster.external_etcd)
+      continue;
+    add(ports::etcd_client);
+    add(ports::etcd_peer);
+  }
+  std::vector<std::string> blocked;
+  for (const auto& target : remote.blocked(targets))
+    blocked.push_back(fmt::format("{} port {}", target.name, target.port));
+  if (!blocked.empty())
+    throw Error("it cannot reach " + join(blocked, ", "),
+                "open these TCP ports in the firewalls between them");
+}
+
+/// Only as much as the time of the call cannot explain.
+Millis clock_offset(Remote& remote, const Clock& clock) {
+  const auto before = clock.now();
+  const auto there = remote.now();
+  return std::chrono::duration_cast<Millis>(
+      there - std::clamp(there, before, std::max(before, clock.now())));
+}
+
+void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
+                   Remote& remote, const Fleet& fleet) {
+  if (file.install_packages && !machine.unsupported_system.empty() &&
+      (!missing_packages(file, machine).empty() ||
+       !FleetUpgrade(file, survey).kubelets_to_install(machine).empty()))
+    throw Error(machine.unsupported_system,
+                "install its packages yourself, and set `install: nothing`");
+  if (!machine.is_member() && machine.facts->unfinished.empty())
+    run_preflight(file, machine, remote, fleet);
+  check_ports(file, survey, machine, remote);
+  if (machine.spec.control_plane && !file.virtual_ip.empty())
+    agent::check_virtual_ip(remote, file.virtual_ip, machine.spec.address,
+                            machine.spec.name == survey.leader && survey.virtual_ip.empty());
+  if (machine.backup_due &&
+      remote.run_program({"systemd-analyze", "calendar", "--", file.backup->schedule}).exit != 0)
+    throw Error("invalid backup.schedule \"" + file.backup->schedule + "\"",
+                "use one such as daily; see systemd.time(7)");
+}
+
+void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& here, Survey& survey) {
+  std::mutex lock;
+  std::map<std::string, Millis> offsets;
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    const auto& machine = survey.machine(spec.name);
+    check_machine(file, survey, machine, remote, fleet);
+    // settings come before an upgrade, so an unfinished one has them already
+    if (survey.exists && spec.name == survey.leader &&
+        !machine.facts->unfinished.starts_with("upgrade"))
+      plan_settings(file, remote, survey);
+    const auto offset = clock_offset(remote, here.clock);
+    const std::lock_guard held(lock);
+    offsets[spec.name] = offset;
+  });
+  fleet.refuse_if_unfit(clock_faults(offsets));
+}
+
+bool gets_kubelet_settings(const SeenMachine& machine, const Survey& survey) {
+  const auto settings = survey.reconfigured.find(machine.spec.name);
+  const auto files = machine.due_file_sets.find(kFilesSet);
+  return (settings != survey.reconfigured.end() &&
+          std::ranges::count(settings->second, "kubelet") > 0) ||
+         (files != machine.due_file_sets.end() &&
+          std::ranges::count(files->second.paths, paths::kubelet_overrides) > 0);
+}
+
+/// Each node checks this again in its turn, but by then others have changed.
+void check_kubelet_settings(const MachinesFile& file, Fleet& fleet, Survey& survey) {
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machine(spec.name);
+    if (!machine.is_member() || !gets_kubelet_settings(machine, survey)) return;
+    const auto before = kubelet_settings_in(remote.read(paths::kubelet_config));
+    auto after = before;
+    for (const auto& settings : {file.config.kubelet, spec.kubelet})
+      if (settings.is_object()) after.merge_patch(settings);
+    machine.settings_need_drain = !outdated_checkpoints(before, after).empty();
+    const auto pods = pods_on(spec.name, Client(fleet.at(survey.leader).api()));
+    if (const auto fault = pushed_out_pods(before, after, survey.nodes.at(spec.name), pods))
+      throw Error(fault->what, fault->remedy);
+  });
+  fleet.refuse_if_unfit();
+}
+
+void add_api_server_args(const std::vector<Arg>& args, MachinesFile& file) {
+  auto& own = file.config.cluster.api_server.extra_args;
+  for (const auto& arg : args) {
+    if (last_value(own, arg.name)) continue;
+    own.push_back(arg);
+    file.documents["ClusterConfiguration"]["apiServer"]["extraArgs"].push_back(
+        {{"name", arg.name}, {"value", arg.value}});
+  }
+}
+
+/// An init that was interrupted only continues with the configuration that it began with.
+bool starts_with_graceful_shutdown(const Survey& survey) {
+  for (const auto& machine : survey.machines)
+    if (machine.spec.control_plane && machine.facts && machine.facts->unfinished == "init")
+      return machine.facts->init_has_graceful_shutdown;
+  return survey.control_planes().size() > 1;
+}
+
+}  // namespace
+
+void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& file) {
+  if (file.has_pod_network() && file.config.cluster.networking.pod_subnet.empty() &&
+      !stored.networking.pod_subnet.empty())
+    file.set_pod_subnet(stored.networking.pod_subnet.text());
+  if (file.endpoint().empty() && stored.control_plane_endpoint == api_balancer::endpoint)
+    file.use_api_balancer();
+  keep_named_file_volumes(stored, file);
+  add_api_server_args(shutdown_args_of(stored), file);
+}
+
+std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) {
+  std::vector<Millis> sorted;
+  for (const auto& entry : offsets) sorted.push_back(entry.second);
+  std::sort(sorted.begin(), sorted.end());
+  std::vector<Finding> faults;
+  for (const auto& [name, offset] : offsets)
+    if (const auto skew = offset - sorted[sorted.size() / 2]; std::chrono::abs(skew) > kClockSkew)
+      faults.push_back(
+          {Finding::Weight::error, name, "",
+           fmt::format("its clock is {} {} the others", in_words(std::chrono::abs(skew)),
+                       skew > Millis(0) ? "ahead of" : "behind"),
+           "on every machine: timedatectl set-ntp true"});
+  return faults;
+}
+
+void survey_systems(Fleet& fleet, Survey& survey) {
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machine(spec.name);
+    machine.unsupported_system = unsupported_system(remote);
+  });
+}
+
+void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey) {
+  const auto is_upgrading = [](const SeenMachine& each) {
+    return each.facts && each.facts->unfinished.starts_with("upgrade");
+  };
+  const bool upgrading = std::ranges::any_of(survey.machines, [&](const SeenMachine& each) {
+    return each.spec.control_plane && is_upgrading(each);
+  });
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machine(spec.name);
+    find_due_file_sets(file, machine, remote, fleet);
+    if ((upgrading || is_upgrading(machine)) && machine.is_member() &&
+        machine.due_file_sets.erase(kFilesSet) > 0)
+      fleet.warn(spec.name, "the interrupted upgrade comes first; run apply again for its files");
+  });
+  fleet.refuse_if_unfit();
+}
+
+void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet, Ports& here,
+                    Survey& survey) {
+  refuse_open_recovery(file, survey);
+  fleet.refuse_if_unfit(identity_faults(survey, file.endpoint()));
+  if (const auto& leader = survey.machine(survey.leader);
+      survey.exists && has_lost_address(leader) &&
+      !attempt([&] { return fleet.at(leader.spec).api()->get("/readyz"); }))
+    fleet.refuse_if_unfit({{Finding::Weight::error, survey.leader, "",
+                            "its control plane still uses " + leader.facts->advertise_address +
+                                ", which the machine no longer has",
+                            "there: kcluster reconfigure address " + leader.spec.address +
+                                "; it prints what the other nodes have to run"}});
+  survey_backup_timers(file, here, fleet, survey);
+  survey.network_due = file.has_network_manifest();
+  if (!survey.exists && starts_with_graceful_shutdown(survey))
+    add_api_server_args(graceful_shutdown_args(), file);
+  if (survey.exists)
+    fleet.attempt_on(survey.leader,
+                     [&] { read_cluster(file, choices, fleet.at(survey.leader), here, survey); });
+  fleet.refuse_if_unfit();
+  warn_of_unverified_marks(fleet, survey);
+  if (survey.network_due) fit_network(survey.network.manifests, file, fleet, survey);
+  fit_network_addon(file, fleet, survey);
+  fleet.refuse_if_unfit(apply_faults(file, survey, choices));
+  survey_file_sets(file, fleet, survey);
+  check_all_machines(file, fleet, here, survey);
+  check_tunnel_port(file, survey, here.clock, fleet);
+  check_kubelet_settings(file, fleet, survey);
+  check_packages(file, fleet, survey);
+}
+
+void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet& fleet, Ports& here,
+                   Survey& survey) {
+  auto& plan = survey.addon_plan =
+      plan_addons(file, survey, choices, fleet.at(survey.leader), here);
+  const auto networks = machine_networks(file, survey);
+  for (const auto& step : plan.changes)
+    for (const auto& each : step.objects)
+      if (each.kind == ObjectChange::Kind::add)
+        if (auto warning = check_cilium_pool(each.object, networks, file.machines.size()))
+          plan.warnings.push_back(*warning);
+  for (const auto& text : plan.warnings) fleet.warn(survey.leader, text);
+  for (const auto& text : plan.notices) fleet.notify(survey.leader, text);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,296 @@
+#include "phases/apply/workflow.h"
+
+#include <fmt/format.h>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "kube/client.h"
+#include "kubernetes/readiness.h"
+#include "machines/executor/user_kubeconfig.h"
+#include "machines/plan/maintenance.h"
+#include "machines/records/machine_records.h"
+#include "machines/transport/remote.h"
+#include "phases/apply/describe.h"
+#include "phases/apply/plan/planner.h"
+#include "phases/apply/report/apply_changes.h"
+#include "phases/apply/survey.h"
+#include "phases/backup/backup_changes.h"
+#include "phases/backup/timer_backup.h"
+#include "phases/check/fleet.h"
+#include "phases/images/bundle.h"
+#include "phases/network/read_manifests.h"
+#include "phases/reconfigure/report/reconfigure.h"
+#include "phases/restore/loss.h"
+#include "phases/setup/inputs.h"
+#include "plan/images.h"
+#include "plan/machines/few_names.h"
+#include "plan/machines/survey.h"
+#include "plan/reconfigure/settings.h"
+#include "plan/settle.h"
+#include "ports/ports.h"
+#include "report/columns.h"
+#include "report/impact.h"
+
+#include <algorithm>
+
+namespace kcluster {
+namespace {
+
+/// A new pod network may have to pull its images and find its peers.
+constexpr Millis kCheckAfterChanges = std::chrono::minutes(2), kCheckUnchanged = Seconds(30);
+
+Result unlisted_result(const char* key, const std::string& what,
+                       const std::vector<std::string>& names) {
+  return {key, names,
+          names.empty()
+              ? ""
+              : what + ", but not in the file: " + join(names, ", ") + "; --prune removes them\n"};
+}
+
+std::vector<Result> plan_results(const ApplyRequest& request, const Survey& survey,
+                                 const FleetPlan& plan) {
+  Json list = Json::array();
+  Rows rows{{"STEP", "MACHINE", "ACTION", "RESTARTS"}};
+  for (std::size_t step = 1; const auto& stage : plan.stages) {
+    for (const auto& lane : stage.lanes)
+      for (const auto& action : lane) {
+        list.push_back({{"step", step},
+                        {"machine", action.machine},
+                        {"action", action.summary},
+                        {"restarts", action.restarts}});
+        rows.push_back(
+            {std::to_string(step), action.machine, action.summary, or_dash(action.restarts)});
+      }
+    ++step;
+  }
+  const auto diffs = request.diff ? Diffs::shown : Diffs::left_out;
+  std::vector<Result> results{
+      planned_settings(survey),
+      file_changes_result(survey, diffs),
+      addon_changes_result(survey.addon_plan, diffs),
+      {"plan", list, list.empty() ? "no changes\n" : columns(rows)},
+      impact_result(plan.impact),
+      unlisted_result("unlisted", "in the cluster", plan.unlisted),
+      unlisted_result("unlistedAddons", "add-ons in the cluster", survey.addon_plan.unlisted)};
+  return results;
+}
+
+/// Without a pod network no node becomes ready, and there is nothing to try yet.
+bool has_pod_network(const MachinesFile& file, Remote& leader) {
+  return file.has_pod_network() ||
+         std::ranges::any_of(Client(leader.api()).list("/api/v1/nodes"),
+                             [](const Json& node) { return readiness(node).ready; });
+}
+
+/// What was done, by action.
+std::string changes_text(const FleetPlan& plan, const Fleet& fleet) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> done;
+  for (const auto& action : plan.actions()) {
+    if (fleet.failure(action.machine)) continue;
+    auto entry = std::ranges::find(done, action.summary, &decltype(done)::value_type::first);
+    if (entry == done.end()) entry = done.insert(entry, {action.summary, {}});
+    entry->second.push_back(action.machine);
+  }
+  std::string text;
+  for (const auto& [summary, machines] : done)
+    text += fmt::format("changed: {}: {}\n", few_names(machines), summary);
+  return text;
+}
+
+Result warnings_result(const Fleet& fleet) {
+  Result result{"warnings", Json::array(), ""};
+  for (const auto& [text, machines] : fleet.warnings()) {
+    const std::vector<std::string> names(machines.begin(), machines.end());
+    result.value.push_back({{"machines", names}, {"warning", text}});
+    result.words += fmt::format("warning: {}: {}\n", few_names(names), text);
+  }
+  return result;
+}
+
+struct Round {
+  Survey survey;
+  FleetPlan plan = {};
+  bool applied = false, complete = false;
+};
+
+bool ends_restore(const Round& round) {
+  const auto recovery = last_recovery(round.survey);
+  return recovery && recovery->stage == ClusterRecovery::Stage::join;
+}
+
+/// After a restore kube-proxy may sit out a back-off of a minute before it watches again.
+Millis check_timeout(const Round& round) {
+  return round.applied || ends_restore(round) ? kCheckAfterChanges : kCheckUnchanged;
+}
+
+/// If the checks fail because machines were lost, the error names the way back.
+Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Executor& executor) {
+  auto& fleet = executor.fleet();
+  auto& runner = executor.runner();
+  Survey survey = executor.gather();
+  survey_systems(fleet, survey);
+  try {
+    choose_leader(file, fleet, survey);
+    if (!survey.exists) require_version_for_new_cluster(file.config.cluster.kubernetes_version);
+    survey.network = request.network;
+    if (const auto recovery = last_recovery(survey)) adapt_to_rehearsal(recovery->rehearsal, file);
+    if (!file.holds_workloads) survey.addons = request.addons;
+    survey.bundled_images = request.bundled_images;
+    survey_cluster(file, request.choices, fleet, runner.observed(), survey);
+    if (survey.addons) survey_addons(file, request.choices.addons, fleet, *request.tools, survey);
+    survey_retention(file, fleet, runner, survey);
+    return survey;
+  } catch (Error& error) {
+    const auto has_failed = [&](const MachineSpec& each) {
+      return each.control_plane && fleet.failure(each.name);
+    };
+    if (!survey.exists || std::ranges::any_of(file.machines, has_failed))
+      add_recovery_remedy(error, file, survey, fleet, runner);
+    throw;
+  }
+}
+
+/// Checks the machines, shows the plan and carries it out.
+Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
+                Executor& executor) {
+  auto& fleet = executor.fleet();
+  auto& runner = executor.runner();
+  Members members(file, fleet, runner, checked_survey(request, file, executor));
+  const auto& survey = members.survey;
+  FleetCommand command{
+      .plan = [&](const Survey& seen) { return plan_apply(file, seen, request.choices); },
+      .has_own_ending = true};
+  command.show = [&](FleetPlan& shown) {
+    if (!survey.exists) warn_of_backups(file, survey.leader, fleet, runner);
+    for (const auto& skipped : fleet.failures())
+      fleet.warn(skipped.name, "left out: " + skipped.what);
+    members.here.report.results = plan_results(request, survey, shown);
+    if (hooks.was_agreed)
+      shown.question = hooks.was_agreed(survey, shown)
+                           ? ""
+                           : "The restore's plan did not show all of this. Apply it?";
+  };
+  if (hooks.was_agreed)
+    command.declined = Error("the cluster is restored, but the file was not applied",
+                             "to finish the recovery: " + file.command("apply"));
+  auto [plan, outcome] = executor.run(command, members);
+  const bool applied = !plan.stages.empty() && outcome != RunOutcome::only_shown;
+  // A run that was killed has left its token.
+  if (!runner.dry_run() && survey.exists && !members.has_invited()) members.withdraw_invitations();
+  hooks.round_ended();
+  return {std::move(members.survey), std::move(plan), applied, outcome != RunOutcome::stopped};
+}
+
+std::string verdict_line(const CheckReport& check, bool after_changes) {
+  if (check.error || (check.complete && !after_changes)) return {};
+  return "check: " + check.verdict() + "\n";
+}
+
+/// Notes on the machines and in the cluster that the file has been applied.
+void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
+  close_recovery(survey, fleet);
+  std::vector<MachineSpec> done;
+  for (const auto& machine : survey.machines)
+    if (machine.facts && !fleet.failure(machine.spec.name)) done.push_back(machine.spec);
+  const auto saved = attempt([&] {
+    Client api(fleet.at(survey.leader).api());
+    record_machines(done, file, api);
+    save_setup_keys(file, api);
+  });
+  if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
+}
+
+/// The text has shown each round's plan before it ran; JSON gets both as one.
+void add_round(const ApplyRequest& request, Round& first, const Round& second,
+               std::vector<Result>& results) {
+  std::ranges::copy(second.plan.stages, std::back_inserter(first.plan.stages));
+  std::ranges::copy(second.survey.addon_plan.changes,
+                    std::back_inserter(first.survey.addon_plan.changes));
+  first.applied |= second.applied;
+  results = plan_results(request, first.survey, first.plan);
+  if (first.applied)
+    for (auto& result : results) result.words.clear();
+}
+
+}  // namespace
+
+void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& ports) {
+  plan_with_drains(options.choices.drain);
+  for (const auto& name : options.choices.addons.allowed_deletions)
+    if (const auto parts = split(name, '/');
+        parts.size() < 2 || parts.size() > 3 || std::ranges::count(parts, "") > 0)
+      throw Error("invalid --allow-delete \"" + name + "\"",
+                  "use KIND/NAMESPACE/NAME, or KIND/NAME for an object without a namespace",
+                  Exit::usage);
+  check_user_kubeconfig(options.kubeconfig, ports);
+  if (!file.bundle.empty()) {
+    const auto opened = open_bundle_file({file.bundle}, ports.files, {});
+    for (const auto& image : opened.bundle.layout.images)
+      options.bundled_images.push_back(image.name);
+    const auto server = kubernetes_image(file.config.cluster, "kube-apiserver");
+    if (std::ranges::none_of(opened.bundle.layout.images,
+                             [&](const auto& image) { return image.name.ends_with(server); }))
+      throw Error(file.bundle + " lacks " + server,
+                  "create one: kcluster bundle create --kubernetes-version " + file.version(),
+                  Exit::usage);
+  }
+  read_setup_inputs(file, ports);
+  options.network = read_pod_network(file.pod_network, with_file_proxy(file, ports));
+}
+
+std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,
+                                    MachinesFile& file, Executor& executor) {
+  auto& fleet = executor.fleet();
+  auto& runner = executor.runner();
+  auto& ports = runner.observed();  // a dry run ends at the prompt
+  auto& results = ports.report.results;
+  auto round = run_round(request, hooks, file, executor);
+  const auto leader = round.survey.leader;
+  std::optional<Result> kubeconfig;
+  if (round.complete && !runner.dry_run())
+    kubeconfig = save_kubeconfig(request.kubeconfig, file, fleet.at(leader), ports);
+  if (round.complete && fleet.admit_latecomers())
+    add_round(request, round, run_round(request, hooks, file, executor), results);
+  const bool finished = round.complete && round.applied;
+  results.push_back({"applied", round.applied, ""});
+  auto summary = finished ? changes_text(round.plan, fleet) : "";
+
+  CheckReport check;
+  if (kubeconfig && !request.skip_check && !file.holds_workloads && !fleet.failure(leader) &&
+      has_pod_network(file, fleet.at(leader))) {
+    check = check_machines(file, leader, CheckScope::reached_machines, check_timeout(round), fleet,
+                           ports.clock);
+    results.push_back(check.result);
+    check.error ? executor.note_failure("check") : results.back().words.clear();
+    summary += verdict_line(check, finished || ends_restore(round));
+  }
+  if (kubeconfig) close_run(file, round.survey, fleet);
+  auto warnings = warnings_result(fleet);
+  if (round.applied) summary += warnings.words;
+  if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
+  if (kubeconfig && !check.error && !summary.empty())
+    summary += fmt::format("next: kubectl --context {} get nodes\n",
+                           string_in(kubeconfig->value, "/context"));
+  warnings.words = summary;  // as one paragraph
+  results.push_back(warnings);
+  if (kubeconfig) results.push_back(*kubeconfig);
+  return check.error;
+}
+
+Result planned_settings(const Survey& survey) {
+  std::vector<SettingChange> settings;
+  for (const auto& each : survey.settings)
+    settings.push_back({string_in(each, "/key"), value_in(each, "/from"), value_in(each, "/to")});
+  auto result = settings_result(settings);
+  return result;
+}
+
+Result failures_result(const Fleet& fleet) {
+  Json failed = Json::array();
+  for (const auto& each : fleet.failures())
+    failed.push_back({{"machine", each.name}, {"error", each.what}, {"remedy", each.remedy}});
+  return {"failed", failed, ""};
+}
+
+}  // namespace kcluster

@@ -1,0 +1,79 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "archive/archive.h"
+#include "archive/sealed_file.h"
+#include "base/s3_location.h"
+#include "phases/backup/backup_names.h"
+#include "phases/backup/restore_source.h"
+#include "snapshot/verify.h"
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+/// How the user names a backup.
+struct BackupChoice {
+  /// A path, an s3:// URL, or "-" for standard input. A directory or a prefix stands for its newest
+  /// backup that is not damaged.
+  std::string file;
+  bool skip_hash_check = false;  ///< a plain snapshot need not end with its SHA-256
+  /// Gets the key or passphrase of the named backup, if it turns out to be encrypted.
+  std::function<SealSource(const std::string& name, SealSource::Kind kind, Runner& runner)>
+      read_key;
+  S3Options store = {};
+  /// Whether a key was given, or encryption is configured. Anybody who can write to a bucket can
+  /// put a plain backup there, so one is then opened only if `file` names it.
+  std::function<bool()> expects_encryption = [] { return false; };
+};
+
+/// A backup, opened: unsealed if need be, an archive held against its sums. Throws Error (usage)
+/// for a file that is not there and for one that is sealed in another way, Error for a damaged
+/// archive.
+class BackupFile {
+ public:
+  BackupFile(const BackupChoice& choice, Runner& runner, const Advance& pace);
+  /// One of those that `etcd backup` wrote, with the key that is at hand.
+  BackupFile(const Path& path, const SealSource* seal, const Files& files,
+             Digest digest = Digest::required);
+
+  const std::string& name() const { return name_; }  ///< absolute
+  const std::optional<ArchiveSeen>& archive() const { return archive_; }
+  const FileBytes& snapshot() const { return *snapshot_; }
+  Digest digest() const { return digest_; }
+  const FileBytes& bytes() const { return unsealed_ ? *unsealed_ : *file_; }
+  bool is_encrypted() const { return unsealed_ != nullptr; }
+  /// A sentence on how it was protected, and what that says about who wrote it.
+  std::string protection() const;
+  /// For a restore; this object must outlive it.
+  RestoreSource source(const Advance& pace) const;
+  /// Tells what an archive says that it lacks.
+  void warn_of_gaps(const Tell& tell) const;
+
+ private:
+  void open(std::unique_ptr<FileBytes> file, const BackupChoice& choice, Runner& runner,
+            const Advance& pace);
+  bool open_newest(const BackupChoice& choice, Runner& runner, const Advance& pace);
+  void open_archive(const Advance& pace);
+  void warn_if_renamed(const StoredBackup& stored, const Tell& sink) const;
+
+  std::string name_;
+  std::optional<SealSource> key_;  ///< a passphrase can be read only once
+  std::unique_ptr<FileBytes> file_, unsealed_, section_;
+  std::optional<ArchiveSeen> archive_;
+  const FileBytes* snapshot_ = nullptr;
+  Digest digest_ = Digest::required;
+};
+
+/// Throws Error (exit usage) if the file is missing or has no such key.
+SealSource read_public_key(const std::string& path, const Files& files);
+
+inline constexpr const char* only_snapshot_reason =
+    "it contains only etcd's snapshot, without keys or configuration: it was taken on a machine "
+    "that is no control plane, or by an upgrade with a kcluster from before 2026-12-26";
+
+/// SHA-256 of the snapshot's database in hex: as it says itself at its end, else computed.
+std::string snapshot_identity(const FileBytes& snapshot);
+
+}  // namespace kcluster

@@ -1,0 +1,23 @@
+#pragma once
+#include <memory>
+#include <stop_token>
+
+#include "base/event.h"
+#include "host/files.h"
+#include "ports/ports.h"
+
+namespace kcluster {
+
+/// The snapshot or backup at a path, as people keep them: also compressed with gzip, in a tar file,
+/// or both. Throws Error (exit usage) that says what else it is, and what to do with that.
+std::unique_ptr<FileBytes> open_backup(const std::string& path, const Ports& ports,
+                                       const std::stop_token& stop);
+
+/// The same for bytes that came from elsewhere; `path` is for messages.
+std::unique_ptr<FileBytes> unpack_backup(std::unique_ptr<FileBytes> file, const std::string& path,
+                                         const Ports& ports, const std::stop_token& stop);
+
+/// The path that stands for "-".
+inline constexpr const char* kStandardInput = "/dev/stdin";
+
+}  // namespace kcluster

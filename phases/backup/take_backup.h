@@ -1,0 +1,17 @@
+#pragma once
+#include <functional>
+
+#include "phases/backup/backup_destination.h"
+#include "status/last_backup.h"
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+/// `etcd backup`. `read_key` is called for an encrypted one, once etcd has responded.
+void take_backup(const BackupRequest& request, const std::function<SealSource()>& read_key,
+                 Runner& runner);
+
+/// For `kcluster status`. A failure is only a warning.
+void note_for_status(const LastBackup& backup, BackupEvent event, Runner& runner);
+
+}  // namespace kcluster

@@ -1,0 +1,51 @@
+#include "phases/check/fleet.h"
+
+#include "base/attempt.h"
+#include "machines/transport/protocol.h"
+#include "phases/check/agent_calls.h"
+#include "phases/check/check.h"
+
+namespace kcluster {
+
+CheckReport check_machines(const MachinesFile& file, const std::string& leader, CheckScope scope,
+                           Millis timeout, Fleet& fleet, const Clock& clock) {
+  CheckAccess access;
+  access.api = [&](Millis limit) { return fleet.at(leader).api(limit); };
+  access.probe = [&](const std::string& node, const NodeProbes& task) {
+    return agent::probe_from_pod(fleet.at(node), task);
+  };
+  access.describe = [&](const std::string& node, const std::string& address,
+                        const std::vector<std::string>& destinations) {
+    return agent::describe_network(fleet.at(node), address, destinations);
+  };
+  for (const auto& machine : file.machines)
+    if (!fleet.failure(machine.name)) access.probing.insert(machine.name);
+  if (scope == CheckScope::reached_machines) access.only = access.probing;
+
+  const auto run = new_check_run();
+  CheckReport report;
+  const bool ran = fleet.perform(leader, "check that the cluster works", [&] {
+    agent::begin_check(fleet.at(leader), run);
+    report = check_report(check_cluster(run, access, timeout, clock));
+    attempt([&] { agent::end_check(fleet.at(leader)); });
+  });
+  if (!ran) fleet.require_no_failure();
+  for (const auto& warning : report.warnings)
+    fleet.warn(leader, warning.what + (warning.name == "not checked" ? "; " + warning.remedy : ""));
+  return report;
+}
+
+CheckReport check_file(const MachinesFile& file, Millis timeout, Fleet& fleet, const Clock& clock) {
+  fleet.each([](const MachineSpec&, Remote&) {});
+  for (const auto& machine : file.machines) {
+    const auto serves = [&] { return fleet.at(machine).api()->get("/readyz").ok(); };
+    if (machine.control_plane && !fleet.failure(machine.name) &&
+        attempt(serves).value.value_or(false))
+      return check_machines(file, machine.name, CheckScope::whole_cluster, timeout, fleet, clock);
+  }
+  Error error("no API server is ready", "kcluster doctor -f FILE");
+  error.findings = fleet.failures();
+  throw error;
+}
+
+}  // namespace kcluster

@@ -1,0 +1,226 @@
+#include "phases/overview/fleet.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/json_in.h"
+#include "base/text.h"
+#include "phases/reset/plan/fleet.h"
+#include "phases/restore/loss.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/survey.h"
+#include "report/columns.h"
+#include "report/history.h"
+#include "report/tokens.h"
+
+namespace kcluster {
+namespace {
+
+using Cells = std::vector<std::string>;
+using Answers = std::map<std::string, Json>;
+
+Answers ask_all(const MachinesFile& file, Fleet& fleet,
+                const std::function<Json(const MachineSpec&, Remote&)>& ask) {
+  Answers answers;
+  for (const auto& machine : file.machines) answers[machine.name];
+  fleet.each([&](const MachineSpec& machine, Remote& remote) {
+    answers.at(machine.name) = ask(machine, remote);
+  });
+  return answers;
+}
+
+/// One table over all machines. `rows_of` gives a machine's rows, without its name.
+Report table_of(const MachinesFile& file, const Fleet& fleet, const Answers& answers, Cells header,
+                const std::function<Rows(const MachineSpec&, const Json&)>& rows_of) {
+  header.insert(header.begin(), "MACHINE");
+  Rows rows{header};
+  Json list = Json::array();
+  for (const auto& machine : file.machines) {
+    const auto failure = fleet.failure(machine.name);
+    const auto& answer = answers.at(machine.name);
+    list.push_back(
+        {{"name", machine.name}, {"result", answer}, {"error", failure ? failure->what : ""}});
+    Cells failed(header.size() - 1, "-");
+    if (failure) failed.back() = failure->what.substr(0, failure->what.find('\n'));
+    for (auto cells : failure ? Rows{failed} : rows_of(machine, answer)) {
+      cells.insert(cells.begin(), machine.name);
+      rows.push_back(cells);
+    }
+  }
+  return {{{"machines", list, columns(rows)}}};
+}
+
+std::string loss_words(const Finding& loss) {
+  return fmt::format("problem: {}: {}\n  try: {}\n", loss.name, loss.what, loss.remedy);
+}
+
+std::optional<Finding> loss_or_blank(const MachinesFile& file, Fleet& fleet, Runner& runner) {
+  const auto survey = gather_facts(file, fleet);
+  const auto loss = find_loss(file, survey, fleet, runner);
+  return loss ? loss : blank_machines_fault(file, survey);
+}
+
+Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluster) {
+  Cells row{machine.address, machine.control_plane ? "control-plane" : "worker",
+            cluster.is_null() ? "unknown" : "not joined", "-"},
+      notes;
+  for (const auto& node : list_in(cluster, "/nodes")) {
+    if (string_in(node, "/name") != machine.name) continue;
+    row[2] = std::string(value_in(node, "/ready") == true ? "Ready" : "NotReady") +
+             (value_in(node, "/cordoned") == true ? ",SchedulingDisabled" : "");
+    row[3] = string_in(node, "/version");
+  }
+  if (value_in(own, "/virtualIP/held") == true)
+    notes.push_back("holds " + string_in(own, "/virtualIP/address"));
+  if (string_in(own, "/cluster/endpoint").empty()) notes.emplace_back("reaches no API server");
+  for (const auto& component : list_in(own, "/components"))
+    if (string_in(component, "/node") == machine.name && value_in(component, "/well") != true)
+      notes.push_back(string_in(component, "/name") + ": " + string_in(component, "/why"));
+  for (const auto& leftover : list_in(own, "/leftovers"))
+    notes.push_back("left over: " + string_in(leftover, ""));
+  row.push_back(or_dash(join(notes, "; ")));
+  return {row};
+}
+
+}  // namespace
+
+Overview status_overview(const std::string& file_name, const MachinesFile& file, Fleet& fleet,
+                         Runner& runner) {
+  fleet.retry();
+  const auto answers = ask_all(file, fleet, [](const MachineSpec&, Remote& remote) {
+    return remote.query(node_command::status());
+  });
+  Json cluster;  // as the first control plane that sees it does
+  for (const auto& machine : file.machines)
+    if (cluster.is_null() && machine.control_plane &&
+        !list_in(answers.at(machine.name), "/nodes").empty())
+      cluster = answers.at(machine.name);
+  auto report = table_of(file, fleet, answers, {"ADDRESS", "ROLE", "STATUS", "VERSION", "NOTES"},
+                         [&](const MachineSpec& machine, const Json& own) {
+                           return status_rows(machine, own, cluster);
+                         });
+  auto words = cluster.is_null() ? "no API server responded\n"
+                                 : "cluster health: " + string_in(cluster, "/health/state") + "\n";
+  for (const auto& reason : list_in(cluster, "/health/reasons"))
+    words += "  " + string_in(reason, "") + "\n";
+  const auto loss = string_in(cluster, "/health/state") == "healthy" && fleet.failures().empty()
+                        ? std::nullopt
+                        : loss_or_blank(file, fleet, runner);
+  if (loss) words += loss_words(*loss);
+  report.results.insert(report.results.begin(), {"health", value_in(cluster, "/health"), words});
+  if (!report.results.front().value.is_null()) return {report};
+  return {report, Error("the cluster did not respond", "kcluster doctor -f " + file_name)};
+}
+
+Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner) {
+  const auto answers = ask_all(file, fleet, [](const MachineSpec&, Remote& remote) {
+    return remote.query(node_command::doctor());
+  });
+  Error found("root causes were found");
+  const auto rows_of = [&](const MachineSpec& machine, const Json& answer) {
+    Rows rows;
+    for (const auto& cause : list_in(answer, "/causes")) {
+      if (value_in(cause, "/root") != true) continue;
+      rows.push_back({"root cause", string_in(cause, "/summary")});
+      found.findings.push_back({Finding::Weight::error, string_in(cause, "/subject"), machine.name,
+                                string_in(cause, "/what"), string_in(cause, "/remedy")});
+    }
+    for (const auto& risk : list_in(answer, "/risks"))
+      rows.push_back({"risk", string_in(risk, "/what")});
+    if (rows.empty())
+      rows.push_back({value_in(answer, "/healthy") == true ? "healthy" : "unknown", "-"});
+    return rows;
+  };
+  Overview overview{table_of(file, fleet, answers, {"STATE", "FINDING"}, rows_of)};
+  if (const auto loss = loss_or_blank(file, fleet, runner)) {
+    found.findings.insert(found.findings.begin(), *loss);
+    overview.report.results.front().words += "\n" + loss_words(*loss);
+  }
+  if (!found.findings.empty()) overview.error = found;
+  return overview;
+}
+
+Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFile& file,
+                             Fleet& fleet) {
+  // status also knows a worker's certificates
+  const auto answers = ask_all(file, fleet, [](const MachineSpec&, Remote& remote) {
+    return remote.query(node_command::status()).at("certificates");
+  });
+  std::set<std::string> expiring;
+  const auto rows_of = [&](const MachineSpec& machine, const Json& certificates) {
+    Rows rows;
+    for (const auto& each : certificates) {
+      const auto& seconds = value_in(each, "/secondsLeft");
+      const Seconds left(seconds.is_number_integer() ? seconds.get<std::int64_t>() : 0);
+      rows.push_back({string_in(each, "/expires"), left < Seconds(0) ? "expired" : short_span(left),
+                      string_in(each, "/file")});
+      if (warn_days && left < std::chrono::days(*warn_days)) expiring.insert(machine.name);
+    }
+    return rows;
+  };
+  Overview overview{table_of(file, fleet, answers, {"EXPIRES", "LEFT", "CERTIFICATE"}, rows_of)};
+  if (warn_days && !expiring.empty())
+    overview.error = Error(fmt::format("certificates expire within {} days on {}", *warn_days,
+                                       fmt::join(expiring, ", ")),
+                           "there: kcluster certs renew all");
+  return overview;
+}
+
+Overview exec_overview(std::vector<std::string> argv, const MachinesFile& file, Fleet& fleet) {
+  argv.insert(argv.begin(), {"env", "--chdir=/"});
+  const auto answers = ask_all(file, fleet, [&](const MachineSpec&, Remote& remote) -> Json {
+    const auto outcome = remote.run_program(argv);
+    return {{"exit", outcome.exit}, {"stdout", outcome.out}, {"stderr", outcome.err}};
+  });
+  Cells failed;
+  const auto rows_of = [&](const MachineSpec& machine, const Json& answer) {
+    if (answer["exit"] != 0) failed.push_back(machine.name);
+    auto output = string_in(answer, "/stdout") + string_in(answer, "/stderr");
+    if (output.ends_with('\n')) output.pop_back();
+    Rows rows;
+    for (const auto& line : split(output, '\n')) rows.push_back({answer["exit"].dump(), line});
+    return rows;
+  };
+  Overview overview{table_of(file, fleet, answers, {"EXIT", "OUTPUT"}, rows_of)};
+  if (!failed.empty()) overview.error = Error("the command failed on " + join(failed, ", "));
+  return overview;
+}
+
+Overview history_overview(const MachinesFile& file, Fleet& fleet) {
+  const auto answers = ask_all(file, fleet, [](const MachineSpec& machine, Remote& remote) {
+    auto answer = remote.query(node_command::history());
+    if (machine.control_plane) return answer;
+    auto own = Json::array();  // only control planes record the runs with -f
+    for (const auto& entry : list_in(answer, "/history"))
+      if (!string_in(entry, "/command").ends_with(" -f")) own.push_back(entry);
+    answer["history"] = own;
+    return answer;
+  });
+  auto report = table_of(file, fleet, answers, {"HISTORY"}, [](auto&, auto&) { return Rows{}; });
+  report.results.front().words = fleet_history_text(answers);
+  return {report};
+}
+
+Overview reset_all(const ResetChoices& choices, const MachinesFile& file, Executor& executor) {
+  auto members = executor.members();
+  auto& fleet = members.fleet;
+  accept_changing_cas(members.survey);
+  fleet.refuse_if_unfit(reset_faults(members.survey, file.endpoint()));
+  Answers before;
+  for (const auto& machine : members.survey.machines)
+    before[machine.spec.name] = {{"wasMember", machine.is_member()}};
+  const auto plan = [&](const Survey& survey) {
+    return plan_reset_of_machines(survey, choices.clean_network);
+  };
+  const bool ran = executor.run({plan}, members).outcome != RunOutcome::only_shown;
+  auto report = table_of(file, fleet, before, {"STATE"},
+                         [](const MachineSpec&, const Json&) { return Rows{{"reset"}}; });
+  if (ran) return {report};
+  report.results.front().words.clear();
+  report.results.push_back(members.here.report.results.front());
+  return {report};
+}
+
+}  // namespace kcluster

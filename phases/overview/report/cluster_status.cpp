@@ -1,0 +1,240 @@
+#include "phases/overview/report/cluster_status.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/text.h"
+#include "host/rfc3339.h"
+#include "plan/machines/few_names.h"
+#include "report/columns.h"
+#include "report/etcd.h"
+#include "report/tokens.h"
+#include "status/verdict.h"
+
+namespace kcluster {
+namespace {
+
+constexpr std::chrono::days kSoon{30};  // a certificate is worth a word this long before its end
+constexpr std::size_t kMostNodeRows = 50, kMostProblemLines = 3;
+
+bool is_pending(const ClusterStatus& status, const char* part) {
+  return std::count(status.pending.begin(), status.pending.end(), part) > 0;
+}
+
+Result cluster_result(const ClusterStatus& status) {
+  std::string words = is_pending(status, "the API server") ? "" : "no API server responded\n";
+  if (!status.endpoint.empty())
+    words = fmt::format("Kubernetes {} at {}\n", status.version, status.endpoint);
+  return {"cluster", {{"version", status.version}, {"endpoint", status.endpoint}}, words};
+}
+
+/// Its text is the verdict, the faults that no table shows, and the first few of the others.
+Result health_result(const ClusterStatus& status, Time now) {
+  const auto verdict = judge(status, now);
+  auto words = fmt::format("cluster health: {}\n",
+                           status.pending.empty() ? health_name(verdict.health) : "still checking");
+  auto faults = cluster_wide_faults(status);
+  if (status.pending.empty() && verdict.health != ClusterHealth::unknown)
+    for (const auto& reason : verdict.why)
+      if (faults.size() < kMostProblemLines && std::ranges::count(faults, reason) == 0)
+        faults.push_back(reason);
+  for (const auto& fault : faults) words += "problem: " + fault + "\n";
+  if (status.etcd && status.etcd->quorum().margin() < 0)
+    words +=
+        "problem: etcd has no quorum; start the other members, or if they are lost for good: "
+        "kcluster etcd restore --from-member\n";
+  return {"health", {{"state", health_name(verdict.health)}, {"reasons", verdict.why}}, words};
+}
+
+std::string condition(const NodeStatus& node) {
+  return std::string(node.ready ? "Ready" : "NotReady") +
+         (node.cordoned ? ",SchedulingDisabled" : "");
+}
+
+std::string nodes_table(const std::vector<NodeStatus>& nodes) {
+  Rows rows{{"NODE", "STATUS", "ROLES", "VERSION", "RUNTIME", "ADDRESS"}};
+  std::string faults;
+  for (const auto& node : nodes) {
+    const auto roles = join(node.roles, ",");
+    rows.push_back({node.name, condition(node), roles.empty() ? "<none>" : roles,
+                    or_dash(node.version), or_dash(node.runtime), or_dash(node.address)});
+    if (!node.ready) faults += fmt::format("{}: {}\n", node.name, node.why);
+  }
+  return nodes.empty() ? "" : columns(rows) + faults;
+}
+
+/// "997 Ready, 3 NotReady": the most frequent first.
+std::string tally(const std::vector<NodeStatus>& nodes, std::string (*kind_of)(const NodeStatus&)) {
+  std::map<std::string, std::size_t> counts;
+  for (const auto& node : nodes) ++counts[kind_of(node)];
+  std::vector<std::pair<std::string, std::size_t>> kinds(counts.begin(), counts.end());
+  std::ranges::stable_sort(kinds, std::greater(), [](const auto& kind) { return kind.second; });
+  std::vector<std::string> parts;
+  for (const auto& [kind, count] : kinds) parts.push_back(fmt::format("{} {}", count, kind));
+  return join(parts, ", ");
+}
+
+/// Lists the nodes that take no pods, those that are not ready first.
+std::string nodes_summary(std::vector<NodeStatus> nodes) {
+  auto words = fmt::format("{} nodes: {}\nkubelets: {}\n", nodes.size(), tally(nodes, condition),
+                           tally(nodes, [](const auto& node) { return or_dash(node.version); }));
+  std::erase_if(nodes, [](const NodeStatus& node) { return node.ready && !node.cordoned; });
+  std::ranges::stable_sort(nodes, {}, &NodeStatus::ready);
+  const auto shown = std::min(nodes.size(), kMostNodeRows), more = nodes.size() - shown;
+  nodes.resize(shown);
+  words += nodes_table(nodes);
+  if (more > 0) words += fmt::format("{} more need attention; ", more);
+  return words + "`kcluster status --all` lists every node\n";
+}
+
+Result nodes_result(const std::vector<NodeStatus>& nodes, NodeRows rows) {
+  Json list = Json::array();
+  for (const auto& node : nodes)
+    list.push_back({{"name", node.name},
+                    {"roles", node.roles},
+                    {"ready", node.ready},
+                    {"cordoned", node.cordoned},
+                    {"why", node.why},
+                    {"version", node.version},
+                    {"runtime", node.runtime},
+                    {"address", node.address}});
+  const bool whole = rows == NodeRows::all || nodes.size() <= kMostNodeRows;
+  return {"nodes", std::move(list), whole ? nodes_table(nodes) : nodes_summary(nodes)};
+}
+
+std::string health(const ComponentStatus& component) {
+  if (component.late) return component.why;
+  const std::string word =
+      component.well ? (component.leads ? "healthy (leader)" : "healthy") : "UNHEALTHY";
+  return component.evidence == ComponentStatus::Evidence::pod ? word + " (reported by its pod)"
+                                                              : word;
+}
+
+Result components_result(const std::vector<ComponentStatus>& components) {
+  Rows rows{{"COMPONENT", "NODE", "HEALTH"}};
+  Json list = Json::array();
+  std::string faults;
+  for (const auto& each : components) {
+    rows.push_back({each.name, each.node, health(each)});
+    if (!each.well && !each.late)
+      faults += fmt::format("{} on {}: {}\n", each.name, each.node, each.why);
+    const bool asked = each.evidence == ComponentStatus::Evidence::answer;
+    list.push_back({{"node", each.node},
+                    {"name", each.name},
+                    {"healthy", each.well},
+                    {"well", each.well},
+                    {"timedOut", each.late},
+                    {"isLeader", each.leads},
+                    {"leads", each.leads},
+                    {"evidence", asked ? "answer" : "pod"},
+                    {"why", each.why}});
+  }
+  return {"components", std::move(list), components.empty() ? "" : columns(rows) + faults};
+}
+
+Result etcd_result(const std::optional<EtcdHealth>& etcd) {
+  if (!etcd) return {"etcd", nullptr, ""};
+  return status_result(*etcd, MemberColumns::brief);
+}
+
+Result backup_result(const ClusterStatus& status, Time now) {
+  if (!status.backup)
+    return {"backup", nullptr, status.etcd ? "no etcd backup was taken on this node\n" : ""};
+  const auto& backup = *status.backup;
+  const auto age = std::chrono::duration_cast<Seconds>(now - backup.taken);
+  return {"backup",
+          {{"taken", rfc3339(backup.taken)},
+           {"ageSeconds", age.count()},
+           {"file", backup.file},
+           {"revision", backup.revision}},
+          fmt::format("last good backup {} ago (revision {}): {}{}\n", short_span(age),
+                      backup.revision, backup.file,
+                      status.backup_gone ? " is gone: moved, deleted, or its disk is not mounted"
+                                         : "")};
+}
+
+std::string expiry_words(const CertificateStatus& certificate, Time now) {
+  const auto left = certificate.expires - std::chrono::floor<Seconds>(now);
+  const auto when = rfc3339(Time(certificate.expires));
+  return left < Seconds(0)
+             ? fmt::format("{} EXPIRED on {}", certificate.file, when)
+             : fmt::format("{} expires in {}, on {}", certificate.file,
+                           short_span(std::chrono::duration_cast<Seconds>(left)), when);
+}
+
+Result certificates_result(const std::vector<CertificateStatus>& certificates, Time now) {
+  Json list = Json::array();
+  std::string words;
+  for (const auto& each : certificates) {
+    const auto left = each.expires - std::chrono::floor<Seconds>(now);
+    list.push_back({{"file", each.file},
+                    {"isCA", each.authority},
+                    {"authority", each.authority},
+                    {"expires", rfc3339(Time(each.expires))},
+                    {"secondsLeft", std::chrono::duration_cast<Seconds>(left).count()}});
+    if (words.empty() || left < kSoon) words += expiry_words(each, now) + "\n";
+  }
+  return {"certificates", std::move(list), words};
+}
+
+Result tokens_result(const std::vector<TokenSecret>& tokens) {
+  Json list = Json::array();
+  std::string words;
+  for (const auto& token : tokens) {
+    list.push_back({{"id", token.id},
+                    {"expires", token.expires},
+                    {"usages", token.usages},
+                    {"description", token.description}});
+    if (!token.usages.empty())  // the others only time the life of shared certificates
+      words += fmt::format("bootstrap token {} {}\n", token.id,
+                           token.expires.empty() ? "never expires" : "expires " + token.expires);
+  }
+  return {"tokens", std::move(list), words};
+}
+
+Result unseen_result(const std::vector<std::string>& unseen) {
+  std::string words;
+  for (const auto& each : unseen) words += "unknown: " + each + "\n";
+  return {"unseen", unseen, words};
+}
+
+Result single_points_result(const ClusterStatus& status) {
+  constexpr std::size_t kShown = 5;
+  Result result{"singlePointsOfFailure", Json::array(), ""};
+  for (const auto& [node, lost] : single_points_of_failure(status)) {
+    result.value.push_back({{"node", node}, {"stops", lost}});
+    if (result.value.size() <= kShown)
+      result.words += fmt::format("losing {} would stop {}\n", node, few_names(lost));
+  }
+  if (result.value.size() > kShown)
+    result.words += fmt::format("and so for {} more nodes; -o json lists all\n",
+                                result.value.size() - kShown);
+  return result;
+}
+
+Result warnings_result(const std::vector<std::string>& warnings) {
+  std::string words;
+  for (const auto& each : warnings) words += "warning: " + each + "\n";
+  return {"warnings", warnings, words};
+}
+
+}  // namespace
+
+std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now, NodeRows rows) {
+  return {health_result(status, now),
+          cluster_result(status),
+          nodes_result(status.nodes, rows),
+          components_result(status.components),
+          etcd_result(status.etcd),
+          backup_result(status, now),
+          certificates_result(status.certificates, now),
+          tokens_result(status.tokens),
+          unseen_result(status.unseen),
+          single_points_result(status),
+          warnings_result(status.warnings),
+          {"unchecked", status.unseen, ""}};
+}
+
+}  // namespace kcluster

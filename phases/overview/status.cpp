@@ -1,0 +1,85 @@
+#include "phases/overview/status.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "base/attempt.h"
+#include "kubernetes/paths.h"
+#include "node/endpoint/virtual_ip.h"
+#include "node/reach.h"
+#include "status/api_balancer.h"
+#include "status/backup_timer.h"
+#include "status/leftovers.h"
+
+namespace kcluster {
+namespace {
+
+/// A worker has no administrator's, but its kubelet's.
+Path asking_kubeconfig(const std::string& given, const Ports& ports) {
+  const auto found = kubeconfig_path(given, ports);
+  const bool none = given.empty() && !ports.files.look(found);
+  return none && ports.files.look(paths::kubelet_conf) ? Path(paths::kubelet_conf) : found;
+}
+
+/// Who asks the cluster; a node without a kubeconfig still tells of itself.
+std::optional<Kubeconfig> asker(const Path& kubeconfig, const Ports& ports,
+                                std::vector<std::string>& unseen) {
+  auto config = attempt([&] { return read_kubeconfig(kubeconfig, ports.files); });
+  if (!config) unseen.push_back("the cluster: " + config.why);
+  return config.value;
+}
+
+void report_virtual_ip(const Ports& ports, std::vector<Result>& results) {
+  const auto found = attempt([&] { return read_virtual_ip(ports.files); });  // only root may
+  if (!found || !*found) return;
+  const auto& ip = **found;
+  const bool held = has_address(ip.address, ports.system);
+  results.push_back({"virtualIP",
+                     {{"address", ip.address}, {"held", held}},
+                     fmt::format("virtual IP {}: this node {} it\n", ip.address,
+                                 held ? "holds" : "does not hold")});
+}
+
+void report_api_balancer(const Ports& ports, std::vector<Result>& results) {
+  const auto servers = attempt([&] { return balanced_servers(ports.files); });  // only root may
+  if (servers && !servers->empty()) results.push_back(api_balancer_result(*servers));
+}
+
+}  // namespace
+
+ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeRows rows,
+                            const ShowSoon& soon, Ports& ports) {
+  std::vector<std::string> unseen;
+  const auto kubeconfig_file = attempt([&] {
+                                 return asking_kubeconfig(kubeconfig, ports);
+                               }).value.value_or(Path(paths::admin_conf));
+  const auto cluster = asker(kubeconfig_file, ports, unseen);
+  StatusQuery query{read_only(ports), cluster, etcd_here(ports, unseen)};
+  query.patience = timeout;
+  query.try_requests = true;
+  auto status = look_at_cluster(query, soon);
+  status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
+  if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
+    status.virtual_ip_fault = conflict->what;
+  if (const auto fault = api_balancer_fault(read_only(ports)))
+    status.api_balancer_fault = fault->what;
+  std::set<std::string> leftovers;
+  for (const auto& each : node_leftovers(ports.files, ports.system, ports.clock.now())) {
+    leftovers.insert(each.name);
+    (each.weight == Finding::Weight::error ? status.request_faults : status.warnings)
+        .push_back(each.what + "; " + each.remedy);
+  }
+  status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
+  if (cluster && !status.endpoint.empty() && status.nodes.empty() && !status.late.empty())
+    status.warnings.push_back(
+        fmt::format("the cluster was asked with {}; to use another: --kubeconfig FILE",
+                    kubeconfig_file.string()));
+  ports.report.results = cluster_status_results(status, ports.clock.now(), rows);
+  if (!leftovers.empty()) ports.report.results.push_back({"leftovers", leftovers, ""});
+  report_virtual_ip(ports, ports.report.results);
+  report_api_balancer(ports, ports.report.results);
+  return status;
+}
+
+}  // namespace kcluster

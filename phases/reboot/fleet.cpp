@@ -1,0 +1,114 @@
+#include "phases/reboot/fleet.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "host/rfc3339.h"
+#include "kube/objects.h"
+#include "kubernetes/names.h"
+#include "machines/executor/action_run.h"
+#include "machines/executor/members.h"
+#include "machines/transport/remote.h"
+#include "node/cluster_objects.h"
+#include "pki/digest.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kProgress = "kcluster-reboot";
+
+std::string boot_id(Remote& remote) {
+  return std::string(trim(remote.read("/proc/sys/kernel/random/boot_id")));
+}
+
+/// Returns the new boot ID.
+std::string reboot(ActionRun& run) {
+  const auto& name = run.action.machine;
+  auto* remote = &run.remote();
+  const auto before = boot_id(*remote);
+  if (run.machine().spec.control_plane) remote->prepare_reboot();
+  // The connection may end before the response.
+  const auto asked = attempt([&] { return remote->run_program({"systemctl", "reboot"}); });
+  if (asked && asked->exit == 1 && !asked->err.empty()) require_success(*asked);
+  std::string now;
+  const auto look = [&] {
+    if (remote == nullptr) remote = &run.members.fleet.reconnect(name);
+    return now = boot_id(*remote);
+  };
+  const auto missing = [&]() -> std::optional<std::string> {
+    const auto seen = attempt(look);
+    if (seen)
+      return now.empty() || now == before ? std::optional<std::string>("it has not shut down yet")
+                                          : std::nullopt;
+    remote = nullptr;
+    throw Silence(seen.why, "check its console; once it is back, run the same command again");
+  };
+  run.members.here.clock.await(name + " to boot", run.maintenance.timeout(), missing);
+  return now;
+}
+
+Members::Names rebooted_before(const std::string& request, Members& members) {
+  const auto progress = members.api().get(system_config_map(kProgress)).value_or(Json());
+  const auto started = parse_time(string_in(progress, "/data/started"));
+  if (string_in(progress, "/data/request") != request || !started ||
+      members.here.clock.now() - *started > std::chrono::days(1))
+    return {};
+  auto done = split(string_in(progress, "/data/done"), ' ');
+  std::erase(done, "");
+  return done;
+}
+
+}  // namespace
+
+void RebootMachine::run(ActionRun& run) const {
+  const auto& name = run.action.machine;
+  // needrestart would restart the very service that runs the command.
+  if (!command.empty())
+    run.remote().step_of_program("run the command",
+                                 {"env", "--chdir=/", "DEBIAN_FRONTEND=noninteractive",
+                                  "NEEDRESTART_SUSPEND=1", "sh", "-c", command});
+  const bool reboots = !if_needed || run.remote().facts().needs_reboot;
+  const auto id = reboots ? reboot(run) : boot_id(run.remote());
+  run.maintenance.await_node(name, [&](const Json& node) -> std::optional<std::string> {
+    if (string_in(node, "/status/nodeInfo/bootID") == id) return std::nullopt;
+    return "its kubelet has not reported since the boot";
+  });
+  run.members.api(name).change(system_config_map(kProgress), [&](Json& progress) {
+    progress["data"]["done"] = string_in(progress, "/data/done") + " " + name;
+  });
+  run.output = {{"rebooted", reboots}};
+}
+
+void reboot_machines(const RebootOptions& options, Executor& executor, Members& members) {
+  members.fleet.require_no_failure();
+  members.read_nodes();
+  const auto request = hex(sha256(fmt::format("{} {}", options.if_needed, options.run)));
+  const auto done = rebooted_before(request, members);
+  if (!members.runner.dry_run()) release_abandoned_lock(members);
+  bool has_ended = false;
+  const auto checkpoint = [&](const std::string& name) {
+    has_ended = name == kRebootEnds;
+    if (has_ended)
+      members.api().remove(system_config_map(kProgress));
+    else
+      members.api().create_or_update(config_map(
+          names::kube_system, kProgress,
+          {{"request", request}, {"started", rfc3339(members.here.clock.now())}, {"done", ""}}));
+  };
+  executor.run({.plan = [&](const Survey& survey) { return plan_reboot(survey, options, done); },
+                .checkpoint = checkpoint},
+               members);
+  if (!has_ended) return;
+  const auto count = std::ranges::count_if(
+      members.survey.performed,
+      [](const PerformedAction& each) { return value_in(each.output, "/rebooted") == true; });
+  std::ranges::find(members.here.report.results, "performed", &Result::name)->words =
+      fmt::format("rebooted {} of {} machines\n", count, members.file.machines.size());
+}
+
+}  // namespace kcluster

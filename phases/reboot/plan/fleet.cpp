@@ -1,0 +1,41 @@
+#include "phases/reboot/plan/fleet.h"
+
+#include <algorithm>
+
+#include "machines/plan/maintenance.h"
+
+namespace kcluster {
+
+FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
+                      const std::vector<std::string>& done) {
+  auto plan = plan_with_drains(options.drain);
+  const auto summary = std::string("drain, ") + (options.run.empty() ? "" : "run the command, ") +
+                       (options.if_needed ? "reboot if needed" : "reboot");
+  FleetStage reboots{.essential = true};
+  for (const auto& machine : survey.machines) {
+    const auto& name = machine.spec.name;
+    const bool idle = options.if_needed && options.run.empty() && !machine.facts->needs_reboot;
+    if (std::ranges::count(done, name) > 0)
+      plan.remarks.emplace_back(name, "nothing: the interrupted run has done it");
+    else if (idle && !is_in_maintenance(survey, name))
+      plan.remarks.emplace_back(name, "nothing: it needs no reboot");
+    else
+      reboots.lanes.push_back({{.machine = name,
+                                .summary = summary,
+                                .work = RebootMachine{options.if_needed, options.run},
+                                .drains = true,
+                                .stops_machine = true}});
+  }
+  plan.summary = "no machine needs a reboot";
+  if (reboots.lanes.empty() && done.empty()) return plan;
+  if (done.empty()) plan.add({.checkpoint = kRebootBegins});
+  plan.add_rolling(reboots, survey, options.drain.batch);
+  plan.add({.checkpoint = kRebootEnds});
+  plan.summary.clear();  // only the run can tell how many have rebooted
+  plan.question = survey.control_planes().size() > 2
+                      ? "Go ahead?"
+                      : "The API is down while a control plane reboots.\nGo ahead?";
+  return plan;
+}
+
+}  // namespace kcluster

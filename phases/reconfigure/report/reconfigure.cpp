@@ -1,0 +1,117 @@
+#include "phases/reconfigure/report/reconfigure.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <set>
+
+#include "base/text.h"
+#include "diagnosis/mask.h"
+#include "report/columns.h"
+#include "report/template.h"
+
+namespace kcluster {
+namespace {
+
+constexpr unsigned kStartSeconds = 10;  // an estimate for an API server on two cores
+
+Json shown(const std::string& key, const Json& value) {
+  const auto name = key.substr(key.rfind('.') + 1);
+  return mask_tree({{name, value}}).at(name);
+}
+
+std::string value_text(const Json& value) {
+  if (value.is_null()) return "not set";
+  return value.is_string() ? value.get<std::string>() : json_text(value);
+}
+
+/// What a setting restarts, by the beginning of its key; the first match counts.
+constexpr std::pair<std::string_view, std::string_view> kRestarts[] = {
+    {"apiServer.certSANs", ""},
+    {"apiServer.", "kube-apiserver"},
+    {"etcd.external.", "kube-apiserver"},
+    {"etcd.", "etcd"},
+    {"controllerManager.", "kube-controller-manager"},
+    {"networking.", "kube-controller-manager"},
+    {"clusterName", "kube-controller-manager"},
+    {"scheduler.", "kube-scheduler"},
+    {"imageRepository", "all static pods"},
+    {"kubelet.", "kubelet"},
+    {"", ""},
+};
+
+std::vector<std::string> restarts_of(const Follower& follower) {
+  std::set<std::string> components;
+  for (const auto& change : follower.changes) {
+    const auto component = std::ranges::find_if(kRestarts, [&](const auto& row) {
+                             return change.key.starts_with(row.first);
+                           })->second;
+    if (component == "kubelet" || (!component.empty() && follower.role == NodeRole::control_plane))
+      components.emplace(component);
+  }
+  if (components.contains("etcd")) components.emplace("kube-apiserver");
+  return {components.begin(), components.end()};
+}
+
+std::string outage(const NodeChange& change, std::size_t control_planes) {
+  if (!change.restarts_pod("etcd") && !change.restarts_pod("kube-apiserver")) return "none";
+  const bool others =
+      control_planes == 0 || control_planes > (change.restarts_pod("etcd") ? 2U : 1U);
+  return fmt::format("{} for about {} s; pods keep running",
+                     others ? "this node's API server" : "the API",
+                     change.restarts.grace + kStartSeconds);
+}
+
+}  // namespace
+
+Result settings_result(std::span<const SettingChange> changes) {
+  Json list = Json::array();
+  Rows rows{{"SETTING", "FROM", "TO"}};
+  for (const auto& [key, from, to] : changes) {
+    list.push_back({{"key", key}, {"from", shown(key, from)}, {"to", shown(key, to)}});
+    rows.push_back({key, value_text(shown(key, from)), value_text(shown(key, to))});
+  }
+  return {"settings", list, changes.empty() ? "" : columns(rows)};
+}
+
+Result change_result(const NodeChange& change, std::size_t control_planes) {
+  std::vector<std::string> files, objects, restarts = change.restarts.pods;
+  for (const auto& file : change.files) files.push_back(file.path);
+  for (const auto& object : change.objects) {
+    const auto name = object.path.substr(object.path.rfind('/', object.path.rfind('/') - 1) + 1);
+    if (std::ranges::count(objects, name) > 0) continue;
+    objects.push_back(name);
+    if (object.path.starts_with("/apis/apps/")) restarts.push_back(name);
+  }
+  if (change.kubelet || !change.restarts.pods.empty()) restarts.emplace_back("kubelet");
+  if (change.proxy) restarts.emplace_back("kube-proxy");
+  const auto downtime = outage(change, control_planes);
+  auto words = "on " + change.node + ":\n";
+  for (const auto& file : files) words += "  writes    " + file + "\n";
+  if (!objects.empty()) words += "  updates   " + join(objects, ", ") + "\n";
+  words += fmt::format("  restarts  {}\n  downtime  {}\n",
+                       restarts.empty() ? "nothing" : join(restarts, ", "), downtime);
+  return {"change",
+          {{"node", change.node},
+           {"files", files},
+           {"objects", objects},
+           {"restarts", restarts},
+           {"downtime", downtime}},
+          change.empty() ? "no changes on " + change.node + "\n" : words};
+}
+
+Result followers_result(std::span<const Follower> followers) {
+  Json list = Json::array();
+  Rows rows{{"  NODE", "ROLE", "RESTARTS"}};
+  for (const auto& follower : followers) {
+    const auto* role = follower.role == NodeRole::worker ? "worker" : "control-plane";
+    const auto restarts = restarts_of(follower);
+    list.push_back({{"node", follower.node}, {"role", role}, {"restarts", restarts}});
+    rows.push_back({"  " + follower.node, role, or_dash(join(restarts, ", "))});
+  }
+  return {"behind", list,
+          followers.empty()
+              ? ""
+              : "run `kcluster reconfigure node` on these nodes, in this order:\n" + columns(rows)};
+}
+
+}  // namespace kcluster

@@ -1,0 +1,13 @@
+#pragma once
+#include <string>
+
+#include "machines/transport/remote.h"
+
+namespace kcluster {
+
+/// On a member, `files` and `kubelet` change with the settings. Returns the path at which
+/// `reconfigure` finds them there; "": none is due.
+std::string send_files_for_reconfigure(const MachinesFile& file, const SeenMachine& machine,
+                                       Remote& remote);
+
+}  // namespace kcluster

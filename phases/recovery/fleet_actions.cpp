@@ -1,0 +1,183 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "archive/unpack.h"
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "config/machines.h"
+#include "host/memory_stream.h"
+#include "host/temporary_file.h"
+#include "kube/client.h"
+#include "kubernetes/api_balancer.h"
+#include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
+#include "machines/executor/action_run.h"
+#include "machines/records/old_nodes.h"
+#include "machines/transport/remote.h"
+#include "node/cluster_objects.h"
+#include "node/reach.h"
+#include "observe/stored_configuration.h"
+#include "phases/recovery/plan/fleet.h"
+#include "phases/reset/remove_node.h"
+#include "phases/restore/agent_calls.h"
+#include "plan/endpoint.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/documents.h"
+#include "plan/machines/old_nodes.h"
+#include "plan/reset/own_files.h"
+#include "plan/restore/plan.h"
+#include "workflow/transact.h"
+
+namespace kcluster {
+namespace {
+
+/// The garbage collector would take a minute, and CoreDNS may be among them. This only saves time,
+/// so a webhook whose own pods were lost must neither stop the restore nor hold it up.
+void delete_managed_pods(const std::string& node, Members& members) {
+  auto pods = members.api().list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
+  std::ranges::partition(pods, [](const Json& pod) {  // most webhooks spare these
+    return string_in(pod, "/metadata/namespace") == names::kube_system;
+  });
+  const auto deleted = attempt([&] {
+    Client without_retries(members.control_plane().api());
+    for (const auto& pod : pods)
+      if (!list_in(pod, "/metadata/ownerReferences").empty())
+        without_retries.remove(fmt::format("/api/v1/namespaces/{}/pods/{}?gracePeriodSeconds=0",
+                                           string_in(pod, "/metadata/namespace"),
+                                           string_in(pod, "/metadata/name")));
+  });
+  if (!deleted)
+    members.fleet.warn(members.survey.leader,
+                       "the old pods of " + node + " are left to Kubernetes: " + deleted.why);
+}
+
+/// A node that joined after the backup registers again, without its role.
+void await_registration(const std::string& name, Members& members) {
+  Json node;
+  members.here.clock.await(
+      "its kubelet to register", std::chrono::minutes(2), [&]() -> std::optional<std::string> {
+        node = members.api().get("/api/v1/nodes/" + name).value_or(Json());
+        return node.is_null() ? std::optional<std::string>("the cluster has no such node")
+                              : std::nullopt;
+      });
+  const auto& spec = members.survey.machine(name).spec;
+  if (spec.control_plane && !is_control_plane_node(node))
+    members.fleet.at(name).step("mark the control plane",
+                                node_command::init_phase("mark-control-plane", members.file, spec));
+}
+
+void check_pod_addresses(const ClusterRecovery& recovery, Members& members) {
+  const auto survives = [&](const SeenMachine& each) {
+    return each.is_member() && !recovery.restores(each.spec.name);
+  };
+  if (std::ranges::none_of(members.survey.machines, survives)) return;
+  const auto checked = attempt([&] { agent::recreate_misaddressed_pods(members.control_plane()); });
+  if (!checked)
+    members.fleet.warn(members.survey.leader,
+                       "cannot compare the pods' addresses with the backup: " + checked.why +
+                           "; `kcluster doctor` finds pods that share one");
+}
+
+/// What a machine has already stays as it is.
+void copy_cluster_files(const ClusterRecovery& recovery, Members& members) {
+  auto joining = members.survey.control_planes();
+  std::erase_if(joining, [&](const std::string& name) { return recovery.restores(name); });
+  Members::Names paths;
+  for (const auto& file : files_to_copy(stored_configuration(members.api())))
+    paths.push_back(file.path);
+  if (joining.empty() || paths.empty()) return;
+  auto& leader = members.control_plane();
+  const auto packed = leader.spool() / "files.tar";
+  Members::Names pack{
+      "tar",  "--create", "--dereference", "--hard-dereference", "--ignore-failed-read", "--file",
+      packed, "--"};
+  pack.insert(pack.end(), paths.begin(), paths.end());
+  require_success(leader.run_program(pack));
+  TemporaryFile archive(temporary_directory(members.here));
+  leader.download(packed, [&](std::string_view piece) { archive.append(piece); });
+  require_only_paths(archive, "the archive from " + members.survey.leader, paths);
+  for (const auto& name : joining) {
+    auto& remote = members.fleet.at(name);
+    const auto path = remote.spool() / "files.tar";
+    remote.upload(archive, path);
+    require_success(remote.run_program(
+        {"tar", "--extract", "--skip-old-files", "--directory=/", "--file", path}));
+    members.fleet.notify(name, "it has received the files that the control plane's flags name");
+  }
+}
+
+}  // namespace
+
+void ReceiveData::run(ActionRun& run) const {
+  auto& remote = run.remote();
+  const auto& facts = run.members.facts(run.action.machine);
+  if (!facts.same_program) remote.install_kcluster(facts.program);
+  remote.make_directory(paths::etcd_restore);
+  remote.upload(*backup, kSentBackup);
+  if (recovery.onto_new_machine) return;
+  if (!facts.restore.empty() && !facts.restore_finished)  // the data that it set aside stay
+    remote.remove({Path(paths::etcd_restore) / "restore.json"});
+  const auto trial = node_command::try_restore(recovery, kSentBackup, another_cluster);
+  transact([&] { remote.run(trial); }, [&] { remote.remove({kSentBackup}); });
+}
+
+void RestoreStep::run(ActionRun& run) const {
+  const auto has_started = [&] {
+    const auto facts = run.remote().facts();
+    const bool has_it = facts.restore == recovery.spec.id;  // an undo forgets it at its end
+    return recovery.is_undoing() ? !has_it : has_it && facts.restore_finished;
+  };
+  const bool is_alone = step == Step::new_machine && recovery.machines.size() == 1;
+  if (step != Step::stop && !is_alone && has_started()) return;
+  if (step != Step::start && !is_alone)
+    run.remote().upload(MemoryBytes(to_json(recovery.spec).dump()), kSentRestoreFile);
+  run.step(command);
+}
+
+void RemoveLostNodes::run(ActionRun& run) const {
+  auto& members = run.members;
+  auto api = members.api();
+  for (const auto& node : cluster_nodes(api)) {
+    const auto name = string_in(node, "/metadata/name");
+    if (!is_lost_node(name, node, recovery, members.survey, prune)) continue;
+    if (std::ranges::count(members.file.machines, name, &MachineSpec::name) > 0)
+      save_inheritance(name, inheritance_of(node), api);
+    delete_node(name, api);
+    delete_managed_pods(name, members);
+    members.fleet.notify(members.survey.leader, "removed the old node " + name);
+  }
+}
+
+void ReconnectNode::run(ActionRun& run) const {
+  auto& members = run.members;
+  const auto& name = run.action.machine;
+  auto& remote = members.fleet.at(name);
+  const auto server = recovery.onto_new_machine ? members.control_plane().facts().server : "";
+  const auto& facts = members.facts(name);
+  const bool has_users_balancer = facts.server == server && facts.balanced_servers.empty();
+  if (server == api_balancer::url && !has_users_balancer) {
+    std::vector<std::string> restored;
+    for (const auto& each : recovery.machines)
+      restored.push_back(api_server_of(members.file, members.survey.machine(each).spec));
+    remote.step("point the API balancer at the control planes",
+                node_command::install_api_balancer(restored));
+  }
+  if (!server.empty() && facts.server != server)
+    remote.step("follow the cluster",
+                node_command::follow_cluster(std::string(url_endpoint(server))));
+  else
+    remote.step_of_program("restart the kubelet", {"systemctl", "restart", "kubelet"});
+  await_registration(name, members);
+}
+
+void CompleteRestore::run(ActionRun& run) const {
+  auto& members = run.members;
+  if (recovery.rehearsal == Rehearsal::none)
+    for (const auto& name : recovery.machines) await_registration(name, members);
+  if (recovery.is_undoing()) return;
+  if (recovery.rehearsal == Rehearsal::none) check_pod_addresses(recovery, members);
+  copy_cluster_files(recovery, members);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,51 @@
+#include "phases/recovery/restore_run.h"
+
+#include "phases/recovery/plan/fleet.h"
+#include "phases/restore/loss.h"
+
+namespace kcluster {
+
+std::optional<ClusterRecovery> run_recovery(const FleetPlan& plan, ClusterRecovery recovery,
+                                            Executor& executor, Members& members,
+                                            std::optional<Time> began) {
+  const auto& clock = members.here.clock;
+  bool is_planned = false, has_checkpoint = false;
+  Time shown;
+  const auto remove = [&](const Remote::Words& paths) {
+    for (const auto& name : recovery.machines) members.fleet.at(name).remove(paths);
+  };
+  FleetCommand command;
+  // The stages after the first round only forecast the `apply`, which plans for itself.
+  command.plan = [&](const Survey&) {
+    return std::exchange(is_planned, true) ? FleetPlan{.summary = plan.summary} : plan;
+  };
+  command.show = [&](const FleetPlan& prepared) {
+    executor.report_plan(prepared);
+    shown = clock.now();
+  };
+  command.begin = [&] {
+    members.survey.leader = recovery.machines.front();
+    if (began)
+      recovery.began =
+          std::chrono::floor<Seconds>((*began + (clock.now() - shown)).time_since_epoch()).count();
+  };
+  command.checkpoint = [&](const std::string& name) {
+    has_checkpoint = true;
+    if (name == kRecoveryUndone) return remove({kSentBackup, kSentRestoreFile, kRecoveryJournal});
+    recovery.stage = recovery_stage_named(name);
+    save_recovery(recovery, members.fleet);
+    if (recovery.stage == ClusterRecovery::Stage::nodes) remove({kSentBackup});
+  };
+  try {
+    if (executor.run(command, members).outcome == RunOutcome::only_shown) return std::nullopt;
+  } catch (Error& error) {
+    if (!error.remedy.empty() || !has_checkpoint) throw;
+    error.remedy = "run the same command again to continue";
+    if (recovery.undoable && !recovery.is_undoing())
+      error.remedy += "; to go back: " + members.file.command("etcd restore") + " --undo";
+    throw;
+  }
+  return recovery;
+}
+
+}  // namespace kcluster

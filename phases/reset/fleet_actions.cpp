@@ -1,0 +1,46 @@
+#include <algorithm>
+#include "base/attempt.h"
+#include "machines/executor/action_run.h"
+#include "machines/records/old_nodes.h"
+#include "phases/reset/plan/fleet.h"
+#include "plan/machines/differences.h"
+
+namespace kcluster {
+namespace {
+
+/// Its pods went with the machine, also those without a controller.
+void remove_lost_node(const std::string& node, const std::string& summary, ActionRun& run) {
+  if (const auto old = run.survey.inheritances.find(node); old != run.survey.inheritances.end()) {
+    auto api = run.members.api();
+    save_inheritance(node, old->second, api);
+  }
+  auto drain = run.plan.drain_of(node);
+  drain.unmanaged = DrainPlan::Unmanaged::evicted;
+  drain.workload_limit = {};
+  run.members.control_plane().step(summary, node_command::remove_node(drain));
+}
+
+}  // namespace
+
+void RemoveOldNode::run(ActionRun& run) const { remove_lost_node(node, run.action.summary, run); }
+
+/// An address is no identity, so the machine there is reset only if it is that very node.
+void RemoveNode::run(ActionRun& run) const {
+  auto& fleet = run.members.fleet;
+  const auto& name = run.action.machine;
+  MachineSpec spec{name, last_known_address(run.survey, name), false, run.file.ssh};
+  spec.ssh.host = spec.address;
+  spec.ssh.needs_known_key = !run.survey.records.contains(name);  // its kubelet chose it
+  if (std::ranges::count(run.file.machines, spec.address, &MachineSpec::address) > 0)
+    return remove_lost_node(name, "remove " + name, run);
+  const auto facts = attempt([&] { return fleet.at(spec).facts(); });
+  run.members.control_plane().step("remove " + name,
+                                   node_command::remove_node(run.plan.drain_of(name)));
+  if (facts && facts->node == name && facts->cas == run.members.facts(run.survey.leader).cas)
+    fleet.at(spec).step("reset", node_command::reset(false));
+  else
+    run.warn("not reset; run `kcluster reset` there: " +
+             (facts ? spec.address + " is not this node" : facts.why));
+}
+
+}  // namespace kcluster

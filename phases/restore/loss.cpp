@@ -1,0 +1,102 @@
+#include "phases/restore/loss.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/error.h"
+#include "host/memory_stream.h"
+#include "host/rfc3339.h"
+#include "kubernetes/paths.h"
+#include "machines/transport/remote.h"
+#include "phases/backup/backup_histories.h"
+#include "phases/backup/backup_store.h"
+#include "phases/restore/agent_calls.h"
+#include "plan/machines/recovery.h"
+
+namespace kcluster {
+namespace {
+
+/// A member that was down for a while has missed the last writes. False unless all of them tell.
+bool is_backup_newer(const MachinesFile& file, const Survey& survey, Fleet& fleet, Runner& runner) {
+  if (!file.backup || file.backup->destination.empty()) return false;
+  const auto newer = attempt([&] {
+    std::int64_t revision = 0;
+    for (const auto& name : surviving_control_planes(survey))
+      revision = std::max(revision, agent::etcd_revision(fleet.at(name)));
+    const BackupHistories histories(
+        BackupStore(file.backup->destination, file.backup->store, runner).list());
+    return !histories.all().empty() && histories.all().back().revision() > revision;
+  });
+  return newer && *newer;
+}
+
+}  // namespace
+
+std::vector<std::string> unresponsive_members(const KnownMembers& known) {
+  auto names = known.all;
+  for (const auto& name : known.responding) std::erase(names, name);
+  return names;
+}
+
+std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                                 Runner& runner) {
+  for (const auto& machine : survey.machines)  // a refused login, say, is no loss
+    if (machine.spec.control_plane && !machine.facts && !fleet.is_unreachable(machine.spec.name))
+      return open_recovery_fault(file, survey);
+  for (const auto& name : surviving_control_planes(survey))
+    if (const auto known = attempt([&] { return agent::etcd_members(fleet.at(name)); });
+        known && !file.config.cluster.external_etcd) {
+      const bool has_quorum = known->has_quorum;
+      return diagnose_loss(file, survey, unresponsive_members(*known), has_quorum,
+                           !has_quorum && is_backup_newer(file, survey, fleet, runner));
+    }
+  return diagnose_loss(file, survey, {}, true);
+}
+
+void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                         Runner& runner) {
+  const auto names_restore = [](const Finding& each) {
+    return each.remedy.find("etcd restore") != std::string::npos;
+  };
+  if (error.exit != Exit::preflight || !error.remedy.empty() ||
+      std::ranges::any_of(error.findings, names_restore))
+    return;
+  if (const auto loss = find_loss(file, survey, fleet, runner))
+    error.remedy = loss->name + ": " + loss->what + "; " + loss->remedy;
+}
+
+void warn_of_backups(const MachinesFile& file, const std::string& leader, const Fleet& fleet,
+                     Runner& runner) {
+  if (!file.backup || file.backup->destination.empty()) return;
+  const auto all = BackupStore(file.backup->destination, file.backup->store, runner).list();
+  if (all.empty()) return;
+  fleet.warn(leader, fmt::format("this creates an empty cluster, but {} has backups, the newest "
+                                 "from {}; to bring that cluster back instead: {}",
+                                 file.backup->destination, rfc3339(all.back().taken),
+                                 file.command("etcd restore")));
+}
+
+void save_recovery(const ClusterRecovery& recovery, Fleet& fleet) {
+  for (const auto& name : recovery.machines) {
+    auto& remote = fleet.at(name);
+    remote.upload(MemoryBytes(recovery_text(recovery)), kRecoveryJournal);
+  }
+}
+
+void close_recovery(const Survey& survey, Fleet& fleet) {
+  auto recovery = last_recovery(survey);
+  if (!recovery || recovery->stage != ClusterRecovery::Stage::join) return;
+  recovery->stage = ClusterRecovery::Stage::done;
+  for (const auto& machine : survey.machines)
+    if (machine.facts && (!machine.facts->recovery.empty() ||
+                          (recovery->rehearsal != Rehearsal::none && machine.spec.control_plane)))
+      fleet.attempt_on(machine.spec.name, [&] {
+        auto& remote = fleet.at(machine.spec);
+        remote.make_directory(paths::etcd_restore);
+        remote.upload(MemoryBytes(recovery_text(*recovery)), kRecoveryJournal);
+      });
+}
+
+}  // namespace kcluster

@@ -1,0 +1,38 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/finding.h"
+#include "config/machines.h"
+#include "machines/executor/fleet.h"
+#include "phases/restore/survivor.h"
+#include "plan/machines/recovery.h"
+#include "plan/machines/survey.h"
+#include "workflow/runner.h"
+
+namespace kcluster {
+
+/// As diagnose_loss() says it, after asking a surviving control plane about etcd.
+std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                                 Runner& runner);
+
+/// Makes that the remedy of failed checks, unless they have one.
+void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                         Runner& runner);
+
+std::vector<std::string> unresponsive_members(const KnownMembers& known);
+
+/// Before a new cluster is created: warns if the file's destination has backups, since the user may
+/// have wanted that cluster back. Throws Error if the store refuses.
+void warn_of_backups(const MachinesFile& file, const std::string& leader, const Fleet& fleet,
+                     Runner& runner);
+
+/// Writes it to every machine that it restores.
+void save_recovery(const ClusterRecovery& recovery, Fleet& fleet);
+
+/// Once `apply` has joined the other machines, the last restore is complete. Every control plane of
+/// a rehearsal then has its journal.
+void close_recovery(const Survey& survey, Fleet& fleet);
+
+}  // namespace kcluster

@@ -1,0 +1,53 @@
+#include "phases/setup/plan/fleet.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/file_sets.h"
+
+namespace kcluster {
+namespace {
+
+std::string set_up_summary(const std::vector<std::string>& packages,
+                           const std::vector<std::string>& missing) {
+  std::vector<std::string> parts;
+  if (packages != missing) parts.push_back("set up " + packages.front());
+  if (!missing.empty()) parts.push_back("install " + join(missing, ", "));
+  return join(parts, "; ");
+}
+
+std::string program_summary(const MachineFacts& facts) {
+  auto summary = "install kcluster as " + facts.program;
+  if (!facts.newer_kcluster.empty())
+    summary += ", although the machine has " + facts.newer_kcluster;
+  if (!facts.packaged_program.empty())
+    summary += "; " + facts.packaged_program + " belongs to its package, and stays";
+  return summary;
+}
+
+void add_file_set(const SeenMachine& machine, const std::string& set, FleetLane& lane) {
+  const auto due = machine.due_file_sets.find(set);
+  if (due == machine.due_file_sets.end()) return;
+  lane.push_back({machine.spec.name,
+                  set == kFilesSet ? files_summary(due->second) : "configure the " + set,
+                  WriteFiles{set}, join(due->second.restarts, ", ")});
+}
+
+}  // namespace
+
+FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine) {
+  const auto& name = machine.spec.name;
+  FleetLane lane;
+  if (!machine.facts->same_program)
+    lane.push_back({name, program_summary(*machine.facts), SendProgram()});
+  add_file_set(machine, kProxySet, lane);
+  if (const auto packages = packages_to_set_up(file, machine); !packages.empty())
+    lane.push_back({name, set_up_summary(packages, missing_packages(file, machine)),
+                    InstallPackages{packages}});
+  add_file_set(machine, kRegistriesSet, lane);
+  if (!machine.is_member()) add_file_set(machine, kFilesSet, lane);
+  return lane;
+}
+
+}  // namespace kcluster

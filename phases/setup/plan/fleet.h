@@ -1,0 +1,40 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "machines/plan/fleet_plan.h"
+
+/// What a machine needs before it can be a node: kcluster, packages, files and images.
+namespace kcluster {
+
+/// kcluster, with its set-up scripts.
+struct SendProgram {
+  void run(ActionRun& run) const;
+};
+
+struct InstallPackages {
+  std::vector<std::string> packages;
+  std::string version = {};  ///< of Kubernetes; "": the file's
+  void run(ActionRun& run) const;
+};
+
+struct WriteFiles {
+  std::string set;  ///< as in plan/machines/file_sets.h
+  void run(ActionRun& run) const;
+};
+
+struct LoadBundle {
+  void run(ActionRun& run) const;
+};
+
+struct PullImages {
+  std::vector<std::string> images;
+  /// Otherwise it only saves time: what needs an image pulls it again, and may do without.
+  bool is_required = false;
+  void run(ActionRun& run) const;
+};
+
+/// kcluster, the proxy, the packages, the registries, and a new machine's files.
+FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine);
+
+}  // namespace kcluster

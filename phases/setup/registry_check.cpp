@@ -1,0 +1,172 @@
+#include "phases/setup/registry_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "plan/machines/file_sets.h"
+
+namespace kcluster {
+namespace {
+
+constexpr int kOk = 200, kBadRequest = 400, kUnauthorized = 401, kForbidden = 403, kNotFound = 404;
+
+constexpr const char* kManifestTypes =
+    "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
+    "application/vnd.docker.distribution.manifest.list.v2+json, "
+    "application/vnd.docker.distribution.manifest.v2+json";
+
+/// Where a server keeps the image's manifest; without an image, its API's root.
+std::string manifest_path_at(const RegistryEndpoint& server, const std::string& image) {
+  const auto root = registry_api_path(server);
+  if (image.empty()) return root.substr(0, (root + "/").find("/v2/")) + "/v2/";
+  const auto registry = image.substr(0, image.find('/')), name = image.substr(registry.size() + 1);
+  const auto digest = name.find('@');
+  const auto end = std::min({digest, name.find(':'), name.size()});
+  const auto reference = digest != std::string::npos ? name.substr(digest + 1)
+                         : end < name.size()         ? name.substr(end + 1)
+                                                     : "latest";
+  auto repository = name.substr(0, end);
+  if (registry == "docker.io" && repository.find('/') == std::string::npos)
+    repository.insert(0, "library/");
+  // As containerd does, for a mirror that serves several registries.
+  return fmt::format("{}/{}/manifests/{}?ns={}", root, repository, reference,
+                     percent_encoded(registry, ".-"));
+}
+
+/// Of `Bearer realm="https://…",service=name`.
+std::string challenge_parameter(const std::string& challenge, const std::string& name) {
+  const auto start = lower(challenge).find(name + "=");
+  if (start == std::string::npos) return {};
+  const auto value = challenge.substr(start + name.size() + 1);
+  return value.starts_with('"') ? value.substr(1, value.find('"', 1) - 1)
+                                : value.substr(0, value.find(','));
+}
+
+bool is_denied(const Json& response) {
+  return value_in(response, "/status") == kUnauthorized ||
+         value_in(response, "/status") == kForbidden;
+}
+
+class MirrorCheck {
+ public:
+  MirrorCheck(const RegistryEndpoint& server, std::string image, const MachinesFile& file,
+              const std::vector<std::string>& exceptions, Remote& remote)
+      : server_(server),
+        image_(std::move(image)),
+        file_(file),
+        exceptions_(exceptions),
+        remote_(remote) {}
+
+  /// It asks without credentials first: some registries deny those without a challenge.
+  Json ask() const {
+    const auto path = manifest_path_at(server_, image_);
+    auto response = fetch(server_.origin(), path, "", server_.ca);
+    if (!is_denied(response)) return response;
+    const auto challenge = string_in(response, "/challenge");
+    if (!lower(challenge).starts_with("bearer"))
+      return server_.credentials ? fetch(server_.origin(), path, basic(), server_.ca) : response;
+    auto issued = ask_for_token(challenge);
+    // Without an image there is no scope, which a token service may refuse as well.
+    if (image_.empty() && !issued.contains("failure") &&
+        (!server_.credentials || issued.at("status") != kUnauthorized))
+      return {{"status", kOk}};
+    if (value_in(issued, "/status") != kOk) return issued;
+    const auto body = parse_json(string_in(issued, "/body"));
+    const auto token = string_in(body, body.contains("token") ? "/token" : "/access_token");
+    if (token.empty() || std::ranges::any_of(token, [](char each) { return each <= ' '; }))
+      return {{"failure", "its token service returned no token"}};
+    return fetch(server_.origin(), path, "Bearer " + token, server_.ca);
+  }
+
+  /// "": it works.
+  std::string fault_in(const Json& response) const {
+    const auto name = server_.origin() + server_.path;
+    if (response.contains("failure")) return name + ": " + string_in(response, "/failure");
+    const int status = response.at("status");
+    if (is_denied(response) && !server_.credentials) return name + " needs credentials";
+    if (is_denied(response))
+      return name + " refuses the credentials" + (image_.empty() ? "" : " for " + image_);
+    if (status == kNotFound && !image_.empty()) return name + " does not have " + image_;
+    if (status == kNotFound && server_.path.empty()) return name + " is not a registry";
+    if (status >= kBadRequest && status != kNotFound)
+      return fmt::format("{} responds with HTTP status {}", name, status);
+    if (status == kOk && !image_.empty() &&
+        !parse_json(string_in(response, "/body")).contains("schemaVersion"))
+      return name + " returns something other than the manifest of " + image_;
+    return {};
+  }
+
+ private:
+  std::string basic() const {
+    return server_.credentials ? "Basic " + base64(basic_login(*server_.credentials).reveal()) : "";
+  }
+
+  Json ask_for_token(const std::string& challenge) const {
+    const auto realm = challenge_parameter(challenge, "realm");
+    if (!realm.starts_with("https://") && !(server_.plain_http && realm.starts_with("http://")))
+      return {{"failure", "its token service does not use https"}};
+    const auto split_at = std::min(realm.find_first_of("/?", realm.find("//") + 2), realm.size());
+    auto path = realm.substr(split_at);
+    for (const std::string name : {"service", "scope"})
+      if (const auto value = challenge_parameter(challenge, name); !value.empty())
+        path += fmt::format("{}{}={}", path.find('?') == std::string::npos ? '?' : '&', name,
+                            percent_encoded(value, ".-_"));
+    if (!path.starts_with('/')) path.insert(0, "/");
+    const auto origin = realm.substr(0, split_at);
+    auto response = fetch(origin, path, basic(), server_.ca);
+    if (response.contains("failure") && !server_.ca.empty())  // it may have a public certificate
+      response = fetch(origin, path, basic(), "");
+    if (response.contains("failure"))
+      response["failure"] = "its token service " + origin + ": " + string_in(response, "/failure");
+    return response;
+  }
+
+  Json fetch(const std::string& origin, const std::string& path, const std::string& authorization,
+             const std::string& ca) const {
+    Fetch request{origin, path, ca};
+    if (origin == server_.origin() && path.find("/manifests/") != std::string::npos)
+      request.accept = kManifestTypes;
+    if (!authorization.empty()) request.headers.push_back("Authorization: " + authorization);
+    request.proxy = proxy_to(origin, file_, exceptions_);
+    return remote_.fetch(request);
+  }
+
+  const RegistryEndpoint& server_;
+  std::string image_;
+  const MachinesFile& file_;
+  const std::vector<std::string>& exceptions_;
+  Remote& remote_;
+};
+
+}  // namespace
+
+/// A registry that the cluster can start without may run in that very cluster, so it need not
+/// respond yet.
+std::vector<std::string> check_registry(const Registry& registry, const MachinesFile& file,
+                                        const std::vector<std::string>& exceptions,
+                                        Remote& remote) {
+  const auto image = test_image(registry, file);
+  std::vector<std::string> faults;
+  bool any_may_work = false;
+  for (const auto& server : configured_servers(registry)) {
+    const MirrorCheck check(server, image, file, exceptions, remote);
+    const auto response = check.ask();
+    const auto fault = check.fault_in(response);
+    if (!fault.empty()) faults.push_back(fault);
+    any_may_work |= fault.empty() || (image.empty() && value_in(response, "/unreachable") == true);
+  }
+  if (!any_may_work)
+    throw Error(fmt::format("it cannot pull from {}: {}", registry.name, join(faults, "; ")),
+                "check that entry of `registries`: url, caFile and credentials");
+  for (auto& fault : faults) fault.insert(0, "a source of " + registry.name + " fails: ");
+  if (image.empty() && !registry.mirrors.empty())
+    faults.push_back("the mirrors of " + registry.name +
+                     " are not tested with an image; give the registry a testImage");
+  return faults;
+}
+
+}  // namespace kcluster

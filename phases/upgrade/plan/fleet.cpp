@@ -1,0 +1,198 @@
+#include "phases/upgrade/plan/fleet.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/json_in.h"
+#include "phases/reconfigure/plan/fleet.h"
+#include "phases/setup/plan/fleet.h"
+#include "plan/machines/file_sets.h"
+#include "plan/pods/manual_changes.h"
+#include "plan/versions/etcd_step.h"
+
+namespace kcluster {
+namespace {
+
+using Lane = FleetLane;
+
+class UpgradePlanner {
+ public:
+  UpgradePlanner(const MachinesFile& file, const Survey& survey, const FleetUpgrade& upgrade,
+                 const std::string& batch, FleetPlan& plan)
+      : file_(file),
+        survey_(survey),
+        upgrade_(upgrade),
+        batch_(batch),
+        plan_(plan),
+        members_(reached_machines(survey)) {
+    std::erase_if(members_, [](const SeenMachine* each) { return !each->is_member(); });
+  }
+
+  void plan() {
+    for (const auto& step : upgrade_.path())
+      for (const auto rule :
+           {&UpgradePlanner::etcd, &UpgradePlanner::control_plane, &UpgradePlanner::kubelet}) {
+        FleetStage stage{.disruptive = true};
+        if (rule == &UpgradePlanner::control_plane)
+          stage.rollout = is_last(step) ? Rollout::begun : Rollout::complete;
+        for (const auto* machine : members_) stage.lanes.push_back((this->*rule)(*machine, step));
+        plan_.add_rolling(std::move(stage), survey_, batch_);
+      }
+    const auto is_unfinished = [](const SeenMachine* each) {
+      return each->spec.control_plane && each->facts->unfinished.starts_with("upgrade");
+    };
+    if (std::ranges::any_of(members_, is_unfinished)) return;
+    check_cluster();
+    if (upgrade_.changes_minor()) check_kubelets();
+  }
+
+ private:
+  bool is_first(const UpgradeStep& step) const { return &step == &upgrade_.path().front(); }
+  bool is_last(const UpgradeStep& step) const { return &step == &upgrade_.path().back(); }
+  std::string rollback_hint() const { return "to roll back: " + file_.command("upgrade rollback"); }
+
+  Lane etcd(const SeenMachine& machine, const UpgradeStep& step) const {
+    const auto& name = machine.spec.name;
+    const auto is_due = [&](const UpgradeStep& each) { return each.etcd_members.contains(name); };
+    if (is_due(step)) {
+      const auto tag = etcd_tag(*step.etcd_patch);
+      return {{name, "upgrade etcd to " + tag + " first", UpgradeEtcd{tag}, "etcd"}};
+    }
+    // If it had not yet written its manifest, the next step's action finishes it.
+    const bool follows = !is_last(step) && is_due((&step)[1]);
+    if (!is_first(step) || follows || machine.facts->unfinished != "upgrade etcd") return {};
+    return {{name, "finish the upgrade of etcd", UpgradeEtcd(), "etcd"}};
+  }
+
+  /// Another patch release is only caught up with if no further step follows.
+  bool is_behind(const MachineFacts& facts, const UpgradeStep& step) const {
+    if (!is_first(step) || facts.unfinished == "upgrade node") return true;
+    if (is_last(step)) return facts.control_plane != step.version.text();
+    return Version::parse(facts.control_plane).value_or(step.version).minor < step.version.minor;
+  }
+
+  Lane control_plane(const SeenMachine& machine, const UpgradeStep& step) const {
+    const auto version = step.version.text();
+    const bool leads = (is_first(step) && machine.facts->unfinished == "upgrade apply") ||
+                       (machine.spec.name == survey_.leader && survey_.version != version);
+    if (!machine.spec.control_plane || (!leads && !is_behind(*machine.facts, step))) return {};
+    return {{.machine = machine.spec.name,
+             .summary = "upgrade the control plane to " + version,
+             .work = UpgradeControlPlane{version, leads},
+             .restarts = "etcd, control plane",
+             .failure_hint = leads ? "" : rollback_hint(),
+             .version = version}};
+  }
+
+  Lane kubelet(const SeenMachine& machine, const UpgradeStep& step) const {
+    const auto version = step.version.text();
+    const auto runtimes = upgrade_.runtime_upgrades(machine);
+    const auto runtime = std::ranges::find(runtimes, version, &RuntimeUpgrade::step);
+    MachineAction action{.machine = machine.spec.name,
+                         .summary = "drain, upgrade the kubelet to " + version,
+                         .work = UpgradeKubelet{version},
+                         .restarts = "kubelet, pods",
+                         .drains = true,
+                         .failure_hint = rollback_hint(),
+                         .version = version};
+    const bool is_due = step.kubelets.contains(machine.spec.name);
+    if (runtime == runtimes.end()) return is_due ? Lane{action} : Lane();
+    if (is_due) {
+      action.work = UpgradeKubelet{version, *runtime};
+      action.summary += " and " + runtime->words();
+      action.restarts = runtime->runtime + ", kubelet, pods";
+      return {action};
+    }
+    action.work = UpgradeRuntime{*runtime};
+    action.summary = "drain, upgrade " + runtime->words();
+    action.restarts = runtime->runtime + ", pods";
+    action.failure_hint.clear();
+    return {action};
+  }
+
+  /// The checks whose errors this machine's new settings may put right.
+  std::vector<std::string> fixed_by_settings(const SeenMachine& machine) const {
+    std::vector<std::string> checks;
+    if (machine.due_file_sets.contains(kFilesSet)) checks.emplace_back("RemovedFlags");
+    auto kubelet = file_.config.kubelet;
+    kubelet.merge_patch(machine.spec.kubelet);
+    if (value_in(kubelet, "/failCgroupV1") == false) checks.emplace_back("CgroupV1");
+    return checks;
+  }
+
+  /// An earlier action may change what the preflight of a single step finds, so it is then left to
+  /// its turn. A longer path is always checked, less what those actions are known to put right.
+  void check_cluster() {
+    auto fixed = fixed_by_settings(survey_.machine(survey_.leader));
+    for (auto& stage : plan_.stages) {
+      auto& action = stage.lanes.front().front();
+      if (const auto* upgrade = action.work.as<UpgradeControlPlane>();
+          upgrade != nullptr && upgrade->leads) {
+        action.check = node_command::upgrade_preflight(file_, action.version, fixed);
+        action.early_warnings = {kLostChanges, "PodNetworkVersion"};
+        return;
+      }
+      if (action.work.as<UpgradeEtcd>() != nullptr) {
+        fixed.emplace_back("EtcdVersionSkew");
+      } else if (stage.disruptive || stage.removes_members) {
+        if (!upgrade_.spans_several_minors()) return;
+        fixed.insert(fixed.end(), {"KubeletVersionSkew", "VersionSkew"});
+        // FleetUpgrade::faults() has judged the new settings.
+        if (action.work.as<ApplySettings>() != nullptr && action.machine == survey_.leader)
+          fixed.insert(fixed.end(), {"RemovedFlags", "FeatureGates", "EtcdImageTag"});
+      }
+    }
+  }
+
+  void check_kubelets() {
+    std::set<std::string> checked;
+    for (auto& stage : plan_.stages)
+      for (auto& lane : stage.lanes)
+        if (auto& action = lane.front();
+            action.work.as<UpgradeKubelet>() != nullptr && checked.insert(action.machine).second &&
+            survey_.machine(action.machine).facts->unfinished != "upgrade node") {
+          action.check = node_command::upgrade_node_preflight(
+              file_, fixed_by_settings(survey_.machine(action.machine)));
+          action.early_warnings = {kLostChanges};
+        }
+  }
+
+  const MachinesFile& file_;
+  const Survey& survey_;
+  const FleetUpgrade& upgrade_;
+  const std::string& batch_;
+  FleetPlan& plan_;
+  std::vector<const SeenMachine*> members_;  ///< the leader first
+};
+
+}  // namespace
+
+FleetLane plan_downloads(const SeenMachine& machine, const MachinesFile& file,
+                         const FleetUpgrade& upgrade) {
+  const auto& name = machine.spec.name;
+  FleetLane lane;
+  if (!file.bundle.empty() &&
+      (!machine.is_member() || upgrade.path().back().kubelets.contains(name)))
+    lane.push_back({name, "load the bundle's images", LoadBundle()});
+  if (file.install_packages) {
+    for (const auto& version : upgrade.kubelets_to_install(machine))
+      lane.push_back({name, "download the kubelet " + version, DownloadKubelet{version}});
+    for (const auto& runtime : upgrade.runtime_upgrades(machine))
+      lane.push_back(
+          {name, "download the upgrade of " + runtime.words(), DownloadRuntime{runtime}});
+  }
+  const bool is_long = upgrade.spans_several_minors();
+  const auto first =
+      is_long && machine.is_member() ? upgrade.path()[1].version.text() + " to " : "";
+  if (auto images = upgrade.images_to_pull(machine); !images.empty())
+    lane.push_back({name, "pull the images of " + first + file.version(),
+                    PullImages{std::move(images), is_long && !file.ignores("ImagePull")}});
+  return lane;
+}
+
+void add_upgrade_stages(const MachinesFile& file, const Survey& survey, const FleetUpgrade& upgrade,
+                        const std::string& batch, FleetPlan& plan) {
+  UpgradePlanner(file, survey, upgrade, batch, plan).plan();
+}
+
+}  // namespace kcluster

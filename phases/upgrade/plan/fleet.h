@@ -1,0 +1,54 @@
+#pragma once
+#include <string>
+
+#include "config/machines.h"
+#include "machines/plan/fleet_plan.h"
+#include "phases/upgrade/plan/fleet_path.h"
+
+namespace kcluster {
+
+struct DownloadKubelet {
+  std::string version;
+  void run(ActionRun& run) const;
+};
+
+struct DownloadRuntime {
+  RuntimeUpgrade upgrade;
+  void run(ActionRun& run) const;
+};
+
+/// To the patch release that its next minor version needs.
+struct UpgradeEtcd {
+  std::string tag;  ///< "": only finishes an interrupted one
+  void run(ActionRun& run) const;
+};
+
+struct UpgradeControlPlane {
+  std::string version;
+  bool leads = false;  ///< with `upgrade apply`; the others run `upgrade node`
+  void run(ActionRun& run) const;
+};
+
+/// On a drained node.
+struct UpgradeRuntime {
+  RuntimeUpgrade upgrade;
+  void run(ActionRun& run) const;
+};
+
+/// On a drained node, after its runtime.
+struct UpgradeKubelet {
+  std::string version;
+  std::optional<RuntimeUpgrade> runtime = {};
+  void run(ActionRun& run) const;
+};
+
+/// The packages and images of all steps, which a machine fetches before anything stops.
+FleetLane plan_downloads(const SeenMachine& machine, const MachinesFile& file,
+                         const FleetUpgrade& upgrade);
+
+/// Appends the stages of all steps of the upgrade. The first upgrade of a control plane, and
+/// of each kubelet, gets a check that looks at the whole path.
+void add_upgrade_stages(const MachinesFile& file, const Survey& survey, const FleetUpgrade& upgrade,
+                        const std::string& batch, FleetPlan& plan);
+
+}  // namespace kcluster

@@ -1,0 +1,208 @@
+#include "phases/upgrade/plan/fleet_path.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "base/text.h"
+#include "plan/images.h"
+#include "plan/machines/differences.h"
+#include "plan/machines/setup.h"
+#include "plan/versions/etcd_step.h"
+#include "plan/versions/removals.h"
+#include "plan/versions/versions.h"
+
+namespace kcluster {
+namespace {
+
+using Findings = std::vector<Finding>;
+
+Finding fault(const std::string& subject, const std::string& what, const std::string& remedy) {
+  return {Finding::Weight::error, subject, "", what, remedy};
+}
+
+/// Without its digest, up to and including the colon before its tag.
+std::string before_tag(const std::string& image) {
+  return image.substr(0, image.rfind(':', image.find('@')) + 1);
+}
+
+std::optional<Version> etcd_version(const SeenMachine& machine) {
+  const auto& image = machine.facts->etcd_image;
+  return tag_version(image.substr(0, image.find('@')).substr(before_tag(image).size()));
+}
+
+bool has_node(const Survey& survey, const SeenMachine& machine) {
+  return machine.is_member() && survey.nodes.contains(machine.spec.name);
+}
+
+std::vector<UpgradeStep> path_of(const MachinesFile& file, const Survey& survey) {
+  const auto& target = *file.config.cluster.kubernetes_version.value();
+  UpgradeStart start{Version::parse(survey.version).value_or(target), {}, {}};
+  bool has_begun = false;
+  for (const auto& machine : survey.machines) {
+    const auto& name = machine.spec.name;
+    if (!has_node(survey, machine)) continue;
+    start.kubelets[name] = Version::parse(running_kubelet(survey, machine)).value_or(Version());
+    if (const auto etcd = etcd_version(machine)) start.etcd[name] = *etcd;
+    if (machine.facts->unfinished == "drain") start.drained.insert(name);
+    if (const auto interrupted = Version::parse(machine.facts->upgrade_target)) {
+      start.version = std::max(start.version, *interrupted);
+      has_begun = true;
+    }
+  }
+  const auto is_behind = [&](const SeenMachine& each) {
+    const auto version = each.spec.control_plane && each.is_member()
+                             ? Version::parse(each.facts->control_plane)
+                             : std::nullopt;
+    return version &&
+           (start.version == target ? *version != target : version->minor < start.version.minor);
+  };
+  start.control_planes_behind = has_begun || std::ranges::any_of(survey.machines, is_behind);
+  if (file.ignores("EtcdVersionSkew")) start.etcd.clear();
+  auto path = upgrade_path(start, target, file.intermediate_versions, file.config.cluster);
+  // Such an upgrade has passed its preflight, and no other change can run until it ends.
+  if (has_begun) path.front().etcd_members.clear();
+  return path;
+}
+
+/// The file's settings are applied before the upgrade, so they count and not the stored ones.
+Findings refused_settings(const MachinesFile& file, const Version& target) {
+  const auto& config = file.config;
+  auto faults = refused_arguments({config.cluster, config.kubelet, config.proxy, ""}, target);
+  std::ranges::move(refused_etcd_tag(config.cluster, target), std::back_inserter(faults));
+  const Json none = Json::object();
+  for (const auto& machine : file.machines)
+    for (auto found : refused_arguments({{}, machine.kubelet, none, ""}, target)) {
+      found.what = machine.name + "'s " + found.what;
+      faults.push_back(std::move(found));
+    }
+  std::erase_if(faults, [&](const Finding& each) { return file.ignores(each.name); });
+  for (auto& each : faults) each.name = file.source;
+  return faults;
+}
+
+}  // namespace
+
+FleetUpgrade::FleetUpgrade(const MachinesFile& file, const Survey& survey)
+    : file_(file), survey_(survey), path_(path_of(file, survey)) {}
+
+std::vector<std::string> FleetUpgrade::kubelets_to_install(const SeenMachine& machine) const {
+  std::vector<std::string> versions;
+  for (const auto& step : path_)
+    if (const auto version = step.version.text(); step.kubelets.contains(machine.spec.name) &&
+                                                  machine.facts->kubelet != version &&
+                                                  running_kubelet(survey_, machine) != version)
+      versions.push_back(version);
+  return versions;
+}
+
+std::vector<RuntimeUpgrade> FleetUpgrade::runtime_upgrades(const SeenMachine& machine) const {
+  if (!has_node(survey_, machine) || machine.keeps_runtime) return {};
+  std::vector<Version> kubelets;
+  for (const auto& step : path_)
+    if (step.kubelets.contains(machine.spec.name)) kubelets.push_back(step.version);
+  return kcluster::runtime_upgrades(file_, survey_.nodes.at(machine.spec.name), kubelets);
+}
+
+/// The manifest's repository stays, unless the same run changes it first.
+std::string FleetUpgrade::etcd_patch_image(const SeenMachine& machine,
+                                           const UpgradeStep& step) const {
+  const bool moves =
+      std::any_of(survey_.settings.begin(), survey_.settings.end(), [](const Json& each) {
+        const auto key = string_in(each, "/key");
+        return key == "imageRepository" || key == "etcd.local.imageRepository";
+      });
+  return before_tag(moves ? etcd_image(file_.config.cluster) : machine.facts->etcd_image) +
+         etcd_tag(step.etcd_patch.value());
+}
+
+std::vector<std::string> FleetUpgrade::missing_images(const SeenMachine& machine) const {
+  std::vector<std::string> wanted;
+  const auto add = [&](const std::string& image) {
+    if (std::ranges::count(wanted, image) + std::ranges::count(machine.facts->images, image) == 0)
+      wanted.push_back(image);
+  };
+  Config config{.cluster = file_.config.cluster};
+  for (const auto& step : path_) {
+    config.cluster.kubernetes_version = step.version.text();
+    if (&step == &path_.back() || (machine.is_member() && &step != &path_.front()))
+      std::ranges::for_each(machine.spec.control_plane ? images(config) : worker_images(config),
+                            add);
+    if (step.etcd_members.contains(machine.spec.name)) add(etcd_patch_image(machine, step));
+  }
+  return wanted;
+}
+
+std::vector<std::string> FleetUpgrade::images_to_pull(const SeenMachine& machine) const {
+  const bool pulls_in_init = !survey_.exists && machine.spec.name == survey_.leader &&
+                             survey_.initial_control_planes.empty();
+  const bool current = machine.is_member() && running_kubelet(survey_, machine) == file_.version();
+  if (pulls_in_init || current || !file_.pulls_images()) return {};
+  return missing_images(machine);
+}
+
+/// A machine that may not pull must have the image already, or get it from the bundle.
+void FleetUpgrade::check_etcd_patches(const SeenMachine& machine, Findings& faults) const {
+  for (const auto& step : path_) {
+    if (!step.etcd_members.contains(machine.spec.name) || file_.pulls_images()) continue;
+    const auto image = etcd_patch_image(machine, step);
+    const auto is_it = [&](const std::string& name) {
+      return name == image || name == "docker.io/" + image;
+    };
+    if (std::ranges::any_of(machine.facts->images, is_it) ||
+        std::ranges::any_of(survey_.bundled_images, is_it))
+      continue;
+    faults.push_back(fault(machine.spec.name,
+                           fmt::format("it lacks {}, which etcd must run before the upgrade to {}",
+                                       image, step.version.text()),
+                           file_.bundle.empty()
+                               ? "import that image there, since imagePullPolicy is Never"
+                               : "run `kcluster config images pull --image " + image +
+                                     "` where you created the bundle, and create it again"));
+  }
+}
+
+void FleetUpgrade::check_long_path(const SeenMachine& machine, Findings& faults) const {
+  const auto& name = machine.spec.name;
+  const auto& next = path_[1].version;
+  if (const auto installed = Version::parse(machine.facts->kubelet);
+      installed && installed->minor > next.minor)
+    faults.push_back(fault(name,
+                           fmt::format("its installed kubelet {} is newer than the next step, {}",
+                                       installed->text(), next.text()),
+                           "install " + running_kubelet(survey_, machine) +
+                               " again; apply installs each kubelet in its turn"));
+  if (file_.pulls_images() || file_.ignores("ImagePull")) return;
+  if (const auto missing = missing_images(machine); !missing.empty())
+    faults.push_back(fault(name, "it lacks the images " + join(missing, ", "),
+                           "import them there, since imagePullPolicy is Never"));
+}
+
+void FleetUpgrade::check_installed(const SeenMachine& machine, Findings& faults) const {
+  std::vector<std::string> missing;
+  for (const auto& version : kubelets_to_install(machine)) missing.push_back("kubelet " + version);
+  for (const auto& upgrade : runtime_upgrades(machine))
+    missing.push_back("the upgrade of " + upgrade.words());
+  if (!missing.empty())
+    faults.push_back(fault(machine.spec.name, "it lacks " + join(missing, ", "),
+                           "install that, or set `install: packages`"));
+}
+
+Findings FleetUpgrade::faults() const {
+  if (spans_several_minors() && !file_.install_packages)
+    return {fault("kubernetesVersion", "it skips a minor version after " + survey_.version,
+                  fmt::format("apply v1.{} first; or set `install: packages`, so that apply can "
+                              "install the kubelets on the way",
+                              path_[1].version.minor))};
+  auto faults = changes_minor() ? refused_settings(file_, path_.back().version) : Findings();
+  for (const auto& machine : survey_.machines) {
+    if (!has_node(survey_, machine)) continue;
+    check_etcd_patches(machine, faults);
+    if (spans_several_minors()) check_long_path(machine, faults);
+    if (!file_.install_packages) check_installed(machine, faults);
+  }
+  return faults;
+}
+
+}  // namespace kcluster

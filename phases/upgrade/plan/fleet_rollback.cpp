@@ -1,0 +1,132 @@
+#include "phases/upgrade/plan/fleet_rollback.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "kubernetes/versions.h"
+#include "machines/plan/maintenance.h"
+
+namespace kcluster {
+namespace {
+
+class RollbackPlanner {
+ public:
+  RollbackPlanner(const MachinesFile& file, const Survey& survey)
+      : file_(file), survey_(survey), control_planes_(survey.control_planes()) {
+    std::ranges::stable_sort(control_planes_, std::greater(),
+                             [this](const std::string& name) { return upgrade_of(name, "began"); });
+    from_ = upgrade_of(control_planes_.front(), "from");
+    to_ = upgrade_of(control_planes_.front(), "to");
+    std::erase_if(control_planes_, [this](const std::string& name) {
+      return facts(name).control_plane != to_ && !has_upgrade(name);
+    });
+  }
+
+  FleetPlan plan(const DrainChoices& choices) const {
+    auto plan = plan_with_drains(choices);
+    if (control_planes_.empty() || !Version::parse(from_))
+      throw Error("there is no upgrade to roll back",
+                  "see `kcluster upgrade status` on a control plane", Exit::usage);
+    const auto kubelets = newer_kubelets();
+    refuse_faults(kubelets);
+    FleetStage drains{.essential = true};
+    for (const auto& name : kubelets) drains.lanes.push_back({downgrade(name)});
+    plan.add_rolling(drains, survey_, choices.batch);
+    for (const auto& name : control_planes_)
+      plan.add({.lanes = {{{name, "roll the control plane back to " + from_,
+                            RunCommand{node_command::roll_back_upgrade()}}}},
+                .essential = true,
+                .refreshes_kubeconfig = name == control_planes_.back()});
+    plan.question =
+        fmt::format("Roll back from {} to {}? etcd keeps its current data.", to_, from_);
+    plan.summary = fmt::format(
+        "the cluster runs {0} again; set `kubernetesVersion: {0}` in the file, or the next apply "
+        "upgrades it",
+        from_);
+    return plan;
+  }
+
+ private:
+  const MachineFacts& facts(const std::string& name) const { return *survey_.machine(name).facts; }
+
+  MachineAction downgrade(const std::string& name) const {
+    const auto runtime =
+        survey_.nodes.contains(name)
+            ? runtime_rollback(file_, survey_.nodes.at(name), *Version::parse(from_))
+            : std::nullopt;
+    return {.machine = name,
+            .summary = "drain, go back to the kubelet " + from_ +
+                       (runtime ? ", and take " + runtime->words() : ""),
+            .work = DowngradeKubelet{from_, runtime},
+            .drains = true};
+  }
+
+  std::string upgrade_of(const std::string& name, const std::string& field) const {
+    return string_in(survey_.machine(name).upgrade, "/upgrade/" + field);
+  }
+
+  bool has_upgrade(const std::string& name) const {
+    return upgrade_of(name, "to") == to_ && upgrade_of(name, "state") != "undone";
+  }
+
+  bool runs_new_kubelet(const std::string& name) const {
+    return survey_.nodes.contains(name) &&
+           string_in(survey_.nodes.at(name), "/status/nodeInfo/kubeletVersion") == to_;
+  }
+
+  /// Workers first.
+  std::vector<std::string> newer_kubelets() const {
+    auto names = survey_.workers();
+    std::ranges::copy(survey_.control_planes(), std::back_inserter(names));
+    std::erase_if(names, [this](const std::string& name) {
+      return !runs_new_kubelet(name) && facts(name).kubelet != to_ &&
+             !survey_.machine(name).upgrade.contains("drained");
+    });
+    return names;
+  }
+
+  void refuse_faults(const std::vector<std::string>& kubelets) const {
+    Error error("the checks failed; nothing was changed", "", Exit::preflight);
+    const auto add = [&](const std::string& name, const std::string& what,
+                         const std::string& remedy) {
+      error.findings.push_back({Finding::Weight::error, name, "", what, remedy});
+    };
+    for (const auto& name : control_planes_) {
+      if (!has_upgrade(name))
+        add(name, "it joined with " + to_ + ", so it has nothing to go back to",
+            "take it out of the file, apply with --prune, and add it again after the rollback");
+      if (const auto blocker = string_in(survey_.machine(name).upgrade, "/rollbackBlockedBy");
+          !blocker.empty())
+        add(name,
+            "`" + blocker +
+                "` has run since the upgrade, so the certificates saved before it no longer work",
+            "stay on this version");
+    }
+    for (const auto& node : survey_.nodes)
+      if (runs_new_kubelet(node.first) &&
+          std::ranges::count(file_.machines, node.first, &MachineSpec::name) == 0)
+        add(node.first, "its kubelet is " + to_ + ", but it is not in the file", "add it");
+    for (const auto& name : kubelets)
+      if (!file_.install_packages && facts(name).kubelet != from_)
+        add(name, "it lacks the kubelet " + from_, "install that, or set `install: packages`");
+    if (!error.findings.empty()) throw error;
+  }
+
+  const MachinesFile& file_;
+  const Survey& survey_;
+  std::vector<std::string> control_planes_;  ///< the one that was upgraded last comes first
+  std::string from_, to_;
+};
+
+}  // namespace
+
+FleetPlan plan_rollback(const MachinesFile& file, const Survey& survey,
+                        const DrainChoices& choices) {
+  return RollbackPlanner(file, survey).plan(choices);
+}
+
+}  // namespace kcluster

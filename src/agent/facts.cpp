@@ -1,0 +1,164 @@
+#include "agent/facts.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/attempt.h"
+#include "base/error.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "kube/join_command.h"
+#include "kube/kubeconfig.h"
+#include "kube/node_network.h"
+#include "kube/pod_command.h"
+#include "kubernetes/control_plane.h"
+#include "kubernetes/paths.h"
+#include "kubernetes/ports.h"
+#include "kubernetes/versions.h"
+#include "manifest/static_pod.h"
+#include "node/endpoint/api_balancer.h"
+#include "node/endpoint/virtual_ip.h"
+#include "node/timer_unit.h"
+#include "observe/etcd.h"
+#include "observe/node.h"
+#include "observe/reboot.h"
+#include "observe/reset.h"
+#include "phases/backup/backup_timer.h"
+#include "phases/certs/handover.h"
+#include "phases/certs/recover_kubelet.h"
+#include "phases/init/together.h"
+#include "phases/network/bridge.h"
+#include "phases/overview/metrics.h"
+#include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/journal.h"
+#include "phases/restore/table.h"
+#include "phases/setup/write_file_set.h"
+#include "phases/upgrade/drain.h"
+#include "phases/upgrade/notes.h"
+#include "pki/digest.h"
+#include "plan/machines/recovery.h"
+#include "plan/pods/mounts.h"
+#include "workflow/journal.h"
+
+namespace kcluster {
+namespace {
+
+/// Of `reconfigure node --etcd-image-tag`, or its rollback. New settings also change an object.
+bool has_open_etcd_upgrade(const Files& files) {
+  const auto journal = attempt([&] { return read_change(files); }).value.value_or(std::nullopt);
+  if (!journal || journal->finished) return false;
+  const auto& change = journal->change;
+  return change.command.ends_with("reconfigure node") && change.objects.empty() &&
+         change.writes(manifest_path("etcd"));
+}
+
+std::string unfinished_command(const Files& files) {
+  for (const auto command : {Journaled::init, Journaled::join})
+    if (const auto journal = read_journal(files, command); journal && !journal->finished)
+      return command == Journaled::init ? "init" : "join";
+  if (const auto upgrade = read_upgrade(files);
+      upgrade && upgrade->state == BegunUpgrade::State::open)
+    return upgrade->saved.choices.whole ? "upgrade apply" : "upgrade node";
+  if (has_open_etcd_upgrade(files)) return "upgrade etcd";
+  return read_drained(files) ? "drain" : "";
+}
+
+void observe_member(const Files& files, MachineFacts& facts) {
+  const auto kubelet = kubelet_identity(files, {});
+  facts.node = kubelet.node;
+  facts.cas = pins_of(kubelet.authorities, paths::kubelet_conf);
+  facts.server = kubelet.server;
+  facts.kubelet_socket = kubelet_socket(files);
+  const auto server = manifest_pod(files, "kube-apiserver");
+  if (server.is_null()) return;
+  const auto image = string_in(pod_container(server, "kube-apiserver"), "/image");
+  const auto version = Version::parse(image_tag(image.substr(0, image.find('@'))));
+  facts.control_plane = version ? version->text() : image;
+  facts.server = read_kubeconfig(paths::admin_conf, files).server;
+  const auto command = pod_command(server, "kube-apiserver").value_or(std::vector<std::string>{});
+  facts.advertise_address = flag_value(command, flag_names::advertise_address).value_or("");
+  if (const auto etcd = attempt([&] { return manifest_pod(files, "etcd"); });
+      etcd && !etcd->is_null())
+    facts.etcd_image = pod_image(*etcd, "etcd");
+}
+
+std::vector<std::string> changing_cas(const Files& files) {
+  const auto path = kHandoverFolder / "worker.json";
+  const auto pins = attempt([&] {
+    const auto parts = read_handover(path, files).made.rotation.parts;
+    if (!parts.contains("cluster")) return std::vector<std::string>{};
+    return pins_of(parts.at("cluster").from + parts.at("cluster").to, path);
+  });
+  return pins.value.value_or(std::vector<std::string>{});
+}
+
+void observe_restores(const Files& files, MachineFacts& facts) {
+  if (const auto pod = attempt([&] { return observe_etcd_pod(files); }); pod && *pod)
+    facts.etcd_member = (*pod)->name + "=" + (*pod)->peer_url;
+  if (const auto begun = attempt([&] { return read_begun_restore(files); }); begun && *begun) {
+    facts.restore = (*begun)->spec.id;
+    facts.restore_finished = (*begun)->state == BegunRestore::State::finished;
+  }
+  facts.recovery = files.read(kRecoveryJournal).value_or("");
+}
+
+/// dpkg would not know that its file has changed, so another build goes before it in the PATH.
+void observe_program(const std::string& own, const Files& files, const System& system,
+                     MachineFacts& facts) {
+  constexpr const char* kUnpackaged = "/usr/local/bin/kcluster";
+  const std::string found(trim(system.ask({"sh", "-c", "command -v kcluster"}).out));
+  facts.program = found.empty() ? kUnpackaged : files.resolved(found).string();
+  facts.same_program = facts.program == own;
+  if (facts.same_program || found.empty()) return;
+  const auto version = Version::parse(trim(system.ask({found, "version", "--output=short"}).out));
+  if (version && *version > *Version::parse(KCLUSTER_VERSION))
+    facts.newer_kcluster = version->text();
+  if (system.ask({"dpkg-query", "--search", facts.program}).exit == 0)
+    facts.packaged_program = std::exchange(facts.program, kUnpackaged);
+}
+
+}  // namespace
+
+MachineFacts observe_machine(const Files& files, const System& system,
+                             const std::string& own_program) {
+  const auto host = system.facts();
+  MachineFacts facts;
+  for (const auto& address : host.addresses)
+    if (!address.loopback) facts.addresses.push_back(address.ip);
+  observe_program(own_program, files, system, facts);
+  facts.needs_reboot = needs_reboot(files, system);
+  facts.kubelet = kubelet_version(system).value_or("");
+  facts.cri_sockets = cri_sockets(files);
+  for (const auto& network : machine_networks(host)) facts.networks.push_back(network.text());
+  if (const auto names = cni_configurations(files); !names.empty()) facts.cni_file = names.front();
+  facts.keepalived = files.look(kKeepalived).has_value();
+  facts.haproxy = files.look(api_balancer::haproxy).has_value();
+  facts.balanced_servers = balanced_servers(files);
+  facts.unfinished = unfinished_command(files);
+  if (facts.unfinished == "upgrade apply" || facts.unfinished == "upgrade node")
+    facts.upgrade_target = read_upgrade(files)->spec.to;
+  for (const auto* kind : {"service", "timer"})
+    facts.backup_units +=
+        files.read(fmt::format("{}/{}.{}", paths::systemd_units, etcd_backup_timer, kind))
+            .value_or("");
+  for (const auto& name : files.list(kBackupTimerFiles).value_or(std::vector<std::string>{}))
+    facts.backup_units += hex(sha256(files.read(kBackupTimerFiles / name).value_or("")));
+  facts.owes_backup = files.look(paths::backup_due).has_value();
+  facts.bridge_timer = has_bridge_timer(files);
+  if (const auto init = read_journal(files);
+      init && (!init->finished || files.look(paths::kubelet_conf))) {
+    facts.initial_control_planes = initial_control_planes(*init);
+    facts.init_has_graceful_shutdown = std::ranges::any_of(
+        list_in(init->wishes, "/cluster/apiServer/extraArgs"),
+        [](const Json& arg) { return string_in(arg, "/name") == flag_names::shutdown_delay; });
+  }
+  for (const auto* set : {kProxySet, kRegistriesSet, kFilesSet})
+    if (has_file_set(set, files)) facts.file_sets.emplace_back(set);
+  observe_restores(files, facts);
+  facts.changing_cas = changing_cas(files);
+  if (files.look(paths::kubelet_conf)) observe_member(files, facts);
+  return facts;
+}
+
+}  // namespace kcluster

@@ -1,0 +1,34 @@
+#include "node/etcd/spare.h"
+#include "base/attempt.h"
+
+namespace kcluster {
+
+void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink, QuorumLoss loss) {
+  const auto quorum = health.quorum();
+  if (quorum.voters() == 1) return;
+  const auto own = etcd.status(etcd.endpoints().front());
+  if (const auto against = quorum.against_stopping(own.member_id)) {
+    if (loss == QuorumLoss::refused && !quorum.is_pair())
+      throw Error("this node's etcd cannot restart now: " + *against,
+                  "start the other members first: kcluster etcd members");
+    tell(sink,
+         {Event::Kind::warning, "etcd", *against + ": the API does not respond during this time"});
+  }
+  if (own.leader != own.member_id) return;
+  for (const auto& each : health.members) {
+    if (each.member.id == own.member_id || each.member.learner ||
+        !quorum_fault(each, health.alarms_fault).empty())
+      continue;
+    // Without it the others elect a leader, which only takes a moment longer.
+    if (const auto moved = attempt([&] { etcd.move_leader(each.member.id); }); !moved)
+      return tell(sink, {Event::Kind::warning, "etcd", "leadership was not moved: " + moved.why});
+    return tell(sink, {Event::Kind::did, "etcd", "moved leadership to another member"});
+  }
+}
+
+void spare_member_if_running(Etcd& etcd, const Tell& sink, QuorumLoss loss) {
+  if (attempt([&] { return etcd.status(etcd.endpoints().front()); }))
+    spare_member(look_at_health(etcd), etcd, sink, loss);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,18 @@
+#pragma once
+#include "base/event.h"
+#include "etcd/etcd.h"
+#include "etcd/health.h"
+#include "node/etcd/members.h"
+
+namespace kcluster {
+
+/// Before the member at etcd's first endpoint stops: throws Error unless the others keep their
+/// quorum (one of two always pauses etcd, which is told), and moves the leadership away from it.
+/// With QuorumLoss::allowed it only warns.
+void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& tell,
+                  QuorumLoss loss = QuorumLoss::refused);
+
+/// The same, unless that member does not respond: then it counts for no quorum anyway.
+void spare_member_if_running(Etcd& etcd, const Tell& tell, QuorumLoss loss = QuorumLoss::refused);
+
+}  // namespace kcluster

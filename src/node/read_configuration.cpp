@@ -1,0 +1,89 @@
+#include "node/read_configuration.h"
+
+#include <unistd.h>
+
+#include <array>
+
+#include "base/attempt.h"
+#include "base/warnings.h"
+#include "config/load.h"
+#include "config/machines.h"
+#include "config/migrate_file.h"
+#include "node/reach.h"
+
+namespace kcluster {
+namespace {
+
+constexpr std::size_t kMaxBytes = 3u << 20;  // as much as the YAML reader takes
+
+[[noreturn]] void refuse(const std::string& what) {
+  throw Error(what, "specify the path of a kubeadm configuration file, or - for standard input",
+              Exit::usage);
+}
+
+/// What a shell hands over without a file, `--config <(make it)`: the number of an open pipe.
+std::optional<int> open_pipe(const std::string& path) {
+  constexpr std::string_view folder = "/dev/fd/";
+  if (path == "-" || path == "/dev/stdin") return STDIN_FILENO;
+  const auto number = path.rfind(folder, 0) == 0 ? path.substr(folder.size()) : std::string();
+  const bool digits =
+      !number.empty() && number.size() < 5 && number.find_first_not_of("0123456789") == number.npos;
+  return digits ? std::optional(std::stoi(number)) : std::nullopt;
+}
+
+std::string read_pipe(int number, const std::string& path) {
+  std::string text;
+  std::array<char, 65536> block{};
+  for (;;) {
+    const auto count = ::read(number, block.data(), block.size());
+    if (count < 0) refuse("cannot read the configuration from " + path);
+    if (count == 0) return text;
+    text.append(block.data(), static_cast<std::size_t>(count));
+    if (text.size() > kMaxBytes) refuse(path + " is larger than 3 MiB");
+  }
+}
+
+}  // namespace
+
+std::string read_configuration(const std::string& named, const Files& files) {
+  if (const auto pipe = open_pipe(named)) return read_pipe(*pipe, named);
+  const auto path = absolute(named);
+  const auto stat = attempt([&] { return required(files.look(files.resolved(path)), "no such file"); });
+  if (stat && stat->size > kMaxBytes && stat->kind == Stat::Kind::file)
+    refuse(path + " is larger than 3 MiB");
+  const auto text = attempt([&] { return files.read(path); });
+  if (!text) refuse(text.why);
+  if (!*text) refuse("there is no configuration file " + path);
+  return **text;
+}
+
+void validate_configuration(const std::string& path, const Ports& ports) {
+  const auto text = read_configuration(path, ports.files);
+  tell_warnings(ports.tell, has_machines(text, path) ? load_machines(text, path).warnings
+                                                     : check_configuration(text, path));
+}
+
+std::string migrate_configuration(const std::string& path, const std::string& new_path,
+                                  Ports& ports) {
+  const auto migrated = migrate_file(read_configuration(path, ports.files), path);
+  tell_warnings(ports.tell, migrated.warnings);
+  if (new_path.empty()) return migrated.text;
+  ports.files.write(absolute(new_path), migrated.text, {0600});
+  return "";
+}
+
+Config with_flags(Config config, const InitFlags& flags) {
+  auto wishes = merge_flags(std::move(config), flags);
+  wishes.init.patches_directory = absolute(wishes.init.patches_directory);
+  return wishes;
+}
+
+Config read_wishes(const InitFlags& flags, const Ports& ports) {
+  Loaded loaded;
+  if (flags.config)
+    loaded = load_init(read_configuration(*flags.config, ports.files), *flags.config);
+  tell_warnings(ports.tell, loaded.warnings);
+  return with_flags(std::move(loaded.config), flags);
+}
+
+}  // namespace kcluster

@@ -1,0 +1,89 @@
+#include "node/user_phases/named_programs.h"
+
+#include <algorithm>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace kcluster {
+namespace {
+
+using Words = std::vector<std::string>;
+
+/// The next word that is no option, number or assignment is a program again.
+constexpr std::string_view kWrappers[] = {"env",   "exec",    "sudo", "nice", "nohup", "timeout",
+                                          "time",  "command", "if",   "then", "else",  "elif",
+                                          "while", "until",   "do",   "!",    "{"};
+constexpr std::string_view kShells[] = {"sh", "bash", "dash", "zsh", "ksh"};
+constexpr std::string_view kInterpreters[] = {".", "source", "perl", "ruby", "node", "php"};
+constexpr int kDeepestShell = 8;
+
+/// The simple commands of a shell line, without their quotes.
+std::vector<Words> commands_in(std::string_view line) {
+  std::vector<Words> commands(1);
+  std::string word;
+  bool is_substituting = false;  // between backquotes
+  const auto end_word = [&] {
+    if (!word.empty()) commands.back().push_back(std::exchange(word, ""));
+  };
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    const char c = line[at];
+    if (c == '\'' || c == '"') {
+      const auto end = std::min(line.find(c, at + 1), line.size());
+      word += line.substr(at + 1, end - at - 1);
+      at = end;
+    } else if (c == '\\' && at + 1 < line.size()) {
+      if (line[++at] != '\n') word += line[at];
+    } else if (c == ' ' || c == '\t') {
+      end_word();
+    } else if (c == ')' || (c == '`' && is_substituting)) {
+      is_substituting = false;
+      end_word();
+      commands.push_back({"echo"});  // what follows are arguments of the outer command
+    } else if (std::string_view(";|&(`\n").find(c) != std::string_view::npos) {
+      is_substituting = is_substituting || c == '`';
+      end_word();
+      commands.emplace_back();
+    } else {
+      word += c;
+    }
+  }
+  end_word();
+  return commands;
+}
+
+bool precedes_program(const std::string& word) {
+  return word.empty() || word.starts_with('-') || (word[0] >= '0' && word[0] <= '9') ||
+         (!word.starts_with('/') && word.find('=') != std::string::npos);
+}
+
+void add_programs(std::span<const std::string> words, int depth, Words& found) {
+  bool is_shell = false, is_script = false;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const auto& word = words[i];
+    const bool takes_line =
+        is_shell && word.starts_with('-') && !word.starts_with("--") && word.ends_with('c');
+    if (takes_line && i + 1 < words.size() && depth < kDeepestShell) {
+      for (const auto& each : commands_in(words[i + 1])) add_programs(each, depth + 1, found);
+      return;
+    }
+    if (precedes_program(word)) continue;
+    if (word.starts_with('/')) found.push_back(word);
+    if (is_script) return;
+    const auto name = word.substr(word.rfind('/') + 1);
+    is_shell = std::ranges::count(kShells, name) > 0;
+    is_script =
+        is_shell || std::ranges::count(kInterpreters, name) > 0 || name.starts_with("python");
+    if (!is_script && std::ranges::count(kWrappers, name) == 0) return;
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> named_programs(const std::vector<std::string>& command) {
+  Words found;
+  add_programs(command, 0, found);
+  return found;
+}
+
+}  // namespace kcluster
