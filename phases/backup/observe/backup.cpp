@@ -20,9 +20,8 @@ namespace kcluster {
 namespace {
 
 constexpr std::uint64_t kLargest = 16 << 20;  // bytes of one file; configurations are far smaller
-constexpr std::uint64_t kLargestTotal = 500
-                                        << 20;  // a restore takes a little more (archive/archive.h)
-constexpr std::size_t kMostEntries = 2000;      // of one directory tree, likewise
+constexpr std::uint64_t kLargestTotal = 500 << 20;  // a restore takes a little more (archive/archive.h)
+constexpr std::size_t kMostEntries = 2000;    // of one directory tree, likewise
 
 class Collect {
  public:
@@ -56,8 +55,7 @@ class Collect {
       if (size > kLargest)
         lacks(fmt::format("{}: it is larger than {} MiB", path.string(), kLargest >> 20));
       else if ((total += size) > kLargestTotal)
-        lacks(fmt::format("{}: the files would be larger than {} MiB in all", path.string(),
-                          kLargestTotal >> 20));
+        lacks(fmt::format("{}: the files would be larger than {} MiB in all", path.string(), kLargestTotal >> 20));
       else
         seen.files.push_back(path);
     std::sort(seen.files.begin(), seen.files.end());
