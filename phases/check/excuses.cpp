@@ -3,24 +3,13 @@
 #include <algorithm>
 
 #include "base/json_in.h"
+#include "workloads/pods.h"
 
 namespace kcluster {
 namespace {
 
 bool contains_value(const Json& list, const Json& value) {
   return std::find(list.begin(), list.end(), value) != list.end();
-}
-
-bool selects(const Json& selector, const Json& labels) {
-  for (const auto& each : value_in(selector, "/matchLabels").items())
-    if (labels.value(each.key(), Json()) != each.value()) return false;
-  const auto& rules = list_in(selector, "/matchExpressions");
-  return std::all_of(rules.begin(), rules.end(), [&](const Json& rule) {
-    const auto test = string_in(rule, "/operator");
-    const auto value = labels.value(string_in(rule, "/key"), Json());
-    if (test == "Exists" || test == "DoesNotExist") return value.is_null() == (test != "Exists");
-    return contains_value(list_in(rule, "/values"), value) == (test == "In");
-  });
 }
 
 constexpr const char* kAdmitTestPods =

@@ -5,20 +5,17 @@
 #include "base/attempt.h"
 #include "base/text.h"
 #include "diagnosis/network_remedies.h"
+#include "status/leftovers.h"
 
 namespace kcluster {
 namespace {
 
-constexpr const char* kRuleSuffix = " -m comment --comment kcluster-pod-network -j ACCEPT";
+constexpr const char* kComment = "kcluster-pod-network";
 
 /// As `iptables -S` prints them; none if it is not installed.
 std::vector<std::string> forward_chain(const std::string& tool, const System& system) {
   const auto listed = attempt([&] { return system.ask({tool, "-w", "5", "-S", "FORWARD"}); });
   return split(listed && listed->exit == 0 ? listed->out : "", '\n');
-}
-
-Outcome run_rule(const std::string& tool, const std::string& rule, System& system) {
-  return system.run(split(tool + " -w 5 " + rule, ' '));
 }
 
 }  // namespace
@@ -29,9 +26,10 @@ void accept_pod_traffic(const std::vector<Cidr>& ranges, System& system, const T
     const auto chain = forward_chain(tool, system);
     if (std::ranges::count(chain, "-P FORWARD DROP") == 0) continue;
     for (const std::string side : {"-s ", "-d "}) {
-      const auto rule = "-A FORWARD " + side + range.text() + kRuleSuffix;
+      const auto rule =
+          "-A FORWARD " + side + range.text() + " -m comment --comment " + kComment + " -j ACCEPT";
       if (std::ranges::count(chain, rule) > 0) continue;
-      if (const auto added = run_rule(tool, rule, system); added.exit == 0)
+      if (const auto added = system.run(split(tool + " -w 5 " + rule, ' ')); added.exit == 0)
         tell(sink, {Event::Kind::did, rule, "added the " + tool + " rule"});
       else
         tell(sink, {Event::Kind::warning, tool,
@@ -40,11 +38,6 @@ void accept_pod_traffic(const std::vector<Cidr>& ranges, System& system, const T
   }
 }
 
-void remove_pod_traffic_rules(System& system) {
-  for (const auto family : {Ip::Family::v4, Ip::Family::v6})
-    for (const auto& rule : forward_chain(iptables_for(family), system))
-      if (rule.starts_with("-A ") && rule.ends_with(kRuleSuffix))
-        run_rule(iptables_for(family), "-D" + rule.substr(2), system);
-}
+void remove_pod_traffic_rules(System& system) { remove_firewall_rules(kComment, system); }
 
 }  // namespace kcluster

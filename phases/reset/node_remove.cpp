@@ -20,8 +20,7 @@ Client admin(const NodeRemovePlan& plan, Ports& ports) {
 void drain_for_removal(const NodeRemovePlan& plan, Ports& ports) {
   auto api = admin(plan, ports);
   ReplicaGuard guard;
-  uncordon_on_failure(plan.node, api, [&] {
-    drain_for_maintenance(plan.drain, api, ports.clock, ports.tell, guard);
+  with_drained_node(plan.drain, [&] { return api; }, ports.clock, ports.tell, guard, [&] {
     await_moved_workloads(plan.drain, NodeState::closed, api, ports.clock, ports.tell);
   });
 }

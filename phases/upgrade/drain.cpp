@@ -190,8 +190,7 @@ void drain_for_upgrade(const UpgradeDrainPlan& plan, Files& files, Client& api, 
     note(drain_to_note(seen, read_drained(files), plan), files);
     if (plan.is_drained) return;
     ReplicaGuard guard;
-    uncordon_on_failure(plan.drain.node, api,
-                        [&] { drain_for_maintenance(plan.drain, api, clock, sink, guard); });
+    with_drained_node(plan.drain, [&] { return api; }, clock, sink, guard);
   });
 }
 

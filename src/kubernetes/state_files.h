@@ -1,4 +1,5 @@
 #pragma once
+#include <initializer_list>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,6 +12,19 @@ namespace kcluster {
 /// never blocked, because they may be the only way out.
 enum class Operation { upgrade, reconfigure, endpoint, encryption, ca_rotation, renewal, join };
 
+class Operations {
+ public:
+  constexpr Operations(std::initializer_list<Operation> operations) {
+    for (const auto each : operations) bits_ |= 1U << static_cast<unsigned>(each);
+  }
+  constexpr bool contains(Operation operation) const {
+    return (bits_ & Operations{operation}.bits_) != 0;
+  }
+
+ private:
+  unsigned bits_ = 0;
+};
+
 struct StateFile {
   enum class Reset {
     removes,
@@ -22,7 +36,7 @@ struct StateFile {
   std::string_view name;    ///< below paths::state, or a ConfigMap in kube-system
   std::string_view reader;  ///< the command that continues from it, or reads it
   Reset reset = Reset::removes;
-  std::vector<Operation> blocked = {};  ///< while it describes an unfinished change
+  Operations blocked = {};  ///< while it describes an unfinished change
 };
 
 inline constexpr std::string_view kUpgradeJournal = "upgrade/upgrade.json",

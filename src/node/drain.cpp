@@ -77,8 +77,7 @@ class Evictions {
   }
 
   bool keeps_last_replica(const std::vector<Json>& pods) {
-    return std::ranges::any_of(pods,
-                               [&](const Json& pod) { return tried_for(pod).is_last_replica; });
+    return std::ranges::any_of(pods, [&](const Json& pod) { return tried_for(pod).is_last_replica; });
   }
 
  private:
@@ -134,8 +133,7 @@ void await_controllers(const std::string& node, bool was_tainted, const Client& 
     return was_tainted ? unrenewed_lease(api, renewals)
                        : idle_controllers(api.get(node_path(node)).value_or(Json()));
   };
-  if (const auto why =
-          try_await(clock, "the controller manager to work", kControllersLimit, missing))
+  if (const auto why = try_await(clock, "the controller manager to work", kControllersLimit, missing))
     tell(sink, {Event::Kind::warning, node,
                 "Services may still send requests to its evicted pods: " + *why});
 }
@@ -225,8 +223,8 @@ bool is_cordoned_for_maintenance(const Json& node) {
   return value_in(node, "/metadata/annotations").contains(kOwnCordon);
 }
 
-void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& sink,
-                           ReplicaGuard& guard) {
+void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& clock,
+                           const Tell& sink, ReplicaGuard& guard) {
   refuse_unmanaged(plan, api);
   const bool guards = plan.waits_for_workloads() && sees_all_pods(api);
   if (plan.waits_for_workloads() && !guards && !due_pods(plan.node, api).empty())
@@ -257,13 +255,23 @@ void uncordon_after_maintenance(const std::string& node, Client& api) {
   });
 }
 
-void uncordon_on_failure(const std::string& node, Client& api, const std::function<void()>& work) {
+void with_drained_node(const DrainPlan& plan, const std::function<Client()>& connect,
+                       const Clock& clock, const Tell& sink, ReplicaGuard& guard,
+                       const std::function<void()>& work) {
   try {
+    auto api = connect();
+    drain_for_maintenance(plan, api, clock, sink, guard);
     work();
   } catch (const Interrupted&) {
     throw;
   } catch (const Error&) {
-    attempt([&] { uncordon_after_maintenance(node, api); });
+    const auto opened = attempt([&] {
+      auto api = connect();
+      uncordon_after_maintenance(plan.node, api);
+    });
+    if (!opened)
+      tell(sink, {Event::Kind::warning, plan.node,
+                  "it stays cordoned until this command runs again: " + opened.why});
     throw;
   }
 }

@@ -38,14 +38,17 @@ void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& t
 /// command, on any machine, can tell that from a user's cordon.
 bool is_cordoned_for_maintenance(const Json& node);
 /// drain(), with that annotation if the node was open, and another that says which workloads were
-/// ready. It first waits for the controller manager. Drains that run at the same time pass one
-/// guard.
+/// ready. It first waits for the controller manager. Drains that run at the same time pass one guard.
 void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& tell,
                            ReplicaGuard& guard);
 /// Leaves a user's cordon as it is.
 void uncordon_after_maintenance(const std::string& node, Client& api);
-/// Does that if the work throws Error. After an interruption the node stays as it is.
-void uncordon_on_failure(const std::string& node, Client& api, const std::function<void()>& work);
+/// drain_for_maintenance(), then the work. If either fails, it uncordons the node, or warns that it
+/// cannot; after an interruption the node stays as it is. `connect` is called for each of these
+/// steps, since the work may reboot the API server's machine.
+void with_drained_node(
+    const DrainPlan& plan, const std::function<Client()>& connect, const Clock& clock,
+    const Tell& tell, ReplicaGuard& guard, const std::function<void()>& work = [] {});
 
 /// Until these workloads are as ready as they were. Throws Error with the first that is not.
 void await_replicas(const DrainPlan& plan, const ReadyCounts& before, NodeState state,

@@ -28,8 +28,5 @@ std::vector<SeenDefinition> custom_definitions(const Client& api);
 /// Budgets that let no pod go now, with the pods that they hold.
 std::vector<SeenBudget> blocking_budgets(const Client& api);
 
-/// A label selector as a query takes it, escaped: "app%3dweb%2ctier%20in%20%28a%2cb%29". What has
-/// no known operator is left out, so it selects rather more.
-std::string selector_query(const Json& selector);
 
 }  // namespace kcluster

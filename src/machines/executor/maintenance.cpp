@@ -8,7 +8,6 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
-#include "base/text.h"
 #include "host/await.h"
 #include "kube/rollout.h"
 #include "kubernetes/maintenance.h"
@@ -75,7 +74,8 @@ Maintenance::Maintenance(const FleetPlan& plan, Members& members) : plan_(plan),
 Tell Maintenance::warnings_of(const std::string& name) const {
   return [this, name](const Event& event) {
     if (event.kind == Event::Kind::warning)
-      members_.fleet.warn(name, event.subject + ": " + event.text);
+      members_.fleet.warn(name,
+                          event.subject == name ? event.text : event.subject + ": " + event.text);
   };
 }
 
@@ -138,21 +138,18 @@ void Maintenance::service(const MachineAction& action, bool hooks_follow,
     members_.fleet.at(name).check_quorum();  // a refusal comes before any pod is evicted
   }
   await_endpoint_watchers(name);
+  if (hooks_follow) note_hooks_due(name, true);
   try {
-    if (hooks_follow) note_hooks_due(name, true);
-    auto api = members_.api(name);
-    drain_for_maintenance(plan_.drain_of(name), api, members_.here.clock, warnings_of(name),
-                          guard_);
-    work();
+    with_drained_node(
+        plan_.drain_of(name), [&] { return members_.api(name); }, members_.here.clock,
+        warnings_of(name), guard_, work);
   } catch (const Interrupted&) {
     throw;
   } catch (const Error&) {
-    const auto ended = attempt([&] {
-      end(name, hooks_follow);
+    attempt([&] {
+      if (!hooks_follow) note_hooks_due(name, false);
       if (auto api = members_.api(name); !lacks_replicas(name)) forget_moved_workloads(name, api);
     });
-    if (!ended)
-      members_.fleet.warn(name, "it stays cordoned until this command runs again: " + ended.why);
     throw;
   }
   end(name, hooks_follow);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/print.h"
 #include "kubernetes/traits.h"
 #include "plan/components.h"
 

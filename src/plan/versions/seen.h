@@ -9,7 +9,7 @@
 #include "config/types.h"
 
 /// What a cluster looks like before an upgrade. What did not answer is absent; `unseen` says why.
-/// Made by phases/upgrade/observe/cluster.h.
+/// Made by phases/upgrade/observe/upgrade.h.
 namespace kcluster {
 
 /// What one node runs of something: "v1.35.4", of etcd "3.6.6-0"; as the image's tag says it.

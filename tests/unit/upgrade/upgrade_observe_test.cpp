@@ -235,15 +235,6 @@ TEST_CASE("budgets that let nothing go are found with the pods they hold") {
   CHECK(found[0].pods == Names{"w1/web-1"});
 }
 
-TEST_CASE("a label selector is written as a query takes it") {
-  CHECK(selector_query(Json::parse(R"({"matchLabels": {"app": "web"}, "matchExpressions": [
-    {"key": "tier", "operator": "In", "values": ["a", "b"]},
-    {"key": "old", "operator": "DoesNotExist"}, {"key": "x", "operator": "Odd"}]})")) ==
-        "app%3dweb%2ctier%20in%20%28a%2cb%29%2c%21old");
-  CHECK(selector_query(Json::object()).empty());
-  CHECK(selector_query(Json("text")).empty());
-}
-
 TEST_CASE("definitions tell which versions they store, serve and had stored") {
   auto api = std::make_shared<FakeApi>();
   api->put("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/a.example.com",
