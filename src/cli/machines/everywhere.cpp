@@ -83,8 +83,8 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
   backup.drill |= driver.file.backup && driver.file.backup->drill;
   settle_backup_options(backup, globals);
   if (driver.runner.dry_run()) {
-    try_backup_remotely(BackupDestination(backup, driver.runner).name(), driver.file, driver.fleet,
-                        ports.report);
+    const BackupDestination opened(backup, driver.runner);  // it refuses what the run would refuse
+    try_backup_remotely(backup.place, driver.file, driver.fleet, ports.report);
     return print_results(ports.report, globals.output);
   }
   const auto seal = backup.encrypt ? read_backup_key(backup, driver.runner) : SealSource();
