@@ -9,7 +9,9 @@ PAGES = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
 
 
 def links(page):
-    for path, anchor in re.findall(r"\]\((?!https:)([^)#]*)#?([^)]*)\)", page.read_text()):
+    # A C++ lambda in a code block looks like a link, but Markdown does not make it one.
+    prose = re.sub(r"(?ms)^ *```.*?^ *```", "", page.read_text())
+    for path, anchor in re.findall(r"\]\((?!https:)([^)#]*)#?([^)]*)\)", prose):
         yield (page.parent / path).resolve() if path else page, anchor
 
 
