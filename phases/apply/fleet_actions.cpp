@@ -22,4 +22,11 @@ void SetLabelsAndTaints::run(ActionRun& run) const {
   if (inherits) forget_inheritance(spec.name, api);
 }
 
+NotYet SetLabelsAndTaints::missing(ActionRun& run) const {
+  const auto node = run.node();
+  return unless(
+      marked_node(node, run.machine().spec, applied_marks_of(run.machine(), run.survey)) == node,
+      "its Node does not have the file's labels and taints");
+}
+
 }  // namespace kcluster

@@ -16,6 +16,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
+#include "kubernetes/readiness.h"
 #include "machines/records/machine_records.h"
 #include "machines/records/old_nodes.h"
 #include "manifest/template.h"
@@ -47,6 +48,7 @@
 #include "plan/pods/args.h"
 #include "plan/pods/shutdown.h"
 #include "status/leftovers.h"
+#include "workloads/kube_proxy.h"
 #include "workloads/kubelet_settings.h"
 #include "workloads/replicas.h"
 
@@ -165,9 +167,13 @@ void read_cluster(MachinesFile& file, const ApplyChoices& choices, Remote& leade
                           api.look(kRehearsalBinding) == Presence::present;
   read_builtin_network(file, api, survey);
   complete_from_cluster(stored, file);
-  survey.proxy_skips_balancer =
-      file.has_api_balancer() &&
-      kube_proxy_server(api).value_or(api_balancer::url) != api_balancer::url;
+  survey.kube_proxy_server =
+      attempt([&] { return kube_proxy_server(api).value_or(""); }).value.value_or("");
+  if (std::ranges::any_of(survey.nodes,
+                          [](const auto& each) { return readiness(each.second).unknown; })) {
+    const auto proxy = observe_kube_proxy(api);
+    survey.kube_proxy_is_stuck = proxy.is_stuck() && proxy.trouble.empty();
+  }
   if (!file.has_network_manifest()) return;
   const auto receipt = network_receipt(survey.network);
   survey.network_due =

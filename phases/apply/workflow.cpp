@@ -12,6 +12,7 @@
 #include "machines/records/machine_records.h"
 #include "machines/transport/remote.h"
 #include "phases/apply/describe.h"
+#include "phases/apply/ending.h"
 #include "phases/apply/plan/planner.h"
 #include "phases/apply/report/apply_changes.h"
 #include "phases/apply/survey.h"
@@ -33,6 +34,7 @@
 #include "report/impact.h"
 
 #include <algorithm>
+#include <set>
 
 namespace kcluster {
 namespace {
@@ -83,11 +85,14 @@ bool has_pod_network(const MachinesFile& file, Remote& leader) {
                              [](const Json& node) { return readiness(node).ready; });
 }
 
-/// What was done, by action.
-std::string changes_text(const FleetPlan& plan, const Fleet& fleet) {
+/// What was seen to be done, by action.
+std::string changes_text(const FleetPlan& plan, const std::vector<PerformedAction>& performed) {
+  std::set<std::pair<std::string, std::string>> seen;
+  for (const auto& each : performed)
+    if (each.has_changed) seen.emplace(each.machine, each.summary);
   std::vector<std::pair<std::string, std::vector<std::string>>> done;
   for (const auto& action : plan.actions()) {
-    if (fleet.failure(action.machine)) continue;
+    if (seen.erase({action.machine, action.summary}) == 0) continue;
     auto entry = std::ranges::find(done, action.summary, &decltype(done)::value_type::first);
     if (entry == done.end()) entry = done.insert(entry, {action.summary, {}});
     entry->second.push_back(action.machine);
@@ -201,12 +206,29 @@ void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
   if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
 }
 
+/// Surveys and plans again, unless nothing was changed or a machine has failed anyway.
+std::optional<Error> confirm_result(const ApplyRequest& request, MachinesFile& file,
+                                    Executor& executor, Round& round) {
+  auto& fleet = executor.fleet();
+  const auto is_absent = [&](const Finding& each) { return fleet.is_unreachable(each.name); };
+  if (!std::ranges::all_of(fleet.failures(), is_absent)) return std::nullopt;
+  std::optional<Error> error;
+  if (round.applied)
+    error = confirm_empty_plan(
+        file, request.choices, [&] { return checked_survey(request, file, executor); },
+        executor.runner().observed().clock, round.survey);
+  if (error) executor.note_failure("the closing survey");
+  record_absent_machines(file, round.survey, fleet);
+  return error;
+}
+
 /// The text has shown each round's plan before it ran; JSON gets both as one.
 void add_round(const ApplyRequest& request, Round& first, const Round& second,
                std::vector<Result>& results) {
   std::ranges::copy(second.plan.stages, std::back_inserter(first.plan.stages));
   std::ranges::copy(second.survey.addon_plan.changes,
                     std::back_inserter(first.survey.addon_plan.changes));
+  std::ranges::copy(second.survey.performed, std::back_inserter(first.survey.performed));
   first.applied |= second.applied;
   results = plan_results(request, first.survey, first.plan);
   if (first.applied)
@@ -254,7 +276,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
     add_round(request, round, run_round(request, hooks, file, executor), results);
   const bool finished = round.complete && round.applied;
   results.push_back({"applied", round.applied, ""});
-  auto summary = finished ? changes_text(round.plan, fleet) : "";
+  auto summary = finished ? changes_text(round.plan, round.survey.performed) : "";
 
   CheckReport check;
   if (kubeconfig && !request.skip_check && !file.holds_workloads && !fleet.failure(leader) &&
@@ -265,17 +287,24 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
     check.error ? executor.note_failure("check") : results.back().words.clear();
     summary += verdict_line(check, finished || ends_restore(round));
   }
-  if (kubeconfig) close_run(file, round.survey, fleet);
+  std::optional<Error> unfinished;
+  if (kubeconfig) {
+    close_run(file, round.survey, fleet);
+    unfinished = confirm_result(request, file, executor, round);
+  }
   auto warnings = warnings_result(fleet);
-  if (round.applied) summary += warnings.words;
+  const bool has_news = !summary.empty() || (kubeconfig && !kubeconfig->words.empty());
   if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
-  if (kubeconfig && !check.error && !summary.empty())
+  if (kubeconfig && has_news && !check.error && !unfinished && fleet.failures().empty())
     summary += fmt::format("next: kubectl --context {} get nodes\n",
                            string_in(kubeconfig->value, "/context"));
+  if (round.applied) summary += warnings.words;
   warnings.words = summary;  // as one paragraph
   results.push_back(warnings);
   if (kubeconfig) results.push_back(*kubeconfig);
-  return check.error;
+  if (check.error && unfinished)
+    std::ranges::copy(unfinished->findings, std::back_inserter(check.error->findings));
+  return check.error ? check.error : unfinished;
 }
 
 Result planned_settings(const Survey& survey) {

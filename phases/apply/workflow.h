@@ -33,8 +33,8 @@ struct ApplyHooks {
 void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& ports);
 
 /// Checks the machines, reports the plan, carries it out, saves the kubeconfig and checks the
-/// cluster. Workers that respond late get a second round. Returns the failure of that check, to be
-/// thrown once the results are shown.
+/// cluster. Workers that respond late get a second round. It ends by planning again. Returns the
+/// failure of either check, to be thrown once the results are shown.
 std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,
                                     MachinesFile& file, Executor& executor);
 

@@ -48,6 +48,11 @@ struct FetchBackup {
     const auto saved = destination->files().create(destination->file(), {0600, Secrecy::secret});
     run.output = fetch_backup(run.remote(), flags, backup->input, *saved);
   }
+
+  NotYet missing(ActionRun&) const {
+    return unless(destination->files().look(destination->file()).has_value(),
+                  "the backup has not arrived");
+  }
 };
 
 /// Null if that control plane has failed. It takes no lock and needs no facts, because a backup

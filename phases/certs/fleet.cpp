@@ -3,8 +3,6 @@
 #include <algorithm>
 
 #include "base/error.h"
-#include "host/memory_stream.h"
-#include "machines/executor/action_run.h"
 #include "observe/cluster_node.h"
 #include "phases/certs/handover.h"
 #include "phases/certs/plan/fleet.h"
@@ -31,45 +29,7 @@ Json checked_rotation(const RotationChoices& choices, Members& members) {
   return rotation;
 }
 
-Secret handover_from(Remote& leader, bool for_control_plane) {
-  return Secret(
-      leader.read(kHandoverFolder / (for_control_plane ? "control-plane.json" : "worker.json")));
-}
-
-/// The file waits in a directory that ends with the connection.
-void follow_with_keys(const Secret& keys, const RotationChoices& choices, ActionRun& run) {
-  const auto path = run.remote().spool() / "handover.json";
-  run.remote().upload(MemoryBytes(keys.reveal()), path);
-  run.step(node_command::follow_rotation(choices, path));
-}
-
 }  // namespace
-
-void RecoverWorker::run(ActionRun& run) const {
-  run.step(
-      node_command::recover_worker(run.file, run.machine().spec, run.members.invitation(false)));
-}
-
-void CreateNewCas::run(ActionRun& run) const {
-  auto& leader = run.remote();
-  leader.begin_step("replace the CAs", command);
-  const auto missing = [&]() -> std::optional<std::string> {
-    if (leader.has(kPendingHandover)) *keys = handover_from(leader, true);
-    if (keys->has_value() || !leader.is_step_running()) return std::nullopt;
-    return run.action.machine + " has not made them yet";
-  };
-  run.members.here.clock.await("the new keys", std::chrono::minutes(10), missing);
-}
-
-void ReplaceCas::run(ActionRun& run) const {
-  if (run.action.machine == run.survey.leader) return run.remote().end_step();
-  if (const auto& pending = *keys) follow_with_keys(*pending, choices, run);
-}
-
-void TakeOverKeys::run(ActionRun& run) const {
-  follow_with_keys(handover_from(run.members.control_plane(), run.machine().spec.control_plane),
-                   choices, run);
-}
 
 void renew_cluster_certificates(const std::vector<std::string>& arguments, Executor& executor,
                                 Members& members) {

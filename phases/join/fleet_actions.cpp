@@ -12,4 +12,9 @@ void JoinCluster::run(ActionRun& run) const {
   run.step(node_command::join(run.file, spec, run.members.invitation(shares_keys)));
 }
 
+NotYet JoinCluster::missing(ActionRun& run) const {
+  if (!run.machine_now().is_member()) return "its join has not finished";
+  return unless(!run.node().is_null(), "the cluster does not have its Node");
+}
+
 }  // namespace kcluster

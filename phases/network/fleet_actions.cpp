@@ -1,10 +1,18 @@
 #include "kubernetes/api_balancer.h"
+
+#include <algorithm>
+#include "base/json_in.h"
+#include "base/text.h"
+#include "config/syntax.h"
 #include "machines/executor/action_run.h"
 #include "machines/executor/queues.h"
+#include "node/endpoint/api_balancer.h"
 #include "phases/network/bridge.h"
 #include "phases/network/plan/fleet.h"
 #include "phases/network/pod_network.h"
 #include "plan/cluster.h"
+#include "report/columns.h"
+#include "status/virtual_ip.h"
 
 namespace kcluster {
 
@@ -19,10 +27,23 @@ void ApplyPodNetwork::run(ActionRun& run) const {
   api.create_or_update(network_receipt(run.survey.network));
 }
 
+/// The receipt is written once the network's workloads are ready.
+NotYet ApplyPodNetwork::missing(ActionRun& run) const {
+  const auto api = run.members.api();
+  const auto receipt = network_receipt(run.survey.network);
+  return unless(
+      value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") == receipt.at("data"),
+      "the cluster does not have the pod network as ready");
+}
+
 void ReplaceBridgeTimer::run(ActionRun& run) const {
   auto api = run.members.api();
   let_nodes_watch_nodes(api);
   run.step(node_command::install_pod_network());
+}
+
+NotYet ReplaceBridgeTimer::missing(ActionRun& run) const {
+  return unless(!run.remote().facts().bridge_timer, "it still has the timer");
 }
 
 void ShareTunnel::run(ActionRun& run) const {
@@ -30,11 +51,21 @@ void ShareTunnel::run(ActionRun& run) const {
   share_vxlan_port(run.file.pod_network.vxlan_port, api);
 }
 
+NotYet ShareTunnel::missing(ActionRun& run) const {
+  return unless(shared_vxlan_port(run.members.api()) == run.file.pod_network.vxlan_port,
+                "the cluster does not have the tunnel's port");
+}
+
 /// The service may still run a release that knows no tunnel.
 void StartTunnel::run(ActionRun& run) const {
   run.step(node_command::install_pod_network());
   run.remote().step_of_program("restart its service",
                                {"systemctl", "restart", "kcluster-pod-network.service"});
+}
+
+NotYet StartTunnel::missing(ActionRun& run) const {
+  return unless(bridge_node(run.node()).tunnel.port == run.file.pod_network.vxlan_port,
+                "its pod network's service has not announced the tunnel");
 }
 
 /// Twice, because a new control plane waits until the others know it.
@@ -50,8 +81,38 @@ void SyncVirtualIps::run(ActionRun& run) const {
   }
 }
 
+NotYet SyncVirtualIps::missing(ActionRun& run) const {
+  auto names = run.survey.control_planes();
+  std::erase_if(names, [&](const auto& name) { return run.members.fleet.failure(name); });
+  for (const auto& name : names) {
+    const auto state = parse_json(run.members.fleet.at(name).read(virtual_ip_state_path()));
+    for (const auto& peer : names)
+      if (peer != name &&
+          !value_in(state, "/peers")
+               .contains(parse_ip(run.survey.machine(peer).spec.address).value().text()))
+        return "the keepalived of " + name + " does not know " + peer;
+  }
+  return std::nullopt;
+}
+
+/// Only a control plane takes removed ones out of the cluster's list.
 void SyncApiBalancer::run(ActionRun& run) const {
-  run.remote().run_program({"systemctl", "start", api_balancer::sync_unit});
+  const Remote::Words sync{"systemctl", "start", api_balancer::sync_unit};
+  if (run.action.machine != run.survey.leader) run.members.control_plane().run_program(sync);
+  run.remote().run_program(sync);
+}
+
+NotYet SyncApiBalancer::missing(ActionRun& run) const {
+  const auto own = run.remote().facts().balanced_servers;
+  const auto shared = shared_api_servers(run.members.api());
+  return unless(own == shared, "its API balancer has " + or_dash(join(own, ", ")) + " instead of " +
+                                   join(shared, ", "));
+}
+
+NotYet PointApiBalancer::missing(ActionRun& run) const {
+  const auto own = run.remote().facts().balanced_servers;
+  return unless(std::ranges::find_first_of(own, servers) != own.end(),
+                "its API balancer knows none of the control planes");
 }
 
 }  // namespace kcluster

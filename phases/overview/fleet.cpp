@@ -105,6 +105,8 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
                                  : "cluster health: " + string_in(cluster, "/health/state") + "\n";
   for (const auto& reason : list_in(cluster, "/health/reasons"))
     words += "  " + string_in(reason, "") + "\n";
+  for (const auto& warning : list_in(cluster, "/warnings"))
+    words += "warning: " + string_in(warning, "") + "\n";
   const auto loss = string_in(cluster, "/health/state") == "healthy" && fleet.failures().empty()
                         ? std::nullopt
                         : loss_or_blank(file, fleet, runner);

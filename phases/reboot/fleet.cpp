@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "base/attempt.h"
 #include "base/error.h"
@@ -11,11 +12,13 @@
 #include "host/rfc3339.h"
 #include "kube/objects.h"
 #include "kubernetes/names.h"
+#include "kubernetes/readiness.h"
 #include "machines/executor/action_run.h"
 #include "machines/executor/members.h"
 #include "machines/transport/remote.h"
 #include "node/cluster_objects.h"
 #include "pki/digest.h"
+#include "workloads/replicas.h"
 
 namespace kcluster {
 namespace {
@@ -52,6 +55,29 @@ std::string reboot(ActionRun& run) {
   return now;
 }
 
+/// By their IDs: the node's pods that the API shows as ready, with their running containers.
+std::map<std::string, std::string> ready_containers(ActionRun& run) {
+  const auto& name = run.action.machine;
+  std::map<std::string, std::string> pods;
+  for (const auto& pod : pods_on(name, run.members.api(name)))
+    for (const auto& container : list_in(pod, "/status/containerStatuses"))
+      if (PodSummary(pod).ready && value_in(container, "/state").contains("running"))
+        pods[string_in(container, "/containerID")] = PodSummary(pod).title();
+  return pods;
+}
+
+/// A machine may be back before Kubernetes has missed it. Its Node and its pods are then still
+/// shown as they were before, until the kubelet has reported each of them.
+NotYet stale_report(const Json& node, ActionRun& run) {
+  if (value_in(node, "/status/nodeInfo/bootID") != run.output.at("bootID"))
+    return "its kubelet has not reported since the boot";
+  if (run.before.empty()) return std::nullopt;
+  for (const auto& [container, pod] : ready_containers(run))
+    if (run.before.contains(container))
+      return "its kubelet has not reported the pod " + pod + " since the boot";
+  return std::nullopt;
+}
+
 Members::Names rebooted_before(const std::string& request, Members& members) {
   const auto progress = members.api().get(system_config_map(kProgress)).value_or(Json());
   const auto started = parse_time(string_in(progress, "/data/started"));
@@ -73,19 +99,18 @@ void RebootMachine::run(ActionRun& run) const {
                                  {"env", "--chdir=/", "DEBIAN_FRONTEND=noninteractive",
                                   "NEEDRESTART_SUSPEND=1", "sh", "-c", command});
   const bool reboots = !if_needed || run.remote().facts().needs_reboot;
-  const auto id = reboots ? reboot(run) : boot_id(run.remote());
-  run.maintenance.await_node(name, [&](const Json& node) -> std::optional<std::string> {
-    if (string_in(node, "/status/nodeInfo/bootID") == id) return std::nullopt;
-    return "its kubelet has not reported since the boot";
-  });
+  if (reboots) run.before = ready_containers(run);
+  run.output = {{"rebooted", reboots}, {"bootID", reboots ? reboot(run) : boot_id(run.remote())}};
+  // Only then may a later run take this machine for done.
+  run.maintenance.await_node(name, [&](const Json& node) { return stale_report(node, run); });
   run.members.api(name).change(system_config_map(kProgress), [&](Json& progress) {
     progress["data"]["done"] = string_in(progress, "/data/done") + " " + name;
   });
-  run.output = {{"rebooted", reboots}};
 }
 
+NotYet RebootMachine::missing(ActionRun& run) const { return stale_report(run.node(), run); }
+
 void reboot_machines(const RebootOptions& options, Executor& executor, Members& members) {
-  members.fleet.require_no_failure();
   members.read_nodes();
   const auto request = hex(sha256(fmt::format("{} {}", options.if_needed, options.run)));
   const auto done = rebooted_before(request, members);
@@ -100,7 +125,10 @@ void reboot_machines(const RebootOptions& options, Executor& executor, Members& 
           names::kube_system, kProgress,
           {{"request", request}, {"started", rfc3339(members.here.clock.now())}, {"done", ""}}));
   };
-  executor.run({.plan = [&](const Survey& survey) { return plan_reboot(survey, options, done); },
+  executor.run({.plan =
+                    [&](const Survey& survey) {
+                      return plan_reboot(survey, options, done, members.left_out);
+                    },
                 .checkpoint = checkpoint},
                members);
   if (!has_ended) return;

@@ -42,11 +42,17 @@ void take_api_balancer(const EndpointPlan& plan, Ports& ports) {
 
 void point_kube_proxy(const EndpointPlan& plan, Ports& ports) {
   auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
-  const auto waiting = plan.balanced ? nodes_without_api_balancer(api) : std::vector<std::string>();
-  if (waiting.empty()) return name_in_kube_proxy(plan, api);
-  tell(ports.tell, {Event::Kind::notice, "kube-proxy",
-                    "it keeps the old endpoint until every node has its balancer: run the same command on " +
-                        join(waiting, ", ") + ", then once more on a control plane"});
+  const auto lacking = plan.balanced ? nodes_without_api_balancer(api) : NodesWithoutBalancer();
+  if (!lacking.running.empty())
+    return tell(ports.tell,
+                {Event::Kind::notice, "kube-proxy",
+                 "it keeps the old endpoint until every node has its balancer: run the same command on " +
+                     join(lacking.running, ", ") + ", then once more on a control plane"});
+  name_in_kube_proxy(plan, api);
+  for (const auto& name : lacking.down)
+    tell(ports.tell, {Event::Kind::warning, name,
+                      "it is down and has no API balancer, so Services will not work on it until it gets one: "
+                      "when it is back, run `kcluster apply`, or there `kcluster reconfigure endpoint --api-balancer`"});
 }
 
 constexpr Row kEndpoint[] = {

@@ -14,4 +14,8 @@ std::string send_files_for_reconfigure(const MachinesFile& file, const SeenMachi
   return path;
 }
 
+bool has_due_files(const MachinesFile& file, const SeenMachine& machine, Remote& remote) {
+  return remote.preview_files(files_set(file, machine.spec), false).has_value();
+}
+
 }  // namespace kcluster

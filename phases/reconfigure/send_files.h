@@ -10,4 +10,7 @@ namespace kcluster {
 std::string send_files_for_reconfigure(const MachinesFile& file, const SeenMachine& machine,
                                        Remote& remote);
 
+/// Whether its `files` and `kubelet` differ from the file's now.
+bool has_due_files(const MachinesFile& file, const SeenMachine& machine, Remote& remote);
+
 }  // namespace kcluster

@@ -15,6 +15,7 @@
 #include "machines/executor/action_run.h"
 #include "machines/records/old_nodes.h"
 #include "machines/transport/remote.h"
+#include "manifest/static_pod.h"
 #include "node/cluster_objects.h"
 #include "node/reach.h"
 #include "observe/stored_configuration.h"
@@ -27,6 +28,7 @@
 #include "plan/machines/old_nodes.h"
 #include "plan/reset/own_files.h"
 #include "plan/restore/plan.h"
+#include "status/virtual_ip.h"
 #include "workflow/transact.h"
 
 namespace kcluster {
@@ -107,6 +109,19 @@ void copy_cluster_files(const ClusterRecovery& recovery, Members& members) {
   }
 }
 
+bool has_started(const ClusterRecovery& recovery, Remote& remote) {
+  const auto facts = remote.facts();
+  const bool has_it = facts.restore == recovery.spec.id;  // an undo forgets it at its end
+  return recovery.is_undoing() ? !has_it : has_it && facts.restore_finished;
+}
+
+/// The restored Node says Ready whatever its kubelet does.
+Json last_heartbeat(ActionRun& run) {
+  const auto lease = run.members.api().get(
+      "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/" + run.action.machine);
+  return value_in(lease.value_or(Json()), "/spec/renewTime");
+}
+
 }  // namespace
 
 void ReceiveData::run(ActionRun& run) const {
@@ -122,17 +137,38 @@ void ReceiveData::run(ActionRun& run) const {
   transact([&] { remote.run(trial); }, [&] { remote.remove({kSentBackup}); });
 }
 
+NotYet ReceiveData::missing(ActionRun& run) const {
+  return unless(run.remote().has(kSentBackup), "it does not have the backup");
+}
+
 void RestoreStep::run(ActionRun& run) const {
-  const auto has_started = [&] {
-    const auto facts = run.remote().facts();
-    const bool has_it = facts.restore == recovery.spec.id;  // an undo forgets it at its end
-    return recovery.is_undoing() ? !has_it : has_it && facts.restore_finished;
-  };
   const bool is_alone = step == Step::new_machine && recovery.machines.size() == 1;
-  if (step != Step::stop && !is_alone && has_started()) return;
+  if (step != Step::stop && !is_alone && has_started(recovery, run.remote())) return;
   if (step != Step::start && !is_alone)
     run.remote().upload(MemoryBytes(to_json(recovery.spec).dump()), kSentRestoreFile);
   run.step(command);
+}
+
+NotYet RestoreStep::missing(ActionRun& run) const {
+  auto& remote = run.remote();
+  if (step == Step::stop)
+    return unless(!remote.has(manifest_path("etcd")), "its kubelet still runs etcd");
+  if ((step == Step::start || recovery.machines.size() > 1) && !has_started(recovery, remote))
+    return "its restore has not finished";
+  return unless(remote.api()->get("/livez").ok(), "its API server does not work");
+}
+
+NotYet BuildData::missing(ActionRun& run) const {
+  if (is_undoing)
+    return unless(!agent::has_data_set_aside(run.remote()),
+                  "etcd's previous data is still set aside");
+  return unless(static_cast<bool>(attempt([&] { return agent::restored_objects(run.remote()); })),
+                "it has not built the data");
+}
+
+NotYet ShareVirtualIp::missing(ActionRun& run) const {
+  return unless(run.remote().has(virtual_ip_state_path()),
+                "its keepalived does not have the address");
 }
 
 void RemoveLostNodes::run(ActionRun& run) const {
@@ -149,7 +185,16 @@ void RemoveLostNodes::run(ActionRun& run) const {
   }
 }
 
+NotYet RemoveLostNodes::missing(ActionRun& run) const {
+  for (const auto& node : cluster_nodes(run.members.api()))
+    if (const auto name = string_in(node, "/metadata/name");
+        is_lost_node(name, node, recovery, run.survey, prune))
+      return "the cluster still has the node " + name;
+  return std::nullopt;
+}
+
 void ReconnectNode::run(ActionRun& run) const {
+  run.before = {{"heartbeat", last_heartbeat(run)}, {"start", run.remote().call("kubelet-start")}};
   auto& members = run.members;
   const auto& name = run.action.machine;
   auto& remote = members.fleet.at(name);
@@ -171,6 +216,13 @@ void ReconnectNode::run(ActionRun& run) const {
   await_registration(name, members);
 }
 
+NotYet ReconnectNode::missing(ActionRun& run) const {
+  if (run.remote().call("kubelet-start") == run.before.at("start"))
+    return "its kubelet has not restarted";
+  return unless(last_heartbeat(run) != run.before.at("heartbeat"),
+                "its kubelet does not report to the cluster");
+}
+
 void CompleteRestore::run(ActionRun& run) const {
   auto& members = run.members;
   if (recovery.rehearsal == Rehearsal::none)
@@ -178,6 +230,13 @@ void CompleteRestore::run(ActionRun& run) const {
   if (recovery.is_undoing()) return;
   if (recovery.rehearsal == Rehearsal::none) check_pod_addresses(recovery, members);
   copy_cluster_files(recovery, members);
+}
+
+NotYet CompleteRestore::missing(ActionRun& run) const {
+  for (const auto& name : recovery.machines)
+    if (recovery.rehearsal == Rehearsal::none && !is_control_plane_node(run.maintenance.node(name)))
+      return "the cluster does not have " + name + " as a control plane";
+  return std::nullopt;
 }
 
 }  // namespace kcluster

@@ -1,5 +1,7 @@
 #include <algorithm>
 #include "base/attempt.h"
+#include "base/json_in.h"
+#include "kubernetes/nodes.h"
 #include "machines/executor/action_run.h"
 #include "machines/records/old_nodes.h"
 #include "phases/reset/plan/fleet.h"
@@ -20,7 +22,34 @@ void remove_lost_node(const std::string& node, const std::string& summary, Actio
   run.members.control_plane().step(summary, node_command::remove_node(drain));
 }
 
+NotYet still_in_cluster(const std::string& node, ActionRun& run) {
+  if (!run.maintenance.node(node).is_null()) return "the cluster still has the node " + node;
+  const bool had_member =
+      std::ranges::count(run.survey.listed_members, node, &ListedMember::name) > 0;
+  const bool was_worker =
+      run.survey.nodes.contains(node) && !is_control_plane_node(run.survey.nodes.at(node));
+  return unless(!had_member || was_worker || !run.members.has_etcd_member(node),
+                "etcd still has the member " + node);
+}
+
+NotYet not_reset(const MachineFacts& facts) {
+  return unless(facts.node.empty() && facts.etcd_member.empty(),
+                "the machine is still set up as a node");
+}
+
+MachineSpec removed_machine(ActionRun& run) {
+  const auto& name = run.action.machine;
+  MachineSpec spec{name, last_known_address(run.survey, name), false, run.file.ssh};
+  spec.ssh.host = spec.address;
+  spec.ssh.needs_known_key = !run.survey.records.contains(name);  // its kubelet chose it
+  return spec;
+}
+
 }  // namespace
+
+NotYet ResetMachine::missing(ActionRun& run) const { return not_reset(run.remote().facts()); }
+
+NotYet RemoveOldNode::missing(ActionRun& run) const { return still_in_cluster(node, run); }
 
 void RemoveOldNode::run(ActionRun& run) const { remove_lost_node(node, run.action.summary, run); }
 
@@ -28,19 +57,25 @@ void RemoveOldNode::run(ActionRun& run) const { remove_lost_node(node, run.actio
 void RemoveNode::run(ActionRun& run) const {
   auto& fleet = run.members.fleet;
   const auto& name = run.action.machine;
-  MachineSpec spec{name, last_known_address(run.survey, name), false, run.file.ssh};
-  spec.ssh.host = spec.address;
-  spec.ssh.needs_known_key = !run.survey.records.contains(name);  // its kubelet chose it
+  const auto spec = removed_machine(run);
   if (std::ranges::count(run.file.machines, spec.address, &MachineSpec::address) > 0)
     return remove_lost_node(name, "remove " + name, run);
   const auto facts = attempt([&] { return fleet.at(spec).facts(); });
   run.members.control_plane().step("remove " + name,
                                    node_command::remove_node(run.plan.drain_of(name)));
-  if (facts && facts->node == name && facts->cas == run.members.facts(run.survey.leader).cas)
+  run.output = {{"reset", facts && facts->node == name &&
+                              facts->cas == run.members.facts(run.survey.leader).cas}};
+  if (run.output["reset"] == true)
     fleet.at(spec).step("reset", node_command::reset(false));
   else
     run.warn("not reset; run `kcluster reset` there: " +
              (facts ? spec.address + " is not this node" : facts.why));
+}
+
+NotYet RemoveNode::missing(ActionRun& run) const {
+  if (auto left = still_in_cluster(run.action.machine, run)) return left;
+  if (value_in(run.output, "/reset") != true) return std::nullopt;
+  return not_reset(run.members.fleet.at(removed_machine(run)).facts());
 }
 
 }  // namespace kcluster

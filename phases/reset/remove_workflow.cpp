@@ -9,12 +9,15 @@
 #include "etcd/etcd.h"
 #include "node/cluster_objects.h"
 #include "node/drain.h"
+#include "node/endpoint/api_balancer.h"
 #include "node/reach.h"
 #include "node/user_phases/steps.h"
 #include "observe/cluster_node.h"
 #include "observe/etcd.h"
 #include "observe/reset.h"
 #include "phases/reset/remove_node.h"
+#include "plan/endpoint.h"
+#include "plan/machines/differences.h"
 #include "workflow/steps.h"
 
 namespace kcluster {
@@ -36,6 +39,19 @@ bool has_member(const std::string& name, const EtcdFiles& client, const Ports& p
               Exit::usage);
 }
 
+/// While that node runs. Once it is lost, its removal takes nothing more away.
+void refuse_server_of_kube_proxy(const std::string& name, const Client& api) {
+  const auto server =
+      attempt([&] { return kube_proxy_server(api).value_or(""); }).value.value_or("");
+  const auto node = api.get("/api/v1/nodes/" + name).value_or(Json());
+  if (!server.empty() && role_of(node) == NodeRole::control_plane &&
+      url_host(server) == internal_address(node))
+    throw Error("kube-proxy knows no other API server than that of " + name +
+                    ", so no Service would follow its pods any more",
+                "first give the cluster another endpoint: kcluster reconfigure endpoint --help",
+                Exit::preflight);
+}
+
 NodeRemovePlan prepare(const RemoveOptions& options, Runner& runner) {
   auto choices = options.choices;
   choices.timeout = positive_timeout(options.timeout, "5m");
@@ -54,6 +70,7 @@ NodeRemovePlan prepare(const RemoveOptions& options, Runner& runner) {
     tell(ports.tell, {Event::Kind::warning, options.node,
                       "the node is not responding: its pods are deleted without being stopped"});
   if (plan.drained) {
+    refuse_server_of_kube_proxy(plan.node, cluster.api);
     Client api(runner.observed().http(endpoint(read_kubeconfig(plan.kubeconfig, ports.files))));
     check_drain_impact(plan.drain, {.node = plan.node, .permanent = true}, api, ports.tell);
   }

@@ -22,6 +22,8 @@ std::map<std::string, std::uint64_t> restored_objects(Remote& remote) {
   return remote.call("restored-objects");
 }
 
+bool has_data_set_aside(Remote& remote) { return remote.call("data-set-aside") == true; }
+
 void recreate_misaddressed_pods(Remote& remote) { remote.call("pod-addresses"); }
 
 }  // namespace kcluster::agent

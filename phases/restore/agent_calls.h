@@ -20,6 +20,8 @@ std::int64_t etcd_revision(Remote& remote);
 std::pair<std::string, std::int64_t> copy_etcd(Remote& remote);
 /// How many of each kind the backup of its last restore had.
 std::map<std::string, std::uint64_t> restored_objects(Remote& remote);
+/// Whether the data from before its last restore still lie beside those in use.
+bool has_data_set_aside(Remote& remote);
 void recreate_misaddressed_pods(Remote& remote);
 
 }  // namespace agent

@@ -1,13 +1,31 @@
 #include "machines/executor/action_run.h"
+
+#include <algorithm>
+#include "base/text.h"
 #include "phases/setup/plan/fleet.h"
 #include "phases/setup/send_file_sets.h"
+#include "plan/machines/differences.h"
 #include "plan/machines/runtime.h"
 #include "plan/machines/setup.h"
 
 namespace kcluster {
+namespace {
+
+NotYet lacking_images(const std::vector<std::string>& images, ActionRun& run) {
+  const std::vector<std::string> lacking =
+      run.remote().call("missing-images", {{"images", images}});
+  return unless(lacking.empty(), "its runtime lacks " + join(lacking, ", "));
+}
+
+}  // namespace
 
 void SendProgram::run(ActionRun& run) const {
   run.remote().install_kcluster(run.machine().facts->program);
+}
+
+NotYet SendProgram::missing(ActionRun& run) const {
+  const auto facts = run.remote().facts();
+  return unless(facts.same_program, "the kcluster in its PATH is still another build");
 }
 
 void InstallPackages::run(ActionRun& run) const {
@@ -23,8 +41,25 @@ void InstallPackages::run(ActionRun& run) const {
   }
 }
 
+NotYet InstallPackages::missing(ActionRun& run) const {
+  const auto machine = run.machine_now();
+  const auto file = with_version(run.file, version);
+  auto lacking = missing_packages(file, machine);
+  if (machine.facts->kubelet != file.version()) lacking.emplace_back("kubelet");
+  const auto first = std::ranges::find_first_of(packages, lacking);
+  if (first == packages.end()) return std::nullopt;
+  if (*first != "kubelet") return "it still lacks " + *first;
+  return "the kubelet in its PATH is " +
+         (machine.facts->kubelet.empty() ? "missing" : "still " + machine.facts->kubelet);
+}
+
 void WriteFiles::run(ActionRun& run) const {
   send_file_set(set, run.file, run.machine(), run.remote());
+}
+
+NotYet WriteFiles::missing(ActionRun& run) const {
+  return unless(has_file_set_of(set, run.file, run.machine(), run.remote()),
+                "its files still differ");
 }
 
 void LoadBundle::run(ActionRun& run) const {
@@ -36,6 +71,10 @@ void LoadBundle::run(ActionRun& run) const {
   run.remote().remove({path});
 }
 
+NotYet LoadBundle::missing(ActionRun& run) const {
+  return lacking_images(run.survey.bundled_images, run);
+}
+
 void PullImages::run(ActionRun& run) const {
   try {
     run.step(node_command::pull_images(images, run.file, run.machine().spec));
@@ -44,11 +83,16 @@ void PullImages::run(ActionRun& run) const {
   } catch (const Interrupted&) {
     throw;
   } catch (Error& error) {
+    run.has_changed = false;
     if (!is_required) return run.warn(error.what());
     error.remedy += (error.remedy.empty() ? "" : "; ") +
                     std::string("intermediateVersions in the file chooses other patch releases");
     throw;
   }
+}
+
+NotYet PullImages::missing(ActionRun& run) const {
+  return run.has_changed ? lacking_images(images, run) : NotYet();
 }
 
 }  // namespace kcluster

@@ -112,4 +112,9 @@ void send_file_set(const std::string& name, const MachinesFile& file, const Seen
   remote.write_files(set_named(name, file, machine));
 }
 
+bool has_file_set_of(const std::string& name, const MachinesFile& file, const SeenMachine& machine,
+                     Remote& remote) {
+  return !remote.preview_files(set_named(name, file, machine), false);
+}
+
 }  // namespace kcluster

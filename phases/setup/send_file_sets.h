@@ -22,4 +22,8 @@ void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& 
 void send_file_set(const std::string& name, const MachinesFile& file, const SeenMachine& machine,
                    Remote& remote);
 
+/// Whether the machine has that set as the file wants it.
+bool has_file_set_of(const std::string& name, const MachinesFile& file, const SeenMachine& machine,
+                     Remote& remote);
+
 }  // namespace kcluster

@@ -8,7 +8,7 @@ void roll_back_cluster(const DrainChoices& choices, Executor& executor, Members&
   members.fleet.each([&](const MachineSpec& spec, Remote& remote) {
     members.survey.machine(spec.name).upgrade = remote.query(node_command::upgrade_status());
   });
-  members.fleet.require_no_failure();
+  members.fleet.refuse_if_unfit();
   members.read_nodes();
   const auto plan = [&](const Survey& survey) {
     return plan_rollback(members.file, survey, choices);

@@ -7,6 +7,7 @@
 #include "kube/client.h"
 #include "kube/rollout.h"
 #include "kubernetes/names.h"
+#include "kubernetes/readiness.h"
 #include "workloads/redundancy.h"
 
 namespace kcluster {
@@ -19,8 +20,10 @@ bool has_old_dns_pods(const Client& api) {
   const auto dns = api.get(kCoreDns.path()).value_or(Json());
   const auto status = [&](const std::string& key) { return value_in(dns, "/status/" + key); };
   if (status("readyReplicas").is_null()) return false;
-  const auto is_stopping = [](const Json& pod) {
-    return value_in(pod, "/metadata").contains("deletionTimestamp");
+  const auto is_stopping = [&](const Json& pod) {  // on a node that is down, it never ends
+    const auto node = string_in(pod, "/spec/nodeName");
+    return value_in(pod, "/metadata").contains("deletionTimestamp") &&
+           (node.empty() || !readiness(api.get("/api/v1/nodes/" + node).value_or(Json())).unknown);
   };
   return status("observedGeneration") < value_in(dns, "/metadata/generation") ||
          status("updatedReplicas") < status("replicas") ||

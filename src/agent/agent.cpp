@@ -23,6 +23,7 @@
 #include "node/endpoint/virtual_ip.h"
 #include "node/etcd/spare.h"
 #include "node/rest.h"
+#include "observe/etcd_restore.h"
 #include "observe/node.h"
 #include "phases/check/agent_calls.h"
 #include "phases/check/objects.h"
@@ -36,12 +37,15 @@
 #include "phases/restore/notes.h"
 #include "phases/restore/pod_addresses.h"
 #include "phases/restore/survivor.h"
+#include "phases/restore/table.h"
 #include "phases/setup/write_file_set.h"
+#include "plan/restore/plan.h"
 #include "status/leftovers.h"
 #include "status/responding.h"
 #include "workflow/history.h"
 #include "workflow/node_lock.h"
 #include "workflow/own_control_plane.h"
+#include "workloads/kube_proxy.h"
 
 namespace kcluster {
 namespace {
@@ -137,6 +141,27 @@ class NodeAgent : public Agent {
       if (const auto images = attempt([&] { return ports_.cri(socket)->images(); }))
         facts.images.insert(facts.images.end(), images->begin(), images->end());
     return facts;
+  }
+
+  /// Those of the images that no runtime of this machine has, under any spelling of their names.
+  Json missing_images(const Json& request) {
+    std::vector<std::string> images = request.at("images");
+    for (const auto& socket : cri_sockets(ports_.files))
+      attempt([&, runtime = ports_.cri(socket)] {
+        std::erase_if(images, [&](const std::string& image) { return runtime->has_image(image); });
+      });
+    return images;
+  }
+
+  /// Null while it does not run.
+  Json kubelet_start(const Json&) {
+    const auto since = ports_.system.running_since("kubelet");
+    return since ? Json(since->time_since_epoch().count()) : Json();
+  }
+
+  Json kube_proxy_rules(const Json& request) {
+    const auto metrics = attempt([&] { return ports_.http({request.at("url")})->get("/metrics"); });
+    return metrics && has_written_rules(metrics->body);
   }
 
   Json export_cas(const Json& request) {
@@ -258,6 +283,14 @@ class NodeAgent : public Agent {
   /// How many of each kind the backup had.
   Json restored_objects(const Json&) {
     return read_built(last_restore(), ports_.files).value().objects;
+  }
+
+  Json data_set_aside(const Json&) {
+    const auto begun =
+        required(read_begun_restore(ports_.files), "this machine has no record of a restore");
+    const auto plan =
+        plan_restore(begun.spec, observe_restore(ports_.files, ports_.system, ports_.etcd), {});
+    return ports_.files.look(plan.old).has_value();
   }
 
   Json pod_addresses(const Json&) {
@@ -443,6 +476,9 @@ class NodeAgent : public Agent {
       {"record", &NodeAgent::record},
       {"facts", &NodeAgent::facts},
       {"time", &NodeAgent::time},
+      {"missing-images", &NodeAgent::missing_images},
+      {"kubelet-start", &NodeAgent::kubelet_start},
+      {"kube-proxy-rules", &NodeAgent::kube_proxy_rules},
       {"probe", &NodeAgent::probe},
       {"udp-listen", &NodeAgent::udp_listen},
       {"udp-send", &NodeAgent::udp_send},
@@ -463,6 +499,7 @@ class NodeAgent : public Agent {
       {"etcd-copy", &NodeAgent::copy_etcd},
       {"etcd-revision", &NodeAgent::etcd_revision},
       {"restored-objects", &NodeAgent::restored_objects},
+      {"data-set-aside", &NodeAgent::data_set_aside},
       {"pod-addresses", &NodeAgent::pod_addresses},
       {"responding", &NodeAgent::responding},
       {"check-quorum", &NodeAgent::check_quorum},

@@ -204,12 +204,6 @@ bool is_within_max_unavailable(const Json& object, const Client& api) {
   return stuck > 0 && ready + stuck >= all;
 }
 
-bool has_ready_new_pod(const Json& live) {
-  return count_in(live, "/status/updatedNumberScheduled") >
-             count_in(live, "/status/numberUnavailable") &&
-         count_in(live, "/status/observedGeneration") >= count_in(live, "/metadata/generation");
-}
-
 bool is_finished_job(const Json& live) {
   return string_in(live, "/kind") == "Job" &&
          (has_condition(live, "Complete") || has_condition(live, "Failed"));

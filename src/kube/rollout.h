@@ -28,9 +28,6 @@ std::optional<std::string> unfinished_rollout(const Json& object, const Client& 
 /// for up to maxUnavailable that fit no node or whose node is down.
 bool is_within_max_unavailable(const Json& object, const Client& api);
 
-/// Whether a DaemonSet has a ready pod of its current template.
-bool has_ready_new_pod(const Json& live);
-
 /// Whether it is a Job that has completed or failed.
 bool is_finished_job(const Json& live);
 

@@ -14,6 +14,7 @@
 #include "host/await.h"
 #include "kube/eviction.h"
 #include "kube/refusal.h"
+#include "kube/settled.h"
 #include "kubernetes/maintenance.h"
 #include "kubernetes/readiness.h"
 #include "workloads/endpoints.h"
@@ -125,17 +126,17 @@ void warn_of_local_data(const std::vector<Json>& pods, const Tell& sink) {
   }
 }
 
-/// A broken controller manager does not keep the user from draining.
 void await_controllers(const std::string& node, bool was_tainted, const Client& api,
-                       const Clock& clock, const Tell& sink) {
+                       const Clock& clock) {
   std::set<std::string> renewals;
-  const auto missing = [&] {
-    return was_tainted ? unrenewed_lease(api, renewals)
-                       : idle_controllers(api.get(node_path(node)).value_or(Json()));
-  };
-  if (const auto why = try_await(clock, "the controller manager to work", kControllersLimit, missing))
-    tell(sink, {Event::Kind::warning, node,
-                "Services may still send requests to its evicted pods: " + *why});
+  clock.await("the controller manager to work", kControllersLimit, [&]() -> std::optional<std::string> {
+    const auto why = was_tainted ? unrenewed_lease(api, renewals)
+                                 : idle_controllers(api.get(node_path(node)).value_or(Json()));
+    if (!why) return std::nullopt;
+    throw Silence(*why + ", so evicted pods would not be replaced or leave their Services",
+                  "find the cause with `kcluster doctor` on a control plane; to drain the node "
+                  "anyway: --workload-timeout=0");
+  });
 }
 
 bool mark_schedulable(const std::string& node, Client& api, bool schedulable) {
@@ -243,15 +244,17 @@ void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& cloc
   });
   guard.expect(counts);
   if (guards && !due_pods(plan.node, api).empty())
-    await_controllers(plan.node, was_tainted, api, clock, sink);
+    await_controllers(plan.node, was_tainted, api, clock);
   drain(plan, api, clock, sink, guards ? &guard : nullptr);
 }
 
 void uncordon_after_maintenance(const std::string& node, Client& api) {
-  api.change(node_path(node), [](Json& live) {
-    if (!is_cordoned_for_maintenance(live)) return;
-    live["metadata"]["annotations"].erase(kOwnCordon);
-    live["spec"].erase("unschedulable");
+  repeat_until_unchanged("the node " + node + " uncordoned", [&] {
+    return api.change(node_path(node), [](Json& live) {
+      if (!is_cordoned_for_maintenance(live)) return;
+      live["metadata"]["annotations"].erase(kOwnCordon);
+      live["spec"].erase("unschedulable");
+    });
   });
 }
 
@@ -304,7 +307,9 @@ void await_moved_workloads(const DrainPlan& plan, NodeState state, Client& api, 
 }
 
 void forget_moved_workloads(const std::string& node, Client& api) {
-  api.change(node_path(node), [](Json& live) { note_counts({}, live); });
+  repeat_until_unchanged("the end of the maintenance of " + node, [&] {
+    return api.change(node_path(node), [](Json& live) { note_counts({}, live); });
+  });
 }
 
 void try_to_spread_dns(Client& api, const Clock& clock, const Tell& sink) {

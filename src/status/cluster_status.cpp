@@ -8,6 +8,7 @@
 #include "kube/kubelet_access.h"
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
+#include "status/absent_machines.h"
 #include "status/api_status.h"
 #include "status/certificates.h"
 #include "status/cluster_faults.h"
@@ -178,6 +179,7 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   RequestSide side;
   try_pod_network(api, *http, query.clock.now(), side);
   if (seen.nodes.size() > 1) attempt([&] { find_confined_workloads(api, side); });
+  attempt([&] { std::ranges::move(absent_machine_warnings(api), std::back_inserter(side.warnings)); });
   const auto kubelets = asked.get();
   for (const auto& fault : kubelets.faults) side.faults.push_back(fault.what);
   for (const auto& node : kubelets.late)

@@ -21,7 +21,7 @@ struct LiveWorkload {
     std::vector<std::string> terms;
     for (const auto& [key, value] : value_in(controller, "/spec/selector/matchLabels").items())
       terms.push_back(key + "=" + string_in(value, ""));
-    auto path = "/api/v1/namespaces/" + percent_encoded(id.space) + "/pods";
+    auto path = "/api/v1/namespaces/" + percent_encoded(id.space, "-") + "/pods";
     if (id.kind == "DaemonSet")
       path += "?fieldSelector=spec.nodeName%3D" + node;
     else if (!terms.empty())

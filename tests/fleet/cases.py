@@ -1,14 +1,16 @@
 """Every changing command with -f, with a situation in which it has work to do. Each is held to the laws of laws.py."""
 
+import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from fleet.simulation import APPLY, NEW, OLD, Fleet, blank_fleet, running_fleet
+from fleet.simulation import APPLY, NEW, OLD, Fleet, blank_fleet, running_fleet, small_fleet
 
 PKI = "/etc/kubernetes/pki"
 MARKER = "/api/v1/namespaces/default/configmaps/after-the-backup"
 BACKUP = "/root/backup.tar"
 RESTORE = ("etcd", "restore", BACKUP, "--yes", "--skip-check")
+BALANCER = "https://127.0.0.1:7445"
 CONTROL_PLANES = ("c1", "c2", "c3")
 
 
@@ -21,6 +23,7 @@ class Case:
     start: Callable[[], Fleet] = running_fleet
     stops_etcd: bool = False  # on all control planes at once, as its plan says
     nothing_left: str = "\0"  # in the error of a second run, if the first had finished
+    returning_worker_needs_it_again: bool = False  # no `apply` can stand in for it
 
 
 def on_control_planes(path):
@@ -30,6 +33,7 @@ def on_control_planes(path):
 def versions(fleet):
     kubelets = {node["status"]["nodeInfo"]["kubeletVersion"] for node in fleet.nodes().values()}
     images = [machine["pods"].get("kube-apiserver") for machine in fleet.machines().values()]
+    images += [pod["image"] for pod in kube_proxy_pods(fleet).values()]
     return kubelets | {image.rpartition(":")[2] for image in images if image}
 
 
@@ -42,11 +46,31 @@ def encrypting_servers(fleet):
     return sum("--encryption-provider-config=" in text for text in manifests.values())
 
 
-def has_defragmented(fleet):
-    entries = (
-        fleet.read(name, path) for name, paths in fleet.changes().items() for path in paths if "/history/" in path
-    )
-    return any('etcd defrag"' in (text or "") for text in entries)
+def fragment(fleet):
+    for name in CONTROL_PLANES:
+        fleet.request(do="set", on=name, etcd_free_bytes=2**28)
+
+
+def free_bytes(fleet):
+    return sum(machine["etcdFreeBytes"] for machine in fleet.machines().values())
+
+
+def kube_proxy_pods(fleet):
+    """By node, the image and the API server that each has started with."""
+    pods = fleet.api("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-proxy")["items"]
+    return {pod["spec"]["nodeName"]: pod["metadata"]["annotations"] for pod in pods}
+
+
+def servers_in_use(fleet):
+    kubelets = (fleet.read(name, "/etc/kubernetes/kubelet.conf") for name in fleet.nodes() if name.startswith("w"))
+    servers = {re.search(r"server: (\S+)", text)[1] for text in kubelets}
+    return servers | {pod["server"] for pod in kube_proxy_pods(fleet).values()}
+
+
+def add_control_planes(fleet):
+    for name in ("c2", "c3"):
+        fleet.add(name, "control-plane")
+    fleet.file["machines"].sort(key=lambda machine: machine["name"])
 
 
 def grow(fleet):
@@ -86,6 +110,7 @@ def enable_encryption(fleet):
 CASES = {
     "create": Case(APPLY, membership, (["c1", "c2", "c3", "w1", "w2"], ["c1", "c2", "c3"]), start=blank_fleet),
     "grow": Case(APPLY, membership, (["c1", "c2", "c3", "c4", "w1", "w2", "w3"], ["c1", "c2", "c3", "c4"]), grow),
+    "balance": Case(APPLY, servers_in_use, {BALANCER}, add_control_planes, start=small_fleet),
     "prune": Case(
         (*APPLY, "--prune"),
         membership,
@@ -123,7 +148,7 @@ CASES = {
         ("encryption", "rotate"), on_control_planes("/etc/kubernetes/encryption/config.yaml"), prepare=enable_encryption
     ),
     "decrypt": Case(("encryption", "disable"), encrypting_servers, 0, enable_encryption),
-    "defrag": Case(("etcd", "defrag"), has_defragmented, True),
+    "defrag": Case(("etcd", "defrag"), free_bytes, 0, fragment),
     "back_up": Case(
         ("etcd", "backup", BACKUP, "--no-encrypt"), lambda fleet: fleet.read("laptop", BACKUP) is not None, True
     ),
@@ -148,5 +173,6 @@ CASES = {
         lambda fleet: [name for name in fleet.names if fleet.read(name, "/etc/kubernetes/kubelet.conf")],
         [],
         stops_etcd=True,
+        returning_worker_needs_it_again=True,
     ),
 }

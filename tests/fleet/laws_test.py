@@ -10,10 +10,10 @@ from cli.help_pages import commands, flags_in
 from extent import ALL
 from fleet.cases import CASES
 from fleet.laws import UNPLANNED, broken_laws, changing_calls, leftovers
-from fleet.simulation import SimulationError, kill_driver, lose_machine
+from fleet.simulation import APPLY, SimulationError, kill_driver, lose_machine
 
 SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
-FAULTS_EACH, PAIRS = (None, 40) if ALL else (4, 8)
+FAULTS_EACH, IDLE_CALLS_EACH, PAIRS = (None, None, 40) if ALL else (4, 1, 8)
 # They leave the members and the version alone, so any of them can follow any other.
 PAIRED = ("reconfigure", "reboot", "renew", "rotate", "encrypt", "back_up", "restore", "upgrade", "grow")
 
@@ -75,7 +75,7 @@ class EachCommand:
                 calls = [call for call in calls if call[0] not in ("c3", "n3", "w2")]
             faults = [*map(kill_driver, calls), *(lose_machine(call, call[0]) for call in calls)]
             self.assertNotEqual(faults, [])
-            for fault in random.Random(SEED).sample(faults, min(FAULTS_EACH or len(faults), len(faults))):
+            for fault in drawn(faults, FAULTS_EACH):
                 with naming(fault), fleet.scenario():
                     first = fleet.run(*self.case.words, fault=fault)
                     self.assertTrue(first.struck, f"{first.error}\n{first.calls}")
@@ -83,6 +83,58 @@ class EachCommand:
                     fleet.power(fault["call"][0], "on")
                     self.run_to_the_end(fleet, self.case)
                     self.assert_done(fleet, self.case, before)
+
+    def test_a_call_that_reports_success_and_does_nothing_is_never_taken_for_done(self):
+        with self.prepared(self.case) as (fleet, before):
+            with fleet.scenario():
+                honest = fleet.run(*self.case.words, lies={"records": True})
+            calls = [call for call in changing_calls(honest) if call[0] not in ("c3", "n3", "w2")]
+            lies = sorted((each for each in honest.responses if each["call"] in calls), key=lambda each: each["call"])
+            steps = [each for each in lies if each["call"][1].startswith("step ")]
+            others = [each for each in lies if each not in steps]
+            self.assertNotEqual(lies, [])
+            for lie in (*drawn(steps, IDLE_CALLS_EACH), *drawn(others, IDLE_CALLS_EACH)):
+                with naming(lie["call"]), fleet.scenario():
+                    run = fleet.run(*self.case.words, lies=lie)
+                    self.assertTrue(run.struck, f"{run.error}\n{run.calls}")
+                    self.assert_lawful(run, self.case)
+                    if run.exit == 0:  # another call may have made up for it
+                        self.assertTrue(lie not in steps or is_made_up_for(lie["call"], run), run.out)
+                    else:
+                        self.run_to_the_end(fleet, self.case)
+                    self.assert_done(fleet, self.case, before)
+
+    def test_with_a_worker_off_it_refuses_or_does_the_rest_and_one_apply_catches_up(self):
+        for name in drawn(["w1", "w2"], None if ALL else 1):
+            with naming(name), self.prepared(self.case) as (fleet, before):
+                fleet.power(name, "off")
+                run = fleet.run(*self.case.words)
+                self.assert_lawful(run, self.case)
+                fleet.power(name, "on")
+                if not run.actions() or self.case.returning_worker_needs_it_again:
+                    self.assertIn(name, run.error)
+                    self.run_to_the_end(fleet, self.case)
+                    self.assert_done(fleet, self.case, before)
+                    continue
+                self.assertEqual([each for each in run.events("failed") if not each.startswith(name)], [], run.error)
+                self.assert_lawful(fleet.run(*APPLY).check(), self.case)
+                self.assertIn("no changes", fleet.run(*APPLY).check().out)
+                self.assert_done(fleet, self.case, before)
+
+
+def drawn(choices, most):
+    return random.Random(SEED).sample(choices, min(most or len(choices), len(choices)))
+
+
+def is_made_up_for(call, run):
+    """Any other step must have been repeated."""
+    machine, title, number = call
+    harmless = (
+        "step download ",  # it only saves time
+        "step install containerd",  # the simulated machines have it set up already
+        "step replace the CAs",  # a follower gets another turn in the next plan
+    )
+    return title.startswith(harmless) or [machine, title, number + 1] in run.calls
 
 
 def plan_rows(text):

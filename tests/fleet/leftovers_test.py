@@ -36,6 +36,15 @@ class Leftovers(FleetTest):
         for report in self.reports("c1"):
             self.assertNotIn("suspended", report)
 
+    def test_any_other_run_with_a_file_resumes_them_too_and_its_plan_says_so(self):
+        self.suspend_webhook()
+        for words in (("certs", "renew", "all"), ("reboot", "--yes", "--if-needed"), ("encryption", "enable")):
+            with self.subTest(words), self.fleet.scenario():
+                self.assertIn("resume the webhooks of policy", self.fleet.run(*words, "--dry-run").check().out)
+                self.assertIn("suspended", self.reports("c1")[0])
+                self.fleet.run(*words).check()
+                self.assertNotIn("suspended", self.reports("c1")[0])
+
     def test_webhooks_are_resumed_only_after_a_wait_for_a_ready_node_to_lose_its_taint(self):
         self.suspend_webhook()
         self.fleet.report("w1", {"spec": {"taints": [{"key": "node.kubernetes.io/not-ready", "effect": "NoExecute"}]}})

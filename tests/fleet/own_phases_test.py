@@ -174,3 +174,16 @@ class Hooks(FleetTest):
         self.fleet.fail_program("mount /data", times=1)
         self.assertEqual((self.fleet.run(*APPLY).exit, "w3" in self.fleet.nodes()), (1, False))
         self.assertEqual((ran(self.fleet.run(*APPLY).check()), "w3" in self.fleet.nodes()), (["w3: run disk"], True))
+
+    def test_a_run_that_is_killed_between_two_hooks_before_the_drain_leaves_the_later_ones_due(self):
+        self.fleet.file["hooks"].append({"name": "flush", "when": "beforeDrain", "role": "worker", "run": "flush"})
+        killed = self.fleet.run(*REBOOT, fault=kill_driver(["w1", "step run the hook flush", 1]))
+        self.assertEqual(ran(killed), ["laptop: run balancer", "w1: run flush"])
+        self.assertEqual(ran(self.fleet.run(*APPLY).check()), self.rounds("w1")[1:])
+        self.assertEqual(leftovers(self.fleet), [])
+
+    def test_after_a_failed_hook_before_the_drain_and_its_undo_nothing_is_due(self):
+        self.fleet.file["hooks"].append({"name": "flush", "when": "beforeDrain", "role": "worker", "run": "flush"})
+        self.fleet.fail_program("sh -c flush")
+        self.assertIn("laptop: undo balancer", ran(self.fleet.run(*REBOOT)))
+        self.assertEqual(leftovers(self.fleet), [])

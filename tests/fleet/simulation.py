@@ -36,6 +36,7 @@ class Run:
     progress: list[dict[str, Any]]
     struck: bool
     logins: list[list[Any]]  # the host, and whether only a known host key will do
+    responses: list[dict[str, Any]]  # only on request; each can be the `lies` of another run
     meanwhile: list[Any]
     programs: list[str]  # those on any machine that are not kcluster
     incidents: list[str]
@@ -214,6 +215,17 @@ def running_fleet() -> Fleet:
     for name in ("w1", "w2"):
         fleet.start_pod(f"web-{name}", name)
     fleet.api("/api/v1/namespaces/default/secrets", "POST", {"metadata": {"name": "login"}, "data": {"a": "Yg=="}})
+    return fleet
+
+
+@cache
+def small_fleet() -> Fleet:
+    """One control plane and two workers with an application. The cluster has no endpoint."""
+    fleet = Fleet(1, 2)
+    del fleet.cluster["controlPlaneEndpoint"]
+    fleet.run(*APPLY).check()
+    for name in ("w1", "w2"):
+        fleet.start_pod(f"web-{name}", name)
     return fleet
 
 

@@ -1,10 +1,9 @@
 """What drains do for workloads. The simulator notes an incident whenever a last ready replica is evicted."""
 
 import json
-from functools import cache
 
 from fleet.laws import leftovers
-from fleet.simulation import APPLY, NEW, Fleet, FleetTest, meanwhile
+from fleet.simulation import APPLY, NEW, FleetTest, meanwhile, small_fleet
 
 REBOOT = ("reboot", "--yes")
 NEVER = 10**6
@@ -80,18 +79,23 @@ class Replicas(FleetTest):
         self.assertRegex(run.error, "(?s)w1: .*default/web has 1 of 2 replicas ready")
         self.assertNotIn("maxPods", self.fleet.read("w2", "/var/lib/kubelet/config.yaml"))
 
+    def test_a_daemon_counts_as_ready_only_once_its_kubelet_has_reported_it_after_the_boot(self):
+        template = {"metadata": {"labels": {"app": "storage"}, "annotations": {"seconds-to-start": "30"}}}
+        daemons = {"metadata": {"name": "storage"}, "spec": {"template": template}}
+        self.fleet.api("/apis/apps/v1/namespaces/kube-system/daemonsets", "POST", daemons)
+        for name in ("w1", "w2"):  # nothing else delays the next reboot
+            self.fleet.api(f"/api/v1/namespaces/default/pods/web-{name}", "PATCH", {"status": {"phase": "Succeeded"}})
+            self.fleet.api(f"/api/v1/namespaces/default/pods/web-{name}", "PATCH", {"spec": {"nodeName": "elsewhere"}})
+        self.fleet.pods("web")
+        look = {"do": "api", "method": "GET", "path": "/api/v1/namespaces/kube-system/pods/storage-w1", "body": None}
+        run = self.fleet.run(*REBOOT, fault=meanwhile(["w2", "read-whole", 1], look)).check()
+        status = run.meanwhile[0]["body"]["status"]
+        self.assertEqual(status["conditions"][0]["status"], "True")
+        self.assertRegex(status["containerStatuses"][0]["containerID"], "-1$")  # the number of its boots
+
     def test_an_invalid_timeout_is_refused(self):
         for words in (REBOOT, APPLY):
             self.assertIn("in --workload-timeout", self.refused(*words, "--workload-timeout=-1s"))
-
-
-@cache
-def small_fleet():
-    fleet = Fleet(1, 2)
-    fleet.run(*APPLY).check()
-    for name in ("w1", "w2"):
-        fleet.start_pod(f"web-{name}", name)
-    return fleet
 
 
 class AfterTheOnlyControlPlaneRestarts(FleetTest):
@@ -103,6 +107,14 @@ class AfterTheOnlyControlPlaneRestarts(FleetTest):
 
     def test_nor_does_a_reboot(self):
         self.assertEqual(self.fleet.run(*REBOOT).check().incidents, [])
+
+    def test_clients_that_do_not_reconnect_stop_the_run_before_the_next_drain(self):
+        dead = {"metadata": {"annotations": {"server": "https://10.0.0.99:6443"}}}
+        path = "/api/v1/namespaces/kube-system/pods/kube-proxy-w2"
+        breaks = {"do": "api", "method": "PATCH", "path": path, "body": dead}
+        run = self.fleet.run(*REBOOT, fault=meanwhile(["c1", "prepare-reboot", 1], breaks))
+        self.assertRegex(run.error, "(?s)2 of 3 clients watch EndpointSlices.*--workload-timeout=0")
+        self.assertEqual([pod["metadata"]["name"] for pod in self.fleet.pods("web")], ["web-w1", "web-w2"])
 
     def test_without_the_waits_pods_would_get_requests_after_their_end(self):
         incidents = self.fleet.run(*REBOOT, "--workload-timeout=0").incidents
@@ -143,27 +155,30 @@ class Impact(FleetTest):
 
 
 class Addons(FleetTest):
-    PROXY = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
-    BROKEN = {"status": {"desiredNumberScheduled": 5, "updatedNumberScheduled": 1, "numberUnavailable": 1}}
+    def break_new_kube_proxies(self, annotations):
+        self.fleet.nodes()
+        self.fleet.pods("web")  # the first ones have started
+        self.fleet.request(do="proxies", annotations=annotations)
+        self.fleet.cluster["kubernetesVersion"] = NEW
 
     def test_a_new_kube_proxy_that_does_not_start_ends_an_upgrade_before_any_drain(self):
-        self.fleet.cluster["kubernetesVersion"] = NEW
-        breaks = {"do": "api", "method": "PATCH", "path": self.PROXY, "body": self.BROKEN}
-        run = self.fleet.run(*APPLY, fault=meanwhile(["c3", f"step upgrade the control plane to {NEW}", 1], breaks))
-        self.assertRegex(run.error, "(?s)DaemonSet kube-system/kube-proxy: 1 of 5 pods.*upgrade rollback")
+        self.break_new_kube_proxies({"seconds-to-start": str(NEVER)})
+        run = self.fleet.run(*APPLY)
+        self.assertRegex(run.error, "(?s)kube-proxy-c1 on c1 is not ready.*upgrade rollback")
         self.assertNotIn("drain", " ".join(run.actions()))
 
     def test_one_that_was_broken_before_does_not(self):
-        self.fleet.cluster["kubernetesVersion"] = NEW
-        self.fleet.api(self.PROXY, "PATCH", self.BROKEN)
+        self.break_new_kube_proxies({"seconds-to-start": str(NEVER)})
+        self.fleet.api("/api/v1/namespaces/kube-system/pods/kube-proxy-w1", "DELETE")
         self.fleet.run(*APPLY).check()
 
-    def test_the_drains_wait_for_the_rest_of_kube_proxy_but_not_forever(self):
-        self.fleet.cluster["kubernetesVersion"] = NEW
-        halfway = {"status": self.BROKEN["status"] | {"updatedNumberScheduled": 3}}
-        stalls = {"do": "api", "method": "PATCH", "path": self.PROXY, "body": halfway}
-        run = self.fleet.run(*APPLY, fault=meanwhile(["c3", f"step upgrade the control plane to {NEW}", 1], stalls))
-        self.assertIn("kube-proxy to roll out", " ".join(run.check().events("warning")))
+    def test_one_that_runs_but_reaches_no_api_server_stops_this_run_and_the_next_before_any_drain(self):
+        self.break_new_kube_proxies({"server": "https://10.0.0.99:6443"})
+        for words in (APPLY, APPLY, REBOOT):
+            run = self.fleet.run(*words)
+            self.assertRegex(run.error, "(?s)Services may not work on this node.*--workload-timeout=0")
+            self.assertNotIn("drain", " ".join(run.actions()))
+        self.assertEqual(self.fleet.run(*APPLY, "--workload-timeout=0").exit, 0)
 
     def test_kube_proxy_waits_for_the_old_pods_of_coredns_there_and_back_but_not_forever(self):
         self.fleet.cluster["kubernetesVersion"] = NEW

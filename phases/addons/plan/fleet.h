@@ -11,6 +11,7 @@ namespace kcluster {
 struct ChangeAddon {
   std::size_t step = 0;  ///< in the survey's AddonPlan
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// After all other work, since their pods may need any node, and its labels.

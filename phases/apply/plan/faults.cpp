@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "phases/reconfigure/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_path.h"
 #include "plan/endpoint.h"
 #include "plan/machines/differences.h"
@@ -70,6 +71,31 @@ void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<F
         "write that into the file, or change it on every node: kcluster reconfigure endpoint"));
 }
 
+void check_kube_proxy(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices,
+                      std::vector<Finding>& faults) {
+  auto removed = unlisted_nodes(file, survey);
+  std::erase_if(removed, [&](const std::string& name) { return !may_remove(choices, name); });
+  const bool is_due = kube_proxy_skips_balancer(file, survey);
+  const auto in_the_way = is_due ? nodes_in_kube_proxys_way(survey) : std::vector<std::string>();
+  for (const auto& name : in_the_way)
+    if (std::ranges::count(removed, name) == 0)
+      faults.push_back(machine_fault(
+          name,
+          "it runs, but gets no API balancer in this run, and kube-proxy must move to that on all "
+          "nodes at once",
+          "let it take part; if it has just gone down, try again once its Node is NotReady"));
+  if (survey.kube_proxy_server.empty() || (is_due && in_the_way.empty())) return;
+  const auto host = url_host(survey.kube_proxy_server);
+  for (const auto& name : removed)
+    if (last_known_address(survey, name) == host && host != endpoint_host(survey.endpoint))
+      faults.push_back(machine_fault(
+          name,
+          "kube-proxy knows no other API server, so no Service would follow its pods any more",
+          is_due ? "first prune the other nodes, and this one in a second run"
+                 : "keep it, or first run on a control plane: kcluster reconfigure endpoint " +
+                       (survey.endpoint.empty() ? "HOST:PORT" : survey.endpoint)));
+}
+
 }  // namespace
 
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
@@ -86,6 +112,7 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
           name, "the cluster has a node of this name, but this machine is in no cluster",
           "if it was reinstalled or replaced: " + file.command("apply") + " --replace " + name));
   }
+  check_kube_proxy(file, survey, choices, faults);
   std::ranges::move(abandoned_member_faults(file, survey, choices), std::back_inserter(faults));
   const auto joins = [](const SeenMachine& each) {
     return each.spec.control_plane && !each.is_member();

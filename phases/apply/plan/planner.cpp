@@ -48,15 +48,11 @@ FleetLane plan_marks(const SeenMachine& machine, const Survey& survey) {
   return {{name, summary, SetLabelsAndTaints()}};
 }
 
-/// The backup comes last, so that it has all that the run did. No webhook stays suspended just
-/// because a timer or an add-on has failed.
+/// The backup comes last, so that it has all that the run did.
 void add_closing(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
   FleetLane lane;
   if (!survey.suspended_webhooks.empty())
-    lane.push_back({.machine = survey.leader,
-                    .summary = "resume the webhooks of " + few_names(survey.suspended_webhooks),
-                    .work = ResumeWebhooks(),
-                    .is_cleanup = true});
+    lane.push_back(resumption_of(survey.suspended_webhooks, survey));
   if (ends_with_backup(file, survey, plan))
     lane.push_back({survey.leader, "take a backup", TakeTimerBackup()});
   plan.add({.lanes = {lane}, .after_all = true, .closing = true});
@@ -82,6 +78,9 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   add_replacements(survey, choices, plan);
   add_balancer_repairs(file, survey, plan);
   add_reconfiguration(file, survey, choices.drain.batch, plan);
+  const bool kube_proxy_waits =
+      !nodes_in_kube_proxys_way(survey).empty() && kube_proxy_skips_balancer(file, survey);
+  if (!kube_proxy_waits) add_kube_proxy_changes(file, survey, plan);
   add_tunnel(file, survey, plan);
   add_upgrade_stages(file, survey, upgrade, choices.drain.batch, plan);
   add_joins(file, survey, plan);
@@ -91,6 +90,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   });
   add_addons(survey, plan);
   add_removals(unlisted, file, survey, choices, plan);
+  if (kube_proxy_waits) add_kube_proxy_changes(file, survey, plan);  // those nodes are gone now
   add_balancer_updates(file, survey, plan);
   add_closing(file, survey, plan);
   plan.question = "Apply this plan?";

@@ -7,6 +7,7 @@ namespace kcluster {
 /// Gives its Node the file's labels and taints.
 struct SetLabelsAndTaints {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// Puts the stages of all features in order.

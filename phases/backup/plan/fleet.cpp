@@ -9,10 +9,9 @@ bool has_backup_timer(const SeenMachine& machine) {
 }
 
 bool ends_with_backup(const MachinesFile& file, const Survey& survey, const FleetPlan& plan) {
-  const auto upgrades = [](const FleetStage& stage) { return stage.rollout.has_value(); };
   const auto& leader = survey.machine(survey.leader);
   return file.backup && (leader.backup_untested || leader.facts->owes_backup ||
-                         std::ranges::any_of(plan.stages, upgrades));
+                         std::ranges::any_of(plan.stages, &FleetStage::rolls_out_addons));
 }
 
 FleetLane plan_backup_schedule(const SeenMachine& machine, const MachinesFile& file,

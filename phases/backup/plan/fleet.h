@@ -12,11 +12,13 @@ struct ScheduleBackups {
   bool owes_backup =
       false;  ///< the run will take one, and leaves that to the next if it ends early
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// Through the control plane's timer, so that it shows whether the timer works.
 struct TakeTimerBackup {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 bool has_backup_timer(const SeenMachine& machine);

@@ -48,7 +48,7 @@ class RotationPlanner {
   void begin() {
     plan_.add(step_alone(checked_by_dry_run(
         survey_.leader, choices_.rollback ? "begin the rollback" : "begin the rotation",
-        node_command::lead_rotation(choices_))));
+        LeadRotation{{node_command::lead_rotation(choices_)}})));
     plan_again();
     const bool signs = string_in(rotation_, "/stage") == "sign";
     from_stage(!choices_.rollback ? "trust" : signs ? "sign" : "drop", followers());
@@ -57,8 +57,10 @@ class RotationPlanner {
   /// With a new etcd CA the first control plane becomes healthy only once most others have it, too.
   void begin_compromised() {
     const auto keys = std::make_shared<std::optional<Secret>>();
-    plan_.add(step_alone({survey_.leader, "create the new CAs",
-                          CreateNewCas{node_command::lead_rotation(choices_), keys}}));
+    plan_.add(step_alone({.machine = survey_.leader,
+                          .summary = "create the new CAs",
+                          .work = CreateNewCas{node_command::lead_rotation(choices_), keys},
+                          .patience = std::chrono::minutes(10)}));
     FleetStage together{.essential = true};
     for (const auto& name : survey_.control_planes())
       together.lanes.push_back({{name, "replace the CAs", ReplaceCas{choices_, keys}}});
@@ -73,14 +75,14 @@ class RotationPlanner {
     for (const auto& name : pending) {
       require_listed(name, file_);
       MachineAction action{name, "apply stage " + stage,
-                           RunCommand{node_command::follow_rotation(choices_)}};
-      if (compromised && name != survey_.leader) action.work = TakeOverKeys{choices_};
+                           FollowRotation{{node_command::follow_rotation(choices_)}, stage}};
+      if (compromised && name != survey_.leader) action.work = TakeOverKeys{choices_, stage};
       following.lanes.push_back({action});
     }
     plan_.add_rolling(following, survey_, "100%");
     if (!pending.empty()) plan_again();
     plan_.add(step_alone({survey_.leader, "continue after stage " + stage,
-                          RunCommand{node_command::lead_rotation(onward_)}}));
+                          LeadRotation{{node_command::lead_rotation(onward_)}}}));
     plan_again();
     if (stage != "drop") from_stage(stage == "trust" ? "sign" : "drop", followers());
   }
@@ -120,8 +122,9 @@ FleetPlan plan_renewal(const MachinesFile& file, const Survey& survey,
                        const std::vector<std::string>& arguments) {
   FleetPlan plan;
   for (const auto& name : survey.control_planes())
-    plan.add(step_alone(checked_by_dry_run(name, "renew the certificates",
-                                           node_command::renew_certificates(arguments))));
+    plan.add(step_alone(
+        checked_by_dry_run(name, "renew the certificates",
+                           RenewCertificates{{node_command::renew_certificates(arguments)}})));
   plan.stages.back().refreshes_kubeconfig = true;
   plan.summary =
       "every control plane is done; to see the dates: " + file.command("certs check-expiration");
@@ -140,8 +143,9 @@ FleetPlan plan_certificate_recovery(const MachinesFile& file, const Survey& surv
     if (quorum.size() > 1)
       throw Error("etcd has no leader, although every control plane has new certificates",
                   file.command("doctor"));
-    plan.add(step_alone(checked_by_dry_run(
-        name, kSummary, node_command::recover_control_plane(file, survey.machine(name).spec))));
+    plan.add(step_alone(checked_by_dry_run(name, kSummary,
+                                           RenewCertificates{{node_command::recover_control_plane(
+                                               file, survey.machine(name).spec)}})));
   }
   if (plan.stages.empty())
     plan.stages.push_back({.essential = true, .refreshes_kubeconfig = true});

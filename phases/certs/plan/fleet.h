@@ -10,9 +10,26 @@
 /// can tell, so most of them plan again from what the run has performed.
 namespace kcluster {
 
+/// Or recovers them. Its output lists them with their new dates.
+struct RenewCertificates : RunsCommand {
+  NotYet missing(ActionRun& run) const;
+};
+
+/// Begins a rotation, its rollback or its next stage.
+struct LeadRotation : RunsCommand {
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+struct FollowRotation : RunsCommand {
+  std::string stage;
+  NotYet missing(ActionRun& run) const;
+};
+
 /// With a new invitation.
 struct RecoverWorker {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// What the leader has made for the other control planes, while its own step still runs.
@@ -23,6 +40,7 @@ struct CreateNewCas {
   NodeCommand command;
   PendingKeys keys;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// On all control planes at once.
@@ -30,12 +48,15 @@ struct ReplaceCas {
   RotationChoices choices;
   PendingKeys keys;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// On a node that follows later, with the keys that the leader keeps for it.
 struct TakeOverKeys {
   RotationChoices choices;
+  std::string stage;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// `arguments` are the names and flags of `certs renew`.

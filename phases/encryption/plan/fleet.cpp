@@ -12,17 +12,17 @@ FleetPlan plan_encryption(const MachinesFile& file, const Survey& survey, const 
   FleetPlan plan{.summary = change == "disable" ? "all Secrets are stored unencrypted"
                                                 : "all Secrets are encrypted with the current key"};
   const auto summary = change + " the encryption";
-  const auto command = node_command::change_encryption(change, provider);
+  const ChangeEncryption turn{{node_command::change_encryption(change, provider)}, change};
   if (survey.performed.empty()) {
     for (const auto& name : survey.control_planes())
-      plan.add(step_alone(checked_by_dry_run(name, summary, command), true));
+      plan.add(step_alone(checked_by_dry_run(name, summary, turn), true));
     if (plan.stages.size() > 1)
       plan.remarks.emplace_back(survey.leader, "the control planes take several turns each");
   } else if (const auto& last = survey.performed.back().output;
              value_in(last, "/encryption/finished") != true) {
     const auto next = string_in(last, "/encryption/nodes/0");
     require_listed(next, file);
-    plan.add(step_alone({next, summary, RunCommand{command}}, true));
+    plan.add(step_alone({next, summary, turn}, true));
   }
   add_backup_of_new_keys(file, survey, plan);
   return plan;

@@ -27,7 +27,7 @@ void add_cluster_creation(const MachinesFile& file, const Survey& survey, FleetP
   plan.add(start);
   for (const auto& name : abandoned_members(file, survey))
     removals.push_back({survey.leader, "remove the etcd member " + name,
-                        RunCommand{node_command::remove_etcd_member(name)}});
+                        RemoveEtcdMember{{node_command::remove_etcd_member(name)}, name}});
   plan.add({.lanes = {removals}, .removes_members = true});
 }
 

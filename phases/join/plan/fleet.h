@@ -10,6 +10,7 @@ namespace kcluster {
 struct JoinCluster {
   bool shares_keys = false;  ///< the run's invitation has to serve control planes too
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// The joins of all machines that are in no cluster, and the wait for their Nodes.

@@ -17,7 +17,7 @@ void add_balancer_repairs(const MachinesFile& file, const Survey& survey, FleetP
         std::ranges::find_first_of(known, servers) != known.end())
       return {};
     return {{machine.spec.name, "point the API balancer at the control planes",
-             RunCommand{node_command::install_api_balancer(servers)}}};
+             PointApiBalancer{{node_command::install_api_balancer(servers)}, servers}}};
   });
 }
 

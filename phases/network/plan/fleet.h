@@ -10,28 +10,39 @@ namespace kcluster {
 /// The file's manifests.
 struct ApplyPodNetwork {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// With the service that watches the Nodes.
 struct ReplaceBridgeTimer {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct ShareTunnel {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct StartTunnel {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// On all control planes. Their timers would do it within seconds.
 struct SyncVirtualIps {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct SyncApiBalancer {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+struct PointApiBalancer : RunsCommand {
+  std::vector<std::string> servers;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// For nodes whose API balancer knows none of the control planes.

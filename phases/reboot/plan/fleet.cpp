@@ -7,15 +7,20 @@
 namespace kcluster {
 
 FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
-                      const std::vector<std::string>& done) {
+                      const std::vector<std::string>& done, const std::set<std::string>& left_out) {
   auto plan = plan_with_drains(options.drain);
   const auto summary = std::string("drain, ") + (options.run.empty() ? "" : "run the command, ") +
                        (options.if_needed ? "reboot if needed" : "reboot");
   FleetStage reboots{.essential = true};
   for (const auto& machine : survey.machines) {
     const auto& name = machine.spec.name;
-    const bool idle = options.if_needed && options.run.empty() && !machine.facts->needs_reboot;
-    if (std::ranges::count(done, name) > 0)
+    const bool idle =
+        options.if_needed && options.run.empty() && machine.facts && !machine.facts->needs_reboot;
+    if (left_out.contains(name))
+      plan.remarks.emplace_back(name, "nothing: it is left out");
+    else if (!machine.facts)
+      plan.remarks.emplace_back(name, "nothing: it cannot be reached");
+    else if (std::ranges::count(done, name) > 0)
       plan.remarks.emplace_back(name, "nothing: the interrupted run has done it");
     else if (idle && !is_in_maintenance(survey, name))
       plan.remarks.emplace_back(name, "nothing: it needs no reboot");

@@ -1,4 +1,5 @@
 #pragma once
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,10 +21,11 @@ struct RebootMachine {
   bool if_needed = false;
   std::string command;  ///< as RebootOptions::run
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// The survey has the Nodes. An interrupted run has `done` those machines.
 FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
-                      const std::vector<std::string>& done);
+                      const std::vector<std::string>& done, const std::set<std::string>& left_out);
 
 }  // namespace kcluster

@@ -1,8 +1,12 @@
 #include "phases/reconfigure/plan/fleet.h"
 
 #include <algorithm>
+#include <array>
 
+#include "base/json_in.h"
 #include "base/text.h"
+#include "kubernetes/api_balancer.h"
+#include "kubernetes/readiness.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
 
@@ -49,12 +53,39 @@ FleetLane endpoint_lane(const MachinesFile& file, const Survey& survey,
 
 void add_reconfiguration(const MachinesFile& file, const Survey& survey, const std::string& batch,
                          FleetPlan& plan) {
-  for (const auto rule : {address_lane, settings_lane, endpoint_lane})
+  std::array rules{address_lane, settings_lane, endpoint_lane};
+  if (survey.endpoint == file.endpoint()) std::swap(rules[1], rules[2]);
+  for (const auto rule : rules)
     plan.add_for_members(survey, batch,
                          [&](const SeenMachine& each) { return rule(file, survey, each); });
-  if (survey.proxy_skips_balancer)  // it can only follow once every node has its balancer
+}
+
+bool kube_proxy_skips_balancer(const MachinesFile& file, const Survey& survey) {
+  return file.has_api_balancer() && !survey.kube_proxy_server.empty() &&
+         survey.kube_proxy_server != api_balancer::url;
+}
+
+std::vector<std::string> nodes_in_kube_proxys_way(const Survey& survey) {
+  std::vector<std::string> names;
+  for (const auto& entry : survey.nodes) {
+    const auto is_reached = [&](const SeenMachine& each) {
+      return each.spec.name == entry.first && each.facts;
+    };
+    if (!readiness(entry.second).unknown && std::ranges::none_of(survey.machines, is_reached) &&
+        !value_in(entry.second, "/metadata/annotations").contains(api_balancer::annotation))
+      names.push_back(entry.first);
+  }
+  return names;
+}
+
+void add_kube_proxy_changes(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
+  if (kube_proxy_skips_balancer(file, survey))
     plan.add(step_alone(
-        {survey.leader, "point kube-proxy at the API balancer", SetEndpoint(), "kube-proxy"}));
+        {survey.leader, "point kube-proxy at the API balancer", PointKubeProxy(), "kube-proxy"}));
+  else if (survey.kube_proxy_is_stuck)
+    plan.add(
+        step_alone({survey.leader, "replace kube-proxy's old pods on the nodes that are not down",
+                    RollOutKubeProxy(), "kube-proxy"}));
 }
 
 }  // namespace kcluster

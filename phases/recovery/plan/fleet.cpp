@@ -1,4 +1,5 @@
 #include "phases/recovery/plan/fleet.h"
+#include "phases/reset/plan/fleet.h"
 
 #include <fmt/format.h>
 
@@ -41,7 +42,7 @@ class RecoveryPlanner {
     for (const auto& name : surviving_control_planes(survey_))
       if (!recovery_.is_undoing() && !recovery_.restores(name))
         plan_.add(step_alone({name, "reset: it joined the restored cluster",
-                              RunCommand{node_command::reset(false)}}));
+                              ResetMachine{{node_command::reset(false)}}}));
     replace_data({Stage::undo_stop, Stage::undo_build, Stage::undo_start}, true);
     reaches(Stage::undo_nodes);
     reconnect();
@@ -82,7 +83,7 @@ class RecoveryPlanner {
       });
     if (reaches(stages[1]))
       on_each(undoing ? "bring back etcd's previous data" : "build etcd's data", [&](const auto&) {
-        return RunCommand{node_command::build_data(recovery_, undoing)};
+        return BuildData{{node_command::build_data(recovery_, undoing)}, undoing};
       });
     if (reaches(stages[2]))
       on_each("start the control plane", [this](const auto&) {
@@ -99,9 +100,9 @@ class RecoveryPlanner {
     });
     if (file_.virtual_ip.empty()) return;
     for (const auto& name : std::span(recovery_.machines).subspan(1))
-      plan_.add(
-          step_alone({name, "share the virtual IP",
-                      RunCommand{node_command::set_endpoint(file_, survey_.machine(name).spec)}}));
+      plan_.add(step_alone(
+          {name, "share the virtual IP",
+           ShareVirtualIp{{node_command::set_endpoint(file_, survey_.machine(name).spec)}}}));
   }
 
   void reconnect() {

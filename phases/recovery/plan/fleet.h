@@ -13,6 +13,7 @@ struct ReceiveData {
   const FileBytes* backup = nullptr;  ///< several threads read it
   bool another_cluster = false;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// One step of the node's own restore. A machine that has finished its restore is left alone.
@@ -23,6 +24,17 @@ struct RestoreStep {
   Step step = Step::stop;
   NodeCommand command;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+/// Of the backup, or while the restore is undone, etcd's previous data.
+struct BuildData : RunsCommand {
+  bool is_undoing = false;
+  NotYet missing(ActionRun& run) const;
+};
+
+struct ShareVirtualIp : RunsCommand {
+  NotYet missing(ActionRun& run) const;
 };
 
 /// Deletes the Nodes of machines that will join again, and of control planes that are not in the
@@ -31,12 +43,14 @@ struct RemoveLostNodes {
   ClusterRecovery recovery;
   bool prune = false;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// Restarts a worker's kubelet, or gives it the cluster's new address, and waits for its Node.
 struct ReconnectNode {
   ClusterRecovery recovery;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// Waits for the Nodes of the restored control planes. Unless the restore is being undone, it then
@@ -45,6 +59,7 @@ struct ReconnectNode {
 struct CompleteRestore {
   ClusterRecovery recovery;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct RecoveryChoices {

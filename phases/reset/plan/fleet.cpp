@@ -59,7 +59,7 @@ FleetPlan plan_reset_of_machines(const Survey& survey, bool clean_network) {
   const auto lane_of = [&](const std::string& name) {
     return FleetLane{{.machine = name,
                       .summary = "reset",
-                      .work = RunCommand{node_command::reset(clean_network)},
+                      .work = ResetMachine{{node_command::reset(clean_network)}},
                       .check = node_command::reset_preflight()}};
   };
   FleetPlan plan;

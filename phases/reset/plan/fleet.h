@@ -7,15 +7,21 @@
 /// How `apply` removes nodes, and `reset` with a file the whole cluster.
 namespace kcluster {
 
+struct ResetMachine : RunsCommand {
+  NotYet missing(ActionRun& run) const;
+};
+
 /// A Node whose machine is gone or was reinstalled. Its successor inherits labels and taints.
 struct RemoveOldNode {
   std::string node;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// Drains and removes a node that has left the file, and resets its machine.
 struct RemoveNode {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// Those that --replace names, before their machines join again.

@@ -10,21 +10,25 @@ namespace kcluster {
 /// kcluster, with its set-up scripts.
 struct SendProgram {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct InstallPackages {
   std::vector<std::string> packages;
   std::string version = {};  ///< of Kubernetes; "": the file's
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct WriteFiles {
   std::string set;  ///< as in plan/machines/file_sets.h
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct LoadBundle {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct PullImages {
@@ -32,6 +36,7 @@ struct PullImages {
   /// Otherwise it only saves time: what needs an image pulls it again, and may do without.
   bool is_required = false;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// kcluster, the proxy, the packages, the registries, and a new machine's files.

@@ -32,9 +32,8 @@ class UpgradePlanner {
     for (const auto& step : upgrade_.path())
       for (const auto rule :
            {&UpgradePlanner::etcd, &UpgradePlanner::control_plane, &UpgradePlanner::kubelet}) {
-        FleetStage stage{.disruptive = true};
-        if (rule == &UpgradePlanner::control_plane)
-          stage.rollout = is_last(step) ? Rollout::begun : Rollout::complete;
+        FleetStage stage{.disruptive = true,
+                         .rolls_out_addons = rule == &UpgradePlanner::control_plane};
         for (const auto* machine : members_) stage.lanes.push_back((this->*rule)(*machine, step));
         plan_.add_rolling(std::move(stage), survey_, batch_);
       }
@@ -144,13 +143,21 @@ class UpgradePlanner {
     }
   }
 
+  /// Its API server may be gone, and its preflight cannot run before it has the cluster's endpoint.
+  bool is_catching_up(const SeenMachine& machine) const {
+    return !machine.spec.control_plane && !survey_.endpoint.empty() &&
+           survey_.endpoint == file_.endpoint() &&
+           machine.facts->server != "https://" + survey_.endpoint;
+  }
+
   void check_kubelets() {
     std::set<std::string> checked;
     for (auto& stage : plan_.stages)
       for (auto& lane : stage.lanes)
         if (auto& action = lane.front();
             action.work.as<UpgradeKubelet>() != nullptr && checked.insert(action.machine).second &&
-            survey_.machine(action.machine).facts->unfinished != "upgrade node") {
+            survey_.machine(action.machine).facts->unfinished != "upgrade node" &&
+            !is_catching_up(survey_.machine(action.machine))) {
           action.check = node_command::upgrade_node_preflight(
               file_, fixed_by_settings(survey_.machine(action.machine)));
           action.early_warnings = {kLostChanges};

@@ -8,11 +8,17 @@
 namespace kcluster {
 
 struct DownloadKubelet {
+  static constexpr const char* kUncheckedBecause =
+      "it only saves time, and the installation is checked";
+
   std::string version;
   void run(ActionRun& run) const;
 };
 
 struct DownloadRuntime {
+  static constexpr const char* kUncheckedBecause =
+      "it only saves time, and the installation is checked";
+
   RuntimeUpgrade upgrade;
   void run(ActionRun& run) const;
 };
@@ -21,25 +27,30 @@ struct DownloadRuntime {
 struct UpgradeEtcd {
   std::string tag;  ///< "": only finishes an interrupted one
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 struct UpgradeControlPlane {
   std::string version;
   bool leads = false;  ///< with `upgrade apply`; the others run `upgrade node`
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// On a drained node.
 struct UpgradeRuntime {
   RuntimeUpgrade upgrade;
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
-/// On a drained node, after its runtime.
+/// On a drained node, after its runtime. If the new kubelet does not come up, the old one is
+/// installed again.
 struct UpgradeKubelet {
   std::string version;
   std::optional<RuntimeUpgrade> runtime = {};
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// The packages and images of all steps, which a machine fetches before anything stops.

@@ -38,9 +38,10 @@ class RollbackPlanner {
     plan.add_rolling(drains, survey_, choices.batch);
     for (const auto& name : control_planes_)
       plan.add({.lanes = {{{name, "roll the control plane back to " + from_,
-                            RunCommand{node_command::roll_back_upgrade()}}}},
+                            RollBackControlPlane{{node_command::roll_back_upgrade()}, from_}}}},
                 .essential = true,
-                .refreshes_kubeconfig = name == control_planes_.back()});
+                .refreshes_kubeconfig = name == control_planes_.back(),
+                .rolls_out_addons = true});
     plan.question =
         fmt::format("Roll back from {} to {}? etcd keeps its current data.", to_, from_);
     plan.summary = fmt::format(
@@ -110,6 +111,11 @@ class RollbackPlanner {
       if (runs_new_kubelet(node.first) &&
           std::ranges::count(file_.machines, node.first, &MachineSpec::name) == 0)
         add(node.first, "its kubelet is " + to_ + ", but it is not in the file", "add it");
+    for (const auto& machine : survey_.machines)
+      if (!machine.facts && runs_new_kubelet(machine.spec.name))
+        add(machine.spec.name,
+            "it cannot be reached, and its kubelet " + to_ + " would be newer than the API servers",
+            "start it; if it is gone for good, take it out of the file and apply with --prune");
     for (const auto& name : kubelets)
       if (!file_.install_packages && facts(name).kubelet != from_)
         add(name, "it lacks the kubelet " + from_, "install that, or set `install: packages`");

@@ -12,6 +12,12 @@ struct DowngradeKubelet {
   std::string version;
   std::optional<RuntimeUpgrade> runtime = {};
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+struct RollBackControlPlane : RunsCommand {
+  std::string version;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// The kubelets first, as none may be newer than its API server, then the control planes in the

@@ -22,6 +22,7 @@
 #include "phases/apply/workflow.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/restore/loss.h"
+#include "plan/machines/selection.h"
 #include "plan/machines/survey.h"
 #include "ports/ports.h"
 
@@ -42,10 +43,20 @@ void exit_if_changes_are_pending(const Report& report) {
                 static_cast<Exit>(kChangesPending));
 }
 
+void refuse_excepted_control_planes(const MachinesFile& file, const MachinesOptions& options) {
+  const auto excepted = left_out_machines(file, {.except = options.except});
+  for (const auto& machine : file.machines)
+    if (machine.control_plane && excepted.contains(machine.name))
+      throw Error("--except matches " + machine.name + ", but apply needs every control plane",
+                  "start it; if it is gone for good, take it out of the file and add --prune",
+                  Exit::usage);
+}
+
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
   Driver driver(globals, machines, options.yes);
   if (options.exit_code && !driver.runner.dry_run())
     throw Error("--exit-code is only for a dry run", "add --dry-run", Exit::usage);
+  refuse_excepted_control_planes(driver.file, machines);
   options.choices.prune |= options.prune_all;
   options.choices.addons.prune |= options.prune_all;
   read_local_files(options, driver.file, driver.runner.observed());
@@ -76,7 +87,7 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
     std::ranges::copy(driver.fleet.failures(), std::back_inserter(failed_check->findings));
     throw Error(*failed_check);
   }
-  driver.fleet.require_no_failure();
+  driver.require_no_failure();
   if (options.exit_code) exit_if_changes_are_pending(report);
 }
 
@@ -115,6 +126,7 @@ void add_apply(CLI::App& command, Session& session) {
                      "first; may be repeated");
   command.add_flag("--skip-check", options->skip_check, "do not end with kcluster check");
   add_drain_choices(command, options->choices.drain);
+  add_selection(command, *machines, "workers");
   command.add_option("--kubeconfig", options->kubeconfig,
                      "kubeconfig to add the cluster to; default: $KUBECONFIG, ~/.kube/config");
   add_output(command, session.globals);

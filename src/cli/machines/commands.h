@@ -22,6 +22,8 @@ struct MachinesOptions {
   int sudo_password_fd = -1;
   std::vector<std::string> skip_hooks;  ///< as in RunChoices
   bool allow_downgrade = false;
+  std::vector<std::string> only, except;  ///< as in MachineSelection
+  bool has_selection = false;             ///< the command has those flags
 };
 
 /// Adds --file, and -f where that is free. It excludes the command's flags so far, but for those
@@ -35,6 +37,9 @@ enum class Hooks { none, run };
 std::shared_ptr<MachinesOptions> add_changed_machines(CLI::App& command,
                                                       std::vector<std::string> compatible = {},
                                                       Hooks hooks = Hooks::none);
+
+/// --only and --except. `what` they select is "machines" or "workers".
+void add_selection(CLI::App& command, MachinesOptions& options, const std::string& what);
 
 void add_apply(CLI::App& command, Session& session);
 void add_exec(CLI::App& command, Session& session);

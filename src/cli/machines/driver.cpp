@@ -7,6 +7,7 @@
 
 #include "agent/hook.h"
 #include "agent/serve.h"
+#include "base/text.h"
 #include "base/warnings.h"
 #include "cli/command_host.h"
 #include "cli/confirm.h"
@@ -16,6 +17,7 @@
 #include "node/api_shutdown.h"
 #include "node/read_configuration.h"
 #include "phases/setup/inputs.h"
+#include "plan/machines/selection.h"
 
 namespace kcluster {
 namespace {
@@ -80,6 +82,8 @@ MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
 Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes)
     : runner(for_driver(globals)),
       file(read_machines_file(options.file, runner.observed())),
+      left_out(left_out_machines(file, {options.only, options.except})),
+      has_selection(options.has_selection),
       board(choose_progress(globals.progress), globals.verbosity),
       login(login_options(options, runner.stop()), runner.observed(), runner.stop()),
       fleet(file, agent_opener(globals.host, login), progress_sink(globals.host, board)),
@@ -91,6 +95,37 @@ Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes)
     if (event.kind == Event::Kind::warning || event.kind == Event::Kind::notice) show(event);
   };
   tell_warnings(runner.observed().tell, file.warnings);
+  for (const auto& machine : file.machines)
+    if (!machine.control_plane && left_out.contains(machine.name)) fleet.leave_out(machine.name);
+}
+
+void Driver::require_no_failure() const {
+  std::vector<std::string> absent;
+  for (const auto& machine : file.machines)
+    if (!machine.control_plane && fleet.is_unreachable(machine.name) &&
+        !left_out.contains(machine.name))
+      absent.push_back(machine.name);
+  try {
+    fleet.require_no_failure();
+  } catch (Error& error) {
+    if (has_selection && absent.size() == error.findings.size())
+      error.remedy = "to run without them while they are off, add: --except " + join(absent, ",");
+    throw;
+  }
+}
+
+void add_selection(CLI::App& command, MachinesOptions& options, const std::string& what) {
+  const auto add = [&](const char* flag, std::vector<std::string>& terms, const std::string& help) {
+    command
+        .add_option(flag, terms,
+                    help + ": names, roles or the file's labels as KEY=VALUE, comma-separated")
+        ->type_name("MACHINES")
+        ->delimiter(',')
+        ->allow_extra_args(false);
+  };
+  add("--only", options.only, "work only on these " + what);
+  add("--except", options.except, "leave out these " + what);
+  options.has_selection = true;
 }
 
 void Driver::locked(const std::function<void()>& work) {

@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <set>
 
 #include "cli/local_runner.h"
 #include "cli/machines/board.h"
@@ -21,8 +22,15 @@ struct Driver {
   /// As the executor's. An interruption also says what goes on.
   void locked(const std::function<void()>& work);
 
+  /// As the fleet's. If all that failed are workers that cannot be reached, the remedy says how to
+  /// leave them out.
+  void require_no_failure() const;
+
   LocalRunner runner;
   MachinesFile file;
+  /// By --only and --except. The fleet has left out the workers among them.
+  std::set<std::string> left_out;
+  bool has_selection;
   Board board;
   Login login;
   Fleet fleet;

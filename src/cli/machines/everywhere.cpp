@@ -27,13 +27,15 @@ void show(const Overview& overview, const Globals& globals, const Driver& driver
   else
     print_object(object_of(report), globals);
   std::fflush(stdout);
-  driver.fleet.require_no_failure();
+  driver.require_no_failure();
   if (overview.error) throw Error(*overview.error);
 }
 
 void exec_on_machines(const Globals& globals, const MachinesOptions& options,
                       std::vector<std::string> argv) {
   Driver driver(globals, options);
+  std::erase_if(driver.file.machines,
+                [&](const MachineSpec& each) { return driver.left_out.contains(each.name); });
   show(exec_overview(std::move(argv), driver.file, driver.fleet), globals, driver);
 }
 
@@ -114,6 +116,7 @@ void add_exec(CLI::App& command, Session& session) {
   command
       .add_option("command", *argv, "after --: the program and its arguments; no shell reads them")
       ->required();
+  add_selection(command, *machines, "machines");
   add_output(command, session.globals);
   runs(command, session,
        [&session, machines, argv] { exec_on_machines(session.globals, *machines, *argv); });

@@ -25,6 +25,7 @@
 #include "phases/reboot/fleet.h"
 #include "phases/recovery/rehearsal.h"
 #include "phases/recovery/restore.h"
+#include "phases/restore/leftovers.h"
 #include "plan/machines/differences.h"
 #include "workflow/confirm.h"
 
@@ -36,6 +37,23 @@ void drop_machines(MachinesFile& file, const std::function<bool(const MachineSpe
   if (file.machines.empty() || !file.machines.front().control_plane)
     throw Error("no control plane is left in the file", "add a new machine with that role",
                 Exit::usage);
+}
+
+/// A control plane that the user has left out still serves the run, unless it is off.
+void drop_absent_control_planes(Driver& driver) {
+  auto& fleet = driver.fleet;
+  for (const auto& machine : driver.file.machines)
+    if (machine.control_plane && driver.left_out.contains(machine.name))
+      fleet.attempt_on(machine.name, [&] { fleet.at(machine); });
+  const auto is_absent = [&](const MachineSpec& each) {
+    return each.control_plane && fleet.is_unreachable(each.name);
+  };
+  if (std::ranges::all_of(driver.file.machines, [&](const MachineSpec& each) {
+        return !each.control_plane || is_absent(each);
+      }))
+    fleet.require_no_failure();
+  drop_machines(driver.file, is_absent);
+  fleet.retry();
 }
 
 /// Throws Error with all failures if none responds and is in a cluster.
@@ -104,16 +122,19 @@ void run_upkeep(const Globals& globals, const MachinesOptions& options, const Up
   auto& ports = driver.runner.observed();
   if (scope.control_planes_only)
     drop_machines(driver.file, std::not_fn(&MachineSpec::control_plane));
+  drop_absent_control_planes(driver);
   check_user_kubeconfig("", ports);
   driver.locked([&] {
     auto members = driver.executor.members();
+    members.left_out = driver.left_out;
     if (scope.rotates_cas) accept_changing_cas(members.survey);
     members.require_cluster();
+    plan_leftover_webhooks(driver.executor, members);
     work(driver.executor, members);
   });
   print_results(ports.report, globals.output);
   std::fflush(stdout);
-  driver.fleet.require_no_failure();
+  driver.require_no_failure();
 }
 
 void run_on_control_plane(const Globals& globals, const MachinesOptions& options,
@@ -189,6 +210,7 @@ void add_reboot(CLI::App& command, Session& session) {
                      "shell command for each drained machine before its reboot, such as \"apt-get "
                      "-y --with-new-pkgs upgrade\"");
   add_drain_choices(command, options->drain);
+  add_selection(command, *machines, "machines");
   const auto* yes = command.add_flag("-y,--yes")->description("do not prompt");
   add_dry_run(command, "check the machines and show the plan; change nothing");
   add_output(command, session.globals);

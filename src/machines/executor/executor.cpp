@@ -107,7 +107,7 @@ Members Executor::members() {
 void Executor::prepare(FleetPlan& plan, Members& members) {
   for (const auto& name : end_interrupted_maintenance(members.survey, plan))
     fleet_.warn(name,
-                "an interrupted run has left it out of service, and it is not ready; once it "
+                "an earlier run has left it out of service, and it is not ready; once it "
                 "is, run: " +
                     file_.command("apply"));
   add_hooks(file_, members.survey, choices_.skip_hooks, plan);
@@ -226,6 +226,7 @@ FleetRun Executor::run(const FleetCommand& command, Members& members) {
   for (std::size_t round = 0; round < most; ++round) {
     command.survey();
     auto plan = command.plan(members.survey);
+    if (closing_) plan.add(*closing_);
     prepare(plan, members);
     if (round > 0) {
       approve_changes(plan);

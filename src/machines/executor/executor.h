@@ -59,6 +59,9 @@ class Executor {
   /// plan. Throws Error if a step has stopped the run.
   FleetRun run(const FleetCommand& command, Members& members);
 
+  /// Every plan from now on ends with this stage.
+  void close_plans_with(FleetStage stage) { closing_ = std::move(stage); }
+
   /// Adds the default table of a plan to the report.
   void report_plan(const FleetPlan& plan);
   /// For a failure that the command reports only after its results.
@@ -93,6 +96,7 @@ class Executor {
   bool is_locked_ = false, recorded_ = false;
   std::string failure_;
   std::optional<Result> kubeconfig_;
+  std::optional<FleetStage> closing_;
 };
 
 }  // namespace kcluster

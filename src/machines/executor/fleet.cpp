@@ -9,8 +9,15 @@
 
 namespace kcluster {
 
+void Fleet::leave_out(const std::string& worker) {
+  left_out_.insert(worker);
+  unreachable_.insert(worker);
+  failures_[worker] = {Finding::Weight::warning, worker, "", "left out", ""};
+}
+
 void Fleet::connect() {
   connector_.emplace(file_.machines, [this](const MachineSpec& machine, const auto& responds) {
+    if (is_left_out(machine.name)) return true;
     const auto in_time = [&] {
       if (!responds())
         throw Unreachable("it responded too late for this run", "run the same command again");
@@ -144,7 +151,8 @@ std::optional<Finding> Fleet::failure(const std::string& machine) const {
 std::vector<Finding> Fleet::failures() const {
   const std::lock_guard held(lock_);
   std::vector<Finding> all;
-  for (const auto& entry : failures_) all.push_back(entry.second);
+  for (const auto& [name, failure] : failures_)
+    if (!is_left_out(name)) all.push_back(failure);
   return all;
 }
 
@@ -197,6 +205,7 @@ Remote& Fleet::reconnect(const std::string& name) {
 void Fleet::retry() {
   for (const auto& entry : std::exchange(failures_, {})) remotes_.erase(entry.first);
   unreachable_.clear();
+  for (const auto& name : std::exchange(left_out_, {})) leave_out(name);
 }
 
 }  // namespace kcluster

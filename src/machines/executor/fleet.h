@@ -28,6 +28,11 @@ class Fleet {
   Fleet(const MachinesFile& file, OpenAgent open_agent, MachineEvents events)
       : file_(file), open_agent_(std::move(open_agent)), events_(std::move(events)) {}
 
+  /// On the user's request, before any connection. From now on the worker counts as unreachable,
+  /// but it is none of the failures().
+  void leave_out(const std::string& worker);
+  bool is_left_out(const std::string& machine) const { return left_out_.contains(machine); }
+
   /// Connects to all machines now. Workers that are still silent when the others are connected
   /// count as unreachable, so that nobody waits for their timeout.
   void connect();
@@ -85,7 +90,7 @@ class Fleet {
   mutable std::mutex lock_;
   std::map<std::string, std::unique_ptr<Remote>> remotes_;
   std::map<std::string, Finding> failures_;
-  std::set<std::string> unreachable_;
+  std::set<std::string> unreachable_, left_out_;
   mutable std::map<std::string, std::set<std::string>> warnings_;
   std::string who_;
   bool latecomers_ = false;

@@ -1,5 +1,7 @@
 #include "machines/executor/hooks.h"
 
+#include <algorithm>
+
 #include "base/attempt.h"
 #include "machines/executor/action_run.h"
 #include "machines/plan/maintenance.h"
@@ -28,6 +30,12 @@ void run_hook(const Hook& hook, const MachineAction& action, ProgramAction which
       node_command::hook(hook, which == ProgramAction::run ? "run" : "undo", facts));
 }
 
+bool has_after_ready_hooks(const std::string& machine, const FleetPlan& plan) {
+  return std::ranges::any_of(plan.actions(), [&](const MachineAction& each) {
+    return each.machine == machine && is_after_ready(each);
+  });
+}
+
 }  // namespace
 
 const Hook* hook_of(const MachineAction& action) {
@@ -41,18 +49,25 @@ bool is_after_ready(const MachineAction& action) {
 }
 
 void RunHook::run(ActionRun& run) const {
+  // If the run is interrupted from here on, the next one reverses this hook with the afterReady
+  // ones.
+  if (hook.moment == Hook::Moment::before_drain &&
+      has_after_ready_hooks(run.action.machine, run.plan))
+    run.maintenance.note_hooks_due(run.action.machine, true);
   run_hook(hook, run.action, ProgramAction::run, run.members);
   if (is_after_ready(run.action) && !run.hooks_follow)
     run.maintenance.note_hooks_due(run.action.machine, false);
 }
 
-void undo_hook(const MachineAction& action, Members& members) {
+bool undo_hook(const MachineAction& action, Members& members) {
   const auto* hook = hook_of(action);
-  if (hook == nullptr || hook->undo.empty()) return;
-  if (const auto undone = attempt([&] { run_hook(*hook, action, ProgramAction::undo, members); }))
+  if (hook == nullptr || hook->undo.empty()) return true;
+  const auto undone = attempt([&] { run_hook(*hook, action, ProgramAction::undo, members); });
+  if (undone)
     members.fleet.notify(action.machine, "the hook " + hook->name + " was undone");
   else
     members.fleet.warn(action.machine, "the hook " + hook->name + " was not undone: " + undone.why);
+  return static_cast<bool>(undone);
 }
 
 }  // namespace kcluster

@@ -9,7 +9,7 @@ namespace kcluster {
 const Hook* hook_of(const MachineAction& action);
 bool is_after_ready(const MachineAction& action);
 
-/// Runs the `undo` of that action's hook, if it has one. A failure is only a warning.
-void undo_hook(const MachineAction& action, Members& members);
+/// Runs the `undo` of that action's hook, if it has one. If that fails, it warns and returns false.
+bool undo_hook(const MachineAction& action, Members& members);
 
 }  // namespace kcluster

@@ -10,13 +10,16 @@
 #include "base/json_in.h"
 #include "host/await.h"
 #include "kube/rollout.h"
+#include "kube/settled.h"
 #include "kubernetes/maintenance.h"
 #include "kubernetes/readiness.h"
+#include "machines/executor/queues.h"
 #include "machines/plan/maintenance.h"
 #include "node/drain.h"
 #include "plan/drain.h"
 #include "workflow/cluster_lock.h"
 #include "workloads/endpoints.h"
+#include "workloads/kube_proxy.h"
 #include "workloads/redundancy.h"
 #include "workloads/survey.h"
 
@@ -27,19 +30,13 @@ constexpr const char* kLockHolder = "kcluster -f";
 constexpr Millis kRolloutPerNode = Seconds(15);
 /// client-go waits up to 60 s before it connects again, and then backs off before it lists.
 constexpr Millis kWatchersLimit = Seconds(90);
+constexpr const char* kDrainAnyway = "; to drain nodes anyway: --workload-timeout=0";
 constexpr Millis kBetweenCounts = Seconds(1);  // the metrics have megabytes
 
-std::optional<std::string> unfinished_rollout_of(const WorkloadId& addon, const Client& api) {
-  const Json metadata{{"namespace", addon.space}, {"name", addon.name}};
+std::optional<std::string> unready_dns(const Client& api) {
+  const Json metadata{{"namespace", kCoreDns.space}, {"name", kCoreDns.name}};
   return unfinished_rollout(
-      {{"apiVersion", "apps/v1"}, {"kind", addon.kind}, {"metadata", metadata}}, api);
-}
-
-std::optional<std::string> unready_addon(const WorkloadId& addon, Rollout extent,
-                                         const Client& api) {
-  if (extent == Rollout::begun && has_ready_new_pod(api.get(addon.path()).value_or(Json())))
-    return std::nullopt;
-  return unfinished_rollout_of(addon, api);
+      {{"apiVersion", "apps/v1"}, {"kind", kCoreDns.kind}, {"metadata", metadata}}, api);
 }
 
 std::vector<PlannedDrain> planned_drains(const std::vector<FleetStage>& stages,
@@ -90,29 +87,38 @@ void Maintenance::check(const MachineAction& action) {
 }
 
 void Maintenance::note_hooks_due(const std::string& name, bool due) {
-  members_.api(name).change("/api/v1/nodes/" + name, [due](Json& node) {
-    if (due)
-      node["metadata"]["annotations"][kHooksDue] = "true";
-    else if (value_in(node, "/metadata/annotations").contains(kHooksDue))
-      node["metadata"]["annotations"].erase(kHooksDue);
+  auto api = members_.api(name);
+  repeat_until_unchanged("the note of its hooks on the node " + name, [&] {
+    return api.change("/api/v1/nodes/" + name, [due](Json& live) {
+      if (due)
+        live["metadata"]["annotations"][kHooksDue] = "true";
+      else if (value_in(live, "/metadata/annotations").contains(kHooksDue))
+        live["metadata"]["annotations"].erase(kHooksDue);
+    });
   });
+}
+
+Json Maintenance::node(const std::string& name) {
+  return Client(members_.control_plane(name).api()).get("/api/v1/nodes/" + name).value_or(Json());
 }
 
 void Maintenance::await_node(
     const std::string& name,
     const std::function<std::optional<std::string>(const Json& node)>& missing) {
   const auto why_not = [&] {
-    const auto node =
-        Client(members_.control_plane(name).api()).get("/api/v1/nodes/" + name).value_or(Json());
-    auto why = missing ? missing(node) : std::nullopt;
-    if (!why) why = unready(node);
+    const auto live = node(name);
+    auto why = missing ? missing(live) : std::nullopt;
+    if (!why) why = unready(live);
     if (!why && is_control_plane(name))
       why = unhealthy_component(members_.file, {name}, members_.fleet.at(name));
     return why;
   };
   members_.here.clock.await(name + " to be ready", timeout(), [&] {
     const auto seen = attempt(why_not);
-    return seen ? *seen : seen.why;
+    if (const auto why = seen ? *seen : seen.why)
+      throw Silence(*why, "find the cause with `" + members_.file.command("doctor") +
+                              "`, then run the same command again");
+    return NotYet();
   });
 }
 
@@ -153,6 +159,9 @@ void Maintenance::service(const MachineAction& action, bool hooks_follow,
     throw;
   }
   end(name, hooks_follow);
+  if (!lock) return;
+  lock.reset();
+  attempt([&] { release_abandoned_lock(members_); });  // in case that has had no effect
 }
 
 bool Maintenance::lacks_replicas(const std::string& name) {
@@ -188,9 +197,17 @@ void Maintenance::expect_api_restart() {
     return;
   const std::lock_guard held(watching_);
   watchers_due_ = true;
-  if (!usual_watchers_)
-    usual_watchers_ =
-        attempt([&] { return endpoint_watchers(*members_.control_plane().api()); }).value;
+  if (!usual_watchers_) usual_watchers_ = attempt([&] { return count_lasting_watchers(); }).value;
+}
+
+/// The API server needs minutes to notice that the clients on a dead machine are gone.
+std::size_t Maintenance::count_lasting_watchers() {
+  auto count = endpoint_watchers(*members_.control_plane().api());
+  for (const auto& machine : members_.survey.machines)
+    if (const auto& name = machine.spec.name; !machine.facts)
+      for (const auto& pod : pods_on(name, members_.api()))
+        if (count > 0 && readiness(pod).ready) --count;
+  return count;
 }
 
 void Maintenance::await_endpoint_watchers(const std::string& name) {
@@ -202,38 +219,96 @@ void Maintenance::await_endpoint_watchers(const std::string& name) {
     const auto count = endpoint_watchers(*members_.control_plane().api());
     if (count >= *usual_watchers_) return std::nullopt;
     pause(members_.here.clock, kBetweenCounts);
-    return fmt::format("{} of {} clients watch EndpointSlices", count, *usual_watchers_);
+    throw Silence(fmt::format("{} of {} clients watch EndpointSlices, so Services might still send "
+                              "requests to evicted pods",
+                              count, *usual_watchers_),
+                  "check the logs of kube-proxy and CoreDNS; if both work, run the same command "
+                  "again" +
+                      std::string(kDrainAnyway));
   };
-  const auto why =
-      try_await(members_.here.clock, "kube-proxy to reconnect", kWatchersLimit, missing);
-  if (!why) return;
-  members_.fleet.warn(name, "Services may still send requests to its evicted pods: " + *why);
-  usual_watchers_.reset();  // one of them may be gone for good
+  members_.here.clock.await("kube-proxy to reconnect", kWatchersLimit, missing);
 }
 
 void Maintenance::note_addons() {
   if (ready_addons_) return;
   ready_addons_.emplace();
   const Client api(members_.control_plane().api());
-  for (const auto& addon : {kKubeProxy, kCoreDns})
-    if (const auto why = attempt([&] { return unfinished_rollout_of(addon, api); }); why && !*why)
-      ready_addons_->push_back(addon);
+  if (const auto proxy = attempt([&] { return observe_kube_proxy(api); });
+      proxy && proxy->trouble.empty())
+    ready_addons_->push_back(kKubeProxy);
+  if (const auto why = attempt([&] { return unready_dns(api); }); why && !*why)
+    ready_addons_->push_back(kCoreDns);
 }
 
-void Maintenance::await_addons(Rollout extent) {
+void Maintenance::await_addons() {
   if (!ready_addons_ || !plan_.drain_of({}).waits_for_workloads()) return;
-  auto limit = std::chrono::duration_cast<Millis>(plan_.workload_timeout);
-  if (extent == Rollout::complete) limit += kRolloutPerNode * std::ssize(members_.survey.nodes);
-  for (const auto& addon : *ready_addons_)
-    members_.here.clock.await(addon.name + " to be ready", limit,
-                              [&] { return unready_addon(addon, extent, members_.api()); });
-  if (extent == Rollout::complete || std::ranges::count(*ready_addons_, kKubeProxy) == 0) return;
-  // Drains follow, and a kube-proxy that is restarting would miss their evictions.
-  const auto missing = [&] { return unfinished_rollout_of(kKubeProxy, members_.api()); };
-  if (const auto why =
-          try_await(members_.here.clock, "kube-proxy to roll out", kWatchersLimit, missing))
-    members_.fleet.warn(members_.survey.leader,
-                        "Services may still send requests to evicted pods: " + *why);
+  if (std::ranges::count(*ready_addons_, kKubeProxy) > 0) roll_out_kube_proxy();
+  if (std::ranges::count(*ready_addons_, kCoreDns) > 0)
+    members_.here.clock.await("coredns to be ready",
+                              std::chrono::duration_cast<Millis>(plan_.workload_timeout),
+                              [&] { return unready_dns(members_.api()); });
+}
+
+void Maintenance::unblock_kube_proxy() {
+  const auto is_absent = [](const SeenMachine& each) { return !each.facts; };
+  const auto is_down = [](const auto& entry) { return readiness(entry.second).unknown; };
+  if (std::ranges::none_of(members_.survey.machines, is_absent) &&
+      std::ranges::none_of(members_.survey.nodes, is_down))
+    return;
+  if (const auto seen = observe_kube_proxy(members_.api()); seen.is_stuck() && seen.trouble.empty())
+    roll_out_kube_proxy();
+}
+
+void Maintenance::roll_out_kube_proxy() {
+  working_proxies_.clear();
+  auto api = members_.api();
+  const auto limit = std::max(plan_.workload_timeout, DrainPlan().workload_limit);
+  kcluster::roll_out_kube_proxy(api, members_.here.clock,
+                                std::chrono::duration_cast<Millis>(limit) +
+                                    kRolloutPerNode * std::ssize(members_.survey.nodes));
+}
+
+bool Maintenance::has_kube_proxy_rules(const std::string& name, const std::string& metrics_url) {
+  return members_.fleet.at(name).call("kube-proxy-rules", {{"url", metrics_url}}) == true;
+}
+
+std::vector<std::string> Maintenance::idle_kube_proxies(const std::vector<std::string>& drained) {
+  if (!plan_.drain_of({}).waits_for_workloads()) return {};
+  const auto api = members_.api();
+  const auto seen =
+      attempt([&] { return std::pair(observe_kube_proxy(api), kube_proxy_metrics_url(api)); });
+  if (!seen) return {};  // the drain needs the API too, and says what is wrong with it
+  std::vector<std::string> idle;
+  std::mutex noting;
+  Queues queues;
+  for (const auto& machine : members_.survey.machines) {
+    const auto& name = machine.spec.name;
+    if (!machine.is_member() || members_.fleet.failure(name) || !seen->first.ready.contains(name) ||
+        working_proxies_.contains(name) || std::ranges::count(drained, name) > 0)
+      continue;
+    queues.add({name}, [&] {
+      // A machine that is lost now fails in its own turn.
+      if (attempt([&] { return has_kube_proxy_rules(name, seen->second); }).value != false) return;
+      const std::lock_guard held(noting);
+      idle.push_back(name);
+    });
+  }
+  queues.await_all();
+  working_proxies_ = seen->first.ready;
+  for (const auto& name : drained) working_proxies_.erase(name);
+  std::ranges::sort(idle);
+  return idle;
+}
+
+void Maintenance::await_kube_proxy(const std::string& name) {
+  const auto url = kube_proxy_metrics_url(members_.api());
+  members_.here.clock.await("kube-proxy to write its rules", kWatchersLimit, [&] {
+    if (has_kube_proxy_rules(name, url)) return NotYet();
+    throw Silence("its metrics at " + url + " show none, so Services may not work on this node",
+                  "see whether it reaches the API server: `kubectl -n kube-system logs -l "
+                  "k8s-app=kube-proxy --prefix`" +
+                      std::string(kDrainAnyway));
+  });
 }
 
 bool evicts_pods(const MachineAction& action, const Survey& survey) {
@@ -251,8 +326,7 @@ std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Members& m
   if (grows && dns && is_crowded(*dns))
     findings.push_back({Finding::Weight::warning, kCoreDns.title(), dns->front().node,
                         "one of its pods is evicted, so that it runs on two nodes", ""});
-  if (std::ranges::any_of(stages,
-                          [](const FleetStage& stage) { return stage.rollout.has_value(); }))
+  if (std::ranges::any_of(stages, &FleetStage::rolls_out_addons))
     if (const auto refused = refused_update(kKubeProxy, api)) findings.push_back(*refused);
   return findings;
 }

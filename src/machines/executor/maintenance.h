@@ -2,6 +2,7 @@
 #include <functional>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "machines/executor/members.h"
@@ -40,9 +41,19 @@ class Maintenance {
 
   /// Before a rollout: notes which of kube-proxy and CoreDNS are ready.
   void note_addons();
-  /// Until those have taken their new version well.
-  void await_addons(Rollout extent);
+  /// Until those run their new version on every node that is not down.
+  void await_addons();
+  /// If a node that is down holds up kube-proxy's rollout: carries that out on the others.
+  void unblock_kube_proxy();
+  void roll_out_kube_proxy();
 
+  /// Before these nodes are drained: the other machines whose kube-proxy is ready, but has written
+  /// no rules. A machine is asked once, and again after its own drain or a rollout.
+  std::vector<std::string> idle_kube_proxies(const std::vector<std::string>& drained);
+  void await_kube_proxy(const std::string& name);
+
+  /// As the cluster has it now; null if there is none.
+  Json node(const std::string& name);
   /// Until `missing` has nothing more to say of the Node, and it is Ready.
   void await_node(const std::string& name,
                   const std::function<std::optional<std::string>(const Json& node)>& missing = {});
@@ -51,6 +62,8 @@ class Maintenance {
 
  private:
   bool is_control_plane(const std::string& name) const;
+  bool has_kube_proxy_rules(const std::string& name, const std::string& metrics_url);
+  std::size_t count_lasting_watchers();
   void await_endpoint_watchers(const std::string& name);
   Tell warnings_of(const std::string& name) const;
 
@@ -59,6 +72,7 @@ class Maintenance {
   ReplicaGuard guard_;
   std::mutex spreading_;
   std::optional<std::vector<WorkloadId>> ready_addons_;
+  std::set<std::string> working_proxies_;  ///< by node; only used between stages
   std::mutex watching_;
   std::optional<std::size_t> usual_watchers_;  ///< before the first restart
   bool watchers_due_ = false;

@@ -6,26 +6,14 @@
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "kube/settled.h"
 #include "node/cluster_objects.h"
 #include "node/reach.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/membership.h"
 #include "plan/machines/node_commands.h"
-#include "plan/machines/recovery.h"
-#include "plan/machines/together.h"
 
 namespace kcluster {
-namespace {
-
-/// Whoever was interrupted in a cluster-wide command goes on with it.
-int claim_to_lead(const SeenMachine& machine) {
-  if (!machine.spec.control_plane) return -1;
-  if (machine.facts->unfinished == "upgrade apply") return 4;
-  if (machine.is_member() && !has_lost_address(machine)) return 3;
-  return machine.is_member() ? 2 : machine.facts->unfinished == "init" ? 1 : 0;
-}
-
-}  // namespace
-
 Survey gather_facts(const MachinesFile& file, Fleet& fleet) {
   Survey survey;
   survey.file_name = file.source.empty() ? "FILE" : shell_word(file.source);
@@ -39,10 +27,7 @@ Survey gather_facts(const MachinesFile& file, Fleet& fleet) {
 
 void choose_leader(const MachinesFile& file, const Fleet& fleet, Survey& survey) {
   fleet.refuse_if_unfit();
-  const auto& leader = *std::ranges::max_element(survey.machines, {}, claim_to_lead);
-  survey.leader = leader.spec.name;
-  survey.exists = leader.is_member();
-  choose_initial_control_planes(file, survey);
+  elect_leader(file, survey);
 }
 
 Members::Members(const MachinesFile& machines, Fleet& connections, Runner& own_runner, Survey known)
@@ -52,15 +37,7 @@ Members::Members(const MachinesFile& machines, Fleet& connections, Runner& own_r
       here(runner.observed()),
       survey(std::move(known)) {}
 
-void Members::require_cluster() const {
-  refuse_open_recovery(file, survey);
-  auto faults = identity_faults(survey, file.endpoint());
-  for (const auto& machine : survey.machines)
-    if (machine.facts && !machine.is_member())
-      faults.push_back({Finding::Weight::error, machine.spec.name, "", "it is in no cluster",
-                        "take it out of the file, or first run: " + file.command("apply")});
-  fleet.refuse_if_unfit(faults);
-}
+void Members::require_cluster() const { fleet.refuse_if_unfit(membership_faults(file, survey)); }
 
 void Members::read_nodes() {
   for (const auto& node : cluster_nodes(api()))
@@ -79,6 +56,12 @@ Client Members::api(const std::string& avoid) {
   return Client(control_plane(avoid).api(), {&here.clock, api_patience});
 }
 
+bool Members::has_etcd_member(const std::string& name) {
+  const auto listed = control_plane().query(node_command::etcd_members());
+  return std::ranges::any_of(listed.at("members"),
+                             [&](const Json& each) { return string_in(each, "/name") == name; });
+}
+
 Json Members::invitation(bool for_control_planes) {
   const std::lock_guard held(inviting_);
   if (invitation_.is_null())
@@ -87,14 +70,17 @@ Json Members::invitation(bool for_control_planes) {
 }
 
 void Members::withdraw_invitations() {
-  attempt([&] {
-    const std::string secrets = "/api/v1/namespaces/kube-system/secrets";
+  const std::string secrets = "/api/v1/namespaces/kube-system/secrets";
+  const auto delete_own = [&] {
     Client client(control_plane().api());
+    bool found = false;
     for (const auto& each :
          client.list(secrets + "?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken"))
       if (string_in(each, "/data/description") == base64(kFleetTokenDescription))
-        client.remove(secrets + "/" + string_in(each, "/metadata/name"));
-  });
+        found |= client.remove(secrets + "/" + string_in(each, "/metadata/name"));
+    return found;
+  };
+  attempt([&] { repeat_until_unchanged("the deletion of this run's token", delete_own); });
 }
 
 }  // namespace kcluster

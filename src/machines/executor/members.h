@@ -1,5 +1,6 @@
 #pragma once
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,8 @@ class Members {
   Remote& control_plane(const std::string& avoid = {});
   Client api(const std::string& avoid = {});
 
+  bool has_etcd_member(const std::string& name);
+
   /// What `join-command -o json` prints. One serves the whole run, and any thread may ask for it.
   Json invitation(bool for_control_planes);
   bool has_invited() const { return !invitation_.is_null(); }
@@ -49,6 +52,7 @@ class Members {
   Runner& runner;
   Ports& here;
   Survey survey;
+  std::set<std::string> left_out;  ///< by the user; a control plane among them is still connected
   std::mutex recording;  ///< lanes take turns at the machines' records, which are one object
 
  private:

@@ -17,6 +17,35 @@ namespace {
 
 constexpr Millis kHealthy = std::chrono::minutes(5);
 
+/// A look that fails is no verdict, since the action may have restarted what it asks.
+void await_effect(ActionRun& run) {
+  NotYet last;
+  const auto look = [&] {
+    try {
+      return run.action.work.missing(run);
+    } catch (const Interrupted&) {
+      throw;
+    } catch (const Unreachable&) {
+      throw;
+    } catch (const Error& error) {
+      return NotYet(std::string("its effect cannot be checked: ") + error.what());
+    }
+  };
+  try {
+    run.members.here.clock.await("the step to take effect",
+                                 std::chrono::duration_cast<Millis>(run.action.patience),
+                                 [&] { return last = look(); });
+  } catch (const Interrupted&) {
+    throw;
+  } catch (const Unreachable&) {
+    throw;
+  } catch (const Error&) {
+    throw Error("\"" + run.action.summary + "\" ended without an error, but " + last.value_or(""),
+                "find the cause with `" + run.file.command("doctor") +
+                    "`, then run the same command again");
+  }
+}
+
 class StageRunner {
  public:
   using Names = std::vector<std::string>;
@@ -58,7 +87,8 @@ class StageRunner {
     alone || stage.after_all ? queues_.await_all() : queues_.await(survey_.leader);
     if (stopped_) return;
     if (!stage.checkpoint.empty()) callbacks_.checkpoint(stage.checkpoint);
-    if (stage.rollout) maintenance_.note_addons();
+    if (!await_kube_proxies(stage)) return void(stopped_ = true);
+    if (stage.rolls_out_addons) maintenance_.note_addons();
     if (has_drains_ && may_restart_api(stage)) maintenance_.expect_api_restart();
     if (stage.disruptive) lanes_left_ = stage.lanes.size();
     for (const auto& lane : stage.lanes) {
@@ -69,6 +99,18 @@ class StageRunner {
     if (!alone) return;
     queues_.await_all();
     stopped_ = stopped_ || stage_failed_;
+  }
+
+  /// A node whose kube-proxy has no rules would go on sending requests to evicted pods.
+  bool await_kube_proxies(const FleetStage& stage) {
+    Names drained;
+    for (const auto& action : FleetPlan{{stage}}.actions())
+      if (evicts_pods(action, survey_)) drained.push_back(action.machine);
+    if (drained.empty()) return true;
+    return std::ranges::all_of(maintenance_.idle_kube_proxies(drained), [this](const auto& name) {
+      return fleet_.perform(name, "wait until its kube-proxy works",
+                            [&] { maintenance_.await_kube_proxy(name); });
+    });
   }
 
   bool may_restart_api(const FleetStage& stage) const {
@@ -113,10 +155,11 @@ class StageRunner {
     const auto& action = *turn.action;
     return fleet_.perform(action.machine, action.summary, [&] {
       try {
-        auto output = dispatch(turn);
+        auto performed = dispatch(turn);
         if (turn.stage.disruptive && hook_of(action) == nullptr) await_health(turn.stage);
+        if (turn.stage.rolls_out_addons) maintenance_.await_addons();
         const std::lock_guard held(recording_);
-        survey_.performed.push_back({action.machine, action.summary, std::move(output)});
+        survey_.performed.push_back(std::move(performed));
       } catch (const Interrupted&) {
         throw;
       } catch (Error& error) {
@@ -161,25 +204,32 @@ class StageRunner {
     members_.here.clock.await("the cluster to be healthy", kHealthy, [&] {
       return unhealthy_component(file_, machines, members_.control_plane());
     });
-    if (stage.rollout) maintenance_.await_addons(*stage.rollout);
+    maintenance_.unblock_kube_proxy();
   }
 
-  Json dispatch(const Turn& turn) {
+  PerformedAction dispatch(const Turn& turn) {
     const auto& action = *turn.action;
     ActionRun run{action, plan_, members_, maintenance_, is_followed_by_hook(turn)};
-    if (action.drains)
-      maintenance_.service(action, run.hooks_follow, [&] { action.work.perform(run); });
-    else
+    const auto work = [&] {
       action.work.perform(run);
-    return std::move(run.output);
+      await_effect(run);
+    };
+    action.drains ? maintenance_.service(action, run.hooks_follow, work) : work();
+    return {action.machine, action.summary, std::move(run.output), run.has_changed};
   }
 
   /// Those that came just before the failed action, and that one itself, the last one first.
   void undo_hooks(const Turn& turn) {
-    auto action = std::make_reverse_iterator(turn.action);
-    if (hook_of(*turn.action) != nullptr) --action;
+    const auto* failed = hook_of(*turn.action);
+    auto action = std::make_reverse_iterator(turn.action + (failed == nullptr ? 0 : 1));
+    bool all_undone = true;
     for (; action != turn.lane.rend() && hook_of(*action) != nullptr; ++action)
-      undo_hook(*action, members_);
+      all_undone &= undo_hook(*action, members_);
+    const auto& name = turn.action->machine;
+    // The drain has not begun. What an earlier run has left is still due.
+    if (failed != nullptr && failed->moment == Hook::Moment::before_drain && all_undone &&
+        !is_in_maintenance(survey_, name))
+      attempt([&] { maintenance_.note_hooks_due(name, false); });
   }
 
   void await_ready(const std::string& node) {
@@ -220,13 +270,14 @@ class StageRunner {
 
 }  // namespace
 
-void RunCommand::run(ActionRun& run) const {
-  run.output = run.step(command);
-  if (run.action.drains) run.maintenance.await_node(run.action.machine);
-}
+void RunsCommand::run(ActionRun& run) const { run.output = run.step(command); }
 
 void EndMaintenance::run(ActionRun& run) const {
   run.maintenance.end(run.action.machine, run.hooks_follow);
+}
+
+NotYet EndMaintenance::missing(ActionRun& run) const {
+  return unless(!is_cordoned_for_maintenance(run.node()), "the node is still cordoned");
 }
 
 RunOutcome run_stages(const FleetPlan& plan, const StageCallbacks& callbacks, Members& members) {

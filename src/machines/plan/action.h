@@ -1,5 +1,7 @@
 #pragma once
 #include <any>
+#include <chrono>
+#include <concepts>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,15 +13,36 @@ namespace kcluster {
 /// What an action may use while it runs (machines/executor/action_run.h). Planners never see it.
 struct ActionRun;
 
-/// What an action does: any small type with its data and a member `run(ActionRun&) const`.
+/// What an action has not achieved yet, as a sentence about its machine. nullopt: it has worked.
+using NotYet = std::optional<std::string>;
+
+inline NotYet unless(bool has_worked, std::string what) {
+  return has_worked ? NotYet() : std::move(what);
+}
+
+/// `missing` looks at what runs, and changes nothing. The executor calls it after `run`, until it
+/// has nothing more to say.
+template <class Action>
+concept HasCheck = requires(const Action& action, ActionRun& run) {
+  { action.missing(run) } -> std::same_as<NotYet>;
+};
+
+/// The exception, for an action whose effect shows nowhere. It has to give its reason.
+template <class Action>
+concept ExplainsMissingCheck = requires { std::string(Action::kUncheckedBecause); };
+
+/// What an action does: any small type with its data, a member `run(ActionRun&) const`, and a
+/// check.
 class Work {
  public:
   template <class Action>
-    requires requires(const Action& action, ActionRun& run) { action.run(run); }
+    requires(HasCheck<Action> || ExplainsMissingCheck<Action>)
   Work(Action action)  // NOLINT(google-explicit-constructor): plans list actions by their types
-      : action_(std::move(action)), run_([](const std::any& own, ActionRun& run) {
+      : action_(std::move(action)),
+        run_([](const std::any& own, ActionRun& run) {
           std::any_cast<const Action&>(own).run(run);
-        }) {}
+        }),
+        missing_(missing_of<Action>) {}
 
   /// nullptr: it is of another type.
   template <class Action>
@@ -28,14 +51,22 @@ class Work {
   }
   bool has_type_of(const Work& other) const { return action_.type() == other.action_.type(); }
   void perform(ActionRun& run) const { run_(action_, run); }
+  NotYet missing(ActionRun& run) const { return missing_(action_, run); }
 
  private:
+  template <class Action>
+  static NotYet missing_of(const std::any& own, ActionRun& run) {
+    if constexpr (HasCheck<Action>) return std::any_cast<const Action&>(own).missing(run);
+    return std::nullopt;
+  }
+
   std::any action_;
   void (*run_)(const std::any&, ActionRun&);
+  NotYet (*missing_)(const std::any&, ActionRun&);
 };
 
-/// One kcluster command on the machine.
-struct RunCommand {
+/// The base of an action that is one kcluster command on the machine. It lacks only the check.
+struct RunsCommand {
   NodeCommand command;
   void run(ActionRun& run) const;
 };
@@ -62,6 +93,8 @@ struct MachineAction {
   bool is_cleanup = false;
   std::string failure_hint = {};  ///< is added to the remedy
   std::string version = {};       ///< of Kubernetes, for the hooks around it; "": the file's
+  /// How long its effect may take to show, once it has run.
+  Duration patience = std::chrono::minutes(2);
 };
 
 }  // namespace kcluster

@@ -72,14 +72,6 @@ std::size_t batch_size(const std::string& batch, std::size_t workers) {
               "use a number of workers such as 2, or a share such as 10%", Exit::usage);
 }
 
-MachineAction checked_by_dry_run(const std::string& machine, const std::string& summary,
-                                 const NodeCommand& command) {
-  return {.machine = machine,
-          .summary = summary,
-          .work = RunCommand{command},
-          .check = node_command::dry_run(command)};
-}
-
 FleetStage step_alone(MachineAction action, bool plans_again) {
   return {.lanes = {{std::move(action)}}, .essential = true, .plans_again = plans_again};
 }

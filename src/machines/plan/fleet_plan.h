@@ -12,10 +12,6 @@ namespace kcluster {
 
 using FleetLane = std::vector<MachineAction>;
 
-/// Replacing all pods of a DaemonSet takes long in a large cluster, so one new pod that is ready
-/// may do. Not before another such stage: kube-proxy would fall further and further behind.
-enum class Rollout { begun, complete };
-
 /// Lanes run side by side, the actions of a lane in order. By default a lane waits only for earlier
 /// work on its own machines and on the leader, and a worker's failure ends only its own actions.
 struct FleetStage {
@@ -28,8 +24,8 @@ struct FleetStage {
   bool plans_again = false;
   bool refreshes_kubeconfig = false;  ///< the user's, afterwards
   std::string checkpoint = {};        ///< the command writes it down before the stage begins
-  /// It may replace the pods of kube-proxy and CoreDNS, and the executor waits that far for them.
-  std::optional<Rollout> rollout = {};
+  /// It may replace the pods of kube-proxy and CoreDNS, and the executor waits for the new ones.
+  bool rolls_out_addons = false;
   bool removes_members = false;  ///< of etcd, or Nodes; earlier checks cannot foresee the result
 
   bool runs_alone() const { return disruptive || essential; }
@@ -75,9 +71,15 @@ struct FleetPlan {
 /// At least 1. Throws Error (exit usage) for an invalid --batch.
 std::size_t batch_size(const std::string& batch, std::size_t workers);
 
-/// Runs the command, and has its dry run as the check.
+/// The dry run of its command comes before the question.
+template <std::derived_from<RunsCommand> Action>
 MachineAction checked_by_dry_run(const std::string& machine, const std::string& summary,
-                                 const NodeCommand& command);
+                                 const Action& action) {
+  return {.machine = machine,
+          .summary = summary,
+          .work = action,
+          .check = node_command::dry_run(action.command)};
+}
 
 FleetStage step_alone(MachineAction action, bool plans_again = false);
 

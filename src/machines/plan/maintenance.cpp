@@ -91,7 +91,7 @@ std::vector<std::string> end_interrupted_maintenance(const Survey& survey, Fleet
       continue;
     if (readiness(survey.nodes.at(name)).ready)
       stage.lanes.push_back(
-          {{name, "bring it back into service after an interrupted run", EndMaintenance()}});
+          {{name, "bring it back into service after an unfinished run", EndMaintenance()}});
     else
       left.push_back(name);
   }

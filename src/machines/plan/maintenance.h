@@ -8,13 +8,16 @@
 namespace kcluster {
 
 struct RunHook {
+  static constexpr const char* kUncheckedBecause = "only its exit code says what it has achieved";
+
   Hook hook;
   void run(ActionRun& run) const;
 };
 
-/// Brings a node back into service that an interrupted run has left.
+/// Brings a node back into service that an earlier run has left.
 struct EndMaintenance {
   void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
 };
 
 /// A plan without stages. Throws Error (exit usage) for invalid choices.

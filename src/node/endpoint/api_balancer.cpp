@@ -17,6 +17,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
+#include "kubernetes/readiness.h"
 #include "manifest/static_pod.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
@@ -32,7 +33,6 @@ using Servers = std::vector<std::string>;
 
 constexpr const char* kBalancer = "kcluster-api-balancer";
 constexpr const char* kBalancerSync = "kcluster-api-balancer-sync";
-constexpr const char* kHasBalancer = "kcluster/api-balancer";  // an annotation of the Node
 
 Path haproxy_config_path() { return Path(paths::state) / "haproxy.cfg"; }
 
@@ -164,8 +164,9 @@ void join_api_balancer(Client& api, Ports& ports) {
   if (runs_api_server(ports.files)) share_server_list(api);
   sync_api_balancer(api, ports);
   install_api_balancer_timer(ports);
-  api.change("/api/v1/nodes/" + kubelet_access(ports.files).node,
-             [](Json& node) { node["metadata"]["annotations"][kHasBalancer] = "true"; });
+  api.change("/api/v1/nodes/" + kubelet_access(ports.files).node, [](Json& node) {
+    node["metadata"]["annotations"][api_balancer::annotation] = "true";
+  });
 }
 
 void install_api_balancer_timer(Ports& ports) {
@@ -191,8 +192,8 @@ void retire_api_balancer(Client& api, Ports& ports) {
   const auto node = kubelet_access(ports.files).node;
   replace_proxy_pod(node, api);  // its rollout may not have come here yet
   api.change("/api/v1/nodes/" + node, [](Json& live) {
-    if (value_in(live, "/metadata/annotations").contains(kHasBalancer))
-      live["metadata"]["annotations"].erase(kHasBalancer);
+    if (value_in(live, "/metadata/annotations").contains(api_balancer::annotation))
+      live["metadata"]["annotations"].erase(api_balancer::annotation);
   });
   leave_api_balancer(ports.files, ports.system);
 }
@@ -205,12 +206,13 @@ Servers shared_api_servers(const Client& api) {
   return {servers.begin(), servers.end()};
 }
 
-std::vector<std::string> nodes_without_api_balancer(const Client& api) {
-  std::vector<std::string> names;
+NodesWithoutBalancer nodes_without_api_balancer(const Client& api) {
+  NodesWithoutBalancer found;
   for (const auto& node : cluster_nodes(api))
-    if (!value_in(node, "/metadata/annotations").contains(kHasBalancer))
-      names.push_back(string_in(node, "/metadata/name"));
-  return names;
+    if (!value_in(node, "/metadata/annotations").contains(api_balancer::annotation))
+      (readiness(node).unknown ? found.down : found.running)
+          .push_back(string_in(node, "/metadata/name"));
+  return found;
 }
 
 std::optional<std::string> kube_proxy_server(const Client& api) {

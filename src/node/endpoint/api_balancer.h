@@ -34,7 +34,10 @@ void retire_api_balancer(Client& api, Ports& ports);
 
 /// The cluster's list; empty if it has none, or these credentials may not read it.
 std::vector<std::string> shared_api_servers(const Client& api);
-std::vector<std::string> nodes_without_api_balancer(const Client& api);
+struct NodesWithoutBalancer {
+  std::vector<std::string> running, down;
+};
+NodesWithoutBalancer nodes_without_api_balancer(const Client& api);
 /// The URL in kube-proxy's kubeconfig; nullopt: the cluster has no kube-proxy.
 std::optional<std::string> kube_proxy_server(const Client& api);
 

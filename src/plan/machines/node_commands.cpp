@@ -72,6 +72,10 @@ NodeCommand status() { return printing_json({"status"}); }
 NodeCommand doctor() { return printing_json({"doctor"}); }
 NodeCommand history() { return printing_json({"history"}); }
 NodeCommand etcd_members() { return printing_json({"etcd", "members"}); }
+NodeCommand etcd_status() { return printing_json({"etcd", "status"}); }
+NodeCommand settings_status() { return printing_json({"reconfigure", "status"}); }
+NodeCommand encryption_status() { return printing_json({"encryption", "status"}); }
+NodeCommand certificate_dates() { return printing_json({"certs", "check-expiration"}); }
 NodeCommand upgrade_status() { return printing_json({"upgrade", "status"}); }
 
 NodeCommand preflight(const MachinesFile& file, const MachineSpec& machine) {
@@ -204,7 +208,7 @@ NodeCommand restart_kubelet() { return {{"upgrade", "rollback", "--restart-kubel
 NodeCommand roll_back_upgrade() { return {{"upgrade", "rollback", "--yes"}}; }
 
 NodeCommand renew_certificates(const Words& arguments) {
-  return {appended({"certs", "renew"}, arguments)};
+  return printing_json(appended({"certs", "renew"}, arguments));
 }
 
 NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine) {

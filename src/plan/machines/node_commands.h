@@ -44,7 +44,11 @@ NodeCommand status();
 NodeCommand doctor();
 NodeCommand history();
 NodeCommand etcd_members();
+NodeCommand etcd_status();
 NodeCommand upgrade_status();
+NodeCommand settings_status();
+NodeCommand encryption_status();
+NodeCommand certificate_dates();
 
 /// All checks of init, as a report.
 NodeCommand preflight(const MachinesFile& file, const MachineSpec& machine);

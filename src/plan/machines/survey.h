@@ -92,7 +92,8 @@ struct ListedMember {
 
 struct PerformedAction {
   std::string machine, summary;
-  Json output = {};  ///< what its command has printed as JSON
+  Json output = {};         ///< what its command has printed as JSON
+  bool has_changed = true;  ///< as in ActionRun
 };
 
 /// The machines of a file and their cluster. Each command fills in what its planner needs.
@@ -120,9 +121,10 @@ struct Survey {
   std::vector<std::string> bundled_images = {};      ///< the names of those in the file's bundle
   std::map<std::string, Json> inheritances = {};     ///< by machine (plan/machines/old_nodes.h)
   std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
-  unsigned vxlan_port = 0;                    ///< of its built-in network; 0: that has no tunnel
-  std::set<std::string> without_tunnel = {};  ///< the nodes that lack the file's
-  bool proxy_skips_balancer = false;  ///< kube-proxy does not use the file's API balancer yet
+  unsigned vxlan_port = 0;                      ///< of its built-in network; 0: that has no tunnel
+  std::set<std::string> without_tunnel = {};    ///< the nodes that lack the file's
+  std::string kube_proxy_server = {};           ///< in its ConfigMap; "": the cluster has none
+  bool kube_proxy_is_stuck = false;             ///< its rollout waits for a node that is down
   std::vector<PerformedAction> performed = {};  ///< by this run so far
   bool has_stale_hold = false;  ///< a real restore has brought back the policy of a rehearsal
   MachineRecords records = {};

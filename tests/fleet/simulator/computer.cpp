@@ -11,6 +11,7 @@
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_access.h"
 #include "kube/pod_command.h"
+#include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
 #include "phases/overview/metrics.h"
 #include "pki/digest.h"
@@ -170,11 +171,12 @@ Computer::Computer(Site& its_site, std::string its_name, std::string its_address
 
 void Computer::start_kubelet(Time since) {
   const auto access = attempt([&] { return kubelet_access(*files); });
-  if (!access || !files->look(paths::kubelet_config)) return;
-  if (!last_kubelet_.empty() && last_kubelet_ != kubelet_package)
+  if (!access || !files->look(paths::kubelet_config) || kubelet_package == broken_kubelet) return;
+  const auto version = own_kubelet.empty() ? kubelet_package : own_kubelet;
+  if (!last_kubelet_.empty() && last_kubelet_ != version)
     site.require_drained(*this, "got another kubelet");
-  last_kubelet_ = kubelet_package;
-  kubelet = {kubelet_package, access->node, access->endpoint.url, since};
+  last_kubelet_ = version;
+  kubelet = {version, access->node, access->endpoint.url, since};
   site.require_allowed_skew(*this);
   const Path current = "/var/lib/kubelet/pki/kubelet-client-current.pem";
   if (files->look(current)) return;
@@ -287,7 +289,8 @@ void Computer::change_runtime(const Words& argv) {
 Outcome Computer::execute(const Words& argv) {
   const std::lock_guard held(site.mutex);
   const auto line = join(argv, " ");
-  if (line == "kubelet --version") return {0, "Kubernetes " + kubelet_package + "\n"};
+  if (line == "kubelet --version")
+    return {0, "Kubernetes " + (own_kubelet.empty() ? kubelet_package : own_kubelet) + "\n"};
   if (line == "sh -c command -v kcluster") {
     const auto* path = std::ranges::find_if(
         kInstallPaths, [&](const char* each) { return files->look(each).has_value(); });
@@ -305,6 +308,8 @@ Outcome Computer::execute(const Words& argv) {
   }
   if (line.find("setup-kubetools.sh") != std::string::npos && argv.back() != "--download-only")
     kubelet_package = argv.at(2);
+  if (line.find("apt_install haproxy") != std::string::npos)
+    files->write(api_balancer::haproxy, "", {0755});
   if (line.find("upgrade-runtime.sh") != std::string::npos) change_runtime(argv);
   if (line == "systemctl restart kubelet") system->unit("kubelet", UnitAction::restart);
   if (line == "systemctl reboot") reboot();

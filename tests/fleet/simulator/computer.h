@@ -73,6 +73,9 @@ class Computer {
   const std::shared_ptr<Cri> runtime;
 
   std::string kubelet_package;  ///< the installed version
+  std::string own_kubelet;      ///< the version of one that belongs to no package, and runs instead
+  std::string broken_kubelet;   ///< a version that does not start here
+  std::int64_t etcd_free_bytes = 0;
   std::string runtime_version = "containerd://2.2.0", previous_runtime_version;
   std::optional<Kubelet> kubelet;
   Time kubelet_stopped;

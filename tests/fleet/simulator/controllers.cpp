@@ -9,12 +9,12 @@
 #include "host/rfc3339.h"
 #include "kubernetes/readiness.h"
 #include "pki/certificate.h"
+#include "tests/fleet/simulator/daemon_sets.h"
 #include "tests/fleet/simulator/site.h"
 
 namespace kcluster::simulated {
 namespace {
 
-constexpr Seconds kNodeGrace{40};
 constexpr Seconds kLeaseDuration{15}, kWatchBackoff{40};
 constexpr const char* kCordonTaint = "node.kubernetes.io/unschedulable";
 constexpr const char* kLeaseBase = "/apis/coordination.k8s.io/v1/namespaces/";
@@ -26,12 +26,6 @@ Json ready_condition(const char* status) {
 std::string pod_path(const Json& pod) {
   return fmt::format("/api/v1/namespaces/{}/pods/{}", string_in(pod, "/metadata/namespace"),
                      string_in(pod, "/metadata/name"));
-}
-
-bool reports_to(Computer& computer, const Datastore& store) {
-  if (!computer.kubelet) return false;
-  const auto* server = computer.site.api_server(computer.kubelet->server, computer);
-  return server != nullptr && server->datastore == &store;
 }
 
 /// After a restart, a controller manager waits until the old lease has expired.
@@ -171,7 +165,14 @@ void sign(Json& request, const Computer& server) {
 
 }  // namespace
 
+bool reports_to(Computer& computer, const Datastore& store) {
+  if (!computer.kubelet) return false;
+  const auto* server = computer.site.api_server(computer.kubelet->server, computer);
+  return server != nullptr && server->datastore == &store;
+}
+
 void catch_up(const ApiPath& path, Datastore& store, Site& site) {
+  if (path.resource == "pods" || path.resource == "daemonsets") run_daemon_sets(store, site);
   if (path.resource == "pods") {
     for (auto* each : site.control_planes) report_static_pods(*each, store);
     run_pods(store, site);
@@ -185,22 +186,25 @@ void catch_up(const ApiPath& path, Datastore& store, Site& site) {
 
 void react_to_write(const ApiPath& path, Json& object, const Computer& server) {
   if (path.resource == "certificatesigningrequests") sign(object, server);
-  if (path.resource == "daemonsets" || path.resource == "deployments")
+  if (path.resource == "deployments")
     for (const auto* field : {"replicas", "updatedReplicas", "availableReplicas", "readyReplicas"})
       object["status"][field] = object["spec"].value("replicas", 0);
 }
 
-std::size_t count_watchers(const Datastore& store, const Site& site) {
+std::size_t count_watchers(Datastore& store, Site& site) {
   std::vector<Time> started;
   for (const auto* each : site.control_planes)
     if (each->datastore == &store && each->serving("kube-apiserver"))
       started.push_back(each->pods.at("kube-apiserver").ready);
   const bool backing_off = site.control_planes.size() == 1 && !started.empty() &&
                            site.clock.now() < started.front() + kWatchBackoff;
-  return backing_off ? 0 : store.objects.list("/api/v1/nodes").size();
+  if (backing_off) return 0;
+  run_daemon_sets(store, site);
+  return static_cast<std::size_t>(std::ranges::count_if(
+      site.computers, [&](auto& entry) { return has_working_proxy(entry.second, store); }));
 }
 
-void check_eviction(const Json& pod, const Datastore& store, Site& site) {
+void check_eviction(const Json& pod, Datastore& store, Site& site) {
   const auto node = string_in(pod, "/spec/nodeName");
   if (readiness(pod).ready && !controllers_work(store, site) &&
       !has_cordon_taint(store.objects.find("/api/v1/nodes/" + node)))

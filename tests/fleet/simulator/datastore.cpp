@@ -101,6 +101,7 @@ class EtcdClient : public Etcd {
     auto status = server->status(server.url());
     const auto tag = image_tag(server.computer.pods.at("etcd").container.image);
     status.version = tag.substr(0, tag.find('-'));
+    status.db_size += server.computer.etcd_free_bytes;
     return status;
   }
 
@@ -148,7 +149,9 @@ class EtcdClient : public Etcd {
     return any()->update_peer_urls(id, urls);
   }
   void move_leader(std::uint64_t to) override { any()->move_leader(to); }
-  void defragment(const std::string& endpoint) override { at({endpoint}); }
+  void defragment(const std::string& endpoint) override {
+    at({endpoint}).computer.etcd_free_bytes = 0;
+  }
   void compact(std::int64_t revision) override { any()->compact(revision); }
   void disarm(const EtcdAlarm& alarm) override { any()->disarm(alarm); }
   std::string downgrade(Downgrade action, const std::string& target) override {

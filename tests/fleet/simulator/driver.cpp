@@ -37,8 +37,15 @@ class DriverProcess::Line : public Connection {
       : driver_(driver), name_(machine.name), session_(machine) {}
 
   Json exchange(const Json& request, std::string& bytes, const Events& events) override {
-    if (!driver_.note_call(name_, request))
-      return driver_.liar_.respond(name_, request, session_.answer(request, bytes, events));
+    const auto call = driver_.note_call(name_, request);
+    if (const auto* pretended = driver_.liar_.pretended(call)) {
+      bytes.clear();
+      return driver_.note_response(call, *pretended, true);
+    }
+    if (call != driver_.fatal_call_)
+      return driver_.note_response(
+          call, driver_.liar_.respond(name_, request, session_.answer(request, bytes, events)),
+          false);
     const auto response = attempt([&] { return session_.answer(request, bytes, events); });
     driver_.strike();
     session_.require_machine();  // the response is lost with it
@@ -73,12 +80,19 @@ std::unique_ptr<Connection> DriverProcess::connect(const SshTarget& target,
   return line;
 }
 
-bool DriverProcess::note_call(const std::string& machine, const Json& request) {
+Json DriverProcess::note_call(const std::string& machine, const Json& request) {
   const auto title = call_title(request);
   const std::lock_guard held(logging_);
   if (killed_) throw Interrupted();
   calls_.push_back({machine, title, ++counts_[{machine, title}]});
-  return calls_.back() == fatal_call_;
+  return calls_.back();
+}
+
+Json DriverProcess::note_response(const Json& call, Json response, bool is_pretended) {
+  const std::lock_guard held(logging_);
+  struck_ |= is_pretended;
+  if (liar_.records()) responses_.push_back({{"call", call}, {"response", response}});
+  return response;
 }
 
 void DriverProcess::strike() {
@@ -99,7 +113,11 @@ void DriverProcess::show(const std::string& machine, const Json& event) {
 
 Json DriverProcess::log() const {
   const std::lock_guard held(logging_);
-  return {{"calls", calls_}, {"progress", progress_}, {"struck", struck_}, {"logins", logins_}};
+  return {{"calls", calls_},
+          {"progress", progress_},
+          {"struck", struck_},
+          {"logins", logins_},
+          {"responses", responses_}};
 }
 
 }  // namespace kcluster::simulated

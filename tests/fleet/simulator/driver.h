@@ -22,21 +22,23 @@ class DriverProcess : public Process {
 
   /// "calls": each as [MACHINE, WHAT, NUMBER]. "progress": the events, each with its machine and
   /// with how many bytes had been printed. "struck": whether the fault has happened. "logins": each
-  /// as [HOST, whether only a known host key will do].
+  /// as [HOST, whether only a known host key will do]. "responses": as liar.h says.
   Json log() const;
 
  private:
   class Line;
 
-  /// Whether it is the call of the fault. Throws Interrupted once the driver is killed.
-  bool note_call(const std::string& machine, const Json& request);
+  /// Returns it as the log has it. Throws Interrupted once the driver is killed.
+  Json note_call(const std::string& machine, const Json& request);
+  Json note_response(const Json& call, Json response, bool is_pretended);
   void strike();
 
   Json fatal_call_;
   std::function<bool()> strike_;
   Liar liar_;
   mutable std::mutex logging_;
-  Json calls_ = Json::array(), progress_ = Json::array(), logins_ = Json::array();
+  Json calls_ = Json::array(), progress_ = Json::array(), logins_ = Json::array(),
+       responses_ = Json::array();
   std::map<std::pair<std::string, std::string>, unsigned> counts_;
   bool struck_ = false, killed_ = false;
 };

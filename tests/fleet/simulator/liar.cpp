@@ -20,6 +20,10 @@ Json Liar::respond(const std::string& machine, const Json& request, Json respons
   return response;
 }
 
+const Json* Liar::pretended(const Json& call) const {
+  return value_in(script_, "/call") == call ? &script_.at("response") : nullptr;
+}
+
 /// It goes deep, also into the JSON that a command has printed.
 void Liar::alter(Json& value) {
   constexpr std::size_t kOneStopIn = 8;

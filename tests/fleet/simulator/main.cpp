@@ -27,7 +27,8 @@ class Simulator {
         {"script", &Simulator::script},   {"wait", &Simulator::wait},
         {"state", &Simulator::state},     {"changes", &Simulator::changes},
         {"runtime", &Simulator::runtime}, {"remove", &Simulator::remove},
-        {"report", &Simulator::report},   {"reinstall", &Simulator::reinstall}};
+        {"report", &Simulator::report},   {"reinstall", &Simulator::reinstall},
+        {"set", &Simulator::set},         {"proxies", &Simulator::proxies}};
     return (this->*operations.at(request.at("do")))(request);
   }
 
@@ -108,6 +109,16 @@ class Simulator {
 
   Json report(const Json& request) { return machine(request).node_patch = request.at("patch"); }
 
+  Json set(const Json& request) {
+    auto& computer = machine(request);
+    computer.own_kubelet = request.value("own_kubelet", computer.own_kubelet);
+    computer.broken_kubelet = request.value("broken_kubelet", computer.broken_kubelet);
+    computer.etcd_free_bytes = request.value("etcd_free_bytes", computer.etcd_free_bytes);
+    return {};
+  }
+
+  Json proxies(const Json& request) { return site_.new_proxies = request.at("annotations"); }
+
   /// Its disk is wiped but for the system, and it gets another name.
   Json reinstall(const Json& request) {
     const auto address = machine(request).address, kubelet = machine(request).kubelet_package;
@@ -123,8 +134,10 @@ class Simulator {
     Json machines;
     for (auto& [address, each] : site_.computers) {
       each.reconcile();
-      auto& entry = machines[each.name] = {
-          {"locks", each.locks}, {"boots", each.boots}, {"pods", Json::object()}};
+      auto& entry = machines[each.name] = {{"locks", each.locks},
+                                           {"boots", each.boots},
+                                           {"etcdFreeBytes", each.etcd_free_bytes},
+                                           {"pods", Json::object()}};
       for (const auto& [component, pod] : each.pods) entry["pods"][component] = pod.container.image;
       if (each.datastore == nullptr) continue;
       for (const auto& member : each.datastore->etcd.cluster.members)

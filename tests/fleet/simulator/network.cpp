@@ -1,6 +1,7 @@
 #include "tests/fleet/simulator/network.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 
 #include "base/error.h"
 #include "base/json_in.h"
@@ -11,6 +12,7 @@
 #include "manifest/encryption.h"
 #include "phases/encryption/change.h"
 #include "tests/fleet/simulator/controllers.h"
+#include "tests/fleet/simulator/daemon_sets.h"
 #include "tests/fleet/simulator/site.h"
 
 namespace kcluster::simulated {
@@ -116,6 +118,7 @@ class Peer : public Http {
         (url_.ends_with(":10257") && from_.serving("kube-controller-manager")) ||
         (url_.ends_with(":10259") && from_.serving("kube-scheduler")))
       return {200, "ok"};
+    if (url_.ends_with(":10249")) return proxy_metrics();
     if (const auto* peer = site.addressed(url_, from_);
         peer != nullptr && peer->serving("etcd") &&
         (url_.ends_with(":2379") || url_.ends_with(":2380")))
@@ -123,6 +126,15 @@ class Peer : public Http {
     const auto* server = site.api_server(url_, from_);
     if (server == nullptr) throw Silence(url_ + ": connection refused");
     return request.method == "GET" ? get_from(request.path, *server) : send_to(request, *server);
+  }
+
+  Response proxy_metrics() const {
+    auto& stores = from_.site.datastores;
+    const bool works = std::ranges::any_of(stores, [this](const auto& entry) {
+      return reports_to(from_, entry.second) && has_working_proxy(from_, entry.second);
+    });
+    return {200,
+            fmt::format("kubeproxy_sync_proxy_rules_last_timestamp_seconds {}\n", works ? 1 : 0)};
   }
 
   Computer& from_;

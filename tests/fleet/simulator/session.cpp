@@ -1,6 +1,7 @@
 #include "tests/fleet/simulator/session.h"
 
 #include "base/text.h"
+#include "kubernetes/api_balancer.h"
 #include "tests/fleet/simulator/site.h"
 #include "workflow/node_lock.h"
 
@@ -9,6 +10,8 @@ namespace {
 
 /// All processes share one standard input and one working directory, "/".
 Ending launch_on(Computer& computer, const Launch& launch) {
+  if (launch.argv == Words{"systemctl", "start", api_balancer::sync_unit})
+    return Process(computer, {}).run({"api-balancer", "sync"});
   if (!launch.is_kcluster) return ending_of(computer.execute(launch.argv), "");
   Words words(launch.argv.begin() + 1, launch.argv.end());
   for (auto& word : words)

@@ -6,6 +6,8 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/pod_command.h"
+#include "kubernetes/api_balancer.h"
+#include "status/api_balancer.h"
 
 namespace kcluster::simulated {
 
@@ -24,6 +26,9 @@ Computer* Site::addressed(const std::string& url, Computer& from) {
 }
 
 Computer* Site::api_server(const std::string& url, Computer& from) {
+  if (url == api_balancer::url && from.system->active(api_balancer::unit))
+    for (const auto& server : balanced_servers(*from.files))
+      if (auto* found = api_server("https://" + server, from)) return found;
   if (!url.ends_with(":6443") || !from.is_up()) return nullptr;
   const auto* wanted = addressed(url, from);
   for (auto* each : control_planes)

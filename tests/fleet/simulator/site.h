@@ -46,6 +46,7 @@ struct Site {
   std::map<std::string, Datastore> datastores;
   std::deque<StoredState> saved;  ///< what each database file stands for
   std::vector<ScriptedProgram> scripted;
+  Json new_proxies = Json::object();  ///< annotations for kube-proxy's pods from now on
 
   Words incidents;  ///< what must never happen
   Words programs;   ///< "MACHINE: COMMAND LINE" of those that are not kcluster

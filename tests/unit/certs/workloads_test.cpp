@@ -69,3 +69,29 @@ TEST_CASE("no other pod is evicted until kube-proxy is back") {
                     Catch::Contains("kube-proxy has 0 of 1 pods ready"));
   CHECK(http->object(pods + "application"));
 }
+
+TEST_CASE("no other pod is evicted until the new kube-proxy has announced itself, or for a while") {
+  const auto http = std::make_shared<MemoryHttp>();
+  const std::string pods = "/api/v1/namespaces/kube-system/pods/";
+  http->put(pods + "application", stale_daemon_pod("application"));
+  http->put(pods + "kube-proxy", Json::parse(R"({
+    "metadata": {"name": "kube-proxy", "namespace": "kube-system", "labels": {"k8s-app": "kube-proxy"}},
+    "spec": {"nodeName": "w1"},
+    "status": {"startTime": "2025-06-01T00:00:10Z", "conditions": [{"type": "Ready", "status": "True"}]}})"));
+  http->put("/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy", Json::parse(R"({
+    "metadata": {"namespace": "kube-system"}, "spec": {"selector": {"matchLabels": {"k8s-app": "kube-proxy"}}}})"));
+  const auto [node, time, waits] = GENERATE(
+      table<std::string, std::string, bool>({{"w1", "2025-06-01T00:00:10.500000Z", false},
+                                             {"w1", "2025-05-01T00:00:00.000000Z", true},
+                                             {"w2", "2025-06-01T00:00:12.000000Z", true}}));
+  http->put("/api/v1/namespaces/default/events/start", {{"reason", "Starting"},
+                                                        {"reportingComponent", "kube-proxy"},
+                                                        {"involvedObject", {{"name", node}}},
+                                                        {"eventTime", time}});
+  Client api(http);
+  const MemoryClock clock;
+  const auto start = clock.now();
+  restart_stale_pods("2025-06-01T00:00:00Z", Seconds(30), api, clock);
+  CHECK((clock.now() - start > Seconds(60)) == waits);
+  CHECK_FALSE(http->object(pods + "application"));
+}

@@ -208,7 +208,7 @@ TEST_CASE("a namespace that is being deleted or a server error is waited for, po
   }
 }
 
-TEST_CASE("a drain for maintenance waits for the controller manager, but not for ever") {
+TEST_CASE("a drain for maintenance evicts nothing until the controller manager works") {
   const std::string lease =
       "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
   DrainCluster c;
@@ -239,14 +239,12 @@ TEST_CASE("a drain for maintenance waits for the controller manager, but not for
   }
 
   ReplicaGuard guard;
-  std::string warnings;
-  const Tell tell = [&](const Event& event) {
-    if (event.kind == Event::Kind::warning) warnings += event.text;
-  };
-  drain_for_maintenance(c.plan, c.api, c.clock, tell, guard);
-  CHECK(warnings.empty() == expected.empty());
-  CHECK_THAT(warnings, Catch::Contains(expected));
-  CHECK_FALSE(c.there("web-1"));
+  const auto drain_it = [&] { drain_for_maintenance(c.plan, c.api, c.clock, {}, guard); };
+  if (expected.empty())
+    CHECK_NOTHROW(drain_it());
+  else
+    CHECK_THROWS_WITH(drain_it(), Catch::Contains(expected));
+  CHECK(c.there("web-1") != expected.empty());
 }
 
 }  // namespace kcluster

@@ -1,0 +1,115 @@
+#include <algorithm>
+
+#include "base/json_in.h"
+#include "host/memory_stream.h"
+#include "machines/executor/action_run.h"
+#include "phases/certs/handover.h"
+#include "phases/certs/plan/fleet.h"
+
+namespace kcluster {
+namespace {
+
+Secret handover_from(Remote& leader, bool for_control_plane) {
+  return Secret(
+      leader.read(kHandoverFolder / (for_control_plane ? "control-plane.json" : "worker.json")));
+}
+
+/// The file waits in a directory that ends with the connection.
+void follow_with_keys(const Secret& keys, const RotationChoices& choices, ActionRun& run) {
+  const auto path = run.remote().spool() / "handover.json";
+  run.remote().upload(MemoryBytes(keys.reveal()), path);
+  run.step(node_command::follow_rotation(choices, path));
+}
+
+Json rotation_now(ActionRun& run) {
+  return value_in(run.members.control_plane().query(node_command::rotation_status()), "/rotation");
+}
+
+NotYet still_pending(const std::string& stage, ActionRun& run) {
+  const auto rotation = rotation_now(run);
+  return unless(
+      string_in(rotation, "/stage") != stage ||
+          std::ranges::count(list_in(rotation, "/pending"), Json(run.action.machine)) == 0,
+      "the cluster still waits for it to apply stage " + stage);
+}
+
+/// On a single node, one step may begin and end a rotation; then only the keys show it.
+Json state_of_rotation(ActionRun& run) {
+  Json state{{"rotation", rotation_now(run)}};
+  const Path directory = run.file.config.cluster.certificates_dir;
+  for (const auto* name : {"ca.crt", "etcd/ca.crt", "front-proxy-ca.crt", "sa.pub"})
+    state[name] = run.remote().read(directory / name);
+  return state;
+}
+
+}  // namespace
+
+NotYet RenewCertificates::missing(ActionRun& run) const {
+  const auto dates = run.remote().query(node_command::certificate_dates());
+  for (const auto& renewed : list_in(run.output, "/certificates"))
+    for (const auto& now : list_in(dates, "/certificates"))
+      if (string_in(renewed, "/outcome") == "renewed" && renewed.at("name") == now.at("name") &&
+          string_in(now, "/expirationDate") < string_in(renewed, "/until"))
+        return "the certificate " + string_in(now, "/name") + " still expires on " +
+               string_in(now, "/expirationDate");
+  return unless(run.output.is_object(), "it has printed no result");
+}
+
+void RecoverWorker::run(ActionRun& run) const {
+  run.step(
+      node_command::recover_worker(run.file, run.machine().spec, run.members.invitation(false)));
+}
+
+NotYet RecoverWorker::missing(ActionRun& run) const {
+  const auto status = run.remote().query(node_command::status());
+  for (const auto& each : list_in(status, "/certificates"))
+    if (const auto file = string_in(each, "/file");
+        value_in(each, "/secondsLeft") < 0 && !file.ends_with("/kubelet.crt") &&
+        file.find("kubelet-server") ==
+            std::string::npos)  // it serves with those, and needs neither
+      return file + " is still expired";
+  return unless(run.remote().api()->get("/api/v1/nodes/" + run.action.machine).ok(),
+                "the API server does not accept its kubelet's credentials");
+}
+
+void LeadRotation::run(ActionRun& run) const {
+  run.before = state_of_rotation(run);
+  RunsCommand::run(run);
+}
+
+NotYet LeadRotation::missing(ActionRun& run) const {
+  return unless(state_of_rotation(run) != run.before, "the rotation has not moved on");
+}
+
+NotYet FollowRotation::missing(ActionRun& run) const { return still_pending(stage, run); }
+
+void CreateNewCas::run(ActionRun& run) const {
+  run.remote().begin_step("replace the CAs", command);
+}
+
+/// If the step has ended already, the next action reports how.
+NotYet CreateNewCas::missing(ActionRun& run) const {
+  auto& leader = run.remote();
+  if (leader.has(kPendingHandover)) *keys = handover_from(leader, true);
+  return unless(keys->has_value() || !leader.is_step_running(), "it has not made the new keys");
+}
+
+void ReplaceCas::run(ActionRun& run) const {
+  if (run.action.machine == run.survey.leader) return run.remote().end_step();
+  if (const auto& pending = *keys) follow_with_keys(*pending, choices, run);
+}
+
+/// Without the keys, a follower gets its turn in the next plan.
+NotYet ReplaceCas::missing(ActionRun& run) const {
+  if (run.action.machine != run.survey.leader && !keys->has_value()) return std::nullopt;
+  return unless(run.remote().api()->get("/readyz").ok(), "its API server is not ready");
+}
+
+void TakeOverKeys::run(ActionRun& run) const {
+  follow_with_keys(handover_from(run.members.control_plane(), run.machine().spec.control_plane),
+                   choices, run);
+}
+
+NotYet TakeOverKeys::missing(ActionRun& run) const { return still_pending(stage, run); }
+
+}  // namespace kcluster
