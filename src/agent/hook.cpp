@@ -2,6 +2,7 @@
 
 #include "base/error.h"
 #include "machines/transport/protocol.h"
+#include "node/user_phases/named_programs.h"
 
 namespace kcluster {
 
@@ -15,9 +16,12 @@ void run_requested_hook(const Json& request, Runner& runner) {
                          request.at("retry")};
   require_trusted_program(hook.run, ports.files);
   require_trusted_program(hook.undo, ports.files);
-  if (const auto program = program_path(hook.run); !program.empty() && !ports.files.look(program))
-    throw Error("the hook " + hook.name + " runs " + program + ", which this machine does not have",
-                "put it there with `files`, or add `local: true` to run it on your computer");
+  // A bare name is not looked up: an earlier step of the run may install its package.
+  for (const auto& program : first_programs(hook.run))
+    if (program.name.starts_with('/') && !ports.files.look(program.name))
+      throw Error(
+          "the hook " + hook.name + " runs " + program.name + ", which this machine does not have",
+          "put it there with `files`, or add `local: true` to run it on your computer");
   if (request.at("action") == "check") return;
   runner.record_phase("hook/" + hook.name);
   run_user_program(hook, request.at("action") == "undo" ? ProgramAction::undo : ProgramAction::run,

@@ -60,6 +60,8 @@ class Run {
   Outcome finish() {
     empty(child_.out(), outcome_.out);
     empty(child_.err(), outcome_.err);
+    keep_end(outcome_.out);
+    keep_end(outcome_.err);
     outcome_.exit = child_.wait();
     return std::move(outcome_);
   }
@@ -76,9 +78,14 @@ class Run {
     std::array<char, kBlock> block;
     const auto count = ::read(fd, block.data(), block.size());
     if (count <= 0) return count < 0 && (errno == EAGAIN || errno == EINTR);
-    const auto room = bounds_.output - std::min(bounds_.output, kept.size());
-    kept.append(block.data(), std::min(room, static_cast<std::size_t>(count)));
+    kept.append(block.data(), static_cast<std::size_t>(count));
+    if (kept.size() / 2 > bounds_.output) keep_end(kept);  // not for each block: it moves them all
     return true;
+  }
+
+  // a program says last why it fails
+  void keep_end(std::string& kept) const {
+    kept.erase(0, kept.size() - std::min(bounds_.output, kept.size()));
   }
 
   // what the pipe holds now and no more: a daemon left behind may write for ever

@@ -12,7 +12,7 @@ namespace kcluster {
 /// What a program may cost before it is ended.
 struct Bounds {
   std::chrono::milliseconds time{0};  ///< 0: as long as it wants
-  std::size_t output = 4 << 20;       ///< bytes kept of each stream; the rest is read and dropped
+  std::size_t output = 4 << 20;       ///< bytes kept from the end of each stream
 };
 
 /// Runs argv (argv[0] found in PATH) without a shell: stdin empty, LC_ALL=C, signals at their

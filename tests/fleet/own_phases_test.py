@@ -120,6 +120,7 @@ class Hooks(FleetTest):
     def setUp(self):
         super().setUp()
         self.fleet.file |= yaml.safe_load(HOOKS)
+        self.fleet.write("laptop", "/root/balancer", "", 0o755)
 
     def rounds(self, *workers):
         return [line.format(name) for name in workers for line in self.ROUND]

@@ -1,15 +1,19 @@
 #include "machines/executor/hooks.h"
 
 #include <algorithm>
+#include <set>
 
 #include "base/attempt.h"
 #include "machines/executor/action_run.h"
 #include "machines/plan/maintenance.h"
 #include "node/reach.h"
 #include "node/user_phases/program.h"
+#include "node/user_phases/unusable_program.h"
 
 namespace kcluster {
 namespace {
+
+Path local_directory(const MachinesFile& file) { return Path(absolute(file.source)).parent_path(); }
 
 void run_hook(const Hook& hook, const MachineAction& action, ProgramAction which,
               Members& members) {
@@ -22,9 +26,7 @@ void run_hook(const Hook& hook, const MachineAction& action, ProgramAction which
                          .address = spec.address,
                          .version = action.version.empty() ? file.version() : action.version,
                          .moment = std::string(moment_name(hook.moment))};
-  if (hook.local)
-    return run_user_program(hook, which, facts, members.here,
-                            Path(absolute(file.source)).parent_path());
+  if (hook.local) return run_user_program(hook, which, facts, members.here, local_directory(file));
   members.fleet.at(spec).step(
       action.summary,
       node_command::hook(hook, which == ProgramAction::run ? "run" : "undo", facts));
@@ -57,6 +59,20 @@ void RunHook::run(ActionRun& run) const {
   run_hook(hook, run.action, ProgramAction::run, run.members);
   if (is_after_ready(run.action) && !run.hooks_follow)
     run.maintenance.note_hooks_due(run.action.machine, false);
+}
+
+void refuse_missing_local_programs(const FleetPlan& plan, Members& members) {
+  std::set<std::string> checked;
+  std::vector<Finding> faults;
+  for (const auto& action : plan.actions()) {
+    const auto* hook = hook_of(action);
+    if (hook == nullptr || !hook->local || !checked.insert(hook->name).second) continue;
+    if (auto fault = unusable_program(*hook, local_directory(members.file), members.here)) {
+      fault->remedy += "; " + action.failure_hint;
+      faults.push_back(*fault);
+    }
+  }
+  if (!faults.empty()) members.fleet.refuse_if_unfit(faults);
 }
 
 bool undo_hook(const MachineAction& action, Members& members) {

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text.h"
+
 namespace kcluster {
 namespace {
 
@@ -57,6 +59,11 @@ bool precedes_program(const std::string& word) {
          (!word.starts_with('/') && word.find('=') != std::string::npos);
 }
 
+bool is_interpreter(const std::string& name) {
+  return std::ranges::count(kShells, name) > 0 || std::ranges::count(kInterpreters, name) > 0 ||
+         name.starts_with("python");
+}
+
 void add_programs(std::span<const std::string> words, int depth, Words& found) {
   bool is_shell = false, is_script = false;
   for (std::size_t i = 0; i < words.size(); ++i) {
@@ -72,13 +79,50 @@ void add_programs(std::span<const std::string> words, int depth, Words& found) {
     if (is_script) return;
     const auto name = word.substr(word.rfind('/') + 1);
     is_shell = std::ranges::count(kShells, name) > 0;
-    is_script =
-        is_shell || std::ranges::count(kInterpreters, name) > 0 || name.starts_with("python");
+    is_script = is_interpreter(name);
     if (!is_script && std::ranges::count(kWrappers, name) == 0) return;
   }
 }
 
+/// The first command after a script's comments and `set` lines, without its assignments.
+Words first_command(std::string_view line) {
+  for (line = trim(line); line.starts_with('#');)
+    line = trim(line.substr(std::min(line.find('\n'), line.size())));
+  if (line.find("()") != std::string_view::npos) return {};  // it defines a function
+  for (auto words : commands_in(line)) {
+    if (words.empty() || words.front() == "set") continue;
+    while (!words.empty() && words.front().find('=') != std::string::npos &&
+           !words.front().starts_with("PATH="))
+      words.erase(words.begin());
+    return words;
+  }
+  return {};
+}
+
+/// It is no option, and the shell takes it as it stands.
+bool is_literal(const std::string& word) {
+  return !word.starts_with('-') && word.find_first_of("$`~*?[{<>=#") == std::string::npos;
+}
+
 }  // namespace
+
+std::vector<FirstProgram> first_programs(const std::vector<std::string>& command) {
+  const bool is_line = command.size() == 3 && command[0] == "sh" && command[1] == "-c";
+  std::vector<FirstProgram> found;
+  bool is_script = false;
+  for (const auto& word : is_line ? first_command(command[2]) : command) {
+    if (!is_literal(word)) break;
+    if (!found.empty() && !is_script && precedes_program(word)) continue;  // as in `timeout 5`
+    // A wrapper may have a PATH of its own, and so has `.` for its script.
+    const bool is_path = word.find('/') != std::string::npos;
+    if (!is_path && !found.empty() && (!is_script || found.back().name == ".")) break;
+    found.push_back({word, is_script});
+    const auto name = word.substr(word.rfind('/') + 1);
+    if (is_script || (!is_interpreter(name) && std::ranges::count(kWrappers, name) == 0)) break;
+    is_script = is_interpreter(name);
+  }
+  return found;
+}
 
 std::vector<std::string> named_programs(const std::vector<std::string>& command) {
   Words found;

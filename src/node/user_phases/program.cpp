@@ -14,8 +14,17 @@
 namespace kcluster {
 namespace {
 
-constexpr int kTimedOut = 124, kNotExecutable = 126, kNotFound = 127;
+constexpr int kEndedByTimeout = 124, kNotExecutable = 126, kNotFound = 127, kKilled = 137;
 constexpr Seconds kBetweenAttempts{2};
+
+/// Gives the program its input. After a timeout or an interruption, what the program has started
+/// gets three seconds to end, and is then killed. KCLUSTER_RUN also marks what has left the group.
+constexpr const char* kSupervisor =
+    R"sh(input=$1; shift; run=$$-$(date +%s); )sh"
+    R"sh(pids_of_run() { grep -lszx KCLUSTER_RUN=$run /proc/[0-9]*/environ | cut -d/ -f3; }; )sh"
+    R"sh(trap 'for _ in 1 2 3; do [ -z "$(pids_of_run)" ] || sleep 1; done; )sh"
+    R"sh(kill -KILL $(pids_of_run) 0' TERM; )sh"
+    R"sh(exec 2>/dev/null; printf '%s\n' "$input" | KCLUSTER_RUN=$run "$@" 2>&1)sh";
 
 std::string program_input(const UserProgram& program, ProgramAction action,
                           const PhaseFacts& facts) {
@@ -39,26 +48,39 @@ std::vector<std::string> bounded_command(const std::vector<std::string>& command
                                          Seconds limit, const Path& directory) {
   std::vector<std::string> argv{"timeout", "--kill-after=5", std::to_string(limit.count())};
   argv.insert(argv.end(), {"env", "--chdir=" + directory.string(), "KCLUSTER_NODE=" + node});
-  argv.insert(argv.end(), {"sh", "-c", R"(input=$1; shift; printf '%s\n' "$input" | "$@" 2>&1)"});
-  argv.insert(argv.end(), {"sh", input});
+  argv.insert(argv.end(), {"sh", "-c", kSupervisor, "sh", input});
   argv.insert(argv.end(), command.begin(), command.end());
   return argv;
 }
 
+/// A progress bar is one long line, and the error stands at its end.
+std::string shortened(const std::string& line) {
+  constexpr std::size_t kEachEnd = 150;
+  if (line.size() <= 2 * kEachEnd) return line;
+  return line.substr(0, kEachEnd) + " ... " + line.substr(line.size() - kEachEnd);
+}
+
 std::string last_lines_of(const Outcome& outcome) {
-  constexpr std::size_t kLines = 10, kWidth = 300;
+  constexpr std::size_t kLines = 10;
   auto lines = split(trim(mask_text(outcome.out + outcome.err)), '\n');
   std::erase(lines, "");
   std::string text;
   for (auto i = lines.size() - std::min(lines.size(), kLines); i < lines.size(); ++i)
-    text += "\n    " + lines[i].substr(0, kWidth);
+    text += "\n    " + shortened(lines[i]);
   return text.empty() ? "" : ":" + text;
 }
 
-std::string how_it_failed(const Outcome& outcome, Seconds timeout) {
-  return (outcome.exit == kTimedOut ? "timed out after " + in_words(timeout)
-                                    : fmt::format("failed with exit code {}", outcome.exit)) +
-         last_lines_of(outcome);
+/// The program itself may exit with the codes of `timeout`, so the clock has to agree.
+bool has_timed_out(const Outcome& outcome, Time deadline, const Clock& clock) {
+  return (outcome.exit == kEndedByTimeout || outcome.exit == kKilled) && clock.now() >= deadline;
+}
+
+std::string timeout_text(const Outcome& outcome, Seconds timeout) {
+  return "timed out after " + in_words(timeout) + last_lines_of(outcome);
+}
+
+std::string failure_text(const Outcome& outcome) {
+  return fmt::format("failed with exit code {}{}", outcome.exit, last_lines_of(outcome));
 }
 
 void require_only_root_writes(const Path& place, const Path& path, const Files& files) {
@@ -87,14 +109,6 @@ void require_only_root_changes(const Path& path, const Files& files) {
   }
 }
 
-std::string program_path(const std::vector<std::string>& command) {
-  if (command.empty()) return {};
-  const bool by_shell = command.size() == 3 && command[0] == "sh" && command[1] == "-c";
-  const auto program =
-      by_shell ? command[2].substr(0, command[2].find_first_of(" \t\n;|&")) : command[0];
-  return program.starts_with('/') ? program : "";
-}
-
 void require_trusted_program(const std::vector<std::string>& command, const Files& files) {
   for (const auto& path : named_programs(command)) require_only_root_changes(path, files);
 }
@@ -111,25 +125,29 @@ void run_user_program(const UserProgram& program, ProgramAction action, const Ph
                                             facts.node, std::max(left(), Seconds(1)), directory));
   };
   auto outcome = once();
-  while (program.retry && outcome.exit != 0 && outcome.exit != kNotExecutable &&
-         outcome.exit != kNotFound && outcome.exit != kTimedOut) {
+  bool timed_out = has_timed_out(outcome, deadline, ports.clock);
+  while (program.retry && !timed_out && outcome.exit != 0 && outcome.exit != kNotExecutable &&
+         outcome.exit != kNotFound) {
     tell(ports.tell, {Event::Kind::waiting, title, fmt::format("exit code {}", outcome.exit)});
     pause(ports.clock, kBetweenAttempts);
-    const auto next = left() > Seconds(0) ? once() : Outcome{kTimedOut};
-    // An attempt that was cut short says less than the one before.
-    outcome = next.exit == kTimedOut ? Outcome{kTimedOut, outcome.out, outcome.err} : next;
+    auto next = left() > Seconds(0) ? once() : Outcome{kEndedByTimeout};
+    timed_out = has_timed_out(next, deadline, ports.clock);
+    if (!timed_out) outcome = std::move(next);  // an attempt that was cut short says less
   }
   if (outcome.exit != 0)
-    throw Error(title + " " + how_it_failed(outcome, timeout),
+    throw Error(title + " " + (timed_out ? timeout_text(outcome, timeout) : failure_text(outcome)),
                 "fix that, and run the same command again");
 }
 
-std::string run_user_check(const UserProgram& check, const PhaseFacts& facts,
-                           const System& system) {
+std::string run_user_check(const UserProgram& check, const PhaseFacts& facts, const System& system,
+                           const Clock& clock) {
   const auto timeout = std::chrono::ceil<Seconds>(check.timeout);
+  const auto deadline = clock.now() + timeout;
   const auto outcome = system.ask(bounded_command(
       check.run, program_input(check, ProgramAction::run, facts), facts.node, timeout, "/"));
-  return outcome.exit == 0 ? "" : how_it_failed(outcome, timeout);
+  if (outcome.exit == 0) return {};
+  return has_timed_out(outcome, deadline, clock) ? timeout_text(outcome, timeout)
+                                                 : failure_text(outcome);
 }
 
 }  // namespace kcluster

@@ -20,8 +20,6 @@ enum class ProgramAction { run, undo };
 /// Throws Error (exit usage) if anybody but root could change the file, or put another in its
 /// place.
 void require_only_root_changes(const Path& path, const Files& files);
-/// The program of that command, if it is named by its absolute path; else "".
-std::string program_path(const std::vector<std::string>& command);
 /// require_only_root_changes() for each of its named_programs().
 void require_trusted_program(const std::vector<std::string>& command, const Files& files);
 
@@ -31,6 +29,7 @@ void run_user_program(const UserProgram& program, ProgramAction action, const Ph
                       Ports& ports, const Path& directory = "/");
 
 /// Runs a check, also in a dry run. Returns why it has failed; "": it has passed.
-std::string run_user_check(const UserProgram& check, const PhaseFacts& facts, const System& system);
+std::string run_user_check(const UserProgram& check, const PhaseFacts& facts, const System& system,
+                           const Clock& clock);
 
 }  // namespace kcluster

@@ -158,7 +158,8 @@ std::vector<Checked> run_user_checks(PhaseFacts facts, const ReadPorts& look) {
   for (const auto& check : *declared) {
     if (check.place != UserPhase::Place::preflight) continue;
     auto& checked = all.emplace_back(Checked{check.name, check.summary, {}});
-    if (const auto why = run_user_check(check, with_own_node(facts, look.files), look.system);
+    if (const auto why =
+            run_user_check(check, with_own_node(facts, look.files), look.system, look.clock);
         !why.empty())
       checked.findings.push_back({Finding::Weight::error, check.name, "", "it " + why,
                                   "fix that; the check is declared in " + check.source});

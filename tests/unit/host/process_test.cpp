@@ -57,6 +57,14 @@ TEST_CASE("much output is read to its end and kept up to the bound") {
   CHECK(sh("head -c 300000 /dev/zero").out.size() == 300000);
 }
 
+TEST_CASE("of too much output the end is kept, where a program says why it fails") {
+  Bounds bounds;
+  bounds.output = 1000;
+  const auto outcome = sh("seq 200000; echo no disk; seq 300 >&2; echo no route >&2", bounds);
+  CHECK(outcome.out.ends_with("199999\n200000\nno disk\n"));
+  CHECK(outcome.err.ends_with("300\nno route\n"));
+}
+
 TEST_CASE("a program that takes too long is ended, with all it started") {
   CHECK_THROWS_WITH(sh("sleep infinity & sleep infinity", within(100)),
                     Catch::Contains("within 100ms"));
