@@ -93,7 +93,9 @@ void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, R
   }
   kubelet_is_replaced(seen, plan);  // one that is too new is refused before anything is done
   Client observed(runner.observed().http(drain_access(plan, ports.files)));
-  if (!plan.is_drained) check_drain_impact(plan.drain, {plan.drain.node}, observed, ports.tell);
+  if (!plan.is_drained)
+    check_drain_impact(plan.drain, {.node = plan.drain.node, .limit_flag = "--drain-timeout"},
+                       observed, ports.tell);
   run(upgrade_drain_table());
   if (upgrade.due) upgrade.run();
   plan.installed = kubelet_version(ports.system).value_or("");

@@ -12,12 +12,14 @@
 #include "base/text.h"
 #include "base/warnings.h"
 #include "host/await.h"
+#include "host/rfc3339.h"
 #include "kube/eviction.h"
 #include "kube/refusal.h"
 #include "kube/settled.h"
 #include "kubernetes/maintenance.h"
 #include "kubernetes/readiness.h"
 #include "workloads/endpoints.h"
+#include "workloads/jobs.h"
 #include "workloads/redundancy.h"
 #include "workloads/survey.h"
 
@@ -53,6 +55,22 @@ bool sees_all_pods(const Client& api) {
   return api.look("/api/v1/pods?limit=1") != Presence::forbidden;
 }
 
+/// For a pod that is terminating. Its deletionTimestamp is the end of its grace period.
+std::string remedy_for_slow_pod(const Json& pod, Time now) {
+  const auto kubectl = "kubectl -n " + string_in(pod, "/metadata/namespace");
+  const auto name = string_in(pod, "/metadata/name");
+  const auto end = parse_time(string_in(pod, "/metadata/deletionTimestamp")).value_or(now);
+  if (end <= now)
+    return fmt::format(
+        "its grace period is over; check what holds it, such as a finalizer or a volume: `{} "
+        "describe pod {}`",
+        kubectl, name);
+  return fmt::format(
+      "its grace period lasts until {}; wait for it with `{} wait --for=delete pod/{} "
+      "--timeout={}m`, then run the same command again",
+      rfc3339(end), kubectl, name, std::chrono::ceil<std::chrono::minutes>(end - now).count() + 1);
+}
+
 /// The evictions of one drain: who was asked when, and what stands against it.
 class Evictions {
  public:
@@ -77,8 +95,27 @@ class Evictions {
                        kept.empty() ? title(pods.front()) : join(kept, "; "));
   }
 
-  bool keeps_last_replica(const std::vector<Json>& pods) {
-    return std::ranges::any_of(pods, [&](const Json& pod) { return tried_for(pod).is_last_replica; });
+  /// The plan has refused such Jobs, but one may have begun, or lost a pod, since then.
+  void spare_failing_jobs(const std::vector<Json>& pods) {
+    for (const auto& entry : interrupted_jobs(pods, api_))
+      if (const auto failure = failure_by_eviction(entry.second))
+        for (const auto& pod : entry.second.pods) spared_[uid_of(pod)] = *failure;
+  }
+
+  /// For a drain that times out with these pods left, after go_on().
+  std::string remedy(const std::vector<Json>& pods) {
+    if (std::ranges::any_of(pods, [&](const Json& pod) { return tried_for(pod).is_last_replica; }))
+      return kWithoutWaiting;
+    for (const auto& pod : pods) {
+      const auto& tried = tried_for(pod);
+      if (const auto job = spared_.find(uid_of(pod)); job != spared_.end() && !tried.why.empty())
+        return job->second.remedy + ", then run the same command again; --force evicts it anyway";
+      if (tried.refusal) return tried.refusal->remedy;
+      if (!tried.why.empty())
+        return "fix what holds it, and run the same command again; to list the budgets: `kubectl "
+               "-n " + string_in(pod, "/metadata/namespace") + " get pdb`";
+    }
+    return remedy_for_slow_pod(pods.front(), clock_.now());
   }
 
  private:
@@ -98,6 +135,8 @@ class Evictions {
       tried = {};
       return {};
     }
+    if (const auto job = spared_.find(uid_of(pod)); job != spared_.end())
+      return tried.why = "it is not evicted, because " + job->second.name + " would fail for good";
     if (tried.at != Time{} && clock_.now() < tried.at + kBetweenTries) return tried.why;
     try {
       const auto refused =
@@ -115,6 +154,7 @@ class Evictions {
   const Tell& tell_;
   ReplicaGuard* guard_;
   std::map<std::string, Tried> tried_;
+  std::map<std::string, Finding> spared_;  ///< by the pod's UID: how its Job would fail
   std::size_t total_ = 0, left_ = 0;
 };
 
@@ -176,10 +216,11 @@ std::vector<Finding> take_refusals(std::vector<Finding>& findings, bool force) {
   return refusals;
 }
 
-void check_drain_impact(const DrainPlan& plan, const PlannedDrain& planned, Client& api,
+void check_drain_impact(const DrainPlan& plan, PlannedDrain planned, Client& api,
                         const Tell& sink) {
   if (due_pods(plan.node, api).empty() || !sees_all_pods(api)) return;
   refuse_unmanaged(plan, api);
+  planned.limit = std::chrono::ceil<Seconds>(plan.limit);
   auto findings = attempt([&] { return survey_impact({planned}, api); });
   if (!findings)
     return tell(sink, {Event::Kind::warning, plan.node,
@@ -197,24 +238,25 @@ void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& s
   cordon(plan.node, api);
   // The replacement of a pod that tolerates the cordon, such as Calico's operator, may come back.
   std::set<std::string> at_cordon;
-  for (const auto& pod : due_pods(plan.node, api)) at_cordon.insert(uid_of(pod));
+  const auto due = due_pods(plan.node, api);
+  for (const auto& pod : due) at_cordon.insert(uid_of(pod));
   const auto remaining = [&] {
     auto pods = due_pods(plan.node, api);
     std::erase_if(pods, [&](const Json& pod) { return !at_cordon.contains(uid_of(pod)); });
     return pods;
   };
   Evictions evictions(api, clock, sink, guard);
+  if (!plan.is_forced()) evictions.spare_failing_jobs(due);
   const auto missing = [&]() -> std::optional<std::string> {
     const auto pods = remaining();
-    auto left = evictions.go_on(pods);
+    const auto left = evictions.go_on(pods);
     if (!left) return std::nullopt;
     if (silent(plan.node, api)) {
       tell(sink, {Event::Kind::warning, plan.node,
                   "the node is not responding: its pods are deleted without being stopped"});
       return std::nullopt;
     }
-    if (evictions.keeps_last_replica(pods)) throw Silence(*left, kWithoutWaiting);
-    return left;
+    throw Silence(*left, evictions.remedy(pods));
   };
   clock.await("node " + plan.node + " to be drained",
               std::chrono::duration_cast<Millis>(plan.limit), missing);

@@ -20,7 +20,7 @@ void refuse_unmanaged(const DrainPlan& plan, const Client& api);
 
 /// Warns of the workloads that will notice the drain, and throws Error (exit preflight) if it
 /// cannot succeed and is not forced. It changes nothing, and says nothing with a kubelet's rights.
-void check_drain_impact(const DrainPlan& plan, const PlannedDrain& planned, Client& api,
+void check_drain_impact(const DrainPlan& plan, PlannedDrain planned, Client& api,
                         const Tell& tell);
 /// The errors among the findings, with the way around them. With `force` they become warnings.
 std::vector<Finding> take_refusals(std::vector<Finding>& findings, bool force);
@@ -30,6 +30,7 @@ std::vector<Finding> take_refusals(std::vector<Finding>& findings, bool force);
 /// gone, or, with a warning, once the cluster counts the node as silent. Throws Error before
 /// anything is evicted when a pod without a controller would be lost, and at the limit with the
 /// pods that are left and the budgets that keep them. Pods with emptyDir volumes are named first.
+/// Unless it is forced, it waits for a pod whose eviction would make its Job fail.
 /// With a guard, a workload's last ready replica stays until another one is ready.
 void drain(const DrainPlan& plan, Client& api, const Clock& clock, const Tell& tell,
            ReplicaGuard* guard = nullptr);

@@ -6,6 +6,7 @@
 
 #include "base/json_in.h"
 #include "base/text.h"
+#include "host/await.h"
 
 namespace kcluster {
 namespace {
@@ -55,6 +56,8 @@ class Forecast {
   }
 
   void add(const PlannedDrain& drain) {
+    add_jobs(drain);
+    add_slow_pods(drain);
     if (evicted_[drain.node].empty()) return;
     const auto stranded = rescheduling_.stranded(drain.node, drain.beside);
     for (const auto* pod : evicted_[drain.node]) add_pod(*pod, drain, stranded);
@@ -83,6 +86,33 @@ class Forecast {
     entry.second.insert(drain.node);
   }
 
+  void add_jobs(const PlannedDrain& drain) {
+    const auto is_there = [&](const Json& pod) {
+      return string_in(pod, "/spec/nodeName") == drain.node;
+    };
+    for (const auto& [id, job] : survey_.jobs) {
+      if (std::ranges::none_of(job.pods, is_there)) continue;
+      if (const auto failure = failure_by_eviction(job))
+        report(Weight::error, id.title(), drain, failure->what, failure->remedy);
+      else
+        report(Weight::warning, id.title(), drain, "its pod is stopped, and starts over");
+    }
+  }
+
+  /// Only a warning, since most pods need much less than their grace period. A plan prints no
+  /// remedies, so the text has it.
+  void add_slow_pods(const PlannedDrain& drain) {
+    const auto periods = survey_.grace_periods.find(drain.node);
+    if (periods == survey_.grace_periods.end()) return;
+    for (const auto& [id, grace] : periods->second)
+      if (grace > drain.limit)
+        report(Weight::warning, id.title(), drain,
+               fmt::format("its pod may take {} to stop, but the drain fails after {}; to wait "
+                           "for it, add {}={}m",
+                           in_words(grace), in_words(drain.limit), drain.limit_flag,
+                           std::chrono::ceil<std::chrono::minutes>(grace).count() + 1));
+  }
+
   void add_pod(const PodSummary& pod, const PlannedDrain& drain, const Stranded& stranded) {
     const auto warn = [&](const std::string& what) {
       report(Weight::warning, pod.workload.title(), drain, what);
@@ -90,7 +120,7 @@ class Forecast {
     if (pod.workload.kind == "Pod") return warn("it is deleted, and nothing recreates it");
     if (!pod.empty_dirs.empty())
       warn("it loses the data in its emptyDir volumes: " + join(pod.empty_dirs, ", "));
-    if (pod.workload.kind == "Job") return warn("its pod is stopped, and starts over");
+    if (pod.workload.kind == "Job") return;
     auto ready = by_workload_.at(pod.workload);
     std::erase_if(ready, [](const PodSummary* each) { return !each->ready; });
     const bool cordoned =

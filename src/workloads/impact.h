@@ -5,6 +5,7 @@
 
 #include "base/finding.h"
 #include "kube/client.h"
+#include "workloads/jobs.h"
 #include "workloads/placement.h"
 
 /// Who will notice a drain, and which drain cannot succeed.
@@ -15,6 +16,8 @@ struct PlannedDrain {
   std::set<std::string> beside = {};  ///< the nodes that are out of service at the same time
   bool permanent = false;             ///< the node is removed
   bool follows_hook = false;          ///< a user's program may make room first
+  Seconds limit = Seconds::max();     ///< for its pods to stop
+  std::string limit_flag = "--timeout";
 };
 
 /// An admission webhook that fails closed and is served by pods.
@@ -29,10 +32,14 @@ struct WorkloadSurvey {
   Placement placement;
   std::vector<Json> budgets = {};
   std::vector<ServedWebhook> webhooks = {};
+  std::map<WorkloadId, InterruptedJob> jobs = {};  ///< with their pods on all drained nodes
+  /// By drained node: the longest grace period of each workload's pods there, ready or not.
+  std::map<std::string, std::map<WorkloadId, Seconds>> grace_periods = {};
 };
 
-/// Pure. A warning is for a workload that will notice; an error is for a drain that cannot end, or
-/// after which the cluster cannot recover. A finding's name is the object, its place the nodes.
+/// Pure. A warning is for a workload that will notice; an error is for a drain that cannot end,
+/// that makes a Job fail, or after which the cluster cannot recover. A finding's name is the
+/// object, its place the nodes.
 std::vector<Finding> forecast_impact(const WorkloadSurvey& survey,
                                      const std::vector<PlannedDrain>& drains);
 

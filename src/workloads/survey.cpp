@@ -40,6 +40,16 @@ std::map<std::string, Json> volume_terms(const Client& api) {
   return terms;
 }
 
+/// A pod that is terminating has the period that its deletion gave it.
+Seconds grace_period(const Json& pod) {
+  constexpr Seconds kLongest = std::chrono::years(1);  // the API accepts any number
+  for (const auto* pointer :
+       {"/metadata/deletionGracePeriodSeconds", "/spec/terminationGracePeriodSeconds"})
+    if (const auto& seconds = value_in(pod, pointer); seconds.is_number_integer())
+      return std::min(Seconds(seconds.get<Seconds::rep>()), kLongest);
+  return {};
+}
+
 /// The pod as its controller would create it again.
 Json replacement_of(const Json& pod) {
   Json copy{{"apiVersion", "v1"}, {"kind", "Pod"}, {"spec", value_in(pod, "/spec")}};
@@ -77,14 +87,19 @@ std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Clie
   for (const auto& drain : drains) drained.insert(drain.node);
   WorkloadSurvey survey;
   std::map<WorkloadId, Json> examples;
+  std::vector<Json> pods_of_jobs;
   api.for_each("/api/v1/pods", [&](const Json& item) {
     PodSummary pod(item);
-    if (pod.finished || pod.terminating) return;
-    if (pod.ready && pod.is_evicted_by_drain() && drained.contains(pod.node))
-      examples.try_emplace(pod.workload, item);
-    survey.placement.pods.push_back(std::move(pod));
+    if (pod.is_evicted_by_drain() && drained.contains(pod.node)) {
+      auto& longest = survey.grace_periods[pod.node][pod.workload];
+      longest = std::max(longest, grace_period(item));
+      if (pod.workload.kind == "Job") pods_of_jobs.push_back(item);
+      if (pod.ready) examples.try_emplace(pod.workload, item);
+    }
+    if (!pod.finished && !pod.terminating) survey.placement.pods.push_back(std::move(pod));
   });
-  if (examples.empty()) return {};
+  if (survey.grace_periods.empty()) return {};  // no pod has to leave
+  survey.jobs = interrupted_jobs(pods_of_jobs, api);
   api.for_each("/api/v1/nodes", [&](Json node) {
     node["status"].erase("images");
     survey.placement.nodes[string_in(node, "/metadata/name")] = node;

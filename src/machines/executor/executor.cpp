@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "machines/executor/hooks.h"
 #include "machines/executor/queues.h"
 #include "machines/executor/user_kubeconfig.h"
 #include "machines/plan/maintenance.h"
@@ -113,7 +114,8 @@ void Executor::prepare(FleetPlan& plan, Members& members) {
   add_hooks(file_, members.survey, choices_.skip_hooks, plan);
   if (!members.survey.performed.empty() || (!runner_.dry_run() && plan.question.empty())) return;
   refuse_what_would_fail(plan, members);
-  const auto impact = attempt([&] { return impact_of(settled_stages(plan), members); });
+  const auto impact =
+      attempt([&] { return impact_of(settled_stages(plan), plan.timeout, members); });
   if (!impact)
     return fleet_.warn(members.survey.leader,
                        "cannot tell which workloads will notice the drains: " + impact.why);
@@ -122,6 +124,7 @@ void Executor::prepare(FleetPlan& plan, Members& members) {
 }
 
 void Executor::refuse_what_would_fail(const FleetPlan& plan, Members& members) {
+  refuse_missing_local_programs(plan, members);
   Maintenance maintenance(plan, members);
   const auto actions = FleetPlan{settled_stages(plan)}.actions();
   Queues queues;

@@ -315,8 +315,10 @@ bool evicts_pods(const MachineAction& action, const Survey& survey) {
   return action.drains || (action.removes_node && readiness(survey.nodes.at(action.machine)).ready);
 }
 
-std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Members& members) {
-  const auto drains = planned_drains(stages, members.survey);
+std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Duration timeout,
+                               Members& members) {
+  auto drains = planned_drains(stages, members.survey);
+  for (auto& drain : drains) drain.limit = std::chrono::ceil<Seconds>(timeout);
   const bool grows = members.survey.exists &&
                      std::ranges::any_of(FleetPlan{stages}.actions(), &MachineAction::adds_node);
   if (drains.empty() && !grows) return {};

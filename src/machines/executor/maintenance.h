@@ -83,7 +83,8 @@ bool evicts_pods(const MachineAction& action, const Survey& survey);
 
 /// Who will notice the drains of these stages, and which of them cannot succeed
 /// (workloads/impact.h). It changes nothing.
-std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Members& members);
+std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Duration timeout,
+                               Members& members);
 
 /// Frees the cluster lock if a run that was killed still has it. The machines must be locked.
 void release_abandoned_lock(Members& members);

@@ -75,6 +75,21 @@ struct DrainCluster {
   void put(const Json& made) { http->put(path(made["metadata"]["name"]), made); }
   bool there(const std::string& name) const { return http->object(path(name)).has_value(); }
   void drain() { kcluster::drain(plan, api, clock, {}); }
+  std::string remedy() {
+    try {
+      drain();
+    } catch (const Error& error) {
+      return error.remedy;
+    }
+    return "the drain has succeeded";
+  }
+  Json start_job_without_retries() {
+    http->put("/apis/batch/v1/namespaces/default/jobs/import", {{"spec", {{"backoffLimit", 0}}}});
+    auto made = pod("import-1", "Job");
+    made["metadata"]["ownerReferences"][0]["name"] = "import";
+    put(made);
+    return made;
+  }
 };
 
 }  // namespace
@@ -138,6 +153,47 @@ TEST_CASE("a pod that is on its way out is not evicted again, only waited for") 
   c.put(leaving);
   CHECK_THROWS_WITH(c.drain(), Catch::Contains("terminating: default/web-1"));
   CHECK(c.http->asked.empty());
+}
+
+TEST_CASE("a drain that times out says what to do about the pod that is left") {
+  DrainCluster c;
+  auto leaving = pod("web-1", "ReplicaSet");
+  SECTION("it is within its grace period") {
+    leaving["metadata"]["deletionTimestamp"] = "2025-01-01T01:00:00Z";
+    c.put(leaving);
+    CHECK_THAT(c.remedy(),
+               Catch::Contains("`kubectl -n default wait --for=delete pod/web-1 --timeout=61m`"));
+  }
+  SECTION("its grace period is over") {
+    leaving["metadata"]["deletionTimestamp"] = "2025-01-01T00:00:10Z";
+    c.put(leaving);
+    CHECK_THAT(c.remedy(), Catch::Contains("`kubectl -n default describe pod web-1`"));
+  }
+  SECTION("a budget holds it") {
+    c.http->guarded["web-1"] = 1000;
+    CHECK_THAT(c.remedy(), Catch::Contains("`kubectl -n default get pdb`"));
+  }
+}
+
+TEST_CASE("a Job that an eviction would fail is waited for, and evicted only by force") {
+  DrainCluster c;
+  auto running = c.start_job_without_retries();
+  SECTION("it finishes in time") {
+    const auto end = c.clock.now() + Seconds(10);
+    running["status"]["phase"] = "Succeeded";
+    c.http->on_read = [&] {
+      if (c.clock.now() >= end) c.put(running);
+    };
+    c.drain();
+    CHECK(c.http->asked == std::vector<std::string>{"web-1"});
+  }
+  SECTION("it does not") {
+    CHECK_THAT(c.remedy(), Catch::Contains("job/import") && Catch::Contains("--force"));
+    CHECK(c.there("import-1"));
+    c.plan.unmanaged = DrainPlan::Unmanaged::evicted;
+    c.drain();
+    CHECK_FALSE(c.there("import-1"));
+  }
 }
 
 TEST_CASE("a node that falls silent keeps nobody waiting for its pods") {
