@@ -34,8 +34,10 @@ void start_step(const Launch& step, Ports& ports) {
   std::string script = "exec <input >out 2>err; rm input\n";
   const auto folder = step_file().parent_path();
   for (const auto& word : launch_command(step, folder)) script += shell_quoted(word) + " ";
-  script += "\necho $? >exit\n";
   const auto unit = "kcluster-step-" + hex(random_bytes(4)) + ".service";
+  // A command that was killed or interrupted takes along all that it has started.
+  script += "\ncode=$?; echo $code >exit\n";
+  script += "[ $code -le 128 ] || systemctl stop --no-block " + unit + "\n";
   ports.files.remove_tree(folder);
   ports.files.make_dir(folder, 0700);
   for (const auto& [name, text] : {std::pair{"script", script},
@@ -43,10 +45,13 @@ void start_step(const Launch& step, Ports& ports) {
                                    {"unit", unit},
                                    {"input", step.input.reveal()}})
     ports.files.write(step_file(name), text, {0600, Secrecy::secret});
+  // A forking unit without a main process lasts until its last process has ended. So a daemon that
+  // a hook or a phase starts lives on, as it does when the command is typed.
   const auto started = ports.system.run(
       {"systemd-run", "--quiet", "--collect", "--unit=" + unit,
        "--description=A step of kcluster apply", "--working-directory=" + folder.string(),
-       "--property=EnvironmentFile=-/etc/environment", "sh", "script"});
+       "--property=EnvironmentFile=-/etc/environment", "--property=Type=forking",
+       "--property=GuessMainPID=no", "setsid", "--fork", "sh", "script"});
   if (started.exit == 0) return;
   ports.files.remove_tree(folder);
   throw Error("systemd-run failed: " + std::string(trim(started.err)),
