@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/text.h"
+#include "diagnosis/causes.h"
 #include "etcd/health.h"
 #include "node/etcd/members.h"
 #include "node/reach.h"
@@ -66,14 +68,29 @@ void leave(const LeaveEtcdPlan& plan, Etcd& etcd, const Clock& clock, const Tell
   warn(sink, "the other members still list it: " + removed.why);
 }
 
+/// After `node remove` etcd says so in its log, and exits.
+bool was_removed(const Cri& cri, const Files& files) {
+  const auto causes = known_causes();
+  const auto& marks = std::ranges::find(causes, "etcd-removed", &CauseRow::name)->marks;
+  for (const auto& container : cri.containers()) {
+    if (container.name != "etcd" || container.pod_namespace != "kube-system") continue;
+    const auto log = join(log_of(container, files), "\n");
+    if (std::ranges::any_of(marks, [&](auto mark) { return log.find(mark) != log.npos; }))
+      return true;
+  }
+  return false;
+}
+
 /// Leaves when etcd answers; one that does not may be a failed init's, or the others' to remove.
 void leave_if_asked(const LeaveEtcdPlan& plan, const Files& files, const OpenEtcd& open,
-                    const Clock& clock, const Tell& sink) {
+                    const std::function<std::shared_ptr<Cri>()>& cri, const Clock& clock,
+                    const Tell& sink) {
   const auto access = etcd_access_of(plan.client, files);
   if (!access) return;
   const auto etcd = open(*access);
   const auto answers = attempt([&] { return etcd->members(Etcd::Reading::serializable); });
   if (answers) return leave(plan, *etcd, clock, sink);
+  if (attempt([&] { return was_removed(*cri(), files); }).value == true) return;
   warn(sink, fmt::format("etcd does not respond ({}); if the cluster has other control planes, run "
                          "on one of them: kcluster node remove {}",
                          answers.why, plan.name));
@@ -118,7 +135,7 @@ void leave_etcd(const LeaveEtcdPlan& plan, Files& files, const System& system, c
                 const std::function<std::shared_ptr<Cri>()>& cri, const Clock& clock,
                 const Tell& sink) {
   if (!plan.local) return;
-  leave_if_asked(plan, files, open, clock, sink);
+  leave_if_asked(plan, files, open, cri, clock, sink);
   stop_pod(plan, files, cri, clock, sink);
   const Path data = files.resolved(plan.data_dir);
   Clearing clearing(system.mounts(), files);

@@ -79,7 +79,7 @@ class Removal(BadWorkerTest):
 
     def test_the_plan_names_the_etcd_member_that_goes_with_a_node(self):
         self.fleet.drop("c3")
-        self.assertIn("remove the node and its etcd member c3, reset", self.fleet.run(*PRUNE, "--dry-run").out)
+        self.assertIn("control plane and its etcd member c3, reset", self.fleet.run(*PRUNE, "--dry-run").out)
 
     def test_nothing_is_removed_if_the_plan_cannot_list_etcds_members(self):
         self.fleet.drop("c3")

@@ -1,32 +1,79 @@
 #include "phases/reset/plan/fleet.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
 
 #include "base/text.h"
+#include "kubernetes/nodes.h"
+#include "kubernetes/readiness.h"
 #include "phases/reset/plan/member_match.h"
 #include "plan/machines/differences.h"
 
 namespace kcluster {
 namespace {
 
-/// As `kcluster node remove` will find it.
-std::string with_etcd_member(const std::string& node, const Survey& survey) {
+std::string name_of(const ListedMember& member) {
+  return member.name.empty() ? member.peer_urls.front() : member.name;
+}
+
+/// The name of its etcd member, as `kcluster node remove` will find it; "": it has none.
+std::string member_of(const std::string& node, const Survey& survey) {
   std::vector<Json> nodes;
   for (const auto& each : survey.nodes) nodes.push_back(each.second);
   const auto* member = MemberMatch(node, nodes).find(survey.listed_members);
-  if (member == nullptr) return {};
-  return " and its etcd member " +
-         (member->name.empty() ? member->peer_urls.front() : member->name);
+  return member == nullptr ? "" : name_of(*member);
 }
 
-std::string removal_summary(const std::string& node, const MachinesFile& file,
-                            const Survey& survey) {
-  const auto summary = "drain, remove the node" + with_etcd_member(node, survey);
+std::string with_etcd_member(const std::string& node, const Survey& survey) {
+  const auto member = member_of(node, survey);
+  return member.empty() ? "" : " and its etcd member " + member;
+}
+
+/// etcd's members after the plan's steps so far, and whether each is expected to run.
+std::map<std::string, bool> members_after(const FleetPlan& plan, const Survey& survey) {
+  std::map<std::string, bool> members;
+  for (const auto& member : survey.listed_members)
+    members[name_of(member)] =
+        !survey.unresponsive_members.contains(member.name) &&
+        !(survey.nodes.contains(member.name) && readiness(survey.nodes.at(member.name)).unknown);
+  for (const auto& action : plan.actions()) {
+    if (action.removes_node) members.erase(member_of(action.machine, survey));
+    if (const auto* old = action.work.as<RemoveOldNode>())
+      members.erase(member_of(old->node, survey));
+    if (action.adds_node && survey.machine(action.machine).spec.control_plane)
+      members[action.machine] = true;
+  }
+  return members;
+}
+
+/// "; etcd then has 2 members and tolerates no failure", if the node has a member.
+std::string etcd_without(const std::string& node, const FleetPlan& plan, const Survey& survey) {
+  const auto own = member_of(node, survey);
+  if (own.empty()) return {};
+  auto members = members_after(plan, survey);
+  members.erase(own);
+  const auto all = std::ssize(members);
+  const auto running = std::ranges::count_if(members, [](const auto& each) { return each.second; });
+  const auto spare = running - (all / 2 + 1);
+  return fmt::format("; etcd then has {} member{}{} and tolerates {} failure{}", all,
+                     all == 1 ? "" : "s",
+                     running == all ? "" : fmt::format(" ({} down)", all - running),
+                     spare > 0 ? std::to_string(spare) : "no", spare > 1 ? "s" : "");
+}
+
+std::string removal_summary(const std::string& node, const MachinesFile& file, const Survey& survey,
+                            const FleetPlan& plan) {
   const auto heir =
       std::ranges::find(file.machines, last_known_address(survey, node), &MachineSpec::address);
-  return heir == file.machines.end()
-             ? summary + ", reset"
-             : summary + "; no reset, because " + heir->name + " has its address now";
+  return fmt::format("drain, remove the {}{}{}{}",
+                     is_control_plane_node(survey.nodes.at(node)) ? "control plane" : "node",
+                     with_etcd_member(node, survey),
+                     heir == file.machines.end()
+                         ? ", reset"
+                         : "; no reset, because " + heir->name + " has its address now",
+                     etcd_without(node, plan, survey));
 }
 
 }  // namespace
@@ -46,7 +93,7 @@ void add_removals(const std::vector<std::string>& nodes, const MachinesFile& fil
   for (const auto& name : nodes)
     if (may_remove(choices, name))
       plan.add({.lanes = {{{.machine = name,
-                            .summary = removal_summary(name, file, survey),
+                            .summary = removal_summary(name, file, survey, plan),
                             .work = RemoveNode(),
                             .restarts = "pods",
                             .removes_node = true}}},

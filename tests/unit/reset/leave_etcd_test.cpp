@@ -143,6 +143,26 @@ TEST_CASE("an etcd that does not answer is warned of, and its data go") {
   CHECK_THAT(n.warnings[0], Catch::Contains("kcluster node remove cka-control"));
 }
 
+TEST_CASE("an etcd that has exited because its member was removed is no cause for a warning") {
+  const auto [error, warnings] = GENERATE(Catch::Generators::table<std::string, std::size_t>(
+      {{"the member has been permanently removed from the cluster", 0}, {"disk failure", 1}}));
+  LeaveEtcdNode n;
+  n.etcd = std::make_shared<SilentEtcd>();
+  auto& container = n.cri->runtime.containers.emplace_back();
+  container.name = "etcd";
+  container.pod_namespace = "kube-system";
+  container.state = Container::State::exited;
+  container.log_path = "/log";
+  const std::string stamp = "2027-01-01T13:19:01.2Z stderr F ";
+  n.files.write("/log",
+                stamp + R"({"level":"warn","msg":"server error","error":")" + error + "\"}\n" +
+                    stamp + R"({"level":"info","msg":"stopped remote peer"})" + "\n",
+                {});
+  n.leave();
+  CHECK(n.left());
+  CHECK(n.warnings.size() == warnings);
+}
+
 TEST_CASE("without certificates etcd is not asked") {
   LeaveEtcdNode n;
   n.grow();
