@@ -53,14 +53,34 @@ std::optional<Finding> identity_fault(const SeenMachine& machine,
   return std::nullopt;
 }
 
+bool is_control_plane_host(const std::string& host, const Survey& survey) {
+  return std::ranges::any_of(survey.machines, [&](const SeenMachine& each) {
+    return each.spec.control_plane && (each.spec.address == host || each.spec.name == host);
+  });
+}
+
 /// Whether that worker says that its API server is the endpoint or one of the control planes.
 bool names_own_server(const SeenMachine& worker, const Survey& survey,
                       const std::string& endpoint) {
   const auto host = url_host(worker.facts->server);
-  const auto is_there = [&](const SeenMachine& each) {
-    return each.spec.control_plane && (each.spec.address == host || each.spec.name == host);
+  return host == endpoint_host(endpoint) || is_control_plane_host(host, survey);
+}
+
+/// For a worker that reaches its API on loopback, which leads to any cluster. Only the servers of
+/// its API balancer say to which.
+std::optional<Finding> loopback_worker_fault(const SeenMachine& worker, const Survey& survey) {
+  const auto& servers = worker.facts->balanced_servers;
+  const auto is_own = [&](const std::string& server) {
+    return is_control_plane_host(endpoint_host(server), survey);
   };
-  return host == endpoint_host(endpoint) || std::ranges::any_of(survey.machines, is_there);
+  if (std::ranges::any_of(servers, is_own)) return identity_fault(worker, worker.facts->cas);
+  return machine_fault(
+      worker.spec.name,
+      fmt::format("its cluster cannot be verified: {} has none any more, and {}", survey.leader,
+                  servers.empty()
+                      ? worker.facts->server + " may lead to any"
+                      : "its API balancer leads to other machines: " + join(servers, ", ")),
+      "if it is the right machine, run `kcluster reset` there");
 }
 
 /// No control plane has a cluster, but a worker still belongs to one at their address.
@@ -272,12 +292,14 @@ std::vector<Finding> reset_faults(const Survey& survey, const std::string& endpo
   auto others = survey;
   std::vector<Finding> faults;
   for (auto& worker : others.machines) {
-    // An address on loopback, as the API balancer has, leads to any cluster.
     if (!survey.machine(survey.leader).facts->cas.empty() || worker.spec.control_plane ||
-        !worker.is_member() || is_loopback_host(url_host(worker.facts->server)) ||
-        !names_own_server(worker, survey, endpoint))
+        !worker.is_member())
       continue;
-    if (const auto found = identity_fault(worker, worker.facts->cas)) faults.push_back(*found);
+    const bool on_loopback = is_loopback_host(url_host(worker.facts->server));
+    if (!on_loopback && !names_own_server(worker, survey, endpoint)) continue;
+    if (const auto found = on_loopback ? loopback_worker_fault(worker, survey)
+                                       : identity_fault(worker, worker.facts->cas))
+      faults.push_back(*found);
     worker.facts.reset();
   }
   std::ranges::move(identity_faults(others), std::back_inserter(faults));
