@@ -97,12 +97,4 @@ void Board::close() {
   drawn_ = 0;
 }
 
-std::vector<std::string> Board::running() {
-  const std::lock_guard held(lock_);
-  std::vector<std::string> actions;
-  for (const auto& [machine, line] : lines_)
-    if (line.running) actions.push_back(machine + ": " + line.action);
-  return actions;
-}
-
 }  // namespace kcluster

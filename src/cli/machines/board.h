@@ -5,7 +5,6 @@
 #include <stop_token>
 #include <string>
 #include <thread>
-#include <vector>
 
 #include "base/json.h"
 #include "cli/render.h"
@@ -22,8 +21,6 @@ class Board {
   void show(const std::string& machine, Json event);
   /// Leaves the live lines as they are, so that other output can follow.
   void close();
-  /// "cka-worker1: join as a worker", for each action that has not ended.
-  std::vector<std::string> running();
 
  private:
   struct Line {

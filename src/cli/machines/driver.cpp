@@ -34,9 +34,19 @@ Globals for_driver(const Globals& globals) {
   return own;
 }
 
-Fleet::OpenAgent agent_opener(CommandHost* host, Login& login) {
-  if (host == nullptr) return std::bind_front(&Login::open, &login);
-  return std::bind_front(&CommandHost::connect, host);
+/// A machine that has left the file goes by its address.
+std::string machine_name(const SshTarget& target, const MachinesFile& file) {
+  for (const auto& machine : file.machines)
+    if (machine.ssh.host == target.host && machine.ssh.port == target.port) return machine.name;
+  return target.host;
+}
+
+Fleet::OpenAgent agent_opener(CommandHost* host, Driver& driver) {
+  if (host != nullptr) return std::bind_front(&CommandHost::connect, host);
+  return [&driver](const SshTarget& target, const std::function<void()>& responds) {
+    return driver.steps.watch(machine_name(target, driver.file),
+                              driver.login.open(target, responds));
+  };
 }
 
 MachineEvents progress_sink(CommandHost* host, Board& board) {
@@ -86,7 +96,7 @@ Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes)
       has_selection(options.has_selection),
       board(choose_progress(globals.progress), globals.verbosity),
       login(login_options(options, runner.stop()), runner.observed(), runner.stop()),
-      fleet(file, agent_opener(globals.host, login), progress_sink(globals.host, board)),
+      fleet(file, agent_opener(globals.host, *this), progress_sink(globals.host, board)),
       executor(file, fleet, runner, approval(yes, globals, *this),
                {options.skip_hooks, options.allow_downgrade}) {
   raise_open_file_limit();
@@ -136,9 +146,9 @@ void Driver::locked(const std::function<void()>& work) {
     });
     board.close();
   } catch (Interrupted& stop) {
-    for (const auto& action : board.running())
+    for (const auto& step : steps.list())
       stop.findings.push_back(
-          {Finding::Weight::warning, "", "", "goes on without this command: " + action});
+          {Finding::Weight::warning, "", "", "goes on without this command: " + step});
     throw;
   }
 }

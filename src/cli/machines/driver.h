@@ -9,6 +9,7 @@
 #include "config/machines.h"
 #include "machines/executor/executor.h"
 #include "machines/transport/login.h"
+#include "machines/transport/running_steps.h"
 
 namespace kcluster {
 
@@ -33,6 +34,7 @@ struct Driver {
   bool has_selection;
   Board board;
   Login login;
+  RunningSteps steps;
   Fleet fleet;
   Executor executor;
 };
