@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/utf16.h"
 #include "host/random.h"
+#include "node/home.h"
 #include "node/reach.h"
 #include "pki/certificate.h"
 #include "plan/machines/file_sets.h"
@@ -70,7 +71,7 @@ void read_access(RegistryEndpoint& server, const Ports& ports) {
 }  // namespace
 
 std::string with_home(std::string path, const Ports& ports) {
-  if (path.starts_with("~/")) path.replace(0, 1, ports.environment("HOME").value_or("/root"));
+  if (path.starts_with("~/")) path.replace(0, 1, home_directory(ports));
   return path;
 }
 

@@ -1,5 +1,7 @@
 """The command line of `kcluster apply` and `--file`, without machines."""
 
+import os
+import pwd
 import re
 
 from cli.root import CLUSTER, INIT, RootTest
@@ -39,6 +41,19 @@ class Machines(RootTest):
         ):
             with self.subTest(words):
                 self.assertEqual((self.run_here("reset", *words).returncode, self.snapshot()), (3, before))
+
+    def test_without_home_the_users_kubeconfig_is_where_the_user_database_says(self):
+        kubeconfig = f"{pwd.getpwuid(os.getuid()).pw_dir}/.kube/config"
+        broken = self.root / kubeconfig.lstrip("/")
+        broken.parent.mkdir(parents=True)
+        broken.write_text("[not, a, kubeconfig]")
+        tools = self.root / "bin"  # without ssh, so that no machine is asked
+        tools.mkdir()
+        (tools / "getent").symlink_to("/usr/bin/getent")
+        example = self.run_here("config", "print", "machines-defaults").stdout
+        for home in ({}, {"HOME": ""}):
+            done = self.run_here("apply", "--yes", "--file=-", input=example, env={"PATH": str(tools)} | home)
+            self.assertIn(kubeconfig, done.stderr)
 
     def with_backup(self, keys):
         example = self.run_here("config", "print", "machines-defaults").stdout

@@ -15,6 +15,7 @@
 #include "kube/merge_kubeconfig.h"
 #include "kubernetes/paths.h"
 #include "machines/executor/user_access.h"
+#include "node/home.h"
 #include "node/reach.h"
 #include "plan/machines/recovery.h"
 
@@ -35,7 +36,7 @@ std::vector<Path> user_kubeconfigs(const std::string& chosen, const Ports& ports
     if (std::erase(paths, named) == 0) paths.clear();
     paths.insert(paths.begin(), named);
   }
-  if (paths.empty()) add(ports.environment("HOME").value_or(".") + "/.kube/config");
+  if (paths.empty()) add(home_directory(ports) + "/.kube/config");
   return paths;
 }
 
