@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import tempfile
 import unittest
@@ -16,6 +17,13 @@ MACHINES = {
 }
 CLUSTER = {"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "ClusterConfiguration", "kubernetesVersion": "v1.37.3"}
 DROPPED = "echo 'kex_exchange_identification: Connection closed by remote host' >&2; exit 255"
+CHANGED_KEY = """\
+@    WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!     @\r
+Add correct host key in /root/.ssh/known_hosts to get rid of this message.\r
+Offending ED25519 key in {file}:2\r
+Host key for {name} has changed and you have requested strict checking.\r
+Host key verification failed.\r
+"""
 
 
 class Login(unittest.TestCase):
@@ -53,6 +61,31 @@ class Login(unittest.TestCase):
             "password has expired", self.log_in(f"{banner}; echo 'WARNING: Your password has expired.' >&2")[0]
         )
         self.assertNotIn("sudo", self.log_in(banner)[0])
+
+    def test_the_remedy_for_a_changed_host_key_removes_that_key_when_it_is_pasted(self):
+        directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        known, name = directory / "known hosts", "[alias]:2222"
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory / "key"], check=True)
+        key = (directory / "key.pub").read_text()
+        known.write_text(f"other {key}{name} {key}")
+        said, _ = self.log_in(f"cat >&2 <<'END'\n{CHANGED_KEY.format(file=known, name=name)}END")
+        self.assertNotIn("@", said)
+        self.assertIn("`ssh 192.0.2.1 true`", said)
+        subprocess.run(["sh", "-c", re.search("`(ssh-keygen .*?)`", said)[1]], capture_output=True, check=True)
+        self.assertEqual(known.read_text(), f"other {key}")
+
+    def test_a_disk_that_cannot_take_the_program_is_named(self):
+        if subprocess.run(["unshare", "-rm", "true"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("no mount namespace")
+        for options, says in (
+            ("size=64k", "its disk is full .*on small at /var/cache: No space left"),
+            ("nr_inodes=1", "its disk is full .*on small at /var/cache: No space left"),
+            ("ro", "its disk is read-only .*on small at /var/cache"),
+        ):
+            with self.subTest(options):
+                machine = f'mount -t tmpfs -o {options} small /var/cache && PATH=/usr/bin:/bin exec sh -c "$0"'
+                said, _ = self.log_in(f"for command; do :; done; exec unshare -rm sh -c '{machine}' \"$command\"")
+                self.assertRegex(said, f"(?s){says}.*`ssh -t 192.0.2.1 sudo ")
 
     def test_tcsh_is_named(self):
         self.assertIn("tcsh", self.log_in("echo \"Unmatched '''.\" >&2")[0])

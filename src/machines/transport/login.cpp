@@ -28,7 +28,8 @@ constexpr unsigned kLoginsAtOnce = 8;
 constexpr Millis kRetryPauses[] = {Millis(250), Millis(500), Seconds(1), Seconds(2), Seconds(4)};
 constexpr std::size_t kLinesKept = 100;
 
-/// What ssh, sudo or the shell say when they fail; the first match counts.
+/// What ssh, sudo or the shell say when they fail; the first match counts. In a remedy, "{}" stands
+/// for the arguments with which ssh reaches the machine.
 struct Complaint {
   std::string_view says;
   const char *what, *remedy;
@@ -36,15 +37,17 @@ struct Complaint {
   bool after_login = false;  ///< before it, these words can only be those of a banner
 };
 constexpr const char* kAllowSudo = "allow it in /etc/sudoers.d, or log in as root";
+constexpr const char* kMakeRoom =
+    "free some space there; to see what takes it: `ssh -t {} sudo du -xh -d 2 -t 100M /var`";
+constexpr std::string_view kChangedKey = "IDENTIFICATION HAS CHANGED";
 constexpr Complaint kComplaints[] = {
     {"password has expired", "the user's password has expired",
-     "log in with ssh, and set a new one"},
+     "log in with `ssh {}`, and set a new one"},
     {"password is expired", "the user's password has expired",
-     "log in with ssh, and set a new one"},
-    {"IDENTIFICATION HAS CHANGED", "its host key has changed",
-     "if the machine was reinstalled, remove the old key with `ssh-keygen -R HOST`"},
+     "log in with `ssh {}`, and set a new one"},
+    {kChangedKey, "its host key has changed", ""},  // changed_key_remedy()
     {"Host key verification failed", "its host key is not known",
-     "connect once with ssh and check the key, or add --accept-new-host-keys", true},
+     "connect once with `ssh {}` and check the key, or add --accept-new-host-keys", true},
     {"Permission denied (", "ssh login was refused",
      "check ssh.user and ssh.identityFile, or add your key with ssh-copy-id", true},
     {"Too many authentication failures", "ssh login was refused",
@@ -54,6 +57,11 @@ constexpr Complaint kComplaints[] = {
      "set ssh.user to the user that the message names"},
     {"Unmatched '", "the user's login shell is csh or tcsh",
      "there: chsh -s /bin/bash; or set ssh.user to another user"},
+    {"No space left on device", "its disk is full", kMakeRoom, false, true},
+    {"Disk quota exceeded", "its disk is full", kMakeRoom, false, true},
+    {"Read-only file system", "its disk is read-only",
+     "remount it writable; a disk error may be the cause: `ssh -t {} sudo dmesg --level=err`",
+     false, true},
     {"sudo: not found", "sudo is not installed", "install it, or log in as root"},
     {"sudoers", "the user may not use sudo", kAllowSudo, false, true},
     {"I'm afraid I can't do that", "the user may not use sudo", kAllowSudo, false,
@@ -79,12 +87,55 @@ std::string last_line(const std::vector<std::string>& lines) {
   return lines.empty() ? "the connection was closed" : lines.back();
 }
 
-void refuse_known(const std::vector<std::string>& lines, Stage stage) {
+std::vector<std::string> target_options(const SshTarget& target) {
+  std::vector<std::string> options;
+  if (!target.user.empty()) options.insert(options.end(), {"-l", target.user});
+  if (target.port != 0) options.insert(options.end(), {"-p", std::to_string(target.port)});
+  if (!target.identity_file.empty()) options.insert(options.end(), {"-i", target.identity_file});
+  return options;
+}
+
+/// For a command that the user can paste.
+std::string ssh_arguments(const SshTarget& target) {
+  std::string words;
+  for (const auto& option : target_options(target)) words += shell_word(option) + " ";
+  return words + shell_word(target.host);
+}
+
+/// What stands between the two texts in the last line that has both; "": no line has.
+std::string quoted_by_ssh(const std::vector<std::string>& lines, std::string_view before,
+                          std::string_view after) {
+  std::string found;
+  for (const auto& line : lines)
+    if (const auto start = line.find(before), end = line.rfind(after);
+        start != line.npos && end != line.npos && end > start + before.size())
+      found = line.substr(start + before.size(), end - start - before.size());
+  return found;
+}
+
+/// Only ssh knows the key's name and file: its configuration may have an alias or a jump host.
+std::string changed_key_remedy(const std::vector<std::string>& lines, const SshTarget& target) {
+  constexpr unsigned kDefaultPort = 22;
+  auto name = quoted_by_ssh(lines, "ost key for ", " has changed");
+  if (name.empty())
+    name = target.port == 0 || target.port == kDefaultPort
+               ? target.host
+               : fmt::format("[{}]:{}", target.host, target.port);
+  const auto file = quoted_by_ssh(lines, " key in ", ":");
+  return fmt::format(
+      "if the machine was reinstalled, remove the old key with `ssh-keygen{} -R {}`, and accept "
+      "the new one with `ssh {} true`",
+      file.empty() ? "" : " -f " + shell_word(file), shell_word(name), ssh_arguments(target));
+}
+
+void refuse_known(const std::vector<std::string>& lines, Stage stage, const SshTarget& target) {
   const auto* known = complaint_in(lines, stage);
   if (!known) return;
+  if (known->says == kChangedKey) throw Error(known->what, changed_key_remedy(lines, target));
   const auto line = std::ranges::find_if(
       lines, [&](const std::string& each) { return each.find(known->says) != each.npos; });
-  throw Error(fmt::format("{} ({})", known->what, *line), known->remedy);
+  throw Error(fmt::format("{} ({})", known->what, *line),
+              fmt::format(fmt::runtime(known->remedy), ssh_arguments(target)));
 }
 
 /// The connection was closed before sshd's greeting, by the machine or by a jump host.
@@ -182,9 +233,7 @@ Login::Session Login::log_in(const SshTarget& target, bool prompt,
     argv.emplace_back("-oStrictHostKeyChecking=yes");
   else if (options_.accept_new_host_keys)
     argv.emplace_back("-oStrictHostKeyChecking=accept-new");
-  if (!target.user.empty()) argv.insert(argv.end(), {"-l", target.user});
-  if (target.port != 0) argv.insert(argv.end(), {"-p", std::to_string(target.port)});
-  if (!target.identity_file.empty()) argv.insert(argv.end(), {"-i", target.identity_file});
+  std::ranges::move(target_options(target), std::back_inserter(argv));
   const bool own_timeout = has_own_timeout(argv, target.host, ports_.system);
   if (!own_timeout) argv.emplace_back("-oConnectTimeout=5");
   argv.insert(argv.end(), {"--", target.host, remote_command()});
@@ -254,7 +303,7 @@ const Secret& Login::password() {
   return *password_;
 }
 
-void Login::start_agent(Dialog& dialog) {
+void Login::start_agent(Dialog& dialog, const SshTarget& target) {
   std::vector<std::string> said;
   const Build* build = nullptr;
   bool asked = false;
@@ -275,23 +324,25 @@ void Login::start_agent(Dialog& dialog) {
       said.push_back(*line);
     }
   }
-  refuse_known(said, Stage::logged_in);
+  refuse_known(said, Stage::logged_in, target);
+  const auto check_sudo = "check that `ssh -t " + ssh_arguments(target) + " sudo true` works";
   if (dialog.timed_out())
     throw Error("sudo did not start kcluster within " + in_words(options_.timeout),
-                "check that `sudo true` works there over ssh, without a second factor");
+                check_sudo + ", without a second factor");
   throw Error("kcluster did not start there: " + last_line(said.empty() ? dialog.errors() : said),
-              "check that `sudo true` works there over ssh");
+              check_sudo);
 }
 
 std::unique_ptr<Connection> Login::open(const SshTarget& target,
                                         const std::function<void()>& responds) {
   auto session = log_in_with_retries(target, responds);
   if (!session.connected) {
-    refuse_known(session.said, Stage::connecting);
+    refuse_known(session.said, Stage::connecting, target);
     if (session.dialog->timed_out())
       throw Unreachable("the ssh login did not finish within " + in_words(options_.timeout),
-                        "check that `ssh HOST true` works; a login script, PAM or a home "
-                        "directory on NFS may hang");
+                        "check that `ssh " + ssh_arguments(target) +
+                            " true` works; a login script, PAM or a home directory on NFS may "
+                            "hang");
     if (was_dropped(session.said))
       throw Unreachable(
           "its sshd or a jump host keeps closing the connection: " + last_line(session.said),
@@ -299,7 +350,7 @@ std::unique_ptr<Connection> Login::open(const SshTarget& target,
     throw Unreachable("it is unreachable: " + last_line(session.said),
                       "check the machine and its network, then run the same command again");
   }
-  start_agent(*session.dialog);
+  start_agent(*session.dialog, target);
   return connection_over(std::move(session.dialog));
 }
 

@@ -45,7 +45,7 @@ class Login {
 
   Session log_in(const SshTarget& target, bool prompt, const std::function<void()>& responds);
   Session log_in_with_retries(const SshTarget& target, const std::function<void()>& responds);
-  void start_agent(Dialog& dialog);
+  void start_agent(Dialog& dialog, const SshTarget& target);
   const Build& build_for(const std::string& machine);
   const Secret& password();
 
