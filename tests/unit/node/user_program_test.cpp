@@ -36,7 +36,8 @@ struct RealHook {
   bool ends(const std::string& name) const {
     const std::string pid(trim(files.read(directory.path() / name).value()));
     const auto runs = [&]() -> std::optional<std::string> {
-      if (system.ask({"cat", "/proc/" + pid + "/cmdline"}).out.empty()) return std::nullopt;
+      const auto stat = system.ask({"cat", "/proc/" + pid + "/stat"}).out;
+      if (stat.empty() || stat.find(") Z ") != std::string::npos) return std::nullopt;
       return "it runs";
     };
     return static_cast<bool>(attempt([&] { clock.await("its end", Seconds(2), runs); }));
