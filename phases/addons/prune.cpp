@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "host/timeout_remedy.h"
 #include "phases/addons/records.h"
 #include "phases/addons/release.h"
 #include "plan/machines/few_names.h"
@@ -134,7 +135,7 @@ void delete_objects(const std::vector<Json>& objects, Millis limit, AddonCluster
     } catch (Error& error) {
       std::vector<std::string> titles;
       std::transform(next, objects.end(), std::back_inserter(titles), object_title);
-      if (error.remedy.empty())
+      if (lacks_specific_remedy(error))
         error.remedy =
             "check the controller that has to release it, then run the same command "
             "again; these stay until then: " +

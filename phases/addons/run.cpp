@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
+#include "host/timeout_remedy.h"
 #include "kube/managed_fields.h"
 #include "kube/rollout.h"
 #include "kube/server_side.h"
@@ -190,7 +191,7 @@ class AddonRun {
     try {
       here_.clock.await("the add-on " + spec_.name + " to be ready", limit_, missing);
     } catch (Error& error) {
-      if (error.remedy.empty())
+      if (lacks_specific_remedy(error))
         error.remedy =
             "nothing was uninstalled; check it with kubectl describe, then correct the "
             "add-on or raise its timeout, and run apply again";

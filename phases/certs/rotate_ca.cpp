@@ -15,6 +15,7 @@
 #include "config/join.h"
 #include "host/memory_files.h"
 #include "host/rfc3339.h"
+#include "host/timeout_remedy.h"
 #include "kube/bootstrap_token.h"
 #include "kube/client.h"
 #include "kubernetes/names.h"
@@ -247,7 +248,7 @@ class RotateCa {
     try {
       if (options_.restart_workloads && rotation.strands_pods()) runner_.run({&restart, 1});
     } catch (Error& error) {
-      if (error.remedy.empty())
+      if (lacks_specific_remedy(error))
         error.remedy = "check those pods (kubectl get pods -A), then run the same command again";
       throw;
     }

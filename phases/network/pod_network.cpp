@@ -5,6 +5,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "host/timeout_remedy.h"
 #include "kube/objects.h"
 #include "kube/rollout.h"
 #include "kube/server_side.h"
@@ -51,7 +52,7 @@ void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clo
     apply_objects(plan.manifests, kFieldManager, plan.limit, api, clock, sink);
     if (plan.limit != Duration::zero()) await_pod_address(plan, api, clock);
   } catch (Error& error) {
-    if (!error.remedy.empty()) throw;
+    if (!lacks_specific_remedy(error)) throw;
     if (const auto pods = attempt([&] { return troubled_network_pods(api, logs, clock.now()); }))
       error.findings = *pods;
     error.remedy =

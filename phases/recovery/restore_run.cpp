@@ -1,5 +1,6 @@
 #include "phases/recovery/restore_run.h"
 
+#include "host/timeout_remedy.h"
 #include "phases/recovery/plan/fleet.h"
 #include "phases/restore/loss.h"
 
@@ -39,7 +40,7 @@ std::optional<ClusterRecovery> run_recovery(const FleetPlan& plan, ClusterRecove
   try {
     if (executor.run(command, members).outcome == RunOutcome::only_shown) return std::nullopt;
   } catch (Error& error) {
-    if (!error.remedy.empty() || !has_checkpoint) throw;
+    if (!lacks_specific_remedy(error) || !has_checkpoint) throw;
     error.remedy = "run the same command again to continue";
     if (recovery.undoable && !recovery.is_undoing())
       error.remedy += "; to go back: " + members.file.command("etcd restore") + " --undo";

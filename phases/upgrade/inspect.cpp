@@ -72,7 +72,7 @@ SeenUpgrade look_once_settled(const Kubeconfig& cluster, const Ports& observed) 
   if (seen.faults.empty()) return seen;
   attempt([&] {
     observed.clock.await(
-        "every component is healthy", kComingUp, [&]() -> std::optional<std::string> {
+        "every component to be healthy", kComingUp, [&]() -> std::optional<std::string> {
           seen = look_before_upgrade(cluster, observed);
           if (seen.faults.empty()) return std::nullopt;
           return fmt::format("{} on {}", seen.faults.front().component, seen.faults.front().node);

@@ -6,6 +6,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "host/timeout_remedy.h"
 
 namespace kcluster {
 namespace {
@@ -27,6 +28,12 @@ std::optional<Reason> ask(const Missing& missing) {
   } catch (const Silence& silence) {
     return Reason{silence.what(), silence.remedy};
   }
+}
+
+Error timeout_error(const std::string& what, Millis limit, const Reason& reason) {
+  return Error(fmt::format("timed out after {} waiting for {}{}{}", in_words(limit), what,
+                           reason.text.empty() ? "" : ": ", reason.text),
+               reason.remedy.empty() ? kTimeoutRemedy : reason.remedy);
 }
 
 }  // namespace
@@ -57,9 +64,7 @@ void await_at(const Pace& pace, const Tell& sink, const std::string& what, Milli
     const auto reason = ask(missing);
     if (!reason) return;
     const Millis waited = pace.passed() - start;
-    if (waited >= limit)
-      throw Error(fmt::format("{}: timed out after {}: {}", what, in_words(limit), reason->text),
-                  reason->remedy);
+    if (waited >= limit) throw timeout_error(what, limit, *reason);
     if (reason->text != told)
       tell(sink,
            {Event::Kind::waiting, what, reason->text, static_cast<std::uint64_t>(waited.count()),

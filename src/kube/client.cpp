@@ -32,7 +32,8 @@ void persist(const Http& http, const Patience& patience, const std::string& what
              const Call& call) {
   if (patience.clock == nullptr) return call();
   std::optional<Time> give_up;  // where /readyz is denied for good, the refusal must come through
-  patience.clock->await(what, patience.limit, [&]() -> std::optional<std::string> {
+  const auto awaited = "the API server (" + what + ")";
+  patience.clock->await(awaited, patience.limit, [&]() -> std::optional<std::string> {
     try {
       call();
       return std::nullopt;
@@ -78,7 +79,7 @@ Response Client::get_once(const std::string& path) const {
 
 std::optional<Json> Client::get(const std::string& path) const {
   std::optional<Json> found;
-  persist(*http_, patience_, "reading " + path + " from the API server", [&] {
+  persist(*http_, patience_, "reading " + path, [&] {
     const auto response = get_once(path);
     found = response.ok() ? std::optional(parse(response, path)) : std::nullopt;
   });
@@ -116,7 +117,7 @@ std::optional<std::string> Client::for_each(const std::string& path,
 Presence Client::look(const std::string& path) const {
   auto found = Presence::absent;
   try {
-    persist(*http_, patience_, "reading " + path + " from the API server",
+    persist(*http_, patience_, "reading " + path,
             [&] { found = get_once(path).ok() ? Presence::present : Presence::absent; });
   } catch (const Refusal& refusal) {
     if (refusal.status != forbidden) throw;

@@ -105,7 +105,7 @@ class NetworkManifests(unittest.TestCase):
         old, new = "calico-v3.27.0", "calico-v3.32.1"
         operator = [f"{new}/tigera-operator.yaml", f"{new}/custom-resources.yaml"]
         waited = kcluster(self.control, *PHASE, "--config=impatient.yaml", *networks(*operator))
-        self.assertRegex(waited.err, "(?s)the kind APIServer of operator.tigera.io/v1: timed out.*tigera-operator-")
+        self.assertRegex(waited.err, "(?s)timed out .* the kind APIServer of operator.tigera.io/v1.*tigera-operator-")
         for files, kind, name in (
             ([f"{old}/tigera-operator.yaml", f"{old}/custom-resources.yaml"], "apiserver", "default"),
             ([f"{new}/operator-crds.yaml", *operator], "whisker", "default"),
@@ -120,7 +120,7 @@ class NetworkManifests(unittest.TestCase):
         ):
             with self.subTest(file):
                 waited = kcluster(self.control, *PHASE, "--config=impatient.yaml", *networks(file))
-                self.assertRegex(waited.err, f"(?s)the pod network to be ready on {CONTROL}: timed out.*{pod}")
+                self.assertRegex(waited.err, f"(?s)timed out .* the pod network to be ready on {CONTROL}.*{pod}")
 
     def test_5_what_the_network_leaves_is_named_and_then_removed(self):
         sh(
@@ -154,7 +154,7 @@ class NetworkManifests(unittest.TestCase):
         self.control.push(b"{apiVersion: v1, kind: Namespace, metadata: {name: inert}}", "/root/inert.yaml")
         failed = kcluster(self.control, *PHASE, "--config=impatient.yaml", *networks("inert.yaml"))
         self.assertEqual(failed.code, 1, failed.err)
-        self.assertIn("a pod on cka-control to get an address: timed out", failed.err)
+        self.assertRegex(failed.err, "timed out .* a pod on cka-control to get an address")
         self.assert_no_check_pod()
         kcluster(self.control, *PHASE, "--config=cluster.yaml", "--pod-network=bridge").check()
         self.cluster.wait_ready()

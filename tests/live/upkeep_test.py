@@ -168,7 +168,7 @@ class UpkeepOfTwo(Upkeep):
         sh(self.worker, "systemctl mask ssh")
         self.addCleanup(sh, self.worker, "systemctl unmask ssh; systemctl start ssh")
         away = self.site.run(*REBOOT, "--if-needed", "--force", "--timeout=60s")
-        self.assertRegex(away.err, f"(?s){WORKER} to boot: timed out.*check its console")
+        self.assertRegex(away.err, f"(?s)timed out .* {WORKER} to boot.*check its console")
         self.assertEqual((away.code, self.cordoned()), (1, []))
 
     def test_5_prometheus_reads_the_timers_file_and_the_control_plane(self):

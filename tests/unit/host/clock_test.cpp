@@ -37,10 +37,19 @@ TEST_CASE("at the limit the last reason and its remedy are in the error") {
   } catch (const Silence&) {
     FAIL("the end of patience is no silence");
   } catch (const Error& error) {
-    CHECK(error.what() == std::string("the API server: timed out after 4m0s: refused"));
+    CHECK(error.what() == std::string("timed out after 4m0s waiting for the API server: refused"));
     CHECK(error.remedy == "look");
   }
   CHECK(clock.now() == start + Seconds(240));
+}
+
+TEST_CASE("a timeout whose reason has no remedy gets a general one") {
+  try {
+    MemoryClock().await("w1 to be ready", Seconds(300), after(100000, "it has no network"));
+    FAIL("it did not time out");
+  } catch (const Error& error) {
+    CHECK_THAT(error.remedy, Catch::Contains("`kcluster doctor`"));
+  }
 }
 
 TEST_CASE("what is hopeless passes at once") {
