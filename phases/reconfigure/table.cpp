@@ -182,7 +182,10 @@ void await_kubelet(const NodeChange& change, const Ports& ports) {
   const auto missing = [&] {
     return unanswered(kubelet_access(ports.files).endpoint, "/api/v1/nodes/" + change.node, ports);
   };
-  await_explained("the kubelet to reach the cluster", change.limit, missing, "kubelet",
+  std::vector<std::string> involved{"kubelet"};
+  if (change.control_plane) involved.emplace_back(kServer);
+  const Unhealthy unhealthy = [&] { return involved; };
+  await_explained("the kubelet to reach the cluster", change.limit, missing, unhealthy,
                   read_only(ports, change.restarts.cri_socket));
 }
 

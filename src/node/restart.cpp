@@ -6,6 +6,7 @@
 #include "base/attempt.h"
 #include "kubernetes/names.h"
 #include "node/wait_doctor.h"
+#include "status/failing_checks.h"
 #include "status/health_probes.h"
 
 namespace kcluster {
@@ -31,7 +32,8 @@ std::optional<std::string> failed_probe(const std::string& component, const Endp
   const auto answer = attempt([&] { return ports.http(probe.endpoint)->get(probe.path); });
   if (!answer) return answer.why;
   if (answer->ok()) return std::nullopt;
-  return fmt::format("{}{} returns {}", probe.endpoint.url, probe.path, answer->status);
+  return fmt::format("{}{} returns {}{}", probe.endpoint.url, probe.path, answer->status,
+                     failing_checks_suffix(answer->body));
 }
 
 }  // namespace kcluster

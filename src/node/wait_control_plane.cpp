@@ -2,6 +2,7 @@
 
 #include "base/attempt.h"
 #include "node/wait_doctor.h"
+#include "status/failing_checks.h"
 #include "status/health_probes.h"
 
 namespace kcluster {
@@ -20,7 +21,7 @@ Reason ask(const Watched& watched) {
   const auto response = watched.http->get(watched.probe.path);
   if (response.ok()) return std::nullopt;
   return watched.probe.component + " answers " + std::to_string(response.status) + " at " +
-         watched.probe.endpoint.url + watched.probe.path;
+         watched.probe.endpoint.url + watched.probe.path + failing_checks_suffix(response.body);
 }
 
 /// One round; what is healthy leaves `pending`. Silence of a verified peer passes, and so does its

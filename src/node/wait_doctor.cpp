@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/timed_out.h"
+#include "diagnosis/relevant_evidence.h"
 
 namespace kcluster {
 namespace {
@@ -65,15 +67,36 @@ void add_unknown(std::vector<Finding>& findings, const Lines& unhealthy, const E
   add_lines(findings, "kubelet", last_lines(telling(evidence.kubelet), ""));
 }
 
+TimedAttempt<std::vector<Container>> list_containers(const ReadPorts& ports) {
+  const auto runtime = ports.runtime();
+  return attempt_in_time([&] { return runtime->containers(); });
+}
+
+Evidence evidence_on(const Lines& unhealthy, const Attempt<std::vector<Container>>& containers,
+                     const ReadPorts& ports) {
+  return relevant_evidence(gather(containers, ports.system, ports.files),
+                           with_dependencies(unhealthy));
+}
+
+/// Whether its component has recovered since, or only fails because another one is unhealthy.
+bool is_beside_the_point(const Cause& cause, const Lines& unhealthy) {
+  if (cause.source != Cause::Source::container) return false;
+  if (std::ranges::count(with_dependencies(unhealthy), cause.subject) == 0) return true;
+  return (cause.name == "exits" || cause.name == "api-unreachable") &&
+         follows_from(cause.subject, unhealthy);
+}
+
 }  // namespace
 
 Doctor::Doctor(const ReadPorts& ports)
     : ports_(ports), begun_(ports.clock.now()), next_(begun_ + before_first) {}
 
-void Doctor::look() {
+void Doctor::look(const std::vector<std::string>& unhealthy) {
   if (ports_.clock.now() < next_) return;
   next_ = ports_.clock.now() + between_looks;
-  const auto evidence = gather(*ports_.runtime(), ports_.system, ports_.files);
+  const auto containers = list_containers(ports_);
+  if (containers.late) return;  // a busy runtime is no cause
+  const auto evidence = evidence_on(unhealthy, containers, ports_);
   const auto found = diagnose(evidence);
   if (!found) return;
   last_ = found;
@@ -103,17 +126,24 @@ bool Doctor::fresh(const Cause& cause, const Evidence& evidence) const {
 }
 
 Error Doctor::explain(const std::string& why, const std::vector<std::string>& unhealthy) const {
-  const auto evidence = gather(*ports_.runtime(), ports_.system, ports_.files);
+  const auto containers = list_containers(ports_);
+  auto evidence = evidence_on(unhealthy, containers, ports_);
+  if (containers.late) evidence.runtime_silence.clear();
   auto cause = diagnose(evidence);
   // A unit or container that starts again and again shows it only now and then.
-  if ((!cause || cause->name == "exits") && last_) cause = last_;
-  if (cause && cause->name == "exits" && follows_from(cause->subject, unhealthy)) cause.reset();
+  if ((!cause || cause->name == "exits") && last_ && !is_beside_the_point(*last_, unhealthy))
+    cause = last_;
+  if (cause && is_beside_the_point(*cause, unhealthy)) cause.reset();
   Error error(cause ? cause->subject + ": " + cause->what + " (" + why + ")" : why,
               cause ? cause->remedy : "see journalctl -u kubelet and crictl ps -a");
+  if (containers.late)
+    error.findings.push_back({Finding::Weight::warning, "runtime", "",
+                              "its containers could not be checked: " + containers.why, ""});
+  const auto shown = containers.late ? Lines() : unhealthy;
   if (cause)
-    add_known(error.findings, *cause, unhealthy, evidence);
+    add_known(error.findings, *cause, shown, evidence);
   else
-    add_unknown(error.findings, unhealthy, evidence);
+    add_unknown(error.findings, shown, evidence);
   if (cause && cause->subject == "kubelet") {
     auto lines = telling(evidence.kubelet);
     lines.erase(std::remove(lines.begin(), lines.end(), cause->shown_by), lines.end());
@@ -127,7 +157,7 @@ void await_explained(const std::string& what, Duration limit, const Missing& mis
   Doctor doctor(ports);
   const auto outcome = attempt([&] {
     ports.clock.await(what, std::chrono::duration_cast<Millis>(limit), [&] {
-      doctor.look();
+      doctor.look(unhealthy());
       return missing();
     });
     return true;

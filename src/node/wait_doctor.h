@@ -19,8 +19,8 @@ class Doctor {
 
   /// At most every two seconds, not in the first one. Throws Error when a cause without hope was
   /// seen twice, or one with fading hope three times within twenty seconds or more; each new since
-  /// waiting began.
-  void look();
+  /// waiting began. Only the unhealthy components and what they need are diagnosed.
+  void look(const std::vector<std::string>& unhealthy);
 
   /// `why` with cause, the evidence of the unhealthy components, and a remedy.
   Error explain(const std::string& why, const std::vector<std::string>& unhealthy) const;
@@ -42,7 +42,7 @@ class Doctor {
   std::map<std::string, Record> seen_;
 };
 
-/// The unhealthy components, asked when waiting was in vain.
+/// The components that are still waited for.
 using Unhealthy = std::function<std::vector<std::string>()>;
 
 /// Waits as Clock::await does, a Doctor looking on; what it throws is explained by the Doctor.

@@ -9,6 +9,7 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/readiness.h"
+#include "status/failing_checks.h"
 #include "status/health_probes.h"
 #include "status/time_left.h"
 
@@ -33,7 +34,8 @@ ComponentStatus ask(const StatusQuery& query, const std::string& node, const Hea
   if (!answer)
     status.why = answer.why;
   else if (!status.well)
-    status.why = probe.endpoint.url + probe.path + " answers " + std::to_string(answer->status);
+    status.why = probe.endpoint.url + probe.path + " answers " + std::to_string(answer->status) +
+                 failing_checks_suffix(answer->body);
   return status;
 }
 

@@ -6,6 +6,7 @@
 #include "kube/kubelet_access.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
+#include "status/failing_checks.h"
 #include "status/health_probes.h"
 
 namespace kcluster {
@@ -46,7 +47,8 @@ std::optional<std::string> unhealthy(const Ports& ports) {
   if (!server) return std::nullopt;
   const auto answer = ports.http(*server)->get("/readyz");
   if (answer.ok()) return std::nullopt;
-  return "the API server's /readyz answers " + std::to_string(answer.status);
+  return "the API server's /readyz answers " + std::to_string(answer.status) +
+         failing_checks_suffix(answer.body);
 }
 
 }  // namespace

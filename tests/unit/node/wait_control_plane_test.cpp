@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "base/error.h"
+#include "base/timed_out.h"
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
@@ -21,7 +22,7 @@ struct Health : Http {
     const auto found = status.find(url + path);
     if (found == status.end() || found->second == 0) throw Silence(url + ": connection refused");
     if (found->second < 0) throw Error("certificate signed by unknown authority");
-    return {found->second, "", {}};
+    return {found->second, found->second == 500 ? "[+]ping ok\n[-]etcd failed: withheld\n" : "", {}};
   }
   Response send(const Request&) override { return {405, "", {}}; }
 };
@@ -263,6 +264,53 @@ TEST_CASE("what the packaged kubelet said before it had a configuration ends no 
   const auto error = n.failure([&] { n.wait_for_kubelet(); });
   CHECK(n.clock.now() - begun >= std::chrono::minutes(4));
   CHECK(std::string(error.what()).find("rejects its configuration") == std::string::npos);
+}
+
+TEST_CASE("an API server that is not ready is shown with its failing checks, and no other pod is") {
+  Node n;
+  n.status = {{kApi, 500}, {kManager, 200}, {kScheduler, 200}};
+  n.exited("kube-apiserver", 0, "still starting");
+  n.cri.all[0].state = Container::State::running;
+  SECTION("one that cannot reach it") {
+    n.exited("calico-kube-controllers", 1, "dial tcp 10.96.0.1:443: i/o timeout");
+  }
+  SECTION("one that can never start") { n.exited("calico-node", 2, "unknown flag: --frobnicate"); }
+  SECTION("a healthy component's earlier exit") {
+    n.exited("kube-scheduler", 1, "dial tcp 192.168.1.20:6443: i/o timeout");
+  }
+  SECTION("one whose image is missing") {
+    n.system.machine.journals["kubelet"] = {
+        R"(E1121 17:10:11.378003 224 log.go:32] "PullImage from image service failed" err="manifest unknown" image="quay.io/calico/node:v9")",
+        R"(E1121 17:10:11.378004 224 pod_workers.go:1324] "Error syncing pod, skipping" err="ErrImagePull" pod="kube-system/calico-node-x7k2p")"};
+  }
+  const auto error = n.failure([&] { n.wait(); });
+  CHECK_THAT(error.what(), Catch::StartsWith("timed out after 4m0s waiting for the control plane") &&
+                               Catch::EndsWith("/readyz, failing checks: etcd"));
+  CHECK(told(error, "kube-apiserver", "still starting"));
+  CHECK_THAT(render(error), !Catch::Contains("calico") && !Catch::Contains("kube-scheduler"));
+}
+
+TEST_CASE("a component that cannot reach an unready API server is not the cause") {
+  Node n;
+  n.status = {{kApi, 500}, {kScheduler, 200}};
+  n.exited("kube-controller-manager", 1, "dial tcp 192.168.1.20:6443: i/o timeout");
+  CHECK_THAT(n.failure([&] { n.wait(); }).what(), Catch::StartsWith("timed out"));
+}
+
+TEST_CASE("a wait for the kubelet does not blame the control plane") {
+  Node n;
+  n.exited("kube-apiserver", 1, "Error: unknown flag: --frobnicate");
+  CHECK_THAT(render(n.failure([&] { n.wait_for_kubelet(); })), !Catch::Contains("frobnicate"));
+}
+
+TEST_CASE("a runtime that times out is not blamed for a slow component") {
+  Node n;
+  n.status = {{kApi, 500}, {kManager, 200}, {kScheduler, 200}};
+  n.cri.time_passes = [] { throw TimedOut("deadline exceeded"); };
+  const auto error = n.failure([&] { n.wait(); });
+  CHECK_THAT(error.what(), Catch::StartsWith("timed out"));
+  CHECK(told(error, "runtime", "could not be checked"));
+  CHECK_FALSE(told(error, "kube-apiserver", "has no container"));
 }
 
 }  // namespace kcluster
