@@ -11,8 +11,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,
                                    addresses, urls)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropRule, text, forward, packets)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropChain, family, table, name, accept_rules)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeNetwork, forwards_ipv4, forwards_ipv6, bypasses_iptables,
-                                   ufw, drop_rules, unrouted, interface, mtu)
+                                   ufw, drop_rules, unrouted, interface, mtu, drop_chains)
 
 /// What `check` asks of a machine's agent.
 namespace agent {

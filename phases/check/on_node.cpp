@@ -100,6 +100,31 @@ void add_drop_rules(const std::string& tool, const System& system, NodeNetwork& 
   }
 }
 
+/// "" without the nft command.
+std::string ask_nft(const std::vector<std::string>& argv, const System& system) {
+  const auto listed = attempt([&] { return system.ask(argv); });
+  return listed && listed->exit == 0 ? listed->out : "";
+}
+
+void add_drop_chains(const System& system, NodeNetwork& network) {
+  const auto listed = parse_json(ask_nft({"nft", "--json", "list", "chains"}, system));
+  const bool iptables_shows_policy =
+      std::ranges::count(network.drop_rules, "-P FORWARD DROP", &DropRule::text) > 0;
+  for (const auto& each : list_in(listed, "/nftables")) {
+    const auto field = [&](const std::string& key) { return string_in(each, "/chain/" + key); };
+    if (field("hook") != "forward" || field("policy") != "drop") continue;
+    DropChain chain{field("family"), field("table"), field("name"), {}};
+    if (iptables_shows_policy && chain.table == "filter" && chain.name == "FORWARD" &&
+        chain.family != "inet")
+      continue;
+    const auto rules =
+        ask_nft({"nft", "list", "chain", chain.family, chain.table, chain.name}, system);
+    for (const auto& line : split(rules, '\n'))
+      if (line.find(" accept") != line.npos) chain.accept_rules.emplace_back(trim(line));
+    network.drop_chains.push_back(std::move(chain));
+  }
+}
+
 }  // namespace
 
 NodeProbes run_probes(NodeProbes task, const Ports& ports) {
@@ -142,6 +167,7 @@ NodeNetwork describe_network(const std::string& address,
   network.bypasses_iptables = examine_cni(ports.files).bridges &&
                               !examine_kernel(ports.files).bridge_filter.value_or(false);
   for (const auto* tool : {"iptables", "ip6tables"}) add_drop_rules(tool, ports.system, network);
+  add_drop_chains(ports.system, network);
   const auto routes = read_routes(ports.files);
   for (const auto& destination : destinations) {
     const auto route = route_to(parse_ip(destination).value_or(Ip()), routes);

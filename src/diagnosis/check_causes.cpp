@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <map>
 
 #include "base/text.h"
 #include "diagnosis/network_remedies.h"
@@ -46,6 +47,28 @@ Cause blocked_input(const CheckedNode& node, const std::string& traffic, const s
                                  "firewall's configuration",
                                  iptables_for(family_of(source.substr(0, source.find('/')))),
                                  source, tcp(" -p tcp --dport ")));
+}
+
+/// Whether its rules let pods through in both directions, by their range or by their interfaces.
+bool accepts_pods(const DropChain& chain, const std::string& range) {
+  constexpr const char* kPodInterfaces[] = {"kcluster", "cni", "cali", "lxc"};
+  const auto has_rule = [&](const std::string& key, const std::string& value) {
+    return std::ranges::any_of(chain.accept_rules, [&](const std::string& rule) {
+      return rule.find(value, rule.find(key)) != rule.npos;
+    });
+  };
+  const auto accepts = [&](const char* address, const char* interface) {
+    return has_rule(address, range) || std::ranges::any_of(kPodInterfaces, [&](const char* name) {
+             return has_rule(interface, std::string("\"") + name);
+           });
+  };
+  return accepts("saddr", "iif") && accepts("daddr", "oif");
+}
+
+/// A packet that is only too large has found its way.
+bool is_lost(const Probe& probe) {
+  return probe.result != ProbeResult::not_tried && probe.result != ProbeResult::too_large &&
+         !probe.passed();
 }
 
 class Explainer {
@@ -149,7 +172,9 @@ class Explainer {
 
   Cause explain_probe(const CheckedNode& node, const Probe& probe) const {
     if (probe.kind == Kind::pod) return explain_path(node, seen_.node(probe.node), probe);
-    if (auto own = does_not_forward(node, family_of(probe.address))) return own;
+    const auto family = family_of(probe.address);
+    for (const auto& own : {does_not_forward(node, family), drops_by_policy(node, family)})
+      if (own) return own;
     if (probe.kind == Kind::service) return explain_service(node);
     if (node.failed(Kind::service)) return std::nullopt;
     return probe.kind == Kind::api ? explain_api(node, probe) : explain_dns(node, probe);
@@ -169,6 +194,33 @@ class Explainer {
           "firewall", node.name,
           fmt::format("the firewall drops the traffic of pods ({})", rule->text),
           accept_forwarded_remedy(rule->text, seen_.pod_subnet, family, node.network->ufw));
+    return std::nullopt;
+  }
+
+  /// Whether its pods reach no other node's, or no other node's reach them, or not even each other.
+  bool is_cut_off(const CheckedNode& node, Ip::Family family) const {
+    std::map<std::pair<bool, bool>, bool> all_lost;  // by whether it is the source and the target
+    for (const auto& from : seen_.nodes)
+      for (const auto& probe : from.tried.probes) {
+        const std::pair direction{&from == &node, probe.node == node.name};
+        if (probe.kind == Kind::pod && probe.result != ProbeResult::not_tried &&
+            family_of(probe.address) == family && (direction.first || direction.second))
+          all_lost.try_emplace(direction, true).first->second &= is_lost(probe);
+      }
+    return std::ranges::any_of(all_lost, [](const auto& each) { return each.second; });
+  }
+
+  /// No counter shows that the policy has dropped a probe, so the failures have to fit it.
+  Cause drops_by_policy(const CheckedNode& node, Ip::Family family) const {
+    if (!node.network) return std::nullopt;
+    for (const auto& chain : node.network->drop_chains)
+      if (chain.covers(family) && !accepts_pods(chain, pod_range(seen_.pod_subnet, family)) &&
+          is_cut_off(node, family))
+        return cause("firewall", node.name,
+                     fmt::format("the firewall drops the traffic of pods (nftables chain {} {} {}, "
+                                 "policy drop)",
+                                 chain.family, chain.table, chain.name),
+                     accept_forwarded_remedy(chain, seen_.pod_subnet));
     return std::nullopt;
   }
 
@@ -207,7 +259,8 @@ class Explainer {
     if (probe.result == ProbeResult::too_large) return explain_mtu(from, to);
     const auto family = family_of(probe.address);
     for (const auto& one : {does_not_forward(from, family), does_not_forward(to, family),
-                            lacks_route(from, to), lacks_route(to, from)})
+                            lacks_route(from, to), lacks_route(to, from),
+                            drops_by_policy(from, family), drops_by_policy(to, family)})
       if (one) return *one;
     // An overlay's packets are addressed to the node.
     if ((!seen_.bridge || seen_.vxlan_port != 0) && &from != &to)
@@ -234,13 +287,17 @@ class Explainer {
            kUseVxlan;
   }
 
-  Finding explain_service(const CheckedNode& node) const {
+  Cause explain_service(const CheckedNode& node) const {
     if (node.network && node.network->bypasses_iptables)
       return cause("br_netfilter", node.name,
                    "bridged traffic bypasses kube-proxy's rules, so pods cannot reach Services on "
                    "the same node",
                    "`modprobe br_netfilter; sysctl -w net.bridge.bridge-nf-call-iptables=1`, and "
                    "the same in /etc/modules-load.d and /etc/sysctl.d");
+    // The Service leads to the pods of any node, so a broken path is reason enough.
+    for (const auto& each : seen_.nodes)
+      for (const auto& probe : each.tried.probes)
+        if (probe.kind == Kind::pod && is_lost(probe)) return std::nullopt;
     if (!seen_.has_kube_proxy)
       return cause("Service proxy", "", "a new Service does not work on " + node.name,
                    "there is no kube-proxy, so read the log of the pod network's pod on that node");

@@ -4,6 +4,10 @@
 
 namespace kcluster {
 
+bool DropChain::covers(Ip::Family packets) const {
+  return family == "inet" || family == (packets == Ip::Family::v4 ? "ip" : "ip6");
+}
+
 bool CheckedNode::failed(Probe::Kind kind) const {
   return std::ranges::any_of(tried.probes, [&](const Probe& probe) {
     return probe.kind == kind && probe.result != ProbeResult::not_tried && !probe.passed();

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/finding.h"
+#include "base/net.h"
 #include "host/probe.h"
 
 namespace kcluster {
@@ -44,6 +45,14 @@ struct DropRule {
   std::uint64_t packets = 0;
 };
 
+/// A chain of nftables at the forward hook whose policy is drop. A policy has no counter.
+struct DropChain {
+  std::string family, table, name;        ///< "inet", "filter", "forward"
+  std::vector<std::string> accept_rules;  ///< as `nft list chain` prints them
+
+  bool covers(Ip::Family packets) const;
+};
+
 /// A node's settings, which are read only after a probe has failed.
 struct NodeNetwork {
   bool forwards_ipv4 = true, forwards_ipv6 = true;
@@ -53,6 +62,7 @@ struct NodeNetwork {
   std::vector<std::string> unrouted;  ///< pod addresses to which only the default route leads
   std::string interface;              ///< that has the Node's address
   unsigned mtu = 0;
+  std::vector<DropChain> drop_chains = {};  ///< those that iptables does not show
 };
 
 struct CheckedNode {

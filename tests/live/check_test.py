@@ -94,6 +94,12 @@ FAULTS = {
         r"drops the traffic of pods \(-A FORWARD -i eth0 -p tcp -j REJECT",
         ACCEPT + "iptables -D FORWARD -i eth0 -p tcp -j REJECT",
     ),
+    "nftables_forward_policy": Fault(
+        OTHER,
+        "nft 'add table inet own; add chain inet own through { type filter hook forward priority 0; policy drop; }'",
+        r"drops the traffic of pods \(nftables chain inet own through, policy drop\)",
+        "nft delete table inet own",
+    ),
     "ip_forward": Fault(WORKER, "sysctl net.ipv4.conf.eth0.forwarding=0", "IP forwarding is disabled"),
     "missing_route": Fault(WORKER, f"{STOP_SYNC}ip route flush proto 107", "no route to the pods of", START_SYNC),
     "mtu": Fault(
