@@ -28,6 +28,7 @@
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/endpoint.h"
 #include "phases/reconfigure/journal.h"
+#include "phases/reconfigure/next_steps.h"
 #include "phases/reconfigure/plan/change.h"
 #include "phases/reconfigure/report/reconfigure.h"
 #include "plan/machines/differences.h"
@@ -155,29 +156,6 @@ NodeChange plan_move(const AddressOptions& options, Runner& runner) {
   return change;
 }
 
-/// Other nodes only have to follow if they reach the cluster at this node's address.
-Result next_steps(const NodeChange& change, const Ports& ports) {
-  Result next{"next", Json::array(), change.node + " is healthy\n"};
-  const auto server =
-      change.address_after.empty() ? "" : read_kubeconfig(paths::admin_conf, ports.files).server;
-  if (replace_address(server, change.address_after, "") == server) {
-    if (!server.empty())
-      next.words += fmt::format("if a load balancer or DNS record points to {}, change it to {}\n",
-                                change.address_before, change.address_after);
-    return next;
-  }
-  const auto command =
-      "kcluster reconfigure address --endpoint " + server.substr(server.find("//") + 2);
-  next.words +=
-      fmt::format("replace your copies of {}, such as ~/.kube/config\n", paths::admin_conf);
-  for (const auto& other : node_names(own_client(ports))) {
-    if (other == change.node) continue;
-    next.value.push_back({{"node", other}, {"command", command}});
-    next.words += fmt::format("on {}: {}\n", other, command);
-  }
-  return next;
-}
-
 }  // namespace
 
 void move_node(const AddressOptions& options, const Approve& approve, Runner& runner) {
@@ -191,7 +169,7 @@ void move_node(const AddressOptions& options, const Approve& approve, Runner& ru
     done = change;
   }
   ports.report.results.push_back({"applied", done.has_value(), ""});
-  if (done) ports.report.results.push_back(next_steps(*done, ports));
+  if (done) ports.report.results.push_back(steps_after_move(*done, ports));
 }
 
 }  // namespace kcluster
