@@ -131,6 +131,7 @@ struct Examination {
     std::vector<Finding> returned_control_planes = {};  ///< status/replaced.h
     std::vector<Finding> leftovers = {};  ///< status/leftovers.h
     std::string pod_subnet = {};                                        ///< "": not seen
+    std::optional<Finding> proxy_server = {};                           ///< status/kube_proxy.h
   };
 
   Time now{};

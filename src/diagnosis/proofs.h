@@ -93,6 +93,7 @@ MaybeProof prove_returned_control_plane(const Examination& seen);
 MaybeProof prove_unregistered(const Examination& seen);
 MaybeProof prove_pressure(const Examination& seen);
 MaybeProof prove_not_ready(const Examination& seen);
+MaybeProof prove_proxy_server(const Examination& seen);
 MaybeProof prove_proxy(const Examination& seen);
 MaybeProof prove_dns(const Examination& seen);
 MaybeProof prove_other_pods(const Examination& seen);

@@ -225,10 +225,14 @@ MaybeProof prove_not_ready(const Examination& seen) {
                "see the kubelet's journal: `journalctl -u kubelet -n 50`"};
 }
 
+MaybeProof prove_proxy_server(const Examination& seen) {
+  return seen.api.proxy_server ? proof_of({*seen.api.proxy_server}) : std::nullopt;
+}
+
 MaybeProof prove_proxy(const Examination& seen) {
   if (auto proof = exited_here(seen, kProxy)) return proof;
   return pods_of(
-      seen, kProxy, "Services cannot be reached from nodes where it is not running",
+      seen, kProxy, "Services cannot be reached from nodes where it is not ready",
       "`kubectl -n kube-system logs -l k8s-app=kube-proxy --tail 20`; its configuration is "
       "the ConfigMap kube-system/kube-proxy");
 }

@@ -13,7 +13,9 @@
 #include "observe/examine_parts.h"
 #include "plan/pods/static_pod.h"
 #include "status/cluster_faults.h"
+#include "status/failing_checks.h"
 #include "status/health_probes.h"
+#include "status/kube_proxy.h"
 #include "status/nodes.h"
 #include "status/replaced.h"
 #include "status/time_left.h"
@@ -49,16 +51,6 @@ std::vector<Endpoint> servers(const Kubeconfig& config, Role role, const ReadPor
   return all;
 }
 
-/// "[-]etcd failed: reason withheld" of readyz?verbose.
-std::vector<std::string> failed_checks(const std::string& body) {
-  constexpr std::string_view kFailed = "[-]";
-  std::vector<std::string> names;
-  for (const auto& line : split(body, '\n'))
-    if (line.starts_with(kFailed))
-      names.push_back(line.substr(kFailed.size(), line.find(' ') - kFailed.size()));
-  return names;
-}
-
 void take_date(const Response& answer, const std::string& server, Time now, Examination::Api& api) {
   const auto theirs = date_of(answer);
   if (!theirs) return;
@@ -76,7 +68,7 @@ std::optional<Endpoint> first_answer(const ReadPorts& ports, const std::vector<E
     const auto peer = http_within(time, each, ports.http);
     const auto answer = ask_again(
         time, [&] { return attempt_in_time([&] { return peer->get("/readyz?verbose"); }); },
-        [](const auto& said) { return said.late || (said && failed_checks(said->body).empty()); });
+        [](const auto& said) { return said.late || (said && failing_checks(said->body).empty()); });
     if (!answer) {
       if (answer.late)
         found.late.push_back({each.url, answer.why});
@@ -88,7 +80,7 @@ std::optional<Endpoint> first_answer(const ReadPorts& ports, const std::vector<E
     found.api.server = each.url;
     take_date(*answer, each.url, ports.clock.now(), found.api);
     if (answer->status == kUnauthorized) found.api.refusal = "401 Unauthorized";
-    found.api.unready = failed_checks(answer->body);
+    found.api.unready = failing_checks(answer->body);
     return each;
   }
   return std::nullopt;
@@ -161,6 +153,9 @@ ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& no
   auto node_faults = std::async(std::launch::async, [&] {
     return role == Role::control_plane ? find_node_faults(http, ports) : NodeFaults{};
   });
+  auto proxy = std::async(std::launch::async, [&] {
+    return attempt([&] { return look_at_proxy_server(Client(http), *server, ports); });
+  });
   ApiFindings network;
   auto network_seen = std::async(std::launch::async, [&] {
     examine_pod_network(http, role, node, ports, network);
@@ -169,6 +164,7 @@ ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& no
     if (const auto others = attempt([&] { return other_servers(api, node); }))
       compare_clocks(ports, *server, *others, found.api);
   examine_objects(api, role, node, ports.clock.now(), found);
+  if (const auto seen = proxy.get()) found.api.proxy_server = seen->fault;
   network_seen.get();
   found.api.network_pods = network.api.network_pods;
   found.api.unenforced_policies = network.api.unenforced_policies;

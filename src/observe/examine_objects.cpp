@@ -1,13 +1,17 @@
+#include <algorithm>
 #include <future>
+#include <set>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "host/rfc3339.h"
 #include "kube/webhooks.h"
+#include "kubernetes/readiness.h"
 #include "observe/examine_parts.h"
 #include "observe/stored_configuration.h"
 #include "status/cluster_faults.h"
 #include "status/leftovers.h"
+#include "status/nodes.h"
 #include "status/pod_network.h"
 
 namespace kcluster {
@@ -66,10 +70,25 @@ void add_pod(const Json& pod, Time now, std::vector<Examination::Pod>& pods) {
     return;
   const auto* ready = of_type(list_in(pod, "/status/conditions"), "Ready");
   if (ready && string_in(*ready, "/status") == "True") return;
-  const auto why = ready ? why_not_ready(pod, *ready) : "it is " + phase;
+  const auto why = ready ? why_not_ready(pod, *ready) : "";
+  const auto state = phase == "Running" ? "it runs, but is not ready" : "it is " + phase;
   pods.push_back({string_in(pod, "/metadata/name"), string_in(pod, "/metadata/labels/k8s-app"),
-                  why.empty() ? "it is " + phase : why});
+                  why.empty() ? state : why});
 }
+
+/// Their pods count as not ready, whatever runs there.
+std::set<std::string> other_silent_nodes(const Client& api, const std::string& own) {
+  std::set<std::string> names;
+  attempt([&] {
+    api.for_each("/api/v1/nodes", [&](const Json& object) {
+      if (const auto node = node_status(object); node.silent && node.name != own)
+        names.insert(node.name);
+    });
+  });
+  return names;
+}
+
+bool is_dns_pod(const Json& pod) { return string_in(pod, "/metadata/labels/k8s-app") == "kube-dns"; }
 
 /// A kubelet may list those of its own node alone.
 Looked<std::vector<Examination::Pod>> look_at_pods(const Client& api, Role role,
@@ -83,8 +102,25 @@ Looked<std::vector<Examination::Pod>> look_at_pods(const Client& api, Role role,
     seen.unseen.push_back("pods: " + list.why);
     return seen;
   }
-  for (const auto& pod : list_in(*list, "/items"))
-    if (string_in(pod, "/metadata/namespace") == "kube-system") add_pod(pod, now, seen.part);
+  const auto& pods = list_in(*list, "/items");
+  const auto silent =
+      role == Role::control_plane ? other_silent_nodes(api, node) : std::set<std::string>();
+  const bool has_dns = std::any_of(pods.begin(), pods.end(), [](const Json& pod) {
+    return is_dns_pod(pod) && readiness(pod).ready;
+  });
+  for (const auto& pod : pods) {
+    if (string_in(pod, "/metadata/namespace") != "kube-system") continue;
+    const auto where = string_in(pod, "/spec/nodeName");
+    if (!silent.contains(where))
+      add_pod(pod, now, seen.part);
+    else if (is_dns_pod(pod) && !has_dns)
+      seen.part.push_back({string_in(pod, "/metadata/name"), "kube-dns",
+                           "its node " + where + " has stopped reporting"});
+  }
+  for (const auto& name : silent)
+    seen.unseen.push_back("the pods on " + name +
+                          ": that node has stopped reporting; start it, or run `kcluster doctor` "
+                          "there");
   return seen;
 }
 

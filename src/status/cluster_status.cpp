@@ -13,6 +13,7 @@
 #include "status/certificates.h"
 #include "status/cluster_faults.h"
 #include "status/components.h"
+#include "status/kube_proxy.h"
 #include "status/leftovers.h"
 #include "status/pod_network.h"
 #include "status/time_left.h"
@@ -161,6 +162,13 @@ void find_confined_workloads(const Client& api, RequestSide& side) {
                             "; to move one: kubectl -n kube-system delete pod " + pod->name);
 }
 
+void add_proxy_server(const SeenProxyServer& proxy, RequestSide& side) {
+  if (proxy.fault) side.faults.push_back(proxy.fault->what + "; " + proxy.fault->remedy);
+  if (proxy.only_server.empty()) return;
+  auto& lost = side.confined[proxy.only_server];
+  lost.emplace(lost.begin(), "Service updates (kube-proxy knows no other API server)");
+}
+
 /// What the user may not read is left out.
 RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const TimeLeft& time) {
   if (!query.try_requests || !seen.all_nodes) return {};
@@ -175,11 +183,15 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
     return attempt([&] { return unreachable_webhooks(api, *http); });
   });
   auto leftovers = std::async(std::launch::async, [&] { return attempt([&] { return cluster_leftovers(api); }); });
+  auto proxy = std::async(std::launch::async, [&] {
+    return attempt([&] { return look_at_proxy_server(api, server, query); });
+  });
   const auto apis = attempt([&] { return unavailable_apis(api, query.clock.now()); });
   RequestSide side;
   try_pod_network(api, *http, query.clock.now(), side);
   if (seen.nodes.size() > 1) attempt([&] { find_confined_workloads(api, side); });
   attempt([&] { std::ranges::move(absent_machine_warnings(api), std::back_inserter(side.warnings)); });
+  if (const auto seen_proxy = proxy.get()) add_proxy_server(*seen_proxy, side);
   const auto kubelets = asked.get();
   for (const auto& fault : kubelets.faults) side.faults.push_back(fault.what);
   for (const auto& node : kubelets.late)

@@ -10,7 +10,6 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
-#include "base/yaml.h"
 #include "config/syntax.h"
 #include "kube/kubelet_access.h"
 #include "kube/objects.h"
@@ -213,14 +212,6 @@ NodesWithoutBalancer nodes_without_api_balancer(const Client& api) {
       (readiness(node).unknown ? found.down : found.running)
           .push_back(string_in(node, "/metadata/name"));
   return found;
-}
-
-std::optional<std::string> kube_proxy_server(const Client& api) {
-  const auto map = api.get_if_allowed(system_config_map("kube-proxy"));
-  if (!map) return std::nullopt;
-  const auto kubeconfig =
-      one_mapping(string_in(*map, "/data/kubeconfig.conf"), "kube-proxy's kubeconfig");
-  return string_in(kubeconfig.value_or(Json()), "/clusters/0/cluster/server");
 }
 
 std::string url_for_outsiders(const std::string& url, const Client& api, const Files& files) {

@@ -7,6 +7,7 @@
 #include "kubernetes/api_balancer.h"
 #include "ports/ports.h"
 #include "status/api_balancer.h"
+#include "status/kube_proxy.h"
 
 /// A haproxy of kcluster's own on each node, in front of all API servers. Each control plane enters
 /// its address into the ConfigMap kube-system/kcluster-api-balancer, and each node keeps a copy on
@@ -38,8 +39,6 @@ struct NodesWithoutBalancer {
   std::vector<std::string> running, down;
 };
 NodesWithoutBalancer nodes_without_api_balancer(const Client& api);
-/// The URL in kube-proxy's kubeconfig; nullopt: the cluster has no kube-proxy.
-std::optional<std::string> kube_proxy_server(const Client& api);
 
 /// `url`, unless that is the balancer's, which only nodes have: then an API server's, this node's
 /// own if it has one.

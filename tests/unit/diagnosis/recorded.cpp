@@ -411,6 +411,12 @@ const Recorded recorded[] = {
        s.api.node.ready = false;
        s.api.node.why = "Kubelet stopped posting node status.";
      }},
+    {"proxy-server",
+     [](auto& s) {
+       s.api.proxy_server = Finding{Finding::Weight::error, "kube-proxy", "",
+                                    "its ConfigMap points to https://10.0.0.9:6443",
+                                    "`kcluster reconfigure endpoint 10.0.0.1:6443`"};
+     }},
     {"proxy", [](auto& s) { pod_is_down(s, "kube-proxy"); }},
     {"dns", [](auto& s) { pod_is_down(s, "kube-dns"); }},
     {"pods", [](auto& s) { pod_is_down(s, "calico-node"); }},

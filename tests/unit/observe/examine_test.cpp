@@ -260,6 +260,31 @@ TEST_CASE("the API: failing checks, clock, the node's conditions, pods, webhooks
   CHECK(api.dead_webhooks[0].service == "guard/guard");
 }
 
+TEST_CASE("pods on another node that is down are unchecked, not failing") {
+  ExaminedWorld world;
+  auto& answers = world.http->answers;
+  answers["/readyz?verbose"] = {200, "ok", {}};
+  answers["/api/v1/namespaces/kube-system/pods"] = {
+      200,
+      R"({"items":[{"metadata":{"name":"kube-proxy-1","namespace":"kube-system",
+          "creationTimestamp":"2020-01-01T00:00:00Z","labels":{"k8s-app":"kube-proxy"}},
+          "spec":{"nodeName":"w1"},
+          "status":{"phase":"Running","conditions":[{"type":"Ready","status":"False"}]}}]})",
+      {}};
+  const auto pods_with_node = [&](const std::string& ready) {
+    answers["/api/v1/nodes?limit=100"] = {
+        200,
+        R"({"items":[{"metadata":{"name":"w1"},"status":{"conditions":[
+            {"type":"Ready","status":")" + ready + R"("}]}}]})",
+        {}};
+    return ask(world).pods;
+  };
+  CHECK(pods_with_node("Unknown").empty());
+  const auto failing = pods_with_node("True");
+  REQUIRE(failing.size() == 1);
+  CHECK(failing[0].why == "it runs, but is not ready");
+}
+
 TEST_CASE("the API: no such node, refused credentials, silence") {
   ExaminedWorld world;
   world.http->answers["/readyz?verbose"] = {200, "ok", {}};
