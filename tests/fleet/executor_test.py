@@ -148,7 +148,7 @@ class SeveralPeople(FleetTest):
         run = self.fleet.run(*RENEW, fault=meanwhile(["c1", "step renew the certificates", 1], *others)).check()
         second, typed, reading = run.meanwhile
         for refused in (second, typed):
-            self.assertIn("ana@laptop (kcluster certs renew) has been working on this machine", refused["error"])
+            self.assertIn("ana@laptop (kcluster certs renew) has been working on", refused["error"])
         self.assertEqual(reading["exit"], 0)
 
     def test_the_history_says_who_ran_what_and_how_it_ended(self):

@@ -8,6 +8,30 @@
 #include "machines/executor/queues.h"
 
 namespace kcluster {
+namespace {
+
+/// Another run holds the locks of all its machines, each with a note of its own time.
+std::vector<Finding> one_for_each_lock_holder(const std::vector<Finding>& failures) {
+  const std::string one = " has been working on this machine since ";
+  const auto holder = [&](const Finding& each) { return each.what.substr(0, each.what.find(one)); };
+  std::vector<Finding> merged;
+  for (auto finding : failures) {
+    const auto at = finding.what.find(one);
+    std::vector<std::string> machines;
+    for (const auto& other : failures)
+      if (at != std::string::npos && holder(other) == holder(finding))
+        machines.push_back(other.name);
+    if (machines.size() > 1) {
+      if (machines.front() != finding.name) continue;
+      finding.name = join(machines, ", ");
+      finding.what.replace(at, one.size(), " has been working on these machines since ");
+    }
+    merged.push_back(std::move(finding));
+  }
+  return merged;
+}
+
+}  // namespace
 
 void Fleet::leave_out(const std::string& worker) {
   left_out_.insert(worker);
@@ -139,7 +163,12 @@ void Fleet::notify(const std::string& machine, const std::string& text) const {
 void Fleet::lock(const std::string& who) {
   who_ = who;
   each([&](const MachineSpec&, Remote& remote) { remote.lock(who); });
-  refuse_if_unfit();
+  try {
+    refuse_if_unfit();
+  } catch (Error& error) {
+    error.findings = one_for_each_lock_holder(error.findings);
+    throw;
+  }
   each([](const MachineSpec&, Remote& remote) { remote.attach(); });
 }
 
