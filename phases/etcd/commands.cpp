@@ -34,8 +34,7 @@ void report_etcd_members(const Etcd& etcd, Ports& ports) {
   std::vector<EtcdMember> members;
   for (const auto& each : health.members) members.push_back(each.member);
   if (!health.list_fault.empty())
-    tell(ports.tell, {Event::Kind::warning, "",
-                      "etcd has no quorum: the list may be outdated: " + health.list_fault});
+    tell(ports.tell, {Event::Kind::warning, "", "the list may be outdated: " + health.list_fault});
   ports.report.results.push_back(members_result(members));
 }
 

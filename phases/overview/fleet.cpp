@@ -53,7 +53,39 @@ Report table_of(const MachinesFile& file, const Fleet& fleet, const Answers& ans
 }
 
 std::string loss_words(const Finding& loss) {
-  return fmt::format("problem: {}: {}\n  try: {}\n", loss.name, loss.what, loss.remedy);
+  return fmt::format("{}: {}: {}\n  try: {}\n",
+                     loss.weight == Finding::Weight::error ? "problem" : "unknown", loss.name,
+                     loss.what, loss.remedy);
+}
+
+/// Then what the nodes say about etcd's quorum would only repeat it, with a remedy for one node.
+bool is_about_quorum(const std::optional<Finding>& loss) { return loss && loss->name == "etcd"; }
+
+/// A node does not know the file's name.
+std::string with_file_name(std::string text, const MachinesFile& file) {
+  constexpr std::string_view kApply = "kcluster apply -f FILE";
+  if (const auto at = text.find(kApply); at != text.npos)
+    text.replace(at, kApply.size(), file.command("apply"));
+  return text;
+}
+
+bool has_control_plane_found(const std::string& cause, const MachinesFile& file,
+                             const Answers& diagnoses) {
+  for (const auto& machine : file.machines)
+    for (const auto& each : list_in(diagnoses.at(machine.name), "/causes"))
+      if (machine.control_plane && string_in(each, "/name") == cause) return true;
+  return false;
+}
+
+/// A cause that several machines report is one finding with all their names.
+void add_once(const Finding& finding, std::vector<Finding>& findings) {
+  const auto same = std::ranges::find_if(findings, [&](const Finding& each) {
+    return each.name == finding.name && each.what == finding.what && each.remedy == finding.remedy;
+  });
+  if (same == findings.end())
+    findings.push_back(finding);
+  else
+    same->place += ", " + finding.place;
 }
 
 std::optional<Finding> loss_or_blank(const MachinesFile& file, Fleet& fleet, Runner& runner) {
@@ -103,13 +135,13 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
                          });
   auto words = cluster.is_null() ? "no API server responded\n"
                                  : "cluster health: " + string_in(cluster, "/health/state") + "\n";
-  for (const auto& reason : list_in(cluster, "/health/reasons"))
-    words += "  " + string_in(reason, "") + "\n";
-  for (const auto& warning : list_in(cluster, "/warnings"))
-    words += "warning: " + string_in(warning, "") + "\n";
   const auto loss = string_in(cluster, "/health/state") == "healthy" && fleet.failures().empty()
                         ? std::nullopt
                         : loss_or_blank(file, fleet, runner);
+  for (const auto& each : list_in(cluster, "/health/reasons"))
+    if (const auto reason = string_in(each, "");
+        !is_about_quorum(loss) || !reason.starts_with(loss->name + ": "))
+      words += "  " + with_file_name(reason, file) + "\n";
   if (loss) words += loss_words(*loss);
   report.results.insert(report.results.begin(), {"health", value_in(cluster, "/health"), words});
   if (!report.results.front().value.is_null()) return {report};
@@ -120,14 +152,25 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
   const auto answers = ask_all(file, fleet, [](const MachineSpec&, Remote& remote) {
     return remote.query(node_command::doctor());
   });
+  const auto loss = loss_or_blank(file, fleet, runner);
+  const auto is_repetition = [&](const MachineSpec& machine, const std::string& cause) {
+    if (cause == "quorum-lost") return is_about_quorum(loss);
+    // A worker may not list the control planes, so it knows less about this one.
+    return cause == "proxy-server" && !machine.control_plane &&
+           has_control_plane_found(cause, file, answers);
+  };
   Error found("root causes were found");
+  bool has_cause = false;
   const auto rows_of = [&](const MachineSpec& machine, const Json& answer) {
     Rows rows;
     for (const auto& cause : list_in(answer, "/causes")) {
       if (value_in(cause, "/root") != true) continue;
       rows.push_back({"root cause", string_in(cause, "/summary")});
-      found.findings.push_back({Finding::Weight::error, string_in(cause, "/subject"), machine.name,
-                                string_in(cause, "/what"), string_in(cause, "/remedy")});
+      has_cause = true;
+      if (is_repetition(machine, string_in(cause, "/name"))) continue;
+      add_once({Finding::Weight::error, string_in(cause, "/subject"), machine.name,
+                string_in(cause, "/what"), with_file_name(string_in(cause, "/remedy"), file)},
+               found.findings);
     }
     for (const auto& risk : list_in(answer, "/risks"))
       rows.push_back({"risk", string_in(risk, "/what")});
@@ -136,11 +179,12 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
     return rows;
   };
   Overview overview{table_of(file, fleet, answers, {"STATE", "FINDING"}, rows_of)};
-  if (const auto loss = loss_or_blank(file, fleet, runner)) {
+  // The error of machines that have failed takes the place of this one.
+  if (loss && loss->weight == Finding::Weight::error && fleet.failures().empty())
     found.findings.insert(found.findings.begin(), *loss);
+  else if (loss)
     overview.report.results.front().words += "\n" + loss_words(*loss);
-  }
-  if (!found.findings.empty()) overview.error = found;
+  if (has_cause || !found.findings.empty()) overview.error = found;
   return overview;
 }
 

@@ -37,6 +37,7 @@
 #include "phases/restore/agent_calls.h"
 #include "phases/restore/archived_cluster.h"
 #include "phases/restore/isolate.h"
+#include "phases/restore/loss.h"
 #include "phases/restore/lost_writes.h"
 #include "phases/restore/pod_addresses.h"
 #include "phases/restore/workflow.h"
@@ -116,7 +117,8 @@ class RecoveryStart {
     if (survivors_.empty()) return;
     members_.fleet.refuse_if_unfit(identity_faults(members_.survey));
     for (const auto& name : survivors_)
-      if (auto known = attempt([&] { return agent::etcd_members(members_.fleet.at(name)); })) {
+      if (auto known =
+              attempt([&] { return members_known_to(name, members_.survey, members_.fleet); })) {
         known_ = *known;
         return;
       }
@@ -138,6 +140,7 @@ class RecoveryStart {
       throw Error("etcd has its quorum, so there is nothing to recover",
                   "to replace a lost control plane: " + file_.command("apply") + " --replace NAME",
                   Exit::usage);
+    refuse_unchecked_quorum(known_);
     std::pair<std::string, std::int64_t> best;  // its path and its revision
     std::string source, why;
     for (const auto& name : survivors_) {

@@ -46,7 +46,9 @@ Duration patience(const EtcdHealth& health, const EtcdMember& member, const Leav
     return std::min<Duration>(plan.limit, kDoubtful);
   }
   throw Error("this node's etcd member cannot leave: " + *against,
-              "fix the members named first, or accept the loss with --allow-quorum-loss");
+              health.quorum().unsure()
+                  ? "the members may only be busy: run the same command again"
+                  : "fix the members named first, or accept the loss with --allow-quorum-loss");
 }
 
 void remove_member(const EtcdMember& member, Millis limit, Etcd& etcd, const Clock& clock,

@@ -8,7 +8,7 @@
 
 namespace kcluster {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KnownMembers, all, responding, has_quorum)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KnownMembers, all, responding, has_quorum, late, lacking)
 
 /// What a restore asks of a control plane's agent.
 namespace agent {

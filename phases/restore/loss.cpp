@@ -40,14 +40,28 @@ std::vector<std::string> unresponsive_members(const KnownMembers& known) {
   return names;
 }
 
+KnownMembers members_known_to(const std::string& control_plane, const Survey& survey,
+                              Fleet& fleet) {
+  auto known = agent::etcd_members(fleet.at(control_plane));
+  std::erase_if(known.late, [&](const std::string& member) {
+    return std::ranges::none_of(survey.machines, [&](const SeenMachine& each) {
+      return each.spec.control_plane && each.is_member() &&
+             each.facts->etcd_member.starts_with(member + "=");
+    });
+  });
+  return known;
+}
+
 std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet,
                                  Runner& runner) {
   for (const auto& machine : survey.machines)  // a refused login, say, is no loss
     if (machine.spec.control_plane && !machine.facts && !fleet.is_unreachable(machine.spec.name))
       return open_recovery_fault(file, survey);
   for (const auto& name : surviving_control_planes(survey))
-    if (const auto known = attempt([&] { return agent::etcd_members(fleet.at(name)); });
+    if (const auto known = attempt([&] { return members_known_to(name, survey, fleet); });
         known && !file.config.cluster.external_etcd) {
+      if (known->may_have_quorum())
+        return open_recovery_fault(file, survey).value_or(unchecked_quorum(*known));
       const bool has_quorum = known->has_quorum;
       return diagnose_loss(file, survey, unresponsive_members(*known), has_quorum,
                            !has_quorum && is_backup_newer(file, survey, fleet, runner));
@@ -63,7 +77,8 @@ void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& s
   if (error.exit != Exit::preflight || !error.remedy.empty() ||
       std::ranges::any_of(error.findings, names_restore))
     return;
-  if (const auto loss = find_loss(file, survey, fleet, runner))
+  if (const auto loss = find_loss(file, survey, fleet, runner);
+      loss && loss->weight == Finding::Weight::error)
     error.remedy = loss->name + ": " + loss->what + "; " + loss->remedy;
 }
 

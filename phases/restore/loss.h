@@ -13,7 +13,12 @@
 
 namespace kcluster {
 
-/// As diagnose_loss() says it, after asking a surviving control plane about etcd.
+/// As that control plane knows them. Only members whose machines are there and have the cluster
+/// count as late, since a machine that is switched off times out as well.
+KnownMembers members_known_to(const std::string& control_plane, const Survey& survey, Fleet& fleet);
+
+/// As diagnose_loss() says it, after asking a surviving control plane about etcd. A warning says
+/// that etcd could not be checked.
 std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet,
                                  Runner& runner);
 

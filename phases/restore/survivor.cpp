@@ -7,6 +7,7 @@
 #include "base/secret.h"
 #include "base/text.h"
 #include "etcd/etcd.h"
+#include "etcd/health.h"
 #include "etcd/quorum.h"
 #include "etcd/responding.h"
 #include "host/stream.h"
@@ -51,10 +52,11 @@ std::vector<EtcdMember> stored_members(const Files& files) {
 void require_alone(const RestoreOptions& options, const Ports& ports) {
   const auto own =
       required(observe_etcd_pod(ports.files), "this node has no manifest for etcd").name;
-  auto [others, responding, has_quorum] = known_members(ports);
+  auto known = known_members(ports);
+  auto others = known.all, responding = known.responding;
   std::erase(others, own);
   std::erase(responding, own);
-  if (has_quorum)
+  if (known.has_quorum)
     throw Error("etcd has its quorum, so there is nothing to recover",
                 "to remove a lost control plane: kcluster node remove NAME", Exit::usage);
   if (!responding.empty())
@@ -69,9 +71,31 @@ void require_alone(const RestoreOptions& options, const Ports& ports) {
                 "--destroyed " +
                     join(others, ","),
                 Exit::usage);
+  std::erase_if(known.late, is_named);
+  refuse_unchecked_quorum(known);
+}
+
+/// A member that has lost its majority gives up its leader sooner than a request times out.
+bool has_leader(const Etcd& etcd) {
+  const auto missing = attempt([&] { return no_leader_yet(etcd, etcd.endpoints().front()); });
+  return missing && !*missing;
 }
 
 }  // namespace
+
+Finding unchecked_quorum(const KnownMembers& known) {
+  return {Finding::Weight::warning, "etcd", "",
+          "its quorum could not be checked; these members did not respond in time: " +
+              join(known.late, ", "),
+          "run the same command again; if this persists, check what keeps those machines busy: "
+          "`uptime`"};
+}
+
+void refuse_unchecked_quorum(const KnownMembers& known) {
+  if (!known.may_have_quorum()) return;
+  const auto unchecked = unchecked_quorum(known);
+  throw Error(unchecked.name + ": " + unchecked.what, unchecked.remedy);
+}
 
 KnownMembers known_members(const Ports& ports) {
   auto access = etcd_access(observe_etcd(ports.files).value_or(EtcdSeen{}), ports.files);
@@ -79,17 +103,21 @@ KnownMembers known_members(const Ports& ports) {
   const auto etcd = ports.etcd(access);
   const auto live = attempt([&] { return etcd->members(Etcd::Reading::serializable); });
   const auto members = live ? *live : stored_members(ports.files);
-  const auto silent = not_responding(*etcd, members);
+  const auto statuses = member_statuses(*etcd, members);
   KnownMembers known;
   int voters = 0, alive = 0;
-  for (const auto& member : members) {
-    const bool responds = std::ranges::count(silent, member.name) == 0;
+  for (std::size_t i = 0; const auto& member : members) {
+    const auto& status = statuses[i++];
     known.all.push_back(member.name.empty() ? member_id_text(member.id) : member.name);
-    if (responds) known.responding.push_back(known.all.back());
-    voters += member.learner ? 0 : 1;
-    alive += responds && !member.learner ? 1 : 0;
+    if (status) known.responding.push_back(known.all.back());
+    if (member.learner) continue;
+    if (status.late) known.late.push_back(known.all.back());
+    ++voters;
+    alive += status ? 1 : 0;
   }
-  known.has_quorum = alive >= quorum_of(voters);
+  known.lacking = static_cast<std::size_t>(std::max(quorum_of(voters) - alive, 0));
+  if (live && known.may_have_quorum() && has_leader(*etcd)) known.lacking = 0;
+  known.has_quorum = known.lacking == 0;
   std::ranges::sort(known.all);
   return known;
 }

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "base/finding.h"
 #include "phases/restore/workflow.h"
 #include "ports/ports.h"
 
@@ -14,7 +15,17 @@ namespace kcluster {
 struct KnownMembers {
   std::vector<std::string> all, responding;  ///< names
   bool has_quorum = false;
+  std::vector<std::string> late = {};  ///< voting members that timed out: busy, or switched off
+  std::size_t lacking = 0;             ///< how many more have to respond for a quorum
+
+  /// Whether no quorum was seen, but the late members would make one.
+  bool may_have_quorum() const { return lacking > 0 && late.size() >= lacking; }
 };
+
+/// "it could not be checked: …", with a remedy that changes nothing. A warning.
+Finding unchecked_quorum(const KnownMembers& known);
+/// Throws that as Error if etcd may have its quorum.
+void refuse_unchecked_quorum(const KnownMembers& known);
 
 /// From the running etcd, else from the member's database. Throws Error if neither tells.
 KnownMembers known_members(const Ports& ports);

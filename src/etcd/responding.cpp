@@ -1,29 +1,37 @@
 #include "etcd/responding.h"
 
-#include <algorithm>
 #include <future>
-
-#include "base/attempt.h"
 
 namespace kcluster {
 namespace {
 
-bool responds(const Etcd& etcd, const EtcdMember& member) {
-  const auto& urls = member.client_urls;
-  return std::any_of(urls.begin(), urls.end(), [&](const std::string& url) {
-    return bool(attempt([&] { return etcd.status(url).member_id; }));
-  });
+TimedAttempt<EtcdStatus> first_status(const Etcd& etcd, const EtcdMember& member) {
+  TimedAttempt<EtcdStatus> failure;
+  for (const auto& url : member.client_urls) {
+    auto status = attempt_in_time([&] { return etcd.status(url); });
+    if (status) return status;
+    if (!failure.late) failure = std::move(status);
+  }
+  return failure;
 }
 
 }  // namespace
 
-std::vector<std::string> not_responding(const Etcd& etcd, std::span<const EtcdMember> members) {
-  std::vector<std::future<bool>> asked;
+std::vector<TimedAttempt<EtcdStatus>> member_statuses(const Etcd& etcd,
+                                                      std::span<const EtcdMember> members) {
+  std::vector<std::future<TimedAttempt<EtcdStatus>>> asked;
   for (const auto& member : members)
-    asked.push_back(std::async(std::launch::async, [&] { return responds(etcd, member); }));
+    asked.push_back(std::async(std::launch::async, [&] { return first_status(etcd, member); }));
+  std::vector<TimedAttempt<EtcdStatus>> statuses;
+  for (auto& each : asked) statuses.push_back(each.get());
+  return statuses;
+}
+
+std::vector<std::string> not_responding(const Etcd& etcd, std::span<const EtcdMember> members) {
+  const auto statuses = member_statuses(etcd, members);
   std::vector<std::string> names;
-  for (std::size_t i = 0; i < asked.size(); ++i)
-    if (!asked[i].get()) names.push_back(members[i].name);
+  for (std::size_t i = 0; i < members.size(); ++i)
+    if (!statuses[i]) names.push_back(members[i].name);
   return names;
 }
 

@@ -188,7 +188,7 @@ Result status_result(const EtcdHealth& seen, MemberColumns wanted, std::size_t w
   for (const auto& each : health.members) list.push_back(to_json(each));
   std::string words = table(health, wanted, width) + "\n" + quorum.words() + "\n";
   if (!health.list_fault.empty()) {
-    warnings.push_back("etcd has no quorum: the list may be outdated: " + health.list_fault);
+    warnings.push_back("the list may be outdated: " + health.list_fault);
     words += warnings.back().get<std::string>() + "\n";
   }
   return {"etcd",

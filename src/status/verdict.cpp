@@ -25,8 +25,7 @@ Reasons down(const ClusterStatus& status) {
   Reasons why;
   if (!status.api_fault.empty()) why.push_back("no API server can be reached: " + status.api_fault);
   if (status.api_fault.empty() && no_server(status)) why.emplace_back("no API server is healthy");
-  if (status.etcd && status.etcd->quorum().margin() < 0 && !status.etcd->quorum().unsure())
-    why.push_back("etcd: " + status.etcd->quorum().words());
+  if (const auto lost = lost_quorum(status)) why.push_back(*lost);
   return why;
 }
 
@@ -66,6 +65,13 @@ Reasons unknown(const ClusterStatus& status) {
 }
 
 }  // namespace
+
+std::optional<std::string> lost_quorum(const ClusterStatus& status) {
+  if (!status.etcd) return std::nullopt;
+  const auto quorum = status.etcd->quorum();
+  if (quorum.margin() >= 0 || quorum.unsure()) return std::nullopt;
+  return "etcd: " + quorum.words();
+}
 
 std::vector<std::string> cluster_wide_faults(const ClusterStatus& status) {
   Reasons why;

@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ struct ClusterVerdict {
 ClusterVerdict judge(const ClusterStatus& status, Time now);
 
 std::string health_name(ClusterHealth health);  ///< "healthy", "unknown", "degraded", "down"
+
+/// The reason among a verdict's that says so; nullopt also if members have only timed out.
+std::optional<std::string> lost_quorum(const ClusterStatus& status);
 
 /// Those that belong to no single node, component or etcd member.
 std::vector<std::string> cluster_wide_faults(const ClusterStatus& status);

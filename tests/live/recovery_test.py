@@ -244,7 +244,7 @@ class RecoveryOntoASpare(Recovering):
         for words in (["doctor", *FROM_FILE], ["status", *FROM_FILE]):
             done = self.site.run(*words)
             self.assertEqual(done.code, 1)
-            self.assertIn(f"kcluster etcd restore -f {FILE}", done.out)
+            self.assertIn(f"kcluster etcd restore -f {FILE}", done.out + done.err)
 
     def test_3_the_workloads_run_again_although_their_webhook_was_lost(self):
         planned = self.site.run(*RESTORE, "--dry-run").check().out

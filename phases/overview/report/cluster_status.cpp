@@ -40,11 +40,13 @@ Result health_result(const ClusterStatus& status, Time now) {
     for (const auto& reason : verdict.why)
       if (faults.size() < kMostProblemLines && std::ranges::count(faults, reason) == 0)
         faults.push_back(reason);
+  if (const auto lost = lost_quorum(status)) {
+    std::erase(faults, *lost);
+    faults.push_back(*lost +
+                     "; start the other members, or if they are lost for good: "
+                     "kcluster etcd restore --from-member");
+  }
   for (const auto& fault : faults) words += "problem: " + fault + "\n";
-  if (status.etcd && status.etcd->quorum().margin() < 0)
-    words +=
-        "problem: etcd has no quorum; start the other members, or if they are lost for good: "
-        "kcluster etcd restore --from-member\n";
   return {"health", {{"state", health_name(verdict.health)}, {"reasons", verdict.why}}, words};
 }
 

@@ -56,6 +56,7 @@ EtcdMember best_follower(const EtcdHealth& health) {
 
 std::string_view remedy_against(bool last, const Quorum& quorum) {
   if (last) return "it is the only member; `kcluster reset` deletes the cluster";
+  if (quorum.unsure()) return "the members may only be busy: run the same command again";
   if (quorum.margin() < 0)
     return "start enough members for a quorum; if they are lost for good, restore etcd from a "
            "backup";

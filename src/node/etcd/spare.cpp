@@ -1,5 +1,6 @@
 #include "node/etcd/spare.h"
 #include "base/attempt.h"
+#include "base/timed_out.h"
 
 namespace kcluster {
 
@@ -27,8 +28,14 @@ void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink, Quorum
 }
 
 void spare_member_if_running(Etcd& etcd, const Tell& sink, QuorumLoss loss) {
-  if (attempt([&] { return etcd.status(etcd.endpoints().front()); }))
-    spare_member(look_at_health(etcd), etcd, sink, loss);
+  const auto own = attempt_in_time([&] { return etcd.status(etcd.endpoints().front()); });
+  if (own) return spare_member(look_at_health(etcd), etcd, sink, loss);
+  if (!own.late || loss != QuorumLoss::refused) return;
+  // If others have a leader but are too few for a quorum, a slow member still takes part in it.
+  const auto quorum = attempt([&] { return look_at_health(etcd).quorum(); });
+  if (quorum && quorum->unsure() && quorum->sound() > 0 && !quorum->is_pair())
+    throw Error("this node's etcd cannot restart now: " + quorum->words(),
+                "the members may only be busy: run the same command again");
 }
 
 }  // namespace kcluster

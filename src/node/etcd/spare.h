@@ -12,7 +12,8 @@ namespace kcluster {
 void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& tell,
                   QuorumLoss loss = QuorumLoss::refused);
 
-/// The same, unless that member does not respond: then it counts for no quorum anyway.
+/// The same, unless that member does not respond: then it counts for no quorum anyway. One that
+/// only times out is refused while the others' quorum may depend on it.
 void spare_member_if_running(Etcd& etcd, const Tell& tell, QuorumLoss loss = QuorumLoss::refused);
 
 }  // namespace kcluster

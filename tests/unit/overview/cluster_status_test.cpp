@@ -171,4 +171,20 @@ TEST_CASE("of many nodes, only those that need attention are listed") {
   CHECK_THAT(nodes().words, Catch::Contains("950 more need attention"));
 }
 
+TEST_CASE("status advises a restore once for members that refuse, and not for slow ones") {
+  auto status = healthy();
+  MemberHealth member;
+  member.member = {1, "cka-control", {}, {"https://192.168.1.20:2379"}, false};
+  member.late = true;
+  status.etcd = EtcdHealth{{member}, "no member responded in time", "no member responded in time"};
+  const auto slow = cluster_status_results(status, kNow);
+  CHECK(result(slow, "health").words == "cluster health: unknown\n");
+  CHECK_THAT(result(slow, "etcd").words, !Catch::Contains("no quorum"));
+  status.etcd->members.front().late = false;
+  CHECK(result(cluster_status_results(status, kNow), "health").words ==
+        "cluster health: down\nproblem: etcd: 0 of 1 voting members healthy, quorum 1: quorum is "
+        "lost (cka-control does not respond); start the other members, or if they are lost for "
+        "good: kcluster etcd restore --from-member\n");
+}
+
 }  // namespace kcluster
