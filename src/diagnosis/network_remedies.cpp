@@ -38,7 +38,7 @@ std::string accept_forwarded_remedy(const DropChain& chain, const std::string& p
   for (const auto family : families)
     for (const auto* side : {"saddr", "daddr"})
       commands.push_back(fmt::format("nft insert rule {} {} {} {} {} {} accept", chain.family,
-                                     shell_quoted(chain.table), shell_quoted(chain.name),
+                                     shell_word(chain.table), shell_word(chain.name),
                                      family == Ip::Family::v4 ? "ip" : "ip6", side,
                                      pod_range(pod_subnet, family)));
   return "`" + join(commands, " && ") +

@@ -9,8 +9,8 @@
 #include "machines/transport/protocol.h"
 #include "phases/overview/fleet.h"
 #include "phases/restore/agent_calls.h"
-#include "tests/support/memory_runner.h"
 #include "workflow/confirm.h"
+#include "workflow/runner.h"
 
 namespace kcluster {
 namespace {
@@ -80,7 +80,7 @@ struct ControlPlanes {
   Report report;
   std::shared_ptr<BusyEtcd> etcd = std::make_shared<BusyEtcd>();
   Ports ports{files, system, clock, report, {}, {}, {}, {}, [this](auto&) { return etcd; }};
-  Runner runner = runner_over(ports, "doctor");
+  Runner runner{{ports}, {.command = "kcluster doctor"}};
   std::set<std::string> off;
   MachinesFile file;
   Fleet fleet{file, std::bind_front(&ControlPlanes::open, this), {}};
