@@ -258,9 +258,9 @@ class Explainer {
   Finding explain_path(const CheckedNode& from, const CheckedNode& to, const Probe& probe) const {
     if (probe.result == ProbeResult::too_large) return explain_mtu(from, to);
     const auto family = family_of(probe.address);
-    for (const auto& one : {does_not_forward(from, family), does_not_forward(to, family),
-                            lacks_route(from, to), lacks_route(to, from),
-                            drops_by_policy(from, family), drops_by_policy(to, family)})
+    for (const auto& one :
+         {does_not_forward(from, family), does_not_forward(to, family), lacks_route(from, to),
+          lacks_route(to, from), drops_by_policy(from, family), drops_by_policy(to, family)})
       if (one) return *one;
     // An overlay's packets are addressed to the node.
     if ((!seen_.bridge || seen_.vxlan_port != 0) && &from != &to)

@@ -17,8 +17,8 @@ std::string pod_range(const std::string& pod_subnet, Ip::Family family);
 std::string accept_forwarded_remedy(const std::string& rule, const std::string& pod_subnet,
                                     Ip::Family family, bool ufw);
 
-/// The same for a chain of nftables, in each IP family that it and the pods have. The new rules come
-/// first: network policies are in other tables, which still see the packets.
+/// The same for a chain of nftables, in each IP family that it and the pods have. The new rules
+/// come first: network policies are in other tables, which still see the packets.
 std::string accept_forwarded_remedy(const DropChain& chain, const std::string& pod_subnet);
 
 }  // namespace kcluster
