@@ -39,6 +39,8 @@ std::span<const Check> upgrade_checks();
 /// Those of them that stand in the way whatever the target is, and of `upgrade node`, which has
 /// none.
 std::span<const Check> upgrade_node_checks();
+/// Whether the target's kubelet would start on this node, and keep its static pods.
+std::span<const Check> next_kubelet_checks();
 /// Whether the kubelet of --final-version would start on this node.
 std::span<const Check> final_kubelet_checks();
 

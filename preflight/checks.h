@@ -82,9 +82,12 @@ Findings check_stored_versions(const CheckPlan& plan, const ReadPorts& look);
 Findings check_webhooks(const CheckPlan& plan, const ReadPorts& look);
 Findings check_budgets(const CheckPlan& plan, const ReadPorts& look);
 Findings check_unseen(const CheckPlan& plan, const ReadPorts& look);
+// kubelet_restart.cpp
+Findings check_kubelet_restart(const CheckPlan& plan, const ReadPorts& look);
+Findings check_kubelet_flags(const CheckPlan& plan, const ReadPorts& look);
+Findings check_static_pod_references(const CheckPlan& plan, const ReadPorts& look);
 // upgrade_node.cpp
 Findings check_manifests(const CheckPlan& plan, const ReadPorts& look);
-Findings check_kubelet_flags(const CheckPlan& plan, const ReadPorts& look);
 Findings check_kubelet_cgroups(const CheckPlan& plan, const ReadPorts& look);
 Findings check_certificates(const CheckPlan& plan, const ReadPorts& look);
 Findings check_upgrade_room(const CheckPlan& plan, const ReadPorts& look);

@@ -27,6 +27,9 @@ constexpr Check kUpgrade[] = {
      check_kubelet_cgroups},
     {"PodNetworkVersion", "the pod network supports the target", check_pod_network_version},
     {"StoredVersions", "custom objects are stored in the current version", check_stored_versions},
+    {"KubeletRestart", "the kubelet has its program and valid credentials", check_kubelet_restart},
+    {"StaticPodReferences", "the target's kubelet accepts all static pods",
+     check_static_pod_references},
     {"CertificateExpiry", "no certificate has expired", check_certificates},
     {"Disk", "disk space for an etcd snapshot and images", check_upgrade_room},
     {"DisruptionBudgets", "no PodDisruptionBudget blocks draining a node", check_budgets},
@@ -39,17 +42,27 @@ constexpr Check kUpgradeNode[] = {
     {"StrayManifests", "no duplicate static pod manifests", check_manifest_copies},
     {"HostRenamed", "the host name matches the registered node name", check_host_name_kept},
     {"AdmissionWebhooks", "no admission webhook fails requests", check_webhooks},
+    {"KubeletRestart", "the kubelet has its program and valid credentials", check_kubelet_restart},
 };
 
 constexpr Check kFinalKubelet[] = {
     {"RemovedFlags", "the kubelet of --final-version knows all flags in use", check_kubelet_flags},
     {"CgroupV1", "the kubelet of --final-version accepts this machine's cgroups",
      check_kubelet_cgroups},
+    {"StaticPodReferences", "the target's kubelet accepts all static pods",
+     check_static_pod_references},
+};
+
+constexpr Check kNextKubelet[] = {
+    {"RemovedFlags", "the target knows all of the kubelet's flags", check_kubelet_flags},
+    {"StaticPodReferences", "the target's kubelet accepts all static pods",
+     check_static_pod_references},
 };
 
 }  // namespace
 
 std::span<const Check> final_kubelet_checks() { return kFinalKubelet; }
+std::span<const Check> next_kubelet_checks() { return kNextKubelet; }
 std::span<const Check> upgrade_node_checks() { return kUpgradeNode; }
 std::span<const Check> upgrade_checks() { return kUpgrade; }
 

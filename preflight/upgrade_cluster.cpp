@@ -111,10 +111,8 @@ Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look) {
   if (plan.upgrade.etcd == EtcdUpgrade::left) configuration.local_etcd.extra_args.clear();
   auto out = refused_arguments({configuration, kubelet, proxy, seen.kubelet_arguments},
                                plan.upgrade.last());
-  for (const auto* path : {paths::kubelet_defaults, paths::kubelet_sysconfig})
-    for (auto& found :
-         refused_kubelet_flags(path, look.files.read(path).value_or(""), plan.upgrade.last()))
-      out.push_back(std::move(found));
+  for (auto& found : check_kubelet_flags(plan, look))  // kubeadm-flags.env is judged above
+    if (!found.what.starts_with(paths::kubelet_flags)) out.push_back(std::move(found));
   return out;
 }
 

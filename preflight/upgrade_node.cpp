@@ -6,7 +6,6 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
 #include "plan/versions/corefile_migration.h"
-#include "plan/versions/removals.h"
 #include "preflight/cgroups.h"
 #include "preflight/checks.h"
 
@@ -18,14 +17,13 @@ constexpr std::uint64_t kImageBytes = 1'000'000'000;  // a control plane's image
 constexpr double kGb = 1e9;
 constexpr std::chrono::days kSoon{30};
 
-/// A kubelet renews its own; the others are renewed by the upgrade unless it is told not to.
 bool renewed(const SeenCertificate& certificate, const UpgradeNeeds& needs) {
-  return !certificate.authority &&
-         (needs.certificates_renewed || certificate.file == paths::kubelet_conf);
+  return !certificate.authority && needs.certificates_renewed;
 }
 
 Findings judge_expiry(const SeenCertificate& each, const UpgradeNeeds& needs, Time now) {
   const auto name = "CertificateExpiry";
+  if (each.file == paths::kubelet_conf) return {};  // check_kubelet_restart() judges it
   const auto day = std::chrono::floor<std::chrono::seconds>(now);
   if (each.expires <= day)
     return {renewed(each, needs)
@@ -73,15 +71,6 @@ Findings check_manifests(const CheckPlan& plan, const ReadPorts&) {
   return {error(
       "StaticPodManifest", "there is no " + join(missing, ", "),
       "run the command on a control plane; `kcluster init phase control-plane` creates them")};
-}
-
-Findings check_kubelet_flags(const CheckPlan& plan, const ReadPorts& look) {
-  Findings out;
-  for (const auto* path : {paths::kubelet_flags, paths::kubelet_defaults, paths::kubelet_sysconfig})
-    std::ranges::move(
-        refused_kubelet_flags(path, look.files.read(path).value_or(""), plan.upgrade.last()),
-        std::back_inserter(out));
-  return out;
 }
 
 Findings check_kubelet_cgroups(const CheckPlan& plan, const ReadPorts& look) {

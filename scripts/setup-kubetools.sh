@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--download-only] [--check] [--dry-run]
+usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--download-only] [--reinstall] [--check] [--dry-run]
 
 Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that apt's sources already name (Ubuntu 22.04,
 24.04 and 26.04, Debian 12 and 13; as root):
@@ -9,6 +9,7 @@ Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that a
 
   --keep-swap      leave swap on, for a kubelet with failSwapOn: false
   --download-only  only fetch the packages into apt's cache, so that a drained node need not wait for them
+  --reinstall      install the packages even if dpkg lists them, as after a program was deleted
   --check          only check that the repository has the packages; change nothing
   --dry-run        say what would be done, change nothing
 
@@ -20,6 +21,7 @@ declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # `kcluster ap
 version=
 keep_swap=
 download_only=
+reinstall=
 tools=(kubelet kubectl)
 
 read_words() {
@@ -29,6 +31,7 @@ read_words() {
       --dry-run) dry_run=1 ;;
       --keep-swap) keep_swap=1 ;;
       --download-only) download_only=1 ;;
+      --reinstall) reinstall=1 ;;
       --check) download_only=1 checking=1 ;;
       -h | --help) echo "$usage" && exit 0 ;;
       -*) fail "unknown flag $word" "setup-kubetools.sh --help" 3 ;;
@@ -85,9 +88,10 @@ install_downloaded() { # PACKAGE...
 
 install_tools() {
   local packages
-  if ! up_to_date; then
+  if [ -n "$reinstall" ] || ! up_to_date; then
     add_kubernetes_repository
     mapfile -t packages < <(wanted)
+    [ -z "$reinstall" ] || packages+=(--reinstall)
     if [ -n "$checking" ]; then
       apt_install "${packages[@]}" --simulate
     elif [ -n "$download_only" ]; then

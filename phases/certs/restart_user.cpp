@@ -14,8 +14,10 @@
 #include "node/certs/authority.h"
 #include "node/rest.h"
 #include "node/restart.h"
+#include "observe/services.h"
 #include "phases/certs/certificate_users.h"
 #include "status/health_probes.h"
+#include "workflow/kubelet_guard.h"
 #include "workflow/own_control_plane.h"
 
 namespace kcluster {
@@ -188,7 +190,9 @@ void restart_with_etcd(const RestartPlan& plan, Ports& ports) {
       return one.created < changed(user, ports.files);
     });
   };
-  if (is_stale(etcd)) {
+  // A kubelet that would not start again keeps running, and restarts the pods one by one.
+  if (is_stale(etcd) && !restart_would_lose_kubelet(
+                            observe_services(ports.files, ports.system, ports.clock.now()))) {
     AsidePlan aside{{}, paths::restart_aside, plan.cri_socket,
                     ports.system.facts().program, grace_of(api_server_user(), plan, ports)};
     for (const auto& user : plan.users)
@@ -225,6 +229,7 @@ Leader restart_member(const CertificateUser& user, const RestartPlan& plan, Port
 }
 
 void restart_kubelet(const RestartPlan& plan, Ports& ports) {
+  require_restartable_kubelet(ports);
   ports.system.unit(kKubelet, UnitAction::restart);
   wait_kubelet({}, read_only(ports, plan.cri_socket));
 }

@@ -7,6 +7,7 @@
 
 #include "base/json_in.h"
 #include "base/text.h"
+#include "phases/overview/apply_remedy.h"
 #include "phases/reset/plan/fleet.h"
 #include "phases/restore/loss.h"
 #include "plan/machines/differences.h"
@@ -88,10 +89,18 @@ void add_once(const Finding& finding, std::vector<Finding>& findings) {
     same->place += ", " + finding.place;
 }
 
-std::optional<Finding> loss_or_blank(const MachinesFile& file, Fleet& fleet, Runner& runner) {
-  const auto survey = gather_facts(file, fleet);
+std::optional<Finding> loss_or_blank(const MachinesFile& file, const Survey& survey, Fleet& fleet,
+                                     Runner& runner) {
   const auto loss = find_loss(file, survey, fleet, runner);
   return loss ? loss : blank_machines_fault(file, survey);
+}
+
+bool has_api_trouble(const Json& diagnosis) {
+  const auto& causes = list_in(diagnosis, "/causes");
+  return std::any_of(causes.begin(), causes.end(), [](const Json& cause) {
+    const auto name = string_in(cause, "/name");
+    return name == "api-down" || name == "certificate-expired" || name == "authority-expired";
+  });
 }
 
 Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluster) {
@@ -137,11 +146,13 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
                                  : "cluster health: " + string_in(cluster, "/health/state") + "\n";
   const auto loss = string_in(cluster, "/health/state") == "healthy" && fleet.failures().empty()
                         ? std::nullopt
-                        : loss_or_blank(file, fleet, runner);
+                        : loss_or_blank(file, gather_facts(file, fleet), fleet, runner);
   for (const auto& each : list_in(cluster, "/health/reasons"))
     if (const auto reason = string_in(each, "");
         !is_about_quorum(loss) || !reason.starts_with(loss->name + ": "))
       words += "  " + with_file_name(reason, file) + "\n";
+  for (const auto& warning : list_in(cluster, "/warnings"))
+    words += "warning: " + with_file_name(string_in(warning, ""), file) + "\n";
   if (loss) words += loss_words(*loss);
   report.results.insert(report.results.begin(), {"health", value_in(cluster, "/health"), words});
   if (!report.results.front().value.is_null()) return {report};
@@ -152,7 +163,11 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
   const auto answers = ask_all(file, fleet, [](const MachineSpec&, Remote& remote) {
     return remote.query(node_command::doctor());
   });
-  const auto loss = loss_or_blank(file, fleet, runner);
+  const auto survey = gather_facts(file, fleet);
+  const bool api_works = std::ranges::none_of(file.machines, [&](const MachineSpec& each) {
+    return each.control_plane && has_api_trouble(answers.at(each.name));
+  });
+  const auto loss = loss_or_blank(file, survey, fleet, runner);
   const auto is_repetition = [&](const MachineSpec& machine, const std::string& cause) {
     if (cause == "quorum-lost") return is_about_quorum(loss);
     // A worker may not list the control planes, so it knows less about this one.
@@ -168,9 +183,12 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
       rows.push_back({"root cause", string_in(cause, "/summary")});
       has_cause = true;
       if (is_repetition(machine, string_in(cause, "/name"))) continue;
+      const auto remedy =
+          apply_repairs(string_in(cause, "/name"), survey.machine(machine.name), file, api_works)
+              ? file.command("apply")
+              : with_file_name(string_in(cause, "/remedy"), file);
       add_once({Finding::Weight::error, string_in(cause, "/subject"), machine.name,
-                string_in(cause, "/what"), with_file_name(string_in(cause, "/remedy"), file)},
-               found.findings);
+ string_in(cause, "/what"), remedy}, found.findings);
     }
     for (const auto& risk : list_in(answer, "/risks"))
       rows.push_back({"risk", string_in(risk, "/what")});

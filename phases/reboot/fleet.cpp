@@ -17,6 +17,7 @@
 #include "machines/executor/members.h"
 #include "machines/transport/remote.h"
 #include "node/cluster_objects.h"
+#include "phases/reboot/obstacles.h"
 #include "pki/digest.h"
 #include "workloads/replicas.h"
 
@@ -33,6 +34,10 @@ std::string boot_id(Remote& remote) {
 std::string reboot(ActionRun& run) {
   const auto& name = run.action.machine;
   auto* remote = &run.remote();
+  // Hooks and the user's command may have changed the machine since the plan was made.
+  if (const auto found = reboot_obstacles(run.machine(), remote->facts().services, run.file);
+      !found.empty())
+    throw Error(found.front().what, found.front().remedy);
   const auto before = boot_id(*remote);
   if (run.machine().spec.control_plane) remote->prepare_reboot();
   // The connection may end before the response.
@@ -114,6 +119,7 @@ void reboot_machines(const RebootOptions& options, Executor& executor, Members& 
   members.read_nodes();
   const auto request = hex(sha256(fmt::format("{} {}", options.if_needed, options.run)));
   const auto done = rebooted_before(request, members);
+  refuse_lasting_outage(plan_reboot(members.survey, options, done), members);
   if (!members.runner.dry_run()) release_abandoned_lock(members);
   bool has_ended = false;
   const auto checkpoint = [&](const std::string& name) {

@@ -20,6 +20,7 @@
 #include "node/etcd/spare.h"
 #include "node/rest.h"
 #include "observe/etcd.h"
+#include "phases/upgrade/user_static_pods.h"
 
 namespace kcluster {
 namespace {
@@ -129,6 +130,7 @@ void await_node(const UpgradeDrainPlan& plan, Ports& ports) {
     wait_components(plan.wait, access, read_only(ports, plan.cri_socket));
   }
   await_upgraded_node(plan, client(plan, ports), ports.clock);
+  await_user_static_pods(read_only(ports, plan.cri_socket), ports.files);
 }
 
 bool is_control_plane(const UpgradeDrainPlan& plan) { return plan.control_plane; }
@@ -138,6 +140,7 @@ constexpr Row kDrain[] = {
      [](auto& p, auto& w) {
        auto api = client(p, w);
        drain_for_upgrade(p, w.files, api, w.clock, w.tell);
+       note_user_static_pods(read_only(w, p.cri_socket), w.files);
      }},
 };
 

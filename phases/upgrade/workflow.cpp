@@ -17,17 +17,22 @@
 #include "phases/upgrade/drained.h"
 #include "phases/upgrade/pods.h"
 #include "phases/upgrade/worker.h"
-#include "preflight/checks.h"
+#include "preflight/run.h"
 #include "report/manual_changes.h"
 
 namespace kcluster {
 namespace {
 
-/// Only the first control plane runs all checks, but every node has kubelet flags of its own.
-void warn_of_kubelet_flags(const std::string& version, const Ports& ports) {
-  CheckPlan plan;
-  plan.upgrade.target = Version::parse(version).value_or(Version());
-  for (const auto& found : check_kubelet_flags(plan, read_only(ports)))
+/// Only the first control plane runs all checks, but every node has kubelet flags and static pods
+/// of its own. Without --drain the kubelet is not restarted yet, so they are only warnings.
+void check_next_kubelet(const std::string& version, const UpgradeRequest& wanted,
+                        const Ports& ports) {
+  PreflightPlan plan{{}, wanted.apply.ignore_preflight_errors};
+  plan.checks.upgrade.target = Version::parse(version).value_or(Version());
+  if (wanted.drain.wanted && selected({wanted.phase, wanted.apply.skip_phases}, "preflight"))
+    return preflight(plan, next_kubelet_checks(), read_only(ports), ports.tell);
+  for (const auto& found :
+       findings_of(run_checks(next_kubelet_checks(), plan.checks, read_only(ports))))
     tell(ports.tell, {Event::Kind::warning, found.name,
                       found.what + "; before you upgrade the kubelet, " + found.remedy});
 }
@@ -67,14 +72,14 @@ NodeUpgrade node_upgrade(const UpgradeRequest& wanted, Runner& runner) {
   auto& files = runner.observed().files;
   if (files.look(manifest_path("kube-apiserver"))) {
     const auto begun = chosen(wanted, runner);
-    warn_of_kubelet_flags(begun.spec.to, runner.observed());
+    check_next_kubelet(begun.spec.to, wanted, runner.observed());
     const bool stands = begun.state == BegunUpgrade::State::finished;
     const bool due = !begun.row.empty() || begun.spec.from != begun.spec.to;
     return {begun.spec.to, true, !stands && due,
             [&wanted, &runner] { upgrade_control_plane(wanted, {}, runner); }};
   }
   const auto worker = look_at_worker(wanted, runner.observed());
-  warn_of_kubelet_flags(worker.version, runner.observed());
+  check_next_kubelet(worker.version, wanted, runner.observed());
   const bool due = wanted.bundle || kubelet_config_is_due(worker.kubelet, files);
   return {worker.version, false, due,
           [worker, &wanted, &runner] { upgrade_worker(worker, wanted, runner); }};

@@ -32,6 +32,7 @@
 #include "phases/init/upload_certs.h"
 #include "phases/join/download_certs.h"
 #include "phases/network/virtual_ip_commands.h"
+#include "phases/repair/kubelet_credentials.h"
 #include "phases/restore/agent_calls.h"
 #include "phases/restore/lost_writes.h"
 #include "phases/restore/notes.h"
@@ -136,7 +137,7 @@ class NodeAgent : public Agent {
   }
 
   Json facts(const Json&) {
-    auto facts = observe_machine(ports_.files, ports_.system, program_);
+    auto facts = observe_machine(ports_.files, ports_.system, ports_.clock.now(), program_);
     for (const auto& socket : facts.cri_sockets)
       if (const auto images = attempt([&] { return ports_.cri(socket)->images(); }))
         facts.images.insert(facts.images.end(), images->begin(), images->end());
@@ -175,6 +176,11 @@ class NodeAgent : public Agent {
     plan.key = std::make_shared<const Secret>(string_in(request, "/key"));
     plan.sealed.data = request.at("sealed");
     download_certs(plan, ports_.files);
+    return {};
+  }
+
+  Json kubelet_certificate(const Json& request) {
+    replace_kubelet_certificate(request.at("chain"), Secret(string_in(request, "/key")), ports_);
     return {};
   }
 
@@ -487,6 +493,7 @@ class NodeAgent : public Agent {
       {"virtual-ip", &NodeAgent::virtual_ip},
       {"export-cas", &NodeAgent::export_cas},
       {"import-cas", &NodeAgent::import_cas},
+      {"kubelet-certificate", &NodeAgent::kubelet_certificate},
       {"run", &NodeAgent::run},
       {"step", &NodeAgent::step},
       {"step-begin", &NodeAgent::begin_step},

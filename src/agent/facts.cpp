@@ -24,6 +24,7 @@
 #include "observe/node.h"
 #include "observe/reboot.h"
 #include "observe/reset.h"
+#include "observe/services.h"
 #include "phases/backup/backup_timer.h"
 #include "phases/certs/handover.h"
 #include "phases/certs/recover_kubelet.h"
@@ -120,7 +121,7 @@ void observe_program(const std::string& own, const Files& files, const System& s
 
 }  // namespace
 
-MachineFacts observe_machine(const Files& files, const System& system,
+MachineFacts observe_machine(const Files& files, const System& system, Time now,
                              const std::string& own_program) {
   const auto host = system.facts();
   MachineFacts facts;
@@ -135,6 +136,7 @@ MachineFacts observe_machine(const Files& files, const System& system,
   facts.keepalived = files.look(kKeepalived).has_value();
   facts.haproxy = files.look(api_balancer::haproxy).has_value();
   facts.balanced_servers = balanced_servers(files);
+  facts.services = observe_services(files, system, now);
   facts.unfinished = unfinished_command(files);
   if (facts.unfinished == "upgrade apply" || facts.unfinished == "upgrade node")
     facts.upgrade_target = read_upgrade(files)->spec.to;

@@ -1,6 +1,7 @@
 #pragma once
 #include <string>
 
+#include "host/clock.h"
 #include "host/system.h"
 #include "plan/machines/survey.h"
 #include "ports/ports.h"
@@ -8,7 +9,7 @@
 namespace kcluster {
 
 /// What this machine says of itself to `kcluster apply`. Changes nothing and asks no cluster.
-MachineFacts observe_machine(const Files& files, const System& system,
+MachineFacts observe_machine(const Files& files, const System& system, Time now,
                              const std::string& own_program);
 
 }  // namespace kcluster

@@ -11,6 +11,7 @@
 #include "host/clock.h"
 #include "host/files.h"
 #include "host/system.h"
+#include "kubernetes/services.h"
 
 namespace kcluster {
 
@@ -156,6 +157,8 @@ struct Examination {
   std::string backup_fault = {};    ///< why scheduled backups fail (status/backup_timer.h)
   std::optional<Finding> virtual_ip_conflict = {}, foreign_virtual_ip = {};
   std::optional<Finding> api_balancer_fault = {};
+  NodeServices services = {};
+  std::vector<Finding> refused_static_pods = {};  ///< each is named after its manifest
   std::vector<Finding> leftovers = {};  ///< status/leftovers.h
   std::vector<std::string> unseen;  ///< what could not be looked at, and why
 

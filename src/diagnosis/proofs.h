@@ -40,6 +40,12 @@ MaybeProof prove_kubelet_masked(const Examination& seen);
 MaybeProof prove_kubelet_disabled(const Examination& seen);
 MaybeProof prove_kubelet_down(const Examination& seen);
 MaybeProof prove_host_renamed(const Examination& seen);
+// prove_services.cpp
+/// For that service's own row: it is down, and starting it would not help.
+MaybeProof prove_unstartable(const Examination& seen, Service::Kind kind);
+MaybeProof prove_service_broken(const Examination& seen);
+MaybeProof prove_service_disabled(const Examination& seen);
+
 // prove_manifests.cpp
 MaybeProof prove_manifest_missing(const Examination& seen);
 MaybeProof prove_manifest_unreadable(const Examination& seen);
@@ -84,6 +90,7 @@ MaybeProof prove_managers(const Examination& seen);
 MaybeProof prove_webhooks(const Examination& seen);
 MaybeProof prove_unavailable_apis(const Examination& seen);
 MaybeProof prove_kubelet_access(const Examination& seen);
+MaybeProof prove_refused_static_pods(const Examination& seen);
 MaybeProof prove_shared_address(const Examination& seen);
 MaybeProof prove_shared_pod_address(const Examination& seen);
 MaybeProof prove_api_balancer(const Examination& seen);

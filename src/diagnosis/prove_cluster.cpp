@@ -178,7 +178,12 @@ MaybeProof prove_shared_pod_address(const Examination& seen) {
 }
 
 MaybeProof prove_api_balancer(const Examination& seen) {
+  if (auto proof = prove_unstartable(seen, Service::Kind::api_balancer)) return proof;
   return seen.api_balancer_fault ? proof_of({*seen.api_balancer_fault}) : std::nullopt;
+}
+
+MaybeProof prove_refused_static_pods(const Examination& seen) {
+  return proof_of(seen.refused_static_pods);
 }
 
 MaybeProof prove_foreign_virtual_ip(const Examination& seen) {

@@ -93,6 +93,7 @@ MaybeProof prove_kubelet_disabled(const Examination& seen) {
 
 MaybeProof prove_kubelet_down(const Examination& seen) {
   if (in_no_cluster(seen) || seen.kubelet_well()) return std::nullopt;
+  if (auto proof = prove_unstartable(seen, Service::Kind::kubelet)) return proof;
   const auto& kubelet = seen.kubelet;
   if (kubelet.active && kubelet.since && seen.now - *kubelet.since < kStartup)
     return Proof{"kubelet",

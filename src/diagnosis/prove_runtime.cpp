@@ -29,6 +29,7 @@ MaybeProof prove_cri_disabled(const Examination& seen) {
 }
 
 MaybeProof prove_runtime_down(const Examination& seen) {
+  if (auto proof = prove_unstartable(seen, Service::Kind::runtime)) return proof;
   if (seen.runtime.socket.empty())
     return Proof{"runtime",
                  "there is no container runtime socket",

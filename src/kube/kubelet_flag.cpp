@@ -1,5 +1,7 @@
 #include "kube/kubelet_flag.h"
 
+#include <map>
+
 #include "base/attempt.h"
 #include "base/text.h"
 #include "kubernetes/paths.h"
@@ -7,9 +9,10 @@
 namespace kcluster {
 namespace {
 
-constexpr const char* kUnits[] = {"/usr/lib/systemd/system/kubelet.service",
-                                  "/lib/systemd/system/kubelet.service",
-                                  "/etc/systemd/system/kubelet.service"};
+constexpr const char* kUnits[] = {
+    "/usr/lib/systemd/system/kubelet.service", "/lib/systemd/system/kubelet.service",
+    "/usr/local/lib/systemd/system/kubelet.service", "/run/systemd/system/kubelet.service",
+    "/etc/systemd/system/kubelet.service"};
 /// In the order in which kubeadm's drop-in gives them to the kubelet.
 constexpr const char* kFlagFiles[] = {paths::kubelet_flags, paths::kubelet_sysconfig,
                                       paths::kubelet_defaults};
@@ -37,26 +40,43 @@ void add_environment_files(const std::string& unit, std::vector<std::string>& pa
   }
 }
 
-}  // namespace
-
-KubeletFlag kubelet_flag(const Files& files, std::string_view flag) {
-  KubeletFlag last;
-  std::vector<std::string> named;
-  const auto read = [&](const std::string& path) {
-    auto text = attempt([&] { return files.read(path).value_or(""); }).value.value_or("");
-    if (const auto found = last_value_in(text, flag); !found.empty()) last = {found, path};
-    return text;
-  };
+/// As systemd reads them: a file hides those of its name in earlier directories.
+std::vector<std::string> unit_and_drop_ins(const Files& files) {
+  std::map<std::string, std::string> by_name;  // the unit itself is "", and so comes first
   for (const std::string unit : kUnits) {
-    add_environment_files(read(unit), named);
+    if (attempt([&] { return files.look(unit).has_value(); }).value == true) by_name[""] = unit;
     const Path folder = unit + ".d";
     const auto drop_ins = attempt([&] { return files.list(folder); });
     if (!drop_ins || !*drop_ins) continue;
     for (const auto& name : **drop_ins)
-      if (name.ends_with(".conf")) add_environment_files(read(folder / name), named);
+      if (name.ends_with(".conf")) by_name[name] = folder / name;
   }
+  std::vector<std::string> paths;
+  for (const auto& entry : by_name) paths.push_back(entry.second);
+  return paths;
+}
+
+}  // namespace
+
+std::vector<std::pair<std::string, std::string>> kubelet_flag_files(const Files& files) {
+  std::vector<std::pair<std::string, std::string>> all;
+  const auto read = [&](const std::string& path) {
+    std::erase_if(all, [&](const auto& each) { return each.first == path; });
+    all.emplace_back(path,
+                     attempt([&] { return files.read(path).value_or(""); }).value.value_or(""));
+    return all.back().second;
+  };
+  std::vector<std::string> named;
+  for (const auto& path : unit_and_drop_ins(files)) add_environment_files(read(path), named);
   for (const auto* path : kFlagFiles) read(path);
   for (const auto& path : named) read(path);  // of one variable, systemd takes the last
+  return all;
+}
+
+KubeletFlag kubelet_flag(const Files& files, std::string_view flag) {
+  KubeletFlag last;
+  for (const auto& [path, text] : kubelet_flag_files(files))
+    if (const auto found = last_value_in(text, flag); !found.empty()) last = {found, path};
   return last;
 }
 

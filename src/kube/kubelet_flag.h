@@ -1,6 +1,8 @@
 #pragma once
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "host/files.h"
 
@@ -9,6 +11,9 @@ namespace kcluster {
 struct KubeletFlag {
   std::string value, path;  ///< both empty if it is not set
 };
+
+/// Path and text of the kubelet's unit, its drop-ins and its environment files; the last one wins.
+std::vector<std::pair<std::string, std::string>> kubelet_flag_files(const Files& files);
 
 /// What the kubelet gets for a flag ("--node-ip") at its next start, from its unit, its drop-ins
 /// and its environment files. systemd's variables and specifiers are not resolved.

@@ -16,6 +16,7 @@ constexpr StateFile kFiles[] = {
     {"join.json", "join"},
     {kUpgradeJournal, "upgrade", removes, {reconfigure, endpoint, encryption, renewal}},
     {"upgrade/drain.json", "upgrade node --drain"},
+    {"upgrade/static-pods.json", "upgrade node --drain"},
     {"upgrade/etcd.json", "upgrade"},
     {"upgrade/aside", "upgrade"},
     {"upgrade/files", "upgrade rollback"},

@@ -44,6 +44,7 @@ constexpr Row kTraits[] = {
     {Trait::dns_cache_skips_cluster_domain, {32, 0}, kNever},
     {Trait::text_log_options, {30, 0}, kNever},
     {Trait::crash_loop_backoff, {32, 0}, kNever},
+    {Trait::static_pod_references_refused, {34, 0}, kNever},
 };
 
 constexpr FeatureGate kGates[] = {

@@ -34,6 +34,7 @@ enum class Trait {
   dns_cache_skips_cluster_domain,
   text_log_options,    ///< in the configurations of the kubelet and kube-proxy
   crash_loop_backoff,  ///< in the kubelet's configuration
+  static_pod_references_refused,  ///< the kubelet runs no static pod that names an API object
 };
 
 inline constexpr unsigned kKubeletLag = 3;  ///< minors that a kubelet may be behind its API server

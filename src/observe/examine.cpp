@@ -7,6 +7,9 @@
 #include "kube/renamed_host.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
+#include "observe/node.h"
+#include "observe/services.h"
+#include "observe/static_pods.h"
 #include "status/backup_timer.h"
 #include "status/components.h"
 #include "status/replaced.h"
@@ -46,6 +49,16 @@ void note(const Part& part, Examination& seen) {
   seen.late.insert(seen.late.end(), part.late.begin(), part.late.end());
 }
 
+std::vector<Finding> refused_static_pods(const ReadPorts& ports) {
+  const auto pods = static_pods_with_references(ports.files);
+  const auto version = pods.empty() ? std::nullopt : kubelet_version(ports.system);
+  if (!version || !refuses_references(*version)) return {};
+  std::vector<Finding> refused;
+  for (const auto& each : pods)
+    refused.emplace_back(refused_static_pod(each, *version)).name = each.path;
+  return refused;
+}
+
 void look_at_machine(const ReadPorts& ports, Examination& seen) {
   seen.kernel = examine_kernel(ports.files);
   seen.kernel.drops_forwarded = drops_forwarded_packets(ports.system);
@@ -53,6 +66,8 @@ void look_at_machine(const ReadPorts& ports, Examination& seen) {
   seen.foreign_virtual_ip =
       attempt([&] { return foreign_virtual_ip(ports); }).value.value_or(std::nullopt);
   seen.api_balancer_fault = api_balancer_fault(ports);
+  seen.services = observe_services(ports.files, ports.system, seen.now);
+  seen.refused_static_pods = refused_static_pods(ports);
   seen.leftovers = node_leftovers(ports.files, ports.system, seen.now);
   seen.disks = examine_disks(ports.files, ports.system, seen.unseen);
   if (ports.files.look(paths::rest)) seen.at_rest = paths::rest;

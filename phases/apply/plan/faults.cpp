@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "phases/reconfigure/plan/fleet.h"
+#include "phases/repair/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_path.h"
 #include "plan/endpoint.h"
 #include "plan/machines/differences.h"
@@ -104,6 +105,7 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
   if (survey.exists) check_cluster(file, survey, faults);
   if (!faults.empty()) return faults;
   faults = FleetUpgrade(file, survey).faults();
+  std::ranges::move(repair_faults(file, survey), std::back_inserter(faults));
   for (const auto& machine : survey.machines) {
     const auto& name = machine.spec.name;
     if (machine.facts) check_machine(file, survey, machine, faults);

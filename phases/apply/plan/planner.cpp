@@ -10,6 +10,7 @@
 #include "phases/join/plan/fleet.h"
 #include "phases/network/plan/fleet.h"
 #include "phases/reconfigure/plan/fleet.h"
+#include "phases/repair/plan/fleet.h"
 #include "phases/reset/plan/fleet.h"
 #include "phases/restore/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
@@ -70,13 +71,14 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   // An upgrade through several minor versions only begins if nothing is missing for any of them.
   plan.add_for_each({.essential = upgrade.spans_several_minors()}, survey,
                     [&](const SeenMachine& each) { return preparation_of(each, file, upgrade); });
+  add_balancer_repairs(file, survey, plan);
+  add_repairs(file, survey, plan);
   add_cluster_creation(file, survey, plan);
   if (survey.has_stale_hold)
     plan.add({{{{survey.leader, "start the workloads that a rehearsal's backup holds",
                  ReleaseWorkloads()}}}});
   add_removals(lost, file, survey, choices, plan);  // etcd takes no new member beside them
   add_replacements(survey, choices, plan);
-  add_balancer_repairs(file, survey, plan);
   add_reconfiguration(file, survey, choices.drain.batch, plan);
   const bool kube_proxy_waits =
       !nodes_in_kube_proxys_way(survey).empty() && kube_proxy_skips_balancer(file, survey);

@@ -15,6 +15,16 @@ namespace {
 
 using Lane = FleetLane;
 
+/// The repairs come first. Until then a preflight would fail, so it is left to its turn.
+bool awaits_repair(const SeenMachine& machine) {
+  const auto& services = machine.facts->services;
+  const auto is_down = [](const ServiceFault& fault) {
+    return !fault.unit.active && fault.service->kind <= Service::Kind::kubelet;
+  };
+  return !restart_obstacles(services, RestartOf::kubelet).empty() ||
+         std::ranges::any_of(service_faults(services), is_down);
+}
+
 class UpgradePlanner {
  public:
   UpgradePlanner(const MachinesFile& file, const Survey& survey, const FleetUpgrade& upgrade,
@@ -41,7 +51,10 @@ class UpgradePlanner {
       return each->spec.control_plane && each->facts->unfinished.starts_with("upgrade");
     };
     if (std::ranges::any_of(members_, is_unfinished)) return;
-    check_cluster();
+    const auto is_impaired = [](const SeenMachine* each) {
+      return each->spec.control_plane && awaits_repair(*each);
+    };
+    if (std::ranges::none_of(members_, is_impaired)) check_cluster();
     if (upgrade_.changes_minor()) check_kubelets();
   }
 
@@ -112,7 +125,8 @@ class UpgradePlanner {
   /// The checks whose errors this machine's new settings may put right.
   std::vector<std::string> fixed_by_settings(const SeenMachine& machine) const {
     std::vector<std::string> checks;
-    if (machine.due_file_sets.contains(kFilesSet)) checks.emplace_back("RemovedFlags");
+    if (machine.due_file_sets.contains(kFilesSet))
+      checks = {"RemovedFlags", "FeatureGates", "StaticPodReferences"};
     auto kubelet = file_.config.kubelet;
     kubelet.merge_patch(machine.spec.kubelet);
     if (value_in(kubelet, "/failCgroupV1") == false) checks.emplace_back("CgroupV1");
@@ -157,7 +171,8 @@ class UpgradePlanner {
         if (auto& action = lane.front();
             action.work.as<UpgradeKubelet>() != nullptr && checked.insert(action.machine).second &&
             survey_.machine(action.machine).facts->unfinished != "upgrade node" &&
-            !is_catching_up(survey_.machine(action.machine))) {
+            !is_catching_up(survey_.machine(action.machine)) &&
+            !awaits_repair(survey_.machine(action.machine))) {
           action.check = node_command::upgrade_node_preflight(
               file_, fixed_by_settings(survey_.machine(action.machine)));
           action.early_warnings = {kLostChanges};

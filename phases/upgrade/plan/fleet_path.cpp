@@ -82,6 +82,19 @@ Findings refused_settings(const MachinesFile& file, const Version& target) {
   return faults;
 }
 
+std::optional<Finding> unpackaged_kubelet(const SeenMachine& machine,
+                                          const std::vector<std::string>& versions) {
+  const auto& program = machine.facts->services.kubelet_program;
+  if (program.empty() || program == kPackagedKubelet) return std::nullopt;
+  return fault(
+      machine.spec.name,
+      fmt::format("its kubelet is {}, but the package only replaces {}", program, kPackagedKubelet),
+      fmt::format("put the kubelet {} at {} yourself{}; or move it to {}, and change "
+                  "ExecStart in `systemctl edit --full kubelet`",
+                  versions.front(), program,
+                  versions.size() > 1 ? " and apply that version first" : "", kPackagedKubelet));
+}
+
 }  // namespace
 
 FleetUpgrade::FleetUpgrade(const MachinesFile& file, const Survey& survey)
@@ -201,6 +214,9 @@ Findings FleetUpgrade::faults() const {
     check_etcd_patches(machine, faults);
     if (spans_several_minors()) check_long_path(machine, faults);
     if (!file_.install_packages) check_installed(machine, faults);
+    if (const auto versions = kubelets_to_install(machine);
+        file_.install_packages && !versions.empty())
+      if (const auto found = unpackaged_kubelet(machine, versions)) faults.push_back(*found);
   }
   return faults;
 }

@@ -170,7 +170,7 @@ std::string checks_page() {
          checks_section("join", {join_checks(), joined_checks(NodeRole::worker),
                                  joined_checks(NodeRole::control_plane), external_etcd_checks()}) +
          checks_section("upgrade apply and upgrade plan", {upgrade_checks()}) +
-         checks_section("upgrade node", {upgrade_node_checks()}) +
+         checks_section("upgrade node", {upgrade_node_checks(), next_kubelet_checks()}) +
          checks_section("reset", {reset_checks()});
 }
 

@@ -54,6 +54,10 @@ inline std::string message_line(const Json& message) {
   return message.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeenUnit, name, file_state, active, starting, is_dependency,
+                                   lost_program)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeServices, units, kubelet_program, credentials_fault,
+                                   is_paused)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
                                    cri_sockets, keepalived, node, cas, server, control_plane,
                                    unfinished, backup_units, networks, cni_file, advertise_address,
@@ -61,7 +65,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    restore, restore_finished, recovery, kubelet_socket, file_sets,
                                    etcd_image, owes_backup, newer_kcluster, packaged_program,
                                    needs_reboot, changing_cas, init_has_graceful_shutdown,
-                                   upgrade_target, haproxy, balanced_servers)
+                                   upgrade_target, haproxy, balanced_servers, services)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings)
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PhaseFacts, command, node, role, address, version,

@@ -138,6 +138,12 @@ std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMa
   if (file.has_api_balancer() && !machine.facts->haproxy &&
       (!machine.is_member() || machine.facts->server != api_balancer::url))
     missing.emplace_back("haproxy");
+  // A member's kubelet comes back in the version that it had, which is a repair (phases/repair).
+  for (const auto& fault : service_faults(machine.facts->services))
+    if (const auto& service = *fault.service;
+        !service.package.empty() && fault.unit.lost_program == service.program &&
+        service.kind != Service::Kind::kubelet && std::ranges::count(missing, service.package) == 0)
+      missing.emplace_back(service.package);
   return missing;
 }
 
@@ -256,7 +262,8 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .packaged_program = said.packaged_program,
           .needs_reboot = said.needs_reboot,
           .haproxy = said.haproxy,
-          .balanced_servers = said.balanced_servers};
+          .balanced_servers = said.balanced_servers,
+          .services = said.services};
 }
 
 void accept_changing_cas(Survey& survey) {

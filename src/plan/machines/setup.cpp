@@ -29,7 +29,7 @@ std::vector<std::string> setup_command(const MachinesFile& file, const std::stri
                                        const std::string& directory) {
   const auto version = file.version();
   if (package == "keepalived" || package == "haproxy")
-    return {"bash", "-c", ". \"$0\" && require_system && apt_install " + package,
+    return {"bash", "-c", ". \"$0\" && require_system && apt_install " + package + " --reinstall",
             directory + "/setup-common.sh"};
   if (package == "kubelet") {
     std::vector<std::string> command{"bash", directory + "/setup-kubetools.sh", version};

@@ -7,6 +7,7 @@
 
 #include "base/finding.h"
 #include "config/machines.h"
+#include "kubernetes/services.h"
 #include "plan/machines/addons.h"
 #include "plan/machines/choices.h"
 #include "plan/machines/marks.h"
@@ -54,6 +55,7 @@ struct MachineFacts {
   std::string upgrade_target = {};          ///< of an unfinished upgrade of its control plane
   bool haproxy = false;
   std::vector<std::string> balanced_servers = {};  ///< of its API balancer; none: it has none
+  NodeServices services = {};
 };
 
 /// What writing a FileSet would do.

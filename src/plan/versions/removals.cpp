@@ -84,17 +84,20 @@ void judge_arguments(const std::string& where, std::string_view component,
   }
 }
 
-/// KUBELET_KUBEADM_ARGS="--a=b --c=d": kubeadm writes each flag as one word. The upgrade itself
-/// removes the one that kubeadm has put into its own file.
-std::vector<Arg> written_arguments(const std::string& path, const std::string& environment) {
+/// KUBELET_EXTRA_ARGS="--a=b --c d", or a line of a unit. The upgrade itself removes the flag that
+/// kubeadm has put into its own file.
+std::vector<Arg> written_arguments(const std::string& path, std::string text) {
+  std::erase_if(text, [](char c) { return c == '"' || c == '\'' || c == '\\'; });
+  std::ranges::replace_if(text, [](char c) { return c == '\t' || c == '\n' || c == '\r'; }, ' ');
   std::vector<Arg> out;
-  for (auto word : split(environment, ' ')) {
+  for (const auto& word : split(text, ' ')) {
     const auto at = word.find("--");
-    if (at == word.npos) continue;
-    word = word.substr(at + 2);
-    word.erase(word.find_last_not_of("\"'\n") + 1);
-    const auto equals = word.find('=');
-    out.push_back({word.substr(0, equals), equals == word.npos ? "" : word.substr(equals + 1)});
+    if (at == word.npos) {
+      if (!out.empty() && out.back().value.empty()) out.back().value = word;
+      continue;
+    }
+    const auto equals = std::min(word.find('=', at), word.size());
+    out.push_back({word.substr(at + 2, equals - at - 2), word.substr(std::min(equals + 1, word.size()))});
   }
   if (path == paths::kubelet_flags)
     std::erase_if(out, [](const Arg& each) { return each.name == "pod-infra-container-image"; });
@@ -172,7 +175,8 @@ std::vector<Finding> refused_kubelet_flags(const std::string& path, const std::s
                                            const Version& target) {
   Findings out;
   for (const auto& line : split(text, '\n'))
-    if (!trim(line).starts_with('#'))
+    if (const auto words = trim(line); !words.starts_with('#') && !words.starts_with(';') &&
+                                       !words.starts_with("ExecStartP") && !words.starts_with("ExecStop"))
       judge_arguments(path, "kubelet", written_arguments(path, line), target.minor, out);
   return out;
 }

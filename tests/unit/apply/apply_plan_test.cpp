@@ -5,6 +5,7 @@
 #include "config/machines.h"
 #include "phases/apply/plan/faults.h"
 #include "phases/apply/plan/planner.h"
+#include "phases/repair/plan/fleet.h"
 #include "phases/upgrade/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_path.h"
 #include "plan/images.h"
@@ -491,4 +492,52 @@ TEST_CASE("a rehearsal's journal makes its file that of a copy") {
   CHECK_FALSE(site.file.holds_workloads);
   CHECK_THAT(open_recovery_fault(site.file, site.survey).value().remedy,
              Catch::EndsWith("--rehearsal --start-workloads"));
+}
+
+TEST_CASE("what is broken on a machine is repaired in the order in which it must start") {
+  Site site(1, 1);
+  auto& facts = *site.survey.machine("w0").facts;
+  facts.balanced_servers = {"10.0.0.1:6443"};
+  facts.services = {
+      {{"kcluster-pod-network.service", "disabled", true},
+       {kKubeletUnit, "masked", false},
+       {"kcluster-api-balancer.service", "enabled", false, true, false, "/usr/sbin/haproxy"}}};
+  facts.services.credentials_fault = "it has expired";
+  CHECK(join(site.actions_of("w0"), "; ") ==
+        "install haproxy; start the API balancer; unmask the kubelet; renew the kubelet's "
+        "certificate; enable the pod network's service");
+  CHECK(site.actions_of("c0").empty());
+}
+
+TEST_CASE("a kubelet that an unfinished command has stopped is left alone") {
+  Site site(1, 0);
+  auto& facts = *site.survey.machine("c0").facts;
+  facts.services = {{{kKubeletUnit, "enabled", false}}};
+  REQUIRE(site.actions_of("c0") == std::vector<std::string>{"start the kubelet"});
+  SECTION("an upgrade") { facts.services.is_paused = true; }
+  SECTION("a restore") { facts.restore = "20270101T000000Z"; }
+  CHECK(site.actions_of("c0").empty());
+}
+
+TEST_CASE(
+    "a lost kubelet comes back in the version that the node ran, unless nothing is installed") {
+  Site site(1, 1);
+  site.survey.nodes["w0"]["status"]["nodeInfo"]["kubeletVersion"] = "v1.36.2";
+  site.survey.machine("w0").facts->services = {
+      {{kKubeletUnit, "", false, false, false, kPackagedKubelet}}};
+  CHECK_THAT(site.actions_of("w0"),
+             Catch::VectorContains<std::string>("reinstall the kubelet v1.36.2"));
+  site.file.install_packages = false;
+  CHECK_THAT(apply_faults(site.file, site.survey, {}).at(0).what,
+             Catch::Contains("/usr/bin/kubelet is missing"));
+}
+
+TEST_CASE("only what keeps the leader from the API is repaired before the survey") {
+  Site site(2, 1);
+  for (auto& machine : site.survey.machines)
+    machine.facts->services = {{{"kcluster-virtual-ip.service", "enabled", false}}};
+  CHECK(plan_api_repairs(site.file, site.survey, true).actions().size() == 2);
+  site.survey.machine("c1").facts->services = {};
+  CHECK(plan_api_repairs(site.file, site.survey, true).stages.empty());
+  CHECK(plan_api_repairs(site.file, site.survey, false).actions().size() == 1);
 }

@@ -35,6 +35,18 @@ TEST_CASE("no log line leads to the advice to reset a node that is still in its 
 
 TEST_CASE("nothing is wrong with a healthy node") { CHECK(find_ailments(healthy_node()).empty()); }
 
+TEST_CASE("a balancer without haproxy is one cause, whose remedy installs it") {
+  auto seen = healthy_node();
+  const bool runs = GENERATE(true, false);
+  seen.services.units = {
+      {"kcluster-api-balancer.service", "enabled", runs, false, false, "/usr/sbin/haproxy"}};
+  if (!runs) seen.api_balancer_fault = {{}, "API balancer", "", "it is not running", "start it"};
+  const auto found = find_ailments(seen);
+  REQUIRE(found.size() == 1);
+  CHECK(found[0].weight == AilmentRow::Weight::cause);
+  CHECK_THAT(found[0].proof.remedy, Catch::Contains("apt-get install -y --reinstall haproxy"));
+}
+
 TEST_CASE("br_netfilter is missed by a network with a bridge, and by no other") {
   auto seen = healthy_node();
   seen.kernel.bridge_filter.reset();

@@ -122,6 +122,12 @@ const Recorded recorded[] = {
      [](auto& s) { s.api.leftovers = {{Finding::Weight::warning, "copy", "", "held", "`fix`"}}; }},
     {"api-balancer",
      [](auto& s) { s.api_balancer_fault = {{}, "API balancer", "", "it is not running", "`fix`"}; }},
+    {"manifest-refused",
+     [](auto& s) { s.refused_static_pods = {{{}, "edge.yaml", "", "it has a Secret", "`fix`"}}; }},
+    {"service-broken",
+     [](auto& s) { s.services.units = {{"kcluster-pod-network.service", "enabled", false}}; }},
+    {"service-disabled",
+     [](auto& s) { s.services.units = {{"kcluster-pod-network.service", "disabled", true}}; }},
     {"foreign-virtual-ip",
      [](auto& s) {
        s.foreign_virtual_ip = {{}, "virtual IP", "", "a stranger holds it", "`fix`"};

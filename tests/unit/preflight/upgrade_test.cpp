@@ -148,8 +148,6 @@ TEST_CASE("expired certificates are renewed by the upgrade unless it is told not
   require_one(cluster, Weight::warning, "CertificateExpiry", "has expired");
   cluster.choices.certificates_renewed = false;
   require_one(cluster, Weight::error, "CertificateExpiry", "has expired");
-  cluster.seen.certificates[0].file = "/etc/kubernetes/kubelet.conf";
-  require_one(cluster, Weight::warning, "CertificateExpiry", "kubelet.conf");
 }
 
 TEST_CASE("an authority that has expired stands in the way, one that soon will is told") {

@@ -1,0 +1,97 @@
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "host/rfc3339.h"
+#include "machines/executor/action_run.h"
+#include "phases/join/kubelet_certificate.h"
+#include "phases/repair/plan/fleet.h"
+#include "phases/setup/plan/fleet.h"
+#include "plan/machines/setup.h"
+
+namespace kcluster {
+namespace {
+
+/// A link stays current when kcluster is upgraded, which a second copy would not.
+constexpr const char* kLinkProgram =
+    R"([ -e "$1" ] || { mkdir -p "${1%/*}" && ln -sfn "$0" "$1"; })";
+
+void systemctl(Remote::Words words, ActionRun& run) {
+  words.insert(words.begin(), "systemctl");
+  require_success(run.remote().run_program(words));
+}
+
+void reinstall_kubelet(const std::string& version, ActionRun& run) {
+  SendProgram().run(run);  // with the scripts, and the kubelet's drop-in
+  auto command = setup_command(with_version(run.file, version), "kubelet", kAgentCache);
+  command.emplace_back("--reinstall");
+  run.remote().step_of_program("install kubelet", command);
+}
+
+/// By the machine's own clock, as the times in its kubelet's Lease are.
+void note_kubelet_start(ActionRun& run) { run.output["started"] = rfc3339(run.remote().now()); }
+
+std::optional<std::string> silent_kubelet(ActionRun& run) {
+  const auto lease = attempt([&] {
+    return Client(run.members.control_plane().api())
+        .get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/" + run.action.machine)
+        .value_or(Json());
+  });
+  if (!lease) return lease.why;
+  const auto renewed = parse_time(string_in(*lease, "/spec/renewTime"));
+  if (renewed && renewed >= parse_time(string_in(run.output, "/started"))) return std::nullopt;
+  return "its kubelet has not reported since its start; see `journalctl -u kubelet` there";
+}
+
+}  // namespace
+
+void RepairService::run(ActionRun& run) const {
+  const std::string unit(fault.service->unit);
+  const auto& state = fault.unit.file_state;
+  if (state == "masked") systemctl({"unmask", unit}, run);
+  if (state == "masked-runtime") systemctl({"unmask", "--runtime", unit}, run);
+  if (!kubelet_version.empty())
+    reinstall_kubelet(kubelet_version, run);
+  else if (const auto& lost = fault.unit.lost_program;
+           !lost.empty() && lost != fault.service->program)
+    require_success(
+        run.remote().run_program({"sh", "-c", kLinkProgram, run.machine().facts->program, lost}));
+  if (install) {
+    run.step(*install);
+    return;
+  }
+  if (state != "enabled") systemctl({"enable", unit}, run);
+  if (!starts) return;
+  if (fault.service->kind == Service::Kind::kubelet) note_kubelet_start(run);
+  run.remote().step_of_program("start " + unit, {"systemctl", "restart", unit});
+}
+
+std::optional<std::string> RepairService::missing(ActionRun& run) const {
+  const auto seen = run.remote().facts().services;
+  for (const auto& left : service_faults(seen))
+    if (left.service == fault.service && (starts || left.kind != ServiceFault::Kind::stopped))
+      return left.what;
+  if (!starts) return std::nullopt;
+  const auto unit = std::ranges::find(seen.units, fault.unit.name, &SeenUnit::name);
+  if (unit == seen.units.end() || !unit->active)
+    return "it does not stay up; see `journalctl -u " + fault.unit.name + "` there";
+  return fault.service->kind == Service::Kind::kubelet ? silent_kubelet(run) : std::nullopt;
+}
+
+void RenewKubeletCertificate::run(ActionRun& run) const {
+  auto api = run.members.api();
+  const auto key = Key::make(Algorithm::ecdsa_p256);
+  std::string chain;
+  for (const auto& each :
+       signed_certificate({.node = run.action.machine}, key, api, run.members.here.clock))
+    chain += each.pem();
+  note_kubelet_start(run);
+  run.remote().call("kubelet-certificate", {{"chain", chain}, {"key", key.pem().reveal()}});
+}
+
+std::optional<std::string> RenewKubeletCertificate::missing(ActionRun& run) const {
+  const auto fault = run.remote().facts().services.credentials_fault;
+  return fault.empty() ? silent_kubelet(run) : fault;
+}
+
+}  // namespace kcluster

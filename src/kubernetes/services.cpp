@@ -1,0 +1,119 @@
+#include "kubernetes/services.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "kubernetes/api_balancer.h"
+
+namespace kcluster {
+namespace {
+
+constexpr Service kServices[] = {
+    {Service::Kind::runtime, "containerd.service", "containerd"},
+    {Service::Kind::runtime, "crio.service", "CRI-O"},
+    {Service::Kind::api_balancer, api_balancer::unit, "the API balancer", api_balancer::haproxy,
+     "haproxy", "`kcluster api-balancer install ADDRESS`, with the address of a control plane"},
+    {Service::Kind::virtual_ip, "kcluster-virtual-ip.service", "the virtual IP's service",
+     "/usr/sbin/keepalived", "keepalived", "`kcluster virtual-ip sync`"},
+    {Service::Kind::kubelet, kKubeletUnit, "the kubelet", kPackagedKubelet, "kubelet"},
+    {Service::Kind::pod_network, "kcluster-pod-network.service", "the pod network's service", "",
+     "", "`kcluster pod-network install`"},
+    {Service::Kind::timer, "kcluster-api-balancer-sync.timer", "the API balancer's timer"},
+    {Service::Kind::timer, "kcluster-virtual-ip-sync.timer", "the virtual IP's timer"},
+    {Service::Kind::timer, "kcluster-certs-approve-serving.timer", "the approval timer"},
+    {Service::Kind::timer, "kcluster-etcd-backup.timer", "the backup timer"},
+};
+
+bool is_enabled_for_boot(const SeenUnit& unit) {
+  return unit.is_dependency ||
+         (unit.file_state != "disabled" && unit.file_state != "enabled-runtime");
+}
+
+/// Starting a unit again does not help one that keeps crashing. The balancer is the exception,
+/// since its repair also writes its configuration.
+bool is_stopped(const Service& service, const SeenUnit& unit) {
+  return !unit.active && (!unit.starting || service.kind == Service::Kind::api_balancer);
+}
+
+std::string program_remedy(const Service& service, const SeenUnit& unit) {
+  const auto start = fmt::format("systemctl enable --now {}", unit.name);
+  if (unit.lost_program != service.program)
+    return fmt::format("install {} again, then `{}`", unit.lost_program, start);
+  if (service.kind == Service::Kind::kubelet)
+    return fmt::format(
+        "install the kubelet package in the version that `kubectl get nodes` shows, then `{}`",
+        start);
+  return fmt::format("`apt-get install -y --reinstall {} && {}`", service.package, start);
+}
+
+std::optional<ServiceFault> fault_of_unit(const Service& service, const SeenUnit& unit) {
+  using enum ServiceFault::Kind;
+  const auto fault = [&](ServiceFault::Kind kind, const std::string& what, std::string remedy) {
+    return ServiceFault{&service, kind, unit, fmt::format("{} {}", service.title, what),
+                        std::move(remedy)};
+  };
+  const auto start =
+      fmt::format("`systemctl enable --now {0}`; if it fails: `journalctl -u {0}`", unit.name);
+  if (!unit.lost_program.empty())
+    return fault(no_program, fmt::format("cannot start: {} is missing", unit.lost_program),
+                 program_remedy(service, unit));
+  if (unit.file_state.empty())
+    return fault(no_unit, fmt::format("cannot start: there is no {}", unit.name),
+                 std::string(service.reinstall));
+  if (unit.file_state.starts_with("masked"))
+    return fault(masked, "cannot start: its unit is masked",
+                 fmt::format("`systemctl unmask {1}{0} && systemctl enable --now {0}`", unit.name,
+                             unit.file_state == "masked" ? "" : "--runtime "));
+  if (!is_enabled_for_boot(unit))
+    return fault(disabled, unit.active ? "does not start at boot" : "is stopped and disabled",
+                 start);
+  if (is_stopped(service, unit)) return fault(stopped, "is not running", start);
+  return std::nullopt;
+}
+
+bool is_obstacle(const ServiceFault& fault, RestartOf restarted) {
+  using enum ServiceFault::Kind;
+  if (restarted == RestartOf::machine)
+    return fault.kind != stopped && fault.service->kind != Service::Kind::timer;
+  // Without a unit, nothing of kcluster's stops the kubelet.
+  return fault.service->kind == Service::Kind::kubelet && !fault.unit.file_state.empty() &&
+         (fault.kind == no_program || fault.kind == masked);
+}
+
+}  // namespace
+
+std::span<const Service> known_services() { return kServices; }
+
+std::vector<ServiceFault> service_faults(const NodeServices& seen) {
+  std::vector<ServiceFault> faults;
+  for (const auto& service : kServices) {
+    const auto unit = std::ranges::find(seen.units, service.unit, &SeenUnit::name);
+    if (unit == seen.units.end()) continue;
+    auto fault = fault_of_unit(service, *unit);
+    if (fault && !(seen.is_paused && fault->kind == ServiceFault::Kind::stopped))
+      faults.push_back(*std::move(fault));
+  }
+  return faults;
+}
+
+std::vector<Finding> restart_obstacles(const NodeServices& seen, RestartOf restarted) {
+  std::vector<Finding> obstacles;
+  for (const auto& fault : service_faults(seen))
+    if (is_obstacle(fault, restarted))
+      obstacles.push_back({Finding::Weight::error, kRestartCheck, "", fault.what, fault.remedy});
+  if (!seen.credentials_fault.empty())
+    obstacles.push_back({Finding::Weight::error, kRestartCheck, "",
+                         "the kubelet would not start again: " + seen.credentials_fault,
+                         "`kcluster certs recover` on this node"});
+  return obstacles;
+}
+
+bool restart_would_lose_kubelet(const NodeServices& seen) {
+  const auto kubelet = std::ranges::find(seen.units, kKubeletUnit, &SeenUnit::name);
+  return kubelet != seen.units.end() && kubelet->active &&
+         !restart_obstacles(seen, RestartOf::kubelet).empty();
+}
+
+}  // namespace kcluster

@@ -1,0 +1,20 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "host/clock.h"
+#include "host/files.h"
+#include "host/system.h"
+#include "kubernetes/services.h"
+
+namespace kcluster {
+
+/// Empty on a machine that is in no cluster. What cannot be read, as without systemd, is left out.
+/// It asks no API server.
+NodeServices observe_services(const Files& files, const System& system, Time now);
+
+/// The running kubelet's arguments if its unit starts it through another program, so that the
+/// unit's files do not show them. Otherwise empty.
+std::vector<std::string> wrapped_kubelet_arguments(const Files& files, const System& system);
+
+}  // namespace kcluster

@@ -1,0 +1,16 @@
+#include "workflow/kubelet_guard.h"
+
+#include "base/error.h"
+#include "observe/services.h"
+
+namespace kcluster {
+
+void require_restartable_kubelet(const Ports& ports) {
+  const auto seen = observe_services(ports.files, ports.system, ports.clock.now());
+  if (!restart_would_lose_kubelet(seen)) return;
+  const auto obstacle = restart_obstacles(seen, RestartOf::kubelet).front();
+  throw Error("this command may restart the kubelet, but " + obstacle.what,
+              "first: " + obstacle.remedy, Exit::preflight);
+}
+
+}  // namespace kcluster

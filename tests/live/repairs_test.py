@@ -1,0 +1,121 @@
+"""One thing that kcluster owns is broken at a time on a cluster that is in use, and `apply` repairs it."""
+
+import json
+import random
+import unittest
+
+from fleet.laws_test import SEED
+from kclab import web
+from kclab.parts.images import WEB_TAG
+from kclab.settings import CONTROL, WORKER
+from kclab.shell import say, wait
+from live.changes import kcluster, sh
+from live.clusters import own_lab
+from live.ended import end_kubelet, kubelet_is_well
+from live.lived_in import item
+from live.protected_site import FROM_FILE, ProtectedSite
+from live.ssh_site import FILE, VIRTUAL_IP
+
+BALANCER, NETWORK, VIRTUAL = "kcluster-api-balancer", "kcluster-pod-network", "kcluster-virtual-ip"
+BACKUPS, APPROVALS = "kcluster-etcd-backup.timer", "kcluster-certs-approve-serving.timer"
+BREAKAGES = ("stop {}", "disable {}", "disable --now {}")
+DRAWN = 4
+REMEDY = f"kcluster apply -f {FILE}"
+
+
+class Repairing(unittest.TestCase):
+    def assert_repaired(self, node, unit, *actions):
+        """By these actions, if any are given; then nothing is left to do."""
+        plan = self.site.apply("--skip-check")
+        if actions:
+            self.assertEqual(plan, [f"{node.name}: {each}" for each in actions])
+        self.assertEqual({each.partition(":")[0] for each in plan}, {node.name})
+        self.assertEqual(sh(node, f"systemctl is-enabled {unit}; systemctl is-active {unit}"), "enabled\nactive\n")
+        self.assertEqual(self.site.apply("--skip-check"), [])
+
+    def assert_fails(self, pattern, *words):
+        done = self.site.run(*words, *FROM_FILE)
+        self.assertRegex(done.err, "(?s)" + pattern)
+        self.assertFalse(done.ok)
+
+
+class Repairs(Repairing):
+    @classmethod
+    def setUpClass(cls):
+        cls.site = ProtectedSite(own_lab(cls, "liverepairs"), (CONTROL, WORKER))
+        cls.control, cls.worker = cls.site.nodes
+        cls.site.settings = "controlPlaneEndpoint: 127.0.0.1:7445"
+        cls.site.document["backup"] = {"keep": 3}
+        cls.site.apply("--skip-check")
+        kcluster(cls.control, "certs", "approve-serving", "--install-timer").check()
+        cls.workload = cls.site.run_workload(cls.worker)
+
+    def test_1_haproxy_is_purged_under_the_running_balancer(self):
+        sh(self.worker, "apt-get purge -y haproxy")
+        self.assert_fails(f"/usr/sbin/haproxy is missing.*{REMEDY}", "doctor")
+        self.assert_fails(f"would not come back from a reboot.*haproxy.*{REMEDY}", "reboot", "--yes")
+        self.assert_repaired(self.worker, BALANCER, "install haproxy")
+
+    def test_2_the_balancer_is_down_because_its_program_was_deleted(self):
+        sh(self.worker, f"rm /usr/sbin/haproxy; systemctl stop {BALANCER}")
+        self.assertIn("apt-get install -y --reinstall haproxy", " ".join(kcluster(self.worker, "doctor").out.split()))
+        self.assert_repaired(self.worker, BALANCER, "install haproxy", "start the API balancer")
+
+    def test_3_a_kubelets_certificate_has_expired(self):
+        end_kubelet(self.control, self.worker)
+        self.assert_fails(REMEDY, "doctor")
+        self.assert_repaired(self.worker, "kubelet", "renew the kubelet's certificate")
+        wait("the kubelet", 60, lambda: kubelet_is_well(self.worker))
+
+    def test_4_units_are_masked_or_deleted(self):
+        sh(self.worker, "systemctl mask --now kubelet")
+        self.assert_repaired(self.worker, "kubelet", "unmask the kubelet")
+        sh(self.worker, f"systemctl disable --now {NETWORK}; rm /etc/systemd/system/{NETWORK}.service")
+        self.assert_repaired(self.worker, NETWORK, "reinstall the pod network's service")
+
+    def test_5_drawn_units_are_stopped_or_disabled(self):
+        """Each breakage is one that no timer of kcluster's undoes by itself."""
+        owned = [(node, unit) for node in self.site.nodes for unit in ("kubelet", NETWORK, f"{BALANCER}-sync.timer")]
+        owned += [(self.control, BACKUPS), (self.control, APPROVALS), (self.worker, "containerd")]
+        draw = random.Random(SEED)
+        for node, unit in draw.sample(owned, DRAWN):
+            breakage = "systemctl " + draw.choice(BREAKAGES).format(unit)
+            say(f"KCLUSTER_SEED={SEED}: {node.name}: {breakage}")
+            sh(node, breakage)
+            self.assert_repaired(node, unit)
+
+    def test_6_the_only_control_plane_has_lost_its_way_to_the_api(self):
+        sh(self.control, f"systemctl stop {BALANCER}-sync.timer {BALANCER}-sync {BALANCER}")
+        self.assert_fails("the rest cannot be planned until", "apply", "--dry-run")
+        self.assert_repaired(self.control, BALANCER, "start the API balancer", "start the API balancer's timer")
+
+    def test_6b_doctor_names_a_static_pod_that_the_kubelet_refuses(self):
+        path = "/etc/kubernetes/manifests/edge.yaml"
+        pod = item("Pod", "edge", spec={"containers": [{"name": "web", "image": WEB_TAG}], "serviceAccountName": "a"})
+        self.worker.push(json.dumps(pod).encode(), path)
+        self.assert_fails(f"default/edge.*remove serviceAccountName from {path}", "doctor")
+        sh(self.worker, f"rm {path}")
+
+    def test_7_the_workload_has_run_all_the_time(self):
+        self.assertEqual(self.site.apply(), [])
+        self.assertEqual(sh(self.worker, "pgrep -x web"), self.workload)
+        (address,) = web.addresses(self.site.first, f"web-{WORKER}")
+        self.assertIn("saw", web.ask_from(self.control, address))
+
+
+class RepairsOfOne(Repairing):
+    @classmethod
+    def setUpClass(cls):
+        cls.site = ProtectedSite(own_lab(cls, "liverepairs1"), (CONTROL,))
+        (cls.control,) = cls.site.nodes
+        cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
+        cls.site.apply("--skip-check")
+
+    def test_1_keepalived_is_purged_and_the_address_is_gone(self):
+        sh(self.control, f"apt-get purge -y keepalived; systemctl stop {VIRTUAL}")
+        self.assert_repaired(self.control, VIRTUAL, "install keepalived", "start the virtual IP's service")
+        self.assertEqual(self.site.holders(), [CONTROL])
+
+    def test_2_the_kubelet_is_disabled_and_the_api_server_is_gone(self):
+        sh(self.control, "systemctl disable --now kubelet; kill -9 $(pgrep -x kube-apiserver)")
+        self.assert_repaired(self.control, "kubelet", "enable and start the kubelet")
