@@ -229,7 +229,7 @@ Leader restart_member(const CertificateUser& user, const RestartPlan& plan, Port
 }
 
 void restart_kubelet(const RestartPlan& plan, Ports& ports) {
-  require_restartable_kubelet(ports);
+  require_restartable_kubelet(ports.files, ports.system, ports.clock.now());
   ports.system.unit(kKubelet, UnitAction::restart);
   wait_kubelet({}, read_only(ports, plan.cri_socket));
 }

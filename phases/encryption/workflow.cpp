@@ -15,6 +15,7 @@
 #include "observe/node.h"
 #include "phases/encryption/report/encryption.h"
 #include "status/health_probes.h"
+#include "workflow/kubelet_guard.h"
 #include "workflow/own_control_plane.h"
 
 namespace kcluster {
@@ -111,6 +112,7 @@ void encrypt_cluster(EncryptionWish wish, const std::string& kind, Runner& runne
   plan.rehearsal = runner.dry_run();
   runner.reach(local_endpoint(plan.api, plan.api.admin_conf, ports.files));
   runner.begin_transaction(Operation::encryption);
+  require_restartable_kubelet(ports.files, ports.system, ports.clock.now());
   recover(ports.files, ports.system);
   const auto store = secret_store(ports);
   if (!is_only_control_plane(runner.observed(), own_etcd(runner.observed())))

@@ -14,6 +14,7 @@
 #include "phases/network/virtual_ip_commands.h"
 #include "phases/reconfigure/endpoint.h"
 #include "plan/pods/static_pod.h"
+#include "workflow/kubelet_guard.h"
 
 namespace kcluster {
 namespace {
@@ -78,6 +79,8 @@ void set_endpoint(const EndpointOptions& options, Runner& runner) {
   plan.leaves_balancer =
       plan.url != api_balancer::url && !balanced_servers(runner.observed().files).empty();
   runner.begin_transaction(Operation::endpoint);
+  if (const auto& here = runner.observed(); !plan.node.control_plane || plan.leaves_balancer)
+    require_restartable_kubelet(here.files, here.system, here.clock.now());
   reach_cluster(plan, runner);
   Ports& ports = runner.ports();
   runner.run(endpoint_table(), plan, {"", options.skip_phases});

@@ -4,14 +4,17 @@
 #include <algorithm>
 
 #include "config/duration.h"
+#include "host/memory_files.h"
 #include "kube/manifest_folder.h"
 #include "kube/renamed_host.h"
 #include "node/cluster_objects.h"
 #include "observe/membership.h"
 #include "phases/backup/archive.h"
+#include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/table.h"
 #include "phases/reconfigure/transaction.h"
 #include "plan/preflight.h"
+#include "workflow/kubelet_guard.h"
 
 namespace kcluster {
 namespace {
@@ -69,6 +72,11 @@ void apply_change(const ChangeJournal& journal, Runner& runner) {
   const auto renamed = renamed_host(ports.files, ports.system.facts().hostname);
   if (renamed && journal.phase.empty() && !change.writes(paths::kubelet_flags))
     throw Error(renamed->what(), renamed->remedy(), Exit::preflight);
+  if (journal.phase.empty() && (change.kubelet || !change.restarts.pods.empty())) {
+    MemoryFiles changed(&ports.files);  // the change itself may bring new credentials
+    write_edits(change.files, changed);
+    require_restartable_kubelet(changed, ports.system, ports.clock.now());
+  }
 
   run_change(journal, runner);
 }

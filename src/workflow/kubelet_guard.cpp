@@ -5,11 +5,11 @@
 
 namespace kcluster {
 
-void require_restartable_kubelet(const Ports& ports) {
-  const auto seen = observe_services(ports.files, ports.system, ports.clock.now());
+void require_restartable_kubelet(const Files& files, const System& system, Time now) {
+  const auto seen = observe_services(files, system, now);
   if (!restart_would_lose_kubelet(seen)) return;
   const auto obstacle = restart_obstacles(seen, RestartOf::kubelet).front();
-  throw Error("this command may restart the kubelet, but " + obstacle.what,
+  throw Error("this command has to restart the kubelet, but " + obstacle.what,
               "first: " + obstacle.remedy, Exit::preflight);
 }
 

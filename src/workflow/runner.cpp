@@ -12,7 +12,6 @@
 #include "status/leftovers.h"
 #include "workflow/dry_run.h"
 #include "workflow/history_recorder.h"
-#include "workflow/kubelet_guard.h"
 #include "workflow/node_lock.h"
 #include "workflow/node_lock_policy.h"
 #include "workflow/own_control_plane.h"
@@ -214,8 +213,6 @@ void Runner::run_transaction(std::span<const Step> steps, const Transaction& tra
 void Runner::begin_transaction(Operation operation) {
   lock_node();
   require_finished(operation);
-  // An upgrade has this among its preflight checks, and its rollback must stay possible.
-  if (operation != Operation::upgrade) require_restartable_kubelet(observed());
 }
 
 void Runner::require_finished(std::optional<Operation> operation) {

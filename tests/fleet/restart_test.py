@@ -44,13 +44,15 @@ class ExpiredCertificate(Restarts):
     def test_other_commands_that_stop_the_kubelet_are_refused_until_the_remedy_has_run(self):
         self.embed_expired_certificate("c1")
         self.assertIn("kcluster certs recover", self.refused("encryption", "enable", on="c1"))
+        setting = "--set=apiServer.extraArgs.v=2"
+        self.assertIn("kcluster certs recover", self.refused("reconfigure", "apply", "--yes", setting, on="c1"))
         self.fleet.run("certs", "recover", on="c1").check()
         self.fleet.run("encryption", "enable", on="c1").check()
 
     def test_a_renewal_of_the_control_planes_certificates_leaves_that_kubelet_running(self):
         self.embed_expired_certificate("c1")
         before = self.fleet.changes()["c1"].count("kubelet")
-        self.fleet.run("certs", "renew", "all", on="c1").check()
+        self.fleet.run("certs", "renew", "etcd-server", "apiserver", on="c1").check()
         self.assertEqual(self.fleet.changes()["c1"].count("kubelet"), before)
 
     def test_apply_renews_it_before_an_upgrade(self):
