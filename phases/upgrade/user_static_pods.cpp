@@ -14,7 +14,7 @@ namespace {
 
 /// A new kubelet takes some seconds to stop the containers of a pod that it does not accept.
 constexpr Millis kOrphansStopped = Seconds(15);
-constexpr Millis kStaticPodsLimit = std::chrono::minutes(3);
+constexpr Millis kStaticPodsLimit = std::chrono::minutes(2);
 
 Path static_pods_note() { return Path(paths::upgrade) / "static-pods.json"; }
 

@@ -114,7 +114,9 @@ class Flags(Restarts):
 
     def test_a_node_with_such_a_gate_is_not_drained(self):
         self.fleet.run("upgrade", "apply", NEW, "--yes", on="c1").check()
-        self.fleet.write("w2", DROP_IN, f"[Service]\nEnvironment=KUBELET_EXTRA_ARGS=--feature-gates={REMOVED_GATE}=true")
+        self.fleet.write(
+            "w2", DROP_IN, f"[Service]\nEnvironment=KUBELET_EXTRA_ARGS=--feature-gates={REMOVED_GATE}=true"
+        )
         self.assertIn(REMOVED_GATE, self.refused("upgrade", "node", "--drain", on="w2"))
         self.assertIn(REMOVED_GATE, self.fleet.run("upgrade", "node", on="w2").check().said())
 
@@ -134,6 +136,8 @@ class StaticPods(Restarts):
         pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "edge"}}
         self.fleet.write("w1", path, json.dumps(pod | {"spec": spec | {"imagePullSecrets": [{"name": "login"}]}}))
         said = self.refused(*APPLY, "--dry-run")
-        self.assertRegex(said, f"(?s)w1: .*will not run the static pod default/edge.*remove imagePullSecrets from {path}")
+        self.assertRegex(
+            said, f"(?s)w1: .*will not run the static pod default/edge.*remove imagePullSecrets from {path}"
+        )
         self.fleet.cluster["kubernetesVersion"] = "v1.33.4"
         self.fleet.run(*APPLY, "--dry-run").check()

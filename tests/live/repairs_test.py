@@ -1,26 +1,37 @@
 """One thing that kcluster owns is broken at a time on a cluster that is in use, and `apply` repairs it."""
 
+import base64
 import json
 import random
+import re
 import unittest
 
 from fleet.laws_test import SEED
 from kclab import web
+from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.parts.images import WEB_TAG
-from kclab.settings import CONTROL, WORKER
+from kclab.seed import bring_images, bring_programs
+from kclab.settings import CONTROL
 from kclab.shell import say, wait
 from live.changes import kcluster, sh
 from live.clusters import own_lab
-from live.ended import end_kubelet, kubelet_is_well
+from live.ended import end_kubelet, ended, kubelet_is_well
 from live.lived_in import item
 from live.protected_site import FROM_FILE, ProtectedSite
 from live.ssh_site import FILE, VIRTUAL_IP
 
+WORKER = "cka-worker1"
 BALANCER, NETWORK, VIRTUAL = "kcluster-api-balancer", "kcluster-pod-network", "kcluster-virtual-ip"
 BACKUPS, APPROVALS = "kcluster-etcd-backup.timer", "kcluster-certs-approve-serving.timer"
 BREAKAGES = ("stop {}", "disable {}", "disable --now {}")
 DRAWN = 4
 REMEDY = f"kcluster apply -f {FILE}"
+EDGE, KUBELET_CONF = "/etc/kubernetes/manifests/edge.yaml", "/etc/kubernetes/kubelet.conf"
+
+
+def push_static_pod(node, **spec):
+    containers = [{"name": "web", "image": WEB_TAG, "imagePullPolicy": "Never"}]
+    node.push(json.dumps(item("Pod", "edge", spec={"containers": containers, **spec})).encode(), EDGE)
 
 
 class Repairing(unittest.TestCase):
@@ -87,14 +98,12 @@ class Repairs(Repairing):
     def test_6_the_only_control_plane_has_lost_its_way_to_the_api(self):
         sh(self.control, f"systemctl stop {BALANCER}-sync.timer {BALANCER}-sync {BALANCER}")
         self.assert_fails("the rest cannot be planned until", "apply", "--dry-run")
-        self.assert_repaired(self.control, BALANCER, "start the API balancer", "start the API balancer's timer")
+        self.assert_repaired(self.control, BALANCER, "start the API balancer")
 
     def test_6b_doctor_names_a_static_pod_that_the_kubelet_refuses(self):
-        path = "/etc/kubernetes/manifests/edge.yaml"
-        pod = item("Pod", "edge", spec={"containers": [{"name": "web", "image": WEB_TAG}], "serviceAccountName": "a"})
-        self.worker.push(json.dumps(pod).encode(), path)
-        self.assert_fails(f"default/edge.*remove serviceAccountName from {path}", "doctor")
-        sh(self.worker, f"rm {path}")
+        push_static_pod(self.worker, imagePullSecrets=[{"name": "login"}])
+        self.assert_fails(f"default/edge.*remove imagePullSecrets from {EDGE}", "doctor")
+        sh(self.worker, f"rm {EDGE}")
 
     def test_7_the_workload_has_run_all_the_time(self):
         self.assertEqual(self.site.apply(), [])
@@ -106,7 +115,7 @@ class Repairs(Repairing):
 class RepairsOfOne(Repairing):
     @classmethod
     def setUpClass(cls):
-        cls.site = ProtectedSite(own_lab(cls, "liverepairs1"), (CONTROL,))
+        cls.site = ProtectedSite(own_lab(cls, "liverepairs1"), (CONTROL,), PREVIOUS)
         (cls.control,) = cls.site.nodes
         cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
         cls.site.apply("--skip-check")
@@ -119,3 +128,31 @@ class RepairsOfOne(Repairing):
     def test_2_the_kubelet_is_disabled_and_the_api_server_is_gone(self):
         sh(self.control, "systemctl disable --now kubelet; kill -9 $(pgrep -x kube-apiserver)")
         self.assert_repaired(self.control, "kubelet", "enable and start the kubelet")
+
+    def test_3_an_expired_certificate_in_kubelet_conf_stops_an_upgrade_until_apply_renews_it(self):
+        text = self.control.read(KUBELET_CONF).decode()
+        for field, pem in zip(("certificate", "key"), ended(self.control, CONTROL), strict=True):
+            text = re.sub(f"client-{field}(-data)?: .*", f"client-{field}-data: {base64.b64encode(pem).decode()}", text)
+        self.control.push(text.encode(), KUBELET_CONF, "0600")
+        bring_images(self.control, CURRENT)
+        self.assertIn("kubelet.conf expired", kcluster(self.control, "upgrade", "apply", CURRENT, "--yes").err)
+        self.assert_repaired(self.control, "kubelet", "renew the kubelet's certificate")
+
+    def test_4_a_static_pod_that_the_next_kubelet_refuses_is_named_before_and_after_its_upgrade(self):
+        """The feature gate stands in for a kubelet before v1.34."""
+        config, gate = "/var/lib/kubelet/config.yaml", "PreventStaticPodAPIReferences"
+        sh(self.control, f"echo 'featureGates: {{{gate}: false}}' >>{config}; systemctl restart kubelet")
+        web.bring(self.control)
+        push_static_pod(self.control, imagePullSecrets=[{"name": "login"}])
+        wait("the static pod", 90, lambda: self.control.exec(["pgrep", "-x", "web"]).ok)
+        kcluster(self.control, "upgrade", "apply", CURRENT, "--yes", "--ignore-preflight-errors=all").check()
+        sh(self.control, f"sed -i '/{gate}/d' {config}")
+        bring_programs(self.control, CURRENT)
+        drain = ("upgrade", "node", "--drain", "--workload-timeout=0")
+        self.assertIn("will not run the static pod default/edge", kcluster(self.control, *drain).err)
+        done = kcluster(self.control, *drain, "--ignore-preflight-errors=StaticPodReferences")
+        self.assertIn("default/edge ran before the kubelet's restart", done.err)
+        self.assertFalse(done.ok)
+        push_static_pod(self.control)
+        kcluster(self.control, *drain).check()
+        self.assertEqual(self.site.first.objects("nodes")[0]["spec"].get("unschedulable"), None)
