@@ -103,12 +103,14 @@ std::string changes_text(const FleetPlan& plan, const std::vector<PerformedActio
   return text;
 }
 
-Result warnings_result(const Fleet& fleet) {
+/// Its text leaves out the warnings of the checks, which were shown before the plan.
+Result warnings_result(const Fleet& fleet, const std::set<std::string>& shown) {
   Result result{"warnings", Json::array(), ""};
   for (const auto& [text, machines] : fleet.warnings()) {
     const std::vector<std::string> names(machines.begin(), machines.end());
     result.value.push_back({{"machines", names}, {"warning", text}});
-    result.words += fmt::format("warning: {}: {}\n", few_names(names), text);
+    if (!shown.contains(text))
+      result.words += fmt::format("warning: {}: {}\n", few_names(names), text);
   }
   return result;
 }
@@ -117,6 +119,7 @@ struct Round {
   Survey survey;
   FleetPlan plan = {};
   bool applied = false, complete = false;
+  std::set<std::string> warnings_of_checks = {};
 };
 
 bool ends_restore(const Round& round) {
@@ -162,6 +165,8 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   auto& fleet = executor.fleet();
   auto& runner = executor.runner();
   Members members(file, fleet, runner, checked_survey(request, file, executor));
+  std::set<std::string> warnings;
+  for (const auto& each : fleet.warnings()) warnings.insert(each.first);
   const auto& survey = members.survey;
   FleetCommand command{
       .plan = [&](const Survey& seen) { return plan_apply(file, seen, request.choices); },
@@ -184,7 +189,8 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   // A run that was killed has left its token.
   if (!runner.dry_run() && survey.exists && !members.has_invited()) members.withdraw_invitations();
   hooks.round_ended();
-  return {std::move(members.survey), std::move(plan), applied, outcome != RunOutcome::stopped};
+  return {std::move(members.survey), std::move(plan), applied, outcome != RunOutcome::stopped,
+          std::move(warnings)};
 }
 
 std::string verdict_line(const CheckReport& check, bool after_changes) {
@@ -292,7 +298,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
     close_run(file, round.survey, fleet);
     unfinished = confirm_result(request, file, executor, round);
   }
-  auto warnings = warnings_result(fleet);
+  auto warnings = warnings_result(fleet, round.warnings_of_checks);
   const bool has_news = !summary.empty() || (kubeconfig && !kubeconfig->words.empty());
   if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
   if (kubeconfig && has_news && !check.error && !unfinished && fleet.failures().empty())

@@ -1,6 +1,6 @@
 """One cause gives one finding, however many machines see it."""
 
-from fleet.simulation import APPLY, FILE, FleetTest, command, meanwhile
+from fleet.simulation import APPLY, FILE, FleetTest, blank_fleet, command, meanwhile
 
 PROXY = "/api/v1/namespaces/kube-system/configmaps/kube-proxy"
 
@@ -35,3 +35,12 @@ class OneFinding(FleetTest):
         self.assertIn("`kcluster reconfigure endpoint 10.0.0.100:6443`", error)
         self.fleet.run("reconfigure", "endpoint", "10.0.0.100:6443", on="c1").check()
         self.assertNotIn("kube-proxy", self.fleet.run("status").out)
+
+
+class OneWarning(FleetTest):
+    start = staticmethod(blank_fleet)
+
+    def test_a_warning_of_the_preflight_is_not_repeated_at_the_end(self):
+        config = "/boot/config-6.1.0"
+        self.fleet.write("c1", config, self.fleet.read("c1", config).replace("CONFIG_CFS_BANDWIDTH", "CONFIG_OTHER"))
+        self.assertEqual(self.fleet.run(*APPLY).check().said().count("CFS_BANDWIDTH"), 1)

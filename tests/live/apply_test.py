@@ -154,9 +154,7 @@ class Apply(Applying):
         self.assertEqual([shown.count(each) for each in (*answers, password)], [3, 1, 1, 0])
         self.assertRegex(shown, r"(?s)\[y/N\].*changed: .*current context")
         if not cgroups.is_unified():  # preflight warns of cgroup v1
-            self.assertRegex(
-                shown, r"(?s)warning: SystemVerification.*\[y/N\].*changed: .*\nwarning: .*current context"
-            )
+            self.assertRegex(shown, r"(?s)warning: SystemVerification.*\[y/N\]")
         self.assertRegex(shown, r"cka-control +\d+ s +create the cluster.*\[wait-control-plane\]")
         self.assert_ready()
         logs = sh(self.control, "journalctl; cat /var/log/kcluster/*") + sh(
