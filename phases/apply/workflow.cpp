@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "kube/client.h"
 #include "kubernetes/readiness.h"
-#include "machines/executor/user_kubeconfig.h"
+#include "machines/access/user_kubeconfig.h"
 #include "machines/plan/maintenance.h"
 #include "machines/records/machine_records.h"
 #include "machines/transport/remote.h"

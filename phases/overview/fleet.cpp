@@ -188,7 +188,8 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
               ? file.command("apply")
               : with_file_name(string_in(cause, "/remedy"), file);
       add_once({Finding::Weight::error, string_in(cause, "/subject"), machine.name,
- string_in(cause, "/what"), remedy}, found.findings);
+                string_in(cause, "/what"), remedy},
+               found.findings);
     }
     for (const auto& risk : list_in(answer, "/risks"))
       rows.push_back({"risk", string_in(risk, "/what")});

@@ -18,7 +18,7 @@ class Clock {
   virtual ~Clock() = default;
   virtual Time now() const = 0;
   /// Polls until missing() gives nullopt. Silence thrown by it means "not yet"; any other throw passes.
-  /// At the limit throws Error "<what> … after <limit>: <last reason>". Interruption throws Interrupted.
+  /// At the limit throws Error "timed out after <limit> waiting for <what>: <last reason>". Interruption throws Interrupted.
   virtual void await(const std::string& what, Millis limit, const Missing& missing) const = 0;
 };
 

@@ -35,6 +35,12 @@ class Architecture(Tool):
     def test_includes_and_calls_follow_the_table(self):
         self.assert_passes("scripts/check-includes")
 
+    def test_the_executor_names_no_feature(self):
+        features = re.compile("upgrade|restore|backup|recover|rehears|balancer|virtual_ip|rotat|encrypt", re.I)
+        for path in (REPOSITORY / "src/machines/executor").iterdir():
+            code = re.sub(r'//.*|"[^"\n]* [^"\n]*"', "", path.read_text())  # comments and sentences
+            self.assertEqual(features.findall(code), [], path)
+
     def test_only_the_terminal_prints_so_that_its_filter_sees_everything(self):
         found = subprocess.run(
             ["grep", "-rlE", r"fmt::print\(|fputs\(", "src"], cwd=REPOSITORY, capture_output=True, text=True, check=True

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "machines/access/user_kubeconfig.h"
 #include "machines/executor/hooks.h"
 #include "machines/executor/queues.h"
-#include "machines/executor/user_kubeconfig.h"
 #include "machines/plan/maintenance.h"
 #include "node/drain.h"
 #include "report/columns.h"

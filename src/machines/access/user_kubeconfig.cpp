@@ -1,4 +1,4 @@
-#include "machines/executor/user_kubeconfig.h"
+#include "machines/access/user_kubeconfig.h"
 
 #include <fmt/format.h>
 
@@ -14,7 +14,7 @@
 #include "kube/kubeconfig.h"
 #include "kube/merge_kubeconfig.h"
 #include "kubernetes/paths.h"
-#include "machines/executor/user_access.h"
+#include "machines/access/user_access.h"
 #include "node/home.h"
 #include "node/reach.h"
 #include "plan/machines/recovery.h"

@@ -1,4 +1,4 @@
-#include "machines/executor/user_access.h"
+#include "machines/access/user_access.h"
 
 #include <fmt/format.h>
 
