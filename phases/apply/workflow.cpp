@@ -22,6 +22,7 @@
 #include "phases/images/bundle.h"
 #include "phases/network/read_manifests.h"
 #include "phases/reconfigure/report/reconfigure.h"
+#include "phases/repair/api_access.h"
 #include "phases/restore/loss.h"
 #include "phases/setup/inputs.h"
 #include "plan/images.h"
@@ -132,14 +133,18 @@ Millis check_timeout(const Round& round) {
   return round.applied || ends_restore(round) ? kCheckAfterChanges : kCheckUnchanged;
 }
 
-/// If the checks fail because machines were lost, the error names the way back.
-Survey checked_survey(const ApplyRequest& request, MachinesFile& file, Executor& executor) {
+/// If the checks fail because machines were lost, the error names the way back. `before_cluster`
+/// runs when the machines are known, and their API has not been asked yet.
+Survey checked_survey(
+    const ApplyRequest& request, MachinesFile& file, Executor& executor,
+    const std::function<void(Survey&)>& before_cluster = [](Survey&) {}) {
   auto& fleet = executor.fleet();
   auto& runner = executor.runner();
   Survey survey = executor.gather();
   survey_systems(fleet, survey);
   try {
     choose_leader(file, fleet, survey);
+    before_cluster(survey);
     if (!survey.exists) require_version_for_new_cluster(file.config.cluster.kubernetes_version);
     survey.network = request.network;
     if (const auto recovery = last_recovery(survey)) adapt_to_rehearsal(recovery->rehearsal, file);
@@ -164,7 +169,11 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
                 Executor& executor) {
   auto& fleet = executor.fleet();
   auto& runner = executor.runner();
-  Members members(file, fleet, runner, checked_survey(request, file, executor));
+  FleetPlan repairs;
+  const auto repair = [&](Survey& seen) { repairs = repair_api_access(file, executor, seen); };
+  Members members(file, fleet, runner, checked_survey(request, file, executor, repair));
+  for (const auto& skipped : fleet.failures())
+    fleet.warn(skipped.name, "left out: " + skipped.what);
   std::set<std::string> warnings;
   for (const auto& each : fleet.warnings()) warnings.insert(each.first);
   const auto& survey = members.survey;
@@ -173,8 +182,6 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
       .has_own_ending = true};
   command.show = [&](FleetPlan& shown) {
     if (!survey.exists) warn_of_backups(file, survey.leader, fleet, runner);
-    for (const auto& skipped : fleet.failures())
-      fleet.warn(skipped.name, "left out: " + skipped.what);
     members.here.report.results = plan_results(request, survey, shown);
     if (hooks.was_agreed)
       shown.question = hooks.was_agreed(survey, shown)
@@ -185,6 +192,13 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
     command.declined = Error("the cluster is restored, but the file was not applied",
                              "to finish the recovery: " + file.command("apply"));
   auto [plan, outcome] = executor.run(command, members);
+  if (!repairs.stages.empty()) {  // the text has shown both plans; JSON gets them as one
+    for (const auto& each : repairs.actions())
+      members.survey.performed.push_back({each.machine, each.summary});
+    plan.stages.insert(plan.stages.begin(), repairs.stages.begin(), repairs.stages.end());
+    members.here.report.results = plan_results(request, survey, plan);
+    for (auto& result : members.here.report.results) result.words.clear();
+  }
   const bool applied = !plan.stages.empty() && outcome != RunOutcome::only_shown;
   // A run that was killed has left its token.
   if (!runner.dry_run() && survey.exists && !members.has_invited()) members.withdraw_invitations();

@@ -119,7 +119,7 @@ void reboot_machines(const RebootOptions& options, Executor& executor, Members& 
   members.read_nodes();
   const auto request = hex(sha256(fmt::format("{} {}", options.if_needed, options.run)));
   const auto done = rebooted_before(request, members);
-  refuse_lasting_outage(plan_reboot(members.survey, options, done), members);
+  refuse_lasting_outage(plan_reboot(members.survey, options, done, members.left_out), members);
   if (!members.runner.dry_run()) release_abandoned_lock(members);
   bool has_ended = false;
   const auto checkpoint = [&](const std::string& name) {
