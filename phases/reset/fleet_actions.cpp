@@ -2,8 +2,10 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "kubernetes/nodes.h"
+#include "kubernetes/paths.h"
 #include "machines/executor/action_run.h"
 #include "machines/records/old_nodes.h"
+#include "manifest/static_pod.h"
 #include "phases/reset/plan/fleet.h"
 #include "plan/machines/differences.h"
 
@@ -32,8 +34,8 @@ NotYet still_in_cluster(const std::string& node, ActionRun& run) {
                 "etcd still has the member " + node);
 }
 
-NotYet not_reset(const MachineFacts& facts) {
-  return unless(facts.node.empty() && facts.etcd_member.empty(),
+NotYet not_reset(Remote& remote) {
+  return unless(!remote.has(paths::kubelet_conf) && !remote.has(manifest_path("etcd")),
                 "the machine is still set up as a node");
 }
 
@@ -47,7 +49,7 @@ MachineSpec removed_machine(ActionRun& run) {
 
 }  // namespace
 
-NotYet ResetMachine::missing(ActionRun& run) const { return not_reset(run.remote().facts()); }
+NotYet ResetMachine::missing(ActionRun& run) const { return not_reset(run.remote()); }
 
 NotYet RemoveOldNode::missing(ActionRun& run) const { return still_in_cluster(node, run); }
 
@@ -75,7 +77,7 @@ void RemoveNode::run(ActionRun& run) const {
 NotYet RemoveNode::missing(ActionRun& run) const {
   if (auto left = still_in_cluster(run.action.machine, run)) return left;
   if (value_in(run.output, "/reset") != true) return std::nullopt;
-  return not_reset(run.members.fleet.at(removed_machine(run)).facts());
+  return not_reset(run.members.fleet.at(removed_machine(run)));
 }
 
 }  // namespace kcluster

@@ -192,7 +192,7 @@ class Marks(BadWorkerTest):
         run = self.fleet.run(*APPLY).check()
         self.assertEqual(run.actions(), ["w1: set labels and taints; remove label disk"])
         self.assertEqual(self.marks("w1"), ({RESTRICTED}, [QUARANTINE]))
-        self.assertIn(f"it keeps its label {RESTRICTED}, taint quarantine:NoSchedule", run.out)
+        self.assertIn(f"it keeps its label {RESTRICTED}, taint quarantine:NoSchedule", run.said())
 
     def test_what_an_earlier_release_applied_is_recorded_and_later_leaves_with_its_line(self):
         self.fleet.api(RECORDS, "DELETE")

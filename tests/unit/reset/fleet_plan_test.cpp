@@ -65,7 +65,7 @@ TEST_CASE("a control plane that joins earlier in the plan counts as a member") {
   Pruning three(3);
   three.survey.machines.push_back({{"new", "10.0.0.9", true}, MachineFacts()});
   three.plan.add(
-      {{{{.machine = "new", .summary = "join", .work = RunCommand(), .adds_node = true}}}});
+      {{{{.machine = "new", .summary = "join", .work = ResetMachine(), .adds_node = true}}}});
   CHECK_THAT(three.remove("c1"), EndsWith("3 members and tolerates 1 failure"));
 }
 
