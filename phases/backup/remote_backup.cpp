@@ -50,7 +50,7 @@ struct FetchBackup {
   }
 
   NotYet missing(ActionRun&) const {
-    return unless(destination->files().look(destination->file()).has_value(),
+    return unless(destination->files().open(destination->file()) != nullptr,
                   "the backup has not arrived");
   }
 };

@@ -54,6 +54,16 @@ class Laws(unittest.TestCase):
 class EachCommand:
     """The tests of one case."""
 
+    honest = None
+
+    @classmethod
+    def honest_run(cls, fleet):
+        """Undisturbed, on the prepared fleet, which stays as it is. It has the same calls each time."""
+        if cls.honest is None:
+            with fleet.scenario():
+                cls.honest = fleet.run(*cls.case.words, lies={"records": True})
+        return cls.honest
+
     def test_a_dry_run_changes_nothing_and_shows_what_the_run_then_does(self):
         with self.prepared(self.case) as (fleet, before):
             untouched = fleet.changes()
@@ -69,8 +79,7 @@ class EachCommand:
 
     def test_after_a_fault_at_any_call_a_second_run_finishes(self):
         with self.prepared(self.case) as (fleet, before):
-            with fleet.scenario():
-                calls = sorted(changing_calls(fleet.run(*self.case.words)))
+            calls = sorted(changing_calls(self.honest_run(fleet)))
             if ALL:  # these machines get the same calls as c2, n2 and w1
                 calls = [call for call in calls if call[0] not in ("c3", "n3", "w2")]
             faults = [*map(kill_driver, calls), *(lose_machine(call, call[0]) for call in calls)]
@@ -86,8 +95,7 @@ class EachCommand:
 
     def test_a_call_that_reports_success_and_does_nothing_is_never_taken_for_done(self):
         with self.prepared(self.case) as (fleet, before):
-            with fleet.scenario():
-                honest = fleet.run(*self.case.words, lies={"records": True})
+            honest = self.honest_run(fleet)
             calls = [call for call in changing_calls(honest) if call[0] not in ("c3", "n3", "w2")]
             lies = sorted((each for each in honest.responses if each["call"] in calls), key=lambda each: each["call"])
             steps = [each for each in lies if each["call"][1].startswith("step ")]
@@ -117,7 +125,8 @@ class EachCommand:
                     self.assert_done(fleet, self.case, before)
                     continue
                 self.assertEqual([each for each in run.events("failed") if not each.startswith(name)], [], run.error)
-                self.assert_lawful(fleet.run(*APPLY).check(), self.case)
+                # A worker that was pruned meanwhile registers again.
+                self.assert_lawful(fleet.run(*APPLY, "--prune").check(), self.case)
                 self.assertIn("no changes", fleet.run(*APPLY).check().out)
                 self.assert_done(fleet, self.case, before)
 
