@@ -36,7 +36,7 @@ _FUNCTION = re.compile(r"^\S[^(=\n]*?(\w+)\((?:\)|[\w:]+[ &*<]|$)", re.MULTILINE
 _INNER_DECLARATION = re.compile(r"(?<!return)(?<=[\w>&*]) (\w+)(?= =| :| ?\{|[;,)(])")
 _COMMENT_OR_STRING = re.compile(r'//.*|"(?:\\.|[^"\\\n])*"')
 # These would change the meaning of every file after them.
-_LEAKS = re.compile(r"^(#define |using namespace (?!kcluster;|std::\w+_literals;))", re.MULTILINE)
+_LEAKS = re.compile(r"^(#define |using enum |using namespace (?!kcluster;|std::\w+_literals;))", re.MULTILINE)
 
 
 def declared_names(text: str) -> set[str]:
