@@ -212,6 +212,14 @@ std::string verdict_line(const CheckReport& check, bool after_changes) {
   return "check: " + check.verdict() + "\n";
 }
 
+/// Moves what is said about the kubeconfig into the summary, and adds the next command.
+void add_access(Result& kubeconfig, bool has_failed, std::string& summary) {
+  summary += std::exchange(kubeconfig.words, "");
+  if (!has_failed && !summary.empty())
+    summary += fmt::format("next: kubectl --context {} get nodes\n",
+                           string_in(kubeconfig.value, "/context"));
+}
+
 /// Notes on the machines and in the cluster that the file has been applied.
 void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
   close_recovery(survey, fleet);
@@ -312,14 +320,10 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
     close_run(file, round.survey, fleet);
     unfinished = confirm_result(request, file, executor, round);
   }
+  const bool has_failed = check.error || unfinished || !fleet.failures().empty();
+  if (kubeconfig) add_access(*kubeconfig, has_failed, summary);
   auto warnings = warnings_result(fleet, round.warnings_of_checks);
-  const bool has_news = !summary.empty() || (kubeconfig && !kubeconfig->words.empty());
-  if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
-  if (kubeconfig && has_news && !check.error && !unfinished && fleet.failures().empty())
-    summary += fmt::format("next: kubectl --context {} get nodes\n",
-                           string_in(kubeconfig->value, "/context"));
-  if (round.applied) summary += warnings.words;
-  warnings.words = summary;  // as one paragraph
+  warnings.words = summary + (round.applied ? warnings.words : "");  // as one paragraph
   results.push_back(warnings);
   if (kubeconfig) results.push_back(*kubeconfig);
   if (check.error && unfinished)

@@ -78,6 +78,15 @@ bool has_control_plane_found(const std::string& cause, const MachinesFile& file,
   return false;
 }
 
+bool is_repetition(const std::string& cause, const MachineSpec& machine,
+                   const std::optional<Finding>& loss, const MachinesFile& file,
+                   const Answers& diagnoses) {
+  if (cause == "quorum-lost") return is_about_quorum(loss);
+  // A worker may not list the control planes, so it knows less about this one.
+  return cause == "proxy-server" && !machine.control_plane &&
+         has_control_plane_found(cause, file, diagnoses);
+}
+
 /// A cause that several machines report is one finding with all their names.
 void add_once(const Finding& finding, std::vector<Finding>& findings) {
   const auto same = std::ranges::find_if(findings, [&](const Finding& each) {
@@ -100,6 +109,12 @@ bool has_api_trouble(const Json& diagnosis) {
   return std::any_of(causes.begin(), causes.end(), [](const Json& cause) {
     const auto name = string_in(cause, "/name");
     return name == "api-down" || name == "certificate-expired" || name == "authority-expired";
+  });
+}
+
+bool do_control_planes_reach_api(const MachinesFile& file, const Answers& diagnoses) {
+  return std::ranges::none_of(file.machines, [&](const MachineSpec& each) {
+    return each.control_plane && has_api_trouble(diagnoses.at(each.name));
   });
 }
 
@@ -164,16 +179,8 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
     return remote.query(node_command::doctor());
   });
   const auto survey = gather_facts(file, fleet);
-  const bool api_works = std::ranges::none_of(file.machines, [&](const MachineSpec& each) {
-    return each.control_plane && has_api_trouble(answers.at(each.name));
-  });
+  const bool api_works = do_control_planes_reach_api(file, answers);
   const auto loss = loss_or_blank(file, survey, fleet, runner);
-  const auto is_repetition = [&](const MachineSpec& machine, const std::string& cause) {
-    if (cause == "quorum-lost") return is_about_quorum(loss);
-    // A worker may not list the control planes, so it knows less about this one.
-    return cause == "proxy-server" && !machine.control_plane &&
-           has_control_plane_found(cause, file, answers);
-  };
   Error found("root causes were found");
   bool has_cause = false;
   const auto rows_of = [&](const MachineSpec& machine, const Json& answer) {
@@ -182,7 +189,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
       if (value_in(cause, "/root") != true) continue;
       rows.push_back({"root cause", string_in(cause, "/summary")});
       has_cause = true;
-      if (is_repetition(machine, string_in(cause, "/name"))) continue;
+      if (is_repetition(string_in(cause, "/name"), machine, loss, file, answers)) continue;
       const auto remedy =
           apply_repairs(string_in(cause, "/name"), survey.machine(machine.name), file, api_works)
               ? file.command("apply")

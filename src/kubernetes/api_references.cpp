@@ -31,7 +31,7 @@ constexpr const char* kOfContainer[] = {"env.*.valueFrom.configMapKeyRef",
                                         "envFrom.*.secretRef"};
 
 bool has_field(const Json& value, std::span<const std::string> path) {
-  if (path.empty()) return !value.is_null() && value != "";
+  if (path.empty()) return value.is_string() ? !string_in(value, "").empty() : !value.is_null();
   if (path.front() != "*") return has_field(value_in(value, "/" + path.front()), path.subspan(1));
   if (value.is_structured())
     for (const auto& each : value)

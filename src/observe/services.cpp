@@ -47,7 +47,7 @@ std::map<std::string, ShownService> show_services(const std::vector<std::string>
   for (const auto& line : split(shown + "\n", '\n')) {
     const auto key = line.substr(0, line.find('='));
     const auto value = line.substr(std::min(line.size(), key.size() + 1));
-    if (line.empty() && !name.empty()) services[std::exchange(name, "")] = std::move(service);
+    if (line.empty() && !name.empty()) services[std::exchange(name, "")] = service;
     if (line.empty()) service = {};
     if (key == "Id") name = value;
     if (key == "MainPID") service.main_pid = value;

@@ -141,7 +141,10 @@ CASES = {
     ),
     "rotate": Case(("certs", "rotate-ca", "all", "--yes"), on_control_planes(f"{PKI}/ca.key")),
     "replace_keys": Case(
-        ("certs", "rotate-ca", "all", "--compromised", "--yes"), on_control_planes(f"{PKI}/ca.key"), stops_etcd=True
+        ("certs", "rotate-ca", "all", "--compromised", "--yes"),
+        on_control_planes(f"{PKI}/ca.key"),
+        stops_etcd=True,
+        returning_worker_needs_it_again=True,
     ),
     "encrypt": Case(("encryption", "enable"), encrypting_servers, 3),
     "rekey": Case(

@@ -34,7 +34,7 @@ class MemberAgent : public Connection {
     if (request.at("op") == "run") return {{"result", Ending{0, "{}"}}};
     MachineFacts facts;
     facts.node = name_;
-    facts.control_plane = true;
+    facts.control_plane = "v1.36.3";
     facts.etcd_member = name_ + "=https://" + name_ + ":2380";
     return {{"result", facts}};
   }

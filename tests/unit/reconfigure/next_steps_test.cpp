@@ -19,7 +19,7 @@ std::string printed_after_move(const std::string& endpoint, const Json& balanced
   MemorySystem system{Machine{}};
   MemoryClock clock;
   Report report;
-  const auto api = std::make_shared<MemoryHttp>();
+  auto api = std::make_shared<MemoryHttp>();
   for (const std::string name : {"c1", "w1"})
     api->put("/api/v1/nodes/" + name, {{"metadata", {{"name", name}}}});
   Kubeconfig admin{"kubernetes", "admin", "https://" + endpoint, "CA"};
