@@ -455,7 +455,9 @@ class NodeAgent : public Agent {
 
   /// In pieces; an empty one ends the file.
   Json write(const Json& request) {
-    if (!upload_) upload_ = ports_.files.create(string_in(request, "/path"), {0600});
+    const auto path = string_in(request, "/path");
+    if (std::exchange(upload_path_, path) != path || !upload_)
+      upload_ = ports_.files.create(path, {0600});
     auto file = std::exchange(upload_, nullptr);  // a failure must not leave it for the next file
     if (received_.empty()) return file->keep(), Json();
     file->append(received_);
@@ -539,6 +541,7 @@ class NodeAgent : public Agent {
   std::unique_ptr<HeldLock> lock_;
   std::string received_, sent_;  ///< the bytes that go with the current request and its response
   std::unique_ptr<NewFile> upload_;
+  std::string upload_path_;  ///< an upload that was never ended must not get the next file's pieces
   std::optional<CheckObjects> check_;
   std::optional<UdpListener> listener_;
 };

@@ -275,18 +275,20 @@ void drain_for_maintenance(const DrainPlan& plan, Client& api, const Clock& cloc
                 "these credentials cannot see the pods of other nodes, so the drain does not wait "
                 "for replacements; an administrator's can: --kubeconfig FILE"});
   auto counts = guards ? count_ready(plan.node, api) : ReadyCounts();
-  bool was_tainted = false;
-  api.change(node_path(plan.node), [&](Json& node) {
-    was_tainted = !idle_controllers(node);
+  std::optional<bool> was_tainted;  // before this drain
+  const auto mark = [&](Json& node) {
+    if (!was_tainted) was_tainted = !idle_controllers(node);
     merge_counts(noted_counts(node), counts);
     note_counts(counts, node);
     if (value_in(node, "/spec/unschedulable") == true) return;
     node["spec"]["unschedulable"] = true;
     node["metadata"]["annotations"][kOwnCordon] = "true";
-  });
+  };
+  repeat_until_unchanged("the node " + plan.node + " cordoned",
+                         [&] { return api.change(node_path(plan.node), mark); });
   guard.expect(counts);
   if (guards && !due_pods(plan.node, api).empty())
-    await_controllers(plan.node, was_tainted, api, clock);
+    await_controllers(plan.node, was_tainted.value_or(false), api, clock);
   drain(plan, api, clock, sink, guards ? &guard : nullptr);
 }
 

@@ -13,7 +13,7 @@ from fleet.laws import UNPLANNED, broken_laws, changing_calls, leftovers
 from fleet.simulation import APPLY, SimulationError, kill_driver, lose_machine
 
 SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
-FAULTS_EACH, IDLE_CALLS_EACH, PAIRS = (None, None, 40) if ALL else (4, 1, 8)
+FAULTS_EACH, PAIRS = (None, 40) if ALL else (4, 8)
 # They leave the members and the version alone, so any of them can follow any other.
 PAIRED = ("reconfigure", "reboot", "renew", "rotate", "encrypt", "back_up", "restore", "upgrade", "grow")
 
@@ -99,9 +99,8 @@ class EachCommand:
             calls = [call for call in changing_calls(honest) if call[0] not in ("c3", "n3", "w2")]
             lies = sorted((each for each in honest.responses if each["call"] in calls), key=lambda each: each["call"])
             steps = [each for each in lies if each["call"][1].startswith("step ")]
-            others = [each for each in lies if each not in steps]
             self.assertNotEqual(lies, [])
-            for lie in (*drawn(steps, IDLE_CALLS_EACH), *drawn(others, IDLE_CALLS_EACH)):
+            for lie in lies if ALL else drawn(steps or [lie for lie in lies if lie["call"][1].startswith("run ")], 1):
                 with naming(lie["call"]), fleet.scenario():
                     run = fleet.run(*self.case.words, lies=lie)
                     self.assertTrue(run.struck, f"{run.error}\n{run.calls}")
