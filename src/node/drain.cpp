@@ -27,7 +27,7 @@ namespace kcluster {
 namespace {
 
 constexpr Seconds kBetweenTries{2};  // a budget changes with its pods, not faster
-constexpr Seconds kControllersLimit{60};
+constexpr Seconds kControllersLimit{120};
 constexpr const char* kWithoutWaiting =
     "fix that workload and run the same command again; to go on without it: --workload-timeout=0";
 

@@ -29,7 +29,7 @@ namespace {
 constexpr const char* kLockHolder = "kcluster -f";
 constexpr Millis kRolloutPerNode = Seconds(15);
 /// client-go waits up to 60 s before it connects again, and then backs off before it lists.
-constexpr Millis kWatchersLimit = Seconds(90);
+constexpr Millis kWatchersLimit = Seconds(120);
 constexpr const char* kDrainAnyway = "; to drain nodes anyway: --workload-timeout=0";
 constexpr Millis kBetweenCounts = Seconds(1);  // the metrics have megabytes
 

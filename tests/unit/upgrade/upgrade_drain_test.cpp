@@ -36,6 +36,10 @@ struct World {
     plan.drain.node = "w1";
     plan.version = plan.installed = kNew;
     plan.kubeconfig = "/etc/kubernetes/admin.conf";
+    // No controller manager runs here. With its taint and without its lease, none is waited for.
+    const Json taints = Json::array({{{"key", "node.kubernetes.io/unschedulable"}}});
+    http->put(kNode, {{"kind", "Node"}, {"metadata", {{"name", "w1"}}}, {"spec", {{"taints", taints}}}});
+    http->refused["/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager"] = 404;
     kubelet_is(kOld, "True");
     http->put(kPod, {{"apiVersion", "v1"},
                      {"kind", "Pod"},
