@@ -60,7 +60,8 @@ CorefileMigration corefile_migration(const UpgradeNeeds& needs) {
   const auto& seen = needs.seen;
   const auto to = seen.configuration ? target_coredns(*seen.configuration, needs.target) : "";
   if (!seen.corefile || seen.versions.coredns.empty() || to.empty()) return {};
-  return migrate_corefile(*seen.corefile, seen.versions.coredns, to, needs.usual_corefile);
+  return migrate_corefile(*seen.corefile, {seen.versions.coredns, needs.usual_corefile},
+                          {to, needs.usual_corefile});
 }
 
 }  // namespace

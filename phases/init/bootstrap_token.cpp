@@ -29,14 +29,7 @@ const Binding bindings[] = {
      "system:certificates.k8s.io:certificatesigningrequests:selfnodeclient",
      {"Group", names::nodes}},
 };
-const Binding kubelet_client{"kubeadm:apiserver-kubelet-client",
-                             "system:kubelet-api-admin",
-                             {"User", "kube-apiserver-kubelet-client"}};
 constexpr const char* info_role = "kubeadm:bootstrap-signer-clusterinfo";
-
-void bind(const Binding& row, Client& api) {
-  api.create_or_update(cluster_role_binding(row.name, row.role, row.subject));
-}
 
 std::string expiry(const BootstrapToken& token, Time now) {
   if (token.expires.empty())
@@ -98,23 +91,19 @@ TokenSecret token_of(const BootstrapToken& token, Time now) {
 void bootstrap_token(const BootstrapTokenPlan& plan, const std::string& admin_conf,
                      const Files& files, Client& api, const Clock& clock) {
   for (const auto& token : plan.tokens) put_token(token, api, clock.now());
-  bind_joining_nodes(api);
-  put_cluster_info(plan, read_kubeconfig(admin_conf, files), api, clock.now());
-  show_cluster_info(api);
-}
-
-void bind_joining_nodes(Client& api) {
   api.create_or_update(cluster_role_to_get("kubeadm:get-nodes", "nodes"));
-  for (const auto& row : bindings) bind(row, api);
-  bind_kubelet_client(api);
-}
-
-void bind_kubelet_client(Client& api) { bind(kubelet_client, api); }
-
-void show_cluster_info(Client& api) {
+  for (const auto& row : bindings)
+    api.create_or_update(cluster_role_binding(row.name, row.role, row.subject));
+  api.create_or_update(kubelet_client_binding());
+  put_cluster_info(plan, read_kubeconfig(admin_conf, files), api, clock.now());
   api.create_or_update(
       role_to_get(names::kube_public, info_role, "configmaps", names::cluster_info));
   api.create_or_update(role_binding(names::kube_public, info_role, {{"User", "system:anonymous"}}));
+}
+
+Json kubelet_client_binding() {
+  return cluster_role_binding("kubeadm:apiserver-kubelet-client", "system:kubelet-api-admin",
+                              {"User", "kube-apiserver-kubelet-client"});
 }
 
 }  // namespace kcluster

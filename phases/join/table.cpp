@@ -158,7 +158,7 @@ constexpr Row kControlPlaneJoin[] = {
     {"kubelet-access", "grant the API server's client certificate access to kubelets",
      [](auto& p, auto& w) {
        auto api = admin_client(p.api, w.files, w.http, w.clock);
-       bind_kubelet_client(api);
+       api.create_or_update(kubelet_client_binding());
      }},
     {"virtual-ip", "share the cluster's virtual IP, if it has one",
      [](auto& p, auto& w) {

@@ -10,7 +10,6 @@
 #include "host/environment.h"
 #include "kubernetes/versions.h"
 #include "manifest/patches.h"
-#include "node/kubelet.h"
 #include "node/reach.h"
 #include "observe/surroundings.h"
 #include "observe/upgrade_node.h"
@@ -54,17 +53,26 @@ BegunUpgrade begin(const UpgradeRequest& wanted, Runner& runner) {
   return begun;
 }
 
-/// Whether `upgrade node` would write nothing that the finished upgrade has not written.
-bool has_all_of(const BegunUpgrade& fresh, const BegunUpgrade& left, const Ports& observed) {
-  const bool renews =
-      fresh.saved.choices.renew_certificates && !left.saved.choices.renew_certificates;
-  return !renews && stands_already(plan_of(fresh, observed), observed.files);
-}
-
 /// The same upgrade, so that its way back stays, over the cluster as it is now.
 BegunUpgrade continued(BegunUpgrade left, const BegunUpgrade& fresh) {
   left.saved = fresh.saved;
   return left;
+}
+
+/// Whether `upgrade node` would write nothing that the finished upgrade has not written. Repeating
+/// the command applies the stored configuration only if somebody has edited that since.
+bool has_all_of(const BegunUpgrade& fresh, const BegunUpgrade& left, const Ports& observed) {
+  const auto &now = fresh.saved, &then = left.saved;
+  if (now.choices.renew_certificates && !then.choices.renew_certificates) return false;
+  const auto is_edited = [&] {
+    const auto uploaded = plan_of(left, observed);
+    const auto present = plan_of(fresh, observed);
+    return uploaded.kubelet.config != present.kubelet.config ||
+           cluster_configuration_json(uploaded.cluster) !=
+               cluster_configuration_json(present.cluster);
+  };
+  return stands_already(plan_of(is_edited() ? fresh : continued(left, fresh), observed),
+                        observed.files);
 }
 
 }  // namespace
@@ -126,7 +134,8 @@ BegunUpgrade chosen(const UpgradeRequest& wanted, Runner& runner) {
         Exit::usage);
   const auto fresh = begin(wanted, runner);
   const bool again = left && left->state == State::finished && left->spec.to == fresh.spec.to;
-  if (again && !wanted.phase.empty()) return *left;
+  if (again && !wanted.phase.empty())
+    return wanted.which == UpgradeCommand::node ? continued(*left, fresh) : *left;
   if (again && wanted.which == UpgradeCommand::node && has_all_of(fresh, *left, runner.observed()))
     return continued(*left, fresh);
   return fresh;
@@ -139,9 +148,7 @@ UpgradePlan plan_of(const BegunUpgrade& begun, const Ports& observed) {
   if (choices.whole && begun.spec.from != begun.spec.to && !seen.other_control_planes.empty())
     add_graceful_shutdown(settled.cluster);
   const auto around = observe_surroundings(settled, observed.files, observed.system, environment());
-  auto plan = plan_upgrade(begun.spec, settled, seen, around, choices);
-  keep_kubelet_edits(settled.cluster, kubelet_edits_of(choices, ""), observed.files, plan.kubelet);
-  return plan;
+  return plan_on_node(begun.spec, {settled, around}, seen, choices, observed.files);
 }
 
 }  // namespace kcluster

@@ -6,7 +6,6 @@
 #include "etcd/health.h"
 #include "kube/pod_command.h"
 #include "kubernetes/paths.h"
-#include "node/core_addons.h"
 #include "node/reach.h"
 #include "phases/backup/archive.h"
 #include "phases/upgrade/notes.h"
@@ -76,15 +75,14 @@ std::vector<std::string> behind(const UpgradePlan& plan, const Client& api) {
 
 void upgrade_addon(Addon which, const UpgradePlan& plan, Client& api, const Tell& sink,
                    Report& report) {
-  const bool dns = which == Addon::coredns;
-  if (const auto left = behind(plan, api); !left.empty()) {
-    tell(sink, {Event::Kind::notice, dns ? "coredns" : "kube-proxy",
-                "not upgraded until these control planes are: " + join(left, ", ")});
-    return;
-  }
-  if (dns) upgrade_corefile(plan.coredns, api, sink);
-  const auto kept = dns ? upgrade_coredns(plan.coredns, api) : upgrade_proxy(plan.proxy, api);
-  report_kept(dns ? "coredns" : "kube-proxy", kept, report);
+  const std::string name = addon_name(which);
+  if (const auto left = behind(plan, api); !left.empty())
+    return tell(sink, {Event::Kind::notice, name,
+                       "not upgraded until these control planes are: " + join(left, ", ")});
+  const auto upgraded = upgrade_addon_objects(which, plan, api, sink);
+  if (upgraded.image.empty())
+    tell(sink, {Event::Kind::notice, name, "it is not installed, so the upgrade leaves it out"});
+  report_kept(name, upgraded.kept, report);
 }
 
 }  // namespace kcluster

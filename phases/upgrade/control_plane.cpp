@@ -9,7 +9,10 @@
 #include "node/reach.h"
 #include "node/rest.h"
 #include "node/user_phases/steps.h"
+#include "phases/upgrade/objects.h"
 #include "phases/upgrade/pods.h"
+#include "plan/pods/args.h"
+#include "plan/pods/shutdown.h"
 #include "report/manual_changes.h"
 #include "workflow/undo_ports.h"
 
@@ -75,6 +78,44 @@ void tell_end(const BegunUpgrade& begun, const UpgradePlan& plan, Report& report
 void tell_manual_changes(const UpgradePlan& plan, const Tell& sink) {
   for (const auto& line : split(trim(change_lines(manual_changes(plan))), '\n'))
     if (!line.empty()) tell(sink, {Event::Kind::did, "", line});
+}
+
+/// kcluster's own addition to the API servers of a cluster that has several.
+void warn_of_added_flags(const BegunUpgrade& begun, const UpgradePlan& plan, const Tell& sink) {
+  const auto& manifests = plan.here.manifests;
+  std::vector<std::string> added;
+  for (const auto& arg : graceful_shutdown_args())
+    if (last_value(plan.cluster.api_server.extra_args, arg.name) == arg.value &&
+        manifests.at("kube-apiserver").find("--" + arg.name) == std::string::npos)
+      added.push_back(fmt::format("--{}={}", arg.name, arg.value));
+  if (added.empty() || begun.spec.from == begun.spec.to) return;
+  tell(sink, {Event::Kind::warning, kLostChanges,
+              "the upgrade adds " + join(added, " ") +
+                  " to each API server, so that it can stop without failing requests"});
+}
+
+/// Looks at the cluster's objects before the first change: warns of conflicts, and notes the images
+/// that the addons will really run.
+void look_ahead(const UpgradeRequest& wanted, const BegunUpgrade& begun, const Ports& observed,
+                UpgradePlan& plan) {
+  const auto access =
+      endpoint(read_kubeconfig(kubeconfig_path(wanted.kubeconfig, observed), observed.files));
+  const Patience patience{&observed.clock, api_patience};
+  auto objects = preview_objects(plan, observed.http(access), patience);
+  set_addon_images(objects.addon_images, plan);
+  if (plan.preflight) plan.preflight->checks.upgrade.images = images_of_pods(plan).images;
+  if (!plan.whole) return;
+  auto changes = manual_changes(plan);
+  if (plan.final_version) {
+    auto last = begun;
+    last.spec.to = plan.final_version->text();
+    const auto whole_way = plan_of(last, observed);
+    objects = preview_objects(whole_way, observed.http(access), patience);
+    changes = manual_changes(whole_way);
+  }
+  if (!plan.here.reset) warn_of_changes(changes, observed.tell);
+  warn_of_changes(objects.notable, observed.tell);
+  warn_of_added_flags(begun, plan, observed.tell);
 }
 
 void end_journal(const Selection& selection, Files& files) {
@@ -155,11 +196,17 @@ void upgrade_control_plane(const UpgradeRequest& wanted, const Confirm& confirm,
   auto plan = plan_of(begun, runner.observed());
   plan.pull.bundle = wanted.bundle;
   plan.final_version = final_version_of(wanted);
-  if (!plan.whole) plan.kubelet.on_node.kept = kubelet_edits_of(begun.saved.choices, wanted.phase);
+  if (!plan.whole && !wanted.phase.empty())
+    plan.kubelet.on_node.kept = kubelet_edits_of(begun.saved.choices, wanted.phase);
   if (begun.row.empty() && plan.whole)
-    require_no_cluster_change(Operation::upgrade, reach(wanted.kubeconfig, runner, api_patience).api);
+    require_no_cluster_change(Operation::upgrade,
+                              reach(wanted.kubeconfig, runner, api_patience).api);
   if (begun.row.empty() && plan.whole && selected(selection, kPreflight))
     plan.preflight = checks_of(wanted, begun, runner.observed());
+  if (!begun.row.empty())
+    set_addon_images({}, plan);  // they were pulled before the first change
+  else if (selected(selection, kPreflight))
+    look_ahead(wanted, begun, runner.observed(), plan);
   if (selected(selection, kPreflight) || plan.here.reset)
     tell_manual_changes(plan, runner.observed().tell);
   const UserPhases user(facts_of(begun, plan), selection, runner);  // refuses before the question

@@ -2,19 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/error.h"
 #include "base/yaml.h"
-#include "http/memory_http.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/versions.h"
 #include "manifest/static_pod.h"
-#include "node/core_addons.h"
 #include "node/reach.h"
-#include "observe/upgrade_node.h"
-#include "phases/init/upload_config.h"
+#include "phases/upgrade/objects.h"
 #include "phases/upgrade/pods.h"
-#include "plan/pods/control_plane.h"
-#include "plan/pods/etcd.h"
 #include "report/diff.h"
 #include "report/manual_changes.h"
 #include "report/objects.h"
@@ -27,42 +24,21 @@ struct ManifestDiff {
   std::vector<ManualChange> changes;
 };
 
-/// Manifests that kubeadm's diff wants to be there.
-ManifestDiff manifest_diff(const StaticPodPlan& pod, const UpgradeView& view, const PodsHere& here,
-                           unsigned lines, const Files& files) {
-  const auto path = manifest_path(pod.name);
-  const auto before = files.read(path);
-  if (!before) throw Error("there is no " + path, "run the command on a control plane");
-  const auto after =
-      upgraded_pod(pod, view.around.patches, here, view.config.cluster.kubernetes_version.text());
-  const auto diff = unified_diff({path, *before}, {"new manifest", after.text}, lines);
-  return {path, masked_diff(diff, first_mapping(*before, path).value_or(Json()), after.pod),
-          after.changes};
-}
-
-std::vector<ManifestDiff> manifest_diffs(const UpgradeView& view, bool reset, unsigned lines,
+/// In the order of kubeadm's diff, which wants all of them to be there.
+std::vector<ManifestDiff> manifest_diffs(const UpgradePlan& plan, unsigned lines,
                                          const Files& files) {
-  const auto here = plan_pods_here(manifests_here(files), view.config, view.around, reset);
-  const auto plan = plan_control_plane(view.config, view.around);
+  auto pods = upgraded_pods(plan);
+  std::ranges::stable_partition(pods, [](const auto& pod) { return pod.component != "etcd"; });
   std::vector<ManifestDiff> out;
-  for (const auto* pod : {&plan.apiserver, &plan.controller_manager, &plan.scheduler})
-    out.push_back(manifest_diff(*pod, view, here, lines, files));
-  const auto etcd = plan_etcd(view.config, view.around);
-  if (etcd.local) out.push_back(manifest_diff(etcd.pod, view, here, lines, files));
-  return out;
-}
-
-void write_objects(const UpgradeView& view, Client& api) {
-  const auto upload = plan_upload_config(view.config);
-  upload_kubeadm_config(upload, api);
-  upload_kubelet_config(upload, api);
-  const auto dns = plan_coredns(view.config, view.around);
-  if (dns.wanted) {
-    upgrade_corefile(dns, api, {});
-    upgrade_coredns(dns, api);
+  for (const auto& pod : pods) {
+    const auto path = manifest_path(pod.component);
+    const auto before = files.read(path);
+    if (!before) throw Error("there is no " + path, "run the command on a control plane");
+    const auto diff = unified_diff({path, *before}, {"new manifest", pod.text}, lines);
+    out.push_back({path, masked_diff(diff, first_mapping(*before, path).value_or(Json()), pod.pod),
+                   pod.changes});
   }
-  const auto proxy = plan_proxy(view.config, view.around);
-  if (proxy.wanted) upgrade_proxy(proxy, api);
+  return out;
 }
 
 /// The wanted version, else the one that is configured: then it shows what differs from that.
@@ -105,25 +81,17 @@ Result objects_result(const std::vector<ObjectDiff>& objects) {
   return {"objects", std::move(list), words};
 }
 
-/// Written to memory over the cluster, which notes what would change.
-std::vector<ObjectDiff> diffs_of_objects(const UpgradeView& view, const Kubeconfig& cluster,
-                                         unsigned lines, const Ports& ports) {
-  const auto memory = std::make_shared<MemoryHttp>(ports.http(endpoint(cluster)));
-  Client api(memory);
-  write_objects(view, api);
-  return object_diffs(memory->sent(), lines);
-}
-
 }  // namespace
 
 std::vector<Result> upgrade_diff_results(const SeenUpgrade& seen, const Kubeconfig& cluster,
                                          const std::string& version, const DiffView& shown,
                                          const Ports& ports) {
-  const auto view = upgrade_view(seen, version, ports);
-  const auto manifests =
-      manifest_diffs(view, shown.reset_manual_changes, shown.context_lines, ports.files);
+  const auto plan =
+      preview_plan(seen, version, {.reset_manual_changes = shown.reset_manual_changes}, ports);
+  const auto manifests = manifest_diffs(plan, shown.context_lines, ports.files);
+  const auto objects = preview_objects(plan, ports.http(endpoint(cluster)));
   return {manifests_result(manifests),
-          objects_result(diffs_of_objects(view, cluster, shown.context_lines, ports)),
+          objects_result(object_diffs(objects.sent, shown.context_lines)),
           changes_result(manifests)};
 }
 

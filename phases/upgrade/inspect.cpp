@@ -7,13 +7,18 @@
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "host/environment.h"
+#include "kube/pod_command.h"
 #include "kubernetes/paths.h"
-#include "manifest/addons.h"
+#include "node/kubelet.h"
 #include "node/reach.h"
+#include "observe/etcd.h"
 #include "observe/membership.h"
 #include "observe/node.h"
 #include "observe/surroundings.h"
+#include "observe/upgrade_node.h"
+#include "phases/upgrade/objects.h"
 #include "phases/upgrade/observe/upgrade.h"
+#include "plan/pods/mounts.h"
 
 namespace kcluster {
 namespace {
@@ -31,11 +36,14 @@ void require_cluster(const SeenUpgrade& seen) {
   throw failure;
 }
 
-/// As it would have been written for what runs now.
-std::string usual_corefile(const UpgradeView& view) {
-  for (const auto& object : coredns_objects(plan_coredns(view.config, view.around)))
-    if (object.at("kind") == "ConfigMap") return object.at("data").at("Corefile");
-  return {};
+/// As it would have been written for the CoreDNS that runs now.
+std::string unedited_corefile(const UpgradeView& view, const SeenVersions& running) {
+  const auto& cluster = view.config.cluster;
+  auto dns = plan_coredns(view.config, view.around);
+  dns.version = version_of_addons(cluster.kubernetes_version.text(),
+                                  cluster.dns.image_tag.empty() ? running.coredns : "",
+                                  running.kube_proxy);
+  return usual_corefile(dns);
 }
 
 UpgradeOrigin origin_of(const SeenUpgrade& seen, const Files& files) {
@@ -89,6 +97,26 @@ UpgradeView upgrade_view(const SeenUpgrade& seen, const std::string& version,
   return view;
 }
 
+UpgradePlan plan_on_node(const UpgradeSpec& spec, const UpgradeView& view,
+                         const UpgradeOrigin& origin, const UpgradeSettings& choices,
+                         const Files& files) {
+  auto plan = plan_upgrade(spec, view.config, origin, view.around, choices);
+  auto kept = spec.from == spec.to ? KubeletEdits::unless_default : KubeletEdits::all;
+  if (choices.reset_manual_changes) kept = KubeletEdits::none;
+  keep_kubelet_edits(plan.cluster, spec.from, kept, files, plan.kubelet);
+  return plan;
+}
+
+UpgradePlan preview_plan(const SeenUpgrade& seen, const std::string& version,
+                         const UpgradeSettings& choices, const Ports& observed) {
+  auto origin = origin_of(seen, observed.files);
+  origin.manifests = manifests_here(observed.files);
+  auto from = image_tag(pod_image(manifest_pod(observed.files, "kube-apiserver"), "kube-apiserver"));
+  if (from.empty()) from = origin.cluster.kubernetes_version.text();
+  return plan_on_node({"", from, version, {}}, upgrade_view(seen, version, observed), origin,
+                      choices, observed.files);
+}
+
 CheckPlan upgrade_check_plan(const UpgradeView& present, SeenUpgrade seen, const Version& target,
                              const UpgradeChoices& choices, const Ports& observed) {
   const auto here = observe_node(observed.files, observed.system, observed.cri,
@@ -101,7 +129,8 @@ CheckPlan upgrade_check_plan(const UpgradeView& present, SeenUpgrade seen, const
   });
   if (choices.manual_changes_kept && kubelet && value_in(*kubelet, "/failCgroupV1") == false)
     plan.fail_cgroup_v1 = false;
-  plan.upgrade = plan_upgrade_needs(std::move(seen), target, choices, usual_corefile(present));
+  auto corefile = unedited_corefile(present, seen.versions);
+  plan.upgrade = plan_upgrade_needs(std::move(seen), target, choices, std::move(corefile));
   return plan;
 }
 

@@ -24,6 +24,15 @@ struct UpgradeView {
 UpgradeView upgrade_view(const SeenUpgrade& seen, const std::string& version,
                          const Ports& observed);
 
+/// plan_upgrade() with the configuration that this node's kubelet has now.
+UpgradePlan plan_on_node(const UpgradeSpec& spec, const UpgradeView& view,
+                         const UpgradeOrigin& origin, const UpgradeSettings& choices,
+                         const Files& files);
+
+/// What `upgrade apply` would plan here, for the commands that only show it.
+UpgradePlan preview_plan(const SeenUpgrade& seen, const std::string& version,
+                         const UpgradeSettings& choices, const Ports& observed);
+
 /// What upgrade_checks() compare with. `present`: the view of the version that is configured now.
 CheckPlan upgrade_check_plan(const UpgradeView& present, SeenUpgrade seen, const Version& target,
                              const UpgradeChoices& choices, const Ports& observed);

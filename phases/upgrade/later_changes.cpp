@@ -9,9 +9,9 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
 #include "manifest/kubelet_files.h"
+#include "manifest/merge.h"
 #include "manifest/pod_form.h"
 #include "manifest/pod_items.h"
-#include "phases/reconfigure/configure.h"
 #include "phases/upgrade/notes.h"
 #include "phases/upgrade/pods.h"
 
@@ -21,7 +21,7 @@ namespace {
 using Kind = ManualChange::Kind;
 
 /// What is written instead of the file from before the upgrade, and what the user is told.
-struct Merged {
+struct RolledBack {
   std::string text, words;
 };
 
@@ -53,8 +53,8 @@ std::vector<PodItem> changed_items(const std::vector<PodItem>& from,
 }
 
 /// The image is what a rollback is about, so it always goes back.
-Merged merge_manifest(const BeforeImage& image, const std::string& upgraded,
-                      const std::string& now) {
+RolledBack merge_manifest(const BeforeImage& image, const std::string& upgraded,
+                          const std::string& now) {
   const auto component = component_of_manifest(image.path);
   auto pod = pod_form(mapping_of(image.bytes));
   const auto before = pod_items(pod, component);
@@ -70,11 +70,11 @@ Merged merge_manifest(const BeforeImage& image, const std::string& upgraded,
   return {write_yaml(pod_form(pod)), "these later changes stay: " + join(kept, ", ")};
 }
 
-Merged merge_settings(const BeforeImage& image, const std::string& upgraded,
-                      const std::string& now) {
-  auto settings = mapping_of(image.bytes);
-  carry_over(mapping_of(upgraded), mapping_of(now), settings);
-  return {write_yaml(settings), "the later changes stay"};
+RolledBack merge_settings(const BeforeImage& image, const std::string& upgraded,
+                          const std::string& now) {
+  const ThreeWay settings{mapping_of(upgraded), mapping_of(now), mapping_of(image.bytes)};
+  return {write_yaml(apply_difference(settings, OnConflict::take_after).value),
+          "the later changes stay"};
 }
 
 /// Newer versions grant this certificate its rights by a binding that the rollback removes.
@@ -89,15 +89,16 @@ bool is_merged(const Path& path) {
 }
 
 /// nullopt: the file stays as it is now.
-std::optional<Merged> merge(const BeforeImage& image, const UpgradePlan& plan, const Files& files) {
-  if (needs_old_identity(image.path, plan)) return Merged{image.bytes, "it is rolled back"};
+std::optional<RolledBack> merge(const BeforeImage& image, const UpgradePlan& plan,
+                                const Files& files) {
+  if (needs_old_identity(image.path, plan)) return RolledBack{image.bytes, "it is rolled back"};
   const bool manifest = !component_of_manifest(image.path).empty();
   if (!image.stat || !is_merged(image.path)) return std::nullopt;
   const auto merged = attempt([&] {
     return (manifest ? merge_manifest : merge_settings)(image, written_by_upgrade(image, plan),
                                                         files.read(image.path).value_or(""));
   });
-  return merged.value.value_or(Merged{image.bytes, "it cannot be read, so it is rolled back"});
+  return merged.value.value_or(RolledBack{image.bytes, "it cannot be read, so it is rolled back"});
 }
 
 /// Without a record of what was written, only the time tells the upgrade's own certificates from

@@ -4,23 +4,22 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/warnings.h"
 #include "base/yaml.h"
 #include "config/print.h"
 #include "kubernetes/removals.h"
 #include "kubernetes/versions.h"
-#include "node/kubelet.h"
 #include "node/preflight.h"
 #include "node/reach.h"
 #include "observe/etcd.h"
 #include "observe/upgrade_node.h"
 #include "phases/upgrade/diff.h"
+#include "phases/upgrade/objects.h"
 #include "phases/upgrade/plan/path.h"
 #include "phases/upgrade/pods.h"
 #include "phases/upgrade/report/plan.h"
-#include "plan/pods/control_plane.h"
-#include "plan/pods/etcd.h"
 #include "preflight/run.h"
 
 namespace kcluster {
@@ -35,21 +34,18 @@ AllowedPreReleases allowed(const UpgradePlanConfig& wishes) {
   return {wishes.allow_experimental_upgrades, wishes.allow_rc_upgrades};
 }
 
-/// What would become of changes made by hand here; a minor that is not known is refused elsewhere.
-std::vector<ManualChange> changes_here(const SeenUpgrade& seen, const Version& target,
-                                       const Ports& ports) {
-  if (!find_minor(target)) return {};
-  const auto view = upgrade_view(seen, target.text(), ports);
-  const auto here = plan_pods_here(manifests_here(ports.files), view.config, view.around, false);
-  UpgradePlan plan;
-  plan.spec.to = target.text();
-  plan.here = here;
-  plan.control_plane = plan_control_plane(view.config, view.around);
-  plan.etcd = plan_etcd(view.config, view.around);
-  plan.etcd_upgraded = plan.etcd.local;
-  plan.kubelet = plan_kubelet(view.config, view.around);
-  keep_kubelet_edits(view.config.cluster, KubeletEdits::all, ports.files, plan.kubelet);
-  return here.manifests.empty() ? std::vector<ManualChange>{} : manual_changes(plan);
+/// What would become of changes made by hand, here and in the cluster's objects. A minor version
+/// that is not known is refused elsewhere.
+std::vector<ManualChange> changes_here(const SeenUpgrade& seen, const Kubeconfig& cluster,
+                                       const Version& target, const Ports& ports) {
+  if (!find_minor(target) || manifests_here(ports.files).empty()) return {};
+  const auto plan = preview_plan(seen, target.text(), {}, ports);
+  auto changes = manual_changes(plan);
+  // `seen` has named what these credentials cannot read.
+  if (const auto objects =
+          attempt([&] { return preview_objects(plan, ports.http(endpoint(cluster))); }))
+    std::ranges::copy(objects->notable, std::back_inserter(changes));
+  return changes;
 }
 
 /// Empty unless it leads through another minor version.
@@ -69,7 +65,7 @@ std::vector<UpgradeStep> long_path(const SeenUpgrade& seen, const Version& targe
 }
 
 UpgradeOffer offer(const PossibleUpgrade& upgrade, const SeenUpgrade& seen,
-                   const UpgradePlanConfig& wishes, const Ports& ports) {
+                   const Kubeconfig& cluster, const UpgradePlanConfig& wishes, const Ports& ports) {
   const auto present = upgrade_view(seen, seen.configuration->kubernetes_version.text(), ports);
   const auto etcd = wishes.etcd_upgrade ? EtcdUpgrade::wanted : EtcdUpgrade::left;
   const auto path = long_path(seen, upgrade.version, etcd);
@@ -81,7 +77,7 @@ UpgradeOffer offer(const PossibleUpgrade& upgrade, const SeenUpgrade& seen,
                     {},
                     {},
                     run_all_checks("upgrade apply", upgrade_checks(), checks, read_only(ports)),
-                    changes_here(seen, upgrade.version, ports)};
+                    changes_here(seen, cluster, upgrade.version, ports)};
   made.path = path;
   apply_ignores(made.checks, wishes.ignore_preflight_errors);
   if (!path.empty() && !path[1].etcd_members.empty())  // the path has that step
@@ -94,13 +90,13 @@ UpgradeOffer offer(const PossibleUpgrade& upgrade, const SeenUpgrade& seen,
   return made;
 }
 
-std::vector<UpgradeOffer> offers(const SeenUpgrade& seen, const UpgradePlanConfig& wishes,
-                                 const Ports& ports) {
+std::vector<UpgradeOffer> offers(const SeenUpgrade& seen, const Kubeconfig& cluster,
+                                 const UpgradePlanConfig& wishes, const Ports& ports) {
   const auto images = seen.images.value_or(std::vector<std::string>{});
   std::vector<UpgradeOffer> out;
   for (const auto& each :
        possible_upgrades(seen.versions, images, wishes.kubernetes_version.value(), allowed(wishes)))
-    out.push_back(offer(each, seen, wishes, ports));
+    out.push_back(offer(each, seen, cluster, wishes, ports));
   return out;
 }
 
@@ -161,7 +157,7 @@ bool report_upgrade_offers(const UpgradeRequest& options, Ports& ports) {
   const auto wishes = read_upgrade_config(options, ports).plan;
   const auto cluster = read_kubeconfig(kubeconfig_path(options.kubeconfig, ports), ports.files);
   const auto seen = look_once_settled(cluster, ports);
-  const auto made = offers(seen, wishes, ports);
+  const auto made = offers(seen, cluster, wishes, ports);
   if (made.empty()) tell_obstacles(seen, ports);
   ports.report.results = upgrade_plan_results(seen, made, known_versions());
   add_notes(seen, made, ports.report);

@@ -1,6 +1,7 @@
 #include "phases/upgrade/pods.h"
 
 #include <algorithm>
+#include <set>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -8,6 +9,7 @@
 #include "kube/pod_command.h"
 #include "manifest/merge_kubelet.h"
 #include "manifest/merge_pod.h"
+#include "plan/images.h"
 #include "plan/pods/mounts.h"
 #include "plan/versions/versions.h"
 
@@ -24,17 +26,13 @@ std::vector<const StaticPodPlan*> generated(const UpgradePlan& plan) {
 
 }  // namespace
 
-UpgradedPod upgraded_pod(const StaticPodPlan& plan, std::span<const PatchFile> patches,
-                         const PodsHere& here, const std::string& version) {
-  auto merged = merged_pod(plan, patches, here, version);
-  auto text = write_yaml(merged.pod);
-  return {plan.name, std::move(merged.pod), std::move(text), std::move(merged.changes)};
-}
-
 std::vector<UpgradedPod> upgraded_pods(const UpgradePlan& plan) {
   std::vector<UpgradedPod> pods;
-  for (const auto* pod : generated(plan))
-    pods.push_back(upgraded_pod(*pod, plan.control_plane.patches, plan.here, plan.spec.to));
+  for (const auto* pod : generated(plan)) {
+    auto merged = merged_pod(*pod, plan.control_plane.patches, plan.here, plan.spec.to);
+    auto text = write_yaml(merged.pod);
+    pods.push_back({pod->name, std::move(merged.pod), std::move(text), std::move(merged.changes)});
+  }
   return pods;
 }
 
@@ -55,10 +53,23 @@ PullPlan images_of_pods(const UpgradePlan& plan) {
   auto pull = plan.pull;
   const auto pods = upgraded_pods(plan);
   const auto wanted = generated(plan);  // in the same order
-  for (std::size_t i = 0; i < pods.size(); ++i)
-    std::replace(pull.images.begin(), pull.images.end(), wanted[i]->image,
-                 pod_image(pods[i].pod, pods[i].component));
+  std::set<std::string> repositories;   // of Kubernetes' own components
+  for (std::size_t i = 0; i < pods.size(); ++i) {
+    const auto image = pod_image(pods[i].pod, pods[i].component);
+    std::ranges::replace(pull.images, wanted[i]->image, image);
+    if (pods[i].component != "etcd") repositories.insert(image.substr(0, image.rfind('/')));
+  }
+  auto running = plan.cluster;  // whose imageRepository may be stale
+  if (repositories.size() == 1) running.image_repository = *repositories.begin();
+  std::ranges::replace(pull.images, pause_image(plan.cluster), pause_image(running));
   return pull;
+}
+
+void set_addon_images(const std::vector<std::string>& images, UpgradePlan& plan) {
+  auto& all = plan.pull.images;
+  std::erase(all, plan.coredns.image);
+  std::erase(all, plan.proxy.image);
+  all.insert(all.end(), images.begin(), images.end());
 }
 
 }  // namespace kcluster

@@ -19,9 +19,6 @@ struct UpgradedPod {
 
 /// etcd's first, where it is upgraded. Throws Error (exit usage) when a patch does not fit.
 std::vector<UpgradedPod> upgraded_pods(const UpgradePlan& plan);
-/// With what people changed in the manifest before; `version`: the target's.
-UpgradedPod upgraded_pod(const StaticPodPlan& plan, std::span<const PatchFile> patches,
-                         const PodsHere& here, const std::string& version);
 
 /// Of all pods that the upgrade writes.
 std::vector<ManualChange> manual_changes(const UpgradePlan& plan);
@@ -29,7 +26,10 @@ std::vector<ManualChange> manual_changes(const UpgradePlan& plan);
 /// By its image's tag; nullopt: the manifest has none.
 std::optional<Version> etcd_version_in(const std::string& manifest);
 
-/// The images that those pods run, in place of the configured ones.
+/// The images that this node will run, in place of the configured ones.
 PullPlan images_of_pods(const UpgradePlan& plan);
+
+/// Replaces the configured images of CoreDNS and kube-proxy in the plan.
+void set_addon_images(const std::vector<std::string>& images, UpgradePlan& plan);
 
 }  // namespace kcluster

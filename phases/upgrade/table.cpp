@@ -1,11 +1,11 @@
 #include "phases/upgrade/table.h"
 
+#include "kubernetes/traits.h"
 #include "node/kubelet.h"
 #include "node/preflight.h"
 #include "node/reach.h"
 #include "phases/images/bundle.h"
 #include "phases/init/bootstrap_token.h"
-#include "phases/init/upload_config.h"
 #include "phases/upgrade/etcd_log.h"
 #include "phases/upgrade/pods.h"
 #include "phases/upgrade/rollout_order.h"
@@ -64,12 +64,12 @@ constexpr Row kUploadConfig[] = {
     {"kubeadm", "upload the ClusterConfiguration",
      [](auto& p, auto& w) {
        auto api = admin(p, w);
-       upload_kubeadm_config(p.upload_config, api);
+       upgrade_stored_configuration(p, api);
      }},
     {"kubelet", "upload the kubelet configuration",
      [](auto& p, auto& w) {
        auto api = admin(p, w);
-       upload_kubelet_config(p.upload_config, api);
+       upgrade_stored_kubelet(p, api);
      }},
 };
 
@@ -99,6 +99,13 @@ void check_and_pull_images(const UpgradePlan& plan, Ports& ports) {
   provide_images(images_of_pods(plan), plan.aside.cri_socket, ports);
 }
 
+/// The only permission that any known version changes. A cluster of such a version may lack it too,
+/// if an older kubeadm has made it, and the renewed certificate depends on it.
+void grant_kubelet_access(const UpgradePlan& plan, Ports& ports) {
+  if (does(plan.spec.to, Trait::kubelet_client_is_admin)) return;
+  admin(plan, ports).create_or_keep(kubelet_client_binding());
+}
+
 constexpr Row kUpgrade[] = {
     {.name = "preflight",
      .summary = "run preflight checks and pull images",
@@ -109,10 +116,7 @@ constexpr Row kUpgrade[] = {
      .run = [](auto& p, auto& w) { back_up_before_upgrade(p, w.files, w.etcd, w.clock, w.tell); },
      .skip_in_dry_run = true},
     {"kubelet-access", "grant the API server's client certificate access to kubelets",
-     [](auto& p, auto& w) {
-       auto api = admin(p, w);
-       bind_kubelet_client(api);
-     }},
+     grant_kubelet_access},
     {"renew-certs",
      "renew the control plane's certificates",
      [](auto& p, auto& w) { renew_for_upgrade(p, w.files, w.clock, w.tell); },
@@ -131,16 +135,8 @@ constexpr Row kUpgrade[] = {
      of_cluster},
     {"kubelet-config", "write the kubelet configuration",
      [](auto& p, auto& w) { upgrade_kubelet_config(p.kubelet, w.files); }},
-    {"bootstrap-token",
-     "update the permissions of joining nodes",
-     [](auto& p, auto& w) {
-       auto api = admin(p, w);
-       bind_joining_nodes(api);
-       show_cluster_info(api);
-     },
-     {},
-     nullptr,
-     of_cluster},
+    {"bootstrap-token", "update the permissions that the new version changes", grant_kubelet_access,
+     {}, nullptr, of_cluster},
     {"addon", "upgrade CoreDNS and kube-proxy", nullptr, kAddons},
     {"post-upgrade", "delete old upgrade backups",
      [](auto& p, auto& w) { prune_backups(p, w.files, w.tell); }},

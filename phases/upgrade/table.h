@@ -11,6 +11,7 @@
 #include "kube/client.h"
 #include "node/api.h"
 #include "node/wait_control_plane.h"
+#include "phases/upgrade/objects.h"
 #include "phases/upgrade/plan/plan.h"
 #include "workflow/phase.h"
 
@@ -53,7 +54,6 @@ std::vector<std::string> behind(const UpgradePlan& plan, const Client& api);
 
 /// CoreDNS or kube-proxy, unless another control plane is behind: the last one upgrades them, as
 /// with kubeadm. What people set on them stays, and is reported as result "kept".
-enum class Addon { coredns, kube_proxy };
 void upgrade_addon(Addon addon, const UpgradePlan& plan, Client& api, const Tell& tell,
                    Report& report);
 

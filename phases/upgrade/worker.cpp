@@ -60,7 +60,8 @@ WorkerUpgrade look_at_worker(const UpgradeRequest& wanted, const Ports& observed
                        plan_kubelet(config, around),
                        {},
                        config.init.node.cri_socket};
-  keep_kubelet_edits(config.cluster, kubelet_edits_of(wanted.settings, wanted.phase), observed.files,
+  keep_kubelet_edits(config.cluster, seen.same_name ? seen.same_name->kubelet_version : "",
+                     kubelet_edits_of(wanted.settings, wanted.phase), observed.files,
                      worker.kubelet);
   if (wanted.bundle) worker.pull = plan_pull(config, worker_images(config));
   worker.pull.bundle = wanted.bundle;

@@ -48,7 +48,9 @@ void check_final_version(const UpgradeRequest& wanted, Runner& runner) {
   if (here.files.look(manifest_path("kube-apiserver"))) {
     auto begun = chosen(wanted, runner);
     begun.spec.to = version->text();
-    const auto plan = plan_of(begun, here);
+    auto plan = plan_of(begun, here);
+    plan.here.applies_configuration = false;  // `apply` never repeats a control plane's upgrade
+    if (!plan.here.reset) plan.kubelet.on_node.kept = KubeletEdits::all;
     kubelet = plan.kubelet;
     changes = manual_changes(plan);
   } else {
@@ -56,10 +58,7 @@ void check_final_version(const UpgradeRequest& wanted, Runner& runner) {
     kubelet.minor = version->minor;
     changes = merge_kubelet(kubelet).changes;
   }
-  for (const auto& change : changes)
-    if (!change.kept)
-      tell(here.tell, {Event::Kind::warning, kLostChanges,
-                       "the upgrade does not keep " + change_words(change) + ": " + change.why});
+  warn_of_changes(changes, here.tell);
   CheckPlan checks;
   checks.upgrade.final_version = version;
   checks.fail_cgroup_v1 = value_in(merge_kubelet(kubelet).config, "/failCgroupV1") != false;

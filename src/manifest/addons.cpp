@@ -15,13 +15,6 @@ Json node_name_variable() {
   return {{"name", "NODE_NAME"}, {"valueFrom", {{"fieldRef", {{"fieldPath", "spec.nodeName"}}}}}};
 }
 
-// Over the values in the order of their keys.
-void sign(Json& config_map) {
-  std::string all;
-  for (const auto& [key, value] : config_map["data"].items()) all += value.get<std::string>();
-  config_map["metadata"]["annotations"][names::config_hash] = "sha256:" + hex(sha256(all));
-}
-
 void cache_cluster_domain(Json& config_map) {
   auto& corefile = config_map["data"]["Corefile"].get_ref<std::string&>();
   const auto options = corefile.find(" {", corefile.find("cache 30"));
@@ -39,6 +32,12 @@ void number_probe_ports(Json& deployment) {
 }
 
 }  // namespace
+
+void mark_as_generated(Json& config_map) {
+  std::string all;
+  for (const auto& [key, value] : config_map["data"].items()) all += value.get<std::string>();
+  config_map["metadata"]["annotations"][names::config_hash] = "sha256:" + hex(sha256(all));
+}
 
 std::vector<Json> coredns_objects(const CoreDnsPlan& plan, unsigned replicas) {
   auto out = fill_all("coredns", {{"image", plan.image},
@@ -63,7 +62,7 @@ std::vector<Json> proxy_objects(const ProxyPlan& plan) {
                                      {"server", plan.server},
                                      {"env", env}});
   for (auto& object : out) {
-    if (object["kind"] == "ConfigMap" && plan.config_generated) sign(object);
+    if (object["kind"] == "ConfigMap" && plan.config_generated) mark_as_generated(object);
     if (object["kind"] == "DaemonSet")
       object = apply_patches(std::move(object), targets::proxy, plan.patches);
   }

@@ -64,13 +64,9 @@ Json& current_user(Json& root) {
 }  // namespace
 
 KubeletFiles kubelet_files(const KubeletPlan& plan) {
-  Json config = merge_kubelet(plan).config;
-  std::string instance;
-  if (plan.socket_is_local) {
-    config["containerRuntimeEndpoint"] = plan.cri_socket;
-    instance = "containerRuntimeEndpoint: " + in_quotes(plan.cri_socket) + "\n";
-  }
-  return {write_yaml(config), instance,
+  const auto instance =
+      plan.socket_is_local ? "containerRuntimeEndpoint: " + in_quotes(plan.cri_socket) + "\n" : "";
+  return {write_yaml(merge_kubelet(plan).config), instance,
           "KUBELET_KUBEADM_ARGS=" + in_quotes(join(plan.flags, " ")) + "\n"};
 }
 

@@ -17,33 +17,61 @@ Image image_of(const std::string& text) {
   return {name.substr(0, colon), name.substr(colon + 1)};
 }
 
-bool is_newer(const std::string& tag, const std::string& than) {
-  const auto one = Version::parse(tag), other = Version::parse(than);
-  return one && other && *one > *other;
+/// Kubernetes' registry has etcd as 3.6.8-0 and CoreDNS as v1.14.2. The projects' own have v3.6.8
+/// and 1.14.2, and a mirror has the tags of the one that it copies.
+std::string in_form_of(const std::string& model, std::string tag) {
+  if (!Version::parse(model) || !Version::parse(tag)) return tag;
+  if (model.starts_with('v') == tag.starts_with('v')) return tag;
+  if (tag.starts_with('v')) return tag.substr(1);
+  return "v" + tag.substr(0, tag.find('-'));
+}
+
+/// Why the live tag is not replaced; "": it is.
+std::string why_tag_stays(const std::string& component, const std::string& live,
+                          const std::string& next, const ImageChoices& choices) {
+  const auto running = Version::parse(live), target = Version::parse(next);
+  if (!running && !live.empty() && live != next && component == "coredns")
+    return "its tag is not a version";
+  if (!running || !target || *running <= *target) return {};
+  if (component == "etcd") return "an older etcd may not read its data";
+  return choices.is_downgrade && component != "coredns" ? "" : "it is newer than the target's";
+}
+
+/// Why the live repository is replaced; "": it stays.
+std::string why_repository_goes(const std::string& live, const std::string& plain,
+                                const ImageChoices& choices) {
+  if (live.starts_with("k8s.gcr.io/")) return "that registry gets no new images";
+  if (choices.applies_configuration && live == plain)
+    return "the configuration sets it, the manifest has the default";
+  return choices.reset ? "--reset-manual-changes" : "";
 }
 
 }  // namespace
 
-MergedImage merge_image(const std::string& component, const ImageVersions& images, bool reset) {
-  const auto configured = image_of(images.configured), plain = image_of(images.plain),
-             here = image_of(images.here), next = image_of(images.next);
+MergedImage merge_image(const std::string& component, const ImageVersions& images,
+                        const ImageChoices& choices) {
+  const auto live = image_of(images.live);
+  auto next = image_of(images.next);
   ManualChange change{component,   ManualChange::Kind::image, "image", images.next,
-                      images.here, ChangeRule::moves,         true,    ""};
-  const bool chosen = here.repository != configured.repository && !here.repository.empty();
-  if (chosen && here.repository == plain.repository)
-    change.why = "the configuration sets it, the manifest has the default";
-  else if (chosen && reset)
-    change.why = "--reset-manual-changes";
-  change.kept = chosen && change.why.empty();
-  const auto repository = change.kept ? here.repository : next.repository;
-  if (component == "etcd" && is_newer(here.tag, next.tag)) {
-    change.rule = ChangeRule::data;
-    change.kept = true;
-    change.why = "an older etcd may not read its data";
-    return {repository + ":" + here.tag, change};
+                      images.live, ChangeRule::moves};
+  const bool is_chosen = live.repository != next.repository && !live.repository.empty();
+  if (is_chosen) {
+    change.why = why_repository_goes(live.repository, image_of(images.plain).repository, choices);
+    change.kept = change.why.empty();
+    if (change.kept) next = {live.repository, in_form_of(live.tag, next.tag)};
   }
-  if (!chosen || next.repository == here.repository) return {images.next, std::nullopt};
-  return {change.kept ? repository + ":" + next.tag : images.next, change};
+  const auto tag_stays = why_tag_stays(component, live.tag, next.tag, choices);
+  if (!tag_stays.empty()) {
+    next.tag = live.tag;
+    change.kept = true;
+    change.why = tag_stays;
+    change.is_conflict = component != "etcd";  // etcd's patch step leaves it ahead
+    if (component == "etcd") change.rule = ChangeRule::data;
+  }
+  const bool is_same = next.repository == live.repository && next.tag == live.tag;
+  MergedImage merged{is_same ? images.live : next.repository + ":" + next.tag, std::nullopt};
+  if (is_chosen || !tag_stays.empty()) merged.change = std::move(change);
+  return merged;
 }
 
 }  // namespace kcluster

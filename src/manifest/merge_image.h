@@ -6,17 +6,26 @@
 
 namespace kcluster {
 
-/// "registry.k8s.io/etcd:3.6.8-0" each; see PodVersions.
+/// "registry.k8s.io/etcd:3.6.8-0" each.
 struct ImageVersions {
-  std::string configured, plain, here, next;
-};
-struct MergedImage {
-  std::string image;
-  std::optional<ManualChange> change;  ///< nullopt: it is the configured one
+  std::string live, next;
+  std::string plain;  ///< `next` from Kubernetes' own repository
 };
 
-/// The tag moves with the version, a repository that somebody chose stays. An etcd that is newer
-/// than the target's stays as it is: an older one may not read its data.
-MergedImage merge_image(const std::string& component, const ImageVersions& images, bool reset);
+struct ImageChoices {
+  bool reset = false;                  ///< --reset-manual-changes
+  bool applies_configuration = false;  ///< see PodsHere
+  bool is_downgrade = false;           ///< the user has forced an older Kubernetes
+};
+
+struct MergedImage {
+  std::string image;
+  std::optional<ManualChange> change;  ///< nullopt: nobody has chosen anything
+};
+
+/// The tag moves with the version, and a repository that somebody chose stays. A tag that is newer
+/// than the target's stays too, and so does one of CoreDNS that is no version.
+MergedImage merge_image(const std::string& component, const ImageVersions& images,
+                        const ImageChoices& choices);
 
 }  // namespace kcluster

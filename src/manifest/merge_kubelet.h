@@ -12,8 +12,9 @@ struct MergedKubelet {
   std::vector<ManualChange> changes;  ///< kept and not kept
 };
 
-/// The plan's configuration with its patches, and with what was changed by hand on the node: each
-/// value there that is not kubeadm's default. Patches and the machine's own settings count more.
+/// The node's configuration with the new version's changes (manifest/merge.h), and with as much of
+/// the cluster's as KubeletEdits says. Patches and the machine's own settings count more. A node
+/// that has none gets the cluster's.
 /// Throws Error (exit usage) when a patch does not fit.
 MergedKubelet merge_kubelet(const KubeletPlan& plan);
 

@@ -1,6 +1,7 @@
 #include "manifest/merge_pod.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -8,6 +9,7 @@
 #include "base/yaml.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/versions.h"
+#include "manifest/merge.h"
 #include "manifest/merge_image.h"
 #include "manifest/pod_form.h"
 #include "manifest/pod_items.h"
@@ -46,31 +48,47 @@ class Merge {
         here_(pod_items(pods.here, component_)),
         next_(pod_items(pods.next, component_)),
         unpatched_(pod_items(pods.unpatched, component_)),
-        merged_{pods.next, {}} {}
+        is_upgrade_(choices.writer == PodWriter::upgrade) {}
 
   MergedPod run() {
     const bool whole = !item_value(here_, Kind::other, whole_command).is_null();
-    for (const auto& item : differing())
-      if (!whole || item.kind != Kind::flag) settle(item);
-    if (changed_) merged_.pod = pod_form(std::move(merged_.pod));
-    return std::move(merged_);
+    Json pod = pods_.here;
+    bool is_as_generated = true;
+    for (auto item : all_items()) {
+      if (whole && item.kind == Kind::flag) continue;
+      auto settled = settle(item);
+      const auto live = std::exchange(item.value, std::move(settled));
+      is_as_generated = is_as_generated && item.value == value(next_, item);
+      if (item.value != live) put_item(pod, component_, item);
+    }
+    return {is_as_generated ? pods_.next : pod_form(std::move(pod)), std::move(changes_)};
   }
 
  private:
-  /// What the manifest has otherwise than configured, with its value there; null: not at all. An
-  /// image always: the configured one has the tag that is here.
-  Items differing() const {
-    Items items;
-    const auto add = [&](const PodItem& item, const Json& other) {
-      const bool skipped = !choices_.known && is_probe(item);
-      const bool differs = item.value != other || item.kind == Kind::image;
-      if (differs && !skipped) items.push_back(item);
-    };
-    for (const auto& item : here_) add(item, item_value(configured_, item.kind, item.name));
-    for (const auto& item : configured_)
-      if (item_value(here_, item.kind, item.name).is_null())
-        add({item.kind, item.name, Json()}, item.value);
+  static const Json& value(const Items& items, const PodItem& item) {
+    return item_value(items, item.kind, item.name);
+  }
+
+  /// Those of any form, each with its value in the manifest; null: it is not there.
+  Items all_items() const {
+    Items items = here_;
+    for (const auto* others : {&configured_, &next_})
+      for (const auto& item : *others)
+        if (std::ranges::none_of(items, [&](const PodItem& each) {
+              return each.kind == item.kind && each.name == item.name;
+            }))
+          items.push_back({item.kind, item.name, Json()});
     return items;
+  }
+
+  /// A field of a probe that the new version brings, and that the user has added already. A mix of
+  /// both might have two handlers.
+  bool is_in_own_probe(const PodItem& item) const {
+    const auto probe = "/" + item.name.substr(0, item.name.find('/'));
+    const auto has = [&](const Json& pod) {
+      return !value_in(pod_container(pod, component_), probe).is_null();
+    };
+    return is_probe(item) && probe != "/ports" && has(pods_.here) && !has(pods_.configured);
   }
 
   const Json& flag(const std::string& name) const { return item_value(here_, Kind::flag, name); }
@@ -100,25 +118,37 @@ class Merge {
     return encrypts ? ChangeRow{"", Kind::volume, "", Rule::data, kPlugin} : row;
   }
 
-  void settle(const PodItem& item) {
+  /// The item's value in the new manifest.
+  Json settle(const PodItem& item) {
     if (item.kind == Kind::image) return settle_image(item);
-    const auto& next = item_value(next_, item.kind, item.name);
-    if (item.value == next) return;
+    const auto &before = value(configured_, item), &next = value(next_, item);
+    if (item.value == next || (!choices_.known && is_probe(item))) return next;
     const auto row = row_of(item);
-    ManualChange change{component_,
-                        item.kind,
-                        item.name,
-                        text_of(item.kind, item.name, next),
-                        text_of(item.kind, item.name, item.value),
-                        row.rule,
-                        true,
-                        std::string(row.why)};
-    if (row.rule == Rule::made) return settle_made(item, std::move(change));
+    if (row.rule == Rule::made) return settle_made(item, row);
+    if (item.value == before && !is_in_own_probe(item)) return next;
+    auto change = change_of(item, row);
     if (row.rule == Rule::stays) yield(item, change);
-    if (choices_.writer != PodWriter::upgrade) change.kept = stays_beside_writer(row.rule, next);
+    if (!is_upgrade_) change.kept = stays_beside_writer(row.rule, next);
+    change.is_conflict = change.kept && before != value(unpatched_, item);
     if (change.kept && item.kind == Kind::flag && !item.value.is_null())
-      return put_flag_of_target(item, std::move(change));
-    finish(item, std::move(change));
+      return flag_of_target(item, std::move(change));
+    changes_.push_back(change);
+    if (!change.kept) return next;
+    if (is_in_own_probe(item)) return item.value;
+    return apply_difference({before, value(unpatched_, item), item.value}, OnConflict::keep_live,
+                            item.name)
+        .value;
+  }
+
+  ManualChange change_of(const PodItem& item, const ChangeRow& row) const {
+    return {component_,
+            item.kind,
+            item.name,
+            text_of(item.kind, item.name, value(next_, item)),
+            text_of(item.kind, item.name, item.value),
+            row.rule,
+            true,
+            std::string(row.why)};
   }
 
   /// What init or join is told of the node is newer than its manifest, but for data in place.
@@ -136,10 +166,13 @@ class Merge {
   }
 
   void yield(const PodItem& item, ManualChange& change) const {
-    const auto value = [&](const Items& items) { return item_value(items, item.kind, item.name); };
-    if (value(next_) != value(unpatched_))
+    const auto &before = value(configured_, item), &after = value(unpatched_, item);
+    if (value(next_, item) != after)
       change.why = "a patch of this command sets it";
-    else if (value(plain_) == item.value && value(plain_) != value(configured_))
+    else if (item.kind == Kind::flag && !before.is_null() && after.is_null())
+      change.why = "the target version has another flag for it, and refuses both together";
+    else if (choices_.applies_configuration && value(plain_, item) == item.value &&
+             item.value != before)
       change.why = "the configuration sets it, the manifest has the default";
     else if (choices_.reset)
       change.why = "--reset-manual-changes";
@@ -147,12 +180,15 @@ class Merge {
   }
 
   /// A proxy that the caller's environment has otherwise is worth a word.
-  void settle_made(const PodItem& item, ManualChange change) {
-    if (choices_.writer != PodWriter::upgrade) return;
-    const bool told = item.kind == Kind::environment && change.configured;
-    if (told && choices_.reset) change.kept = false;
-    if (!item.value.is_null() && change.kept) put(item);
-    if (told) merged_.changes.push_back(std::move(change));
+  Json settle_made(const PodItem& item, const ChangeRow& row) {
+    const auto& next = value(next_, item);
+    const bool is_patched = next != value(unpatched_, item);
+    const bool is_filled_in = choices_.applies_configuration || choices_.reset || is_patched;
+    if (!is_upgrade_ || (item.value.is_null() && is_filled_in)) return next;
+    if (item.kind != Kind::environment || next.is_null()) return item.value;
+    changes_.push_back(change_of(item, row));
+    changes_.back().kept = !choices_.reset;
+    return choices_.reset ? next : item.value;
   }
 
   /// The lists of a flag that is given several times add up.
@@ -164,7 +200,8 @@ class Merge {
     return without_removed_entries(flag.name, join(lists, ","), choices_.minor);
   }
 
-  void put_flag_of_target(PodItem item, ManualChange change) {
+  /// A flag that somebody set, without what the target version no longer starts with.
+  Json flag_of_target(PodItem item, ManualChange change) {
     auto why = removed_flag(component_, item.name, choices_.minor);
     auto gone = change;
     if (const auto list = filtered_list(item); !list.removed.empty()) {
@@ -177,43 +214,38 @@ class Merge {
     }
     if (!why.empty()) {
       gone.rule = Rule::removed;
-      gone.kept = false;
+      gone.kept = gone.is_conflict = false;
       gone.why = why;
-      merged_.changes.push_back(std::move(gone));
+      changes_.push_back(std::move(gone));
     }
-    if (change.here && !(change.here->empty() && !why.empty())) finish(item, std::move(change));
+    if (!change.here || (change.here->empty() && !why.empty()))
+      return value(choices_.applies_configuration ? next_ : plain_, item);
+    changes_.push_back(std::move(change));
+    return item.value;
   }
 
-  void settle_image(const PodItem& item) {
-    const auto text = [&](const Items& items) {
-      const auto& value = item_value(items, Kind::image, item.name);
-      return value.is_string() ? value.get<std::string>() : std::string();
-    };
-    auto image = merge_image(
-        component_, {text(configured_), text(plain_), text(here_), text(next_)}, choices_.reset);
-    const bool patched = text(next_) != text(unpatched_);
-    if (patched || choices_.writer != PodWriter::upgrade || !image.change) return;
-    if (image.change->kept) put({Kind::image, item.name, image.image});
-    merged_.changes.push_back(*std::move(image.change));
-  }
-
-  void finish(const PodItem& item, ManualChange change) {
-    if (change.kept) put(item);
-    merged_.changes.push_back(std::move(change));
-  }
-
-  void put(const PodItem& item) {
-    changed_ = true;
-    put_item(merged_.pod, component_, item);
+  Json settle_image(const PodItem& item) {
+    const auto text = [&](const Items& items) { return string_in(value(items, item), ""); };
+    if (!is_upgrade_ || text(next_) != text(unpatched_)) return text(next_);
+    auto merged =
+        merge_image(component_, {text(here_), text(next_), text(plain_)},
+                    {choices_.reset, choices_.applies_configuration, choices_.is_downgrade});
+    if (merged.change) changes_.push_back(*std::move(merged.change));
+    return merged.image;
   }
 
   std::string component_;
   const PodVersions& pods_;
   const MergeChoices& choices_;
   Items configured_, plain_, here_, next_, unpatched_;
-  MergedPod merged_;
-  bool changed_ = false;
+  bool is_upgrade_;
+  std::vector<ManualChange> changes_;
 };
+
+bool is_downgrade(const PodsHere& here, const std::string& version) {
+  const auto& image = here.configured.at("kube-apiserver").image;
+  return Version::parse(version) < Version::parse(image.substr(image.rfind(':') + 1));
+}
 
 }  // namespace
 
@@ -236,7 +268,8 @@ MergedPod merged_pod(const StaticPodPlan& next, std::span<const PatchFile> patch
                          pod_form(static_pod(plain->second)), pod_form(*pod), std::move(made),
                          pod_form(static_pod(next))};
   return merge_pod(next.name, pods,
-                   {PodWriter::upgrade, here.reset, here.known, target ? target->minor : 0});
+                   {PodWriter::upgrade, here.reset, here.known, target ? target->minor : 0,
+                    here.applies_configuration, is_downgrade(here, version)});
 }
 
 Json rewritten_pod(const StaticPodPlan& next, std::span<const PatchFile> patches,

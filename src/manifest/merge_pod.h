@@ -24,9 +24,11 @@ enum class PodWriter { upgrade, join, init };
 
 struct MergeChoices {
   PodWriter writer = PodWriter::upgrade;
-  bool reset = false;  ///< back to the configuration, but for what is never changed
-  bool known = true;   ///< see PodsHere
-  unsigned minor = 0;  ///< of the target; for etcd, of etcd's
+  bool reset = false;                 ///< back to the configuration, but for what is never changed
+  bool known = true;                  ///< see PodsHere
+  unsigned minor = 0;                 ///< of the target; for etcd, of etcd's
+  bool applies_configuration = true;  ///< see PodsHere
+  bool is_downgrade = false;
 };
 
 struct MergedPod {
@@ -34,11 +36,10 @@ struct MergedPod {
   std::vector<ManualChange> changes;  ///< kept and not kept
 };
 
-/// Three-way merge: `next` with what `here` changed against `configured`, as the table of
+/// `here` with the difference between `configured` and `next` (manifest/merge.h), as the table of
 /// plan/pods/manual_changes.h rules. A volume in which a flag of the rule `data` names a file or
 /// folder has that flag's rule. A value that this command's patches set wins over one in the
-/// manifest, and so does one that the configuration sets where the manifest has the default: it is
-/// newer.
+/// manifest.
 MergedPod merge_pod(const std::string& component, const PodVersions& pods,
                     const MergeChoices& choices);
 

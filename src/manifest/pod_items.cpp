@@ -184,10 +184,11 @@ void put_resource(Json& container, const std::string& name, const Json& value) {
 
 void put_field(Json& root, const std::string& name, const Json& value) {
   const Json::json_pointer where("/" + name);
-  if (!value.is_null())
-    root[where] = value;
-  else if (root.contains(where))
-    root[where.parent_pointer()].erase(where.back());
+  if (!value.is_null()) return void(root[where] = value);
+  // A mapping that this leaves empty goes too: half of a probe or of a hook is not valid.
+  for (auto at = where; !at.empty() && root.contains(at) && (at == where || root[at].empty());
+       at.pop_back())
+    root[at.parent_pointer()].erase(at.back());
 }
 
 void put_other(Json& pod, Json& container, const PodItem& item) {

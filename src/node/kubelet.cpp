@@ -5,8 +5,10 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/yaml.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
 #include "manifest/kubelet_files.h"
+#include "manifest/merge_kubelet.h"
 #include "observe/surroundings.h"
 #include "plan/components.h"
 
@@ -24,6 +26,24 @@ struct Wanted {
 bool lies_there(const Files& files, const Wanted& wanted) {
   const auto stat = files.look(wanted.path);
   return stat && stat->mode == kReadable.bits && files.read(wanted.path) == wanted.text;
+}
+
+std::string config_path(const Files& files) {
+  for (const char* flag : {"--config=", "--config "})
+    if (auto path = kubelet_flag(files, flag).value; path.starts_with('/')) return path;
+  return paths::kubelet_config;
+}
+
+/// null: there is none, or a broken one, by which no kubelet runs.
+Json config_here(const Files& files) {
+  const auto path = config_path(files);
+  const auto config = attempt([&] { return one_mapping(files.read(path).value_or(""), path); });
+  return config ? config->value_or(Json()) : Json();
+}
+
+/// A file that needs no change keeps its comments.
+bool has_config(const KubeletPlan& plan, const Files& files) {
+  return config_here(files) == merge_kubelet(plan).config;
 }
 
 }  // namespace
@@ -56,24 +76,31 @@ void upgrade_kubelet_config(const KubeletPlan& plan, Files& files) {
   const auto next_flags = upgraded_kubelet_flags(flags, plan);
   if (plan.socket_is_local && (next_flags != flags || !files.look(paths::kubelet_instance_config)))
     files.write(paths::kubelet_instance_config, texts.instance_config, kReadable);
-  files.write(paths::kubelet_config, texts.config, kReadable);
+  if (!has_config(plan, files)) {
+    const auto path = config_path(files);
+    const auto stat = files.look(path);
+    files.write(path, texts.config, stat ? Mode{stat->mode, Secrecy::open} : kReadable);
+  }
   if (next_flags != flags) files.write(paths::kubelet_flags, next_flags, kReadable);
 }
 
-void keep_kubelet_edits(const ClusterConfiguration& cluster, KubeletEdits kept, const Files& files,
-                        KubeletPlan& plan) {
-  const auto config = attempt([&] {
-    return one_mapping(files.read(paths::kubelet_config).value_or(""), paths::kubelet_config);
-  });
-  plan.on_node = {config ? config->value_or(Json()) : Json(),  // no kubelet runs by a broken one
-                  complete_kubelet({.cluster = cluster}), read_kubelet_overrides(files), kept};
+void keep_kubelet_edits(ClusterConfiguration cluster, const std::string& old_version,
+                        KubeletEdits kept, const Files& files, KubeletPlan& plan) {
+  auto& node = plan.on_node;
+  node.config = config_here(files);
+  node.defaults = complete_kubelet({.cluster = cluster});
+  if (Version::parse(old_version)) cluster.kubernetes_version = old_version;
+  node.old_defaults = complete_kubelet({.cluster = std::move(cluster)});
+  node.overrides = read_kubelet_overrides(files);
+  node.kept = kept;
+  node.has_socket_flag =
+      kubelet_flag(files, "--container-runtime-endpoint").path == paths::kubelet_flags;
 }
 
 bool kubelet_config_is_due(const KubeletPlan& plan, const Files& files) {
   if (plan.socket_is_local && !files.look(paths::kubelet_instance_config)) return true;
   const auto flags = files.read(paths::kubelet_flags).value_or("");
-  return upgraded_kubelet_flags(flags, plan) != flags ||
-         files.read(paths::kubelet_config) != kubelet_files(plan).config;
+  return upgraded_kubelet_flags(flags, plan) != flags || !has_config(plan, files);
 }
 
 // The running kubelet has put its first certificate there itself and uses what it rotates; only its

@@ -15,12 +15,14 @@ void kubelet_start(const KubeletPlan& plan, Files& files, System& system, const 
 /// kubeconfig points there, for its next start; nothing is done when it does so already.
 void kubelet_finalize(const KubeletPlan& plan, Files& files);
 
-/// config.yaml as another version has it; instance-config.yaml where an older kubeadm left none.
+/// The kubelet's configuration file, wherever its --config names it, with the new version's changes;
+/// instance-config.yaml where an older kubeadm left none.
 /// The running kubelet reads them when it starts next.
 void upgrade_kubelet_config(const KubeletPlan& plan, Files& files);
-/// Adds the node's present configuration to the plan, so that changes made by hand stay.
-void keep_kubelet_edits(const ClusterConfiguration& cluster, KubeletEdits kept, const Files& files,
-                        KubeletPlan& plan);
+/// Adds the node's present configuration to the plan, so that only the difference between
+/// `old_version` and the version of `cluster` is applied to it.
+void keep_kubelet_edits(ClusterConfiguration cluster, const std::string& old_version,
+                        KubeletEdits kept, const Files& files, KubeletPlan& plan);
 /// Whether that would change anything.
 bool kubelet_config_is_due(const KubeletPlan& plan, const Files& files);
 

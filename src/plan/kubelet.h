@@ -6,19 +6,22 @@
 
 namespace kcluster {
 
-/// Which of the settings that were changed by hand on a node an upgrade keeps.
+/// Which of a node's settings an upgrade keeps where the cluster's configuration has others.
 enum class KubeletEdits {
   all,
+  unless_default,     ///< those that are not kubeadm's default
   unless_configured,  ///< those that the cluster's configuration leaves at their default
   none
 };
 
 /// A node's kubelet configuration before an upgrade, and what it is compared with.
 struct KubeletOnNode {
-  Json config;                      ///< null: it has none
-  Json defaults = Json::object();   ///< what kubeadm writes if it is given no settings
+  Json config;  ///< null: it has none
+  /// What kubeadm writes if it is given no settings: for the target, and for the old version.
+  Json defaults = Json::object(), old_defaults = Json::object();
   Json overrides = Json::object();  ///< the machine's own settings in a Machines file
   KubeletEdits kept = KubeletEdits::all;
+  bool has_socket_flag = false;  ///< kubeadm-flags.env names the runtime's socket
 };
 
 /// What the kubelet of this node is told.

@@ -78,20 +78,36 @@ std::string change_words(const ManualChange& change) {
                      here ? sign + *here : " not set", configured ? *configured : "not set");
 }
 
+std::string conflict_words(const ManualChange& change) {
+  return change.kind == Kind::image ? change.why : "the new version changes this setting too";
+}
+
 std::string change_lines(std::span<const ManualChange> changes) {
   std::string lines;
   for (const auto& change : changes) {
-    const char* what = change.kept                          ? "kept on this node"
+    const char* what = change.is_conflict                   ? "kept"
+                       : change.kept                        ? "kept on this node"
                        : change.rule == ChangeRule::removed ? "removed"
                                                             : "set as configured";
     lines += fmt::format("{}: {}", what, change_words(change));
-    if (is_never_changed(change))
+    if (change.is_conflict)
+      lines += "; " + conflict_words(change);
+    else if (is_never_changed(change))
       lines += "; never changed by an upgrade: " + change.why;
     else if (!change.kept)
       lines += "; reason: " + change.why;
     lines += "\n";
   }
   return lines;
+}
+
+void warn_of_changes(std::span<const ManualChange> changes, const Tell& sink) {
+  for (const auto& change : changes)
+    if (!change.kept || change.is_conflict)
+      tell(sink,
+           {Event::Kind::warning, kLostChanges,
+            fmt::format("the upgrade {} {}: {}", change.kept ? "keeps" : "does not keep",
+                        change_words(change), change.kept ? conflict_words(change) : change.why)});
 }
 
 Json to_json(std::span<const ManualChange> changes) {
@@ -108,6 +124,7 @@ Json to_json(std::span<const ManualChange> changes) {
                     {"onNode", value(change.here)},
                     {"rule", kRules[static_cast<std::size_t>(change.rule)]},
                     {"kept", change.kept},
+                    {"conflict", change.is_conflict},
                     {"reason", change.why}});
   }
   return list;

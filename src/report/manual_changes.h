@@ -2,6 +2,7 @@
 #include <span>
 #include <string>
 
+#include "base/event.h"
 #include "base/json.h"
 #include "base/report.h"
 #include "plan/pods/manual_changes.h"
@@ -13,8 +14,14 @@ namespace kcluster {
 /// "kube-apiserver --audit-log-maxage=30 (configuration: not set)".
 std::string change_words(const ManualChange& change);
 
+/// Why a change is a conflict.
+std::string conflict_words(const ManualChange& change);
+
 /// A line each: "kept on this node: …", or what happens to it and why.
 std::string change_lines(std::span<const ManualChange> changes);
+
+/// Warns, as kLostChanges, of each change that the upgrade cannot keep or that is a conflict.
+void warn_of_changes(std::span<const ManualChange> changes, const Tell& tell);
 
 Json to_json(std::span<const ManualChange> changes);
 

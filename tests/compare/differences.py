@@ -127,9 +127,9 @@ ROWS = [
                "etcd members, deprecated APIs in use, removed flags and feature gates, and disruption budgets are "
                "checked as well."),
     Difference("upgrade", "Downgrades are refused; kubeadm allows one minor version."),
-    Difference("upgrade", "Changes made by hand in static pod manifests, the kubelet's configuration, CoreDNS and "
-               "kube-proxy are kept and listed; "
-               "--reset-manual-changes goes back to the configuration. kubeadm overwrites them."),
+    Difference("upgrade", "Only what the version changes is changed: changes made by hand stay, absent objects stay "
+               "absent, and settings that only the ConfigMaps have are not applied. kubeadm writes everything anew "
+               "from the ConfigMaps; --reset-manual-changes does that for a node's files."),
     Difference("upgrade", "Corefile plugins without a known migration are kept with a warning; kubeadm stops "
                "(CoreDNSUnsupportedPlugins)."),
     Difference("upgrade", "`upgrade apply` replaces etcd and the control plane in one step with the kubelet stopped, and "

@@ -107,7 +107,7 @@ inline void containerd_toml(const std::string& text) {
 }
 
 inline void corefile(const std::string& text) {
-  migrate_corefile(text, "v1.8.0", "v1.13.1", "");
+  migrate_corefile(text, {"v1.7.0", ""}, {"v1.13.1", ""});
   corefile_text(parse_corefile(text));
 }
 

@@ -37,8 +37,12 @@ RenewalPlan plan_certificates_anew(const UpgradeSpec& spec, const Config& settle
 void plan_cluster(UpgradePlan& plan, const Config& settled, const Surroundings& around) {
   plan.api = plan_api(settled);
   plan.control_plane_url = control_plane_url(settled);
-  plan.kubelet_is_local = gate_enabled(settled.cluster.feature_gates, kLocalKubeletGate,
-                                       settled.cluster.kubernetes_version);
+  const auto is_local = [&](const std::string& version) {
+    return gate_enabled(settled.cluster.feature_gates, kLocalKubeletGate, version);
+  };
+  const auto& spec = plan.spec;
+  plan.kubelet_is_local = is_local(spec.to) && (spec.from == spec.to || !is_local(spec.from));
+  plan.cluster = settled.cluster;
   plan.upload_config = plan_upload_config(settled);
   plan.coredns = plan_coredns(settled, around);
   plan.proxy = plan_proxy(settled, around);
@@ -54,6 +58,7 @@ UpgradePlan plan_upgrade(const UpgradeSpec& spec, const Config& settled, const U
   plan_node(plan, settled, around);
   plan_cluster(plan, settled, around);
   plan.here = plan_pods_here(seen.manifests, settled, around, choices.reset_manual_changes);
+  plan.here.applies_configuration = spec.from == spec.to;
   plan.whole = choices.whole;
   plan.renew = choices.renew_certificates;
   plan.renewal = plan_certificates_anew(spec, settled);

@@ -49,7 +49,8 @@ struct UpgradePlan {
   WaitPlan wait;
   ApiPlan api;
   std::string control_plane_url;  ///< where everybody reaches the API
-  bool kubelet_is_local = true;   ///< this node's kubelet uses its own API server instead
+  bool kubelet_is_local = true;   ///< this upgrade points the kubelet at its own API server instead
+  ClusterConfiguration cluster;   ///< the stored one, for the new version
   UploadConfigPlan upload_config;
   KubeletPlan kubelet;
   CoreDnsPlan coredns;

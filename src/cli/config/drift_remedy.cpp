@@ -40,7 +40,7 @@ std::string way_back(std::span<const Drift> drifts, const Config& config) {
     return "kcluster upgrade node --reset-manual-changes" + with;
   for (const auto& drift : drifts) {
     if (drift.kind == "certificate") return make_certificate(drift.subject, config);
-    if (drift.kind == "kubelet") return "kcluster upgrade node" + with;
+    if (drift.kind == "kubelet") return "kcluster upgrade node --reset-manual-changes" + with;
   }
   return {};
 }

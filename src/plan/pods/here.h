@@ -19,6 +19,9 @@ struct PodsHere {
   /// false: they are of a minor before those that kcluster knows, whose probes were others.
   bool known = true;
   bool reset = false;  ///< --reset-manual-changes
+  /// Whether the configuration's settings replace the defaults in a manifest. An upgrade to another
+  /// version leaves them out, because the stored configuration may be stale.
+  bool applies_configuration = true;
 };
 
 /// Pure. `settled`: the node's part of the cluster's configuration, of any version. Throws Error

@@ -27,11 +27,12 @@ struct ManualChange {
   std::optional<std::string> configured;  ///< nullopt: not set
   std::optional<std::string> here;        ///< on the node
   ChangeRule rule = ChangeRule::stays;
-  bool kept = true;  ///< false: the configuration's value is written
-  std::string why;   ///< for what is never changed, and for what is not kept
+  bool kept = true;          ///< false: the configuration's value is written
+  std::string why;           ///< for what is never changed, and for what is not kept
+  bool is_conflict = false;  ///< it is kept, although the new version changes this setting too
 };
 
-/// The subject of a warning about a change that an upgrade cannot keep.
+/// The subject of a warning about a change that an upgrade cannot keep, or that is a conflict.
 inline constexpr const char* kLostChanges = "ManualChanges";
 
 /// A row of the table: the first that fits decides. `component` "" is any; a `*` at either end of

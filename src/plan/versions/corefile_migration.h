@@ -4,12 +4,11 @@
 
 namespace kcluster {
 
-/// What becomes of a cluster's Corefile when its CoreDNS is upgraded, as kubeadm decides it with
-/// coredns/corefile-migration.
+/// What becomes of a cluster's Corefile when its CoreDNS is upgraded.
 struct CorefileMigration {
   enum class Way {
     kept,      ///< whatever is in it, the new CoreDNS takes it
-    usual,     ///< it is what an older kubeadm wrote, so the present one takes its place
+    usual,     ///< nobody has edited it, so the new version's takes its place
     migrated,  ///< it has what the new CoreDNS takes no more
     unknown,   ///< the versions, or it, cannot be judged; it stays
   };
@@ -19,9 +18,14 @@ struct CorefileMigration {
   std::string why;                   ///< it is unknown
 };
 
-/// Pure. `from`, `to`: tags of CoreDNS's images, "v1.13.1"; `usual`: what is written now for a
-/// cluster that has none.
-CorefileMigration migrate_corefile(const std::string& corefile, const std::string& from,
-                                   const std::string& to, const std::string& usual);
+/// A version of CoreDNS as an upgrade knows it.
+struct CoreDnsVersion {
+  std::string tag;    ///< of its image, "v1.13.1"
+  std::string usual;  ///< the Corefile that kubeadm writes with it
+};
+
+/// Pure.
+CorefileMigration migrate_corefile(const std::string& corefile, const CoreDnsVersion& from,
+                                   const CoreDnsVersion& to);
 
 }  // namespace kcluster

@@ -17,7 +17,7 @@ TEST_CASE("each kind of drift has a command that goes back to the configuration"
   const auto [kind, subject, command] =
       GENERATE(Catch::Generators::table<std::string, std::string, std::string>(
           {{"manifest", "/m/a.yaml", "kcluster upgrade node --reset-manual-changes"},
-           {"kubelet", "/var/lib/kubelet/config.yaml", "kcluster upgrade node"},
+           {"kubelet", "/var/lib/kubelet/config.yaml", "upgrade node --reset-manual-changes"},
            {"certificate", "/etc/kubernetes/pki/apiserver.crt",
             "kcluster init phase certs apiserver"},
            {"object", "ConfigMap kube-proxy", "kubectl -n kube-system edit cm kubeadm-config"}}));

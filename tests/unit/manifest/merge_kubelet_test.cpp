@@ -19,16 +19,50 @@ KubeletPlan upgrade() {
   config.kubelet = {{"maxPods", 150}, {"syncFrequency", "30s"}};
   config.kubelet = complete_kubelet(config);
   auto plan = plan_kubelet(config, {});
-  plan.on_node = {here, defaults};
+  plan.on_node = {here, defaults, here};
   return plan;
 }
 
 }  // namespace
 
-TEST_CASE("a kubelet's defaults give way to the cluster's configuration without a word") {
-  const auto plan = upgrade();
-  CHECK(merge_kubelet(plan).config == plan.config);
-  CHECK(merge_kubelet(plan).changes.empty());
+TEST_CASE("settings that only the ConfigMap has reach a node when they are asked for") {
+  auto plan = upgrade();
+  plan.on_node.kept = GENERATE(KubeletEdits::all, KubeletEdits::unless_default,
+                               KubeletEdits::unless_configured, KubeletEdits::none);
+  const bool is_asked = plan.on_node.kept != KubeletEdits::all;
+  auto expected = is_asked ? plan.config : plan.on_node.defaults;
+  expected["containerRuntimeEndpoint"] = plan.cri_socket;
+  const auto merged = merge_kubelet(plan);
+  CHECK(merged.config == expected);
+  REQUIRE(merged.changes.size() == 2);
+  for (const auto& change : merged.changes) CHECK(change.kept != is_asked);
+}
+
+TEST_CASE("a node's cgroup driver stays, even if it is the default and the ConfigMap has another") {
+  auto plan = upgrade();
+  plan.config["cgroupDriver"] = "cgroupfs";
+  plan.on_node.kept =
+      GENERATE(KubeletEdits::all, KubeletEdits::unless_configured, KubeletEdits::none);
+  CHECK(merge_kubelet(plan).config["cgroupDriver"] == "systemd");
+  CHECK(merge_kubelet(plan).changes.front().rule == ChangeRule::identity);
+}
+
+TEST_CASE("failCgroupV1 in the ConfigMap reaches a kubelet that would not start without it") {
+  auto plan = upgrade();
+  plan.config["failCgroupV1"] = false;
+  CHECK(merge_kubelet(plan).config["failCgroupV1"] == false);
+  CHECK_FALSE(merge_kubelet(plan).changes.front().kept);
+  plan.minor = 34;
+  CHECK_FALSE(merge_kubelet(plan).config.contains("failCgroupV1"));
+}
+
+TEST_CASE("the runtime's socket is the one that the kubelet uses now") {
+  auto plan = upgrade();
+  plan.cri_socket = "unix:///flag.sock";
+  plan.on_node.config["containerRuntimeEndpoint"] = "unix:///file.sock";
+  CHECK(merge_kubelet(plan).config["containerRuntimeEndpoint"] == "unix:///file.sock");
+  plan.on_node.has_socket_flag = true;  // which the upgrade removes
+  CHECK(merge_kubelet(plan).config["containerRuntimeEndpoint"] == "unix:///flag.sock");
 }
 
 TEST_CASE("a kubelet's own settings stay unless something counts more") {
@@ -51,7 +85,7 @@ TEST_CASE("a kubelet's own settings stay unless something counts more") {
   const auto merged = merge_kubelet(plan);
   CHECK(merged.config["maxPods"] == pods);
   CHECK(merged.config.contains("evictionHard") == has_eviction);
-  REQUIRE(merged.changes.size() == 2);
+  REQUIRE(merged.changes.size() == 3);
   CHECK(merged.changes[1].kept == (pods == 250));
 }
 

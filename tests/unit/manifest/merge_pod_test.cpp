@@ -57,7 +57,8 @@ struct Node {
   MergedPod upgraded(const std::string& component, const std::string& version = kTo) const {
     auto aim = stored;
     aim.cluster.kubernetes_version = version;
-    const auto here = plan_pods_here(manifests, aim, {}, reset);
+    auto here = plan_pods_here(manifests, aim, {}, reset);
+    here.applies_configuration = version == stored.cluster.kubernetes_version.text();
     return merged_pod(pods(aim).at(component), patches, here, version);
   }
 };
@@ -262,10 +263,11 @@ TEST_CASE("so does an API version in --runtime-config, unless the target still k
   CHECK(merged.changes.at(0).here == unknown);
 }
 
-TEST_CASE("what the configuration sets since, and a patch of this command, are newer") {
+TEST_CASE("the running version takes what the configuration sets since; any takes a patch") {
   Node node;
   node.stored.cluster.api_server.extra_args = {{"v", "4"}};
-  auto merged = node.upgraded("kube-apiserver");
+  CHECK(item(node.upgraded("kube-apiserver").pod, "kube-apiserver", Kind::flag, "v").is_null());
+  auto merged = node.upgraded("kube-apiserver", kFrom);
   CHECK(item(merged.pod, "kube-apiserver", Kind::flag, "v") == Json{"4"});
   REQUIRE(merged.changes.size() == 1);
   CHECK_FALSE(merged.changes.front().kept);
@@ -275,6 +277,42 @@ TEST_CASE("what the configuration sets since, and a patch of this command, are n
        "spec: {containers: [{name: kube-scheduler, resources: {requests: {cpu: 1}}}]}"}};
   merged = node.upgraded("kube-scheduler");
   CHECK(item(merged.pod, "kube-scheduler", Kind::resource, "requests.cpu") == "1");
+}
+
+TEST_CASE("a port of one's own does not keep the probes from getting theirs") {
+  Node node(config("v1.33.4"));
+  node.edit("kube-scheduler",
+            {Kind::other, "ports", Json::parse(R"([{"name": "m", "containerPort": 1}])")});
+  const auto merged = node.upgraded("kube-scheduler", "v1.34.3");
+  CHECK(item(merged.pod, "kube-scheduler", Kind::other, "livenessProbe/httpGet/port") ==
+        "probe-port");
+  CHECK(item(merged.pod, "kube-scheduler", Kind::other, "ports").size() == 2);
+}
+
+TEST_CASE("a probe of one's own is not mixed with the one that the new version brings") {
+  Node node(config("v1.31.4"));
+  node.edit("kube-scheduler", {Kind::other, "readinessProbe/tcpSocket/port", 10259});
+  const auto merged = node.upgraded("kube-scheduler", "v1.32.3");
+  CHECK(merged.pod["spec"]["containers"][0]["readinessProbe"] ==
+        Json{{"tcpSocket", {{"port", 10259}}}});
+  CHECK(std::ranges::any_of(merged.changes, &ManualChange::is_conflict));
+}
+
+TEST_CASE("an experimental flag of etcd does not stay beside its successor, which etcd refuses") {
+  Node node(config("v1.33.4"));
+  node.replace("etcd", "notify-interval=5s", "notify-interval=9s");
+  const auto merged = node.upgraded("etcd", "v1.34.3");
+  CHECK(write_yaml(merged.pod).find("--experimental") == std::string::npos);
+  CHECK_FALSE(merged.changes.at(0).kept);
+}
+
+TEST_CASE("variables keep their order, since one may refer to an earlier one") {
+  Node node;
+  auto pod = node.pod("kube-scheduler");
+  const auto env = pod["spec"]["containers"][0]["env"] =
+      Json::parse(R"json([{"name": "B", "value": "1"}, {"name": "A", "value": "$(B)"}])json");
+  node.manifests["kube-scheduler"] = write_yaml(pod);
+  CHECK(node.upgraded("kube-scheduler").pod["spec"]["containers"][0]["env"] == env);
 }
 
 TEST_CASE("members that a join named stay, and are no change") {

@@ -106,7 +106,7 @@ constexpr const char* kFormer = R"(.:53 {
 
 CorefileMigration migrated(const std::string& text, const std::string& from,
                            const std::string& to = "v1.14.2") {
-  return migrate_corefile(text, from, to, kUsual);
+  return migrate_corefile(text, {from, kFormer}, {to, kUsual});
 }
 
 }  // namespace
@@ -147,15 +147,31 @@ TEST_CASE("between the versions that known Kubernetes minors come with all is ke
     CHECK(migrated(kOld, from).way == Way::kept);
 }
 
-TEST_CASE("one that an older kubeadm wrote becomes the present one") {
+TEST_CASE("one that nobody has edited becomes the new version's") {
   for (const char* from : {"v1.11.3", "v1.14.2"}) {
     const auto made = migrated(kFormer, from);
     CHECK(made.way == Way::usual);
     CHECK(made.text == kUsual);
   }
-  const auto with_log = std::string(kFormer).replace(std::string(kFormer).find("errors"), 6, "log");
-  CHECK(migrated(with_log, "v1.11.3").way == Way::kept);
-  CHECK(migrated("", "v1.11.3").way == Way::usual);
+  CHECK(migrated(kFormer, "v1.8.6", "v1.8.6").way == Way::kept);  // which cannot read the new one
+}
+
+TEST_CASE("any edit keeps it: another DNS server, another zone, even a comment") {
+  const auto [old, by] = GENERATE(Catch::Generators::table<std::string, std::string>(
+      {{"errors", "log"},
+       {"/etc/resolv.conf", "10.0.0.53"},
+       {"in-addr.arpa", "corp.example in-addr.arpa"},
+       {"errors", "errors # ticket 12"}}));
+  std::string edited = kFormer;
+  edited.replace(edited.find(old), old.size(), by);
+  CHECK(migrated(edited, "v1.11.3").way == Way::kept);
+}
+
+TEST_CASE("from CoreDNS 1.12.4 on, the plugin header has to say which messages it changes") {
+  const std::string mine = ".:53 {\n    header {\n        set ra\n        query clear rd\n    }\n}\n";
+  CHECK(migrated(mine, "v1.11.3", "v1.12.1").way == Way::kept);
+  CHECK(migrated(mine, "v1.12.1", "v1.13.1").text ==
+        ".:53 {\n    header {\n        response set ra\n        query clear rd\n    }\n}\n");
 }
 
 TEST_CASE("versions that are not known leave it as it is, and say so") {

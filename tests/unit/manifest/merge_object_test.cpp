@@ -1,4 +1,4 @@
-#include "manifest/kept_settings.h"
+#include "manifest/merge_object.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>
@@ -38,10 +38,10 @@ Json running_dns() {
   return live;
 }
 
-KeptSettings keep_settings(const Json& live, const Json& made, const Json& patched) {
-  return kcluster::keep_settings({{made}, live, made, patched});
+MergedObject keep_settings(const Json& live, const Json& made, const Json& patched) {
+  return merge_object(made.at("metadata").at("name"), {made, made, patched, live});
 }
-KeptSettings kept(const Json& live) { return keep_settings(live, dns(), dns()); }
+MergedObject kept(const Json& live) { return keep_settings(live, dns(), dns()); }
 
 }  // namespace
 
@@ -92,7 +92,7 @@ TEST_CASE("what people set on a running addon stays with its new version") {
   }
   CHECK(result.object.at(Pointer(kContainer + "/image")) ==
         "registry.k8s.io/coredns/coredns:v1.13.1");
-  CHECK(result.kept.size() == 13);
+  CHECK(result.kept.size() == 14);
   CHECK(std::count(result.kept.begin(), result.kept.end(), "argument -dns.port") == 1);
   CHECK(kept(result.object).object == result.object);
 }
@@ -111,9 +111,10 @@ TEST_CASE("any field that people changed stays, and what an older kubeadm wrote 
   container["livenessProbe"]["timeoutSeconds"] = 1;
   container["ports"].push_back({{"name", "debug"}, {"containerPort", 6053}});
   container["resources"].erase("limits");
-  const auto result = kcluster::keep_settings({{old, dns()}, live, dns(), dns()});
-  CHECK(result.kept == Lines{"livenessProbe.timeoutSeconds", "ports debug",
+  const auto result = merge_object("coredns", {old, dns(), dns(), live});
+  CHECK(result.kept == Lines{"livenessProbe.timeoutSeconds", "ports.debug",
                              "resources.limits (removed)", "dnsPolicy", "hostAliases"});
+  CHECK(result.notable.empty());
   const auto& next = result.object.at(Pointer(kContainer));
   CHECK(next["livenessProbe"]["timeoutSeconds"] == 1);
   CHECK(next["livenessProbe"]["httpGet"]["port"] == "liveness-probe");
@@ -138,12 +139,38 @@ TEST_CASE("an image keeps a repository that people chose, with the new version")
   const auto result = kept(live);
   CHECK(result.object.at(Pointer(kContainer + "/image")) ==
         "registry.lan:5000/dns/coredns:v1.13.1");
-  CHECK(result.kept == Lines{"image repository of registry.lan:5000/dns/coredns:v1.13.1"});
+  CHECK(result.kept == Lines{"image registry.lan:5000/dns/coredns:v1.12.1@sha256:00ff"});
+  const auto upgraded = [&](const char* running, const Json& made, bool applies_configuration) {
+    image = running;
+    return merge_object("coredns", {made,
+                                    made,
+                                    made,
+                                    live,
+                                    {false, applies_configuration},
+                                    "registry.k8s.io/coredns/coredns:v1.13.1"})
+        .object.at(Pointer(kContainer + "/image"));
+  };
   const auto configured = dns("mirror.lan/coredns:v1.13.1");
-  CHECK(keep_settings(live, configured, configured).object.at(Pointer(kContainer + "/image")) ==
-        "mirror.lan/coredns:v1.13.1");
-  image = "k8s.gcr.io/coredns/coredns:v1.8.0";
-  CHECK(kept(live).kept.empty());
+  const auto* usual = "registry.k8s.io/coredns/coredns:v1.12.1";
+  CHECK(upgraded(usual, configured, true) == "mirror.lan/coredns:v1.13.1");
+  CHECK(upgraded(usual, configured, false) == "registry.k8s.io/coredns/coredns:v1.13.1");
+  CHECK(upgraded("k8s.gcr.io/coredns:1.7.0", dns(), false) ==
+        "registry.k8s.io/coredns/coredns:v1.13.1");
+  CHECK(upgraded("coredns/coredns:1.12.1", dns(), false) == "coredns/coredns:1.13.1");
+  CHECK(upgraded("corp/dns:with-redis", dns(), false) == "corp/dns:with-redis");
+}
+
+TEST_CASE("a ConfigMap that nobody has changed stays marked as generated") {
+  Json map{{"data", {{"config.conf", "mode: \"\""}}}};
+  mark_as_generated(map);
+  const bool is_edited = GENERATE(false, true);
+  if (is_edited) map["data"]["config.conf"] = "mode: \"\"\nportRange: a";
+  const auto merged = merge_config_map("kube-proxy", "config.conf",
+                                       {{{"mode", ""}}, {{"mode", "iptables"}}, {}, map});
+  CHECK_THAT(merged.object["data"]["config.conf"], Catch::StartsWith("mode: iptables"));
+  auto marked = merged.object;
+  mark_as_generated(marked);
+  CHECK((marked != merged.object) == is_edited);
 }
 
 TEST_CASE("kube-proxy keeps added and changed arguments, and a sidecar that stands first") {
@@ -153,15 +180,15 @@ TEST_CASE("kube-proxy keeps added and changed arguments, and a sidecar that stan
   auto live = made;
   live[Pointer(kContainer + "/image")] = "registry.k8s.io/kube-proxy:v1.35.4";
   auto& command = live[Pointer(kContainer + "/command")];
-  command[0] = "/old/kube-proxy";
   command[2] = "--hostname-override=other";
   command.push_back("--v=4");
   auto& containers = live[Pointer(kPod + "/containers")];
   containers.insert(containers.begin(), Json{{"name", "sidecar"}, {"image", "x"}});
   const auto result = keep_settings(live, made, made);
-  CHECK(result.object.at(Pointer(kContainer + "/command")) ==
+  CHECK(result.object.at(Pointer(kPod + "/containers/1/command")) ==
         Json({"/usr/local/bin/kube-proxy", "--config=/var/lib/kube-proxy/config.conf",
               "--hostname-override=other", "--v=4"}));
-  CHECK(result.object.at(Pointer(kPod + "/containers/1/name")) == "sidecar");
-  CHECK(result.kept == Lines{"argument --hostname-override", "argument --v", "containers sidecar"});
+  CHECK(result.object.at(Pointer(kPod + "/containers/0/name")) == "sidecar");
+  CHECK(result.object.at(Pointer(kPod + "/containers/1/image")) == plan.image);
+  CHECK(result.kept == Lines{"containers.sidecar", "argument --hostname-override", "argument --v"});
 }
