@@ -27,6 +27,7 @@ PARTS = {
     "client": _TENANTS,
     "e2e": _KUBEADM_SUITE,
     "path": _OLD_CLUSTERS,
+    "inherited": ["Inherited"],
     "metrics-server": ["MetricsServer"],
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],

@@ -21,14 +21,14 @@ OLD_SYSTEM = System("debian12", ssh=True)
 class OldSite(ProtectedSite):
     """Its file is the text that `config print machines` has printed."""
 
-    def __init__(self, test, lab, names, version=ENDED[0], without_images=()):
+    def __init__(self, test, lab, names, version=ENDED[0], without_images=(), path=PATH, etcds=ETCDS_ON_PATH):
         super().__init__(lab, names, version)
         self.text = ""
         self.internet = Internet(test, lab, self.nodes)
         for node in self.nodes:
             sh(node, "systemctl restart containerd")  # to read the certificate
-        self.internet.publish_images(*(each for each in (version, *PATH) if each not in without_images))
-        for etcd in ETCDS_ON_PATH:
+        self.internet.publish_images(*(each for each in (version, *path) if each not in without_images))
+        for etcd in etcds:
             registry.publish_image(self.internet.served, CACHE / f"images/etcd-{etcd}.tar")
         self.create(version)
 

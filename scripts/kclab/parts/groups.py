@@ -7,7 +7,8 @@ from typing import Iterable
 
 from . import images, kernel, kubernetes, others, released
 from .part import Part, in_order
-from .versions import CURRENT, DOWNLOADED, ENDED, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PATH, PREVIOUS, RELEASES
+from .versions import (CURRENT, DOWNLOADED, ENDED, ETCDS_ON_PATH, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PATH,
+                       PREBUILT, PREVIOUS, RELEASES)
 
 
 def parts(name: str) -> list[Part]:
@@ -49,6 +50,12 @@ def path() -> list[Part]:
     return [*(part for version in PATH for part in images.of(version)), *images.etcds_on_path(), others.containerd()]
 
 
+def inherited() -> list[Part]:
+    """The shortest way across a minor version that compiles no Kubernetes."""
+    steps = [part for tag, part in zip(ETCDS_ON_PATH, images.etcds_on_path()) if tag.startswith("3.5.")]
+    return [*(part for version in (ENDED[-1], *PREBUILT) for part in images.of(version)), steps[-1]]
+
+
 def etcds() -> list[Part]:
     """Servers of the other lines of etcd: snapshots are restored from and to them."""
     return others.etcd_servers()
@@ -88,6 +95,7 @@ _GROUPS = {
     "core": core, "compare": compare, "etcds": etcds, "upgrade": upgrade, "all": everything,
     "minors": minors, "machine": machine, CURRENT: core, PREVIOUS: upgrade, FIRST_CLUSTER: first_release,
     **{version: partial(images.of, version) for version in (NEXT, *DOWNLOADED)}, "path": path,
+    "inherited": inherited,
     **{commit: partial(release, commit) for commit in RELEASES},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
