@@ -1,6 +1,7 @@
 #include "phases/upgrade/table.h"
 
 #include "kubernetes/traits.h"
+#include "node/certs/authority.h"
 #include "node/kubelet.h"
 #include "node/preflight.h"
 #include "node/reach.h"
@@ -99,11 +100,15 @@ void check_and_pull_images(const UpgradePlan& plan, Ports& ports) {
   provide_images(images_of_pods(plan), plan.aside.cri_socket, ports);
 }
 
-/// The only permission that any known version changes. A cluster of such a version may lack it too,
-/// if an older kubeadm has made it, and the renewed certificate depends on it.
+/// The only permission that any known version changes. A cluster of such a version lacks it too if
+/// an older kubeadm has made its certificate, which then gets its rights from its group.
 void grant_kubelet_access(const UpgradePlan& plan, Ports& ports) {
   if (does(plan.spec.to, Trait::kubelet_client_is_admin)) return;
-  admin(plan, ports).create_or_keep(kubelet_client_binding());
+  const auto chain = read_certificates(
+      ports.files, plan.cluster.certificates_dir + "/apiserver-kubelet-client.crt");
+  if (does(plan.spec.from, Trait::kubelet_client_is_admin) || !chain ||
+      !chain->front().subject().organizations.empty())
+    admin(plan, ports).create_or_keep(kubelet_client_binding());
 }
 
 constexpr Row kUpgrade[] = {

@@ -91,6 +91,19 @@ class Merge {
     return is_probe(item) && probe != "/ports" && has(pods_.here) && !has(pods_.configured);
   }
 
+  /// A probe that the new version brings asks where the manifest's other probes do. The
+  /// configuration may name another address than the component listens on.
+  Json aimed_like_other_probes(const PodItem& item) const {
+    const auto& next = value(next_, item);
+    if (!is_upgrade_ || next != value(unpatched_, item)) return next;
+    for (const std::string field : {"/httpGet/host", "/httpGet/port", "/httpGet/scheme"})
+      for (const char* probe : {"livenessProbe", "startupProbe"})
+        if (const PodItem other{Kind::other, probe + field, Json()};
+            item.name.ends_with(field) && !value(here_, other).is_null())
+          return value(here_, other) == value(configured_, other) ? next : value(here_, other);
+    return next;
+  }
+
   const Json& flag(const std::string& name) const { return item_value(here_, Kind::flag, name); }
 
   /// The row of a flag whose file or folder the volume holds; nullptr: there is none.
@@ -125,7 +138,8 @@ class Merge {
     if (item.value == next || (!choices_.known && is_probe(item))) return next;
     const auto row = row_of(item);
     if (row.rule == Rule::made) return settle_made(item, row);
-    if (item.value == before && !is_in_own_probe(item)) return next;
+    if (item.value == before && !is_in_own_probe(item))
+      return before.is_null() ? aimed_like_other_probes(item) : next;
     auto change = change_of(item, row);
     if (row.rule == Rule::stays) yield(item, change);
     if (!is_upgrade_) change.kept = stays_beside_writer(row.rule, next);

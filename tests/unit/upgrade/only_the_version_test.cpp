@@ -197,7 +197,7 @@ class RandomEditor {
   void edit(Inherited& cluster) {
     std::vector<std::string> paths;
     for (const auto& [path, document] : cluster.documents())  // more often what a version changes
-      if (!document.is_null())
+      if (!document.is_null() && !path.ends_with("kubelet-client"))  // see its own test
         paths.insert(paths.end(), path.find("rbac") == path.npos ? 4 : 1, path);
     const auto path = one_of(paths);
     if (path == kStoredCluster) return make_stale(cluster);
@@ -287,6 +287,15 @@ bool may_stay_behind(const std::string& path, const BeforeAndAfter& edited) {
          (path == kStoredProxy && edited.before.at(kProxyDaemons).is_null());
 }
 
+bool follows_other_probe(const std::string& name, const Leaves& pod) {
+  const std::string added = "readinessProbe";
+  const auto at = name.find(added);
+  if (at == name.npos || name.find("httpGet") == name.npos || name.ends_with("path")) return false;
+  return std::ranges::any_of(std::array{"livenessProbe", "startupProbe"}, [&](const char* probe) {
+    return leaf(pod, name) == leaf(pod, std::string(name).replace(at, added.size(), probe));
+  });
+}
+
 void check_document(const std::string& path, const BeforeAndAfter& usual,
                     const BeforeAndAfter& edited, const std::vector<ManualChange>& plan) {
   const auto old = leaves_of(usual.before.at(path)), next = leaves_of(usual.after.at(path));
@@ -296,6 +305,7 @@ void check_document(const std::string& path, const BeforeAndAfter& usual,
   for (const auto& entry : all) {
     const auto& name = entry.first;
     const auto was = leaf(before, name), is = leaf(after, name);
+    if (was.is_null() && follows_other_probe(name, after)) continue;
     const bool version_changes_it = leaf(old, name) != leaf(next, name);
     const bool is_right =
         version_changes_it ? is == leaf(next, name) && was == leaf(old, name) : is == was;
@@ -454,4 +464,29 @@ TEST_CASE("a Corefile is migrated before another CoreDNS comes, and the one befo
   CHECK(std::ranges::any_of(cluster.world.api->sent(), [](const Sent& sent) {
     return sent.before && sent.before->find(R"("key":"Corefile-backup")") != std::string::npos;
   }));
+}
+
+TEST_CASE("a probe that the new version brings does not ask at an address that is only stored") {
+  Inherited cluster(31);
+  cluster.edit(kStoredCluster, [](Json& root) {
+    root["scheduler"]["extraArgs"] =
+        Json::array({{{"name", "bind-address"}, {"value", "10.0.0.9"}}});
+  });
+  cluster.upgrade("v1.32.3");
+  CHECK(string_in(cluster.read(manifest_path("kube-scheduler")),
+                  "/spec/containers/0/readinessProbe/httpGet/host") == "127.0.0.1");
+}
+
+TEST_CASE("the binding for kubelets is created only for a certificate that is to lose its group") {
+  Inherited cluster(36);
+  const std::string binding =
+      "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kubeadm:apiserver-kubelet-client";
+  cluster.remove(binding);
+  auto& files = cluster.world.files;
+  const bool has_group = GENERATE(false, true);
+  if (!has_group)
+    files.write("/etc/kubernetes/pki/apiserver-kubelet-client.crt",
+                *files.read("/etc/kubernetes/pki/apiserver.crt"), {0644});
+  cluster.upgrade("v1.37.3");
+  CHECK(cluster.read(binding).is_null() != has_group);
 }
