@@ -8,7 +8,7 @@
 #include "base/json_in.h"
 #include "base/net.h"
 #include "base/timed_out.h"
-#include "base/yaml.h"
+#include "kube/stored_yaml.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
@@ -49,14 +49,6 @@ std::vector<ControlPlaneAddresses> control_plane_addresses(const Client& api) {
       all.back().hosts.push_back(string_in(address, "/address"));
   }
   return all;
-}
-
-/// The YAML under that key of a ConfigMap in kube-system; nullopt: there is no such ConfigMap.
-std::optional<Json> stored_yaml(const std::string& name, const std::string& key,
-                                const Client& api) {
-  const auto map = api.get_if_allowed("/api/v1/namespaces/kube-system/configmaps/" + name);
-  if (!map) return std::nullopt;
-  return one_mapping(string_in(*map, "/data/" + key), name + "'s " + key).value_or(Json());
 }
 
 /// A kubelet may not read the DaemonSet.

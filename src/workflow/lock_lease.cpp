@@ -104,11 +104,15 @@ bool LockLease::renew(Http& api) const {
   return send(api, "PUT", name_, next);
 }
 
+/// It reads the Lease back, since a renewal that was still on its way makes the deletion fail.
 void LockLease::release(Http& api) const {
-  const auto live = read(api, name_);
-  if (!live || string_in(*live, "/spec/holderIdentity") != identity(own_)) return;
-  const auto version = string_in(*live, "/metadata/resourceVersion");
-  send(api, "DELETE", name_, {{"preconditions", {{"resourceVersion", version}}}});
+  constexpr int kTries = 3;
+  for (int i = 0; i < kTries; ++i) {
+    const auto live = read(api, name_);
+    if (!live || string_in(*live, "/spec/holderIdentity") != identity(own_)) return;
+    const auto version = string_in(*live, "/metadata/resourceVersion");
+    send(api, "DELETE", name_, {{"preconditions", {{"resourceVersion", version}}}});
+  }
 }
 
 }  // namespace kcluster

@@ -8,8 +8,8 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
-#include "base/yaml.h"
 #include "kube/rollout.h"
+#include "kube/stored_yaml.h"
 #include "kubernetes/readiness.h"
 #include "workloads/redundancy.h"
 
@@ -88,8 +88,7 @@ void roll_out_kube_proxy(Client& api, const Clock& clock, Millis limit) {
 }
 
 std::string kube_proxy_metrics_url(const Client& api) {
-  const auto map = api.get("/api/v1/namespaces/kube-system/configmaps/kube-proxy").value_or(Json());
-  const auto config = one_mapping(string_in(map, "/data/config.conf"), "kube-proxy's ConfigMap");
+  const auto config = stored_yaml("kube-proxy", "config.conf", api);
   auto host = string_in(config.value_or(Json()), "/metricsBindAddress");
   std::string port = "10249";
   if (const auto colon = host.rfind(':');
