@@ -13,6 +13,7 @@
 #include "phases/backup/backup_store.h"
 #include "phases/backup/plan/fleet.h"
 #include "phases/backup/remote_backup.h"
+#include "phases/backup/store_access.h"
 #include "pki/digest.h"
 #include "s3/access.h"
 #include "s3/no_credentials.h"
@@ -55,9 +56,7 @@ std::string timer_changes(const std::string& before, const std::string& after,
   if (was_encrypted && !backup.encrypts()) changes.emplace_back("no longer encrypted");
   if (was_encrypted && is_new("key"))
     changes.emplace_back("another key, so keep the old one for older backups");
-  if (is_new("credentials"))
-    changes.push_back("with " +
-                      resolve_s3_access(backup.store, here.files, here.environment).source);
+  if (is_new("credentials")) changes.push_back("with " + store_access(backup.store, here).source);
   return join(changes, "; ");
 }
 

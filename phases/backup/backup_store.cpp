@@ -22,6 +22,7 @@
 #include "node/reach.h"
 #include "phases/backup/backup_histories.h"
 #include "phases/backup/open_backup.h"
+#include "phases/backup/store_access.h"
 #include "pki/digest.h"
 #include "report/columns.h"
 #include "report/tokens.h"
@@ -137,8 +138,8 @@ BackupStore::BackupStore(const std::string& location, const S3Options& options, 
   }
   auto& ports = runner.observed();
   prefix_ = S3Location::parse(location);
-  bucket_.emplace(resolve_s3_access(options, ports.files, ports.environment), prefix_.bucket,
-                  ports.http, ports.clock, runner.stop());
+  bucket_.emplace(store_access(options, ports), prefix_.bucket, ports.http, ports.clock,
+                  runner.stop());
 }
 
 std::string BackupStore::key_of(const std::string& name) const {

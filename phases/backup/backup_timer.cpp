@@ -6,6 +6,7 @@
 #include "manifest/units.h"
 #include "node/reach.h"
 #include "node/timer_unit.h"
+#include "phases/backup/store_access.h"
 #include "s3/no_credentials.h"
 #include "status/backup_timer.h"
 
@@ -13,7 +14,7 @@ namespace kcluster {
 namespace {
 
 void add_store(const S3Options& options, const Ports& ports, BackupTimerPlan& plan) {
-  const auto access = resolve_s3_access(options, ports.files, ports.environment);
+  const auto access = store_access(options, ports);
   if (!access.identity->session_token.empty())
     throw NoCredentials("temporary credentials would expire, and the scheduled backups with them",
                         "use an access key without AWS_SESSION_TOKEN", Exit::usage);

@@ -59,7 +59,7 @@ class AwsSettings {
  public:
   AwsSettings(const S3Options& options, const Files& files, const Variables& variables)
       : options_(options), variables_(variables) {
-    const auto home = first({variable("HOME"), "/root"}) + "/.aws/";
+    const auto home = first({variable("HOME"), "/nonexistent"}) + "/.aws/";
     name_ = first({options.profile, variable("AWS_PROFILE"), "default"});
     file_ = std::filesystem::absolute(first(
         {options.credentials_file, variable("AWS_SHARED_CREDENTIALS_FILE"), home + "credentials"}));
