@@ -62,8 +62,12 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeR
   status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
   if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
     status.virtual_ip_fault = conflict->what;
-  if (const auto fault = api_balancer_fault(read_only(ports)))
-    status.api_balancer_fault = fault->what;
+  if (const auto fault = api_balancer_fault(read_only(ports))) {
+    if (fault->weight == Finding::Weight::error)
+      status.api_balancer_fault = fault->what;
+    else
+      status.warnings.push_back(fault->what);
+  }
   std::set<std::string> leftovers;
   for (const auto& each : node_leftovers(ports.files, ports.system, ports.clock.now())) {
     leftovers.insert(each.name);

@@ -117,8 +117,10 @@ class RecoveryStart {
     if (survivors_.empty()) return;
     members_.fleet.refuse_if_unfit(identity_faults(members_.survey));
     for (const auto& name : survivors_)
-      if (auto known =
-              attempt([&] { return members_known_to(name, members_.survey, members_.fleet); })) {
+      if (auto known = attempt([&] {
+            return members_known_to(name, members_.survey, members_.fleet,
+                                    options_.restore.choices.without);
+          })) {
         known_ = *known;
         return;
       }
@@ -140,7 +142,10 @@ class RecoveryStart {
       throw Error("etcd has its quorum, so there is nothing to recover",
                   "to replace a lost control plane: " + file_.command("apply") + " --replace NAME",
                   Exit::usage);
-    refuse_unchecked_quorum(known_);
+    if (known_.may_have_quorum()) {
+      const auto unchecked = unchecked_quorum_in(file_, members_.survey, known_);
+      throw Error(unchecked.name + ": " + unchecked.what, unchecked.remedy);
+    }
     std::pair<std::string, std::int64_t> best;  // its path and its revision
     std::string source, why;
     for (const auto& name : survivors_) {

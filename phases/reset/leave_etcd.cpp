@@ -6,8 +6,10 @@
 
 #include "base/attempt.h"
 #include "base/text.h"
+#include "base/timed_out.h"
 #include "diagnosis/causes.h"
 #include "etcd/health.h"
+#include "host/await.h"
 #include "node/etcd/members.h"
 #include "node/reach.h"
 #include "node/stop_pod.h"
@@ -18,6 +20,7 @@ namespace {
 
 // Where quorum is lost etcd refuses as long as it is asked.
 constexpr std::chrono::seconds kDoubtful{5};
+constexpr std::chrono::seconds kBusy{30};
 constexpr unsigned kGrace = 10;        // seconds
 constexpr const char* kPod = "etcd-";  // kubeadm's static pod is "etcd-<node>"
 // A disk of their own for these is common; emptied, it stays mounted.
@@ -83,6 +86,28 @@ bool was_removed(const Cri& cri, const Files& files) {
   return false;
 }
 
+bool runs_etcd(const Cri& cri) {
+  return std::ranges::any_of(cri.containers(), [](const Container& each) {
+    return each.name == "etcd" && each.pod_namespace == "kube-system" &&
+           each.state == Container::State::running;
+  });
+}
+
+/// An etcd that runs but times out may be a member that the others need. Throws Error unless it
+/// responds after all, or stops.
+TimedAttempt<std::vector<EtcdMember>> await_busy_etcd(const Etcd& etcd, const Clock& clock) {
+  TimedAttempt<std::vector<EtcdMember>> last;
+  try_await(clock, "etcd to respond", kBusy, [&] {
+    last = attempt_in_time([&] { return etcd.members(Etcd::Reading::serializable); });
+    return last.late ? std::optional(last.why) : std::nullopt;
+  });
+  if (!last.late) return last;
+  throw Error("this node's etcd did not respond in time, so it is unknown whether other members "
+              "need it: " + last.why,
+              "it may only be busy: run the same command again; to delete it without asking it, "
+              "add --allow-quorum-loss");
+}
+
 /// Leaves when etcd answers; one that does not may be a failed init's, or the others' to remove.
 void leave_if_asked(const LeaveEtcdPlan& plan, const Files& files, const OpenEtcd& open,
                     const std::function<std::shared_ptr<Cri>()>& cri, const Clock& clock,
@@ -90,7 +115,10 @@ void leave_if_asked(const LeaveEtcdPlan& plan, const Files& files, const OpenEtc
   const auto access = etcd_access_of(plan.client, files);
   if (!access) return;
   const auto etcd = open(*access);
-  const auto answers = attempt([&] { return etcd->members(Etcd::Reading::serializable); });
+  auto answers = attempt_in_time([&] { return etcd->members(Etcd::Reading::serializable); });
+  if (answers.late && !plan.allow_quorum_loss &&
+      attempt([&] { return runs_etcd(*cri()); }).value != false)
+    answers = await_busy_etcd(*etcd, clock);
   if (answers) return leave(plan, *etcd, clock, sink);
   if (attempt([&] { return was_removed(*cri(), files); }).value == true) return;
   warn(sink, fmt::format("etcd does not respond ({}); if the cluster has other control planes, run "

@@ -6,6 +6,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/text.h"
 #include "host/memory_stream.h"
 #include "host/rfc3339.h"
 #include "kubernetes/paths.h"
@@ -32,6 +33,17 @@ bool is_backup_newer(const MachinesFile& file, const Survey& survey, Fleet& flee
   return newer && *newer;
 }
 
+bool runs_member(const SeenMachine& machine, const std::string& member) {
+  return machine.spec.control_plane && machine.is_member() &&
+         machine.facts->etcd_member.starts_with(member + "=");
+}
+
+bool is_listed_member(const std::string& member, const Survey& survey) {
+  return std::ranges::any_of(survey.machines, [&](const SeenMachine& each) {
+    return each.spec.name == member || runs_member(each, member);
+  });
+}
+
 }  // namespace
 
 std::vector<std::string> unresponsive_members(const KnownMembers& known) {
@@ -40,16 +52,32 @@ std::vector<std::string> unresponsive_members(const KnownMembers& known) {
   return names;
 }
 
-KnownMembers members_known_to(const std::string& control_plane, const Survey& survey,
-                              Fleet& fleet) {
+KnownMembers members_known_to(const std::string& control_plane, const Survey& survey, Fleet& fleet,
+                              const std::vector<std::string>& destroyed) {
   auto known = agent::etcd_members(fleet.at(control_plane));
+  // If it responds and no quorum was seen, it has no leader: etcd has given up on the others.
+  const bool can_judge = std::ranges::any_of(known.responding, [&](const std::string& member) {
+    return runs_member(survey.machine(control_plane), member);
+  });
   std::erase_if(known.late, [&](const std::string& member) {
-    return std::ranges::none_of(survey.machines, [&](const SeenMachine& each) {
-      return each.spec.control_plane && each.is_member() &&
-             each.facts->etcd_member.starts_with(member + "=");
-    });
+    if (!is_listed_member(member, survey))
+      return can_judge || std::ranges::count(destroyed, member) > 0;
+    return std::ranges::none_of(survey.machines,
+                                [&](const SeenMachine& each) { return runs_member(each, member); });
   });
   return known;
+}
+
+Finding unchecked_quorum_in(const MachinesFile& file, const Survey& survey,
+                            const KnownMembers& known) {
+  auto finding = unchecked_quorum(known);
+  auto unlisted = known.late;
+  std::erase_if(unlisted, [&](const std::string& each) { return is_listed_member(each, survey); });
+  if (!unlisted.empty())
+    finding.remedy +=
+        "; if those that are not in the file are gone for good: " + file.command("etcd restore") +
+        " --from-member --destroyed " + join(unlisted, ",");
+  return finding;
 }
 
 std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey, Fleet& fleet,
@@ -61,7 +89,8 @@ std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey,
     if (const auto known = attempt([&] { return members_known_to(name, survey, fleet); });
         known && !file.config.cluster.external_etcd) {
       if (known->may_have_quorum())
-        return open_recovery_fault(file, survey).value_or(unchecked_quorum(*known));
+        return open_recovery_fault(file, survey)
+            .value_or(unchecked_quorum_in(file, survey, *known));
       const bool has_quorum = known->has_quorum;
       return diagnose_loss(file, survey, unresponsive_members(*known), has_quorum,
                            !has_quorum && is_backup_newer(file, survey, fleet, runner));

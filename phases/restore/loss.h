@@ -13,9 +13,15 @@
 
 namespace kcluster {
 
-/// As that control plane knows them. Only members whose machines are there and have the cluster
-/// count as late, since a machine that is switched off times out as well.
-KnownMembers members_known_to(const std::string& control_plane, const Survey& survey, Fleet& fleet);
+/// As that control plane knows them. A machine that is switched off times out as well, so a member
+/// is not late if the survey shows that its machine is gone, or the user calls it `destroyed`. One
+/// that is not in the file is late unless that control plane's own member can judge.
+KnownMembers members_known_to(const std::string& control_plane, const Survey& survey, Fleet& fleet,
+                              const std::vector<std::string>& destroyed = {});
+
+/// As unchecked_quorum(), with the way on if the late members that are not in the file are gone.
+Finding unchecked_quorum_in(const MachinesFile& file, const Survey& survey,
+                            const KnownMembers& known);
 
 /// As diagnose_loss() says it, after asking a surviving control plane about etcd. A warning says
 /// that etcd could not be checked.

@@ -65,7 +65,10 @@ void look_at_machine(const ReadPorts& ports, Examination& seen) {
   seen.virtual_ip_conflict = virtual_ip_conflict(ports.files, ports.system);
   seen.foreign_virtual_ip =
       attempt([&] { return foreign_virtual_ip(ports); }).value.value_or(std::nullopt);
-  seen.api_balancer_fault = api_balancer_fault(ports);
+  if (const auto fault = api_balancer_fault(ports); fault && fault->weight == Finding::Weight::error)
+    seen.api_balancer_fault = fault;
+  else if (fault)
+    seen.unseen.push_back("the API balancer: " + fault->what + "; " + fault->remedy);
   seen.services = observe_services(ports.files, ports.system, seen.now);
   seen.refused_static_pods = refused_static_pods(ports);
   seen.leftovers = node_leftovers(ports.files, ports.system, seen.now);

@@ -2,9 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/parallel.h"
 #include "base/text.h"
+#include "base/timed_out.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
@@ -18,6 +22,32 @@ constexpr const char* kInstallBalancer =
 
 Finding balancer_finding(const std::string& what, const std::string& remedy) {
   return {Finding::Weight::error, "API balancer", "", what, remedy};
+}
+
+/// After none has responded to the quick probe. It waits until the kernel has given up on a
+/// neighbour that is off, which then is a verdict; a timeout still is none.
+std::optional<Finding> judge_silent_servers(const std::vector<std::string>& servers,
+                                            const std::string& authorities, const Dial& dial) {
+  constexpr Millis kSecondProbe{5000};
+  std::vector<TimedAttempt<int>> probes(servers.size());
+  in_parallel(servers.size(), servers.size(), [&](std::size_t i) {
+    Endpoint server{"https://" + servers[i], authorities};
+    server.timeout = kSecondProbe;
+    probes[i] = attempt_in_time([&]() -> int { return dial(server)->get("/livez").status; });
+  });
+  if (std::ranges::any_of(probes, [](const auto& each) { return each.value.has_value(); }))
+    return std::nullopt;
+  const auto remedy =
+      std::string("run `kcluster doctor` there; if all were replaced or have moved: ") +
+      kInstallBalancer;
+  if (std::ranges::none_of(probes, [](const auto& each) { return each.late; }))
+    return balancer_finding(
+        "none of the API servers that this node's balancer knows responds: " + join(servers, ", "),
+        remedy);
+  return Finding{Finding::Weight::warning, "API balancer", "",
+                 "the API servers that this node's balancer knows did not respond in time: " +
+                     join(servers, ", "),
+                 "they may only be busy; if this persists, " + remedy};
 }
 
 std::optional<Finding> find_balancer_fault(const ReadPorts& ports) {
@@ -40,10 +70,7 @@ std::optional<Finding> find_balancer_fault(const ReadPorts& ports) {
                     api_balancer::unit));
   if (control_plane || any_server_responds(servers, own.authorities, ports.http))
     return std::nullopt;
-  return balancer_finding(
-      "none of the API servers that this node's balancer knows responds: " + join(servers, ", "),
-      std::string("run `kcluster doctor` there; if all were replaced or have moved: ") +
-          kInstallBalancer);
+  return judge_silent_servers(servers, own.authorities, ports.http);
 }
 
 }  // namespace

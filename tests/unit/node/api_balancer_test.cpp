@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "base/error.h"
+#include "base/timed_out.h"
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
@@ -11,6 +12,7 @@
 #include "kube/objects.h"
 #include "kubernetes/paths.h"
 #include "pki/certificate.h"
+#include "status/api_balancer.h"
 
 namespace kcluster {
 namespace {
@@ -79,6 +81,24 @@ TEST_CASE("the API balancer keeps its servers when a restored list names only de
   BalancedWorker worker;
   CHECK(worker.after_sync({{"old", "10.9.9.9:6443"}}) == ServerList{"10.0.0.1:6443"});
   CHECK(worker.after_sync({}) == ServerList{"10.0.0.1:6443"});
+}
+
+TEST_CASE("API servers that only time out are no fault of the balancer") {
+  BalancedWorker worker;
+  const auto [needed, weight] = GENERATE(Catch::Generators::table<Millis, std::string>(
+      {{Seconds(4), "none"}, {Seconds(60), "warning"}, {Seconds(0), "error"}}));
+  const Dial dial = [&worker, limit = needed](const Endpoint& server) -> std::shared_ptr<Http> {
+    if (limit == Seconds(0)) throw Silence("connection refused");
+    if (server.timeout < limit) throw TimedOut("timed out");
+    return worker.http;
+  };
+  MemoryClock clock;
+  Report report;
+  Ports ports{worker.files, worker.system, clock, report, dial, {}, {}, {}, {}};
+  const auto fault = api_balancer_fault(read_only(ports));
+  CHECK((!fault                                    ? "none"
+         : fault->weight == Finding::Weight::error ? "error"
+                                                   : "warning") == weight);
 }
 
 TEST_CASE("nothing but the address of an API server reaches haproxy's configuration") {

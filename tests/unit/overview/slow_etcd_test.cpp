@@ -9,6 +9,7 @@
 #include "machines/transport/protocol.h"
 #include "phases/overview/fleet.h"
 #include "phases/restore/agent_calls.h"
+#include "phases/restore/loss.h"
 #include "workflow/confirm.h"
 #include "workflow/runner.h"
 
@@ -112,6 +113,20 @@ TEST_CASE("members that time out because their machines are off have lost the qu
   site.etcd->busy = {client_url("c1"), client_url("c2"), client_url("c3")};
   site.off = {"c2", "c3"};
   CHECK_THAT(site.status(), Catch::Contains("--from-member --destroyed c2,c3"));
+}
+
+TEST_CASE("members that time out and are not in the file are not taken for lost") {
+  ControlPlanes site(3);
+  site.file.machines.resize(1);
+  site.etcd->busy = {client_url("c1"), client_url("c2"), client_url("c3")};
+  CHECK_THAT(site.status(), Catch::Contains("could not be checked") &&
+                                !Catch::Contains("it has no quorum") &&
+                                Catch::Contains("--from-member --destroyed c2,c3"));
+  auto survey = gather_facts(site.file, site.fleet);
+  CHECK_FALSE(members_known_to("c1", survey, site.fleet, {"c2", "c3"}).may_have_quorum());
+  site.etcd->busy.erase(client_url("c1"));
+  site.etcd->cluster.leader = 0;
+  CHECK_THAT(site.status(), Catch::Contains("it has no quorum"));
 }
 
 TEST_CASE("doctor names a lost quorum once") {

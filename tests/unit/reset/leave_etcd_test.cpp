@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "base/error.h"
+#include "base/timed_out.h"
 #include "cri/memory_cri.h"
 #include "etcd/memory_etcd.h"
 #include "host/memory_clock.h"
@@ -74,6 +75,29 @@ struct SilentEtcd : MemoryEtcd {
   std::vector<EtcdMember> members(Reading) const override { throw Silence("nothing responds"); }
 };
 
+struct SlowMember : MemoryEtcd {
+  mutable unsigned timeouts = 0;
+
+  std::vector<EtcdMember> members(Reading reading) const override {
+    if (timeouts == 0) return MemoryEtcd::members(reading);
+    --timeouts;
+    throw TimedOut("deadline exceeded");
+  }
+};
+
+/// One of three, whose container runs.
+void slow_down(LeaveEtcdNode& node, unsigned timeouts) {
+  const auto slow = std::make_shared<SlowMember>();
+  slow->cluster = node.etcd->cluster;
+  slow->timeouts = timeouts;
+  node.etcd = slow;
+  node.grow();
+  auto& container = node.cri->runtime.containers.emplace_back();
+  container.name = "etcd";
+  container.pod_namespace = "kube-system";
+  container.state = Container::State::running;
+}
+
 }  // namespace
 
 TEST_CASE("the last member is not removed, its pod and its data are") {
@@ -141,6 +165,25 @@ TEST_CASE("an etcd that does not answer is warned of, and its data go") {
   CHECK(n.left());
   REQUIRE(n.warnings.size() == 1);
   CHECK_THAT(n.warnings[0], Catch::Contains("kcluster node remove cka-control"));
+}
+
+TEST_CASE("an etcd that is slow at first still leaves its cluster") {
+  LeaveEtcdNode n;
+  slow_down(n, 2);
+  n.leave();
+  CHECK(n.left());
+  CHECK(n.etcd->cluster.members.size() == 2);
+}
+
+TEST_CASE("an etcd that runs but keeps timing out keeps its data, unless the user insists") {
+  LeaveEtcdNode n;
+  slow_down(n, 1'000'000);
+  CHECK_THROWS_WITH(n.leave(), Catch::Contains("did not respond in time"));
+  CHECK(n.untouched());
+  SECTION("the user insists") { n.plan.allow_quorum_loss = true; }
+  SECTION("it no longer runs") { n.cri->runtime.containers.clear(); }
+  n.leave();
+  CHECK(n.left());
 }
 
 TEST_CASE("an etcd that has exited because its member was removed is no cause for a warning") {
