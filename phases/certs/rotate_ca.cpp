@@ -177,6 +177,7 @@ class RotateCa {
     const auto old = signing_keys(parts, cluster.certificates_dir, ports_.files);
     const auto made = new_rotation(parts, cluster, ports_.files, ports_.clock.now());
     const auto change = plan_control_plane_stage(made.rotation, old, cluster);
+    refuse_unsafe_restart({change}, ports_);
     if (!confirmed()) return;
     begin_rotation(made, old, client);
     save_rotation(client, ports_.files);
@@ -186,6 +187,7 @@ class RotateCa {
 
   void enter(const Rotation& stored, const Rotation& next) {
     const auto change = plan_stored_stage(next);
+    refuse_unsafe_restart({change}, ports_);
     if (!confirmed()) return;
     auto client = api();
     if (next.mark() != stored.mark()) update_rotation(stored, next, client);

@@ -162,6 +162,7 @@ void move_node(const AddressOptions& options, const Approve& approve, Runner& ru
   auto& ports = runner.observed();
   auto done = resume_change(options, runner);
   const auto change = plan_move(options, runner);
+  refuse_unsafe_restart({change}, ports);
   ports.report.results.push_back(change_result(change, 0));
   if (!change.empty() && approve("Apply this?")) {
     if (!change.address_after.empty()) runner.invalidate_rollbacks();

@@ -145,8 +145,9 @@ void plan_cluster(const View& view, const Json& wanted, NodeChange& change, Repo
                         settings_result(setting_changes(view.stored, wanted)));
 }
 
-void show_and_apply(const View& view, const NodeChange& change, const Approve& approve,
-                    Runner& runner) {
+void show_and_apply(const View& view, const NodeChange& change, const SettingsOptions& options,
+                    const Approve& approve, Runner& runner) {
+  if (!options.only_plans) refuse_unsafe_restart({change}, runner.observed());
   auto& report = runner.observed().report;
   const auto others = behind_result(
       view, change.settings_after.is_null() ? view.stored : change.settings_after, change.node);
@@ -193,13 +194,13 @@ void apply_settings(SettingsOptions options, const Approve& approve, Runner& run
   auto change = plan_node(view, wanted, options, runner);
   plan_cluster(view, wanted, change, ports.report);
   plan_addon_edits(view.config(view.stored), view.config(wanted), view.api, change);
-  show_and_apply(view, change, approve, runner);
+  show_and_apply(view, change, options, approve, runner);
 }
 
 void follow_settings(const SettingsOptions& options, const Approve& approve, Runner& runner) {
   resume_change(options, runner);
   const View view(runner.observed());
-  show_and_apply(view, plan_node(view, view.stored, options, runner), approve, runner);
+  show_and_apply(view, plan_node(view, view.stored, options, runner), options, approve, runner);
 }
 
 void adopt_settings(const SettingsOptions& options, const Approve& approve, Runner& runner) {
@@ -218,7 +219,7 @@ void adopt_settings(const SettingsOptions& options, const Approve& approve, Runn
   plan_cluster(view, settings_of(config), change, ports.report);
   ports.report.results.push_back(
       manual_changes_result(manual_edits(config, view.around, ports.files)));
-  show_and_apply(view, change, approve, runner);
+  show_and_apply(view, change, options, approve, runner);
 }
 
 void report_change_status(Runner& runner) {
@@ -256,6 +257,7 @@ void roll_back_change(const SettingsOptions& options, const Approve& approve, Ru
     refuse_if_overtaken(journal->change, Client(ports.http(own_endpoint(ports.files))));
   auto back = rollback_of(*journal, ports.files);
   back.change.limit = change_limit(options);
+  refuse_unsafe_restart(back, ports);
   auto& results = ports.report.results;
   results.push_back(
       settings_result(setting_changes(back.change.settings_before, back.change.settings_after)));

@@ -9,6 +9,7 @@ struct SettingsOptions : ChangeOptions {
   SettingsRequest request;
   std::string files = {};     ///< path of a FileSet that `apply` sent; it changes with the settings
   std::string etcd_tag = {};  ///< a patch release for this node's etcd alone; it is not stored
+  bool only_plans = false;    ///< it shows the change even if this node could not take it yet
 };
 
 /// Changes the cluster's stored settings, and this control plane with them.

@@ -65,9 +65,9 @@ std::size_t count_control_planes(const Client& api) {
       std::ranges::count(cluster_nodes(api), NodeRole::control_plane, role_of));
 }
 
-void apply_change(const ChangeJournal& journal, Runner& runner) {
+void refuse_unsafe_restart(const ChangeJournal& journal, const Ports& ports) {
   const auto& change = journal.change;
-  const auto& ports = runner.observed();
+  if (change.empty()) return;
   // a kubelet that restarts under another name would start every static pod a second time
   const auto renamed = renamed_host(ports.files, ports.system.facts().hostname);
   if (renamed && journal.phase.empty() && !change.writes(paths::kubelet_flags))
@@ -77,7 +77,10 @@ void apply_change(const ChangeJournal& journal, Runner& runner) {
     write_edits(change.files, changed);
     require_restartable_kubelet(changed, ports.system, ports.clock.now());
   }
+}
 
+void apply_change(const ChangeJournal& journal, Runner& runner) {
+  refuse_unsafe_restart(journal, runner.observed());
   run_change(journal, runner);
 }
 

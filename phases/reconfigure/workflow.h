@@ -27,7 +27,11 @@ std::optional<NodeChange> resume_change(const ChangeOptions& options, Runner& ru
 NodeChange new_change(const ChangeOptions& options, std::size_t control_planes, Runner& runner);
 std::size_t count_control_planes(const Client& api);
 
-/// As run_change(), but refuses on a host that was renamed.
+/// Throws Error (exit preflight) if the host was renamed, or the change would restart a kubelet
+/// that cannot start again. It comes before a command's question, so that a dry run is refused too.
+void refuse_unsafe_restart(const ChangeJournal& journal, const Ports& ports);
+
+/// As run_change(), after that check.
 void apply_change(const ChangeJournal& journal, Runner& runner);
 
 }  // namespace kcluster

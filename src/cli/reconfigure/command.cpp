@@ -59,8 +59,9 @@ SettingsOptions& runs_settings(CLI::App& command, Session& session, Workflow wor
 }
 
 void add_reconfigure_plan(CLI::App& command, Session& session) {
-  const auto plan = [](const SettingsOptions& options, const Approve& approve, Runner& runner) {
+  const auto plan = [](SettingsOptions options, const Approve& approve, Runner& runner) {
     runner.begin_dry_run();
+    options.only_plans = true;
     apply_settings(options, approve, runner);
   };
   add_request(command, runs_settings(command, session, plan));
