@@ -133,14 +133,13 @@ Millis check_timeout(const Round& round) {
   return round.applied || ends_restore(round) ? kCheckAfterChanges : kCheckUnchanged;
 }
 
-/// If the checks fail because machines were lost, the error names the way back. `before_cluster`
-/// runs when the machines are known, and their API has not been asked yet.
+/// Completes the machines' facts. If the checks fail because machines were lost, the error names
+/// the way back. `before_cluster` runs when their API has not been asked yet.
 Survey checked_survey(
-    const ApplyRequest& request, MachinesFile& file, Executor& executor,
+    Survey survey, const ApplyRequest& request, MachinesFile& file, Executor& executor,
     const std::function<void(Survey&)>& before_cluster = [](Survey&) {}) {
   auto& fleet = executor.fleet();
   auto& runner = executor.runner();
-  Survey survey = executor.gather();
   survey_systems(fleet, survey);
   try {
     choose_leader(file, fleet, survey);
@@ -171,7 +170,8 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   auto& runner = executor.runner();
   FleetPlan repairs;
   const auto repair = [&](Survey& seen) { repairs = repair_api_access(file, executor, seen); };
-  Members members(file, fleet, runner, checked_survey(request, file, executor, repair));
+  Members members(file, fleet, runner,
+                  checked_survey(executor.gather(), request, file, executor, repair));
   for (const auto& skipped : fleet.failures())
     fleet.warn(skipped.name, "left out: " + skipped.what);
   std::set<std::string> warnings;
@@ -179,6 +179,7 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   const auto& survey = members.survey;
   FleetCommand command{
       .plan = [&](const Survey& seen) { return plan_apply(file, seen, request.choices); },
+      .closing = NoClosingPlan("confirm_result() follows, after the last round and the check"),
       .has_own_ending = true};
   command.show = [&](FleetPlan& shown) {
     if (!survey.exists) warn_of_backups(file, survey.leader, fleet, runner);
@@ -234,19 +235,17 @@ void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
   if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
 }
 
-/// Surveys and plans again, unless nothing was changed or a machine has failed anyway.
 std::optional<Error> confirm_result(const ApplyRequest& request, MachinesFile& file,
-                                    Executor& executor, Round& round) {
+                                    Executor& executor, const Survey& survey) {
   auto& fleet = executor.fleet();
-  const auto is_absent = [&](const Finding& each) { return fleet.is_unreachable(each.name); };
-  if (!std::ranges::all_of(fleet.failures(), is_absent)) return std::nullopt;
-  std::optional<Error> error;
-  if (round.applied)
-    error = confirm_empty_plan(
-        file, request.choices, [&] { return checked_survey(request, file, executor); },
-        executor.runner().observed().clock, round.survey);
-  if (error) executor.note_failure("the closing survey");
-  record_absent_machines(file, round.survey, fleet);
+  if (has_failed_step(fleet)) return std::nullopt;
+  const auto due = [&](Members& now) {
+    now.survey = checked_survey(std::move(now.survey), request, file, executor);
+    return due_steps(plan_apply(file, now.survey, request.choices).actions());
+  };
+  Members members(file, fleet, executor.runner(), survey);
+  auto error = executor.confirm({"the cluster still differs from the file", due}, members);
+  record_absent_machines(file, members.survey, fleet);
   return error;
 }
 
@@ -318,7 +317,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   std::optional<Error> unfinished;
   if (kubeconfig) {
     close_run(file, round.survey, fleet);
-    unfinished = confirm_result(request, file, executor, round);
+    unfinished = confirm_result(request, file, executor, round.survey);
   }
   const bool has_failed = check.error || unfinished || !fleet.failures().empty();
   if (kubeconfig) add_access(*kubeconfig, has_failed, summary);

@@ -70,7 +70,12 @@ Json try_to_fetch(const FetchBackup& fetch, const MachineSpec& machine, const Ma
   const auto plan = [&](const Survey&) {
     return FleetPlan{{step_alone({machine.name, "fetch a backup", fetch})}};
   };
-  executor.run({.plan = plan, .has_own_ending = true, .hides_plan = true}, members);
+  executor.run({.plan = plan,
+                .closing = NoClosingPlan(
+                    "a backup changes no machine, and is only due because the user asks for it"),
+                .has_own_ending = true,
+                .hides_plan = true},
+               members);
   return members.survey.performed.empty() ? Json() : members.survey.performed.back().output;
 }
 

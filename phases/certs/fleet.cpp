@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "observe/cluster_node.h"
+#include "phases/certs/closing.h"
 #include "phases/certs/handover.h"
 #include "phases/certs/plan/fleet.h"
 #include "phases/certs/plan/rotation.h"
@@ -33,9 +34,10 @@ Json checked_rotation(const RotationChoices& choices, Members& members) {
 
 void renew_cluster_certificates(const std::vector<std::string>& arguments, Executor& executor,
                                 Members& members) {
-  executor.run(
-      {[&](const Survey& survey) { return plan_renewal(members.file, survey, arguments); }},
-      members);
+  const auto plan = [&](const Survey& survey) {
+    return plan_renewal(members.file, survey, arguments);
+  };
+  executor.run({plan, closing_of_renewal()}, members);
 }
 
 void recover_certificates(Executor& executor, Members& members) {
@@ -46,7 +48,7 @@ void recover_certificates(Executor& executor, Members& members) {
   const auto withdraw = [&] {
     if (!members.runner.dry_run()) members.withdraw_invitations();
   };
-  transact([&] { executor.run({plan}, members); }, withdraw);
+  transact([&] { executor.run({plan, closing_of_certificate_recovery()}, members); }, withdraw);
   withdraw();
 }
 
@@ -56,11 +58,12 @@ void rotate_cluster_cas(const RotationChoices& choices, Executor& executor, Memb
   for (const auto& name : members.survey.control_planes())  // that of an interrupted run goes on
     if (members.fleet.at(name).has(kHandoverFolder / "worker.json")) members.survey.leader = name;
   Json rotation;
-  executor.run({[&](const Survey& survey) {
-                  return plan_ca_rotation(members.file, survey, rotation, choices);
-                },
-                [&] { rotation = checked_rotation(choices, members); }},
-               members);
+  executor.run(
+      {[&](const Survey& survey) {
+         return plan_ca_rotation(members.file, survey, rotation, choices);
+       },
+       closing_of_rotation(members.survey), [&] { rotation = checked_rotation(choices, members); }},
+      members);
 }
 
 }  // namespace kcluster

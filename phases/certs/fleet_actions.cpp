@@ -3,6 +3,7 @@
 #include "base/json_in.h"
 #include "host/memory_stream.h"
 #include "machines/executor/action_run.h"
+#include "phases/certs/closing.h"
 #include "phases/certs/handover.h"
 #include "phases/certs/plan/fleet.h"
 
@@ -45,14 +46,8 @@ Json state_of_rotation(ActionRun& run) {
 }  // namespace
 
 NotYet RenewCertificates::missing(ActionRun& run) const {
-  const auto dates = run.remote().query(node_command::certificate_dates());
-  for (const auto& renewed : list_in(run.output, "/certificates"))
-    for (const auto& now : list_in(dates, "/certificates"))
-      if (string_in(renewed, "/outcome") == "renewed" && renewed.at("name") == now.at("name") &&
-          string_in(now, "/expirationDate") < string_in(renewed, "/until"))
-        return "the certificate " + string_in(now, "/name") + " still expires on " +
-               string_in(now, "/expirationDate");
-  return unless(run.output.is_object(), "it has printed no result");
+  if (!run.output.is_object()) return "it has printed no result";
+  return unrenewed_certificate(run.output, run.remote());
 }
 
 void RecoverWorker::run(ActionRun& run) const {

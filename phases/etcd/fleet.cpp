@@ -41,7 +41,11 @@ Ending defragment_through_leader(const std::string& output_format, Executor& exe
     return FleetPlan{{step_alone(
         {survey.leader, "defragment etcd's members", DefragmentMembers{output_format, &ending}})}};
   };
-  executor.run({.plan = plan, .has_own_ending = true, .hides_plan = true}, members);
+  executor.run({.plan = plan,
+                .closing = NoClosingPlan("any write fragments the databases again"),
+                .has_own_ending = true,
+                .hides_plan = true},
+               members);
   return ending;
 }
 

@@ -286,7 +286,10 @@ Overview reset_all(const ResetChoices& choices, const MachinesFile& file, Execut
   const auto plan = [&](const Survey& survey) {
     return plan_reset_of_machines(survey, choices.clean_network);
   };
-  const bool ran = executor.run({plan}, members).outcome != RunOutcome::only_shown;
+  const PlansAgain closing{"not every machine is reset", [](const Members& now) {
+                             return due_steps(plan_remaining_resets(now.survey));
+                           }};
+  const bool ran = executor.run({plan, closing}, members).outcome != RunOutcome::only_shown;
   auto report = table_of(file, fleet, before, {"STATE"},
                          [](const MachineSpec&, const Json&) { return Rows{{"reset"}}; });
   if (ran) return {report};

@@ -83,6 +83,10 @@ NotYet stale_report(const Json& node, ActionRun& run) {
   return std::nullopt;
 }
 
+std::string request_of(const RebootOptions& options) {
+  return hex(sha256(fmt::format("{} {}", options.if_needed, options.run)));
+}
+
 Members::Names rebooted_before(const std::string& request, Members& members) {
   const auto progress = members.api().get(system_config_map(kProgress)).value_or(Json());
   const auto started = parse_time(string_in(progress, "/data/started"));
@@ -92,6 +96,34 @@ Members::Names rebooted_before(const std::string& request, Members& members) {
   auto done = split(string_in(progress, "/data/done"), ' ');
   std::erase(done, "");
   return done;
+}
+
+/// A reboot leaves no state but a node that works again, and with --if-needed no need for another.
+std::vector<DueStep> due_reboots(const RebootOptions& options,
+                                 const std::set<std::string>& left_out, Members& now) {
+  now.read_nodes();
+  std::vector<DueStep> due;
+  for (const auto* machine : reached_machines(now.survey)) {
+    const auto& name = machine->spec.name;
+    if (left_out.contains(name)) continue;
+    const bool has_rebooted = std::ranges::any_of(now.survey.performed, [&](const auto& each) {
+      return each.machine == name && value_in(each.output, "/rebooted") == true;
+    });
+    const auto node = now.survey.nodes.find(name);
+    const auto trouble = unready(node == now.survey.nodes.end() ? Json() : node->second);
+    if (has_rebooted && trouble)
+      due.push_back({name, "come back from its reboot", *trouble});
+    else if (options.if_needed && machine->facts->needs_reboot)
+      due.push_back({name, "reboot",
+                     has_rebooted
+                         ? "it has rebooted, but still has /run/reboot-required or a "
+                           "newer kernel in /boot; check which kernel its boot loader starts"
+                         : ""});
+  }
+  if (!rebooted_before(request_of(options), now).empty())
+    due.push_back({now.survey.leader, std::string("delete the ConfigMap ") + kProgress,
+                   "the next reboot would skip the machines that it lists"});
+  return due;
 }
 
 }  // namespace
@@ -117,7 +149,7 @@ NotYet RebootMachine::missing(ActionRun& run) const { return stale_report(run.no
 
 void reboot_machines(const RebootOptions& options, Executor& executor, Members& members) {
   members.read_nodes();
-  const auto request = hex(sha256(fmt::format("{} {}", options.if_needed, options.run)));
+  const auto request = request_of(options);
   const auto done = rebooted_before(request, members);
   refuse_lasting_outage(plan_reboot(members.survey, options, done, members.left_out), members);
   if (!members.runner.dry_run()) release_abandoned_lock(members);
@@ -131,12 +163,12 @@ void reboot_machines(const RebootOptions& options, Executor& executor, Members& 
           names::kube_system, kProgress,
           {{"request", request}, {"started", rfc3339(members.here.clock.now())}, {"done", ""}}));
   };
-  executor.run({.plan =
-                    [&](const Survey& survey) {
-                      return plan_reboot(survey, options, done, members.left_out);
-                    },
-                .checkpoint = checkpoint},
-               members);
+  const auto plan = [&](const Survey& survey) {
+    return plan_reboot(survey, options, done, members.left_out);
+  };
+  const PlansAgain closing{"not every machine is done",
+                           std::bind_front(due_reboots, options, members.left_out)};
+  executor.run({.plan = plan, .closing = closing, .checkpoint = checkpoint}, members);
   if (!has_ended) return;
   const auto count = std::ranges::count_if(
       members.survey.performed,

@@ -13,6 +13,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/nodes.h"
 #include "machines/executor/action_run.h"
+#include "machines/executor/heartbeat.h"
 #include "machines/records/old_nodes.h"
 #include "machines/transport/remote.h"
 #include "manifest/static_pod.h"
@@ -115,13 +116,6 @@ bool has_started(const ClusterRecovery& recovery, Remote& remote) {
   return recovery.is_undoing() ? !has_it : has_it && facts.restore_finished;
 }
 
-/// The restored Node says Ready whatever its kubelet does.
-Json last_heartbeat(ActionRun& run) {
-  const auto lease = run.members.api().get(
-      "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/" + run.action.machine);
-  return value_in(lease.value_or(Json()), "/spec/renewTime");
-}
-
 }  // namespace
 
 void ReceiveData::run(ActionRun& run) const {
@@ -194,7 +188,8 @@ NotYet RemoveLostNodes::missing(ActionRun& run) const {
 }
 
 void ReconnectNode::run(ActionRun& run) const {
-  run.before = {{"heartbeat", last_heartbeat(run)}, {"start", run.remote().call("kubelet-start")}};
+  run.before["start"] = run.remote().call("kubelet-start");
+  note_kubelet_start(run);
   auto& members = run.members;
   const auto& name = run.action.machine;
   auto& remote = members.fleet.at(name);
@@ -219,8 +214,7 @@ void ReconnectNode::run(ActionRun& run) const {
 NotYet ReconnectNode::missing(ActionRun& run) const {
   if (run.remote().call("kubelet-start") == run.before.at("start"))
     return "its kubelet has not restarted";
-  return unless(last_heartbeat(run) != run.before.at("heartbeat"),
-                "its kubelet does not report to the cluster");
+  return silent_kubelet(run);
 }
 
 void CompleteRestore::run(ActionRun& run) const {

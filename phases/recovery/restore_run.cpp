@@ -1,10 +1,29 @@
 #include "phases/recovery/restore_run.h"
 
+#include <algorithm>
+
 #include "host/timeout_remedy.h"
 #include "phases/recovery/plan/fleet.h"
 #include "phases/restore/loss.h"
 
 namespace kcluster {
+namespace {
+
+ClosingPlan closing_of(const FleetPlan& plan, const ClusterRecovery& recovery) {
+  if (std::ranges::count(plan.stages, kRecoveryUndone, &FleetStage::checkpoint) == 0)
+    return NoClosingPlan("a restore goes on with an `apply`, which has one");
+  const auto due = [&recovery](const Members& now) {
+    std::vector<DueStep> steps;
+    for (const auto& name : recovery.machines)
+      if (const auto& facts = now.facts(name);
+          facts.restore == recovery.spec.id || !facts.recovery.empty())
+        steps.push_back({name, "undo the restore", "it still has the restore on record"});
+    return steps;
+  };
+  return PlansAgain{"the restore is not undone everywhere", due};
+}
+
+}  // namespace
 
 std::optional<ClusterRecovery> run_recovery(const FleetPlan& plan, ClusterRecovery recovery,
                                             Executor& executor, Members& members,
@@ -15,11 +34,11 @@ std::optional<ClusterRecovery> run_recovery(const FleetPlan& plan, ClusterRecove
   const auto remove = [&](const Remote::Words& paths) {
     for (const auto& name : recovery.machines) members.fleet.at(name).remove(paths);
   };
-  FleetCommand command;
   // The stages after the first round only forecast the `apply`, which plans for itself.
-  command.plan = [&](const Survey&) {
+  const auto plan_once = [&](const Survey&) {
     return std::exchange(is_planned, true) ? FleetPlan{.summary = plan.summary} : plan;
   };
+  FleetCommand command{plan_once, closing_of(plan, recovery)};
   command.show = [&](const FleetPlan& prepared) {
     executor.report_plan(prepared);
     shown = clock.now();

@@ -29,9 +29,10 @@ FleetPlan repair_api_access(const MachinesFile& file, Executor& executor, Survey
   auto plan = plan_api_repairs(file, survey, !unready_api(leader));
   if (plan.stages.empty()) return {};
   Members members(file, fleet, executor.runner(), survey);
-  const auto outcome =
-      executor.run({.plan = [&](const Survey&) { return plan; }, .has_own_ending = true}, members)
-          .outcome;
+  const FleetCommand command{.plan = [&](const Survey&) { return plan; },
+                             .closing = NoClosingPlan("the rest of `apply` surveys them next"),
+                             .has_own_ending = true};
+  const auto outcome = executor.run(command, members).outcome;
   if (outcome == RunOutcome::only_shown)
     throw Error("the rest cannot be planned until these repairs have brought the API back",
                 file.command("apply"), Exit::preflight);

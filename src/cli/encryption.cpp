@@ -7,7 +7,7 @@
 #include "machines/executor/executor.h"
 #include "machines/executor/members.h"
 #include "manifest/encryption.h"
-#include "phases/encryption/plan/fleet.h"
+#include "phases/encryption/fleet.h"
 #include "phases/encryption/workflow.h"
 
 namespace kcluster {
@@ -51,8 +51,7 @@ void add_change(CLI::App& command, Session& session, const EncryptionCommand& ro
   runs(*c, session, [&session, &row, kind, machines] {
     if (machines->file.empty()) return change(session.globals, row.wish, *kind);
     run_upkeep(session.globals, *machines, {.control_planes_only = true}, [&](Executor& executor, Members& members) {
-      const auto plan = [&](const Survey& survey) { return plan_encryption(members.file, survey, name_of(row.wish), *kind); };
-      executor.run({plan}, members);
+      change_cluster_encryption(name_of(row.wish), *kind, executor, members);
     });
   });
 }

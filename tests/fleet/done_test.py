@@ -1,8 +1,10 @@
 """A step counts once what runs shows it, and a run succeeds only if planning again finds nothing."""
 
-from fleet.cases import versions
-from fleet.laws import leftovers
+from fleet.cases import CASES, PKI, versions
+from fleet.laws import changing_calls, leftovers
 from fleet.simulation import APPLY, NEW, OLD, FleetTest, meanwhile
+
+KUBELET_CONF = "/etc/kubernetes/kubelet.conf"
 
 
 def kubelet_of(fleet, name):
@@ -53,3 +55,74 @@ class TheEnd(FleetTest):
         self.assertIn("w2: set labels and taints: this was done, but is due again", run.error)
         self.assertNotIn("next:", run.out)
         self.assertRegex(self.fleet.run("history").out.splitlines()[-1], "apply -f +failed")
+
+    def test_verbose_output_says_how_long_the_checks_took(self):
+        timing = r"after the steps and \S+ for the closing plan, in a run of"
+        self.assertRegex(self.fleet.run("certs", "renew", "admin.conf", "-v", "1").check().said(), timing)
+        self.assertNotRegex(self.fleet.run("certs", "renew", "admin.conf").check().said(), timing)
+
+
+class TheEndOfOtherCommands(FleetTest):
+    """Each step has worked in its turn, but right after the last one something is as it was before."""
+
+    def last_call(self, name):
+        self.words = CASES[name].words
+        CASES[name].prepare(self.fleet)
+        with self.fleet.scenario():
+            return changing_calls(self.fleet.run(*self.words).check())[-1]
+
+    def old_file(self, machine, path):
+        return {"do": "write", "on": machine, "path": path, "text": self.fleet.read(machine, path), "mode": 0o600}
+
+    def assert_left(self, finding, call, *requests):
+        run = self.fleet.run(*self.words, fault=meanwhile(call, *requests))
+        self.assertTrue(run.struck)
+        self.assertEqual(run.exit, 1, run.out)
+        self.assertRegex(run.error, f"(?s)the plan was carried out, but .*{finding}")
+
+    def test_a_renewal(self):
+        call = self.last_call("renew")
+        old = self.old_file("c1", f"{PKI}/front-proxy-client.crt")
+        self.assert_left("c1: renew the certificates: the certificate front-proxy-client still expires", call, old)
+
+    def test_a_recovery_of_certificates(self):
+        self.words = CASES["recover"].words
+        CASES["recover"].prepare(self.fleet)
+        old = self.old_file("c2", f"{PKI}/front-proxy-client.crt")
+        call = ["w1", "step recover the certificates", 1]
+        self.assert_left("c2: recover the certificates: the certificate front-proxy-client expired", call, old)
+
+    def test_a_rotation(self):
+        call = self.last_call("rotate")
+        old = [self.old_file("w1", path) for path in (f"{PKI}/ca.crt", KUBELET_CONF)]
+        self.assert_left("w1: drop the replaced CA", call, *old)
+
+    def test_an_encryption(self):
+        call = self.last_call("encrypt")
+        other = "c2" if call[0] == "c3" else "c3"
+        old = self.old_file(other, "/etc/kubernetes/manifests/kube-apiserver.yaml")
+        self.assert_left(f"{other}: enable the encryption: its API server does not encrypt", call, old)
+
+    def test_a_rollback(self):
+        call = self.last_call("rollback")
+        newer = {"do": "report", "on": "w1", "patch": {"status": {"nodeInfo": {"kubeletVersion": NEW}}}}
+        self.assert_left(f"w1: drain, go back to the kubelet {OLD}: this was done, but is due again", call, newer)
+
+    def test_a_reboot(self):
+        call = self.last_call("reboot")
+        sick = {"do": "report", "on": "w1", "patch": {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}}
+        self.assert_left("w1: come back from its reboot", call, sick)
+
+    def test_a_reboot_that_starts_the_old_kernel_again(self):
+        self.fleet.write("w1", "/boot/vmlinuz-6.10.0", "")
+        self.assertRegex(self.fleet.run("reboot", "--yes", "--if-needed").error, "w1: reboot: .*its boot loader")
+
+    def test_a_reset(self):
+        call = self.last_call("reset")
+        old = [self.old_file("w1", path) for path in (KUBELET_CONF, "/var/lib/kubelet/pki/kubelet-client-current.pem")]
+        self.assert_left("w1: reset: this was done, but is due again", call, *old)
+
+    def test_the_undo_of_a_restore(self):
+        call = self.last_call("undo")
+        old = self.old_file("c1", "/var/lib/kcluster/etcd-restore/recovery.json")
+        self.assert_left("c1: undo the restore", call, old)

@@ -214,6 +214,7 @@ class SinglePoints(FleetTest):
 class Kernels(FleetTest):
     def test_a_machine_with_a_newer_kernel_needs_a_reboot(self):
         self.fleet.write("w1", "/boot/vmlinuz-6.10.0", "")
+        self.fleet.write("w1", "/boot/default", "6.10.0")
         self.fleet.write("w2", "/boot/vmlinuz-5.15.0", "")
         self.fleet.write("c1", "/boot/vmlinuz-6.10.0-1-rt", "")
         self.assertIn("rebooted 1 of 5", self.fleet.run(*REBOOT, "--if-needed").check().out)

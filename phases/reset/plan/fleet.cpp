@@ -122,4 +122,14 @@ FleetPlan plan_reset_of_machines(const Survey& survey, bool clean_network) {
   return plan;
 }
 
+std::vector<MachineAction> plan_remaining_resets(const Survey& survey) {
+  auto actions = plan_reset_of_machines(survey, false).actions();
+  std::erase_if(actions, [&](const MachineAction& action) {
+    const auto& facts = survey.machine(action.machine).facts;
+    return !facts ||
+           (facts->node.empty() && facts->control_plane.empty() && facts->etcd_member.empty());
+  });
+  return actions;
+}
+
 }  // namespace kcluster

@@ -33,5 +33,7 @@ void add_removals(const std::vector<std::string>& nodes, const MachinesFile& fil
 
 /// The workers side by side, then the control planes one by one.
 FleetPlan plan_reset_of_machines(const Survey& survey, bool clean_network);
+/// Its actions for those machines that are still set up as nodes.
+std::vector<MachineAction> plan_remaining_resets(const Survey& survey);
 
 }  // namespace kcluster

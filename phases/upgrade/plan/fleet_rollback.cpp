@@ -37,8 +37,7 @@ class RollbackPlanner {
     for (const auto& name : kubelets) drains.lanes.push_back({downgrade(name)});
     plan.add_rolling(drains, survey_, choices.batch);
     for (const auto& name : control_planes_)
-      plan.add({.lanes = {{{name, "roll the control plane back to " + from_,
-                            RollBackControlPlane{{node_command::roll_back_upgrade()}, from_}}}},
+      plan.add({.lanes = {{roll_back(name)}},
                 .essential = true,
                 .refreshes_kubeconfig = name == control_planes_.back(),
                 .rolls_out_addons = true});
@@ -51,8 +50,21 @@ class RollbackPlanner {
     return plan;
   }
 
+  std::vector<MachineAction> remaining() const {
+    std::vector<MachineAction> actions;
+    if (!Version::parse(from_)) return actions;
+    for (const auto& name : newer_kubelets()) actions.push_back(downgrade(name));
+    for (const auto& name : control_planes_) actions.push_back(roll_back(name));
+    return actions;
+  }
+
  private:
   const MachineFacts& facts(const std::string& name) const { return *survey_.machine(name).facts; }
+
+  MachineAction roll_back(const std::string& name) const {
+    return {name, "roll the control plane back to " + from_,
+            RollBackControlPlane{{node_command::roll_back_upgrade()}, from_}};
+  }
 
   MachineAction downgrade(const std::string& name) const {
     const auto runtime =
@@ -133,6 +145,10 @@ class RollbackPlanner {
 FleetPlan plan_rollback(const MachinesFile& file, const Survey& survey,
                         const DrainChoices& choices) {
   return RollbackPlanner(file, survey).plan(choices);
+}
+
+std::vector<MachineAction> plan_remaining_rollback(const MachinesFile& file, const Survey& survey) {
+  return RollbackPlanner(file, survey).remaining();
 }
 
 }  // namespace kcluster

@@ -25,5 +25,7 @@ struct RollBackControlPlane : RunsCommand {
 /// Error with all that is in the way.
 FleetPlan plan_rollback(const MachinesFile& file, const Survey& survey,
                         const DrainChoices& choices);
+/// Its actions after a run, when it is no error that there are none.
+std::vector<MachineAction> plan_remaining_rollback(const MachinesFile& file, const Survey& survey);
 
 }  // namespace kcluster

@@ -98,7 +98,7 @@ Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes)
       login(login_options(options, runner.stop()), runner.observed(), runner.stop()),
       fleet(file, agent_opener(globals.host, *this), progress_sink(globals.host, board)),
       executor(file, fleet, runner, approval(yes, globals, *this),
-               {options.skip_hooks, options.allow_downgrade}) {
+               {options.skip_hooks, options.allow_downgrade, globals.verbosity > 0}) {
   raise_open_file_limit();
   runner.observed().tell = [show = progress_renderer(choose_progress(globals.progress), 0,
                                                      PhaseLines::brief)](const Event& event) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "host/await.h"
 #include "machines/access/user_kubeconfig.h"
 #include "machines/executor/hooks.h"
 #include "machines/executor/queues.h"
@@ -43,7 +44,9 @@ Executor::Executor(const MachinesFile& file, Fleet& fleet, Runner& runner, Appro
       choices_(std::move(choices)),
       entry_{.command = runner.command() + " -f",
              .started = runner.observed().clock.now(),
-             .by = user_and_host(runner.observed())} {}
+             .by = user_and_host(runner.observed())},
+      step_checks_(runner.observed().clock),
+      closing_checks_(runner.observed().clock) {}
 
 void Executor::locked(const std::function<void()>& work) {
   if (runner_.dry_run()) {
@@ -61,6 +64,16 @@ void Executor::locked(const std::function<void()>& work) {
     throw;
   }
   end_record(!failure_.empty() || !fleet_.failures().empty());
+  if (choices_.is_verbose) tell_time_of_checks();
+}
+
+void Executor::tell_time_of_checks() {
+  const auto& here = runner_.observed();
+  const auto whole = std::chrono::duration_cast<Millis>(here.clock.now() - entry_.started);
+  tell(here.tell, {Event::Kind::notice, "checks",
+                   fmt::format("{} after the steps and {} for the closing plan, in a run of {}",
+                               in_words(step_checks_.total()), in_words(closing_checks_.total()),
+                               in_words(whole))});
 }
 
 /// On the control planes. A run must also work with a full disk, so a failure does not count.
@@ -210,7 +223,7 @@ RunOutcome Executor::execute(const FleetPlan& plan, const FleetCommand& command,
     auto saved = save_kubeconfig("", file_, members.control_plane(), members.here);
     if (!kubeconfig_ || !saved.words.empty()) kubeconfig_ = std::move(saved);
   };
-  return run_stages(plan, {command.checkpoint, refresh_kubeconfig}, members);
+  return run_stages(plan, {command.checkpoint, refresh_kubeconfig, step_checks_}, members);
 }
 
 void Executor::report_end(const std::string& summary, const Members& members) {
@@ -220,6 +233,26 @@ void Executor::report_end(const std::string& summary, const Members& members) {
   auto& results = runner_.observed().report.results;
   results.push_back(performed);
   if (kubeconfig_) results.push_back(*kubeconfig_);
+}
+
+std::optional<Error> Executor::confirm(const PlansAgain& closing, Members& members) {
+  if (members.survey.performed.empty() || has_failed_step(fleet_)) return std::nullopt;
+  std::optional<Error> error;
+  closing_checks_.measure([&] {
+    error = confirm_nothing_due(closing, std::bind_front(&Executor::gather, this), members);
+  });
+  if (error) note_failure("the closing survey");
+  return error;
+}
+
+void Executor::require_nothing_due(const ClosingPlan& closing, Members& members) {
+  const auto* plans_again = std::get_if<PlansAgain>(&closing);
+  auto error = plans_again == nullptr ? std::nullopt : confirm(*plans_again, members);
+  if (!error) return;
+  for (const auto& absent : fleet_.failures())
+    if (std::ranges::count(error->findings, absent.name, &Finding::name) == 0)
+      error->findings.push_back(absent);
+  throw Error(*error);
 }
 
 FleetRun Executor::run(const FleetCommand& command, Members& members) {
@@ -240,6 +273,7 @@ FleetRun Executor::run(const FleetCommand& command, Members& members) {
     }
     result.outcome = execute(plan, command, members);
     if (result.outcome == RunOutcome::plans_again) continue;
+    if (result.outcome == RunOutcome::complete) require_nothing_due(command.closing, members);
     if (command.has_own_ending) return result;
     if (result.outcome == RunOutcome::stopped) fleet_.require_no_failure();
     report_end(plan.summary, members);

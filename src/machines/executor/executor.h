@@ -14,12 +14,14 @@ namespace kcluster {
 struct RunChoices {
   std::vector<std::string> skip_hooks;
   bool allow_downgrade = false;  ///< go on although a machine has a newer kcluster
+  bool is_verbose = false;       ///< say at the end how long the checks have taken
 };
 
 /// All that a command with -f has to bring.
 struct FleetCommand {
   /// Pure. It is called again after a stage that plans again.
   std::function<FleetPlan(const Survey&)> plan;
+  ClosingPlan closing;
   /// Before each planning: adds to the survey what the planner needs. It changes nothing.
   std::function<void()> survey = [] {};
   /// Adds the first plan to the report, also an empty one, and may change its question. By default
@@ -56,8 +58,12 @@ class Executor {
   Members members();
 
   /// Plans, checks, asks and executes until nothing is left, then reports. A dry run only shows the
-  /// plan. Throws Error if a step has stopped the run.
+  /// plan. Throws Error if a step has stopped the run, or its closing plan is not empty.
   FleetRun run(const FleetCommand& command, Members& members);
+
+  /// The closing plan of a run that has performed something, and in which no step has failed. A
+  /// command of several parts calls it itself, and throws the error after its results.
+  std::optional<Error> confirm(const PlansAgain& closing, Members& members);
 
   /// Every plan from now on ends with this stage.
   void close_plans_with(FleetStage stage) { closing_ = std::move(stage); }
@@ -83,6 +89,8 @@ class Executor {
   void approve_changes(const FleetPlan& plan);
   RunOutcome execute(const FleetPlan& plan, const FleetCommand& command, Members& members);
   void report_end(const std::string& summary, const Members& members);
+  void require_nothing_due(const ClosingPlan& closing, Members& members);
+  void tell_time_of_checks();
   void record();
   void end_record(bool failed);
 
@@ -97,6 +105,7 @@ class Executor {
   std::string failure_;
   std::optional<Result> kubeconfig_;
   std::optional<FleetStage> closing_;
+  CheckTimer step_checks_, closing_checks_;
 };
 
 }  // namespace kcluster

@@ -13,6 +13,7 @@
 #include "kube/settled.h"
 #include "kubernetes/maintenance.h"
 #include "kubernetes/readiness.h"
+#include "machines/executor/checks.h"
 #include "machines/executor/queues.h"
 #include "machines/plan/maintenance.h"
 #include "node/drain.h"
@@ -115,9 +116,7 @@ void Maintenance::await_node(
   };
   members_.here.clock.await(name + " to be ready", timeout(), [&] {
     const auto seen = attempt(why_not);
-    if (const auto why = seen ? *seen : seen.why)
-      throw Silence(*why, "find the cause with `" + members_.file.command("doctor") +
-                              "`, then run the same command again");
+    if (const auto why = seen ? *seen : seen.why) throw Silence(*why, doctor_remedy(members_.file));
     return NotYet();
   });
 }
@@ -159,9 +158,6 @@ void Maintenance::service(const MachineAction& action, bool hooks_follow,
     throw;
   }
   end(name, hooks_follow);
-  if (!lock) return;
-  lock.reset();
-  attempt([&] { release_abandoned_lock(members_); });  // in case that has had no effect
 }
 
 bool Maintenance::lacks_replicas(const std::string& name) {

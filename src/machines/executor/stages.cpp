@@ -17,35 +17,6 @@ namespace {
 
 constexpr Millis kHealthy = std::chrono::minutes(5);
 
-/// A look that fails is no verdict, since the action may have restarted what it asks.
-void await_effect(ActionRun& run) {
-  NotYet last;
-  const auto look = [&] {
-    try {
-      return run.action.work.missing(run);
-    } catch (const Interrupted&) {
-      throw;
-    } catch (const Unreachable&) {
-      throw;
-    } catch (const Error& error) {
-      return NotYet(std::string("its effect cannot be checked: ") + error.what());
-    }
-  };
-  try {
-    run.members.here.clock.await("the step to take effect",
-                                 std::chrono::duration_cast<Millis>(run.action.patience),
-                                 [&] { return last = look(); });
-  } catch (const Interrupted&) {
-    throw;
-  } catch (const Unreachable&) {
-    throw;
-  } catch (const Error&) {
-    throw Error("\"" + run.action.summary + "\" ended without an error, but " + last.value_or(""),
-                "find the cause with `" + run.file.command("doctor") +
-                    "`, then run the same command again");
-  }
-}
-
 class StageRunner {
  public:
   using Names = std::vector<std::string>;
@@ -212,7 +183,7 @@ class StageRunner {
     ActionRun run{action, plan_, members_, maintenance_, is_followed_by_hook(turn)};
     const auto work = [&] {
       action.work.perform(run);
-      await_effect(run);
+      callbacks_.checks.measure([&] { await_effect(run); });
     };
     action.drains ? maintenance_.service(action, run.hooks_follow, work) : work();
     return {action.machine, action.summary, std::move(run.output), run.has_changed};

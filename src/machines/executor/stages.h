@@ -2,6 +2,7 @@
 #include <functional>
 #include <string>
 
+#include "machines/executor/checks.h"
 #include "machines/executor/maintenance.h"
 
 namespace kcluster {
@@ -10,6 +11,7 @@ namespace kcluster {
 struct StageCallbacks {
   std::function<void(const std::string& name)> checkpoint;
   std::function<void()> refresh_kubeconfig;
+  CheckTimer& checks;  ///< times those of the actions
 };
 
 enum class RunOutcome { only_shown, stopped, complete, plans_again };

@@ -255,6 +255,8 @@ void Computer::boot() {
   if (!std::exchange(off_until_, std::nullopt)) return;
   files->remove_tree("/run/kcluster");
   files->remove("/run/reboot-required");
+  if (const auto kernel = files->read("/boot/default"))  // stands for the boot loader's choice
+    dynamic_cast<Systemd&>(*system).machine.facts.kernel = *kernel;
   files->write("/proc/sys/kernel/random/boot_id", fmt::format("{}-{}\n", name, boots), {0644});
   system->unit("kubelet", UnitAction::restart);
 }
