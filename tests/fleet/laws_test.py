@@ -93,23 +93,30 @@ class EachCommand:
                     self.run_to_the_end(fleet, self.case)
                     self.assert_done(fleet, self.case, before)
 
+    def possible_lies(self, fleet):
+        """Each changing call, with the response that it gets when it works."""
+        honest = self.honest_run(fleet)
+        calls = changing_calls(honest)
+        return sorted((each for each in honest.responses if each["call"] in calls), key=lambda each: each["call"])
+
+    def assert_not_taken_for_done(self, fleet, before, lie):
+        with naming(lie["call"]), fleet.scenario():
+            run = fleet.run(*self.case.words, lies=lie)
+            self.assertTrue(run.struck, f"{run.error}\n{run.calls}")
+            self.assert_lawful(run, self.case)
+            if run.exit == 0:  # another call may have made up for it
+                self.assertTrue(not lie["call"][1].startswith("step ") or is_made_up_for(lie["call"], run), run.out)
+            else:
+                self.run_to_the_end(fleet, self.case)
+            self.assert_done(fleet, self.case, before)
+
     def test_a_call_that_reports_success_and_does_nothing_is_never_taken_for_done(self):
         with self.prepared(self.case) as (fleet, before):
-            honest = self.honest_run(fleet)
-            calls = [call for call in changing_calls(honest) if call[0] not in ("c3", "n3", "w2")]
-            lies = sorted((each for each in honest.responses if each["call"] in calls), key=lambda each: each["call"])
-            steps = [each for each in lies if each["call"][1].startswith("step ")]
+            lies = one_of_each_kind(self.possible_lies(fleet))
+            steps, programs = ([lie for lie in lies if lie["call"][1].startswith(kind)] for kind in ("step ", "run "))
             self.assertNotEqual(lies, [])
-            for lie in lies if ALL else drawn(steps or [lie for lie in lies if lie["call"][1].startswith("run ")], 1):
-                with naming(lie["call"]), fleet.scenario():
-                    run = fleet.run(*self.case.words, lies=lie)
-                    self.assertTrue(run.struck, f"{run.error}\n{run.calls}")
-                    self.assert_lawful(run, self.case)
-                    if run.exit == 0:  # another call may have made up for it
-                        self.assertTrue(lie not in steps or is_made_up_for(lie["call"], run), run.out)
-                    else:
-                        self.run_to_the_end(fleet, self.case)
-                    self.assert_done(fleet, self.case, before)
+            for lie in lies if ALL else drawn(steps or programs, 1):
+                self.assert_not_taken_for_done(fleet, before, lie)
 
     def test_with_a_worker_off_it_refuses_or_does_the_rest_and_one_apply_catches_up(self):
         for name in drawn(["w1", "w2"], None if ALL else 1):
@@ -132,6 +139,16 @@ class EachCommand:
 
 def drawn(choices, most):
     return random.Random(SEED).sample(choices, min(most or len(choices), len(choices)))
+
+
+def one_of_each_kind(lies):
+    """A kind is what was called, on a control plane or on a worker. The seed picks the machine and the occasion."""
+    kinds = {}
+    for lie in lies:
+        machine, title, _ = lie["call"]
+        kinds.setdefault((machine.startswith("w"), title), []).append(lie)
+    draw = random.Random(SEED)
+    return [draw.choice(same) for same in kinds.values()]
 
 
 def is_made_up_for(call, run):
