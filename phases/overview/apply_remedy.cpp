@@ -26,7 +26,9 @@ bool apply_repairs(const std::string& cause, const SeenMachine& machine, const M
   auto faults = service_faults(services);
   std::erase_if(faults, [&](const ServiceFault& fault) { return !is_cause_of(cause, fault); });
   return !faults.empty() && std::ranges::all_of(faults, [&](const ServiceFault& fault) {
-    return is_repairable(fault, machine, file);
+    // A restart rarely ends the crashes, but the balancer's repair also writes its configuration.
+    return is_repairable(fault, machine, file) &&
+           (!fault.unit.starting || fault.service->kind == Service::Kind::api_balancer);
   });
 }
 

@@ -1,9 +1,8 @@
 #include <algorithm>
 
-#include "base/attempt.h"
-#include "base/json_in.h"
-#include "host/rfc3339.h"
+#include "host/await.h"
 #include "machines/executor/action_run.h"
+#include "machines/executor/heartbeat.h"
 #include "phases/join/kubelet_certificate.h"
 #include "phases/repair/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
@@ -11,6 +10,9 @@
 
 namespace kcluster {
 namespace {
+
+/// Right after its start, a service that keeps crashing looks repaired.
+constexpr Seconds kUntilNextCrash{5};
 
 /// A link stays current when kcluster is upgraded, which a second copy would not.
 constexpr const char* kLinkProgram =
@@ -28,21 +30,6 @@ void reinstall_kubelet(const std::string& version, ActionRun& run) {
   run.remote().step_of_program("install kubelet", command);
 }
 
-/// By the machine's own clock, as the times in its kubelet's Lease are.
-void note_kubelet_start(ActionRun& run) { run.output["started"] = rfc3339(run.remote().now()); }
-
-std::optional<std::string> silent_kubelet(ActionRun& run) {
-  const auto lease = attempt([&] {
-    return Client(run.members.control_plane().api())
-        .get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/" + run.action.machine)
-        .value_or(Json());
-  });
-  if (!lease) return lease.why;
-  const auto renewed = parse_time(string_in(*lease, "/spec/renewTime"));
-  if (renewed && renewed >= parse_time(string_in(run.output, "/started"))) return std::nullopt;
-  return "its kubelet has not reported since its start; see `journalctl -u kubelet` there";
-}
-
 }  // namespace
 
 void RepairService::run(ActionRun& run) const {
@@ -58,19 +45,20 @@ void RepairService::run(ActionRun& run) const {
         run.remote().run_program({"sh", "-c", kLinkProgram, run.machine().facts->program, lost}));
   if (install) {
     run.step(*install);
-    return;
+  } else {
+    if (state != "enabled") systemctl({"enable", unit}, run);
+    if (!starts) return;
+    if (fault.service->kind == Service::Kind::kubelet) note_kubelet_start(run);
+    run.remote().step_of_program("start " + unit, {"systemctl", "restart", unit});
   }
-  if (state != "enabled") systemctl({"enable", unit}, run);
-  if (!starts) return;
-  if (fault.service->kind == Service::Kind::kubelet) note_kubelet_start(run);
-  run.remote().step_of_program("start " + unit, {"systemctl", "restart", unit});
+  if (fault.unit.starting) pause(run.members.here.clock, kUntilNextCrash);
 }
 
 std::optional<std::string> RepairService::missing(ActionRun& run) const {
   const auto seen = run.remote().facts().services;
   for (const auto& left : service_faults(seen))
     if (left.service == fault.service && (starts || left.kind != ServiceFault::Kind::stopped))
-      return left.what;
+      return left.unit.starting ? left.what + "; " + left.remedy : left.what;
   if (!starts) return std::nullopt;
   const auto unit = std::ranges::find(seen.units, fault.unit.name, &SeenUnit::name);
   if (unit == seen.units.end() || !unit->active)

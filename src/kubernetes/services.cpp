@@ -31,12 +31,6 @@ bool is_enabled_for_boot(const SeenUnit& unit) {
          (unit.file_state != "disabled" && unit.file_state != "enabled-runtime");
 }
 
-/// Starting a unit again does not help one that keeps crashing. The balancer is the exception,
-/// since its repair also writes its configuration.
-bool is_stopped(const Service& service, const SeenUnit& unit) {
-  return !unit.active && (!unit.starting || service.kind == Service::Kind::api_balancer);
-}
-
 std::string program_remedy(const Service& service, const SeenUnit& unit) {
   const auto start = fmt::format("systemctl enable --now {}", unit.name);
   if (unit.lost_program != service.program)
@@ -69,7 +63,9 @@ std::optional<ServiceFault> fault_of_unit(const Service& service, const SeenUnit
   if (!is_enabled_for_boot(unit))
     return fault(disabled, unit.active ? "does not start at boot" : "is stopped and disabled",
                  start);
-  if (is_stopped(service, unit)) return fault(stopped, "is not running", start);
+  if (unit.starting)
+    return fault(stopped, "keeps crashing", fmt::format("see why: `journalctl -u {}`", unit.name));
+  if (!unit.active) return fault(stopped, "is not running", start);
   return std::nullopt;
 }
 

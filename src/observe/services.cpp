@@ -22,7 +22,8 @@ struct ShownService {
   std::string program;                ///< of its ExecStart
   std::vector<std::string> programs;  ///< that it cannot start without
   std::string main_pid;
-  bool starting = false, is_dependency = false;
+  bool is_activating = false, is_dependency = false;
+  bool awaits_restart = false, has_crashed = false;  ///< since somebody last started it
 };
 
 /// A command looks like "{ path=/usr/bin/kubelet ; argv[]=... ; ignore_errors=no ; ... }".
@@ -36,9 +37,9 @@ void add_command(const std::string& key, const std::string& command, ShownServic
 
 std::map<std::string, ShownService> show_services(const std::vector<std::string>& names,
                                                   const System& system) {
-  std::vector<std::string> argv{
-      "systemctl", "show",
-      "--property=Id,ActiveState,MainPID,ExecStart,ExecStartPre,WantedBy,RequiredBy"};
+  std::vector<std::string> argv{"systemctl", "show",
+                                "--property=Id,ActiveState,SubState,NRestarts,MainPID,ExecStart,"
+                                "ExecStartPre,WantedBy,RequiredBy"};
   argv.insert(argv.end(), names.begin(), names.end());
   const auto shown = attempt([&] { return system.ask(argv).out; }).value.value_or("");
   std::map<std::string, ShownService> services;
@@ -51,7 +52,9 @@ std::map<std::string, ShownService> show_services(const std::vector<std::string>
     if (line.empty()) service = {};
     if (key == "Id") name = value;
     if (key == "MainPID") service.main_pid = value;
-    if (key == "ActiveState") service.starting = value == "activating";
+    if (key == "ActiveState") service.is_activating = value == "activating";
+    if (key == "SubState") service.awaits_restart = value.starts_with("auto-restart");
+    if (key == "NRestarts") service.has_crashed = value != "0";
     if (key.starts_with("ExecStart")) add_command(key, value, service);
     if (key.ends_with("edBy") && value.find(".service") != value.npos) service.is_dependency = true;
   }
@@ -93,11 +96,22 @@ bool is_program(const std::string& path, const Files& files) {
   return found && found->kind == Stat::Kind::file;
 }
 
+/// Between two crashes a service runs for a moment, and looks like any other.
+bool is_crashing(const std::string& name, const ShownService& shown, const System& system,
+                 Time now) {
+  constexpr Seconds kSettled{5};
+  if (shown.awaits_restart || !shown.has_crashed) return shown.awaits_restart;
+  const auto since = system.running_since(name);
+  return shown.is_activating || (since && std::chrono::abs(now - *since) < kSettled);
+}
+
 SeenUnit observe_unit(const Service& service, ShownService shown, const Files& files,
-                      const System& system) {
+                      const System& system, Time now) {
   const std::string name(service.unit);
-  SeenUnit unit{name, system.unit_file_state(name).value_or(""), system.active(name),
-                shown.starting, shown.is_dependency};
+  const bool crashing = is_crashing(name, shown, system, now);
+  SeenUnit unit{name, system.unit_file_state(name).value_or(""),
+                !crashing && (shown.is_activating || system.active(name)), crashing,
+                shown.is_dependency};
   if (unit.file_state.empty() && !service.program.empty())
     shown.programs = {std::string(service.program)};
   for (const auto& program : shown.programs)
@@ -160,7 +174,8 @@ NodeServices observe_services(const Files& files, const System& system, Time now
     auto details = shown[service_behind(service->unit)];
     // That a timer's service is at work says nothing about the timer.
     if (service->kind == Service::Kind::timer) details = {.programs = details.programs};
-    if (const auto unit = attempt([&] { return observe_unit(*service, details, files, system); }))
+    if (const auto unit =
+            attempt([&] { return observe_unit(*service, details, files, system, now); }))
       seen.units.push_back(*unit);
   }
   seen.kubelet_program = program_of_kubelet(shown[kKubeletUnit], files);

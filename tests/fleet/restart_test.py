@@ -45,7 +45,9 @@ class ExpiredCertificate(Restarts):
         self.embed_expired_certificate("c1")
         self.assertIn("kcluster certs recover", self.refused("encryption", "enable", on="c1"))
         setting = "--set=apiServer.extraArgs.v=2"
-        self.assertIn("kcluster certs recover", self.refused("reconfigure", "apply", "--yes", setting, on="c1"))
+        for flag in ("--yes", "--dry-run"):
+            self.assertIn("kcluster certs recover", self.refused("reconfigure", "apply", flag, setting, on="c1"))
+        self.fleet.run("reconfigure", "plan", setting, on="c1").check()
         self.fleet.run("certs", "recover", on="c1").check()
         self.fleet.run("encryption", "enable", on="c1").check()
 
@@ -98,6 +100,20 @@ class LostPrograms(Restarts):
         self.assertEqual(self.fleet.run(*APPLY).check().actions(), [])
         self.fleet.cluster["kubernetesVersion"] = NEW
         self.assertIn("w1: its kubelet is /usr/local/bin/kubelet, but the package", self.refused(*APPLY))
+
+
+class Crashes(Restarts):
+    def let_crash(self, times):
+        shown = "Id=containerd.service\nActiveState=activating\nSubState=auto-restart\nNRestarts=7\n"
+        self.fleet.request(do="script", text="w1: systemctl show", exit=0, output=shown, times=times)
+
+    def test_a_service_that_keeps_crashing_is_restarted(self):
+        self.let_crash(times=1)
+        self.assertEqual(self.fleet.run(*APPLY).check().actions(), ["w1: restart containerd, which keeps crashing"])
+
+    def test_if_that_does_not_help_the_run_fails_and_names_its_log(self):
+        self.let_crash(times=1000)
+        self.assertRegex(self.fleet.run(*APPLY).error, "w1: .*containerd keeps crashing.*journalctl -u containerd")
 
 
 class Flags(Restarts):

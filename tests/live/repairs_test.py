@@ -95,6 +95,15 @@ class Repairs(Repairing):
             sh(node, breakage)
             self.assert_repaired(node, unit)
 
+    def test_5b_a_service_keeps_crashing(self):
+        drop_in = f"/etc/systemd/system/{NETWORK}.service.d/crash.conf"
+        self.worker.push(b"[Service]\nExecStart=\nExecStart=/bin/sh -c 'sleep 2; exit 1'\n", drop_in)
+        sh(self.worker, f"systemctl daemon-reload; systemctl restart {NETWORK}; sleep 3")
+        self.assert_fails(f"{WORKER}: .*keeps crashing.*journalctl -u {NETWORK}", "apply", "--yes", "--skip-check")
+        sh(self.worker, f"rm {drop_in}; systemctl daemon-reload")
+        self.site.apply("--skip-check")
+        self.assertEqual(sh(self.worker, f"systemctl is-active {NETWORK}"), "active\n")
+
     def test_6_the_only_control_plane_has_lost_its_way_to_the_api(self):
         sh(self.control, f"systemctl stop {BALANCER}-sync.timer {BALANCER}-sync {BALANCER}")
         self.assert_fails("the rest cannot be planned until", "apply", "--dry-run")

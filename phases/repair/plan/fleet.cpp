@@ -46,7 +46,8 @@ std::optional<NodeCommand> install_command(const ServiceFault& fault, const Seen
   const auto kind = fault.service->kind;
   if (kind == ServiceKind::api_balancer)
     return node_command::install_api_balancer(machine.facts->balanced_servers);
-  if (fault.kind != FaultKind::no_unit && fault.kind != FaultKind::masked) return std::nullopt;
+  if (fault.kind != FaultKind::no_unit && fault.kind != FaultKind::masked && !fault.unit.starting)
+    return std::nullopt;
   if (kind == ServiceKind::pod_network) return node_command::install_pod_network();
   if (kind == ServiceKind::virtual_ip) return NodeCommand{{"virtual-ip", "sync"}};
   return std::nullopt;
@@ -60,6 +61,9 @@ std::string repair_summary(const RepairService& repair) {
     return fmt::format("restore {} for {}", fault.unit.lost_program, title);
   if (fault.kind == FaultKind::no_unit) return fmt::format("reinstall {}", title);
   if (fault.kind == FaultKind::masked) return fmt::format("unmask {}", title);
+  if (fault.kind == FaultKind::stopped && fault.unit.starting)
+    return fmt::format("{} {}, which keeps crashing", repair.install ? "reinstall" : "restart",
+                       title);
   if (fault.unit.file_state == "enabled") return fmt::format("start {}", title);
   return fmt::format("enable {}{}", repair.starts ? "and start " : "", title);
 }

@@ -93,4 +93,21 @@ TEST_CASE("a kubelet is not called stopped while a command or systemd is about t
   CHECK(node.faults().empty());
 }
 
+TEST_CASE("a service that keeps crashing is named, also in the moment after its restart") {
+  WorkerWithBalancer node;
+  auto& shown = node.system.machine.programs["systemctl"].out;
+  node.system.unit(kKubeletUnit, UnitAction::restart);
+  const auto faults_after = [&](Seconds running) {
+    const auto now = node.system.running_since(kKubeletUnit).value() + running;
+    return service_faults(observe_services(node.files, node.system, now));
+  };
+  CHECK(faults_after(Seconds(1)).empty());
+  shown += "NRestarts=4\n";
+  REQUIRE(faults_after(Seconds(1)).size() == 1);
+  CHECK(faults_after(Seconds(1)).front().what == "the kubelet keeps crashing");
+  CHECK(faults_after(Seconds(60)).empty());
+  shown += "ActiveState=activating\nSubState=auto-restart\n";
+  CHECK(faults_after(Seconds(60)).size() == 1);
+}
+
 }  // namespace kcluster
