@@ -56,11 +56,6 @@ class TheEnd(FleetTest):
         self.assertNotIn("next:", run.out)
         self.assertRegex(self.fleet.run("history").out.splitlines()[-1], "apply -f +failed")
 
-    def test_verbose_output_says_how_long_the_checks_took(self):
-        timing = r"after the steps and \S+ for the closing plan, in a run of"
-        self.assertRegex(self.fleet.run("certs", "renew", "admin.conf", "-v", "1").check().said(), timing)
-        self.assertNotRegex(self.fleet.run("certs", "renew", "admin.conf").check().said(), timing)
-
 
 class TheEndOfOtherCommands(FleetTest):
     """Each step has worked in its turn, but right after the last one something is as it was before."""
@@ -69,7 +64,8 @@ class TheEndOfOtherCommands(FleetTest):
         self.words = CASES[name].words
         CASES[name].prepare(self.fleet)
         with self.fleet.scenario():
-            return changing_calls(self.fleet.run(*self.words).check())[-1]
+            calls = changing_calls(self.fleet.run(*self.words))
+        return [call for call in calls if call[1] != "record"][-1]  # that is the history's
 
     def old_file(self, machine, path):
         return {"do": "write", "on": machine, "path": path, "text": self.fleet.read(machine, path), "mode": 0o600}

@@ -101,7 +101,8 @@ class Repairs(Repairing):
         sh(self.worker, f"systemctl daemon-reload; systemctl restart {NETWORK}; sleep 3")
         self.assert_fails(f"{WORKER}: .*keeps crashing.*journalctl -u {NETWORK}", "apply", "--yes", "--skip-check")
         sh(self.worker, f"rm {drop_in}; systemctl daemon-reload")
-        self.site.apply("--skip-check")
+        repaired = self.site.run("apply", "--yes", "--skip-check", "--v=1", *FROM_FILE).check()
+        self.assertRegex(repaired.err, r"checks: \S+ after the steps and \S+ for the closing plan, in a run of")
         self.assertEqual(sh(self.worker, f"systemctl is-active {NETWORK}"), "active\n")
 
     def test_6_the_only_control_plane_has_lost_its_way_to_the_api(self):
