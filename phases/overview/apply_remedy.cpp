@@ -28,7 +28,7 @@ bool apply_repairs(const std::string& cause, const SeenMachine& machine, const M
   return !faults.empty() && std::ranges::all_of(faults, [&](const ServiceFault& fault) {
     // A restart rarely ends the crashes, but the balancer's repair also writes its configuration.
     return is_repairable(fault, machine, file) &&
-           (!fault.unit.starting || fault.service->kind == Service::Kind::api_balancer);
+           (!fault.unit.crashing || fault.service->kind == Service::Kind::api_balancer);
   });
 }
 

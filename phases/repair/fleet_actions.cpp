@@ -51,14 +51,14 @@ void RepairService::run(ActionRun& run) const {
     if (fault.service->kind == Service::Kind::kubelet) note_kubelet_start(run);
     run.remote().step_of_program("start " + unit, {"systemctl", "restart", unit});
   }
-  if (fault.unit.starting) pause(run.members.here.clock, kUntilNextCrash);
+  if (fault.unit.crashing) pause(run.members.here.clock, kUntilNextCrash);
 }
 
 std::optional<std::string> RepairService::missing(ActionRun& run) const {
   const auto seen = run.remote().facts().services;
   for (const auto& left : service_faults(seen))
     if (left.service == fault.service && (starts || left.kind != ServiceFault::Kind::stopped))
-      return left.unit.starting ? left.what + "; " + left.remedy : left.what;
+      return left.unit.crashing ? left.what + "; " + left.remedy : left.what;
   if (!starts) return std::nullopt;
   const auto unit = std::ranges::find(seen.units, fault.unit.name, &SeenUnit::name);
   if (unit == seen.units.end() || !unit->active)

@@ -63,7 +63,7 @@ std::optional<ServiceFault> fault_of_unit(const Service& service, const SeenUnit
   if (!is_enabled_for_boot(unit))
     return fault(disabled, unit.active ? "does not start at boot" : "is stopped and disabled",
                  start);
-  if (unit.starting)
+  if (unit.crashing)
     return fault(stopped, "keeps crashing", fmt::format("see why: `journalctl -u {}`", unit.name));
   if (!unit.active) return fault(stopped, "is not running", start);
   return std::nullopt;

@@ -28,10 +28,10 @@ std::span<const Service> known_services();
 struct SeenUnit {
   std::string name;
   std::string file_state = "enabled";  ///< as `systemctl is-enabled` prints it; "": there is none
-  bool active = true;
-  bool starting = false;          ///< systemd is starting it, or will again after a crash
-  bool is_dependency = false;     ///< another service starts it, so it need not be enabled
-  std::string lost_program = {};  ///< a path that it runs, and that does not exist
+  bool active = true;                  ///< also while it starts, but not between two crashes
+  bool crashing = false;               ///< systemd keeps restarting it
+  bool is_dependency = false;          ///< another service starts it, so it need not be enabled
+  std::string lost_program = {};       ///< a path that it runs, and that does not exist
 };
 
 struct NodeServices {
