@@ -6,6 +6,7 @@
 #include "base/json_in.h"
 #include "phases/reconfigure/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
+#include "phases/upgrade/plan/fleet_checks.h"
 #include "plan/machines/file_sets.h"
 #include "plan/pods/manual_changes.h"
 #include "plan/versions/etcd_step.h"
@@ -14,16 +15,6 @@ namespace kcluster {
 namespace {
 
 using Lane = FleetLane;
-
-/// The repairs come first. Until then a preflight would fail, so it is left to its turn.
-bool awaits_repair(const SeenMachine& machine) {
-  const auto& services = machine.facts->services;
-  const auto is_down = [](const ServiceFault& fault) {
-    return !fault.unit.active && fault.service->kind <= Service::Kind::kubelet;
-  };
-  return !restart_obstacles(services, RestartOf::kubelet).empty() ||
-         std::ranges::any_of(service_faults(services), is_down);
-}
 
 class UpgradePlanner {
  public:
@@ -47,15 +38,7 @@ class UpgradePlanner {
         for (const auto* machine : members_) stage.lanes.push_back((this->*rule)(*machine, step));
         plan_.add_rolling(std::move(stage), survey_, batch_);
       }
-    const auto is_unfinished = [](const SeenMachine* each) {
-      return each->spec.control_plane && each->facts->unfinished.starts_with("upgrade");
-    };
-    if (std::ranges::any_of(members_, is_unfinished)) return;
-    const auto is_impaired = [](const SeenMachine* each) {
-      return each->spec.control_plane && awaits_repair(*each);
-    };
-    if (std::ranges::none_of(members_, is_impaired)) check_cluster();
-    if (upgrade_.changes_minor()) check_kubelets();
+    add_upgrade_checks(file_, survey_, upgrade_, plan_);
   }
 
  private:
@@ -120,63 +103,6 @@ class UpgradePlanner {
     action.restarts = runtime->runtime + ", pods";
     action.failure_hint.clear();
     return {action};
-  }
-
-  /// The checks whose errors this machine's new settings may put right.
-  std::vector<std::string> fixed_by_settings(const SeenMachine& machine) const {
-    std::vector<std::string> checks;
-    if (machine.due_file_sets.contains(kFilesSet))
-      checks = {"RemovedFlags", "FeatureGates", "StaticPodReferences"};
-    auto kubelet = file_.config.kubelet;
-    kubelet.merge_patch(machine.spec.kubelet);
-    if (value_in(kubelet, "/failCgroupV1") == false) checks.emplace_back("CgroupV1");
-    return checks;
-  }
-
-  /// An earlier action may change what the preflight of a single step finds, so it is then left to
-  /// its turn. A longer path is always checked, less what those actions are known to put right.
-  void check_cluster() {
-    auto fixed = fixed_by_settings(survey_.machine(survey_.leader));
-    for (auto& stage : plan_.stages) {
-      auto& action = stage.lanes.front().front();
-      if (const auto* upgrade = action.work.as<UpgradeControlPlane>();
-          upgrade != nullptr && upgrade->leads) {
-        action.check = node_command::upgrade_preflight(file_, action.version, fixed);
-        action.early_warnings = {kLostChanges, "PodNetworkVersion"};
-        return;
-      }
-      if (action.work.as<UpgradeEtcd>() != nullptr) {
-        fixed.emplace_back("EtcdVersionSkew");
-      } else if (stage.disruptive || stage.removes_members) {
-        if (!upgrade_.spans_several_minors()) return;
-        fixed.insert(fixed.end(), {"KubeletVersionSkew", "VersionSkew"});
-        // FleetUpgrade::faults() has judged the new settings.
-        if (action.work.as<ApplySettings>() != nullptr && action.machine == survey_.leader)
-          fixed.insert(fixed.end(), {"RemovedFlags", "FeatureGates", "EtcdImageTag"});
-      }
-    }
-  }
-
-  /// Its API server may be gone, and its preflight cannot run before it has the cluster's endpoint.
-  bool is_catching_up(const SeenMachine& machine) const {
-    return !machine.spec.control_plane && !survey_.endpoint.empty() &&
-           survey_.endpoint == file_.endpoint() &&
-           machine.facts->server != "https://" + survey_.endpoint;
-  }
-
-  void check_kubelets() {
-    std::set<std::string> checked;
-    for (auto& stage : plan_.stages)
-      for (auto& lane : stage.lanes)
-        if (auto& action = lane.front();
-            action.work.as<UpgradeKubelet>() != nullptr && checked.insert(action.machine).second &&
-            survey_.machine(action.machine).facts->unfinished != "upgrade node" &&
-            !is_catching_up(survey_.machine(action.machine)) &&
-            !awaits_repair(survey_.machine(action.machine))) {
-          action.check = node_command::upgrade_node_preflight(
-              file_, fixed_by_settings(survey_.machine(action.machine)));
-          action.early_warnings = {kLostChanges};
-        }
   }
 
   const MachinesFile& file_;
