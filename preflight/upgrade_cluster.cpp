@@ -53,6 +53,28 @@ Findings judge_storage(const UpgradeNeeds& needs) {
                   "need the newer etcd")};
 }
 
+/// One warning for all tags that keep their image behind the one that the last version comes with.
+Findings judge_pinned_tags(const UpgradeNeeds& needs) {
+  if (!needs.seen.configuration) return {};
+  const auto& pinned = *needs.seen.configuration;
+  const ClusterConfiguration usual;
+  std::vector<std::string> behind, keys;
+  const auto judge = [&](const char* name, const char* key, const std::string& tag,
+                         const std::string& newest) {
+    if (tag.empty() || (tag_version(tag) && tag_version(tag) >= tag_version(newest))) return;
+    behind.push_back(fmt::format("{} stays at {} instead of {}", name, tag, newest));
+    keys.emplace_back(key);
+  };
+  if (!pinned.external_etcd && needs.etcd == EtcdUpgrade::wanted)
+    judge("etcd", "etcd.local.imageTag", pinned.local_etcd.image_tag,
+          target_etcd(usual, needs.last()));
+  if (!pinned.dns.disabled)
+    judge("CoreDNS", "dns.imageTag", pinned.dns.image_tag, target_coredns(usual, needs.last()));
+  if (behind.empty()) return {};
+  return {warning("PinnedImages", join(behind, ", and "),
+                  "for the newer images, remove " + join(keys, " and ") + " from the configuration")};
+}
+
 }  // namespace
 
 Findings check_nodes_ready(const CheckPlan& plan, const ReadPorts&) {
@@ -95,6 +117,7 @@ Findings check_skew(const CheckPlan& plan, const ReadPorts&) {
       out.back().weight = Finding::Weight::warning;
   }
   for (auto& finding : judge_storage(plan.upgrade)) out.push_back(std::move(finding));
+  std::ranges::move(judge_pinned_tags(plan.upgrade), std::back_inserter(out));
   if (const auto& needs = plan.upgrade;
       needs.final_version && needs.seen.configuration && needs.etcd == EtcdUpgrade::wanted)
     std::ranges::move(refused_etcd_tag(*needs.seen.configuration, needs.last()),

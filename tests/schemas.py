@@ -71,7 +71,7 @@ def hold(words: Sequence[str], printed: str) -> None:
     # one table over all machines has the same form for every command
     table = "--file" in plain and plain[0] not in ("apply", "check", "etcd")
     upkeep = plain[0] in ("certs", "encryption", "upgrade", "reboot") and "check-expiration" not in plain
-    passed_on = upkeep and not {"status", "--status"}.isdisjoint(plain)
+    passed_on = upkeep and not {"status", "--status", "plan"}.isdisjoint(plain)
     schema = schema_of(["reboot" if upkeep else "exec"] if table and not passed_on else plain)
     if schema is None:
         raise AssertionError(f"docs/schemas has nothing for kcluster {' '.join(plain)}")

@@ -1,20 +1,32 @@
 #include "phases/apply/describe.h"
 
+#include <algorithm>
+
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "kube/kubeconfig.h"
 #include "kube/objects.h"
 #include "kubernetes/names.h"
+#include "kubernetes/nodes.h"
+#include "kubernetes/paths.h"
 #include "machines/records/machine_records.h"
 #include "node/api.h"
 #include "node/cluster_objects.h"
 #include "node/endpoint/virtual_ip.h"
 #include "observe/membership.h"
+#include "phases/apply/in_use.h"
 #include "phases/network/bridge.h"
 #include "phases/reconfigure/observe/settings.h"
+#include "phases/reconfigure/report/reconfigure.h"
+#include "phases/reconfigure/running_settings.h"
+#include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
+#include "plan/machines/few_names.h"
 #include "plan/machines/file_sets.h"
 #include "status/api_balancer.h"
+#include "status/kube_proxy.h"
 
 namespace kcluster {
 
@@ -39,6 +51,73 @@ Json without_file_volumes(Json settings) {
   return settings;
 }
 
+using Notes = std::vector<std::string>;
+
+void note_settings(const RunningSettings& running, const std::string& own, Notes& notes) {
+  for (const auto& [change, why] : running.stale)
+    notes.push_back(why.empty() ? stale_words(change, "the cluster")
+                                : stale_words(change, own) +
+                                      "; this file has what is stored, since " + why);
+}
+
+void take_version(const std::string& running, Json& settings, Notes& notes) {
+  const auto stored = Version::parse(string_in(settings, "/kubernetesVersion"));
+  if (running.empty() || stored == Version::parse(running)) return;
+  notes.push_back(stale_words({"kubernetesVersion", settings["kubernetesVersion"], running},
+                              "the control plane"));
+  settings["kubernetesVersion"] = running;
+}
+
+bool leads_to_cluster(const std::string& host_and_port, const Ports& ports) {
+  auto endpoint = own_endpoint(ports.files);
+  endpoint.url = "https://" + host_and_port;
+  endpoint.server_name.clear();
+  endpoint.timeout = Seconds(5);
+  return static_cast<bool>(attempt([&] { return ports.http(endpoint)->get("/livez"); }));
+}
+
+/// Without an endpoint, a file with several control planes would ask for the API balancer.
+void take_endpoint(const JoinConfiguration& member, const std::vector<Json>& nodes,
+                   const Ports& ports, Json& settings, Notes& notes) {
+  const auto stored = with_port(string_in(settings, "/controlPlaneEndpoint"),
+                                member.control_plane->local_api.bind_port);
+  if (stored.empty() && std::ranges::count_if(nodes, has_control_plane_role) < 2) return;
+  const auto proxy = attempt([&] { return kube_proxy_server(own_client(ports)).value_or(""); });
+  const auto in_use = endpoint_in_use(
+      stored, {proxy.value.value_or(""), read_kubeconfig(paths::admin_conf, ports.files).server});
+  if (in_use == stored || (!stored.empty() && leads_to_cluster(stored, ports))) return;
+  notes.push_back(stale_endpoint_words(stored, in_use));
+  settings["controlPlaneEndpoint"] = in_use;
+}
+
+void note_nodes(const std::vector<Json>& nodes, const std::string& own, const Json& settings,
+                Notes& notes) {
+  const auto version = string_in(settings, "/kubernetesVersion");
+  std::vector<std::string> others;
+  for (const auto& node : nodes) {
+    const auto name = string_in(node, "/metadata/name");
+    if (!is_control_plane_node(node) && (name == own || has_control_plane_role(node)))
+      notes.push_back(name +
+                      " lacks the label of a control plane; to add it: " + label_command(name));
+    if (Version::parse(string_in(node, "/status/nodeInfo/kubeletVersion")) !=
+        Version::parse(version))
+      others.push_back(name);
+  }
+  if (!others.empty())
+    notes.push_back("the kubelet of " + few_names(others) + " is not at " + version +
+                    ", so apply would install that version there");
+}
+
+std::string as_comments(const Notes& notes) {
+  std::string text = notes.empty() ? "" : "# This file describes what runs. Note that:\n";
+  for (auto note : notes) {
+    std::ranges::replace_if(
+        note, [](unsigned char c) { return c < ' '; }, ' ');
+    text += "# - " + note + "\n";
+  }
+  return text;
+}
+
 }  // namespace
 
 void save_setup_keys(const MachinesFile& file, Client& api) {
@@ -60,13 +139,26 @@ std::string describe_own_cluster(Ports& ports) {
       !address.empty() && balanced_servers(ports.files).empty())
     machines["endpoint"]["virtualIP"] = address;
   if (const auto user = ports.environment("SUDO_USER")) machines["ssh"]["user"] = *user;
-  const auto stored = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");
-  const auto keys = parse_json(unbase64(stored).value_or(""));
-  auto settings = observe_settings(api, member);
+  const auto saved = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");
+  const auto keys = parse_json(unbase64(saved).value_or(""));
   if (keys.is_object()) machines.update(keys);
+  const auto nodes = cluster_nodes(api);
+  const auto stored = observe_settings(api, member);
+  const auto running = observe_running_settings(stored, member, ports);
+  auto settings = running.settings;
+  Notes notes;
+  take_version(running.version, settings, notes);
+  if (!machines.contains("endpoint")) take_endpoint(member, nodes, ports, settings, notes);
+  note_settings(running, member.node.name, notes);
+  note_nodes(nodes, member.node.name, settings, notes);
   if (machines.contains("files")) settings = without_file_volumes(settings);
-  return describe_cluster(machines, cluster_nodes(api), read_json_entries(kMachineRecords, api),
-                          settings, member);
+  if (!notes.empty())
+    tell(ports.tell, {Event::Kind::warning, "",
+                      "the cluster is not quite as its stored configuration says; see the "
+                      "comments at the top of the file"});
+  return as_comments(notes) + describe_cluster(machines, nodes,
+                                               read_json_entries(kMachineRecords, api), settings,
+                                               stored, member);
 }
 
 }  // namespace kcluster

@@ -7,7 +7,8 @@
 
 namespace kcluster {
 
-/// The cluster of this control plane, as a file for `kcluster apply`.
+/// The cluster of this control plane, as a file for `kcluster apply`. It describes what runs, and
+/// its first comments say where the stored configuration disagrees.
 std::string describe_own_cluster(Ports& ports);
 
 /// Stores the keys of the file that the cluster itself does not show, as the user wrote them.

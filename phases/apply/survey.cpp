@@ -8,7 +8,6 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "base/yaml.h"
-#include "config/syntax.h"
 #include "host/await.h"
 #include "kube/client.h"
 #include "kube/objects.h"
@@ -26,6 +25,7 @@
 #include "node/endpoint/virtual_ip.h"
 #include "observe/stored_configuration.h"
 #include "phases/addons/plan.h"
+#include "phases/apply/in_use.h"
 #include "phases/apply/plan/cilium_pool.h"
 #include "phases/apply/plan/faults.h"
 #include "phases/backup/backup_changes.h"
@@ -57,13 +57,18 @@ namespace {
 
 constexpr Seconds kClockSkew{5};
 
-void plan_settings(const MachinesFile& file, Remote& leader, Survey& survey) {
+void plan_settings(const MachinesFile& file, Remote& leader, const Fleet& fleet, Survey& survey) {
   const auto files = send_files_for_reconfigure(file, survey.machine(survey.leader), leader);
-  const auto plan = leader.query(node_command::plan_settings(file, files));
+  const auto plan = leader.query(node_command::plan_settings(file, files, survey.stale_settings));
   const auto note = [&](const Json& node) {
     node.at("restarts").get_to(survey.reconfigured[node.at("node")]);
   };
   survey.settings = plan.at("settings");
+  survey.node_settings = plan.at("nodeSettings");
+  for (const auto& each : list_in(plan, "/stale"))
+    fleet.warn(survey.leader, string_in(each, "") +
+                                  ", as the file says; apply stores the file's settings when it "
+                                  "next changes one, or adds a machine");
   if ((files.empty() && !list_in(plan, "/change/files").empty()) ||
       !list_in(plan, "/change/objects").empty())
     note(plan["change"]);
@@ -132,6 +137,16 @@ void warn_of_unverified_marks(const Fleet& fleet, const Survey& survey) {
   }
 }
 
+void warn_of_unchecked_machines(const MachinesFile& file, const Fleet& fleet,
+                                const Survey& survey) {
+  for (const auto& machine : survey.machines)
+    if (!machine.facts && survey.nodes.contains(machine.spec.name) &&
+        survey.version != file.version())
+      fleet.warn(machine.spec.name, "its kubelet, flags and static pods were not checked against " +
+                                        file.version() +
+                                        "; it keeps its kubelet until a later run");
+}
+
 void read_builtin_network(const MachinesFile& file, const Client& api, Survey& survey) {
   if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
     throw Error("a running cluster cannot change to or from the bridge network",
@@ -146,15 +161,13 @@ void read_builtin_network(const MachinesFile& file, const Client& api, Survey& s
     if (bridge_node(node).tunnel.port != wanted) survey.without_tunnel.insert(name);
 }
 
-void read_cluster(MachinesFile& file, const ApplyChoices& choices, Remote& leader,
-                  const Ports& here, Survey& survey) {
+void read_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet, const Ports& here,
+                  Survey& survey) {
+  auto& leader = fleet.at(survey.leader);
   const Client api(leader.api(), {&here.clock, Seconds(30)});
   const auto stored = stored_configuration(api);
   survey.version = stored.kubernetes_version.text();
-  auto endpoint = parse_host_port(stored.control_plane_endpoint);
-  if (endpoint && endpoint->port.empty())
-    endpoint->port = std::to_string(file.config.init.local_api.bind_port);
-  survey.endpoint = endpoint ? endpoint->text() : "";
+  survey.endpoint = with_port(stored.control_plane_endpoint, file.config.init.local_api.bind_port);
   survey.virtual_ip = shared_virtual_ip(api);
   for (const auto& node : cluster_nodes(api))
     survey.nodes[string_in(node, "/metadata/name")] = node;
@@ -169,6 +182,7 @@ void read_cluster(MachinesFile& file, const ApplyChoices& choices, Remote& leade
   complete_from_cluster(stored, file);
   survey.kube_proxy_server =
       attempt([&] { return kube_proxy_server(api).value_or(""); }).value.value_or("");
+  survey_what_is_in_use(file, stored, api, fleet, survey);
   if (std::ranges::any_of(survey.nodes,
                           [](const auto& each) { return readiness(each.second).unknown; })) {
     const auto proxy = observe_kube_proxy(api);
@@ -345,7 +359,7 @@ void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& her
     // settings come before an upgrade, so an unfinished one has them already
     if (survey.exists && spec.name == survey.leader &&
         !machine.facts->unfinished.starts_with("upgrade"))
-      plan_settings(file, remote, survey);
+      plan_settings(file, remote, fleet, survey);
     const auto offset = clock_offset(remote, here.clock);
     const std::lock_guard held(lock);
     offsets[spec.name] = offset;
@@ -465,8 +479,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   if (!survey.exists && starts_with_graceful_shutdown(survey))
     add_api_server_args(graceful_shutdown_args(), file);
   if (survey.exists)
-    fleet.attempt_on(survey.leader,
-                     [&] { read_cluster(file, choices, fleet.at(survey.leader), here, survey); });
+    fleet.attempt_on(survey.leader, [&] { read_cluster(file, choices, fleet, here, survey); });
   fleet.refuse_if_unfit();
   warn_of_unverified_marks(fleet, survey);
   if (survey.network_due) fit_network(survey.network.manifests, file, fleet, survey);
@@ -474,6 +487,8 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
   survey_file_sets(file, fleet, survey);
   check_all_machines(file, fleet, here, survey);
+  check_control_plane_labels(file, fleet, survey);
+  warn_of_unchecked_machines(file, fleet, survey);
   check_tunnel_port(file, survey, here.clock, fleet);
   check_kubelet_settings(file, fleet, survey);
   check_packages(file, fleet, survey);

@@ -68,8 +68,11 @@ std::vector<Result> plan_results(const ApplyRequest& request, const Survey& surv
     ++step;
   }
   const auto diffs = request.diff ? Diffs::shown : Diffs::left_out;
+  auto settings = planned_settings(survey);
+  settings.words = fleet_settings_text(settings.value, survey.node_settings);
   std::vector<Result> results{
-      planned_settings(survey),
+      settings,
+      {"nodeSettings", survey.node_settings, ""},
       file_changes_result(survey, diffs),
       addon_changes_result(survey.addon_plan, diffs),
       {"plan", list, list.empty() ? "no changes\n" : columns(rows)},
@@ -175,12 +178,12 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   for (const auto& skipped : fleet.failures())
     fleet.warn(skipped.name, "left out: " + skipped.what);
   std::set<std::string> warnings;
-  for (const auto& each : fleet.warnings()) warnings.insert(each.first);
   const auto& survey = members.survey;
   FleetCommand command{
       .plan = [&](const Survey& seen) { return plan_apply(file, seen, request.choices); },
       .has_own_ending = true};
   command.show = [&](FleetPlan& shown) {
+    for (const auto& each : fleet.warnings()) warnings.insert(each.first);
     if (!survey.exists) warn_of_backups(file, survey.leader, fleet, runner);
     members.here.report.results = plan_results(request, survey, shown);
     if (hooks.was_agreed)

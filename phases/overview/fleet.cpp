@@ -11,10 +11,12 @@
 #include "phases/reset/plan/fleet.h"
 #include "phases/restore/loss.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/few_names.h"
 #include "plan/machines/survey.h"
 #include "report/columns.h"
 #include "report/history.h"
 #include "report/tokens.h"
+#include "report/wrap.h"
 
 namespace kcluster {
 namespace {
@@ -140,6 +142,69 @@ Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluste
   return {row};
 }
 
+ClusterVerdict verdict_in(const Json& status) {
+  ClusterVerdict verdict{ClusterHealth::unknown, {}};
+  for (const auto health : {ClusterHealth::healthy, ClusterHealth::degraded, ClusterHealth::down})
+    if (string_in(status, "/health/state") == health_name(health)) verdict.health = health;
+  for (const auto& each : list_in(status, "/health/reasons"))
+    verdict.why.push_back(string_in(each, ""));
+  if (verdict.why.empty()) verdict.why.emplace_back("no reason was given");
+  return verdict;
+}
+
+/// The control planes say whether the cluster is down. Any machine can make it degraded, and one
+/// that does not respond leaves its health unknown.
+ClusterVerdict fleet_verdict(const Json& cluster, const Answers& answers, const MachinesFile& file,
+                             const Fleet& fleet) {
+  if (cluster.is_null()) {
+    for (const auto& machine : file.machines)
+      if (auto own = verdict_in(answers.at(machine.name));
+          machine.control_plane && own.health == ClusterHealth::down)
+        return own;
+    return {ClusterHealth::unknown, {"no control plane has responded"}};
+  }
+  auto verdict = verdict_in(cluster);
+  for (const auto& machine : file.machines) {
+    auto own = verdict_in(answers.at(machine.name));
+    if (const auto failure = fleet.failure(machine.name))
+      own.why = {failure->what.substr(0, failure->what.find('\n'))};
+    else if (own.health == ClusterHealth::unknown)
+      continue;  // a worker may not see all of the cluster
+    own.health = std::min(own.health, ClusterHealth::degraded);
+    if (own.health > verdict.health)
+      verdict = {own.health, {machine.name + ": " + own.why.front()}};
+  }
+  return verdict;
+}
+
+/// Each text once, below the machines that it is about.
+class SharedTexts {
+ public:
+  void add(const std::string& text, const std::string& machine) {
+    auto entry = std::ranges::find(entries_, text, &Entry::first);
+    if (entry == entries_.end()) entry = entries_.insert(entry, {text, {}});
+    entry->second.push_back(machine);
+  }
+  std::string text() const {
+    std::string all;
+    for (const auto& [words, machines] : entries_)
+      all += fmt::format("on {}:\n{}\n", few_names(machines), words);
+    return all;
+  }
+
+ private:
+  using Entry = std::pair<std::string, Cells>;
+  std::vector<Entry> entries_;
+};
+
+std::string audit_words(const Json& check) {
+  const auto result = string_in(check, "/result");
+  if (result != "fail" && result != "warning") return {};
+  return fmt::format("{} {}: {}\n", result == "fail" ? "FAIL" : result, string_in(check, "/id"),
+                     string_in(check, "/title")) +
+         wrapped("  remedy:", string_in(check, "/remedy"), 11);
+}
+
 }  // namespace
 
 Overview status_overview(const std::string& file_name, const MachinesFile& file, Fleet& fleet,
@@ -170,8 +235,10 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
     words += "warning: " + with_file_name(string_in(warning, ""), file) + "\n";
   if (loss) words += loss_words(*loss);
   report.results.insert(report.results.begin(), {"health", value_in(cluster, "/health"), words});
-  if (!report.results.front().value.is_null()) return {report};
-  return {report, Error("the cluster did not respond", "kcluster doctor -f " + file_name)};
+  Overview overview{report, {}, fleet_verdict(cluster, answers, file, fleet)};
+  if (report.results.front().value.is_null())
+    overview.error = Error("the cluster did not respond", "kcluster doctor -f " + file_name);
+  return overview;
 }
 
 Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner) {
@@ -237,6 +304,62 @@ Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFi
     overview.error = Error(fmt::format("certificates expire within {} days on {}", *warn_days,
                                        fmt::join(expiring, ", ")),
                            "there: kcluster certs renew all");
+  return overview;
+}
+
+Overview audit_overview(bool only_failed, const std::string& fail_on, const MachinesFile& file,
+                        Fleet& fleet) {
+  const auto answers = ask_all(file, fleet, [&](const MachineSpec&, Remote& remote) {
+    return remote.query(node_command::audit(only_failed));
+  });
+  SharedTexts findings;
+  Cells failed;
+  const auto rows_of = [&](const MachineSpec& machine, const Json& audit) {
+    for (const auto& check : list_in(audit, "/checks"))
+      if (const auto words = audit_words(check); !words.empty()) findings.add(words, machine.name);
+    const auto count = [&](const std::string& result) {
+      const auto& value = value_in(audit, "/summary/" + result);
+      return value.is_number_unsigned() ? value.dump() : "-";
+    };
+    if (count("fail") != "0" ||
+        (fail_on == "warning" && (count("warning") != "0" || count("unchecked") != "0")))
+      failed.push_back(machine.name);
+    return Rows{{count("pass"), count("fail"), count("warning"), count("unchecked")}};
+  };
+  Overview overview{
+      table_of(file, fleet, answers, {"PASSED", "FAILED", "WARNED", "NOT CHECKED"}, rows_of)};
+  overview.report.results.front().words.insert(0, findings.text());
+  if (!fail_on.empty() && !failed.empty())
+    overview.error = Error("the audit did not pass on " + few_names(failed),
+                           "for the evidence, and commands to paste, run there: kcluster audit");
+  return overview;
+}
+
+Overview drift_overview(const MachinesFile& file, Fleet& fleet) {
+  const auto answers = ask_all(file, fleet, [](const MachineSpec&, Remote& remote) {
+    return remote.facts().node.empty() ? Json() : remote.query(node_command::config_diff());
+  });
+  SharedTexts differences;
+  Cells differing;
+  const auto rows_of = [&](const MachineSpec& machine, const Json& answer) {
+    Rows rows;
+    for (const auto& drift : list_in(answer, "/drifts")) {
+      const auto remedy = string_in(drift, "/remedy");
+      differences.add(
+          string_in(drift, "/difference") + (remedy.empty() ? "" : "  try: " + remedy + "\n"),
+          machine.name);
+      rows.push_back({string_in(drift, "/subject")});
+    }
+    if (rows.empty()) return Rows{{answer.is_null() ? "- (it is in no cluster)" : "nothing"}};
+    differing.push_back(machine.name);
+    return rows;
+  };
+  Overview overview{table_of(file, fleet, answers, {"DIFFERS IN"}, rows_of)};
+  overview.report.results.front().words.insert(0, differences.text());
+  if (!differing.empty())
+    overview.error = Error(
+        "some nodes differ from the cluster's configuration",
+        "for the ways to change either, run `kcluster config diff` on " + few_names(differing));
   return overview;
 }
 

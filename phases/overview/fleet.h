@@ -7,6 +7,7 @@
 #include "base/report.h"
 #include "machines/executor/executor.h"
 #include "plan/reset/plan.h"
+#include "status/verdict.h"
 #include "workflow/runner.h"
 
 namespace kcluster {
@@ -14,7 +15,8 @@ namespace kcluster {
 /// One table with the answers of all machines of a file. Those that failed are in it, too.
 struct Overview {
   Report report;
-  std::optional<Error> error = {};  ///< to be thrown once the table is shown
+  std::optional<Error> error = {};             ///< to be thrown once the table is shown
+  std::optional<ClusterVerdict> verdict = {};  ///< of `status`, with the machines that have failed
 };
 
 /// `file_name` is for the remedy.
@@ -23,6 +25,11 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
 Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner);
 Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFile& file,
                              Fleet& fleet);
+/// `fail_on` is "", "fail" or "warning", as for one node.
+Overview audit_overview(bool only_failed, const std::string& fail_on, const MachinesFile& file,
+                        Fleet& fleet);
+/// How each node differs from the cluster's stored configuration.
+Overview drift_overview(const MachinesFile& file, Fleet& fleet);
 /// Runs a program on every machine, without a shell.
 Overview exec_overview(std::vector<std::string> argv, const MachinesFile& file, Fleet& fleet);
 /// Who has run what, with -f or on a node.

@@ -86,13 +86,15 @@ void forget_unapplied(Items& before, const Items& plain, const Items& here) {
   }
 }
 
-void configure_certificates(const Config& before, const Config& after, Files& files, Time now) {
+void configure_certificates(const Config& before, const Config& after, Files& files, Time now,
+                            Unapplied unapplied) {
   const auto old = plan_certificates(before), plan = plan_certificates(after);
   for (const auto& row : plan.rows) {
     if (row.sans.empty()) continue;
     const auto& previous = old.row(row.name).sans;
     auto added = missing_sans(previous, row.sans);
-    if (row.name == "apiserver") added = after.cluster.api_server.cert_sans;
+    if (row.name == "apiserver" && unapplied == Unapplied::applied)
+      added = after.cluster.api_server.cert_sans;
     if (added.empty() && previous == row.sans) continue;
     change_sans({row.certificate, row.key, plan.row(row.authority).certificate}, added,
                 missing_sans(row.sans, previous), files, now);
@@ -144,7 +146,7 @@ std::map<std::string, Json> generated_pods(const Config& config, Surroundings ar
 }
 
 void configure_control_plane(const Config& before, const Config& after, const Surroundings& around,
-                             Files& files, Time now) {
+                             Files& files, Time now, Unapplied unapplied) {
   const auto old = generated_pods(before, around);
   // both with the node's present trust folders, so that only settings differ
   const auto plain = generated_pods(without_extras(before), around);
@@ -152,11 +154,13 @@ void configure_control_plane(const Config& before, const Config& after, const Su
     const auto& component = next.first;
     edit_pod(files, component, [&](Json& pod) {
       auto base = pod_items(old.at(component), component);
-      forget_unapplied(base, pod_items(plain.at(component), component), pod_items(pod, component));
+      if (unapplied == Unapplied::applied)
+        forget_unapplied(base, pod_items(plain.at(component), component),
+                         pod_items(pod, component));
       configure_pod(pod, component, base, pod_items(next.second, component));
     });
   }
-  configure_certificates(before, after, files, now);
+  configure_certificates(before, after, files, now, unapplied);
 }
 
 void raise_etcd_patch(const std::string& tag, Files& files) {
@@ -180,15 +184,16 @@ void raise_etcd_patch(const std::string& tag, Files& files) {
 }
 
 bool configure_kubelet(const Config& before, const Config& after, const Surroundings& around,
-                       Files& files) {
+                       Files& files, Unapplied unapplied) {
   bool changed = false;
   edit_file(files, paths::kubelet_config, [&](const std::string& text) {
     const auto here = one_mapping(text, paths::kubelet_config).value_or(Json::object());
     auto next = here;
     auto later = around;
     later.kubelet_overrides = read_kubelet_overrides(files);
-    carry_over(applied_kubelet_settings(before, around, here), plan_kubelet(after, later).config,
-               next);
+    carry_over(unapplied == Unapplied::applied ? applied_kubelet_settings(before, around, here)
+                                               : plan_kubelet(before, around).config,
+               plan_kubelet(after, later).config, next);
     next.merge_patch(later.kubelet_overrides);  // an upgrade by kubeadm drops them
     changed = next != here;
     return changed ? write_yaml(next) : text;

@@ -13,14 +13,17 @@
 /// Between a cluster's configuration and the files of a node, in both directions.
 namespace kcluster {
 
+/// What becomes of a setting that both configurations have, and that never reached this node.
+enum class Unapplied { applied, left };
+
 /// Edits manifests and certificates by what differs between the two configurations. Whatever else
 /// people or patches changed in them stays.
 void configure_control_plane(const Config& before, const Config& after, const Surroundings& around,
-                             Files& files, Time now);
+                             Files& files, Time now, Unapplied unapplied = Unapplied::applied);
 /// The same for the kubelet's configuration file. Returns whether it changed. The machine's own
 /// settings are those of `around` before, and those in `files` after.
 bool configure_kubelet(const Config& before, const Config& after, const Surroundings& around,
-                       Files& files);
+                       Files& files, Unapplied unapplied = Unapplied::applied);
 
 /// Gives this node's etcd the image with that tag, unless it runs that patch release or a newer
 /// one. Throws Error (exit usage) for another minor version, and on a node without etcd.
@@ -43,7 +46,9 @@ std::map<std::string, Json> generated_pods(const Config& config, Surroundings ar
 using RunComponent =
     std::function<std::string(const std::string& component, const std::vector<std::string>& argv)>;
 /// Has each running component parse the flags that the draft changes. Throws Error (exit usage) for
-/// one it rejects, and for a host path that a new volume requires and the node lacks.
-void check_draft(const Files& draft, const Files& node, const RunComponent& run, const Tell& tell);
+/// one it rejects, and for a host path that a new volume requires and the node lacks. `stored` is
+/// the configuration before the change.
+void check_draft(const Files& draft, const Files& node, const ClusterConfiguration& stored,
+                 const RunComponent& run, const Tell& tell);
 
 }  // namespace kcluster

@@ -37,4 +37,8 @@ void name_in_kubeconfigs(const EndpointPlan& plan, Files& files, System& system)
 /// All that `reconfigure endpoint` does, in order.
 std::span<const Phase<EndpointPlan>> endpoint_table();
 
+/// Whether `kcluster reconfigure endpoint` has made that HOST:PORT the cluster's endpoint. Every
+/// node is meant to use it then.
+bool was_moved_to(const std::string& endpoint, const Client& api);
+
 }  // namespace kcluster

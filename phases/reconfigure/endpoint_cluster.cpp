@@ -2,6 +2,7 @@
 #include "base/json_in.h"
 #include "kube/cluster_info.h"
 #include "kube/kubeconfig.h"
+#include "kubernetes/names.h"
 #include "node/cluster_objects.h"
 #include "node/stored_configuration.h"
 #include "phases/reconfigure/endpoint.h"
@@ -28,7 +29,19 @@ void edit_data(Client& api, const char* path, const std::string& key, const Edit
 }  // namespace
 
 void name_in_configuration(const EndpointPlan& plan, Client& api) {
+  api.change(system_config_map(names::kubeadm_config),
+             [&](Json& map) { map["metadata"]["annotations"][kAnnotation] = plan.endpoint; });
   change_configuration(api, [&](Json& root) { root["controlPlaneEndpoint"] = plan.endpoint; });
+}
+
+bool was_moved_to(const std::string& endpoint, const Client& api) {
+  const auto is_noted = [&](const std::string& path, const std::string& metadata) {
+    const auto notes = value_in(api.get(path).value_or(Json()), metadata + "/annotations");
+    return notes.contains(kAnnotation) && notes[kAnnotation] == endpoint;
+  };
+  // Earlier releases have left only the second note.
+  return is_noted(system_config_map(names::kubeadm_config), "/metadata") ||
+         is_noted(kProxyDaemonSet, "/spec/template/metadata");
 }
 
 void name_in_cluster_info(const EndpointPlan& plan, Client& api) {

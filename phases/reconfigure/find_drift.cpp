@@ -24,6 +24,7 @@
 #include "observe/etcd.h"
 #include "observe/membership.h"
 #include "observe/node.h"
+#include "observe/services.h"
 #include "observe/surroundings.h"
 #include "observe/upgrade_node.h"
 #include "phases/reconfigure/configure.h"
@@ -109,6 +110,12 @@ Wanted stored_for_worker(const Ports& ports) {
     access.endpoint.timeout = kApiAnswer;
     return observe_cluster(Client(ports.http(access.endpoint)), access.node, ports.clock);
   });
+  if (const auto fault =
+          seen ? "" : observe_services(ports.files, ports.system, ports.clock.now()).credentials_fault;
+      !fault.empty())
+    throw Error("the cluster's configuration is not available: " + fault,
+                "renew it: `kcluster apply -f FILE`, or here `kcluster certs recover`",
+                Exit::preflight);
   if (!seen) refuse_unseen(seen.why);
   const auto member = observe_membership(ports.files);
   return {joined_config(member, seen->configuration, seen->kubelet), false, seen->server,

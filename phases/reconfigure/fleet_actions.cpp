@@ -25,8 +25,9 @@ NotYet MoveNode::missing(ActionRun& run) const {
 void ApplySettings::run(ActionRun& run) const {
   const auto apply = [&] {
     const auto files = send_files_for_reconfigure(run.file, run.machine(), run.remote());
-    run.step(run.action.machine == run.survey.leader ? node_command::apply_settings(run.file, files)
-                                                     : node_command::follow_settings(files));
+    run.step(run.action.machine == run.survey.leader
+                 ? node_command::apply_settings(run.file, files, run.survey.stale_settings)
+                 : node_command::follow_settings(files));
   };
   run.action.drains ? apply() : run.maintenance.keep_workloads(run.action.machine, apply);
 }
@@ -37,9 +38,13 @@ NotYet ApplySettings::missing(ActionRun& run) const {
   if (run.machine().due_file_sets.contains(kFilesSet) &&
       has_due_files(run.file, run.machine(), remote))
     return "its files are not those of the file";
-  if (name == run.survey.leader && !run.survey.settings.empty() &&
-      !remote.query(node_command::plan_settings(run.file, "")).at("settings").empty())
-    return "the cluster has not stored the settings";
+  if (name == run.survey.leader &&
+      (!run.survey.settings.empty() || run.survey.node_settings.contains(name))) {
+    const auto left =
+        remote.query(node_command::plan_settings(run.file, "", run.survey.stale_settings));
+    if (!left.at("settings").empty()) return "the cluster has not stored the settings";
+    if (value_in(left, "/nodeSettings").contains(name)) return "it does not run with the settings";
+  }
   const auto behind = value_in(remote.query(node_command::settings_status()), "/behind");
   return unless(behind.is_array() &&
                     std::ranges::none_of(

@@ -30,6 +30,7 @@
 #include "phases/reconfigure/observe/settings.h"
 #include "phases/reconfigure/plan/change.h"
 #include "phases/reconfigure/report/reconfigure.h"
+#include "phases/reconfigure/running_settings.h"
 #include "phases/reconfigure/transaction.h"
 #include "plan/pods/static_pod.h"
 #include "plan/preflight.h"
@@ -47,6 +48,7 @@ struct View {
       : member(observe_membership(ports.files)),
         api(own_client(ports)),
         stored(observe_settings(api, member)),
+        in_effect(stored),
         around(observe_surroundings(config(stored), ports.files, ports.system, {})) {}
 
   Config config(const Json& settings) const { return node_config(settings, member); }
@@ -63,6 +65,7 @@ struct View {
   JoinConfiguration member;
   Client api;
   Json stored;
+  Json in_effect;  ///< on the nodes that are not marked as behind
   Surroundings around;
 };
 
@@ -71,11 +74,41 @@ Result behind_result(const View& view, const Json& wanted, const std::string& ex
   std::vector<Follower> followers;
   for (const auto& node : view.nodes()) {
     const auto name = string_in(node, "/metadata/name");
-    const auto running = settings_on(node, view.stored, view.api);
+    const auto running = settings_on(node, view.in_effect, view.api);
     if (name != except && affects_node(running, wanted, role_of(node)))
       followers.push_back({name, role_of(node), setting_changes(running, wanted)});
   }
   return followers_result(followers);
+}
+
+/// By node, the settings that change there. Those of the add-ons count as this node's.
+Result node_changes(const View& view, const Json& wanted) {
+  std::map<std::string, std::vector<SettingChange>> by_node;
+  for (const auto& node : view.nodes()) {
+    const auto name = string_in(node, "/metadata/name");
+    auto running = settings_on(node, view.in_effect, view.api);
+    copy_setting(kProxySettings, view.in_effect, running);
+    for (const auto& change : setting_changes(running, wanted))
+      if (name == view.member.node.name || affects_node(change, role_of(node)))
+        by_node[name].push_back(change);
+  }
+  return node_settings_result(by_node);
+}
+
+/// For `kcluster apply`: finds out what the nodes run with, and returns what is to be stored.
+Json compare_with_running(const Json& wanted, const SettingsOptions& options, View& view,
+                          Ports& ports) {
+  const auto running = observe_running_settings(view.stored, view.member, ports);
+  const auto in_effect = settings_in_effect(view.stored, running.settings, wanted);
+  const bool stays = options.stale == "keep" && setting_changes(in_effect, wanted).empty();
+  if (!stays) view.in_effect = in_effect;
+  Json stale = Json::array();
+  if (stays)
+    for (const auto& change : setting_changes(view.stored, wanted))
+      stale.push_back(stale_words(change, "the cluster"));
+  ports.report.results.push_back({"stale", stale, ""});
+  ports.report.results.push_back(node_changes(view, stays ? view.stored : wanted));
+  return stays ? view.stored : wanted;
 }
 
 void require_control_plane(const View& view) {
@@ -115,20 +148,23 @@ NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions
                      Runner& runner) {
   auto& ports = runner.observed();
   auto change = new_change(options, view.control_planes(), runner);
-  const auto before = view.config(settings_on(view.own_node(), view.stored, view.api));
+  const auto before = view.config(settings_on(view.own_node(), view.in_effect, view.api));
   const auto after = view.config(wanted);
+  const auto unapplied =
+      options.stale.empty() && options.etcd_tag.empty() ? Unapplied::applied : Unapplied::left;
   MemoryFiles draft(&ports.files);
   if (!options.files.empty())
     change.files =
         plan_managed_files(read_file_set(options.files, ports.files), read_only(ports), ports.tell);
   write_edits(change.files, draft);
-  change.kubelet = configure_kubelet(before, after, view.around, draft) ||
+  change.kubelet = configure_kubelet(before, after, view.around, draft, unapplied) ||
                    kubelet_reads_edit(change.files, draft);
   if (change.kubelet) refuse_pushed_out_pods(view, ports.files, draft);
   if (change.control_plane) {
-    configure_control_plane(before, after, view.around, draft, ports.clock.now());
+    configure_control_plane(before, after, view.around, draft, ports.clock.now(), unapplied);
     refuse_removal_of_named_files(change.files, draft);
-    check_draft(draft, ports.files, in_containers(change.restarts.cri_socket, runner), ports.tell);
+    check_draft(draft, ports.files, view.config(view.stored).cluster,
+                in_containers(change.restarts.cri_socket, runner), ports.tell);
     ports.report.results.push_back(manual_changes_result(manual_edits(after, view.around, draft)));
   }
   if (!options.etcd_tag.empty()) raise_etcd_patch(options.etcd_tag, draft);
@@ -141,6 +177,7 @@ void plan_cluster(const View& view, const Json& wanted, NodeChange& change, Repo
   change.settings_before = view.stored;
   change.settings_after = wanted;
   plan_stored_settings(view.api, change);
+  change.settings_before = view.in_effect;  // where the other nodes start from
   report.results.insert(report.results.begin(),
                         settings_result(setting_changes(view.stored, wanted)));
 }
@@ -186,13 +223,14 @@ void apply_settings(SettingsOptions options, const Approve& approve, Runner& run
   auto& request = options.request;
   if (!request.file_name.empty()) request.file = read_configuration(request.file_name, ports.files);
   resume_change(options, runner);
-  const View view(ports);
+  View view(ports);
   require_control_plane(view);
-  const auto wanted = requested_settings(view.stored, request, view.member, ports.tell);
-  refuse_fixed_settings(view.stored, wanted, node_addresses(view));
+  auto wanted = requested_settings(view.stored, request, view.member, ports.tell);
+  if (!options.stale.empty()) wanted = compare_with_running(wanted, options, view, ports);
+  refuse_fixed_settings(view.in_effect, wanted, node_addresses(view));
   auto change = plan_node(view, wanted, options, runner);
   plan_cluster(view, wanted, change, ports.report);
-  plan_addon_edits(view.config(view.stored), view.config(wanted), view.api, change);
+  plan_addon_edits(view.config(view.in_effect), view.config(wanted), view.api, change);
   show_and_apply(view, change, approve, runner);
 }
 

@@ -9,6 +9,9 @@ struct SettingsOptions : ChangeOptions {
   SettingsRequest request;
   std::string files = {};     ///< path of a FileSet that `apply` sent; it changes with the settings
   std::string etcd_tag = {};  ///< a patch release for this node's etcd alone; it is not stored
+  /// Only `kcluster apply` sets it, and then what runs counts instead of what is stored. "keep":
+  /// the stored settings stay unless a node has to change; "replace": they become the request's.
+  std::string stale = {};
 };
 
 /// Changes the cluster's stored settings, and this control plane with them.

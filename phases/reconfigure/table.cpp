@@ -239,6 +239,11 @@ void update_cluster(const NodeChange& change, Ports& ports) {
 
 bool touches_node(const NodeChange& change) { return !change.files.empty() || change.kubelet; }
 
+/// Other nodes also have to follow settings that were stored already.
+bool touches_cluster(const NodeChange& change) {
+  return !change.objects.empty() || change.proxy || change.settings_before != change.settings_after;
+}
+
 /// What did not work before a change will not be healthy after its rollback: only the files go
 /// back.
 bool only_files(const NodeChange& change) { return change.undoing && change.forward_only; }
@@ -273,7 +278,7 @@ constexpr Phase<NodeChange> kChange[] = {
     {.name = "cluster",
      .summary = "update the cluster's objects",
      .run = update_cluster,
-     .wanted = [](auto& p) { return (!p.objects.empty() || p.proxy) && !only_files(p); }},
+     .wanted = [](auto& p) { return touches_cluster(p) && !only_files(p); }},
 };
 
 }  // namespace

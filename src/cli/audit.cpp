@@ -3,6 +3,7 @@
 #include <CLI/App.hpp>
 
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
@@ -44,9 +45,13 @@ void add_audit(CLI::App& command, Session& session) {
           "exit 1 on failed checks; \"warning\": also on warnings and checks that could not run")
       ->check(CLI::IsMember({"fail", "warning"}));
   add_kubeconfig(command, options->kubeconfig);
+  const auto machines = add_machines_file(command, {"--failed", "--fail-on"});
   command.add_option("-o,--output", session.globals.output, "table (default), json or yaml")
       ->check(CLI::IsMember({"table", "text", "json", "yaml"}));
-  runs(command, session, [&session, options] { run_audit(session.globals, *options); });
+  runs(command, session, [&session, options, machines] {
+    if (machines->file.empty()) return run_audit(session.globals, *options);
+    audit_machines(session.globals, *machines, options->failed, options->fail_on);
+  });
 }
 
 }  // namespace kcluster

@@ -6,6 +6,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "phases/init/workflow.h"
+#include "phases/upgrade/next_kubelet.h"
 #include "report/preflight.h"
 
 namespace kcluster {
@@ -32,7 +33,13 @@ void add_preflight(CLI::App& command, Session& session) {
       ->check(CLI::IsMember({"init"}));
   add_output(command, session.globals);
   add_init_flags(command, *options);
-  runs(command, session, [&session, options, which] { run_preflight(session.globals, *options); });
+  const auto* kubelet = command.add_option("--next-kubelet")->group("");  // for commands with -f
+  runs(command, session, [&session, options, which, kubelet] {
+    if (kubelet->count() == 0) return run_preflight(session.globals, *options);
+    LocalRunner runner(session.globals);
+    check_node_offline(kubelet->as<std::string>(), options->flags.ignore_preflight_errors,
+                       runner.observed());
+  });
 }
 
 }  // namespace kcluster

@@ -151,7 +151,7 @@ void add_status(CLI::App& command, Session& session) {
   command.add_flag("-w,--watch", options->watch, "keep the view up to date until Ctrl-C")
       ->excludes("--exit-code");
   add_metrics_flags(command, *options);
-  const auto machines = add_machines_file(command, {"--watch"});
+  const auto machines = add_machines_file(command, {"--watch", "--exit-code"});
   command
       .add_option("-o,--output", session.globals.output, "text (default), json, yaml or prometheus")
       ->check(CLI::IsMember({"text", "json", "yaml", "prometheus"}));
@@ -164,7 +164,9 @@ void add_status(CLI::App& command, Session& session) {
           "--textfile needs -o prometheus, which works neither with --watch nor with --file",
           "on each node: kcluster status -o prometheus --textfile FILE", Exit::usage);
     if (metrics) return write_metrics(globals, *options);
-    if (!machines->file.empty()) return status_of_machines(globals, *machines, options->watch);
+    if (!machines->file.empty())
+      return status_of_machines(globals, *machines, options->watch,
+                                options->exit_code ? exit_by_health : nullptr);
     run_status(globals, *options);
   });
 }

@@ -284,6 +284,10 @@ READING = {
     "status": ("status",),
     "doctor": ("doctor",),
     "history": ("history",),
+    "verdict": ("status", "--exit-code"),
+    "audit": ("audit",),
+    "config_diff": ("config", "diff"),
+    "upgrade_plan": ("upgrade", "plan", NEW),
     "expiration": ("certs", "check-expiration"),
 }
 EVERY_CASE = CASES | {name: Case(words, membership) for name, words in READING.items()}

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "kubernetes/traits.h"
 #include "phases/reconfigure/plan/fleet.h"
 #include "phases/repair/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_path.h"
@@ -72,6 +73,23 @@ void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<F
         "write that into the file, or change it on every node: kcluster reconfigure endpoint"));
 }
 
+/// The upgrade of the control plane would refuse this too, but only once it has got that far.
+void check_absent_kubelet(const MachinesFile& file, const Survey& survey,
+                          const SeenMachine& machine, std::vector<Finding>& faults) {
+  if (!survey.nodes.contains(machine.spec.name) || survey.version == file.version() ||
+      file.ignores("KubeletVersionSkew"))
+    return;
+  const auto kubelet = Version::parse(running_kubelet(survey, machine));
+  if (!kubelet || kubelet->minor + kKubeletLag >= Version::parse(file.version())->minor) return;
+  faults.push_back(machine_fault(
+      machine.spec.name,
+      fmt::format("it takes no part in this run, and its kubelet {} is too old for {}",
+                  kubelet->text(), file.version()),
+      fmt::format("bring it back, or go no further than v1.{} for now; if it is gone for good, "
+                  "take it out of the file and apply that with --prune first",
+                  kubelet->minor + kKubeletLag)));
+}
+
 void check_kube_proxy(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices,
                       std::vector<Finding>& faults) {
   auto removed = unlisted_nodes(file, survey);
@@ -108,7 +126,10 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
   std::ranges::move(repair_faults(file, survey), std::back_inserter(faults));
   for (const auto& machine : survey.machines) {
     const auto& name = machine.spec.name;
-    if (machine.facts) check_machine(file, survey, machine, faults);
+    if (machine.facts)
+      check_machine(file, survey, machine, faults);
+    else
+      check_absent_kubelet(file, survey, machine, faults);
     if (has_predecessor(survey, machine) && std::ranges::count(choices.replace, name) == 0)
       faults.push_back(machine_fault(
           name, "the cluster has a node of this name, but this machine is in no cluster",

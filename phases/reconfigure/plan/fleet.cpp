@@ -43,7 +43,10 @@ FleetLane settings_lane(const MachinesFile&, const Survey& survey, const SeenMac
 FleetLane endpoint_lane(const MachinesFile& file, const Survey& survey,
                         const SeenMachine& machine) {
   const auto wanted = file.endpoint();
-  if (wanted.empty() || (machine.facts->server == "https://" + wanted && !survey.endpoint.empty()))
+  const bool stores =
+      survey.endpoint.empty() || (survey.stores_endpoint && machine.spec.name == survey.leader);
+  if (wanted.empty() || machine.keeps_server ||
+      (machine.facts->server == "https://" + wanted && !stores))
     return {};
   return {{machine.spec.name, "use the endpoint " + wanted, SetEndpoint(),
            machine.spec.control_plane ? "kube-proxy" : "kubelet"}};

@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <set>
 
+#include "base/json_in.h"
 #include "base/text.h"
 #include "diagnosis/mask.h"
+#include "plan/machines/few_names.h"
 #include "report/columns.h"
 #include "report/template.h"
 
@@ -71,6 +73,45 @@ Result settings_result(std::span<const SettingChange> changes) {
     rows.push_back({key, value_text(shown(key, from)), value_text(shown(key, to))});
   }
   return {"settings", list, changes.empty() ? "" : columns(rows)};
+}
+
+Result node_settings_result(const std::map<std::string, std::vector<SettingChange>>& by_node) {
+  Json nodes = Json::object();
+  for (const auto& [node, changes] : by_node) nodes[node] = settings_result(changes).value;
+  return {"nodeSettings", nodes, ""};
+}
+
+std::string fleet_settings_text(const Json& stored, const Json& by_node) {
+  const auto cells = [](const Json& each) {
+    return std::vector{string_in(each, "/key"), value_text(value_in(each, "/from")),
+                       value_text(value_in(each, "/to"))};
+  };
+  std::map<std::vector<std::string>, std::vector<std::string>> machines;
+  std::set<std::string> on_nodes;
+  for (const auto& [node, changes] : by_node.items())
+    for (const auto& each : changes) {
+      machines[cells(each)].push_back(node);
+      on_nodes.insert(string_in(each, "/key"));
+    }
+  for (const auto& each : stored)
+    if (!on_nodes.contains(string_in(each, "/key"))) machines[cells(each)];
+  Rows rows{{"SETTING", "FROM", "TO", "MACHINES"}};
+  for (const auto& [row, nodes] : machines)
+    rows.emplace_back(row).push_back(nodes.empty() ? "none; it is only stored" : few_names(nodes));
+  return machines.empty() ? "" : columns(rows);
+}
+
+std::string stale_words(const SettingChange& change, const std::string& runner) {
+  const auto& key = change.key;
+  if (key == "proxy.disabled" || key == "dns.disabled")
+    return fmt::format("the ConfigMap kubeadm-config lacks {}, but the cluster has no {}", key,
+                       key == "dns.disabled" ? "CoreDNS" : "kube-proxy");
+  const auto text = [&](const Json& value) { return json_text(shown(key, value)); };
+  return fmt::format(
+      "the ConfigMap {} {}, but {} runs {}",
+      key.starts_with("kubelet.") ? "kubelet-config" : "kubeadm-config",
+      change.from.is_null() ? "lacks " + key : "has " + key + " " + text(change.from), runner,
+      change.to.is_null() ? "without it" : "with " + text(change.to));
 }
 
 Result change_result(const NodeChange& change, std::size_t control_planes) {

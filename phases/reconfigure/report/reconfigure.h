@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -24,5 +25,13 @@ struct Follower {
 };
 /// "behind": the nodes that still need `kcluster reconfigure node`, in order.
 Result followers_result(std::span<const Follower> followers);
+
+/// Without words.
+Result node_settings_result(const std::map<std::string, std::vector<SettingChange>>& by_node);
+/// The table of apply's plan, with the machines of each change. `stored` is the value of a
+/// settings_result(), and `by_node` that of a node_settings_result().
+std::string fleet_settings_text(const Json& stored, const Json& by_node);
+/// One line that says where the stored value stands, and what `runner` has instead. Masked.
+std::string stale_words(const SettingChange& change, const std::string& runner);
 
 }  // namespace kcluster

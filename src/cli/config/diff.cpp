@@ -5,6 +5,7 @@
 #include "cli/config/command.h"
 #include "cli/config/drift_remedy.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "node/reach.h"
 #include "phases/reconfigure/find_drift.h"
@@ -38,8 +39,12 @@ void add_config_diff(CLI::App& config, Session& session) {
       "--patches", options->patches,
       "directory with patches that should be applied; default: the one the node was created with");
   add_kubeconfig(*c, options->kubeconfig);
+  const auto machines = add_machines_file(*c);
   add_output(*c, session.globals);
-  runs(*c, session, [&session, options] { run_config_diff(session.globals, *options); });
+  runs(*c, session, [&session, options, machines] {
+    if (machines->file.empty()) return run_config_diff(session.globals, *options);
+    config_diff_of_machines(session.globals, *machines);
+  });
 }
 
 }  // namespace kcluster

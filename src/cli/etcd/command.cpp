@@ -132,10 +132,14 @@ void add_etcd(CLI::App& command, Session& session) {
     row.add(*made, *options);
     add_shared(*made, *options, row.effect);
     add_output(*made, session.globals);
-    const auto machines = row.effect == EtcdEffect::pauses ? add_changed_machines(*made, {}) : nullptr;
-    runs(*made, session, [&session, &row, options, machines] {
+    const bool is_status = std::string_view(row.name) == "status";
+    const auto machines = row.effect == EtcdEffect::pauses ? add_changed_machines(*made, {})
+                          : is_status                      ? add_machines_file(*made)
+                                                           : nullptr;
+    runs(*made, session, [&session, &row, options, machines, is_status] {
       if (!machines || machines->file.empty())
         return run_etcd_command(session.globals, row, *options);
+      if (is_status) return etcd_status_from_file(session.globals, *machines);
       defragment_from_file(session.globals, *machines);
     });
   }

@@ -13,6 +13,8 @@ struct BackupOptions;
 struct ResetChoices;
 struct ClusterRestoreOptions;
 struct DrainChoices;
+struct ClusterVerdict;
+struct UpgradeFlags;
 class Executor;
 class Members;
 
@@ -47,7 +49,17 @@ void add_reboot(CLI::App& command, Session& session);
 void add_agent(CLI::App& command, Session& session);
 void add_print_machines(CLI::App& print, Session& session);
 
-void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch);
+/// If there is a `judge`, it alone decides how the command ends.
+void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch,
+                        void (*judge)(const ClusterVerdict&));
+void audit_machines(const Globals& globals, const MachinesOptions& options, bool only_failed,
+                    const std::string& fail_on);
+void config_diff_of_machines(const Globals& globals, const MachinesOptions& options);
+/// Both print what the first control plane prints that can answer.
+void etcd_status_from_file(const Globals& globals, const MachinesOptions& options);
+/// It also checks the kubelet of every other node.
+void upgrade_plan_from_file(const Globals& globals, const MachinesOptions& options,
+                            const UpgradeFlags& flags);
 void history_of_machines(const Globals& globals, const MachinesOptions& options);
 void doctor_on_machines(const Globals& globals, const MachinesOptions& options);
 void expiration_on_machines(const Globals& globals, const MachinesOptions& options,

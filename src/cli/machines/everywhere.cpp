@@ -20,13 +20,16 @@
 namespace kcluster {
 namespace {
 
-void show(const Overview& overview, const Globals& globals, const Driver& driver) {
-  const auto& report = overview.report;
+void print_overview(const Report& report, const Globals& globals) {
   if (globals.output == "text" || globals.output == "table")
     print_results(report, "text");
   else
     print_object(object_of(report), globals);
   std::fflush(stdout);
+}
+
+void show(const Overview& overview, const Globals& globals, const Driver& driver) {
+  print_overview(overview.report, globals);
   driver.require_no_failure();
   if (overview.error) throw Error(*overview.error);
 }
@@ -41,14 +44,29 @@ void exec_on_machines(const Globals& globals, const MachinesOptions& options,
 
 }  // namespace
 
-void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch) {
+void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch,
+                        void (*judge)(const ClusterVerdict&)) {
   Driver driver(globals, options);
   const auto look = [&] {
     return status_overview(options.file, driver.file, driver.fleet, driver.runner);
   };
   if (watch)
     return watch_report([&] { return look().report; }, globals.output, driver.runner.stop());
-  show(look(), globals, driver);
+  const auto overview = look();
+  if (judge == nullptr) return show(overview, globals, driver);
+  print_overview(overview.report, globals);
+  judge(overview.verdict.value());
+}
+
+void audit_machines(const Globals& globals, const MachinesOptions& options, bool only_failed,
+                    const std::string& fail_on) {
+  Driver driver(globals, options);
+  show(audit_overview(only_failed, fail_on, driver.file, driver.fleet), globals, driver);
+}
+
+void config_diff_of_machines(const Globals& globals, const MachinesOptions& options) {
+  Driver driver(globals, options);
+  show(drift_overview(driver.file, driver.fleet), globals, driver);
 }
 
 void history_of_machines(const Globals& globals, const MachinesOptions& options) {

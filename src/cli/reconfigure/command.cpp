@@ -20,14 +20,17 @@ constexpr std::pair<const char*, const char*> kInitFlags[] = {
     {"--kubernetes-version", "kubernetesVersion"},
 };
 
-/// Only `kcluster apply` uses it.
-void add_file_set(CLI::App& command, SettingsOptions& options) {
+/// Only `kcluster apply` uses them.
+void add_fleet_flags(CLI::App& command, SettingsOptions& options) {
+  command.add_option("--stale", options.stale)
+      ->check(CLI::IsMember({"keep", "replace"}))
+      ->group("");
   command.add_option("--files", options.files)->group("");
 }
 
 void add_request(CLI::App& command, SettingsOptions& options) {
   auto& request = options.request;
-  add_file_set(command, options);
+  add_fleet_flags(command, options);
   command.add_option("--config", request.file_name,
                      "file whose ClusterConfiguration, KubeletConfiguration and "
                      "KubeProxyConfiguration replace the stored ones");
@@ -84,7 +87,7 @@ void add_reconfigure_node(CLI::App& command, Session& session) {
                   "also upgrade this node's etcd to this patch release, such as 3.6.11-0; the "
                   "cluster's settings do not change")
       ->type_name("TAG");
-  add_file_set(command, options);
+  add_fleet_flags(command, options);
   add_change_options(command, options, session.globals);
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/error.h"
 #include "cli/local_runner.h"
+#include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/upgrade/command.h"
 #include "phases/upgrade/diff.h"
@@ -28,8 +29,14 @@ void run_plan(const Globals& globals, const UpgradeRequest& options) {
 void add_upgrade_plan(CLI::App& command, Session& session) {
   auto options = std::make_shared<UpgradeRequest>();
   add_upgrade_flags(command, *options, UpgradeCommand::plan);
+  const auto machines = add_machines_file(
+      command, {"version", "--allow-experimental-upgrades", "--allow-release-candidate-upgrades",
+                "--print-config", "--etcd-upgrade", "--ignore-preflight-errors"});
   add_object_output(command, session.globals);
-  runs(command, session, [&session, options] { run_plan(session.globals, *options); });
+  runs(command, session, [&session, options, machines] {
+    if (machines->file.empty()) return run_plan(session.globals, *options);
+    upgrade_plan_from_file(session.globals, *machines, options->flags);
+  });
 }
 
 void add_upgrade_diff(CLI::App& command, Session& session) {

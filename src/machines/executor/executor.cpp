@@ -134,8 +134,8 @@ void Executor::refuse_what_would_fail(const FleetPlan& plan, Members& members) {
       if (evicts) maintenance.check(action);
       if (!action.check) return;
       fleet_.at(action.machine).run(*action.check, [&](const Event& warning) {
-        if (action.early_warnings.contains(warning.subject))
-          fleet_.warn(action.machine, warning.text);
+        if (action.warns_except && !action.warns_except->contains(warning.subject))
+          fleet_.warn(action.machine, warning.text, warning.subject);
       });
     };
     if (evicts || action.check)

@@ -152,8 +152,9 @@ std::map<std::string, std::set<std::string>> Fleet::warnings() const {
   return warnings_;
 }
 
-void Fleet::warn(const std::string& machine, const std::string& text) const {
-  publish(machine, {{"event", "warning"}, {"subject", ""}, {"text", text}});
+void Fleet::warn(const std::string& machine, const std::string& text,
+                 const std::string& subject) const {
+  publish(machine, {{"event", "warning"}, {"subject", subject}, {"text", text}});
 }
 
 void Fleet::notify(const std::string& machine, const std::string& text) const {

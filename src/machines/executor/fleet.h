@@ -51,7 +51,9 @@ class Fleet {
   /// The same, shown as one action of that machine.
   bool perform(const std::string& machine, const std::string& summary,
                const std::function<void()>& job);
-  void warn(const std::string& machine, const std::string& text) const;
+  /// With the subject under which a later step repeats it, it is shown only once.
+  void warn(const std::string& machine, const std::string& text,
+            const std::string& subject = {}) const;
   void notify(const std::string& machine, const std::string& text) const;
 
   /// Each warning so far, once, with the machines that it was for.

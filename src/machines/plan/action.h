@@ -79,9 +79,9 @@ struct MachineAction {
   /// Changes nothing, and fails if the action would be refused. It runs in a dry run and before a
   /// question, so it must not depend on earlier steps.
   std::optional<NodeCommand> check = {};
-  /// The subjects of those warnings of `check` that the user needs before the question. The action
-  /// itself shows the others.
-  std::set<std::string> early_warnings = {};
+  /// If set, the warnings of `check` are shown before the question, but for these subjects, which
+  /// earlier actions put right.
+  std::optional<std::set<std::string>> warns_except = {};
   /// The executor drains the node before, and uncordons it once it is ready again.
   bool drains = false;
   /// Nothing on the node protects etcd's quorum or takes the cluster lock, so the executor does.

@@ -49,7 +49,8 @@ std::optional<Finding> identity_fault(const SeenMachine& machine,
   if (machine.is_member() && spec.control_plane == facts.control_plane.empty())
     return machine_fault(
         spec.name, "it has the other role",
-        "remove it from the file, apply with --prune, then add it with its new role");
+        "correct its role in the file; to change the role, remove it from the file, apply with "
+        "--prune, then add it with its new role");
   return std::nullopt;
 }
 
@@ -237,6 +238,26 @@ std::string last_known_address(const Survey& survey, const std::string& node) {
                             ? parse_ip(string_in(survey.records.at(node), "/address"))
                             : std::nullopt;
   return recorded ? recorded->text() : internal_address(survey.nodes.at(node));
+}
+
+bool has_control_plane_role(const Json& node) {
+  return is_control_plane_node(node) ||
+         value_in(node, "/metadata/labels").contains("node-role.kubernetes.io/master");
+}
+
+std::string label_command(const std::string& node) {
+  return fmt::format("kubectl label node {} {}=", node, names::control_plane_label);
+}
+
+std::string endpoint_in_use(const std::string& stored, const std::vector<std::string>& servers) {
+  std::string other;
+  for (const auto& server : servers) {
+    if (!server.starts_with("https://")) continue;
+    auto endpoint = host_port(url_host(server), url_port(server));
+    if (endpoint == stored) return endpoint;
+    if (other.empty() && !is_loopback_host(url_host(server))) other = endpoint;
+  }
+  return other.empty() ? stored : other;
 }
 
 MachineFacts worker_facts(const MachineFacts& said) {

@@ -38,6 +38,15 @@ std::string internal_address(const Json& node);
 /// Where the file last had that node; if `apply` has no record of it, where its kubelet says it is.
 std::string last_known_address(const Survey& survey, const std::string& node);
 
+/// Also by the label `master`, which is all that a control plane from before v1.20 may have.
+bool has_control_plane_role(const Json& node);
+/// The command that gives that control plane the label by which it is found today.
+std::string label_command(const std::string& node);
+
+/// `stored` if one of the kubeconfigs' `servers` is that HOST:PORT. Otherwise the first of those
+/// that other nodes could use too, and `stored` again if there is none.
+std::string endpoint_in_use(const std::string& stored, const std::vector<std::string>& servers);
+
 /// What a worker says of itself, without anything that would decide about other machines.
 MachineFacts worker_facts(const MachineFacts& said);
 

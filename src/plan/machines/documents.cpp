@@ -5,7 +5,6 @@
 #include "config/print.h"
 #include "config/schema.h"
 #include "config/settings.h"
-#include "kubernetes/nodes.h"
 #include "plan/components.h"
 #include "plan/endpoint.h"
 #include "plan/machines/differences.h"
@@ -98,11 +97,11 @@ std::string settings_documents(const MachinesFile& file) {
 
 std::string describe_cluster(Json machines, const std::vector<Json>& nodes,
                              const MachineRecords& records, const Json& settings,
-                             const JoinConfiguration& member) {
+                             const Json& stored, const JoinConfiguration& member) {
   machines.update({{"apiVersion", kMachinesApi}, {"kind", "Machines"}});
   for (const auto& node : nodes) {
-    const bool control_plane = is_control_plane_node(node);
     const auto name = string_in(node, "/metadata/name");
+    const bool control_plane = has_control_plane_role(node) || name == member.node.name;
     const auto applied = records.contains(name) ? records.at(name) : annotated_marks(node);
     Json machine{{"name", name},
                  {"address", internal_address(node)},
@@ -121,7 +120,8 @@ std::string describe_cluster(Json machines, const std::vector<Json>& nodes,
   const auto plain = node_config(cluster_document(settings), member);
   for (const auto& [part, defaults] : {std::pair{kKubeletSettings, complete_kubelet(plain)},
                                        std::pair{kProxySettings, complete_proxy(plain)}})
-    if (settings.value(part, defaults) != defaults)
+    if (settings.contains(part) &&
+        (settings[part] != defaults || stored.value(part, defaults) != defaults))
       text += "---\n" + write_yaml(without_defaults(settings[part], defaults));
   return text;
 }

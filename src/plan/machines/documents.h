@@ -20,9 +20,10 @@ std::string join_document(const MachinesFile& file, const MachineSpec& machine,
 /// For `kcluster reconfigure`: without version and endpoint, which other steps change.
 std::string settings_documents(const MachinesFile& file);
 
-/// The file of a cluster that exists. `machines`: its Machines document so far.
+/// The file of a cluster that exists. `machines`: its Machines document so far. `settings` are
+/// those to print, and `stored` those that a document which the file lacks would stand for.
 std::string describe_cluster(Json machines, const std::vector<Json>& nodes,
                              const MachineRecords& records, const Json& settings,
-                             const JoinConfiguration& member);
+                             const Json& stored, const JoinConfiguration& member);
 
 }  // namespace kcluster

@@ -47,6 +47,14 @@ NodeCommand preflight_with(Words words, const MachinesFile& file, const Words& f
   return upgrade_with(words, file);
 }
 
+NodeCommand reconfigure_with(Words words, const MachinesFile& file, const std::string& files,
+                             StaleSettings stale, bool prints_json) {
+  words.insert(words.end(),
+               {"--config=-", stale == StaleSettings::kept ? "--stale=keep" : "--stale=replace"});
+  return with_input(appended(words, option_if_set("--files", files)), settings_documents(file),
+                    prints_json);
+}
+
 Words rotation_with(const RotationChoices& choices, const Words& more) {
   return appended({"certs", "rotate-ca", "--yes", "--timeout=" + choices.timeout}, more);
 }
@@ -76,6 +84,10 @@ NodeCommand etcd_status() { return printing_json({"etcd", "status"}); }
 NodeCommand settings_status() { return printing_json({"reconfigure", "status"}); }
 NodeCommand encryption_status() { return printing_json({"encryption", "status"}); }
 NodeCommand certificate_dates() { return printing_json({"certs", "check-expiration"}); }
+NodeCommand config_diff() { return printing_json({"config", "diff"}); }
+NodeCommand audit(bool only_failed) {
+  return printing_json(appended({"audit"}, flag_if(only_failed, "--failed")));
+}
 NodeCommand upgrade_status() { return printing_json({"upgrade", "status"}); }
 
 NodeCommand preflight(const MachinesFile& file, const MachineSpec& machine) {
@@ -147,24 +159,22 @@ NodeCommand reset_preflight() {
   return dry_run({{"reset", "phase", "preflight", "--force", "--allow-quorum-loss"}});
 }
 
-NodeCommand plan_settings(const MachinesFile& file, const std::string& files) {
-  return with_input(
-      appended({"reconfigure", "plan", "--config=-"}, option_if_set("--files", files)),
-      settings_documents(file), true);
+NodeCommand plan_settings(const MachinesFile& file, const std::string& files, StaleSettings stale) {
+  return reconfigure_with({"reconfigure", "plan"}, file, files, stale, true);
 }
 
-NodeCommand apply_settings(const MachinesFile& file, const std::string& files) {
-  return with_input(
-      appended({"reconfigure", "apply", "--yes", "--config=-"}, option_if_set("--files", files)),
-      settings_documents(file));
+NodeCommand apply_settings(const MachinesFile& file, const std::string& files,
+                           StaleSettings stale) {
+  return reconfigure_with({"reconfigure", "apply", "--yes"}, file, files, stale, false);
 }
 
 NodeCommand follow_settings(const std::string& files) {
-  return {appended({"reconfigure", "node"}, option_if_set("--files", files))};
+  return {appended({"reconfigure", "node", "--stale=keep"}, option_if_set("--files", files))};
 }
 
 NodeCommand upgrade_etcd(const std::string& tag) {
-  return {appended({"reconfigure", "node"}, option_if_set("--etcd-image-tag", tag))};
+  return {
+      appended({"reconfigure", "node", "--stale=keep"}, option_if_set("--etcd-image-tag", tag))};
 }
 
 NodeCommand move_node(const std::string& address) {
@@ -197,6 +207,14 @@ NodeCommand upgrade_preflight(const MachinesFile& file, const std::string& versi
 
 NodeCommand upgrade_node_preflight(const MachinesFile& file, const Words& fixed) {
   return preflight_with({"node", "phase", "preflight"}, file, fixed);
+}
+
+NodeCommand kubelet_preflight(const MachinesFile& file, const std::string& version,
+                              const Words& ignored) {
+  Words words{"preflight", "--next-kubelet=" + version};
+  for (const auto& check : appended(file.config.init.node.ignore_preflight_errors, ignored))
+    words.push_back("--ignore-preflight-errors=" + check);
+  return {words};
 }
 
 /// The executor has drained the node, and waits for its workloads.

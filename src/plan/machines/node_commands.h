@@ -24,6 +24,9 @@ struct RotationChoices {
   std::string timeout;
 };
 
+/// What becomes of stored settings that differ from the file, while all nodes run as the file says.
+enum class StaleSettings { kept, replaced };
+
 struct ClusterRecovery;
 
 /// Where a machine has the backup, decrypted, until its data are built; and the restore file.
@@ -49,6 +52,8 @@ NodeCommand upgrade_status();
 NodeCommand settings_status();
 NodeCommand encryption_status();
 NodeCommand certificate_dates();
+NodeCommand audit(bool only_failed);
+NodeCommand config_diff();
 
 /// All checks of init, as a report.
 NodeCommand preflight(const MachinesFile& file, const MachineSpec& machine);
@@ -71,8 +76,8 @@ NodeCommand reset(bool clean_network);
 NodeCommand reset_preflight();
 
 /// `files` is the path of the set of files that changes with the settings; "": none does.
-NodeCommand plan_settings(const MachinesFile& file, const std::string& files);
-NodeCommand apply_settings(const MachinesFile& file, const std::string& files);
+NodeCommand plan_settings(const MachinesFile& file, const std::string& files, StaleSettings stale);
+NodeCommand apply_settings(const MachinesFile& file, const std::string& files, StaleSettings stale);
 NodeCommand follow_settings(const std::string& files);
 /// Without a tag, it only finishes its interrupted change.
 NodeCommand upgrade_etcd(const std::string& tag);
@@ -87,6 +92,9 @@ NodeCommand upgrade_node(const MachinesFile& file, const std::string& version);
 NodeCommand upgrade_preflight(const MachinesFile& file, const std::string& version,
                               const Words& fixed);
 NodeCommand upgrade_node_preflight(const MachinesFile& file, const Words& fixed);
+/// Those checks of a node that need neither the API nor a kubelet that runs.
+NodeCommand kubelet_preflight(const MachinesFile& file, const std::string& version,
+                              const Words& ignored);
 NodeCommand upgrade_drained_node(const MachinesFile& file);
 NodeCommand restart_kubelet();
 NodeCommand roll_back_upgrade();

@@ -80,6 +80,7 @@ struct SeenMachine {
   Json upgrade = {};                 ///< of `kcluster upgrade status`
   bool settings_need_drain = false;  ///< its kubelet's new ones do not apply to running pods
   bool keeps_runtime = false;        ///< its CRI-O is of no package, so apply cannot upgrade it
+  bool keeps_server = false;         ///< it reaches the API in a way of its own, which stays
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -131,6 +132,9 @@ struct Survey {
   bool has_stale_hold = false;  ///< a real restore has brought back the policy of a rehearsal
   MachineRecords records = {};
   std::vector<ListedMember> listed_members = {};  ///< of etcd; only read if a node may be removed
+  Json node_settings = Json::object();  ///< by node, like `settings`: those that change there
+  StaleSettings stale_settings = StaleSettings::kept;
+  bool stores_endpoint = false;  ///< `endpoint` is in use, and is to replace the stored one
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;

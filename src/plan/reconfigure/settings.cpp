@@ -147,6 +147,15 @@ void apply_file(const SettingsRequest& request, Config& config, const Tell& sink
         Exit::usage);
 }
 
+void copy_named(const std::string& name, const Json& source, Json& target) {
+  Json items = Json::array();
+  for (const auto& each : target)
+    if (string_in(each, "/name") != name) items.push_back(each);
+  for (const auto& each : source)
+    if (string_in(each, "/name") == name) items.push_back(each);
+  target = items;
+}
+
 }  // namespace
 
 Json settings_of(const Config& config) {
@@ -200,6 +209,36 @@ std::vector<SettingChange> setting_changes(const Json& before, const Json& after
   return changes;
 }
 
+void copy_setting(const std::string& key, const Json& source, Json& target) {
+  if (source.contains(key)) {
+    target[key] = source[key];
+    return;
+  }
+  if (target.contains(key)) {
+    target.erase(key);
+    return;
+  }
+  const auto dot = key.find('.');
+  const auto name = key.substr(0, dot);
+  if (dot == key.npos || (!source.contains(name) && !target.contains(name))) return;
+  const auto below = source.contains(name) ? source[name] : Json();
+  if (below.is_array() || target[name].is_array())
+    copy_named(key.substr(dot + 1), below, target[name]);
+  else
+    copy_setting(key.substr(dot + 1), below, target[name]);
+}
+
+Json settings_in_effect(const Json& stored, const Json& running, const Json& wanted) {
+  auto asked = flat_settings(wanted);
+  auto settings = running;
+  for (const auto& [key, in_store, in_use] : setting_changes(stored, running)) {
+    const bool never_arrived =
+        (in_use.is_null() || key == "apiServer.certSANs") && !find_fixed(key);
+    if (asked[key] == in_store && !never_arrived) copy_setting(key, stored, settings);
+  }
+  return settings;
+}
+
 bool is_fixed_flag(const std::string& component, const std::string& flag) {
   return (component == "etcd" && find_fixed("etcd.local.extraArgs." + flag)) ||
          (component == "kube-apiserver" && find_fixed("apiServer.extraArgs." + flag));
@@ -226,11 +265,15 @@ void refuse_fixed_settings(const Json& before, const Json& after,
   throw error;
 }
 
+bool affects_node(const SettingChange& change, NodeRole role) {
+  const auto part = change.key.substr(0, change.key.find('.'));
+  return role == NodeRole::worker ? part == kKubeletSettings
+                                  : part != kProxySettings && part != "dns";
+}
+
 bool affects_node(const Json& before, const Json& after, NodeRole role) {
   return std::ranges::any_of(setting_changes(before, after), [role](const SettingChange& change) {
-    const auto part = change.key.substr(0, change.key.find('.'));
-    return role == NodeRole::worker ? part == kKubeletSettings
-                                    : part != kProxySettings && part != "dns";
+    return affects_node(change, role);
   });
 }
 

@@ -34,6 +34,13 @@ struct SettingChange {
 };
 std::vector<SettingChange> setting_changes(const Json& before, const Json& after);
 
+/// Gives `target` the value that `source` has for that key of flat_settings(), or lacks.
+void copy_setting(const std::string& key, const Json& source, Json& target);
+
+/// What the nodes are taken to have when a Machines file asks for `wanted`. That is what runs, but
+/// for the changes made by hand that the file does not mention: nothing is to undo those.
+Json settings_in_effect(const Json& stored, const Json& running, const Json& wanted);
+
 /// Whether that flag of a component locates or identifies something that must not move.
 bool is_fixed_flag(const std::string& component, const std::string& flag);
 
@@ -44,5 +51,6 @@ void refuse_fixed_settings(const Json& before, const Json& after,
 
 /// Whether a node of that role has to act on the difference.
 bool affects_node(const Json& before, const Json& after, NodeRole role);
+bool affects_node(const SettingChange& change, NodeRole role);
 
 }  // namespace kcluster

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "base/yaml.h"
 #include "host/rfc3339.h"
 #include "http/memory_http.h"
 #include "kube/pod_command.h"
@@ -64,6 +65,11 @@ Response get_from(const std::string& path, const Computer& server) {
   auto& store = *server.datastore;
   if (path.ends_with("/proxy/pods"))
     return get_from("/api/v1/pods?fieldSelector=spec.nodeName%3D" + split(path, '/').at(4), server);
+  if (path.ends_with("/proxy/configz")) {
+    const auto& node = server.site.named(split(path, '/').at(4));
+    const auto text = node.files->read("/var/lib/kubelet/config.yaml").value_or("");
+    return {200, Json{{"kubeletconfig", one_mapping(text, path).value_or(Json())}}.dump()};
+  }
   if (path.find("/proxy/") != std::string::npos) return {200, "ok"};
   const auto parsed = ApiPath::parse(path);
   if (!parsed) return get_other(path.substr(0, path.find('?')), server);

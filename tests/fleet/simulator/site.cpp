@@ -26,6 +26,7 @@ Computer* Site::addressed(const std::string& url, Computer& from) {
 }
 
 Computer* Site::api_server(const std::string& url, Computer& from) {
+  if (url == "https://localhost:6443") return api_server(kBalancer, from);  // the node's own proxy
   if (url == api_balancer::url && from.system->active(api_balancer::unit))
     for (const auto& server : balanced_servers(*from.files))
       if (auto* found = api_server("https://" + server, from)) return found;

@@ -1,6 +1,9 @@
 #include <catch2/catch.hpp>
 
 #include "base/error.h"
+#include "base/yaml.h"
+#include "host/memory_files.h"
+#include "phases/reconfigure/configure.h"
 #include "phases/reconfigure/plan/change.h"
 #include "plan/encryption.h"
 #include "plan/preflight.h"
@@ -69,4 +72,59 @@ TEST_CASE("only whole addresses are replaced") {
         "10.0.0.11:1,10.0.0.10,110.0.0.1,10.0.0.1.nip.io,10.0.0.11");
   CHECK(replace_address("[fd00::1]:1 fd00::1:2 fd00::1a", "fd00::1", "fd00::2") ==
         "[fd00::2]:1 fd00::1:2 fd00::1a");
+}
+
+TEST_CASE("one setting is copied, whether it is a value, a named item or absent") {
+  auto source = stored();
+  for (const auto* each : {"scheduler.extraArgs.v=4", "scheduler.extraArgs.profiling=false",
+                           "kubelet.evictionHard.memory.available=1Gi"})
+    set_setting(source, each);
+  unset_setting(source, "kubelet.maxPods");
+  const auto changes = setting_changes(stored(), source);
+  REQUIRE(changes.size() == 4);
+  for (const auto& change : changes) {
+    auto target = stored();
+    copy_setting(change.key, source, target);
+    const auto copied = setting_changes(stored(), target);
+    REQUIRE(copied.size() == 1);
+    CHECK((copied[0].key == change.key && copied[0].to == change.to));
+  }
+}
+
+TEST_CASE("a file undoes no change made by hand, but brings what was only stored") {
+  auto running = stored();
+  set_setting(running, "scheduler.extraArgs.v=4");
+  unset_setting(running, "kubelet.maxPods");
+  CHECK(setting_changes(settings_in_effect(stored(), running, running), running).empty());
+  const auto changes = setting_changes(settings_in_effect(stored(), running, stored()), stored());
+  REQUIRE(changes.size() == 1);
+  CHECK(changes[0].key == "kubelet.maxPods");
+}
+
+TEST_CASE("an unknown flag that was only stored is named with its place") {
+  const auto write_server = [](Files& files, const Json& command) {
+    const Json container{{"name", "kube-apiserver"}, {"image", "server"}, {"command", command}};
+    const Json pod{{"kind", "Pod"}, {"spec", {{"containers", Json::array({container})}}}};
+    files.write("/etc/kubernetes/manifests/kube-apiserver.yaml", write_yaml(pod), {0600});
+  };
+  MemoryFiles node, draft;
+  write_server(node, Json::array({"kube-apiserver"}));
+  write_server(draft, Json::array({"kube-apiserver", "--insecure-port=0"}));
+  const RunComponent run = [](const std::string&, const std::vector<std::string>& argv) {
+    return std::string(argv.size() > 2 ? "Error: unknown flag: --insecure-port"
+                                       : "--secure-port int");
+  };
+  const auto remedy = [&](const ClusterConfiguration& cluster) {
+    try {
+      check_draft(draft, node, cluster, run, {});
+    } catch (const Error& error) {
+      return error.remedy;
+    }
+    return std::string();
+  };
+  ClusterConfiguration cluster;
+  CHECK(remedy(cluster) == "did you mean secure-port?");
+  cluster.api_server.extra_args = {{"insecure-port", "0"}};
+  CHECK_THAT(remedy(cluster), Catch::Contains("kubeadm-config") &&
+                                  Catch::EndsWith("--unset apiServer.extraArgs.insecure-port"));
 }
