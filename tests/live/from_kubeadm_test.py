@@ -119,11 +119,12 @@ class FromKubeadm(Guide):
         control = site.nodes[0]
         self.edit_by_hand()
         tenants = Tenants(site.cluster, site.nodes, site.named("worker"), start=3, has_policies=False)
+        trial, *first, last, leaving = self.unread
+        self.follow(trial)
         make_short_lived(control, configured(control, ENDED[0]))
         self.publish()
         wait("the end of every certificate", 180, lambda: count_of_ended(control) >= 10, 1)
 
-        *first, last = self.unread
         for title in first:
             self.follow(title)
             site.cluster.wait_settled()
@@ -146,3 +147,4 @@ class FromKubeadm(Guide):
         first_backup = sh(control, "ls /var/lib/kcluster/upgrade/before-*.tar").split()[0]
         self.assertIn(ENDED[0], json.dumps(result(control, "etcd", "verify", first_backup)))
         self.assertEqual(site.apply("--dry-run"), [])
+        self.follow(leaving)
