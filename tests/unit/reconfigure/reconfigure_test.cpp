@@ -104,7 +104,10 @@ TEST_CASE("a file undoes no change made by hand, but brings what was only stored
 TEST_CASE("an unknown flag that was only stored is named with its place") {
   const auto write_server = [](Files& files, const Json& command) {
     const Json container{{"name", "kube-apiserver"}, {"image", "server"}, {"command", command}};
-    const Json pod{{"kind", "Pod"}, {"spec", {{"containers", Json::array({container})}}}};
+    const Json pod{{"apiVersion", "v1"},
+                   {"kind", "Pod"},
+                   {"metadata", {{"name", "kube-apiserver"}}},
+                   {"spec", {{"containers", Json::array({container})}}}};
     files.write("/etc/kubernetes/manifests/kube-apiserver.yaml", write_yaml(pod), {0600});
   };
   MemoryFiles node, draft;
