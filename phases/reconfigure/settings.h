@@ -10,6 +10,9 @@ struct SettingsOptions : ChangeOptions {
   std::string files = {};     ///< path of a FileSet that `apply` sent; it changes with the settings
   std::string etcd_tag = {};  ///< a patch release for this node's etcd alone; it is not stored
   bool only_plans = false;    ///< it shows the change even if this node could not take it yet
+  /// Only `kcluster apply` sets it, and then what runs counts instead of what is stored. "keep":
+  /// the stored settings stay unless a node has to change; "replace": they become the request's.
+  std::string stale = {};
 };
 
 /// Changes the cluster's stored settings, and this control plane with them.
