@@ -77,6 +77,18 @@ require_system() {
     *) fail "this is $system; supported are Ubuntu 22.04, 24.04 and 26.04, and Debian 12 and 13" \
       "install what --help names by hand, then let \`kcluster preflight\` check it" 3 ;;
   esac
+  require_root
+}
+
+# A node that is set up already only gets other versions of its packages, which any system with apt can.
+require_apt() {
+  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null ||
+    fail "this is $(os_release ID) $(os_release VERSION_ID), which has no apt" \
+      "set \`install: nothing\`, install its packages yourself, and upgrade by one minor version at a time" 3
+  require_root
+}
+
+require_root() {
   if [ -z "$dry_run" ] && [ "$(id -u)" -ne 0 ]; then
     fail "this script must run as root" "sudo $0, or --dry-run to see what it would do"
   fi
@@ -113,7 +125,13 @@ fail_apt() { # ERROR REMEDY
   case $apt_said in
     *"Could not get lock"* | *"lock was locked by"*) remedy="wait until that program has ended, then run this again" ;;
     *"dpkg was interrupted"*) remedy="dpkg --configure -a" ;;
-    *) [ -z "$update_problems" ] || remedy="fix what apt-get update reports above; $remedy" ;;
+    *) if [[ $update_problems == *"Signature Packet v3"* ]]; then
+      remedy="a repository has a version 3 signature, which this apt has rejected since 2026-02-01. Use a mirror that \
+signs it anew; or copy /usr/share/apt/default-sequoia.config to /etc/crypto-policies/back-ends/apt-sequoia.config, and give \
+signature.v3 a later date there"
+    elif [ -n "$update_problems" ]; then
+      remedy="fix what apt-get update reports above; $remedy"
+    fi ;;
   esac
   fail "$1:"$'\n'"${update_problems:+$update_problems$'\n'}$(last_lines "$apt_said")" "$remedy"
 }
@@ -181,6 +199,26 @@ repository_pattern() { # NAME
   esac
 }
 
+# Comments out the sources that name an earlier home of that project's packages, which has no newer ones or is gone.
+disable_ended_sources() { # NAME MINOR
+  local ended file
+  case $1 in
+    kubernetes) ended=kubernetes-xenial ;;
+    cri-o) ended='addons:/cri-o|kubic:.*cri-o' ;;
+    *) return 0 ;;
+  esac
+  for file in "$apt_root"/sources.list "$apt_root"/sources.list.d/*.{list,sources}; do
+    grep -qsE "^[^#]*($ended)" "$file" || continue
+    warn "/etc/apt${file#"$apt_root"} names a repository that has ended; its successor is $(repository_url "$1" "$2")"
+    if [[ $file == *.sources ]]; then
+      awk -v RS= -v ORS='\n\n' -v ended="(^|\n)[^#\n]*($ended)" '$0 ~ ended { gsub(/\n/, "\n# "); $0 = "# " $0 } 1' "$file"
+    else
+      sed -E "\\,^[^#]*($ended),s/^/# /" "$file"
+    fi | put "$file"
+    updated=
+  done
+}
+
 # The file among apt's sources that has this repository, whoever wrote it; nothing if there is none.
 source_file() { # NAME
   {
@@ -192,6 +230,7 @@ source_file() { # NAME
 # Makes the packages of that minor version available. A source that is there keeps its server, options and keyring.
 add_repository() { # NAME [MINOR]
   local name=$1 minor=${2:-} file lines keyring suite=/
+  disable_ended_sources "$name" "$minor"
   file=$(source_file "$name")
   if [ -z "$file" ]; then
     [ -n "$checking" ] || install_packages ca-certificates curl
@@ -199,7 +238,8 @@ add_repository() { # NAME [MINOR]
     keyring=/etc/apt/keyrings/$name.asc
     [ -z "$checking" ] || keyring=$apt_root/$name.asc
     refresh_key "$name" "$minor" "$keyring" any
-    put "$apt_root/sources.list.d/$name.list" <<<"deb [signed-by=$keyring] $(repository_url "$name" "$minor") $suite"
+    file=$apt_root/sources.list.d/$name.list
+    { grep -s '^ *#' "$file" || true; echo "deb [signed-by=$keyring] $(repository_url "$name" "$minor") $suite"; } | put "$file"
     updated=
   elif [ -n "$minor" ]; then
     lines=$(repository_pattern "$name")
@@ -213,8 +253,9 @@ add_repository() { # NAME [MINOR]
 
 # From here on, apt reads a copy of its sources, and only the copy is changed.
 use_private_sources() {
-  apt_root=$(mktemp -d)
-  trap 'rm -r "$apt_root"' EXIT
+  private_sources=$(mktemp -d)
+  trap 'rm -r "$private_sources"' EXIT
+  apt_root=$private_sources
   mkdir "$apt_root/sources.list.d"
   touch "$apt_root/sources.list"
   cp /etc/apt/sources.list "$apt_root" 2>/dev/null || true

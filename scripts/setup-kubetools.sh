@@ -14,7 +14,8 @@ Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that a
   --dry-run        say what would be done, change nothing
 
 On a node of a cluster it changes only the version of the kubelet, and of kubectl if that is installed; swap and apt's
-sources stay as they are. It can be run again at any time. kcluster comes as its own package."
+sources stay as they are, and any system with apt will do. It can be run again at any time. kcluster comes as its own
+package."
 # shellcheck source=scripts/setup-common.sh
 declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # `kcluster apply` may send both as one text
 
@@ -120,7 +121,7 @@ hold() {
 }
 
 read_words "$@"
-require_system
+if [ -e /etc/kubernetes/kubelet.conf ]; then require_apt; else require_system; fi
 if [ -e /etc/kubernetes/kubelet.conf ] || [ -n "$download_only" ]; then
   [ ! -e /etc/kubernetes/kubelet.conf ] || installed kubectl || tools=(kubelet)
   use_private_sources

@@ -4,7 +4,8 @@ usage="usage: upgrade-runtime.sh containerd|cri-o VERSION [--check | --download-
 Changes the version of this machine's container runtime (as root). Drain the node first.
   containerd 2.0   at least that version: from the source of the installed package if it has one, else from Docker's
                    repository. Its settings stay; mirrors and TLS settings of registries move to /etc/containerd/certs.d
-  cri-o 1.36       the newest release of that minor version
+  cri-o 1.36       the newest release of that minor version, which apt's sources then name. Edited files stay. A new
+                   CRI-O removes all pods, so on a running node use: kcluster upgrade node --drain --cri-o 1.36
 
   --check          only check that it can be done; change nothing
   --download-only  only fetch the packages into apt's cache
@@ -48,10 +49,6 @@ installed_version() {
 
 find_package() {
   package=$(dpkg-query --search "$(readlink -f "$(command -v "$program")")" 2>/dev/null | sed -n '1s/:.*//p') && return
-  if [[ $runtime == cri-o && $mode != check ]]; then
-    warn "CRI-O is not from a package, so install CRI-O $version yourself"
-    exit 0
-  fi
   fail "$runtime is not from a package" "upgrade it to $version the way it was installed" 4
 }
 
@@ -69,16 +66,17 @@ offers() { # PACKAGE
   install_runtime "$1" --simulate && suffices "$(sed -nE "s/^Inst ${1%=*} (\[[^]]*\] )?\(([^ ]+) .*/\2/p" <<<"$apt_said")"
 }
 
-# Sets `wanted`. CRI-O's packages have moved twice; its earlier repositories have ended.
+# Sets `wanted`.
 choose_package() {
-  local file
   [[ $runtime == containerd && $mode != check ]] || use_private_sources
   if [ "$runtime" = cri-o ]; then
-    for file in "$apt_root"/sources.list.d/*; do
-      if grep -qsE '^[^#]*(addons:/cri-o|kubic:.*cri-o)' "$file"; then rm "$file"; fi
-    done
     add_repository cri-o "v$version"
     wanted="cri-o=$version.*"
+    # The node is down meanwhile, so what was downloaded is installed without the network.
+    if [ "$mode" = upgrade ] && compgen -G "/var/cache/apt/archives/cri-o_$version.*.deb" >/dev/null; then
+      updated=1
+      install_runtime "$wanted" --no-download --download-only || updated=
+    fi
   elif offers "$package"; then
     wanted=$package
   else
@@ -102,11 +100,78 @@ refuse_removed_settings() {
   fail "containerd 2 no longer supports $found" "use io.containerd.runc.v2 and overlayfs in $config first"
 }
 
-# Its repository may no longer have it, so it is packed from what is installed.
+# Prints "c PATH" for each of CRI-O's edited or deleted files that dpkg keeps, and "- PATH" for those that it would not.
+edited_files() {
+  local line name
+  { dpkg --verify "$package" 2>/dev/null || true; } | while IFS= read -r line; do
+    name=${line:12}
+    [[ ($name == /etc/* || $name == *.service) && -z $(dpkg-divert --list "$name") ]] || continue
+    if [ "${line:10:1}" = c ]; then echo "c $name"; else echo "- $name"; fi
+  done
+}
+
+# A diversion also protects them from later patch releases. CRI-O would read any file in crio.conf.d.
+protect_edited_files() {
+  local name
+  while read -r name; do
+    change dpkg-divert --quiet --local --no-rename --divert "/etc/crio/${name##*/}.dpkg-dist" --add "$name"
+  done < <(sed -n 's/^- //p' $saved/edited)
+}
+
+# The packages have moved the programs that they bundle, and a file that stays may name the other place.
+follow_moved_programs() {
+  local name file here
+  for name in conmon conmonrs crun runc; do
+    here=$(dpkg-query --listfiles cri-o | grep -m 1 -xE "/usr/(bin/crio-|libexec/crio/)$name") || continue
+    for file in /etc/crio/crio.conf /etc/crio/crio.conf.d/*; do
+      [ -f "$file" ] || continue
+      sed -E "s,([\"'])/usr/(bin/crio-|libexec/crio/)$name([\"']),\\1$here\\3," "$file" | put "$file" || true
+    done
+  done
+}
+
+# The last file that has the setting counts. If the package's own is unedited, the new one replaces it.
+refuse_ambiguous_image_names() {
+  local file list last='' registries=''
+  dpkg --compare-versions "$version" ge 1.34 && dpkg --compare-versions "$(installed_version)" lt 1.34 || return 0
+  ! grep -qsE "^\s*short_name_mode\s*=\s*[\"']disabled" /etc/crio/crio.conf /etc/crio/crio.conf.d/* || return 0
+  for file in /etc/containers/registries.conf /etc/containers/registries.conf.d/*.conf; do
+    list=$(sed 's/#.*//' "$file" 2>/dev/null | tr -d " \t\r\n\"'" | grep -oE 'unqualified-search-registries=\[[^]]*') || continue
+    last=$file registries=${list#*[}
+  done
+  [[ $registries == *,?* ]] || return 0
+  ! dpkg-query --listfiles "$package" | grep -xF "$last" >/dev/null || edited_files | grep -xF "c $last" >/dev/null || return 0
+  fail "CRI-O $version refuses short image names such as grafana/loki, because $last searches several registries: ${registries//,/, }" \
+    "leave one in unqualified-search-registries; or set short_name_mode = \"disabled\" under [crio.image], in a file in /etc/crio/crio.conf.d"
+}
+
+# The kubelet would start pods again, and CRI-O would remove etcd under a running API server.
+refuse_running_kubelet() {
+  if [ -e /etc/kubernetes/kubelet.conf ] && systemctl --quiet is-active kubelet.service; then
+    fail "the kubelet is running, and another version of CRI-O would remove its pods in any order" \
+      "kcluster upgrade node --drain --cri-o $version" 3
+  fi
+}
+
+# So that the machine gets the patch releases of the version that it runs.
+move_crio_source() {
+  local apt_root=/etc/apt
+  touch $saved/source-moved
+  add_repository cri-o "v$(installed_version | cut -d . -f 1-2)"
+}
+
+# Whether the last upgrade of CRI-O began at the version that is asked for, and has changed something.
+leads_back() {
+  [[ $runtime == cri-o && $(dpkg-deb --field $saved/cri-o.deb Version 2>/dev/null) == "$version".* ]] &&
+    { [ -f $saved/unfinished ] || ! suffices "$(installed_version)"; }
+}
+
+# Its repository may no longer have it, so it is packed from what is installed. dpkg would take an edited file in it for
+# the original, and replace it the next time.
 save_package() { # PACKAGE
   local root=$saved/root name
   install -d -m 755 "$root" "$root/DEBIAN"
-  dpkg-query --listfiles "$1" | while read -r name; do
+  dpkg-query --listfiles "$1" | grep -vxFf <(cut -c 3- $saved/edited) | while read -r name; do
     if [[ -L $name || -f $name ]] && [[ ! -d $name ]]; then echo ".$name"; fi
   done | tar -C / -c --files-from - | tar -C "$root" -xp
   for name in $(dpkg-query --control-list "$1" | grep -xE '(pre|post)(inst|rm)'); do
@@ -168,6 +233,8 @@ prepare() {
   local name replaced
   rm -rf --one-file-system $saved
   (umask 077 && mkdir -p $saved)
+  if [ "$runtime" = cri-o ]; then edited_files; fi >$saved/edited
+  protect_edited_files
   mapfile -t replaced < <(sed -nE 's/^(Remv|Inst) (containerd[.io]*|runc|cri-o[a-z-]*) \[.*/\2/p' <<<"$apt_said")
   for name in "${replaced[@]}"; do
     save_package "$name"
@@ -218,9 +285,10 @@ starts() {
 
 revert() {
   compgen -G "$saved/*.deb" >/dev/null || fail "there is no upgrade of $runtime to revert" "install the package yourself" 3
+  if [ "$runtime" = cri-o ]; then touch $saved/unfinished && change systemctl stop crio.service; fi
   dpkg --configure -a || true
   updated=1
-  if installed containerd.io; then apt-mark unhold containerd.io; fi
+  if [ "$runtime" = containerd ] && installed containerd.io; then apt-mark unhold containerd.io; fi
   # a package's own start of the service may fail until the configuration is back
   try_install "$saved"/*.deb || warn "apt-get reported:"$'\n'"$(last_lines "$apt_said")"
   rm -f $config.dpkg-dist
@@ -231,17 +299,19 @@ revert() {
     rm -f $config
   fi
   xargs -r apt-mark hold <$saved/held
+  [ "$runtime" = containerd ] || follow_moved_programs
+  [ ! -f $saved/source-moved ] || move_crio_source
   starts || fail "the previous $runtime does not start either" "journalctl -u $program; its packages are in $saved"
   rm -f $saved/unfinished
 }
 
 upgrade() {
   local problem=''
-  wanted=$(cat $saved/unfinished)
+  if [ "$runtime" = cri-o ]; then change systemctl stop crio.service; else wanted=$(cat $saved/unfinished); fi
   dpkg --configure -a || true
   install_runtime "$wanted" || problem=$(last_lines "$apt_said")
   if [ -z "$problem" ]; then
-    [ "$runtime" = cri-o ] || configure_containerd
+    if [ "$runtime" = cri-o ]; then follow_moved_programs; else configure_containerd; fi
     starts || problem=$(last_lines "$(journalctl -q -u "$program" -n 200 -o cat | grep -iE 'error|fail|invalid' | tail -n 4)")$'\n'
   fi
   if [ -n "$problem" ]; then
@@ -249,14 +319,19 @@ upgrade() {
     fail "$runtime $version does not start, so the previous one runs again:"$'\n'"$problem" "journalctl -u $program"
   fi
   [ ! -s $saved/held ] || apt-mark hold "${wanted%=*}"
+  [ "$runtime" = containerd ] || move_crio_source
   rm $saved/unfinished
 }
 
 read_words "$@"
-require_system
+require_apt
 umask 022
 [ "$mode" != check ] || checking=1
+[[ $runtime == containerd || $mode == check || $mode == download-only ]] || refuse_running_kubelet
 if [ "$mode" = revert ]; then
+  revert
+elif leads_back; then
+  [ "$mode" = upgrade ] || exit 0
   revert
 elif [ -f $saved/unfinished ]; then
   [ "$mode" = upgrade ] || exit 0
@@ -264,7 +339,7 @@ elif [ -f $saved/unfinished ]; then
   upgrade
 elif ! suffices "$(installed_version)"; then
   find_package
-  [ "$runtime" = cri-o ] || refuse_removed_settings
+  if [ "$runtime" = cri-o ]; then refuse_ambiguous_image_names; else refuse_removed_settings; fi
   choose_package
   refuse_other_removals
   case $mode in

@@ -47,8 +47,6 @@ class Runtimes(setup_test.InFreshRoot):
         repository.publish_kubernetes(served, key, ("v1.32.3", "v1.33.4", "v1.34.3"), real=False)
         for minor in ("v1.32", "v1.33"):
             (served / repository.KUBERNETES.format(minor=minor) / "Release.key").write_bytes(key.expired)
-        for minor in ("v1.35", "v1.36"):
-            repository.publish_cri_o(served, key, minor)
         (cls.given / "bin/ctr").write_text(CTR)
         (cls.given / "bin/ctr").chmod(0o755)
 
@@ -99,13 +97,6 @@ upgrade-runtime.sh containerd 2.0 --check >/dev/null || true""")
         self.assertRegex(
             said, "(?s)^nothing changed.*no repository has containerd 3.0.*no longer supports runtime_type"
         )
-
-    def test_cri_o_goes_up_and_down(self):
-        said = self.run_there("""quietly setup-container.sh cri-o --version v1.35
-for minor in 1.36 1.35; do quietly upgrade-runtime.sh cri-o $minor; versions cri-o; done
-install -D /usr/bin/crio /opt/own/crio; PATH=/opt/own:$PATH
-upgrade-runtime.sh cri-o 1.36 --check 2>/dev/null || echo $?""")
-        self.assertEqual(said.splitlines(), ["cri-o 1.36.0-1.1 install", "cri-o 1.35.0-1.1 install", "4"])
 
     def test_the_command_in_the_help_of_reboot_installs_a_new_kernel(self):
         """A distribution's kernel is a package that depends on another one for each release."""

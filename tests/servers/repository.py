@@ -45,8 +45,9 @@ class Key:
             run(["gpgconf", "--homedir", str(self.home), "--kill", "gpg-agent"])
 
 
-def pack(target, name, version, files, depends="", replaces=""):
-    """`files` maps paths to texts or to files of this machine. Those with text in /etc are configuration files."""
+def pack(target, name, version, files, depends="", replaces="", overwritten=()):
+    """`files` maps paths to texts or to files of this machine. Those with text in /etc are configuration files, unless
+    they are `overwritten`."""
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
         root = Path(scratch)
@@ -56,12 +57,14 @@ def pack(target, name, version, files, depends="", replaces=""):
             control += "".join(f"{field}: {replaces}\n" for field in ("Conflicts", "Replaces", "Provides"))
         own = {
             "DEBIAN/control": control + (f"Depends: {depends}\n" if depends else "") + f"Description: {name}\n",
-            "DEBIAN/conffiles": "".join(f"/{path}\n" for path in files if path.startswith("etc/") and files[path]),
+            "DEBIAN/conffiles": "".join(
+                f"/{path}\n" for path in files if path.startswith("etc/") and files[path] and path not in overwritten
+            ),
         }
         for path, content in (files | own).items():
             (root / path).parent.mkdir(parents=True, exist_ok=True)
             (root / path).write_bytes(content.read_bytes() if isinstance(content, Path) else content.encode())
-            (root / path).chmod(0o755 if "/bin/" in path else 0o644)
+            (root / path).chmod(0o755 if "/bin/" in path or path == "DEBIAN/postrm" else 0o644)
         run(["dpkg-deb", "-Znone", "--root-owner-group", "--build", scratch, str(target)]).check()
 
 
@@ -121,14 +124,24 @@ def publish_containerd(served, key, runc, suite="bookworm"):
     sign(served / DOCKER, key, suite)
 
 
-def publish_cri_o(served, key, minor):
-    """CRI-O itself is not available. Its unit listens on CRI-O's socket, and answers nothing."""
+def publish_cri_o(served, key, minor, unit=CRIO_UNIT):
+    """CRI-O itself is not available. By default its unit listens on CRI-O's socket, and answers nothing. Like the real
+    package, it overwrites two files in /etc, restarts a running CRI-O, and has moved its crun at some point."""
     folder = served / CRI_O.format(minor=minor)
-    files = {
-        "usr/bin/crio": PLACEHOLDER,
-        "usr/lib/systemd/system/crio.service": CRIO_UNIT,
-        "etc/cni/net.d/10-crio-bridge.conflist.disabled": "{}\n",
-        "etc/crictl.yaml": "runtime-endpoint: unix:///var/run/crio/crio.sock\n",
+    crun = "usr/libexec/crio/crun" if minor >= "v1.34" else "usr/bin/crio-crun"
+    overwritten = {
+        "etc/crio/crio.conf.d/10-crio.conf": f'# {minor}\n[crio.runtime.runtimes.crun]\nruntime_path = "/{crun}"\n',
+        "etc/crio/policy.json": '{"default": [{"type": "insecureAcceptAnything"}]}\n',
     }
-    pack(folder, "cri-o", f"{minor[1:]}.0", files)
+    searched = '"docker.io"' if minor >= "v1.34" else '"docker.io", "quay.io"'
+    files = {
+        "usr/bin/crio": f"#!/bin/sh\necho 'crio version {minor[1:]}.0'\n",
+        crun: PLACEHOLDER,
+        "usr/lib/systemd/system/crio.service": unit,
+        "etc/cni/net.d/10-crio-bridge.conflist.disabled": "{}\n",
+        "etc/containers/registries.conf.d/crio.conf": f"unqualified-search-registries = [{searched}]\n",
+        "etc/crictl.yaml": "runtime-endpoint: unix:///var/run/crio/crio.sock\n",
+        "DEBIAN/postrm": '#!/bin/sh\n[ "$1" != upgrade ] || systemctl try-restart crio.service\n',
+    }
+    pack(folder, "cri-o", f"{minor[1:]}.0", files | overwritten, overwritten=overwritten)
     sign(folder, key)
