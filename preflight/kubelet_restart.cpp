@@ -43,7 +43,7 @@ Findings check_static_pod_references(const CheckPlan& plan, const ReadPorts& loo
   if (!refuses_references(target)) return {};
   auto pods = static_pods_with_references(look.files);
   // The installed kubelet may be the one that runs; a pod that it refuses already is not at stake.
-  if (!pods.empty() && refuses_references(kubelet_version(look.system).value_or("")))
+  if (!pods.empty() && refuses_references(installed_kubelet(look.files, look.system)))
     pods = attempt([&] {
              return running_static_pods(pods, look.files, *look.cri(kubelet_socket(look.files)));
            }).value.value_or(pods);

@@ -38,7 +38,6 @@
 #include "phases/restore/loss.h"
 #include "phases/setup/send_file_sets.h"
 #include "phases/upgrade/package_check.h"
-#include "phases/upgrade/plan/fleet_path.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/file_sets.h"
@@ -47,9 +46,11 @@
 #include "plan/machines/together.h"
 #include "plan/pods/args.h"
 #include "plan/pods/shutdown.h"
+#include "status/deferred_addons.h"
 #include "status/leftovers.h"
 #include "workloads/kube_proxy.h"
 #include "workloads/kubelet_settings.h"
+#include "workloads/redundancy.h"
 #include "workloads/replicas.h"
 
 namespace kcluster {
@@ -169,6 +170,8 @@ void read_cluster(MachinesFile& file, const ApplyChoices& choices, Remote& leade
   complete_from_cluster(stored, file);
   survey.kube_proxy_server =
       attempt([&] { return kube_proxy_server(api).value_or(""); }).value.value_or("");
+  survey.kube_proxy_tag = addon_tag(kKubeProxy, api);
+  survey.has_deferred_addons = !deferred_addons(api).empty();
   if (std::ranges::any_of(survey.nodes,
                           [](const auto& each) { return readiness(each.second).unknown; })) {
     const auto proxy = observe_kube_proxy(api);
@@ -320,8 +323,7 @@ Millis clock_offset(Remote& remote, const Clock& clock) {
 void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
                    Remote& remote, const Fleet& fleet) {
   if (file.install_packages && !machine.unsupported_system.empty() &&
-      (!missing_packages(file, machine).empty() ||
-       !FleetUpgrade(file, survey).kubelets_to_install(machine).empty()))
+      !missing_packages(file, machine).empty())
     throw Error(machine.unsupported_system,
                 "install its packages yourself, and set `install: nothing`");
   if (!machine.is_member() && machine.facts->unfinished.empty())
@@ -367,7 +369,7 @@ void check_kubelet_settings(const MachinesFile& file, Fleet& fleet, Survey& surv
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     auto& machine = survey.machine(spec.name);
     if (!machine.is_member() || !gets_kubelet_settings(machine, survey)) return;
-    const auto before = kubelet_settings_in(remote.read(paths::kubelet_config));
+    const auto before = kubelet_settings_in(remote.read(machine.facts->kubelet_config));
     auto after = before;
     for (const auto& settings : {file.config.kubelet, spec.kubelet})
       if (settings.is_object()) after.merge_patch(settings);

@@ -7,7 +7,6 @@
 #include "phases/join/kubelet_certificate.h"
 #include "phases/repair/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
-#include "plan/machines/setup.h"
 
 namespace kcluster {
 namespace {
@@ -19,13 +18,6 @@ constexpr const char* kLinkProgram =
 void systemctl(Remote::Words words, ActionRun& run) {
   words.insert(words.begin(), "systemctl");
   require_success(run.remote().run_program(words));
-}
-
-void reinstall_kubelet(const std::string& version, ActionRun& run) {
-  SendProgram().run(run);  // with the scripts, and the kubelet's drop-in
-  auto command = setup_command(with_version(run.file, version), "kubelet", kAgentCache);
-  command.emplace_back("--reinstall");
-  run.remote().step_of_program("install kubelet", command);
 }
 
 /// By the machine's own clock, as the times in its kubelet's Lease are.
@@ -51,7 +43,8 @@ void RepairService::run(ActionRun& run) const {
   if (state == "masked") systemctl({"unmask", unit}, run);
   if (state == "masked-runtime") systemctl({"unmask", "--runtime", unit}, run);
   if (!kubelet_version.empty())
-    reinstall_kubelet(kubelet_version, run);
+    InstallPackages{.packages = {"kubelet"}, .version = kubelet_version, .reinstalls = true}.run(
+        run);
   else if (const auto& lost = fault.unit.lost_program;
            !lost.empty() && lost != fault.service->program)
     require_success(

@@ -34,7 +34,9 @@ void InstallPackages::run(ActionRun& run) const {
   file.config.kubelet.merge_patch(run.machine().spec.kubelet);  // it may keep its swap
   auto& remote = run.remote();
   for (const auto& package : packages) {
-    remote.step_of_program("install " + package, setup_command(file, package, kAgentCache));
+    auto command = setup_command(file, package, kAgentCache);
+    if (reinstalls) command.emplace_back("--reinstall");
+    remote.step_of_program("install " + package, command);
     if (const auto oldest = oldest_containerd(file); oldest && package == "containerd")
       remote.step_of_program("upgrade containerd",
                              RuntimeUpgrade{package, *oldest, ""}.command(kAgentCache));
@@ -49,7 +51,7 @@ NotYet InstallPackages::missing(ActionRun& run) const {
   const auto first = std::ranges::find_first_of(packages, lacking);
   if (first == packages.end()) return std::nullopt;
   if (*first != "kubelet") return "it still lacks " + *first;
-  return "the kubelet in its PATH is " +
+  return "its installed kubelet is " +
          (machine.facts->kubelet.empty() ? "missing" : "still " + machine.facts->kubelet);
 }
 

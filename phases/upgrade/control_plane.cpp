@@ -155,6 +155,7 @@ void upgrade_control_plane(const UpgradeRequest& wanted, const Confirm& confirm,
   auto plan = plan_of(begun, runner.observed());
   plan.pull.bundle = wanted.bundle;
   plan.final_version = final_version_of(wanted);
+  plan.defers_addons = wanted.defers_addons;
   if (!plan.whole) plan.kubelet.on_node.kept = kubelet_edits_of(begun.saved.choices, wanted.phase);
   if (begun.row.empty() && plan.whole)
     require_no_cluster_change(Operation::upgrade, reach(wanted.kubeconfig, runner, api_patience).api);

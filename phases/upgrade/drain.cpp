@@ -20,6 +20,7 @@
 #include "node/etcd/spare.h"
 #include "node/rest.h"
 #include "observe/etcd.h"
+#include "phases/upgrade/crio.h"
 #include "phases/upgrade/user_static_pods.h"
 
 namespace kcluster {
@@ -96,11 +97,30 @@ bool changes_minor(const UpgradeDrainPlan& plan, Ports& ports) {
   return running && *running && installed && (*running)->minor != installed->minor;
 }
 
-/// The new kubelet would stop them all at once, and so etcd under an API server that is draining.
-void restart_with_static_pods(const UpgradeDrainPlan& plan, Ports& ports) {
+AsidePlan control_plane_pods(const UpgradeDrainPlan& plan, const Files& files) {
   AsidePlan aside{{}, std::string(paths::upgrade) + "/aside", plan.cri_socket, plan.program};
   for (const auto* component : kControlPlanePods)
-    if (ports.files.look(manifest_path(component))) aside.pods.emplace_back(component);
+    if (files.look(manifest_path(component))) aside.pods.emplace_back(component);
+  return aside;
+}
+
+/// A CRI-O of another minor version would remove all pods in any order, and may not find the
+/// processes that the old one has started.
+void restart_with_crio(const UpgradeDrainPlan& plan, Ports& ports) {
+  auto aside = control_plane_pods(plan, ports.files);
+  if (shutdown_seconds(ports.files) == 0) aside.grace = kNoGrace;
+  const auto install = [&] {
+    ports.system.unit(kKubelet, UnitAction::refresh);
+    install_crio(plan.crio, ports);
+  };
+  const auto runtime = [&] { return ports.cri(plan.cri_socket); };
+  with_all_pods_removed(aside, install, runtime, ports.files, ports.system, ports.tell);
+  wait_kubelet(plan.wait, read_only(ports, plan.cri_socket));
+}
+
+/// The new kubelet would stop them all at once, and so etcd under an API server that is draining.
+void restart_with_static_pods(const UpgradeDrainPlan& plan, Ports& ports) {
+  const auto aside = control_plane_pods(plan, ports.files);
   const auto put = [&] {
     put_all_back(aside, ports.files);
     ports.system.unit(kKubelet, UnitAction::refresh);
@@ -115,6 +135,9 @@ void restart_kubelet(const UpgradeDrainPlan& plan, Ports& ports) {
     const auto etcd = observe_etcd(ports.files);
     if (etcd && ports.files.look(manifest_path("etcd")))
       spare_member_if_running(*ports.etcd(etcd_access(*etcd, ports.files)), ports.tell);
+  }
+  if (!plan.crio.empty()) return restart_with_crio(plan, ports);
+  if (plan.control_plane) {
     if (shutdown_seconds(ports.files) > 0 && changes_minor(plan, ports))
       return restart_with_static_pods(plan, ports);
     if (shutdown_seconds(ports.files) == 0)

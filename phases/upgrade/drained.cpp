@@ -11,7 +11,8 @@
 #include "node/user_phases/steps.h"
 #include "observe/cluster_node.h"
 #include "observe/membership.h"
-#include "observe/node.h"
+#include "observe/services.h"
+#include "phases/upgrade/crio.h"
 #include "phases/upgrade/drain.h"
 
 namespace kcluster {
@@ -26,10 +27,12 @@ UpgradeDrainPlan plan_of(const UpgradeRequest& wanted, const NodeUpgrade& upgrad
   plan.is_drained = wanted.drain.is_done;
   plan.version = upgrade.version;
   plan.control_plane = upgrade.control_plane;
-  plan.installed = kubelet_version(here.system).value_or("");
+  plan.installed = installed_kubelet(here.files, here.system);
   if (upgrade.control_plane || !wanted.kubeconfig.empty())
     plan.kubeconfig = kubeconfig_path(wanted.kubeconfig, here);
   plan.cri_socket = observe_membership(here.files).node.cri_socket;
+  if (const auto& crio = wanted.drain.crio; !crio.empty() && is_crio_due(crio, plan.cri_socket, here))
+    plan.crio = crio;
   plan.program = here.system.facts().program;
   plan.wait.kubelet_limit = wanted.settings.limit;
   return plan;
@@ -86,7 +89,7 @@ void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, R
   const auto run = [&](std::span<const Phase<UpgradeDrainPlan>> table) {
     runner.run(user.among(due_steps(table, plan, ports, {}), row_names(table)));
   };
-  if (!upgrade.due && !drain_is_due(seen, read_drained(ports.files), plan)) {
+  if (!upgrade.due && plan.crio.empty() && !drain_is_due(seen, read_drained(ports.files), plan)) {
     // The last run may have ended between its last phase and the user's after that.
     runner.run(user.among({}, row_names(upgrade_return_table().last(1))));
     return results.push_back(standing(plan));
@@ -96,20 +99,23 @@ void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, R
   if (!plan.is_drained)
     check_drain_impact(plan.drain, {.node = plan.drain.node, .limit_flag = "--drain-timeout"},
                        observed, ports.tell);
+  if (!plan.is_drained && !plan.crio.empty()) download_crio(plan.crio, ports);
   run(upgrade_drain_table());
   if (upgrade.due) upgrade.run();
-  plan.installed = kubelet_version(ports.system).value_or("");
+  plan.installed = installed_kubelet(ports.files, ports.system);
   if (!kubelet_is_replaced(seen, plan)) return results.push_back(waiting(plan));
   run(upgrade_return_table());
   results.push_back(returned(plan));
 }
 
-void restart_installed_kubelet(Runner& runner) {
+void restart_installed_kubelet(const std::string& crio, Runner& runner) {
   runner.lock_node();
   auto& ports = runner.ports();
-  const NodeUpgrade installed{kubelet_version(ports.system).value_or(""),
+  const NodeUpgrade installed{installed_kubelet(ports.files, ports.system),
                               ports.files.look(manifest_path("kube-apiserver")).has_value()};
-  auto plan = plan_of({}, installed, ports);
+  UpgradeRequest wanted;
+  wanted.drain = {.wanted = true, .crio = crio};
+  auto plan = plan_of(wanted, installed, ports);
   plan.drain.workload_limit = {};  // whoever has drained the node waits for its workloads
   runner.run(upgrade_return_table(), plan);
   ports.report.results.push_back(returned(plan));

@@ -19,7 +19,7 @@ struct NodeUpgrade {
 void upgrade_drained(const UpgradeRequest& wanted, const NodeUpgrade& upgrade, Runner& runner);
 
 /// For `upgrade rollback -f`, on a drained node: restarts the kubelet that is installed now, and
-/// ends a drain that an upgrade has left unfinished.
-void restart_installed_kubelet(Runner& runner);
+/// ends a drain that an upgrade has left unfinished. `crio` is as in DrainOptions.
+void restart_installed_kubelet(const std::string& crio, Runner& runner);
 
 }  // namespace kcluster

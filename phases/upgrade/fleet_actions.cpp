@@ -1,5 +1,6 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/text.h"
 #include "kubernetes/readiness.h"
 #include "kubernetes/versions.h"
 #include "machines/executor/action_run.h"
@@ -7,7 +8,9 @@
 #include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_rollback.h"
+#include "plan/machines/differences.h"
 #include "plan/machines/setup.h"
+#include "status/deferred_addons.h"
 
 namespace kcluster {
 namespace {
@@ -32,26 +35,29 @@ NotYet other_control_plane(const std::string& version, ActionRun& run) {
                 "its upgrade is still open");
 }
 
-std::string kubelet_of(const Json& node) {
-  return string_in(node, "/status/nodeInfo/kubeletVersion");
-}
-
 NotYet other_kubelet(const std::string& version, const std::optional<RuntimeUpgrade>& runtime,
                      ActionRun& run) {
   const auto node = run.node();
-  if (kubelet_of(node) != version) return "its kubelet is still " + kubelet_of(node);
+  if (running_kubelet(node) != version) return "its kubelet is still " + running_kubelet(node);
   if (runtime && !runtime->runs_on(node)) return "it still runs the other " + runtime->runtime;
   return unready(node);
 }
 
-/// The error then says what runs now.
-void reinstall_kubelet(const std::string& version, Error& error, ActionRun& run) {
-  const auto back = attempt([&] { DowngradeKubelet{version}.run(run); });
-  error.remedy = back ? "the kubelet " + version +
-                            " was installed again, and the node is ready; to see why the new one "
-                            "failed: journalctl -u kubelet"
-                      : "the kubelet " + version + " does not work either (" + back.why +
-                            "); see: journalctl -u kubelet";
+std::string crio_minor(const std::optional<RuntimeUpgrade>& runtime) {
+  return runtime ? runtime->crio_minor() : "";
+}
+
+/// To what the Node had before. The error then says what runs now.
+void return_to_previous(const Json& node, bool with_crio, Error& error, ActionRun& run) {
+  const DowngradeKubelet previous{running_kubelet(node),
+                                  with_crio ? return_to_crio_of(node) : std::nullopt};
+  const auto back = attempt([&] { previous.run(run); });
+  const auto kubelet = "the kubelet " + previous.version +
+                       (previous.runtime ? " with CRI-O " + crio_minor(previous.runtime) : "");
+  const std::string logs = with_crio ? "journalctl -u kubelet -u crio" : "journalctl -u kubelet";
+  error.remedy = back ? kubelet + " was installed again, and the node is ready; to see why the " +
+                            "new one failed: " + logs
+                      : kubelet + " does not work either (" + back.why + "); see: " + logs;
 }
 
 }  // namespace
@@ -75,23 +81,53 @@ NotYet UpgradeEtcd::missing(ActionRun& run) const {
   if (facts.unfinished == "upgrade etcd") return "the upgrade of its etcd is still open";
   if (tag.empty()) return std::nullopt;
   const auto member = facts.etcd_member.substr(0, facts.etcd_member.find('='));
+  const auto release = [](const std::string& text) {
+    return Version::parse(text.substr(0, text.find_first_of("+-"))).value_or(Version());
+  };
   const auto status = run.remote().query(node_command::etcd_status());
   for (const auto& each : list_in(status, "/etcd/members"))
-    if (string_in(each, "/name") == member && is_same_release(string_in(each, "/version"), tag))
+    if (string_in(each, "/name") == member && release(string_in(each, "/version")) >= release(tag))
       return std::nullopt;
   return "its etcd does not report that version";
+}
+
+void UpgradeAddons::run(ActionRun& run) const {
+  run.step(node_command::upgrade_phase("addon kube-proxy", run.file, version));
+  run.maintenance.await_addons();
+  for (const auto& name : run.maintenance.idle_kube_proxies({})) try {
+      run.maintenance.await_kube_proxy(name);
+    } catch (const Interrupted&) {
+      throw;
+    } catch (const Error& error) {
+      throw Error("on " + name + ": " + error.what(), error.remedy);
+    }
+  run.step(node_command::upgrade_phase("addon coredns", run.file, version));
+  // Where no finished upgrade has led to this version, those phases have begun one.
+  if (run.remote().facts().unfinished == "upgrade node")
+    run.step(node_command::upgrade_phase("post-upgrade", run.file, version));
+}
+
+NotYet UpgradeAddons::missing(ActionRun& run) const {
+  if (run.remote().facts().unfinished == "upgrade node") return "its upgrade is still open";
+  const auto left = deferred_addons(Client(run.remote().api()));
+  return unless(left.empty(), "the cluster still has " + join(left, " and "));
 }
 
 void UpgradeControlPlane::run(ActionRun& run) const {
   // A run that ends early then leaves its last backup to the next one.
   if (leads && run.file.backup && run.action.machine == run.survey.leader)
     request_backup(run.remote());
-  run.step(leads ? node_command::upgrade_cluster(run.file, version)
-                 : node_command::upgrade_node(run.file, version));
+  const auto upgrade = leads ? node_command::upgrade_cluster(run.file, version)
+                             : node_command::upgrade_node(run.file, version);
+  run.step(addons == Addons::included ? upgrade : node_command::deferring_addons(upgrade));
+  // If that had no effect, the add-ons must not go ahead of the API server.
+  if (addons == Addons::afterwards && run.remote().facts().control_plane == version)
+    UpgradeAddons{version}.run(run);
 }
 
 NotYet UpgradeControlPlane::missing(ActionRun& run) const {
-  return other_control_plane(version, run);
+  if (auto other = other_control_plane(version, run)) return other;
+  return addons == Addons::afterwards ? UpgradeAddons{version}.missing(run) : NotYet();
 }
 
 NotYet RollBackControlPlane::missing(ActionRun& run) const {
@@ -126,11 +162,13 @@ NotYet UpgradeRuntime::missing(ActionRun& run) const {
 
 /// The first run leaves the node drained until the new kubelet is there.
 void UpgradeKubelet::run(ActionRun& run) const {
-  if (runtime) UpgradeRuntime{*runtime}.run(run);
-  const auto previous = kubelet_of(run.members.api(run.action.machine)
-                                       .get("/api/v1/nodes/" + run.action.machine)
-                                       .value_or(Json()));
-  const auto upgrade = node_command::upgrade_drained_node(run.file);
+  const auto crio = crio_minor(runtime);
+  if (runtime && crio.empty()) UpgradeRuntime{*runtime}.run(run);
+  const auto before = run.members.api(run.action.machine)
+                          .get("/api/v1/nodes/" + run.action.machine)
+                          .value_or(Json());
+  const auto previous = running_kubelet(before);
+  const auto upgrade = node_command::upgrade_drained_node(run.file, crio);
   const bool is_installed = run.machine().facts->kubelet == version;
   if (!is_installed) {
     run.step(upgrade);
@@ -148,10 +186,10 @@ void UpgradeKubelet::run(ActionRun& run) const {
   } catch (const Unreachable&) {
     throw;
   } catch (Error& error) {
-    const auto seen = attempt([&] { return other_kubelet(version, {}, run); });
+    const auto seen = attempt([&] { return other_kubelet(version, runtime, run); });
     if (run.file.install_packages && previous != version && Version::parse(previous) &&
         (!seen || *seen))
-      reinstall_kubelet(previous, error, run);
+      return_to_previous(before, !crio.empty(), error, run);
     throw;
   }
 }
@@ -160,12 +198,16 @@ NotYet UpgradeKubelet::missing(ActionRun& run) const {
   return other_kubelet(version, runtime, run);
 }
 
-NotYet DowngradeKubelet::missing(ActionRun& run) const { return other_kubelet(version, {}, run); }
+NotYet DowngradeKubelet::missing(ActionRun& run) const {
+  return other_kubelet(version, runtime, run);
+}
 
 void DowngradeKubelet::run(ActionRun& run) const {
-  if (runtime) run_script("install " + runtime->runtime, runtime->command(kAgentCache), "", run);
+  if (runtime)
+    run_script("download " + runtime->runtime, runtime->command(kAgentCache), "--download-only",
+               run);
   if (run.remote().facts().kubelet != version) InstallPackages{{"kubelet"}, version}.run(run);
-  run.remote().step("restart the kubelet", node_command::restart_kubelet());
+  run.remote().step("restart the kubelet", node_command::restart_kubelet(crio_minor(runtime)));
   run.maintenance.await_node(run.action.machine);
 }
 

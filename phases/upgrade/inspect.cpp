@@ -7,6 +7,7 @@
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "host/environment.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
 #include "manifest/addons.h"
 #include "node/reach.h"
@@ -97,7 +98,8 @@ CheckPlan upgrade_check_plan(const UpgradeView& present, SeenUpgrade seen, const
   aimed.cluster.kubernetes_version = target.text();
   auto plan = plan_checks(aimed, here, Beginning::resumed);
   const auto kubelet = attempt([&] {
-    return first_mapping(observed.files.read(paths::kubelet_config).value_or(""), paths::kubelet_config).value_or(Json());
+    const auto path = kubelet_config_file(observed.files);
+    return first_mapping(observed.files.read(path).value_or(""), path).value_or(Json());
   });
   if (choices.manual_changes_kept && kubelet && value_in(*kubelet, "/failCgroupV1") == false)
     plan.fail_cgroup_v1 = false;

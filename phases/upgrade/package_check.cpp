@@ -2,6 +2,7 @@
 
 #include "manifest/template.h"
 #include "phases/upgrade/plan/fleet_path.h"
+#include "phases/upgrade/plan/fleet_rollback.h"
 #include "plan/machines/setup.h"
 
 namespace kcluster {
@@ -18,6 +19,19 @@ Ending check(std::vector<std::string> command, Remote& remote) {
       command, std::string(find_template("setup-common.sh").text) + std::string(script));
 }
 
+void check_kubelet_package(const MachinesFile& file, const std::string& version, Remote& remote) {
+  require_success(check(setup_command(with_version(file, version), "kubelet", ""), remote));
+}
+
+void check_runtime_package(const RuntimeUpgrade& runtime, const Fleet& fleet, Remote& remote,
+                           SeenMachine& machine) {
+  if (machine.keeps_runtime) return;
+  const auto ending = check(runtime.command(""), remote);
+  machine.keeps_runtime = ending.exit == kNotPackaged && runtime.runtime == "cri-o";
+  if (!machine.keeps_runtime) return require_success(ending);
+  fleet.warn(machine.spec.name, "its CRI-O is not from a package, so change its version yourself");
+}
+
 }  // namespace
 
 void check_packages(const MachinesFile& file, Fleet& fleet, Survey& survey) {
@@ -26,15 +40,25 @@ void check_packages(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     auto& machine = survey.machine(spec.name);
     if (!machine.is_member()) return;
-    if (upgrade.spans_several_minors())
-      for (const auto& version : upgrade.kubelets_to_install(machine))
-        require_success(check(setup_command(with_version(file, version), "kubelet", ""), remote));
-    for (const auto& runtime : upgrade.runtime_upgrades(machine)) {
-      const auto ending = check(runtime.command(""), remote);
-      machine.keeps_runtime = ending.exit == kNotPackaged && runtime.runtime == "cri-o";
-      if (machine.keeps_runtime)
-        return fleet.warn(spec.name, "its CRI-O is not from a package, so upgrade it yourself");
-      require_success(ending);
+    for (const auto& version : upgrade.kubelets_to_install(machine))
+      check_kubelet_package(file, version, remote);
+    for (const auto& runtime : upgrade.runtime_upgrades(machine))
+      check_runtime_package(runtime, fleet, remote, machine);
+  });
+  fleet.refuse_if_unfit();
+}
+
+void check_previous_packages(const MachinesFile& file, const FleetPlan& rollback, Fleet& fleet,
+                             Survey& survey) {
+  const auto actions = rollback.actions();
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine = survey.machine(spec.name);
+    for (const auto& action : actions) {
+      const auto* previous = action.work.as<DowngradeKubelet>();
+      if (previous == nullptr || action.machine != spec.name) continue;
+      if (machine.facts->kubelet != previous->version)
+        check_kubelet_package(file, previous->version, remote);
+      if (previous->runtime) check_runtime_package(*previous->runtime, fleet, remote, machine);
     }
   });
   fleet.refuse_if_unfit();

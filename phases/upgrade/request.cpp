@@ -55,7 +55,8 @@ std::optional<Version> final_version_of(const UpgradeRequest& request) {
 Duration drain_limit(const DrainOptions& drain) {
   for (const auto& [given, flag] : {std::pair{drain.force, "--force"},
                                     {!drain.timeout.empty(), "--drain-timeout"},
-                                    {!drain.workload_timeout.empty(), "--workload-timeout"}})
+                                    {!drain.workload_timeout.empty(), "--workload-timeout"},
+                                    {!drain.crio.empty(), "--cri-o"}})
     if (given && !drain.wanted)
       throw Error(std::string(flag) + " needs --drain", "add --drain, or remove that flag",
                   Exit::usage);

@@ -13,7 +13,8 @@ struct DrainOptions {
   bool force = false;  ///< also evict pods without a controller
   std::string timeout;
   std::string workload_timeout = {};
-  bool is_done = false;  ///< `apply` has drained the node already
+  bool is_done = false;   ///< `apply` has drained the node already
+  std::string crio = {};  ///< the minor version that CRI-O gets with the kubelet, such as "1.36"
 };
 
 /// What the user asks of one of upgrade's commands. The flags are bound to its fields.
@@ -21,8 +22,9 @@ struct UpgradeRequest {
   UpgradeCommand which = UpgradeCommand::apply;
   UpgradeFlags flags;  ///< those that a configuration file can set too
   std::string kubeconfig;
-  std::string phase;          ///< only this one, such as "addon/coredns"; empty: all
-  std::string final_version;  ///< where an upgrade through several minor versions ends; "": here
+  std::string phase;           ///< only this one, such as "addon/coredns"; empty: all
+  std::string final_version;   ///< where an upgrade through several minor versions ends; "": here
+  bool defers_addons = false;  ///< `apply` upgrades CoreDNS and kube-proxy later
   BundleChoice bundle;
   DrainOptions drain;
   UpgradeSettings settings;  ///< what the journal keeps; completed by settle_request()

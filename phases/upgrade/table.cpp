@@ -9,6 +9,8 @@
 #include "phases/upgrade/etcd_log.h"
 #include "phases/upgrade/pods.h"
 #include "phases/upgrade/rollout_order.h"
+#include "status/deferred_addons.h"
+#include "workloads/redundancy.h"
 
 namespace kcluster {
 namespace {
@@ -73,12 +75,20 @@ constexpr Row kUploadConfig[] = {
      }},
 };
 
+/// The note is a part of the transaction, so a rollback brings it back with the old version.
+void upgrade_or_defer(Addon which, const UpgradePlan& plan, Client& api, Ports& ports) {
+  const auto& addon = which == Addon::coredns ? kCoreDns : kKubeProxy;
+  if (plan.defers_addons) return note_deferred_addon(addon, api);
+  upgrade_addon(which, plan, api, ports.tell, ports.report);
+  if (behind(plan, api).empty()) forget_deferred_addon(addon, api);
+}
+
 constexpr Row kAddons[] = {
     {"coredns",
      "upgrade CoreDNS",
      [](auto& p, auto& w) {
        auto api = admin(p, w);
-       upgrade_addon(Addon::coredns, p, api, w.tell, w.report);
+       upgrade_or_defer(Addon::coredns, p, api, w);
      },
      {},
      nullptr,
@@ -87,7 +97,7 @@ constexpr Row kAddons[] = {
      "upgrade kube-proxy",
      [](auto& p, auto& w) {
        auto api = admin_client(p.api, w.files, ordered_dial(w), w.clock);
-       upgrade_addon(Addon::kube_proxy, p, api, w.tell, w.report);
+       upgrade_or_defer(Addon::kube_proxy, p, api, w);
      },
      {},
      nullptr,

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "kube/join_command.h"
 #include "kube/kubeconfig.h"
+#include "kube/kubelet_flag.h"
 #include "kube/node_network.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
@@ -35,6 +36,7 @@
 #include "phases/reconfigure/journal.h"
 #include "phases/restore/table.h"
 #include "phases/setup/write_file_set.h"
+#include "phases/upgrade/crio.h"
 #include "phases/upgrade/drain.h"
 #include "phases/upgrade/notes.h"
 #include "pki/digest.h"
@@ -129,7 +131,12 @@ MachineFacts observe_machine(const Files& files, const System& system, Time now,
     if (!address.loopback) facts.addresses.push_back(address.ip);
   observe_program(own_program, files, system, facts);
   facts.needs_reboot = needs_reboot(files, system);
-  facts.kubelet = kubelet_version(system).value_or("");
+  facts.kubelet = installed_kubelet(files, system);
+  facts.kubelet_config = kubelet_config_file(files);
+  if (const auto path = kubelet_kubeconfig_file(files);
+      path != paths::kubelet_conf && files.look(path))
+    facts.other_kubeconfig = path;
+  facts.has_open_runtime_upgrade = has_open_runtime_upgrade(files);
   facts.cri_sockets = cri_sockets(files);
   for (const auto& network : machine_networks(host)) facts.networks.push_back(network.text());
   if (const auto names = cni_configurations(files); !names.empty()) facts.cni_file = names.front();

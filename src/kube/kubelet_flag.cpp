@@ -17,11 +17,28 @@ constexpr const char* kUnits[] = {
 constexpr const char* kFlagFiles[] = {paths::kubelet_flags, paths::kubelet_sysconfig,
                                       paths::kubelet_defaults};
 
+/// Where systemd lists the unit's processes, with cgroup v2 and with v1.
+constexpr const char* kProcessLists[] = {
+    "/sys/fs/cgroup/system.slice/kubelet.service/cgroup.procs",
+    "/sys/fs/cgroup/systemd/system.slice/kubelet.service/cgroup.procs"};
+
+std::string text_or_nothing(const std::string& path, const Files& files) {
+  return attempt([&] { return files.read(path).value_or(""); }).value.value_or("");
+}
+
+/// "--config" is not found in "--config-dir".
+std::size_t last_place_of(std::string_view flag, const std::string& line) {
+  auto at = line.rfind(flag);
+  while (at != std::string::npos && line[at + flag.size()] == '-')
+    at = at == 0 ? std::string::npos : line.rfind(flag, at - 1);
+  return at;
+}
+
 /// The last one in a text, comments left out; "": there is none.
 std::string last_value_in(const std::string& text, std::string_view flag) {
   std::string value;
   for (const auto& line : split(text, '\n')) {
-    const auto at = line.rfind(flag);
+    const auto at = last_place_of(flag, line);
     if (at == std::string::npos || trim(line).starts_with('#')) continue;
     const auto begin = line.find_first_not_of("= \"'", at + flag.size());
     if (begin != std::string::npos)
@@ -56,14 +73,34 @@ std::vector<std::string> unit_and_drop_ins(const Files& files) {
   return paths;
 }
 
+std::string flag_of_process(const Files& files, std::string_view flag) {
+  for (const auto* list : kProcessLists)
+    for (const auto& id : split(trim(text_or_nothing(list, files)), '\n')) {
+      if (id.empty()) continue;
+      const auto words = split(text_or_nothing("/proc/" + id + "/cmdline", files), '\0');
+      if (!words.empty() && Path(words.front()).filename().string().starts_with("kubelet"))
+        return last_value_in(join(words, " "), flag);
+    }
+  return "";
+}
+
+std::string file_of_flag(const Files& files, std::string_view flag, const char* usual) {
+  // The process comes first: a script, or a variable that nothing uses, makes the unit misleading.
+  auto path = flag_of_process(files, flag);
+  if (path.empty()) path = kubelet_flag(files, flag).value;
+  if (!path.starts_with('/') || path.find_first_of("$%") != std::string::npos || path == usual)
+    return usual;
+  const auto is_usual = attempt([&] { return files.resolved(path) == files.resolved(usual); });
+  return is_usual.value == true ? usual : path;
+}
+
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> kubelet_flag_files(const Files& files) {
   std::vector<std::pair<std::string, std::string>> all;
   const auto read = [&](const std::string& path) {
     std::erase_if(all, [&](const auto& each) { return each.first == path; });
-    all.emplace_back(path,
-                     attempt([&] { return files.read(path).value_or(""); }).value.value_or(""));
+    all.emplace_back(path, text_or_nothing(path, files));
     return all.back().second;
   };
   std::vector<std::string> named;
@@ -78,6 +115,14 @@ KubeletFlag kubelet_flag(const Files& files, std::string_view flag) {
   for (const auto& [path, text] : kubelet_flag_files(files))
     if (const auto found = last_value_in(text, flag); !found.empty()) last = {found, path};
   return last;
+}
+
+std::string kubelet_config_file(const Files& files) {
+  return file_of_flag(files, "--config", paths::kubelet_config);
+}
+
+std::string kubelet_kubeconfig_file(const Files& files) {
+  return file_of_flag(files, "--kubeconfig", paths::kubelet_conf);
 }
 
 }  // namespace kcluster

@@ -19,4 +19,9 @@ std::vector<std::pair<std::string, std::string>> kubelet_flag_files(const Files&
 /// and its environment files. systemd's variables and specifiers are not resolved.
 KubeletFlag kubelet_flag(const Files& files, std::string_view flag);
 
+/// The files that the kubelet's flags name, else the usual ones. Where its unit does not show a
+/// flag, as behind a script, its process does.
+std::string kubelet_config_file(const Files& files);
+std::string kubelet_kubeconfig_file(const Files& files);
+
 }  // namespace kcluster

@@ -502,7 +502,7 @@ constexpr RemovedVolumeType kVolumeTypes[] = {
 };
 
 // From etcd's upgrade guides.
-constexpr EtcdFloor kEtcdFloors[] = {{6, 26, false}, {7, 11, true}};
+constexpr EtcdFloor kEtcdFloors[] = {{6, 32, false}, {7, 11, true}};
 
 // From the urgent notes of the changelogs.
 constexpr UpgradeNote kNotes[] = {

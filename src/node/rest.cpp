@@ -16,6 +16,7 @@
 #include "node/static_pods.h"
 #include "node/stop_pod.h"
 #include "node/timer_unit.h"
+#include "workflow/transact.h"
 
 namespace kcluster {
 namespace {
@@ -136,6 +137,38 @@ std::shared_ptr<Cri> lay_to_rest(const AsidePlan& plan,
   return cri;
 }
 
+/// The server closes its connections while it still has the virtual IP; else a watch on one of them
+/// would see nothing for 30 s.
+void stop_and_hand_over(const AsidePlan& plan, Cri& cri, Files& files, System& system,
+                        const Tell& sink) {
+  forward_virtual_ip(NewConnections::held, files, system, sink);
+  stop_in_order(plan, cri, files, sink);
+  hand_over_virtual_ip(files, system, sink);
+  stop_forwarding(files, system);
+}
+
+void stay_in_place(Files&, System&, const Tell&) {}
+
+/// A pod network's plugin asks the API server when it removes a pod, perhaps through a static pod.
+/// Its failure only costs a warning, since the pod's containers have stopped by then.
+void remove_other_pods(const AsidePlan& plan, Cri& cri, const Tell& sink) {
+  const auto containers = cri.containers();
+  for (const bool from_file : {false, true}) {
+    auto pods = cri.pods();
+    std::erase_if(pods, [&](const Sandbox& pod) {
+      return is_static_pod(pod, plan.pods) ||
+             pod.annotations.contains("kubernetes.io/config.hash") != from_file;
+    });
+    std::vector<std::future<void>> stopping;
+    for (const auto& pod : pods)
+      stopping.push_back(
+          std::async(std::launch::async, [&] { stop_pod(pod, containers, kLastGrace, cri); }));
+    for (std::size_t i = 0; i < pods.size(); ++i)
+      if (const auto removed = attempt([&] { stopping[i].get(); }); !removed)
+        tell(sink, {Event::Kind::warning, pods[i].name, "cannot remove the pod: " + removed.why});
+  }
+}
+
 }  // namespace
 
 void set_aside(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()>& runtime,
@@ -151,13 +184,25 @@ void set_aside(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()
 
 void stop_for_reboot(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()>& runtime,
                      Files& files, System& system, const Tell& sink) {
-  // The server closes its connections while it still has the address; else a watch on one of them
-  // would see nothing for 30 s.
-  const auto cri = lay_to_rest(plan, runtime, files, system, sink,
-                               std::bind_front(forward_virtual_ip, NewConnections::held));
-  stop_in_order(plan, *cri, files, sink);
-  hand_over_virtual_ip(files, system, sink);
-  stop_forwarding(files, system);
+  const auto cri = lay_to_rest(plan, runtime, files, system, sink, stay_in_place);
+  stop_and_hand_over(plan, *cri, files, system, sink);
+}
+
+void with_all_pods_removed(const AsidePlan& plan, const std::function<void()>& change,
+                           const std::function<std::shared_ptr<Cri>()>& runtime, Files& files,
+                           System& system, const Tell& sink) {
+  const auto cri = lay_to_rest(plan, runtime, files, system, sink, stay_in_place);
+  const auto remove_and_change = [&] {
+    remove_other_pods(plan, *cri, sink);
+    if (!plan.pods.empty()) {
+      if (plan.grace == kNoGrace) hold_new_connections(plan.program, files, system);
+      stop_and_hand_over(plan, *cri, files, system, sink);
+    }
+    change();
+  };
+  transact(remove_and_change, [&] { recover(files, system); });
+  system.unit(kKubelet, UnitAction::start);
+  disarm(files, system);
 }
 
 bool restart_server_with_etcd(std::vector<std::string>& pods) {

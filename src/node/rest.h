@@ -24,6 +24,13 @@ void set_aside(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()
 void stop_for_reboot(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()>& runtime,
                      Files& files, System& system, const Tell& tell);
 
+/// For a change of the runtime itself. Stops the kubelet and removes every pod: first those that may
+/// need the API for that, last the plan's, in order. The manifests stay. After `change`, whether it
+/// fails or not, the kubelet starts again.
+void with_all_pods_removed(const AsidePlan& plan, const std::function<void()>& change,
+                           const std::function<std::shared_ptr<Cri>()>& runtime, Files& files,
+                           System& system, const Tell& tell);
+
 /// Adds the API server to pods that include etcd, and returns whether it was missing. An API server
 /// that outlives its etcd needs minutes to recover; a new one is ready in seconds.
 bool restart_server_with_etcd(std::vector<std::string>& pods);

@@ -36,8 +36,8 @@ std::string cgroup_driver(const OpenCri& cri, const std::string& socket) {
 
 }  // namespace
 
-std::optional<std::string> kubelet_version(const System& system) {
-  const auto asked = attempt([&] { return system.ask({"kubelet", "--version"}); });
+std::optional<std::string> kubelet_version(const System& system, const std::string& program) {
+  const auto asked = attempt([&] { return system.ask({program, "--version"}); });
   if (!asked || asked->exit != 0) return std::nullopt;
   const std::string_view said = trim(asked->out), known = "Kubernetes ";
   if (said.substr(0, known.size()) != known) return std::nullopt;
@@ -64,6 +64,11 @@ std::string kubelet_socket(const Files& files) {
   const auto set = text ? one_mapping(*text, paths::kubelet_instance_config) : std::nullopt;
   auto socket = set ? string_in(*set, "/containerRuntimeEndpoint") : "";
   if (!socket.empty()) return socket;
+  if (const auto own = kubelet_config_file(files); own != paths::kubelet_config) {
+    const auto config = attempt([&] { return first_mapping(files.read(own).value_or(""), own); });
+    if (config && *config) socket = string_in(**config, "/containerRuntimeEndpoint");
+    if (!socket.empty()) return socket;
+  }
   const auto found = cri_sockets(files);
   return found.empty() ? "" : found.front();
 }

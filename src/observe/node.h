@@ -19,7 +19,8 @@ Seen observe_node(const Files& files, const System& system, const OpenCri& cri,
                   const std::string& cri_socket_wanted);
 
 /// Of the installed kubelet, "v1.36.3"; nullopt: there is none, or it says something else.
-std::optional<std::string> kubelet_version(const System& system);
+std::optional<std::string> kubelet_version(const System& system,
+                                           const std::string& program = "kubelet");
 
 /// The runtimes' sockets that exist, of those kubeadm knows: "unix:///var/run/crio/crio.sock".
 std::vector<std::string> cri_sockets(const Files& files);

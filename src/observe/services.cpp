@@ -172,6 +172,13 @@ NodeServices observe_services(const Files& files, const System& system, Time now
   return seen;
 }
 
+std::string installed_kubelet(const Files& files, const System& system) {
+  const auto program =
+      program_of_kubelet(show_services({kKubeletUnit}, system)[kKubeletUnit], files);
+  return (program.empty() ? kubelet_version(system) : kubelet_version(system, program))
+      .value_or("");
+}
+
 std::vector<std::string> wrapped_kubelet_arguments(const Files& files, const System& system) {
   const auto kubelet = show_services({kKubeletUnit}, system)[kKubeletUnit];
   return is_wrapped(kubelet) ? command_line(kubelet, files) : std::vector<std::string>();

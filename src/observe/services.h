@@ -13,6 +13,10 @@ namespace kcluster {
 /// It asks no API server.
 NodeServices observe_services(const Files& files, const System& system, Time now);
 
+/// The version that a restart would run: of the unit's program, or if that is unknown, of the
+/// kubelet in the PATH. "": there is none.
+std::string installed_kubelet(const Files& files, const System& system);
+
 /// The running kubelet's arguments if its unit starts it through another program, so that the
 /// unit's files do not show them. Otherwise empty.
 std::vector<std::string> wrapped_kubelet_arguments(const Files& files, const System& system);

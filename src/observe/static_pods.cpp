@@ -27,7 +27,7 @@ Json mapping_at(const Path& path, const Files& files) {
 bool allows_api_references(const Files& files) {
   const std::string gate = "PreventStaticPodAPIReferences";
   return kubelet_flag(files, "--feature-gates").value.find(gate + "=false") != std::string::npos ||
-         value_in(mapping_at(paths::kubelet_config, files), "/featureGates/" + gate) == false;
+         value_in(mapping_at(kubelet_config_file(files), files), "/featureGates/" + gate) == false;
 }
 
 }  // namespace
@@ -42,7 +42,7 @@ bool StaticPodFile::is_control_plane() const {
 }
 
 std::vector<StaticPodFile> static_pod_files(const Files& files) {
-  Path directory = string_in(mapping_at(paths::kubelet_config, files), "/staticPodPath");
+  Path directory = string_in(mapping_at(kubelet_config_file(files), files), "/staticPodPath");
   if (directory.empty()) directory = paths::manifests;
   std::vector<StaticPodFile> found;
   const auto names = attempt([&] { return files.list(directory); }).value.value_or(std::nullopt);

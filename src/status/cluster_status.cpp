@@ -9,6 +9,7 @@
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
 #include "status/absent_machines.h"
+#include "status/deferred_addons.h"
 #include "status/api_status.h"
 #include "status/certificates.h"
 #include "status/cluster_faults.h"
@@ -191,6 +192,7 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   try_pod_network(api, *http, query.clock.now(), side);
   if (seen.nodes.size() > 1) attempt([&] { find_confined_workloads(api, side); });
   attempt([&] { std::ranges::move(absent_machine_warnings(api), std::back_inserter(side.warnings)); });
+  attempt([&] { std::ranges::move(deferred_addon_warnings(api), std::back_inserter(side.warnings)); });
   if (const auto seen_proxy = proxy.get()) add_proxy_server(*seen_proxy, side);
   const auto kubelets = asked.get();
   for (const auto& fault : kubelets.faults) side.faults.push_back(fault.what);

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
@@ -90,7 +91,7 @@ std::vector<std::string> component_command(const std::string& component, const F
 }
 
 std::optional<HealthProbe> kubelet_probe(const Files& files) {
-  const auto config = read_one(paths::kubelet_config, files);
+  const auto config = read_one(kubelet_config_file(files), files);
   const auto port = config.value("healthzPort", ports::kubelet_healthz);
   if (port == 0) return std::nullopt;
   HealthProbe probe{"kubelet", {}, "/healthz"};

@@ -136,7 +136,7 @@ ROWS = [
                "rolls everything back if one fails; kubeadm replaces them one by one. The API server's client "
                "certificate for kubelets loses its group once the binding that replaces it exists."),
     Difference("upgrade", "etcd goes up a minor version only from the patch that etcd asks for (3.6.11 for several "
-               "members, 3.5.26); kubeadm does not check."),
+               "members, 3.5.32); kubeadm does not check."),
     Difference("upgrade", "kubeadm's feature gates that the target no longer has leave the stored configuration, and "
                "PublicKeysECDSA becomes encryptionAlgorithm; kubeadm 1.37 goes on with RSA keys."),
     Difference("upgrade", "Phases of kcluster's own: backup, kubelet-access, renew-certs, "

@@ -17,7 +17,7 @@ class Kubelets(FleetTest):
     def test_one_that_the_package_does_not_replace_fails_the_run_at_its_node(self):
         self.fleet.request(do="set", on="w1", own_kubelet=OLD)
         run = self.fleet.run(*APPLY)
-        self.assertRegex(run.error, f"(?s)w1: .*the kubelet in its PATH is still {OLD}")
+        self.assertRegex(run.error, f"(?s)w1: .*its installed kubelet is still {OLD}")
         self.assertNotIn("changed:", run.out)
         self.assertNotIn(f"w2: drain, upgrade the kubelet to {NEW}", run.actions())
 

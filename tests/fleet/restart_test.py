@@ -100,6 +100,56 @@ class LostPrograms(Restarts):
         self.assertIn("w1: its kubelet is /usr/local/bin/kubelet, but the package", self.refused(*APPLY))
 
 
+class OwnLayouts(Restarts):
+    """As kubespray leaves a node."""
+
+    UNIT = "/etc/systemd/system/kubelet.service"
+    CONFIG = "/etc/kubernetes/kubelet-config.yaml"
+
+    def setUp(self):
+        super().setUp()
+        self.fleet.cluster["kubernetesVersion"] = NEW
+
+    def give_flags(self, name, flags):
+        self.fleet.write(name, self.UNIT, "[Service]\nEnvironmentFile=-/etc/kubernetes/kubelet.env\n")
+        self.fleet.write(name, "/etc/kubernetes/kubelet.env", f'KUBELET_ARGS="{flags}"\n')
+
+    def test_the_units_program_counts_and_not_the_one_in_the_path(self):
+        self.fleet.request(do="set", on="w1", own_kubelet=NEW)
+        self.let_kubelet_run("w1", "/usr/bin/kubelet")
+        self.assertRegex(self.fleet.run(*APPLY, "--dry-run").check().out, f"w1 +download the kubelet {NEW}")
+
+    def test_a_kubelet_of_no_package_is_refused_by_the_dry_run_of_a_rollback_too(self):
+        self.fleet.run(*APPLY).check()
+        self.fleet.write("w1", "/usr/local/bin/kubelet", "a program", 0o755)
+        self.let_kubelet_run("w1", "/usr/local/bin/kubelet")
+        self.assertIn("w1: its kubelet is /usr/local/bin/kubelet", self.refused("upgrade", "rollback", "--dry-run"))
+
+    def test_another_kubeconfig_is_named_and_the_node_is_not_taken_for_blank(self):
+        self.fleet.write("w1", "/var/lib/kubelet/kubeconfig", self.fleet.read("w1", KUBELET_CONF), 0o600)
+        self.give_flags("w1", "--kubeconfig=/var/lib/kubelet/kubeconfig --bootstrap-kubeconfig=/none")
+        for _ in range(2):
+            said = self.refused(*APPLY, "--dry-run")
+            self.assertIn("w1: its kubelet's kubeconfig is /var/lib/kubelet/kubeconfig", said)
+            self.assertNotIn("--replace", said)
+            self.fleet.request(do="remove", on="w1", path=KUBELET_CONF)
+
+    def test_static_pods_are_looked_for_where_its_own_configuration_says(self):
+        spec = {"containers": [{"name": "edge", "image": "edge"}], "imagePullSecrets": [{"name": "login"}]}
+        pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "edge"}, "spec": spec}
+        flags = f"--config={self.CONFIG} --config-dir=/etc/kubernetes/kubelet.conf.d"
+        for source in ("unit", "process"):
+            with self.subTest(source), old_fleet().scenario() as self.fleet:
+                self.fleet.write("w1", "/srv/pods/edge.yaml", json.dumps(pod))
+                self.fleet.write("w1", self.CONFIG, "staticPodPath: /srv/pods\n")
+                if source == "unit":
+                    self.give_flags("w1", flags)
+                else:
+                    self.fleet.write("w1", "/sys/fs/cgroup/system.slice/kubelet.service/cgroup.procs", "76\n77\n")
+                    self.fleet.write("w1", "/proc/77/cmdline", "\0".join(["/usr/bin/kubelet", *flags.split(), ""]))
+                self.assertIn("remove imagePullSecrets from /srv/pods/edge.yaml", self.refused(*APPLY, "--dry-run"))
+
+
 class Flags(Restarts):
     def setUp(self):
         super().setUp()

@@ -179,7 +179,7 @@ class Fleet:
         return {node["metadata"]["name"]: node for node in self.api("/api/v1/nodes")["items"]}
 
     def machines(self) -> dict[str, Any]:
-        """Each one's locks, boots, static pods with their images, and the members that its etcd knows."""
+        """Each one's locks, boots, history, static pods with their images, and the members that its etcd knows."""
         return self.request(do="state")["machines"]
 
     def changes(self) -> dict[str, list[str]]:

@@ -67,7 +67,7 @@ class Path(FleetTest):
         self.assertEqual(broken_laws(run), [])
         self.assertEqual(
             [re.search(r"v?\d[\d.]+", step)[0] for step in steps_of(run, "c2")],
-            "v1.30.14 v1.31.14 v1.32.3 v1.32.3 v1.33.4 3.5.26 v1.34.12 v1.35.12 v1.35.12 v1.36.8 3.6.11".split()
+            "v1.30.14 v1.31.14 v1.32.3 v1.32.3 v1.33.4 3.5.32 v1.34.12 v1.35.12 v1.35.12 v1.36.8 3.6.11".split()
             + [NEWEST, NEWEST],
         )
         drains = [f"drain, upgrade the kubelet to {version}" for version in ("v1.32.3", "v1.35.12", NEWEST)]
@@ -106,7 +106,10 @@ class Path(FleetTest):
         self.fleet.cluster["kubernetesVersion"] = "v1.31.4"
         self.fleet.run(*APPLY).check()
         self.assertIn("v1beta4", self.fleet.api(STORED)["data"]["ClusterConfiguration"])
-        self.fleet.run("upgrade", "rollback", "--yes").check()
+        said = self.fleet.run("upgrade", "rollback", "--yes").check().said()
+        self.assertIn(f"has left kube-proxy {OLDEST}", said)
+        self.fleet.cluster["kubernetesVersion"] = "v1.30.14"
+        self.fleet.run(*APPLY).check()
         self.assertEqual(versions(self.fleet), {"v1.30.14"})
         self.fleet.run("encryption", "enable").check()
         stored = self.fleet.api(STORED)["data"]["ClusterConfiguration"]
@@ -148,6 +151,16 @@ class Path(FleetTest):
         self.fleet.cluster["etcd"] = {"local": {"imageTag": "3.5.16-0"}}
         self.assertIn("3.5.16-0 is too old for Kubernetes v1.37", self.refused(*APPLY))
 
+    def test_etcds_patch_step_has_a_tag_of_the_form_that_it_runs(self):
+        path = "/etc/kubernetes/manifests/etcd.yaml"
+        for name in ("c1", "c2", "c3"):
+            text = self.fleet.read(name, path)
+            self.fleet.write(name, path, re.sub(r"\S*/etcd:(\S+)-0", r"gcr.io/etcd-development/etcd:v\1", text))
+            for _ in range(2):  # one member at a time
+                self.fleet.wait(30)
+        self.assertIn("upgrade etcd to v3.5.32 first", self.fleet.run(*APPLY, "--dry-run").check().out)
+        self.assertIn('"v3.5.32"', self.fleet.run("upgrade", "plan", NEWEST, "-o", "json", on="c1").out)
+
     def test_a_workers_own_flags_and_cgroups_are_checked_before_the_first_step(self):
         self.fleet.write("w1", "/etc/default/kubelet", "KUBELET_EXTRA_ARGS=--keep-terminated-pod-volumes=true\n")
         self.fleet.write("w2", "/proc/mounts", "cgroup /sys/fs/cgroup/memory cgroup rw 0 0\n")
@@ -167,6 +180,20 @@ class Path(FleetTest):
     def test_a_missing_package_is_refused_by_the_dry_run(self):
         self.fleet.fail_program("w2: bash ./input v1.35.12")
         self.assertIn("w2: exit code 1", self.refused(*APPLY, "--dry-run"))
+
+    def test_so_is_that_of_a_single_step_and_of_its_rollback(self):
+        self.fleet.cluster["kubernetesVersion"] = "v1.30.3"
+        self.fleet.fail_program("w2: bash ./input v1.30.3", times=1)
+        self.assertIn("w2: exit code 1", self.refused(*APPLY, "--dry-run"))
+        self.fleet.run(*APPLY).check()
+        self.fleet.fail_program(f"w1: bash ./input {OLDEST}")
+        self.assertIn("w1: exit code 1", self.refused("upgrade", "rollback", "--dry-run"))
+
+    def test_a_system_that_apply_would_not_set_up_is_upgraded(self):
+        self.fleet.fail_program("w1: bash -c . ./input && require_system", output="this is ubuntu 20.04")
+        self.fleet.cluster["kubernetesVersion"] = "v1.31.4"
+        self.fleet.run(*APPLY).check()
+        self.assertEqual(versions(self.fleet), {"v1.31.4"})
 
     def test_a_download_that_fails_on_a_worker_ends_the_run_before_the_first_step(self):
         self.fleet.fail_program("w2: bash /var/cache/kcluster/setup-kubetools.sh v1.35.12")
@@ -190,7 +217,7 @@ class Path(FleetTest):
         self.assertEqual(
             [step["version"] for step in target["path"] if step["kubelets"]], ["v1.32.13", "v1.35.12", NEWEST]
         )
-        self.assertEqual([step["etcdFirst"] for step in target["path"] if step["etcdFirst"]], ["3.5.26-0", "3.6.11-0"])
+        self.assertEqual([step["etcdFirst"] for step in target["path"] if step["etcdFirst"]], ["3.5.32-0", "3.6.11-0"])
 
     def test_cri_o_follows_each_kubelet_there_and_back(self):
         set_runtime(self.fleet, "cri-o://1.29.1")
@@ -239,13 +266,6 @@ class Runtimes(FleetTest):
         self.assertIn("the previous containerd runs again", run.error)
         self.assertEqual(run.programs[-1], f"{script} --revert")
         self.assertEqual(self.fleet.nodes()["c1"]["status"]["nodeInfo"]["kubeletVersion"], OLD)
-
-    def test_a_cri_o_that_is_of_no_package_is_named_and_stays(self):
-        set_runtime(self.fleet, "cri-o://1.35.1")
-        self.fleet.cluster["kubernetesVersion"] = NEW
-        self.fleet.request(do="script", text="./input cri-o", exit=4, output="", times=5)
-        self.assertIn("not from a package", " ".join(self.fleet.run(*APPLY).check().events("warning")))
-        self.assertEqual((runtimes(self.fleet), versions(self.fleet)), ({"cri-o://1.35.1"}, {NEW}))
 
     def test_invalid_versions_in_the_file_are_refused(self):
         self.fleet.file |= {"containerdVersion": "new", "intermediateVersions": ["v1.33.1", "v1.33.2", "v1.20.0"]}

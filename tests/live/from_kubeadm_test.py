@@ -14,13 +14,12 @@ from live.ended import count_of_ended, make_short_lived
 from live.guide import Guide
 from live.old_site import OldSite
 from live.tenants import WORKERS, Tenants
-from live.traffic import Allowance, assert_no_failure, assert_stream
+from live.traffic import assert_no_failure
 from servers import repository
 
 KUBELETS = (ENDED[3], FIRST_CLUSTER, CURRENT)
 GATE = "PodLifecycleSleepAction"  # the tenants need it on v1.29, and v1.37 no longer has it
 FLAG = "--cloud-provider=external"  # which the API server loses in v1.33
-DNS_ROLLOUTS = Allowance("udp", 10 * len(PATH), "with one control plane, CoreDNS and kube-proxy roll out together")
 DNS_EDITS = {
     "hostAliases": [{"ip": "192.168.1.9", "hostnames": ["printer"]}],
     "dnsConfig": {"options": [{"name": "ndots", "value": "2"}]},
@@ -133,8 +132,7 @@ class FromKubeadm(Guide):
         ) as seen:
             plan, _ = self.follow(last)
 
-        assert_no_failure(seen, "application")
-        assert_stream(seen, "DNS", DNS_ROLLOUTS)
+        assert_no_failure(seen, "application", "DNS")
         self.assertEqual(site.versions() | site.server_versions(), {CURRENT})
         self.assertEqual(site.versions("containerRuntimeVersion"), {f"containerd://{CONTAINERD}"})
         self.assertEqual(len(re.findall(rf"{WORKERS[0]} +drain", "\n".join(plan))), len(KUBELETS))

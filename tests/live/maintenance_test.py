@@ -102,7 +102,7 @@ class MaintenanceOfThree(LivedInCluster):
         (only,) = done["impact"]
         self.assertEqual((only["object"], only["nodes"]), ("StatefulSet shop/db", [WORKERS[0]]))
         self.assertIn("no other node has its local volume", only["effect"])
-        assert_no_failure(seen, "application", "watch")
+        assert_no_failure(seen, "application", "DNS", "watch")
         self.assertNotRegex(json.dumps(seen["writes to the endpoint"]), "forbidden|refused")
         self.assertNotIn("kcluster-api-hold", sh(self.site.nodes[0], "iptables-save"))
         self.assert_all_is_back()

@@ -49,7 +49,7 @@ class OldClusterOfOne(unittest.TestCase):
         self.kubectl("get", "--raw", FLOW_SCHEMAS).check()
         self.assertIn("v1beta3 flowschemas, which v1.37 does not serve", self.site.refused("--dry-run"))
         plan = kcluster(self.node, "upgrade", "plan", CURRENT)
-        self.assertRegex(plan.out, r"(?s)flowschemas, which v1.37 does not serve.*v1.34.\d+ +3.5.26-0")
+        self.assertRegex(plan.out, r"(?s)flowschemas, which v1.37 does not serve.*v1.34.\d+ +3.5.32-0")
         sh(self.node, "pkill -x kube-apiserver")  # which forgets that request
         wait("the old API server's end", 90, lambda: not self.kubectl("get", "nodes").ok)
         self.site.cluster.wait_settled()
@@ -112,7 +112,7 @@ class OldClusterOfThree(unittest.TestCase):
         self.site.apply("--skip-check")
         self.assertEqual(self.members(), [ETCD_OF[PREBUILT[1]]] * 3)
         self.assertNotIn("changed since", self.site.run(*ROLLBACK).check().err)
-        self.assertEqual((self.members(), self.site.server_versions()), ([ETCDS_ON_PATH["3.5.26"]] * 3, {LAST}))
+        self.assertEqual((self.members(), self.site.server_versions()), ([ETCDS_ON_PATH["3.5.32"]] * 3, {LAST}))
         self.assertEqual(self.site.data(), data)
 
     def test_2_one_apply_crosses_both_minors_and_loses_no_write(self):

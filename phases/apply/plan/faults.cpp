@@ -109,7 +109,8 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
   for (const auto& machine : survey.machines) {
     const auto& name = machine.spec.name;
     if (machine.facts) check_machine(file, survey, machine, faults);
-    if (has_predecessor(survey, machine) && std::ranges::count(choices.replace, name) == 0)
+    if (has_predecessor(survey, machine) && machine.facts->other_kubeconfig.empty() &&
+        std::ranges::count(choices.replace, name) == 0)
       faults.push_back(machine_fault(
           name, "the cluster has a node of this name, but this machine is in no cluster",
           "if it was reinstalled or replaced: " + file.command("apply") + " --replace " + name));

@@ -16,6 +16,7 @@ struct SendProgram {
 struct InstallPackages {
   std::vector<std::string> packages;
   std::string version = {};  ///< of Kubernetes; "": the file's
+  bool reinstalls = false;   ///< a kubelet that dpkg lists already, as after its program was lost
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };

@@ -28,6 +28,7 @@ struct UpgradeDrainPlan {
   bool control_plane = false;
   bool is_drained = false;  ///< by the caller, so nothing is evicted again
   std::string program = {};  ///< as in AsidePlan
+  std::string crio = {};     ///< the minor version that CRI-O gets in that restart; "": it stays
 };
 
 /// What to note before a drain. `node.cordoned` is false for a cordon that has kcluster's annotation.

@@ -8,7 +8,6 @@
 #include "phases/setup/plan/fleet.h"
 #include "plan/machines/file_sets.h"
 #include "plan/pods/manual_changes.h"
-#include "plan/versions/etcd_step.h"
 
 namespace kcluster {
 namespace {
@@ -34,19 +33,17 @@ class UpgradePlanner {
         upgrade_(upgrade),
         batch_(batch),
         plan_(plan),
-        members_(reached_machines(survey)) {
+        members_(reached_machines(survey)),
+        addons_lag_(survey.has_deferred_addons) {
     std::erase_if(members_, [](const SeenMachine* each) { return !each->is_member(); });
   }
 
   void plan() {
-    for (const auto& step : upgrade_.path())
-      for (const auto rule :
-           {&UpgradePlanner::etcd, &UpgradePlanner::control_plane, &UpgradePlanner::kubelet}) {
-        FleetStage stage{.disruptive = true,
-                         .rolls_out_addons = rule == &UpgradePlanner::control_plane};
-        for (const auto* machine : members_) stage.lanes.push_back((this->*rule)(*machine, step));
-        plan_.add_rolling(std::move(stage), survey_, batch_);
-      }
+    for (const auto& step : upgrade_.path()) {
+      add_stages(&UpgradePlanner::etcd, step);
+      add_control_planes(step);
+      add_stages(&UpgradePlanner::kubelet, step);
+    }
     const auto is_unfinished = [](const SeenMachine* each) {
       return each->spec.control_plane && each->facts->unfinished.starts_with("upgrade");
     };
@@ -63,11 +60,57 @@ class UpgradePlanner {
   bool is_last(const UpgradeStep& step) const { return &step == &upgrade_.path().back(); }
   std::string rollback_hint() const { return "to roll back: " + file_.command("upgrade rollback"); }
 
+  using Rule = Lane (UpgradePlanner::*)(const SeenMachine&, const UpgradeStep&) const;
+
+  void add_stages(Rule rule, const UpgradeStep& step) {
+    FleetStage stage{.disruptive = true,
+                     .rolls_out_addons = rule == &UpgradePlanner::control_plane};
+    for (const auto* machine : members_) {
+      auto& lane = stage.lanes.emplace_back((this->*rule)(*machine, step));
+      if (lane.empty() || !addons_lag_) continue;
+      auto& hint = lane.front().failure_hint;
+      hint = "kube-proxy and CoreDNS are behind the control plane until the next apply" +
+             (hint.empty() ? "" : "; " + hint);
+    }
+    plan_.add_rolling(std::move(stage), survey_, batch_);
+  }
+
+  /// A rollback begins with the last control plane, so that one changes the add-ons.
+  void add_control_planes(const UpgradeStep& step) {
+    const auto before = plan_.stages.size();
+    add_stages(&UpgradePlanner::control_plane, step);
+    if (plan_.stages.size() > before) {
+      addons_lag_ = !upgrade_.upgrades_addons(step);
+      if (!addons_lag_)
+        plan_.stages.back().lanes.front().front().restarts += ", " + addon_restarts(survey_);
+    } else if (survey_.exists && upgrade_.are_addons_behind()) {
+      const auto is_member = [this](const std::string& name) {
+        return survey_.machine(name).is_member();
+      };
+      const auto names = survey_.control_planes();
+      const auto version = step.version.text();
+      plan_.add({.lanes = {{{*std::find_if(names.rbegin(), names.rend(), is_member),
+                             "upgrade kube-proxy and CoreDNS for " + version,
+                             UpgradeAddons{version}, addon_restarts(survey_)}}},
+                 .disruptive = true,
+                 .rolls_out_addons = true});
+      addons_lag_ = false;
+    }
+  }
+
+  UpgradeControlPlane::Addons addons_of(const UpgradeStep& step) const {
+    using Addons = UpgradeControlPlane::Addons;
+    if (!upgrade_.upgrades_addons(step)) return Addons::deferred;
+    const auto is_control_plane = [](const SeenMachine* each) { return each->spec.control_plane; };
+    return std::ranges::count_if(members_, is_control_plane) > 1 ? Addons::included
+                                                                 : Addons::afterwards;
+  }
+
   Lane etcd(const SeenMachine& machine, const UpgradeStep& step) const {
     const auto& name = machine.spec.name;
     const auto is_due = [&](const UpgradeStep& each) { return each.etcd_members.contains(name); };
     if (is_due(step)) {
-      const auto tag = etcd_tag(*step.etcd_patch);
+      const auto tag = upgrade_.etcd_patch_tag(machine, step);
       return {{name, "upgrade etcd to " + tag + " first", UpgradeEtcd{tag}, "etcd"}};
     }
     // If it had not yet written its manifest, the next step's action finishes it.
@@ -90,7 +133,7 @@ class UpgradePlanner {
     if (!machine.spec.control_plane || (!leads && !is_behind(*machine.facts, step))) return {};
     return {{.machine = machine.spec.name,
              .summary = "upgrade the control plane to " + version,
-             .work = UpgradeControlPlane{version, leads},
+             .work = UpgradeControlPlane{version, leads, addons_of(step)},
              .restarts = "etcd, control plane",
              .failure_hint = leads ? "" : rollback_hint(),
              .version = version}};
@@ -112,7 +155,7 @@ class UpgradePlanner {
     if (is_due) {
       action.work = UpgradeKubelet{version, *runtime};
       action.summary += " and " + runtime->words();
-      action.restarts = runtime->runtime + ", kubelet, pods";
+      action.restarts = runtime->restarts(machine.spec);
       return {action};
     }
     action.work = UpgradeRuntime{*runtime};
@@ -185,6 +228,7 @@ class UpgradePlanner {
   const std::string& batch_;
   FleetPlan& plan_;
   std::vector<const SeenMachine*> members_;  ///< the leader first
+  bool addons_lag_;                          ///< after the stages that are planned so far
 };
 
 }  // namespace

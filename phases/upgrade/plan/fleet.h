@@ -30,22 +30,35 @@ struct UpgradeEtcd {
   NotYet missing(ActionRun& run) const;
 };
 
-struct UpgradeControlPlane {
-  std::string version;
-  bool leads = false;  ///< with `upgrade apply`; the others run `upgrade node`
+/// kube-proxy first, and CoreDNS once every new kube-proxy works. After a restart of the only API
+/// server, an old kube-proxy may not learn for a minute that CoreDNS's pods have moved.
+struct UpgradeAddons {
+  std::string version;  ///< that the control planes run
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };
 
-/// On a drained node.
+struct UpgradeControlPlane {
+  /// Who upgrades CoreDNS and kube-proxy: the last control plane's own upgrade, UpgradeAddons at
+  /// the end of this action, or a later step.
+  enum class Addons { included, afterwards, deferred };
+
+  std::string version;
+  bool leads = false;  ///< with `upgrade apply`; the others run `upgrade node`
+  Addons addons = Addons::included;
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+/// Of containerd, on a drained node.
 struct UpgradeRuntime {
   RuntimeUpgrade upgrade;
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };
 
-/// On a drained node, after its runtime. If the new kubelet does not come up, the old one is
-/// installed again.
+/// On a drained node: after containerd, or together with CRI-O. If the new kubelet does not come
+/// up, the old one is installed again, and so is its CRI-O.
 struct UpgradeKubelet {
   std::string version;
   std::optional<RuntimeUpgrade> runtime = {};

@@ -6,8 +6,12 @@
 
 #include "base/json_in.h"
 #include "base/text.h"
+#include "kubernetes/paths.h"
+#include "kubernetes/readiness.h"
+#include "kubernetes/traits.h"
 #include "plan/images.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/few_names.h"
 #include "plan/machines/setup.h"
 #include "plan/versions/etcd_step.h"
 #include "plan/versions/removals.h"
@@ -27,9 +31,12 @@ std::string before_tag(const std::string& image) {
   return image.substr(0, image.rfind(':', image.find('@')) + 1);
 }
 
+std::string tag_of(const std::string& image) {
+  return image.substr(0, image.find('@')).substr(before_tag(image).size());
+}
+
 std::optional<Version> etcd_version(const SeenMachine& machine) {
-  const auto& image = machine.facts->etcd_image;
-  return tag_version(image.substr(0, image.find('@')).substr(before_tag(image).size()));
+  return tag_version(tag_of(machine.facts->etcd_image));
 }
 
 bool has_node(const Survey& survey, const SeenMachine& machine) {
@@ -82,6 +89,21 @@ Findings refused_settings(const MachinesFile& file, const Version& target) {
   return faults;
 }
 
+/// Without kubelet.conf the machine would count as blank, and with a stale one the wrong
+/// credentials would be checked and renewed.
+Finding other_kubeconfig(const SeenMachine& machine) {
+  return fault(machine.spec.name,
+               fmt::format("its kubelet's kubeconfig is {}, but kcluster and kubeadm only use {}",
+                           machine.facts->other_kubeconfig, paths::kubelet_conf),
+               "move the file there, and change --kubeconfig; `systemctl cat kubelet` shows where");
+}
+
+bool is_too_old(const Version& kube_proxy, const Version& servers) {
+  return kube_proxy.minor + kKubeletLag < servers.minor;
+}
+
+}  // namespace
+
 std::optional<Finding> unpackaged_kubelet(const SeenMachine& machine,
                                           const std::vector<std::string>& versions) {
   const auto& program = machine.facts->services.kubelet_program;
@@ -95,10 +117,34 @@ std::optional<Finding> unpackaged_kubelet(const SeenMachine& machine,
                   versions.size() > 1 ? " and apply that version first" : "", kPackagedKubelet));
 }
 
-}  // namespace
+std::string addon_restarts(const Survey& survey) {
+  std::vector<std::string> down;
+  for (const auto& [name, node] : survey.nodes)
+    if (readiness(node).unknown) down.push_back(name);
+  if (down.empty() || survey.kube_proxy_tag.empty()) return "CoreDNS, kube-proxy";
+  return fmt::format(
+      "CoreDNS, kube-proxy; kcluster deletes kube-proxy's old pods itself, as {} {} down",
+      few_names(down), down.size() == 1 ? "is" : "are");
+}
 
 FleetUpgrade::FleetUpgrade(const MachinesFile& file, const Survey& survey)
     : file_(file), survey_(survey), path_(path_of(file, survey)) {}
+
+bool FleetUpgrade::upgrades_addons(const UpgradeStep& step) const {
+  auto proxy = tag_version(survey_.kube_proxy_tag).value_or(path_.front().version);
+  for (auto each = path_.begin(); each + 1 != path_.end(); ++each) {
+    const bool follows = !each->kubelets.empty() || is_too_old(proxy, each[1].version);
+    if (&*each == &step) return follows;
+    if (follows) proxy = each->version;
+  }
+  return true;
+}
+
+bool FleetUpgrade::are_addons_behind() const {
+  const auto proxy = tag_version(survey_.kube_proxy_tag);
+  return (survey_.has_deferred_addons && upgrades_addons(path_.front())) ||
+         (changes_minor() && proxy && is_too_old(*proxy, path_[1].version));
+}
 
 std::vector<std::string> FleetUpgrade::kubelets_to_install(const SeenMachine& machine) const {
   std::vector<std::string> versions;
@@ -111,23 +157,31 @@ std::vector<std::string> FleetUpgrade::kubelets_to_install(const SeenMachine& ma
 }
 
 std::vector<RuntimeUpgrade> FleetUpgrade::runtime_upgrades(const SeenMachine& machine) const {
-  if (!has_node(survey_, machine) || machine.keeps_runtime) return {};
+  if (!has_node(survey_, machine)) return {};
   std::vector<Version> kubelets;
   for (const auto& step : path_)
     if (step.kubelets.contains(machine.spec.name)) kubelets.push_back(step.version);
-  return kcluster::runtime_upgrades(file_, survey_.nodes.at(machine.spec.name), kubelets);
+  return kcluster::runtime_upgrades(file_, machine, survey_.nodes.at(machine.spec.name), kubelets);
 }
 
 /// The manifest's repository stays, unless the same run changes it first.
-std::string FleetUpgrade::etcd_patch_image(const SeenMachine& machine,
-                                           const UpgradeStep& step) const {
+std::string FleetUpgrade::etcd_image_before_patch(const SeenMachine& machine) const {
   const bool moves =
       std::any_of(survey_.settings.begin(), survey_.settings.end(), [](const Json& each) {
         const auto key = string_in(each, "/key");
         return key == "imageRepository" || key == "etcd.local.imageRepository";
       });
-  return before_tag(moves ? etcd_image(file_.config.cluster) : machine.facts->etcd_image) +
-         etcd_tag(step.etcd_patch.value());
+  return moves ? etcd_image(file_.config.cluster) : machine.facts->etcd_image;
+}
+
+std::string FleetUpgrade::etcd_patch_tag(const SeenMachine& machine,
+                                         const UpgradeStep& step) const {
+  return etcd_tag(step.etcd_patch.value(), tag_of(etcd_image_before_patch(machine)));
+}
+
+std::string FleetUpgrade::etcd_patch_image(const SeenMachine& machine,
+                                           const UpgradeStep& step) const {
+  return before_tag(etcd_image_before_patch(machine)) + etcd_patch_tag(machine, step);
 }
 
 std::vector<std::string> FleetUpgrade::missing_images(const SeenMachine& machine) const {
@@ -210,6 +264,9 @@ Findings FleetUpgrade::faults() const {
                               path_[1].version.minor))};
   auto faults = changes_minor() ? refused_settings(file_, path_.back().version) : Findings();
   for (const auto& machine : survey_.machines) {
+    if (machine.facts && !machine.facts->other_kubeconfig.empty() &&
+        (!machine.is_member() || path_.back().kubelets.contains(machine.spec.name)))
+      faults.push_back(other_kubeconfig(machine));
     if (!has_node(survey_, machine)) continue;
     check_etcd_patches(machine, faults);
     if (spans_several_minors()) check_long_path(machine, faults);

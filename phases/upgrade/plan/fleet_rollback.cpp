@@ -9,6 +9,8 @@
 #include "base/text.h"
 #include "kubernetes/versions.h"
 #include "machines/plan/maintenance.h"
+#include "phases/upgrade/plan/fleet_path.h"
+#include "plan/machines/differences.h"
 
 namespace kcluster {
 namespace {
@@ -38,7 +40,8 @@ class RollbackPlanner {
     plan.add_rolling(drains, survey_, choices.batch);
     for (const auto& name : control_planes_)
       plan.add({.lanes = {{{name, "roll the control plane back to " + from_,
-                            RollBackControlPlane{{node_command::roll_back_upgrade()}, from_}}}},
+                            RollBackControlPlane{{node_command::roll_back_upgrade()}, from_},
+                            restarts_of(name)}}},
                 .essential = true,
                 .refreshes_kubeconfig = name == control_planes_.back(),
                 .rolls_out_addons = true});
@@ -54,15 +57,25 @@ class RollbackPlanner {
  private:
   const MachineFacts& facts(const std::string& name) const { return *survey_.machine(name).facts; }
 
+  /// The control plane that was upgraded last has changed the add-ons, unless it has deferred them.
+  std::string restarts_of(const std::string& name) const {
+    const bool with_addons = name == control_planes_.front() && !survey_.has_deferred_addons;
+    return "etcd, control plane" + (with_addons ? ", " + addon_restarts(survey_) : "");
+  }
+
+  std::optional<RuntimeUpgrade> runtime_of(const std::string& name) const {
+    if (!survey_.nodes.contains(name)) return std::nullopt;
+    return runtime_rollback(file_, survey_.machine(name), survey_.nodes.at(name),
+                            *Version::parse(from_));
+  }
+
   MachineAction downgrade(const std::string& name) const {
-    const auto runtime =
-        survey_.nodes.contains(name)
-            ? runtime_rollback(file_, survey_.nodes.at(name), *Version::parse(from_))
-            : std::nullopt;
+    const auto runtime = runtime_of(name);
     return {.machine = name,
             .summary = "drain, go back to the kubelet " + from_ +
                        (runtime ? ", and take " + runtime->words() : ""),
             .work = DowngradeKubelet{from_, runtime},
+            .restarts = runtime ? runtime->restarts(survey_.machine(name).spec) : "",
             .drains = true};
   }
 
@@ -75,16 +88,19 @@ class RollbackPlanner {
   }
 
   bool runs_new_kubelet(const std::string& name) const {
-    return survey_.nodes.contains(name) &&
-           string_in(survey_.nodes.at(name), "/status/nodeInfo/kubeletVersion") == to_;
+    return survey_.nodes.contains(name) && running_kubelet(survey_.nodes.at(name)) == to_;
   }
 
-  /// Workers first.
+  /// Workers first. A machine that has lost its power may have the old kubelet with the new CRI-O.
   std::vector<std::string> newer_kubelets() const {
+    if (from_ == to_) return {};
+    const bool changes_minor =
+        Version::parse(to_).value_or(Version()).minor != Version::parse(from_)->minor;
     auto names = survey_.workers();
     std::ranges::copy(survey_.control_planes(), std::back_inserter(names));
-    std::erase_if(names, [this](const std::string& name) {
+    std::erase_if(names, [&](const std::string& name) {
       return !runs_new_kubelet(name) && facts(name).kubelet != to_ &&
+             !(changes_minor && runtime_of(name)) &&
              !survey_.machine(name).upgrade.contains("drained");
     });
     return names;
@@ -116,9 +132,13 @@ class RollbackPlanner {
         add(machine.spec.name,
             "it cannot be reached, and its kubelet " + to_ + " would be newer than the API servers",
             "start it; if it is gone for good, take it out of the file and apply with --prune");
-    for (const auto& name : kubelets)
-      if (!file_.install_packages && facts(name).kubelet != from_)
+    for (const auto& name : kubelets) {
+      if (facts(name).kubelet == from_) continue;
+      if (!file_.install_packages)
         add(name, "it lacks the kubelet " + from_, "install that, or set `install: packages`");
+      else if (const auto found = unpackaged_kubelet(survey_.machine(name), {from_}))
+        error.findings.push_back(*found);
+    }
     if (!error.findings.empty()) throw error;
   }
 

@@ -56,6 +56,7 @@ struct UpgradePlan {
   ProxyPlan proxy;
   Duration limit = std::chrono::minutes(5);
   std::optional<Version> final_version = {};  ///< of this command's --final-version
+  bool defers_addons = false;                 ///< likewise, as in UpgradeRequest
 };
 
 

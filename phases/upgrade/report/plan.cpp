@@ -70,8 +70,8 @@ std::string runtime_note(const SeenUpgrade& seen, const Version& target) {
       behind.push_back(node.name);
   if (behind.empty()) return {};
   return fmt::format(
-      "\nCRI-O has to follow to 1.{0} on {1}. `kcluster apply` does that. By hand, run this while a\n"
-      "node is drained for its kubelet: /usr/share/kcluster/upgrade-runtime.sh cri-o 1.{0}\n",
+      "\nCRI-O has to follow to 1.{0} on {1}. `kcluster apply` does that. By hand, install a node's\n"
+      "kubelet, then run: kcluster upgrade node --drain --cri-o 1.{0}\n",
       target.minor, few_names(behind));
 }
 
@@ -79,20 +79,21 @@ std::vector<std::string> names(const std::set<std::string>& nodes) {
   return {nodes.begin(), nodes.end()};
 }
 
-Json path_json(const std::vector<UpgradeStep>& path) {
+Json path_json(const std::vector<UpgradeStep>& path, const std::string& running_etcd) {
   Json list = Json::array();
   for (const auto& step : path)
     list.push_back({{"version", step.version.text()},
-                    {"etcdFirst", step.etcd_patch ? etcd_tag(*step.etcd_patch) : ""},
+                    {"etcdFirst", step.etcd_patch ? etcd_tag(*step.etcd_patch, running_etcd) : ""},
                     {"kubelets", step.kubelets}});
   return list;
 }
 
-std::string path_words(const std::vector<UpgradeStep>& path) {
+std::string path_words(const std::vector<UpgradeStep>& path, const std::string& running_etcd) {
   Rows rows{{"CONTROL PLANES", "ETCD FIRST", "THEN THE KUBELETS OF"}};
   for (const auto& step : path)
     if (&step != &path.front() || !step.kubelets.empty())
-      rows.push_back({step.version.text(), step.etcd_patch ? etcd_tag(*step.etcd_patch) : "-",
+      rows.push_back({step.version.text(),
+                      step.etcd_patch ? etcd_tag(*step.etcd_patch, running_etcd) : "-",
                       or_dash(few_names(names(step.kubelets)))});
   return fmt::format(
       "\nThe steps:\n\n{}\nTo take them all, set kubernetesVersion: {} in the file that\n`kcluster "
@@ -112,7 +113,7 @@ std::string offer_words(const UpgradeOffer& offer, const SeenUpgrade& seen) {
   out += runtime_note(seen, offer.upgrade.version) + "\n" + table(report_of(offer));
   if (!offer.manual_changes.empty())
     out += "\nManual changes on this node:\n\n" + change_lines(offer.manual_changes);
-  if (!offer.path.empty()) return out + path_words(offer.path);
+  if (!offer.path.empty()) return out + path_words(offer.path, running_etcd_tag(seen.versions));
   out += "\nThe order:\n\n" + turns_table(offer.turns);
   return out + fmt::format("\nStart with:\n\n\tkcluster upgrade apply {}{}\n", version,
                            pre_release_flag(offer.upgrade.version));
@@ -155,13 +156,13 @@ Result config_versions(const SeenUpgrade& seen) {
 }
 
 /// What kubeadm's plan does not have, by target.
-Result targets(const std::vector<UpgradeOffer>& offers) {
+Result targets(const std::vector<UpgradeOffer>& offers, const SeenUpgrade& seen) {
   Json list = Json::array();
   for (const auto& offer : offers) {
     list.push_back({{"version", offer.upgrade.version.text()},
                     {"preflight", to_json(report_of(offer))},
                     {"order", turns_json(offer.turns)},
-                    {"path", path_json(offer.path)},
+                    {"path", path_json(offer.path, running_etcd_tag(seen.versions))},
                     {"manualChanges", to_json(offer.manual_changes)}});
   }
   return {"targets", std::move(list), ""};
@@ -191,7 +192,7 @@ std::vector<Result> upgrade_plan_results(const SeenUpgrade& seen,
           {"clusterVersion", version ? Json(version->text()) : Json(), ""},
           available(seen, offers, known),
           config_versions(seen),
-          targets(offers),
+          targets(offers, seen),
           etcd_members(seen),
           {"unchecked", seen.unseen, ""},
           {"unseen", seen.unseen, ""}};

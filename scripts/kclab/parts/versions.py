@@ -28,8 +28,8 @@ ETCD_OF = {NEXT: "3.7.3", CURRENT: "3.7.0", PREVIOUS: "3.6.8", FIRST_CLUSTER: "3
 ETCD_STEP = "3.6.11"  # several members pass through it between PREVIOUS and CURRENT
 # A release of each minor after the oldest, and the servers that kcluster takes on that way beside those of ETCD_OF.
 PATH = (*ENDED[1:], PREBUILT[1], FIRST_CLUSTER, PREVIOUS, CURRENT)
-# By their images' tags; the lab's sources lack 3.5.26, so a later patch release stands in for it.
-ETCDS_ON_PATH = {"3.5.24": "3.5.24", "3.5.26": OTHER_ETCDS[0], ETCD_STEP: ETCD_STEP}
+# By their images' tags; the lab's sources lack 3.5.32, so a later patch release stands in for it.
+ETCDS_ON_PATH = {"3.5.24": "3.5.24", "3.5.32": OTHER_ETCDS[0], ETCD_STEP: ETCD_STEP}
 CNI = "1.9.1"
 COREDNS = "1.14.2"
 METRICS_SERVER = "0.8.1"  # a real add-on, for one live test

@@ -53,7 +53,7 @@ constexpr ValueName kValueNames[] = {
     {"URL", "s3-endpoint"},
     {"URLS", "endpoints"},
     {"USAGES", "usages"},
-    {"VERSION", "kubernetes-version final-version"},
+    {"VERSION", "kubernetes-version final-version cri-o"},
 };
 
 }  // namespace

@@ -46,10 +46,14 @@ void add_drain_flags(CLI::App& command, DrainOptions& drain) {
   command.add_option("--workload-timeout", drain.workload_timeout,
                      with_drain + kWorkloadTimeoutHelp);
   command.add_flag("--force", drain.force, with_drain + kForceDrainHelp);
+  command.add_option("--cri-o", drain.crio,
+                     with_drain + "install this minor version of CRI-O, such as 1.36, while the "
+                                  "kubelet and all pods are stopped");
 }
 
 void add_flags(CLI::App& command, Options& options, UpgradeCommand which) {
   add_upgrade_flags(command, options, which);
+  command.add_flag("--defer-addons", options.defers_addons)->group("");  // a step of apply
   if (options.which == UpgradeCommand::apply)
     command.add_flag("-y,--yes", options.yes, "do not prompt");
   else if (command.get_name() != "phase")

@@ -15,12 +15,13 @@ namespace {
 
 struct RollbackOptions {
   bool yes = false, restore_data = false, restart_kubelet = false;
+  std::string crio;
 };
 
 void run_rollback(const Globals& globals, const RollbackOptions& options) {
   LocalRunner runner(globals);
   if (options.restart_kubelet)
-    restart_installed_kubelet(runner);
+    restart_installed_kubelet(options.crio, runner);
   else
     roll_back_upgrade(options.restore_data, prompt_unless(options.yes, "--yes", runner), runner);
   print_results(runner.ports().report, globals.output);
@@ -35,6 +36,7 @@ void add_upgrade_rollback(CLI::App& command, Session& session) {
                    "also restore etcd's data as saved by the upgrade: every write since then is "
                    "lost; only with a single etcd member");
   command.add_flag("--restart-kubelet", options->restart_kubelet)->group("");  // a step of -f
+  command.add_option("--cri-o", options->crio)->group("")->needs("--restart-kubelet");
   command.footer(phase_list<UpgradePlan>(rollback_table()));
   add_output(command, session.globals);
   const auto machines = add_changed_machines(command, {"--yes"}, Hooks::run);

@@ -63,6 +63,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    unfinished, backup_units, networks, cni_file, advertise_address,
                                    images, bridge_timer, initial_control_planes, etcd_member,
                                    restore, restore_finished, recovery, kubelet_socket, file_sets,
+                                   kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
                                    etcd_image, owes_backup, newer_kcluster, packaged_program,
                                    needs_reboot, changing_cas, init_has_graceful_shutdown,
                                    upgrade_target, haproxy, balanced_servers, services)

@@ -171,8 +171,12 @@ std::vector<std::string> running_api_servers(const MachinesFile& file, const Sur
   return servers;
 }
 
+std::string running_kubelet(const Json& node) {
+  return string_in(node, "/status/nodeInfo/kubeletVersion");
+}
+
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine) {
-  return string_in(survey.nodes.at(machine.spec.name), "/status/nodeInfo/kubeletVersion");
+  return running_kubelet(survey.nodes.at(machine.spec.name));
 }
 
 std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey) {
@@ -257,6 +261,9 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .images = said.images,
           .bridge_timer = said.bridge_timer,
           .kubelet_socket = said.kubelet_socket,
+          .kubelet_config = said.kubelet_config,
+          .other_kubeconfig = said.other_kubeconfig,
+          .has_open_runtime_upgrade = said.has_open_runtime_upgrade,
           .file_sets = said.file_sets,
           .newer_kcluster = said.newer_kcluster,
           .packaged_program = said.packaged_program,

@@ -17,6 +17,7 @@ std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machi
 /// because one that came with Docker or as a bare package does not suit Kubernetes yet.
 std::vector<std::string> packages_to_set_up(const MachinesFile& file, const SeenMachine& machine);
 /// The version that the machine's Node reports.
+std::string running_kubelet(const Json& node);
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine);
 std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey);
 /// Those of them that are control planes and have stopped reporting. etcd takes no new member

@@ -190,6 +190,17 @@ NodeCommand upgrade_node(const MachinesFile& file, const std::string& version) {
   return upgrade_with(appended({"node"}, final_version(file, version)), file);
 }
 
+NodeCommand deferring_addons(NodeCommand upgrade) {
+  upgrade.words.emplace_back("--defer-addons");
+  return upgrade;
+}
+
+NodeCommand upgrade_phase(const std::string& phase, const MachinesFile& file,
+                          const std::string& version) {
+  return upgrade_with(appended(split("node phase " + phase, ' '), final_version(file, version)),
+                      file);
+}
+
 NodeCommand upgrade_preflight(const MachinesFile& file, const std::string& version,
                               const Words& fixed) {
   return preflight_with({"apply", "phase", "preflight", version, "--yes"}, file, fixed);
@@ -200,11 +211,16 @@ NodeCommand upgrade_node_preflight(const MachinesFile& file, const Words& fixed)
 }
 
 /// The executor has drained the node, and waits for its workloads.
-NodeCommand upgrade_drained_node(const MachinesFile& file) {
-  return upgrade_with({"node", "--drain", "--already-drained", "--workload-timeout=0"}, file);
+NodeCommand upgrade_drained_node(const MachinesFile& file, const std::string& crio) {
+  return upgrade_with(appended({"node", "--drain", "--already-drained", "--workload-timeout=0"},
+                               option_if_set("--cri-o", crio)),
+                      file);
 }
 
-NodeCommand restart_kubelet() { return {{"upgrade", "rollback", "--restart-kubelet"}}; }
+NodeCommand restart_kubelet(const std::string& crio) {
+  return {appended({"upgrade", "rollback", "--restart-kubelet"}, option_if_set("--cri-o", crio))};
+}
+
 NodeCommand roll_back_upgrade() { return {{"upgrade", "rollback", "--yes"}}; }
 
 NodeCommand renew_certificates(const Words& arguments) {

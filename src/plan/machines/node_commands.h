@@ -83,12 +83,18 @@ NodeCommand set_endpoint(const MachinesFile& file, const MachineSpec& machine);
 /// `version` is that of one step on the way to the file's.
 NodeCommand upgrade_cluster(const MachinesFile& file, const std::string& version);
 NodeCommand upgrade_node(const MachinesFile& file, const std::string& version);
+/// Either of those, but kube-proxy and CoreDNS stay as they are.
+NodeCommand deferring_addons(NodeCommand upgrade);
+/// `phase` is "addon coredns", say.
+NodeCommand upgrade_phase(const std::string& phase, const MachinesFile& file,
+                          const std::string& version);
 /// Both look at all steps. The errors of the checks in `fixed` are put right by earlier actions.
 NodeCommand upgrade_preflight(const MachinesFile& file, const std::string& version,
                               const Words& fixed);
 NodeCommand upgrade_node_preflight(const MachinesFile& file, const Words& fixed);
-NodeCommand upgrade_drained_node(const MachinesFile& file);
-NodeCommand restart_kubelet();
+/// `crio` is the minor version that CRI-O gets in the same restart; "": it stays.
+NodeCommand upgrade_drained_node(const MachinesFile& file, const std::string& crio);
+NodeCommand restart_kubelet(const std::string& crio);
 NodeCommand roll_back_upgrade();
 
 /// `arguments` are the names and flags of `certs renew`.

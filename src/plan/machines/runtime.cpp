@@ -6,6 +6,7 @@
 
 #include "base/json_in.h"
 #include "kubernetes/traits.h"
+#include "plan/machines/differences.h"
 
 namespace kcluster {
 namespace {
@@ -31,6 +32,16 @@ std::string RuntimeUpgrade::words() const {
   return fmt::format("containerd to {}.{} or newer", version.major, version.minor);
 }
 
+std::string RuntimeUpgrade::crio_minor() const {
+  return runtime == kCrio ? fmt::format("{}.{}", version.major, version.minor) : "";
+}
+
+std::string RuntimeUpgrade::restarts(const MachineSpec& machine) const {
+  if (runtime != kCrio) return runtime + ", kubelet, pods";
+  return std::string("CRI-O, kubelet, all pods") +
+         (machine.control_plane ? " including etcd and the control plane" : "");
+}
+
 bool RuntimeUpgrade::runs_on(const Json& node) const {
   const auto running = version_of(runtime, node);
   return running && (runtime == kCrio ? running->minor == version.minor : *running >= version);
@@ -46,12 +57,15 @@ std::optional<Version> oldest_containerd(const MachinesFile& file) {
   return std::max(file.containerd_version.value_or(Version()), Version{2, 0, 0});
 }
 
-std::vector<RuntimeUpgrade> runtime_upgrades(const MachinesFile& file, const Json& node,
-                                             std::span<const Version> kubelets) {
+std::vector<RuntimeUpgrade> runtime_upgrades(const MachinesFile& file, const SeenMachine& machine,
+                                             const Json& node, std::span<const Version> kubelets) {
+  if (machine.keeps_runtime) return {};
+  const bool is_open = machine.facts->has_open_runtime_upgrade;
   std::vector<RuntimeUpgrade> upgrades;
   if (const auto crio = version_of(kCrio, node); crio && file.install_packages)
     for (const auto& kubelet : kubelets)
-      if (crio->minor < kubelet.minor) upgrades.push_back({kCrio, kubelet, kubelet.text()});
+      if (crio->minor < kubelet.minor || (is_open && crio->minor == kubelet.minor))
+        upgrades.push_back({kCrio, kubelet, kubelet.text()});
   const auto containerd = version_of(kContainerd, node), oldest = oldest_containerd(file);
   if (containerd && oldest && *containerd < *oldest)
     upgrades.push_back(
@@ -59,11 +73,19 @@ std::vector<RuntimeUpgrade> runtime_upgrades(const MachinesFile& file, const Jso
   return upgrades;
 }
 
-std::optional<RuntimeUpgrade> runtime_rollback(const MachinesFile& file, const Json& node,
-                                               const Version& kubelet) {
+std::optional<RuntimeUpgrade> runtime_rollback(const MachinesFile& file, const SeenMachine& machine,
+                                               const Json& node, const Version& kubelet) {
   const auto crio = version_of(kCrio, node);
-  if (!crio || !file.install_packages || crio->minor <= kubelet.minor) return std::nullopt;
+  if (!crio || !file.install_packages || machine.keeps_runtime ||
+      (crio->minor <= kubelet.minor && !machine.facts->has_open_runtime_upgrade))
+    return std::nullopt;
   return RuntimeUpgrade{kCrio, kubelet, kubelet.text()};
+}
+
+std::optional<RuntimeUpgrade> return_to_crio_of(const Json& node) {
+  const auto crio = version_of(kCrio, node);
+  if (!crio || *crio == Version()) return std::nullopt;
+  return RuntimeUpgrade{kCrio, *crio, running_kubelet(node)};
 }
 
 }  // namespace kcluster

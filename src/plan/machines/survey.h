@@ -43,6 +43,9 @@ struct MachineFacts {
   bool restore_finished = false;
   std::string recovery = {};        ///< the text of its ClusterRecovery (plan/machines/recovery.h)
   std::string kubelet_socket = {};  ///< of a member's runtime
+  std::string kubelet_config = {};  ///< the file that its kubelet reads
+  std::string other_kubeconfig = {};        ///< its kubelet's, if that is not kubelet.conf
+  bool has_open_runtime_upgrade = false;    ///< upgrade-runtime.sh was interrupted
   std::vector<std::string> file_sets = {};  ///< the names of those that it has (file_sets.h)
   std::string etcd_image = {};              ///< in its manifest; "": it has no etcd
   bool owes_backup = false;           ///< an earlier run did not get to the one that it planned
@@ -126,6 +129,8 @@ struct Survey {
   unsigned vxlan_port = 0;                      ///< of its built-in network; 0: that has no tunnel
   std::set<std::string> without_tunnel = {};    ///< the nodes that lack the file's
   std::string kube_proxy_server = {};           ///< in its ConfigMap; "": the cluster has none
+  std::string kube_proxy_tag = {};              ///< of its image; likewise
+  bool has_deferred_addons = false;             ///< as in status/deferred_addons.h
   bool kube_proxy_is_stuck = false;             ///< its rollout waits for a node that is down
   std::vector<PerformedAction> performed = {};  ///< by this run so far
   bool has_stale_hold = false;  ///< a real restore has brought back the policy of a rehearsal

@@ -18,7 +18,18 @@ std::optional<Version> etcd_floor(const std::vector<Version>& members, const Ver
   return std::nullopt;
 }
 
-std::string etcd_tag(const Version& version) { return version.text().substr(1) + "-0"; }
+std::string etcd_tag(const Version& version, const std::string& like) {
+  const auto other = Version::parse(like);
+  if (!other) return version.text().substr(1) + "-0";
+  const auto tag = version.text().substr(like.starts_with('v') ? 0 : 1);
+  if (other->pre.empty()) return tag;
+  const bool is_revision = other->pre.find_first_not_of("0123456789") == std::string::npos;
+  return tag + "-" + (is_revision ? "0" : other->pre);
+}
+
+std::string running_etcd_tag(const SeenVersions& seen) {
+  return seen.etcd.empty() ? "" : seen.etcd.front().version;
+}
 
 std::string intermediate_etcd_image(const ClusterConfiguration& cluster) {
   const auto& version = cluster.kubernetes_version.value();
@@ -29,7 +40,7 @@ std::string intermediate_etcd_image(const ClusterConfiguration& cluster) {
   const auto floor = etcd_floor({*before, *before}, *after);
   if (!floor || *before >= *floor) return "";
   auto intermediate = cluster;
-  intermediate.local_etcd.image_tag = etcd_tag(*floor);
+  intermediate.local_etcd.image_tag = etcd_tag(*floor, target_etcd(cluster, *version));
   return etcd_image(intermediate);
 }
 

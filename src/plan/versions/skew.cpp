@@ -130,7 +130,8 @@ std::vector<Placed> running_etcd(const SeenVersions& seen,
 }
 
 /// Only before the first member has gone up: afterwards the way is forward.
-void judge_etcd_floor(const std::vector<Placed>& members, const Version& target, Faults& out) {
+void judge_etcd_floor(const std::vector<Placed>& members, const Version& target,
+                      const std::string& running_tag, Faults& out) {
   std::vector<Version> versions;
   for (const auto& each : members) versions.push_back(each.version);
   const auto least = etcd_floor(versions, target);
@@ -142,7 +143,7 @@ void judge_etcd_floor(const std::vector<Placed>& members, const Version& target,
                   least->text().substr(1), oldest.node, oldest.version.text().substr(1)),
       fmt::format("run `kcluster reconfigure node --etcd-image-tag {}` on each control plane, one "
                   "at a time; or keep etcd as it is with --etcd-upgrade=false",
-                  etcd_tag(*least))));
+                  etcd_tag(*least, running_tag))));
 }
 
 }  // namespace
@@ -191,7 +192,7 @@ std::vector<VersionFault> etcd_faults(const SeenVersions& seen,
               fmt::format("etcd {} is a minor version older than {}, which {} runs", tag,
                           newest.version.text().substr(1), newest.node),
               "set etcd.local.imageTag to the version that runs, or --etcd-upgrade=false"));
-  judge_etcd_floor(running, *target, out);
+  judge_etcd_floor(running, *target, running_etcd_tag(seen), out);
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
 #include "host/memory_system.h"
@@ -23,6 +24,9 @@ namespace kcluster::simulated {
 namespace {
 
 constexpr Seconds kPodStart{2}, kBootTime{30};
+constexpr const char* kNetworkPod = "network";
+constexpr const char* kLockLease =
+    "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kcluster-control-plane";
 constexpr const char* kInstallPaths[] = {"/usr/local/bin/kcluster", "/usr/bin/kcluster"};
 
 /// Files in memory have no sockets.
@@ -84,11 +88,15 @@ class Systemd : public MemorySystem {
   Computer& computer_;
 };
 
-class Containerd : public Cri {
+class Runtime : public Cri {
  public:
-  explicit Containerd(Computer& computer) : computer_(computer) {}
+  explicit Runtime(Computer& computer) : computer_(computer) {}
 
-  RuntimeVersion version() const override { return {"containerd", "2.2.0", "v1"}; }
+  RuntimeVersion version() const override {
+    const std::lock_guard held(computer_.site.mutex);
+    if (!computer_.has_crio()) return {"containerd", "2.2.0", "v1"};
+    return {"cri-o", split(computer_.runtime_version, '/').back(), "v1"};
+  }
   RuntimeState state() const override { return {true, true, "", "systemd"}; }
   std::optional<unsigned> process(const std::string&) const override { return std::nullopt; }
   std::string image_root() const override { return "/var/lib/containerd"; }
@@ -104,6 +112,7 @@ class Containerd : public Cri {
                      .created = pod.container.created,
                      .annotations = {{"kubernetes.io/config.hash", pod.text}},
                      .labels = {{"component", component}}});
+    if (computer_.has_network_pod) all.push_back({.id = kNetworkPod, .name = kNetworkPod});
     return all;
   }
 
@@ -133,6 +142,7 @@ class Containerd : public Cri {
 
   void remove_pod(const std::string& id) override {
     const auto held = reconciled();
+    if (id == kNetworkPod) return computer_.remove_network_pod();
     const auto pod = computer_.pods.find(id.substr(0, id.find('#')));
     if (pod != computer_.pods.end() && pod->second.container.id == id)
       computer_.stop(std::string(pod->first));
@@ -160,7 +170,7 @@ Computer::Computer(Site& its_site, std::string its_name, std::string its_address
       address(std::move(its_address)),
       files(std::make_unique<Disk>()),
       system(std::make_unique<Systemd>(*this)),
-      runtime(std::make_shared<Containerd>(*this)) {
+      runtime(std::make_shared<Runtime>(*this)) {
   furnish(*files);
   files->write("/etc/os-release", "ID=debian\nVERSION_ID=12\n", {0644});
   files->write(kCachedProgram, kOwnBuild, {0755});
@@ -176,6 +186,7 @@ void Computer::start_kubelet(Time since) {
   if (!last_kubelet_.empty() && last_kubelet_ != version)
     site.require_drained(*this, "got another kubelet");
   last_kubelet_ = version;
+  history.push_back("kubelet " + version + " on " + runtime_version);
   kubelet = {version, access->node, access->endpoint.url, since};
   site.require_allowed_skew(*this);
   const Path current = "/var/lib/kubelet/pki/kubelet-client-current.pem";
@@ -212,6 +223,7 @@ void Computer::reconcile() {
   }
   if (since && !kubelet) start_kubelet(*since);
   if (!kubelet) return;
+  has_network_pod = has_crio();
   for (const std::string component :
        {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}) {
     const auto text = files->read(fmt::format("{}/{}.yaml", paths::manifests, component));
@@ -228,7 +240,30 @@ const StaticPod* Computer::serving(const std::string& component) const {
 
 void Computer::stop(const std::string& component) {
   if (component == "etcd" && datastore != nullptr) datastore->stop_member(*this, true);
+  if (pods.contains(component)) history.push_back("stop " + component);
   pods.erase(component);
+}
+
+void Computer::remove_network_pod() {
+  if (site.api_server(kBalancer, *this) == nullptr)
+    site.incidents.push_back(name + " removed a pod of its network while no API server responded");
+  history.emplace_back("stop network");
+  has_network_pod = false;
+}
+
+/// As a CRI-O does that finds the version file of another minor version.
+void Computer::wipe_pods() {
+  if (kubelet || has_network_pod || !pods.empty())
+    site.incidents.push_back("the new CRI-O of " + name + " found a kubelet or pods to remove");
+  for (const auto* component :
+       {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"})
+    stop(component);
+  has_network_pod = false;
+  const auto* server = site.api_server(kBalancer, *this);
+  if (server != nullptr && site.control_planes.contains(this) &&
+      !string_in(server->datastore->objects.find(kLockLease), "/spec/holderIdentity")
+           .starts_with(name))
+    site.incidents.push_back(name + " got another CRI-O without the cluster lock");
 }
 
 void Computer::power_off() {
@@ -283,13 +318,17 @@ void Computer::change_runtime(const Words& argv) {
   site.require_drained(*this, "got another runtime");
   const auto next =
       argv.back() == "--revert" ? previous_runtime_version : argv[2] + "://" + argv[3] + ".1";
+  reconcile();
+  if (has_crio() && split(next, '.')[1] != split(runtime_version, '.')[1]) wipe_pods();
+  history.push_back("install " + next);
   previous_runtime_version = std::exchange(runtime_version, next);
 }
 
 Outcome Computer::execute(const Words& argv) {
   const std::lock_guard held(site.mutex);
   const auto line = join(argv, " ");
-  if (line == "kubelet --version")
+  if (line == "/usr/bin/kubelet --version") return {0, "Kubernetes " + kubelet_package + "\n"};
+  if (line.ends_with("kubelet --version"))
     return {0, "Kubernetes " + (own_kubelet.empty() ? kubelet_package : own_kubelet) + "\n"};
   if (line == "sh -c command -v kcluster") {
     const auto* path = std::ranges::find_if(

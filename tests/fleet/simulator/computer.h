@@ -53,6 +53,10 @@ class Computer {
   /// Ends that static pod's container. A running kubelet starts another.
   void stop(const std::string& component);
 
+  /// CRI-O's machines have a pod whose removal needs the API, as with Calico.
+  void remove_network_pod();
+  bool has_crio() const { return runtime_version.starts_with("cri-o"); }
+
   /// As a fault: it stays off until boot().
   void lose_power();
   void reboot();
@@ -77,6 +81,8 @@ class Computer {
   std::string broken_kubelet;   ///< a version that does not start here
   std::int64_t etcd_free_bytes = 0;
   std::string runtime_version = "containerd://2.2.0", previous_runtime_version;
+  bool has_network_pod = false;
+  Words history;  ///< each start of its kubelet, end of a pod and change of its runtime
   std::optional<Kubelet> kubelet;
   Time kubelet_stopped;
   Json node_patch = Json::object();       ///< a merge patch for what its kubelet reports
@@ -89,6 +95,7 @@ class Computer {
 
  private:
   void change_runtime(const Words& argv);
+  void wipe_pods();
   void start_kubelet(Time since);
   void start_pod(const std::string& component, const std::string& text);
   void power_off();

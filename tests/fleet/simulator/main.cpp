@@ -136,6 +136,7 @@ class Simulator {
       each.reconcile();
       auto& entry = machines[each.name] = {{"locks", each.locks},
                                            {"boots", each.boots},
+                                           {"history", each.history},
                                            {"etcdFreeBytes", each.etcd_free_bytes},
                                            {"pods", Json::object()}};
       for (const auto& [component, pod] : each.pods) entry["pods"][component] = pod.container.image;

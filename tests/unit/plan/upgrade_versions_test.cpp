@@ -100,7 +100,7 @@ TEST_CASE("etcd goes one minor at a time and not back") {
   CHECK(kinds(etcd_faults(seen, {}, "3.5.21-0")) == Names{"final EtcdVersionSkew"});
   CHECK(kinds(etcd_faults(seen, {{.name = "cp", .version = "3.5.21"}}, "3.7.0")) ==
         Names{"final EtcdVersionSkew"});
-  CHECK(etcd_faults(seen, {{.name = "cp", .version = "3.5.26"}}, "3.6.8-0").empty());
+  CHECK(etcd_faults(seen, {{.name = "cp", .version = "3.5.32"}}, "3.6.8-0").empty());
   CHECK(etcd_faults(seen, {}, "mine").empty());
 }
 
@@ -180,7 +180,7 @@ TEST_CASE("etcd goes up a minor only from the patch that it asks for") {
   CHECK(from({"3.6.11", "3.6.16"}, "3.7.0-0").empty());
   CHECK(from({"3.6.8"}, "3.7.0-0").empty());           // nothing rolls
   CHECK(from({"3.7.0", "3.6.8"}, "3.7.0-0").empty());  // it has begun
-  CHECK(from({"3.5.25"}, "3.6.8-0").size() == 1);
+  CHECK(from({"3.5.31"}, "3.6.8-0").size() == 1);
 }
 
 }  // namespace kcluster
