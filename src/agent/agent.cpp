@@ -25,6 +25,7 @@
 #include "node/rest.h"
 #include "observe/etcd_restore.h"
 #include "observe/node.h"
+#include "observe/services.h"
 #include "phases/check/agent_calls.h"
 #include "phases/check/objects.h"
 #include "phases/check/on_node.h"
@@ -471,7 +472,11 @@ class NodeAgent : public Agent {
     for (const auto* name :
          {"setup-common.sh", "setup-container.sh", "setup-kubetools.sh", "upgrade-runtime.sh"})
       files.write(Path(kAgentCache) / name, find_template(name).text, {0755});
-    if (kubelet_flag(files, "--bootstrap-kubeconfig").path.empty())
+    // The drop-in replaces the unit's command line, so a node that has one of its own gets none.
+    const bool has_own_flags = files.look(paths::kubelet_conf) &&
+                               (!kubelet_flag(files, "--kubeconfig").path.empty() ||
+                                !wrapped_kubelet_arguments(files, ports_.system).empty());
+    if (!has_own_flags && kubelet_flag(files, "--bootstrap-kubeconfig").path.empty())
       files.write(Path(paths::systemd_units) / "kubelet.service.d/10-kcluster.conf",
                   find_template("10-kcluster.conf").text, {0644});
     files.write(string_in(request, "/program"), files.read(program_).value(), {0755});

@@ -114,6 +114,15 @@ class OwnLayouts(Restarts):
         self.fleet.write(name, self.UNIT, "[Service]\nEnvironmentFile=-/etc/kubernetes/kubelet.env\n")
         self.fleet.write(name, "/etc/kubernetes/kubelet.env", f'KUBELET_ARGS="{flags}"\n')
 
+    def test_a_unit_with_its_own_command_line_gets_no_drop_in_that_replaces_it(self):
+        drop_in = "/etc/systemd/system/kubelet.service.d/10-kcluster.conf"
+        for folder in ("/etc", "/usr/lib", "/lib"):
+            for name in ("10-kcluster.conf", "10-kubeadm.conf"):
+                self.fleet.request(do="remove", on="w1", path=f"{folder}/systemd/system/kubelet.service.d/{name}")
+        self.give_flags("w1", f"--kubeconfig={KUBELET_CONF}")
+        self.fleet.run(*APPLY).check()
+        self.assertIsNone(self.fleet.read("w1", drop_in))
+
     def test_the_units_program_counts_and_not_the_one_in_the_path(self):
         self.fleet.request(do="set", on="w1", own_kubelet=NEW)
         self.let_kubelet_run("w1", "/usr/bin/kubelet")
