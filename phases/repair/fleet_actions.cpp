@@ -6,7 +6,6 @@
 #include "phases/join/kubelet_certificate.h"
 #include "phases/repair/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
-#include "plan/machines/setup.h"
 
 namespace kcluster {
 namespace {
@@ -23,11 +22,6 @@ void systemctl(Remote::Words words, ActionRun& run) {
   require_success(run.remote().run_program(words));
 }
 
-void reinstall_kubelet(const std::string& version, ActionRun& run) {
-  SendProgram().run(run);  // with the scripts, and the kubelet's drop-in
-  auto command = setup_command(with_version(run.file, version), "kubelet", kAgentCache);
-  command.emplace_back("--reinstall");
-  run.remote().step_of_program("install kubelet", command);
 }
 
 }  // namespace
@@ -38,7 +32,8 @@ void RepairService::run(ActionRun& run) const {
   if (state == "masked") systemctl({"unmask", unit}, run);
   if (state == "masked-runtime") systemctl({"unmask", "--runtime", unit}, run);
   if (!kubelet_version.empty())
-    reinstall_kubelet(kubelet_version, run);
+    InstallPackages{.packages = {"kubelet"}, .version = kubelet_version, .reinstalls = true}.run(
+        run);
   else if (const auto& lost = fault.unit.lost_program;
            !lost.empty() && lost != fault.service->program)
     require_success(

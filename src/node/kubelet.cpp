@@ -28,15 +28,9 @@ bool lies_there(const Files& files, const Wanted& wanted) {
   return stat && stat->mode == kReadable.bits && files.read(wanted.path) == wanted.text;
 }
 
-std::string config_path(const Files& files) {
-  for (const char* flag : {"--config=", "--config "})
-    if (auto path = kubelet_flag(files, flag).value; path.starts_with('/')) return path;
-  return paths::kubelet_config;
-}
-
 /// null: there is none, or a broken one, by which no kubelet runs.
 Json config_here(const Files& files) {
-  const auto path = config_path(files);
+  const auto path = kubelet_config_file(files);
   const auto config = attempt([&] { return one_mapping(files.read(path).value_or(""), path); });
   return config ? config->value_or(Json()) : Json();
 }
@@ -77,7 +71,7 @@ void upgrade_kubelet_config(const KubeletPlan& plan, Files& files) {
   if (plan.socket_is_local && (next_flags != flags || !files.look(paths::kubelet_instance_config)))
     files.write(paths::kubelet_instance_config, texts.instance_config, kReadable);
   if (!has_config(plan, files)) {
-    const auto path = config_path(files);
+    const auto path = kubelet_config_file(files);
     const auto stat = files.look(path);
     files.write(path, texts.config, stat ? Mode{stat->mode, Secrecy::open} : kReadable);
   }
