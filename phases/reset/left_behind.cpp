@@ -107,24 +107,45 @@ std::vector<Left> find_all(const LeftPlan& plan, const ReadPorts& look) {
   return all;
 }
 
+/// The kernel lets go of an ipset a moment after the rules that used it were deleted.
+void remove_unused_ipset(const std::string& name, System& system, const Clock& clock) {
+  constexpr Seconds kRelease{3};
+  clock.await("the ipset " + name + " to be unused", kRelease, [&]() -> std::optional<std::string> {
+    system.remove_ipset(name);
+    return std::nullopt;
+  });
+}
+
+/// Calico mounts the machine's cgroup tree at /run/calico/cgroup. A file system that holds data is
+/// the user's, and stays mounted.
+void remove_network_files(const Path& path, Files& files, System& system) {
+  for (const auto& mount : mounts_in(path, system.mounts()))
+    if (mount.type == "cgroup2" || mount.type == "bpf") system.unmount(mount.point.string(), {});
+  Clearing(system.mounts(), files).remove(path);
+  if (const auto kept = mounts_in(path, system.mounts()); !kept.empty())
+    throw Error(fmt::format("it stays, because {} is mounted at {}", kept.front().source,
+                            kept.front().point.string()));
+}
+
+void remove_of_network(const Left& left, Files& files, System& system, const Clock& clock) {
+  if (left.cleaning == Left::Cleaning::file) return remove_network_files(left.target, files, system);
+  if (left.cleaning == Left::Cleaning::ipset) return remove_unused_ipset(left.target, system, clock);
+  if (const auto outcome = system.run({"sh", "-c", left.command}); outcome.exit != 0)
+    throw Error("`" + left.command + "`: " + std::string(trim(outcome.err)));
+}
+
 }  // namespace
 
 std::span<const LeftRow> left_rows() { return kRows; }
 
 void clean_network(const LeftPlan& plan, const ReadPorts& look, Files& files, System& system,
                    const Tell& sink) {
-  Clearing clearing(system.mounts(), files);
   for (const auto& left : find_all(plan, look)) {
     if (!is_of_network(left)) continue;
-    const auto problem = attempt([&] {
-      if (left.cleaning == Left::Cleaning::file) return clearing.remove(left.path), std::string();
-      const auto outcome = system.run({"sh", "-c", left.command});
-      return outcome.exit == 0 ? "" : "`" + left.command + "`: " + std::string(trim(outcome.err));
-    });
-    if (problem && problem->empty())
+    if (const auto removed = attempt([&] { remove_of_network(left, files, system, look.clock); }))
       tell(sink, {Event::Kind::did, left.what, "removed"});
     else
-      tell(sink, {Event::Kind::warning, left.what, problem ? *problem : problem.why});
+      tell(sink, {Event::Kind::warning, left.what, removed.why});
   }
 }
 

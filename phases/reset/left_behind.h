@@ -16,10 +16,10 @@ struct Left {
   std::string what;
   std::string command;  ///< that takes it away
   bool ours = false;    ///< should have gone
-  /// How --clean-network removes it: not at all, by its command, or as the file at `path`.
-  enum class Cleaning { none, command, file };
+  /// How --clean-network removes it: not at all, by its command, or as the `target` of that kind.
+  enum class Cleaning { none, command, file, ipset };
   Cleaning cleaning = Cleaning::none;
-  std::string path = {};
+  std::string target = {};  ///< a path without links, or an ipset's name
 };
 
 /// A row of the table of what a reset leaves.

@@ -55,9 +55,9 @@ constexpr const char* kNetworkState[] = {"/run/flannel", "/run/calico", "/var/lo
                                          "/var/lib/cni/networks/cbr0",
                                          "/var/lib/cni/networks/k8s-pod-network"};
 
-Left network_file(const Path& path, const std::string& what, const Files& files) {
-  return {path.string() + what, "rm -r " + word(path.string()), false, Left::Cleaning::file,
-          files.resolved(path.parent_path()) / path.filename()};
+Left network_file(const Path& path, const std::string& what, const ReadPorts& look) {
+  return {path.string() + what, removal_command(path, look.system.mounts(), look.files), false,
+          Left::Cleaning::file, look.files.resolved(path.parent_path()) / path.filename()};
 }
 
 /// Why a file is still there: kcluster keeps it on purpose, or it is somebody else's.
@@ -92,6 +92,7 @@ std::vector<Left> left_mounts(const LeftPlan& plan, const ReadPorts& look) {
 
 std::vector<Left> left_files(const LeftPlan& plan, const ReadPorts& look) {
   std::vector<Left> found;
+  const auto mounts = look.system.mounts();
   for (const auto& folder : plan.folders)
     for (const auto& name : look.files.list(folder.path).value_or(std::vector<std::string>{})) {
       const Path path = Path(folder.path) / name;
@@ -100,8 +101,8 @@ std::vector<Left> left_files(const LeftPlan& plan, const ReadPorts& look) {
         continue;
       const auto why = why_left(path);
       found.push_back(is_pod_networks_file(path)
-                          ? network_file(path, why, look.files)
-                          : Left{path.string() + why, "rm -r " + word(path.string())});
+                          ? network_file(path, why, look)
+                          : Left{path.string() + why, removal_command(path, mounts, look.files)});
     }
   return found;
 }
@@ -110,7 +111,7 @@ std::vector<Left> left_network_state(const LeftPlan&, const ReadPorts& look) {
   std::vector<Left> found;
   for (const auto* path : kNetworkState)
     if (look.files.look(path))
-      found.push_back(network_file(path, ", the state of a pod network", look.files));
+      found.push_back(network_file(path, ", the state of a pod network", look));
   return found;
 }
 

@@ -139,10 +139,13 @@ std::vector<Left> left_tables(const LeftPlan&, const ReadPorts& look) {
 }
 
 std::vector<Left> left_ipsets(const LeftPlan&, const ReadPorts& look) {
+  const auto names = attempt([&] { return look.system.ipsets(); });
+  if (!names) return {{"possibly Calico's ipsets: " + names.why, "ipset list -name"}};
   std::vector<Left> found;
-  for (const auto& name : split(ask(look.system, {"ipset", "list", "-name"}), '\n'))
-    if ((name.starts_with("cali40") || name.starts_with("cali60")) && is_plain(name))
-      found.push_back(removable("Calico's ipset " + name, "ipset destroy " + name));
+  for (const auto& name : *names)
+    if ((name.starts_with("cali4") || name.starts_with("cali6")) && is_plain(name))
+      found.push_back(
+          {"Calico's ipset " + name, "ipset destroy " + name, false, Left::Cleaning::ipset, name});
   return found;
 }
 

@@ -75,11 +75,11 @@ Json to_json(const ObjectChanges& changes) {
   return made;
 }
 
-Result result_of(const EtcdRestorePlan& plan, const BuiltNote& built, const Settled& seen) {
+Result result_of(const EtcdRestorePlan& plan, const BuiltNote& built, const Settled& seen,
+                 const std::string& removal) {
   std::string words =
       fmt::format("etcd was restored from {}, revision {}.\n", plan.file, built.revision);
-  words +=
-      fmt::format("The previous data is kept in {}; to delete it: rm -r {}\n", plan.old, plan.old);
+  words += fmt::format("The previous data is kept in {}; to delete it: {}\n", plan.old, removal);
   for (const auto& [kind, count] : seen.objects)
     words += fmt::format("{}: {} before, {} now\n", kind, count.before, count.now);
   const auto kubelets = [&](const Names& nodes, const char* why) {
@@ -171,7 +171,8 @@ void settle_nodes(const EtcdRestorePlan& plan, const Files& files, System& syste
   }
   seen.objects = object_changes(plan, files);
   if (const auto built = read_built(plan.spec.id, files))
-    report.results.push_back(result_of(plan, *built, seen));
+    report.results.push_back(
+        result_of(plan, *built, seen, removal_command(plan.old, system.mounts(), files)));
 }
 
 }  // namespace kcluster

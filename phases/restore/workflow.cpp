@@ -149,9 +149,8 @@ void undo_restore(const RestoreOptions& options, Runner& runner) {
       {"undone",
        {{"discarded", plan.discarded}},
        fmt::format(
-           "etcd has its previous data again. The restored data is kept in {0}; to delete it: rm "
-           "-r {0}\n",
-           plan.discarded)});
+           "etcd has its previous data again. The restored data is kept in {}; to delete it: {}\n",
+           plan.discarded, removal_command(plan.discarded, ports.system.mounts(), ports.files))});
 }
 
 SnapshotReport examine_for_restore(const RestoreSource& source, const std::string& name,

@@ -186,4 +186,16 @@ void MemorySystem::set_tunnel(const std::optional<Tunnel>& wanted) {
   network((wanted ? "set up the tunnel " : "remove the tunnel ") + std::string(kTunnelInterface));
 }
 
+std::vector<std::string> MemorySystem::ipsets() const {
+  const std::scoped_lock hold(lock_);
+  auto names = below_ ? below_->ipsets() : machine.ipsets;
+  std::erase_if(names, [&](const std::string& name) { return removed_ipsets_.contains(name); });
+  return names;
+}
+
+void MemorySystem::remove_ipset(const std::string& name) {
+  const std::scoped_lock hold(lock_);
+  if (removed_ipsets_.insert(name).second) network("remove the ipset " + name);
+}
+
 }  // namespace kcluster

@@ -28,6 +28,7 @@ struct Machine {
   std::vector<Mounted> mounts;
   std::set<std::string> locked;       ///< paths of locks that others hold
   std::set<std::string> busy_mounts;  ///< points that cannot be unmounted
+  std::vector<std::string> ipsets;
 };
 
 /// One thing that would have been done to the machine.
@@ -63,6 +64,7 @@ class MemorySystem : public System {
   std::vector<PodRoute> pod_routes() const override;
   std::vector<Masquerade> masquerades() const override;
   std::optional<Tunnel> tunnel() const override;
+  std::vector<std::string> ipsets() const override;
 
   std::unique_ptr<HeldLock> lock(const std::string& path) override;
   Outcome run(const std::vector<std::string>& argv) override;
@@ -72,6 +74,7 @@ class MemorySystem : public System {
   void remove_pod_route(const PodRoute& route) override;
   void set_masquerades(const std::vector<Masquerade>& all) override;
   void set_tunnel(const std::optional<Tunnel>& tunnel) override;
+  void remove_ipset(const std::string& name) override;
   void unmount(const std::string& path, UnmountFlags flags) override;
 
   const std::vector<SystemChange>& changes() const { return changes_; }
@@ -88,6 +91,7 @@ class MemorySystem : public System {
   std::optional<std::vector<Masquerade>> masquerades_;
   std::optional<std::optional<Tunnel>> tunnel_;
   std::multiset<Path> unmounted_;
+  std::set<std::string> removed_ipsets_;
   std::vector<SystemChange> changes_;
   mutable std::mutex lock_;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shell.h"
 #include "base/text.h"
 
 namespace kcluster {
@@ -53,6 +54,21 @@ std::vector<Path> mount_points(std::string_view mountinfo) {
 bool lies_in(const Path& path, const Path& folder) {
   return std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first ==
          folder.end();
+}
+
+std::vector<Mounted> mounts_in(const Path& path, const std::vector<Mounted>& mounts) {
+  std::vector<Mounted> found(mounts.rbegin(), mounts.rend());
+  std::erase_if(found, [&](const Mounted& each) { return !lies_in(each.point, path); });
+  return found;
+}
+
+// `rm --one-file-system` would not do: it enters a bind mount of the same file system.
+std::string removal_command(const Path& path, const std::vector<Mounted>& mounts,
+                            const Files& files) {
+  std::string command;
+  for (const auto& each : mounts_in(files.resolved(path.parent_path()) / path.filename(), mounts))
+    command += "umount " + shell_word(each.point.string()) + " && ";
+  return command + "rm -r " + shell_word(path.string());
 }
 
 }  // namespace kcluster

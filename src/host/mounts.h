@@ -21,4 +21,12 @@ std::vector<Path> mount_points(std::string_view mountinfo);
 /// Whether path is folder itself or lies below it; both absolute and without links.
 bool lies_in(const Path& path, const Path& folder);
 
+/// The mounts at or below a path without links, in the order in which they can be unmounted.
+std::vector<Mounted> mounts_in(const Path& path, const std::vector<Mounted>& mounts);
+
+/// A command line with which the user can delete that tree. It first unmounts whatever is mounted
+/// there, and deletes nothing unless that has worked.
+std::string removal_command(const Path& path, const std::vector<Mounted>& mounts,
+                            const Files& files);
+
 }  // namespace kcluster

@@ -5,6 +5,7 @@
 #include "host/arp.h"
 #include "host/facts.h"
 #include "host/fault.h"
+#include "host/ipsets.h"
 #include "host/lock.h"
 #include "host/masquerade.h"
 #include "host/network.h"
@@ -134,6 +135,14 @@ void RealSystem::set_masquerades(const std::vector<Masquerade>& all) {
 
 void RealSystem::set_tunnel(const std::optional<Tunnel>& tunnel) {
   if (has_network()) tunnel ? write_tunnel(*tunnel) : delete_tunnel();
+}
+
+std::vector<std::string> RealSystem::ipsets() const {
+  return has_network() ? read_ipsets() : std::vector<std::string>();
+}
+
+void RealSystem::remove_ipset(const std::string& name) {
+  if (has_network()) delete_ipset(name);
 }
 
 }  // namespace kcluster

@@ -29,6 +29,7 @@ class RealSystem : public System {
   std::vector<PodRoute> pod_routes() const override;
   std::vector<Masquerade> masquerades() const override;
   std::optional<Tunnel> tunnel() const override;
+  std::vector<std::string> ipsets() const override;
 
   std::unique_ptr<HeldLock> lock(const std::string& path) override;
   Outcome run(const std::vector<std::string>& argv) override;
@@ -39,6 +40,7 @@ class RealSystem : public System {
   void set_masquerades(const std::vector<Masquerade>& all) override;
   void set_tunnel(const std::optional<Tunnel>& tunnel) override;
   /// What is not mounted is fine.
+  void remove_ipset(const std::string& name) override;
   void unmount(const std::string& path, UnmountFlags flags) override;
 
  private:

@@ -88,6 +88,7 @@ class System {
   virtual std::vector<PodRoute> pod_routes() const = 0;
   virtual std::vector<Masquerade> masquerades() const = 0;  ///< likewise
   virtual std::optional<Tunnel> tunnel() const = 0;
+  virtual std::vector<std::string> ipsets() const = 0;  ///< the names of all, whoever made them
 
   /// Among processes, by a file that is made 0600 and stays; nullptr: another one holds it.
   virtual std::unique_ptr<HeldLock> lock(const std::string& path) = 0;
@@ -103,6 +104,8 @@ class System {
       const std::vector<Masquerade>& all) = 0;  ///< exactly these, all at once
   /// nullopt removes it. Routes through it are lost if its address, port or MAC changes.
   virtual void set_tunnel(const std::optional<Tunnel>& tunnel) = 0;
+  /// Absent is fine. Silence while a firewall rule refers to it.
+  virtual void remove_ipset(const std::string& name) = 0;
   virtual void unmount(const std::string& path, UnmountFlags flags) = 0;
 };
 

@@ -45,6 +45,8 @@ void divert_virtual_ip(Files& files, System& system, const Tell& sink) {
     hand_over_virtual_ip(files, system, sink);
 }
 
+// Calico keeps moving its own rule to the top of the filter table's INPUT, where it accepts pods.
+// The mangle table's INPUT comes before that, and after the Service's address has been translated.
 void hold_new_connections(const std::string& program, const Files& files, System& system) {
   attempt([&] {
     const auto command = component_command("kube-apiserver", files);
@@ -53,7 +55,8 @@ void hold_new_connections(const std::string& program, const Files& files, System
                  "the API server advertises no address");
     const auto iptables = [&](const char* verb, int seconds_for_lock) {
       return fmt::format(
-          "{} -w {} {} INPUT ! -i lo -p tcp --syn --dport {} -m comment --comment {} -j DROP",
+          "{} -w {} -t mangle {} INPUT ! -i lo -p tcp --syn --dport {} -m comment --comment {} "
+          "-j DROP",
           iptables_for(address.family), seconds_for_lock, verb,
           std::stoi(flag_value(command, flag_names::secure_port).value_or("6443")), kHoldComment);
     };

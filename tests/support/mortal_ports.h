@@ -67,6 +67,10 @@ class MortalSystem : public System {
   void set_tunnel(const std::optional<Tunnel>& tunnel) override {
     life_->change([&] { below_.set_tunnel(tunnel); }, [] {});
   }
+  std::vector<std::string> ipsets() const override { return below_.ipsets(); }
+  void remove_ipset(const std::string& name) override {
+    life_->change([&] { below_.remove_ipset(name); }, [] {});
+  }
 
  private:
   System& below_;

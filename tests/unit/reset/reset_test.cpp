@@ -57,6 +57,7 @@ struct ResetNode {
   MemoryClock clock;
   std::shared_ptr<MemoryCri> cri = std::make_shared<MemoryCri>();
   Report report;
+  bool cleans_network = false;
 
   ResetNode() {
     for (const auto* path : kOurs) files.write(path, "x", {});
@@ -86,7 +87,8 @@ struct ResetNode {
   }
 
   void reset(Files& through) {
-    const auto plan = plan_reset({}, seen(through), {});
+    auto plan = plan_reset({}, seen(through), {});
+    plan.left.clean_network = cleans_network;
     auto all = ports(through);
     run_steps(due_steps<ResetPlan>(reset_table(), plan, all, {}), {}, {});
   }
@@ -137,7 +139,7 @@ TEST_CASE("a reset takes away what is ours and tells what it left") {
 
 TEST_CASE("a reset lists Calico's ipsets and the passwords of registries, and nobody else's") {
   ResetNode n;
-  n.system.machine.programs["ipset"] = {0, "cali40all-ipam-pools\nfail2ban-sshd\n", ""};
+  n.system.machine.ipsets = {"cali40all-ipam-pools", "fail2ban-sshd"};
   n.files.write("/etc/crio/kcluster-auth.json", R"({"auths": {"r.test": {"auth": "c2VjcmV0"}}})", {});
   n.files.write("/etc/containerd/config.toml", "# BEGIN logins written by kcluster\n", {});
   n.reset();
@@ -145,6 +147,43 @@ TEST_CASE("a reset lists Calico's ipsets and the passwords of registries, and no
                            "the passwords of registries in /etc/containerd/config.toml"})
     CHECK_THAT(n.told(), Catch::Contains(word));
   CHECK_THAT(n.told(), !Catch::Contains("fail2ban") && !Catch::Contains("c2VjcmV0"));
+}
+
+TEST_CASE("Calico's cgroup mount is unmounted before its directory goes, also in the remedy") {
+  ResetNode n;
+  n.files.make_dir("/run/calico/cgroup", 0755);
+  n.system.machine.ipsets = {"cali40all-ipam-pools", "fail2ban-sshd"};
+  for (int layer = 0; layer < 2; ++layer)
+    n.system.machine.mounts.push_back({"/run/calico/cgroup", "cgroup2", "none"});
+  n.reset();
+  CHECK_THAT(n.told(), Catch::Contains(" umount /run/calico/cgroup && umount /run/calico/cgroup && "
+                                       "rm -r /run/calico\n"));
+  n.cleans_network = true;
+  n.reset();
+  CHECK_FALSE(n.files.look("/run/calico"));
+  CHECK(mounts_in("/run", n.system.mounts()).empty());
+  CHECK(n.system.ipsets() == std::vector<std::string>{"fail2ban-sshd"});
+}
+
+TEST_CASE("the user's file system below a leftover stays, and no remedy deletes across it") {
+  const auto [listed, point] = GENERATE(table<std::string, std::string>(
+      {{"/var/log/calico", "/var/log/calico"},
+       {"/var/lib/calico", "/var/lib/calico/disk"},
+       {"/var/lib/kubelet/seccomp", "/var/lib/kubelet/seccomp/shared"}}));
+  ResetNode n;
+  n.cleans_network = true;
+  n.files.write(point + "/data", "keep", {});
+  n.system.machine.mounts.push_back({point, "ext4", "/dev/sdc"});
+  std::vector<std::string> remedies;
+  try {
+    n.reset();
+  } catch (const Error& error) {
+    for (const auto& finding : error.findings) remedies.push_back(finding.remedy);
+  }
+  CHECK_THAT(remedies, Catch::VectorContains("umount " + point + " && rm -r " + listed));
+  CHECK_THAT(remedies, !Catch::VectorContains("rm -r " + listed));
+  CHECK(n.files.read(point + "/data") == "keep");
+  CHECK(mounts_in(point, n.system.mounts()).size() == 1);
 }
 
 TEST_CASE("the holder of a virtual IP hands it over before a reset stops anything") {
