@@ -71,7 +71,7 @@ void render(const AddonSpec& spec, AddonCluster* cluster, Helm& helm, AddonConte
 bool has_same_chart_and_values(const ListedAddon& addon, AddonCluster& cluster,
                                const Release& installed, const MachinesFile& file, Ports& here) {
   const auto rendered = attempt([&] {
-    Helm helm(addon.spec, file, here);
+    Helm helm(addon, file, here);
     helm.log_in(cluster.leader());
     return helm.render(installed);
   });
@@ -106,7 +106,7 @@ AddonContent read_content(const ListedAddon& addon, const AddonRecord* record,
                               spec.namespace_, spec.name));
   content.runs_helm = !installed || !is_current(addon, record, *cluster, *installed, file, here);
   if (content.runs_helm) {
-    Helm helm(spec, file, here);
+    Helm helm(addon, file, here);
     render(spec, cluster, helm, content);
   } else {
     content.objects = objects_of_release(*installed, spec, cluster);

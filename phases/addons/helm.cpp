@@ -13,7 +13,7 @@
 #include "kube/kubeconfig.h"
 #include "machines/access/user_access.h"
 #include "machines/access/user_kubeconfig.h"
-#include "phases/network/read_manifests.h"
+#include "phases/addons/chart_archive.h"
 #include "phases/setup/inputs.h"
 #include "plan/machines/file_sets.h"
 
@@ -41,8 +41,9 @@ bool mentions(const std::string& message, std::initializer_list<const char*> par
 
 }  // namespace
 
-Helm::Helm(const AddonSpec& addon, const MachinesFile& file, Ports& here)
-    : addon_(addon),
+Helm::Helm(const ListedAddon& addon, const MachinesFile& file, Ports& here)
+    : addon_(addon.spec),
+      archive_(*addon.archive),
       file_(file),
       here_(here),
       scratch_(here.files, private_scratch_path("helm", here)) {
@@ -53,9 +54,32 @@ Helm::Helm(const AddonSpec& addon, const MachinesFile& file, Ports& here)
                            ? proxy_environment(*file.setup.proxy, direct).reveal()
                            : "");
   version_ = major_and_minor(run({"version", "--template={{.Version}}"}));
+  if (archive_.empty()) archive_ = fetch_chart();
+  chart_ = write("chart.tgz", archive_);
 }
 
-void Helm::check_chart() { run(with_chart({"show", "chart"}, "")); }
+/// Some versions of Helm report a pull on standard output, so no command whose output is read may
+/// pull. As in Helm, a path that exists comes before REPOSITORY/NAME.
+std::string Helm::fetch_chart() {
+  const auto& files = here_.files;
+  const auto path = files.resolved(std::filesystem::absolute(addon_.chart));
+  const auto local =
+      addon_.has_local_chart() || addon_.repository.empty() ? files.look(path) : std::nullopt;
+  if (local && local->kind != Stat::Kind::folder) return read_input(path, "chart", here_);
+  const auto directory = scratch_.path() / "fetched";
+  here_.files.make_dir(directory, 0700);
+  Words words{local ? "package" : "pull", "--destination=" + directory.string()};
+  std::ranges::copy(local ? Words{"--", path} : pull_arguments(), std::back_inserter(words));
+  run(words);
+  const auto names = files.list(directory).value_or(Words());
+  if (names.size() != 1)
+    throw Error(fmt::format("helm {} gave {} files for the add-on {} instead of one", words.front(),
+                            names.size(), addon_.name),
+                "run `helm pull` yourself, and name that file as the chart");
+  return files.read(directory / names.front()).value_or("");
+}
+
+void Helm::check_chart() { run({"show", "chart", chart_}); }
 
 Release Helm::render_templates(const std::optional<Release>& installed) {
   Words words{"template", "--skip-tests", "--kube-version=" + file_.version()};
@@ -66,9 +90,8 @@ Release Helm::render_templates(const std::optional<Release>& installed) {
   return parse_rendered_templates(run(with_release(words)), addon_.name, addon_.namespace_);
 }
 
-std::vector<Json> Helm::definitions() {
-  return parse_objects(run(with_chart({"show", "crds"}, "")), addon_.chart + ", crds");
-}
+/// `helm show crds` of Helm 3 puts no separator between its files.
+std::vector<Json> Helm::definitions() { return chart_definitions(archive_, addon_.chart); }
 
 void Helm::log_in(Remote& leader) {
   const auto access = find_user_access(admin_kubeconfig(leader), file_, here_);
@@ -82,9 +105,7 @@ Release Helm::render(const std::optional<Release>& installed) {
     const auto printed =
         run(with_release({"upgrade", "--install", "--reset-values", "--output=json",
                           version_ >= kServerDryRunSince ? "--dry-run=server" : "--dry-run"}));
-    // Helm 3 reports the pull of an OCI chart there too.
-    return parse_release(
-        require_json(printed.substr(std::min(printed.find('{'), printed.size())), "Helm's output"));
+    return parse_release(require_json(printed, "Helm's output"));
   } catch (const Error& error) {
     if (!mentions(error.what(), {"invalid ownership metadata", "no matches for kind",
                                  "another operation", "has no deployed releases"}))
@@ -110,7 +131,8 @@ bool Helm::applies_server_side(const std::optional<Release>& installed) const {
 }
 
 /// Helm has no --repo for OCI registries.
-Words Helm::with_chart(Words words, const std::string& name) const {
+Words Helm::pull_arguments() const {
+  Words words;
   auto chart = addon_.chart;
   const auto& repository = addon_.repository;
   if (repository.starts_with("oci://"))
@@ -118,9 +140,7 @@ Words Helm::with_chart(Words words, const std::string& name) const {
   else if (!repository.empty())
     words.push_back("--repo=" + repository);
   if (!addon_.version.empty()) words.push_back("--version=" + addon_.version);
-  words.emplace_back("--");
-  if (!name.empty()) words.push_back(name);
-  words.push_back(chart);
+  words.insert(words.end(), {"--", chart});
   return words;
 }
 
@@ -132,7 +152,8 @@ Words Helm::with_release(Words words) {
   };
   for (const auto& path : addon_.values_files) add_values(read_input(path, "values file", here_));
   add_values(write_yaml(addon_.values));
-  return with_chart(words, addon_.name);
+  words.insert(words.end(), {"--", addon_.name, chart_});
+  return words;
 }
 
 std::string Helm::write(const std::string& name, const std::string& text) {
@@ -141,13 +162,11 @@ std::string Helm::write(const std::string& name, const std::string& text) {
 }
 
 /// The user's HELM_KUBE… variables are for their own kubeconfig, and would lead to another cluster.
-/// Helm 3 prefers a directory of the chart's name to --repo, so it then runs in an empty one.
 std::string Helm::run(const Words& words) {
-  const auto script = fmt::format(
+  const char* script =
       "set -a; . \"$0/environment\"; unset HELM_KUBECONTEXT HELM_KUBEAPISERVER HELM_KUBETOKEN "
-      "HELM_KUBEASUSER HELM_KUBEASGROUPS HELM_KUBECAFILE HELM_DRIVER; {}"
-      "exec helm \"$@\" >\"$0/.output\"",
-      addon_.repository.empty() ? "" : "mkdir -p \"$0/.empty\" && cd \"$0/.empty\" && ");
+      "HELM_KUBEASUSER HELM_KUBEASGROUPS HELM_KUBECAFILE HELM_DRIVER; "
+      "exec helm \"$@\" >\"$0/.output\"";
   Words argv{"sh", "-c", script, scratch_.path()};
   argv.insert(argv.end(), words.begin(), words.end());
   const auto outcome = here_.system.run(argv);

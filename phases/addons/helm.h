@@ -6,6 +6,7 @@
 #include "host/scratch_folder.h"
 #include "machines/transport/remote.h"
 #include "phases/addons/release.h"
+#include "plan/machines/addons.h"
 #include "ports/ports.h"
 
 namespace kcluster {
@@ -14,9 +15,10 @@ namespace kcluster {
 /// that only the user can read. Each call throws Error with helm's message.
 class Helm {
  public:
-  Helm(const AddonSpec& addon, const MachinesFile& file, Ports& here);
+  /// Pulls or packages the chart, unless this run has done so before.
+  Helm(const ListedAddon& addon, const MachinesFile& file, Ports& here);
 
-  /// That helm finds the chart.
+  /// That helm can load the chart.
   void check_chart();
   /// Renders the chart with Helm's idea of a cluster of the file's version.
   Release render_templates(const std::optional<Release>& installed);
@@ -33,17 +35,19 @@ class Helm {
   bool applies_server_side(const std::optional<Release>& installed) const;
 
  private:
-  std::vector<std::string> with_chart(std::vector<std::string> words,
-                                      const std::string& name) const;
+  std::string fetch_chart();
+  std::vector<std::string> pull_arguments() const;
   std::vector<std::string> with_release(std::vector<std::string> words);
   std::string write(const std::string& name, const std::string& text);
   std::string run(const std::vector<std::string>& words);
   std::string remedy_for(const std::string& message) const;
 
   const AddonSpec& addon_;
+  std::string& archive_;
   const MachinesFile& file_;
   Ports& here_;
   ScratchFolder scratch_;
+  std::string chart_;            ///< the path of a copy of the archive
   std::string kubeconfig_;       ///< the flag
   std::pair<int, int> version_;  ///< major and minor
 };

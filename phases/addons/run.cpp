@@ -152,7 +152,7 @@ class AddonRun {
   }
 
   void run_helm(const AddonChange& step, AddonContent& content) {
-    Helm helm(spec_, file_, here_);
+    Helm helm(addon_, file_, here_);
     helm.log_in(cluster_.leader());
     helm.install(content.installed, release_description(addon_));
     const auto release = read_release(spec_.name, spec_.namespace_, api_);

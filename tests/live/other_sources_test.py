@@ -77,7 +77,7 @@ class OtherSources(WithAddons):
         self.assertIn("install the add-on shop: shop 1.0.0", self.apply()[0])
         self.assertEqual(self.apply(), ([], []))
         shop["version"] = "9.9.9"
-        self.assertRegex(self.site.refused(), "helm show failed for the add-on shop: .*9.9.9")
+        self.assertRegex(self.site.refused(), "helm pull failed for the add-on shop: .*9.9.9")
         shop["version"] = "1.1.0"
         self.assertEqual(self.apply()[0], ["update the add-on shop: chart 1.0.0 to 1.1.0"])
         self.assertIn("shop-1.1.0", sh(laptop, "HOME=/root helm list -n shop"))

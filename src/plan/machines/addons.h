@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,9 @@ struct ListedAddon {
   AddonSpec spec;
   std::vector<NetworkManifest> manifests;
   std::string chart_digest;  ///< of a local chart's files and of all values
+  /// Its packaged chart, once helm has been needed. Copies share it, so that a run pulls the chart
+  /// once and installs the very chart that it has planned.
+  std::shared_ptr<std::string> archive = std::make_shared<std::string>();
 };
 
 /// An object that an add-on has applied.
