@@ -85,6 +85,11 @@ std::vector<std::string> parse_recipients(std::string_view text, const std::stri
   for (int number = 0; const auto line : trimmed_lines(text)) {
     ++number;
     if (line.empty() || line.starts_with('#')) continue;
+    if (line.starts_with("age1pq1"))
+      throw Error(fmt::format("line {} of {} is a post-quantum age recipient, which kcluster "
+                              "cannot use",
+                              number, where),
+                  "use a key that `age-keygen` has made without -pq", Exit::usage);
     recipients.push_back(decode_key(line, "age").reveal());
     if (recipients.back().empty())
       throw Error(fmt::format("line {} of {} is not an age recipient", number, where),

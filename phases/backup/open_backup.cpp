@@ -10,6 +10,7 @@
 #include "archive/unpack.h"
 #include "base/error.h"
 #include "base/shell.h"
+#include "base/text.h"
 #include "host/fault.h"
 #include "host/fd.h"
 #include "host/temporary_file.h"
@@ -47,9 +48,13 @@ bool is_own_archive(std::string_view head) {
          has_at(head, 329, "\0"sv);
 }
 
+bool is_armored_age(std::string_view head) {
+  return trim(head).starts_with("-----BEGIN AGE ENCRYPTED FILE-----");
+}
+
 bool is_backup(std::string_view head) {
   return has_at(head, 16, "\xed\xda\x0c\xed") || head.starts_with(sealed::magic) ||
-         head.starts_with(age::magic) || is_own_archive(head);
+         head.starts_with(age::magic) || is_armored_age(head) || is_own_archive(head);
 }
 
 void refuse_directory(const Path& path, const Files& files) {
@@ -145,6 +150,10 @@ std::unique_ptr<FileBytes> unpack_backup(std::unique_ptr<FileBytes> file, const 
     if (head_of(*file).starts_with(magic))
       throw Error(fmt::format("{} is compressed with {}", path, name),
                   fmt::format("unpack it first: {} {}", command, shell_quoted(path)), Exit::usage);
+  if (is_armored_age(head_of(*file)))
+    throw Error(path + " is an ASCII-armored age file, and kcluster reads only age's binary format",
+                "pipe `age --decrypt --identity KEY FILE` into this command, with - as the backup",
+                Exit::usage);
   return file;
 }
 

@@ -105,6 +105,11 @@ Secret age_file_key(std::string_view header, const SealSource& source) {
   if (!source.age_recipients.empty()) return source.secret.clone();
   if (auto key = age::find_file_key(header, age::parse_identities(source.secret)))
     return *std::move(key);
+  if (header.find("\n-> mlkem768") != header.npos)
+    throw WrongKey("it was encrypted with age for a post-quantum key, which kcluster cannot use",
+                   "pipe `age --decrypt --identity KEY FILE` into this command, with - as the "
+                   "backup",
+                   Exit::usage);
   throw WrongKey("it was encrypted with age, and the key is not that of any of its recipients",
                  "specify one with --key-file; for a passphrase, an ssh key or a plugin, pipe "
                  "`age --decrypt` into this command, with - as the backup",
