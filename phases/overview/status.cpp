@@ -11,6 +11,7 @@
 #include "status/api_balancer.h"
 #include "status/backup_timer.h"
 #include "status/leftovers.h"
+#include "status/pending_restarts.h"
 
 namespace kcluster {
 namespace {
@@ -70,6 +71,8 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeR
     (each.weight == Finding::Weight::error ? status.request_faults : status.warnings)
         .push_back(each.what + "; " + each.remedy);
   }
+  for (const auto& each : pending_restarts(ports.files, ports.system))
+    status.warnings.push_back(each.what + "; " + each.remedy);
   status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
   if (cluster && !status.endpoint.empty() && status.nodes.empty() && !status.late.empty())
     status.warnings.push_back(

@@ -16,6 +16,21 @@ void stop(System& system, const std::string& unit) {
   if (system.active(unit)) system.unit(unit, UnitAction::stop);
 }
 
+constexpr const char* kNeedrestart = "/etc/needrestart";
+
+Path needrestart_exception(const std::string& service) {
+  return Path(kNeedrestart) / "conf.d" / Path(service).replace_extension(".conf");
+}
+
+/// needrestart would restart it after an unattended update of a library, on all nodes at once.
+void exempt_from_needrestart(const std::string& service, Files& files) {
+  if (!files.look(kNeedrestart)) return;
+  files.write(needrestart_exception(service),
+              "# Written by kcluster. `kcluster status` says when this service needs a restart.\n"
+              "$nrconf{override_rc}{qr(^\\Q" + service + "\\E$)} = 0;\n",
+              {0644});
+}
+
 }  // namespace
 
 void install_timer(const TimerUnit& unit, Files& files, System& system, const Tell& sink) {
@@ -54,6 +69,7 @@ void install_service(const std::string& name, const std::string& text, const std
 bool keep_service_running(const std::string& service, const std::string& text, Files& files,
                           System& system) {
   const bool runs = system.active(service);
+  exempt_from_needrestart(service, files);
   if (files.write(unit_path(service), text, {0644}) || !runs)
     system.unit(service, UnitAction::refresh);
   if (system.unit_file_state(service) != "enabled") system.unit(service, UnitAction::enable);
@@ -67,6 +83,7 @@ void remove_service(const std::string& service, Files& files, System& system) {
     system.unit(service, UnitAction::disable);
   }
   files.remove(unit_path(service));
+  files.remove(needrestart_exception(service));
 }
 
 Result timer_result(const std::string& name, const std::string& schedule,

@@ -30,10 +30,11 @@ void install_timer(const TimerUnit& unit, Files& files, System& system, const Te
 void install_service(const std::string& name, const std::string& text, const std::string& without,
                      Files& files, System& system, const Tell& sink);
 /// For a service that a restart would interrupt: writes its unit, has systemd read it, enables it,
-/// and starts it unless it runs. Returns whether it was running.
+/// and starts it unless it runs. Where needrestart is installed, that gets an exception for it.
+/// Returns whether it was running.
 bool keep_service_running(const std::string& service, const std::string& text, Files& files,
                           System& system);
-/// Stops and disables such a service, and removes its unit.
+/// Stops and disables such a service, and removes its unit and that exception.
 void remove_service(const std::string& service, Files& files, System& system);
 /// "timer", for one that runs this command line on that schedule.
 Result timer_result(const std::string& name, const std::string& schedule,
