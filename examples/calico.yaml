@@ -1,5 +1,4 @@
-# CRI-O, and Calico's operator. Calico's default pool, 192.168.0.0/16, overlaps these machines'
-# network, so kcluster replaces it with the podSubnet below.
+# CRI-O and Calico. kcluster chooses the release of Calico, and gives it the podSubnet below.
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 ssh: {user: ubuntu}
@@ -8,9 +7,7 @@ machines:
 - {name: cka-worker1, address: 192.168.1.21, role: worker}
 - {name: cka-worker2, address: 192.168.1.22, role: worker}
 runtime: cri-o
-podNetwork:
-- https://raw.githubusercontent.com/projectcalico/calico/v3.32.1/manifests/tigera-operator.yaml
-- https://raw.githubusercontent.com/projectcalico/calico/v3.32.1/manifests/custom-resources.yaml
+podNetwork: calico
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration

@@ -53,6 +53,24 @@ Findings judge_storage(const UpgradeNeeds& needs) {
                   "need the newer etcd")};
 }
 
+/// Names the newest release that runs on the cluster as it is now.
+std::string calico_remedy(const UpgradeNeeds& needs, unsigned tested) {
+  const auto& stored = needs.seen.configuration;
+  const auto running = stored ? stored->kubernetes_version.value() : std::nullopt;
+  const auto* next = fitting_release("calico", running.value_or(needs.target).minor);
+  if (!next || next->newest <= tested)
+    return fmt::format("Calico's newer releases need a newer Kubernetes, so stop at v1.{}, and "
+                       "upgrade Calico there",
+                       std::max(tested, needs.target.minor));
+  auto remedy = fmt::format(
+      "upgrade Calico to {0} first; with its operator, apply `podNetwork: calico:{0}` before you "
+      "raise kubernetesVersion",
+      next->version);
+  if (next->newest < std::min(needs.last().minor, releases_of("calico").back().newest))
+    remedy += fmt::format("; then stop at v1.{} to upgrade Calico again", next->newest);
+  return remedy;
+}
+
 }  // namespace
 
 Findings check_nodes_ready(const CheckPlan& plan, const ReadPorts&) {
@@ -132,20 +150,21 @@ Findings check_volume_types(const CheckPlan& plan, const ReadPorts&) {
   return out;
 }
 
-/// One step beyond what was tested is usual while the network's next release is awaited.
+/// One step beyond what was tested is usual while the network's next release is awaited. So is any
+/// step if there is no release to move to.
 Findings check_pod_network_version(const CheckPlan& plan, const ReadPorts&) {
   const auto& needs = plan.upgrade;
   const auto calico = Version::parse(needs.seen.versions.calico);
   const auto tested = calico ? newest_minor_for_calico(*calico) : std::nullopt;
   if (!tested || needs.last().minor <= *tested) return {};
+  const auto what = fmt::format("Calico {} is only tested up to Kubernetes v1.{}, not with v1.{}",
+                                calico->text(), *tested, needs.last().minor);
+  if (*tested == releases_of("calico").back().newest)
+    return {warning("PodNetworkVersion", what,
+                    "kcluster knows no newer release; if Calico has one, upgrade to that first")};
   const bool one_step = needs.last().minor == needs.target.minor;
-  return {finding(
-      one_step ? Finding::Weight::warning : Finding::Weight::error, "PodNetworkVersion",
-      fmt::format("Calico {} is only tested up to Kubernetes v1.{}, not with v1.{}", calico->text(),
-                  *tested, needs.last().minor),
-      fmt::format("upgrade Calico first; if its newer releases need a newer Kubernetes, stop at "
-                  "v1.{} to do that",
-                  std::max(*tested, needs.target.minor)))};
+  return {finding(one_step ? Finding::Weight::warning : Finding::Weight::error, "PodNetworkVersion",
+                  what, calico_remedy(needs, *tested))};
 }
 
 Findings check_stored_versions(const CheckPlan& plan, const ReadPorts&) {

@@ -17,7 +17,7 @@ machines:
 # endpoint: {virtualIP: 192.168.1.10}
 install: packages   # or `bundle FILE` (images only), or nothing
 runtime: containerd # or cri-o
-podNetwork: bridge  # or vxlan across routers, or none, or manifests by path or https URL: [operator.yaml, resources.yaml]
+podNetwork: bridge  # or vxlan across routers, calico, flannel, none, or manifests by path or https URL: [a.yaml, b.yaml]
 # backup: {schedule: daily, keep: 7, directory: /var/backups}
 # or off-site: {destination: s3://BUCKET/PREFIX, s3: {endpoint: https://minio.example.com}, keyFile: backup.key}
 # registries: [{name: docker.io, mirrors: [{url: "https://harbor.example.com/docker-hub"}]}]

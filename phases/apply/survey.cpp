@@ -31,11 +31,13 @@
 #include "phases/backup/backup_changes.h"
 #include "phases/network/agent_calls.h"
 #include "phases/network/bridge.h"
+#include "phases/network/named_network.h"
 #include "phases/network/pod_network.h"
 #include "phases/network/tunnel_check.h"
 #include "phases/reconfigure/send_files.h"
 #include "phases/restore/agent_calls.h"
 #include "phases/restore/loss.h"
+#include "phases/setup/inputs.h"
 #include "phases/setup/send_file_sets.h"
 #include "phases/upgrade/package_check.h"
 #include "phases/upgrade/plan/fleet_path.h"
@@ -137,13 +139,29 @@ void read_builtin_network(const MachinesFile& file, const Client& api, Survey& s
     throw Error("a running cluster cannot change to or from the bridge network",
                 "set `podNetwork: none` to leave its network as it is");
   if (!file.has_bridge()) return;
-  survey.vxlan_port = shared_vxlan_port(api);
-  const auto wanted = file.pod_network.vxlan_port;
-  if (wanted == 0 && survey.vxlan_port != 0)
+  const auto shared = shared_tunnel(api);
+  const auto wanted = shared.after({file.pod_network.vxlan_port, file.pod_network.tunnel_offload});
+  survey.vxlan_port = shared.port;
+  survey.tunnel_offload_due = wanted.offload != shared.offload;
+  if (wanted.port == 0 && survey.vxlan_port != 0)
     throw Error("the cluster's pod network uses VXLAN, and its nodes may depend on that",
                 "set `podNetwork: " + builtin_network_name(survey.vxlan_port) + "`");
   for (const auto& [name, node] : survey.nodes)
-    if (bridge_node(node).tunnel.port != wanted) survey.without_tunnel.insert(name);
+    if (!wanted.is_followed_by(bridge_node(node).tunnel)) survey.without_tunnel.insert(name);
+}
+
+unsigned minor_of_cluster(const MachinesFile& file, const Survey& survey) {
+  return Version::parse(survey.version).value_or(*Version::parse(file.version())).minor;
+}
+
+bool is_network_due(const MachinesFile& file, const Client& api, Survey& survey) {
+  auto& network = survey.network;
+  const auto wanted = network_receipt(network);
+  const auto receipt = api.get(api.path_of(wanted)).value_or(Json());
+  if (network.choice.named.empty()) return value_in(receipt, "/data") != wanted["data"];
+  if (is_receipt_of(network.choice, string_in(receipt, "/data/podNetwork"))) return false;
+  choose_release(network, running_network(api), minor_of_cluster(file, survey));
+  return network.release != nullptr;
 }
 
 void read_cluster(MachinesFile& file, const ApplyChoices& choices, Remote& leader,
@@ -174,11 +192,8 @@ void read_cluster(MachinesFile& file, const ApplyChoices& choices, Remote& leade
     const auto proxy = observe_kube_proxy(api);
     survey.kube_proxy_is_stuck = proxy.is_stuck() && proxy.trouble.empty();
   }
-  if (!file.has_network_manifest()) return;
-  const auto receipt = network_receipt(survey.network);
   survey.network_due =
-      !file.holds_workloads &&
-      value_in(api.get(api.path_of(receipt)).value_or(Json()), "/data") != receipt["data"];
+      file.has_network_manifest() && !file.holds_workloads && is_network_due(file, api, survey);
 }
 
 std::vector<Cidr> machine_networks(const MachinesFile& file, const Survey& survey) {
@@ -192,10 +207,10 @@ std::vector<Cidr> machine_networks(const MachinesFile& file, const Survey& surve
   return networks;
 }
 
-void fit_network(std::vector<NetworkManifest>& manifests, MachinesFile& file, const Fleet& fleet,
+void fit_network(PodNetwork& network, MachinesFile& file, const Fleet& fleet,
                  const Survey& survey) {
-  if (!survey.exists) require_complete_network(manifests);
-  const auto fitted = fit_ranges(manifests, file.config.cluster.networking.pod_subnet,
+  if (!survey.exists) require_complete_network(network.manifests);
+  const auto fitted = fit_ranges(network, file.config.cluster.networking.pod_subnet,
                                  PodSubnetIs::open, machine_networks(file, survey));
   if (!fitted.pod_subnet.empty()) file.set_pod_subnet(fitted.pod_subnet);
   for (const auto& notice : fitted.notices) fleet.notify(survey.leader, notice);
@@ -204,8 +219,20 @@ void fit_network(std::vector<NetworkManifest>& manifests, MachinesFile& file, co
 void fit_network_addon(MachinesFile& file, const Fleet& fleet, Survey& survey) {
   if (!survey.addons) return;
   for (auto& addon : *survey.addons)
-    if (addon.spec.pod_network && !addon.manifests.empty())
-      fit_network(addon.manifests, file, fleet, survey);
+    if (addon.spec.pod_network && !addon.manifests.empty()) {
+      PodNetwork network{{}, std::move(addon.manifests)};
+      fit_network(network, file, fleet, survey);
+      addon.manifests = std::move(network.manifests);
+    }
+}
+
+/// A release is only downloaded when it is due, so a cluster that has its network needs no server.
+void prepare_network(MachinesFile& file, const Fleet& fleet, const Ports& here, Survey& survey) {
+  auto& network = survey.network;
+  const auto minor = minor_of_cluster(file, survey);
+  if (!survey.exists && !network.choice.named.empty()) choose_release(network, {}, minor);
+  download_release(network, minor, with_file_proxy(file, here));
+  fit_network(network, file, fleet, survey);
 }
 
 /// By the scripts' own test, so that none of them refuses after other machines have changed.
@@ -469,7 +496,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
                      [&] { read_cluster(file, choices, fleet.at(survey.leader), here, survey); });
   fleet.refuse_if_unfit();
   warn_of_unverified_marks(fleet, survey);
-  if (survey.network_due) fit_network(survey.network.manifests, file, fleet, survey);
+  if (survey.network_due) prepare_network(file, fleet, here, survey);
   fit_network_addon(file, fleet, survey);
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
   survey_file_sets(file, fleet, survey);

@@ -7,7 +7,7 @@
 
 namespace kcluster {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result, only_ping_works)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,
                                    addresses, urls)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropRule, text, forward, packets)

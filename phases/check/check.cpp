@@ -433,7 +433,9 @@ class ClusterCheck {
     each_node(describe);
     const auto dns =
         api_.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns").value_or(Json());
-    if (seen_.bridge) seen_.vxlan_port = shared_vxlan_port(api_);
+    const auto tunnel = seen_.bridge ? shared_tunnel(api_) : SharedTunnel();
+    seen_.vxlan_port = tunnel.port;
+    seen_.tunnel_offload = tunnel.port != 0 && tunnel.offload == true;
     seen_.dns_scaled_to_zero = value_in(dns, "/spec/replicas") == 0;
     seen_.dns_has_pods = dns.is_null() || value_in(dns, "/status/readyReplicas").is_number();
   }

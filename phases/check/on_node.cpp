@@ -57,6 +57,9 @@ void run_probe(Probe& probe, const Resolver& resolver, bool ipv6, Millis limit) 
   const bool was_too_large = probe.result == ProbeResult::too_large;
   probe.result = probe_tcp(probe.address,
                            probe.kind == Probe::Kind::api ? kApiServicePort : kCheckPort, limit);
+  probe.only_ping_works = probe.kind == Probe::Kind::pod &&
+                          probe.result == ProbeResult::timed_out &&
+                          answers_ping(probe.address, limit);
   if (probe.kind != Probe::Kind::pod || !probe.passed()) return;
   // No reply to either size proves nothing: ICMP is filtered, or the kernel limits its rate.
   const auto size = probe_mtu(probe.address, kCheckPort, limit);

@@ -4,8 +4,10 @@
 
 namespace kcluster {
 
-/// What --pod-network names. A value is split at its commas, unless it is a file's name.
-PodNetworkChoice pod_network_choice(const InitOptions& options, const Files& files);
+/// What --pod-network names, with its manifests. A value is split at its commas, unless it is a
+/// file's name. `phase` is the one that runs alone.
+PodNetwork chosen_pod_network(const InitOptions& options, const Config& wishes,
+                              const std::string& phase, const Ports& ports);
 
 /// The network with its ranges fitted to podSubnet and to this machine's networks; a
 /// configuration without a podSubnet gets the manifests'. When the phase pod-network runs alone,

@@ -21,7 +21,6 @@
 #include "phases/init/table.h"
 #include "phases/init/unused_parts.h"
 #include "phases/init/upload_certs.h"
-#include "phases/network/read_manifests.h"
 #include "plan/certs/kubeconfigs.h"
 #include "plan/encryption.h"
 #include "plan/hardening.h"
@@ -196,8 +195,8 @@ InitInput read_init_input(const InitOptions& options, const Ports& ports,
       options.flags.config ? std::nullopt : inherited_configuration(phase, ports);
   auto wishes =
       inherited ? with_flags(*inherited, options.flags) : read_wishes(options.flags, ports);
-  return {std::move(wishes), read_pod_network(pod_network_choice(options, ports.files), ports),
-          inherited.has_value()};
+  auto network = chosen_pod_network(options, wishes, phase, ports);
+  return {std::move(wishes), std::move(network), inherited.has_value()};
 }
 
 Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope scope,

@@ -31,6 +31,7 @@ struct InitOptions {
   InitialControlPlanes initial_control_planes = {};
   std::vector<InitialMember> etcd_members = {};  ///< of restored data that are already in place
   bool api_balancer = false;
+  std::string tunnel_offload = {};  ///< "true", "false", or "" if it was not given
 };
 
 /// Everything settled, nothing changed yet.

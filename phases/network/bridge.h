@@ -14,19 +14,34 @@
 
 namespace kcluster {
 
+/// What the cluster says about the tunnel of its built-in network.
+struct SharedTunnel {
+  unsigned port = 0;  ///< 0: it routes directly, or the cluster has another network
+  /// Whether nodes use checksum offload. nullopt: the tunnel is older than this setting, and they
+  /// do not.
+  std::optional<bool> offload = {};
+
+  /// After that choice. What it leaves open stays as it is, and a new tunnel gets offload.
+  SharedTunnel after(const SharedTunnel& chosen) const;
+  /// Whether the node has announced a tunnel with these settings, or none if there is none.
+  bool is_followed_by(const TunnelEnd& node) const;
+  bool operator==(const SharedTunnel&) const = default;
+};
+
 /// Stores in the cluster that its pods are bridged and in which ranges (ConfigMap
 /// kube-system/kcluster-pod-network, for nodes and those who join by token), and lets nodes list
 /// and watch nodes: since v1.32 the node authorizer shows a kubelet its own Node alone.
-void share_bridge(const std::string& pod_subnet, Client& admin, unsigned vxlan_port = 0);
+void share_bridge(const std::string& pod_subnet, Client& admin, const SharedTunnel& chosen = {});
 /// That right alone. The clusters of earlier releases only let nodes list.
 void let_nodes_watch_nodes(Client& admin);
 
 /// The ranges of all pods as shared; nullopt: this cluster's pods are not bridged by kcluster.
 std::optional<std::vector<Cidr>> bridge_ranges(const Client& api);
-/// The port of its tunnel; 0: it routes directly, or the cluster has another network.
+SharedTunnel shared_tunnel(const Client& api);
+/// Only its port.
 unsigned shared_vxlan_port(const Client& api);
-/// Changes only that. Each node's service follows as soon as one node announces the new port.
-void share_vxlan_port(unsigned port, Client& admin);
+/// Changes only that. Each node's service follows as soon as one node announces the change.
+void share_tunnel(const SharedTunnel& chosen, Client& admin);
 /// Whether a node that joins takes part; for bootstrap tokens, nodes and administrators.
 bool bridge_wanted(const Client& api);
 
@@ -54,7 +69,7 @@ struct BridgeCluster {
   std::vector<Cidr> ranges;
   std::map<std::string, BridgeNode> nodes;
   std::string version;  ///< the resourceVersion of the nodes' list
-  unsigned vxlan_port = 0;
+  SharedTunnel tunnel = {};
 };
 BridgeNode bridge_node(const Json& object);
 /// Error when the cluster's pods are not bridged.

@@ -4,6 +4,7 @@
 #include "config/pod_network.h"
 #include "kube/objects.h"
 #include "kubernetes/names.h"
+#include "kubernetes/pod_networks.h"
 #include "kubernetes/readiness.h"
 #include "phases/network/bridge.h"
 #include "plan/machines/differences.h"
@@ -28,16 +29,38 @@ std::optional<unsigned> vxlan_port_in(const Json& map) {
   return choice->vxlan_port;
 }
 
+SharedTunnel tunnel_in(const Json& map) {
+  const auto offload = string_in(map, std::string("/data/") + kTunnelOffloadKey);
+  return {vxlan_port_in(map).value_or(0),
+          offload.empty() ? std::nullopt : std::optional(offload == "true")};
+}
+
+void put_tunnel(const SharedTunnel& tunnel, Json& map) {
+  map["data"][kKind] = builtin_network_name(tunnel.port);
+  if (tunnel.offload) map["data"][kTunnelOffloadKey] = *tunnel.offload ? "true" : "false";
+}
+
 }  // namespace
+
+SharedTunnel SharedTunnel::after(const SharedTunnel& chosen) const {
+  SharedTunnel next{chosen.port, chosen.offload ? chosen.offload : offload};
+  if (port == 0 && next.port != 0 && !next.offload) next.offload = true;
+  return next;
+}
+
+bool SharedTunnel::is_followed_by(const TunnelEnd& node) const {
+  return node.port == port && (port == 0 || node.offload == offload.value_or(false));
+}
 
 void let_nodes_watch_nodes(Client& admin) {
   admin.create_or_update(cluster_role_to_watch(kRole, "nodes"));
 }
 
-void share_bridge(const std::string& pod_subnet, Client& admin, unsigned vxlan_port) {
+void share_bridge(const std::string& pod_subnet, Client& admin, const SharedTunnel& chosen) {
   const auto* space = names::kube_system;
-  admin.create_or_update(
-      config_map(space, names::pod_network, {{kKind, builtin_network_name(vxlan_port)}, {kRanges, pod_subnet}}));
+  auto map = config_map(space, names::pod_network, {{kRanges, pod_subnet}});
+  put_tunnel(shared_tunnel(admin).after(chosen), map);
+  admin.create_or_update(map);
   admin.create_or_update(role_to_get(space, kRole, "configmaps", names::pod_network));
   admin.create_or_update(
       role_binding(space, kRole, {{"Group", names::nodes}, {"Group", names::bootstrappers}}));
@@ -62,12 +85,14 @@ std::optional<std::vector<Cidr>> bridge_ranges(const Client& api) {
   return ranges;
 }
 
-unsigned shared_vxlan_port(const Client& api) {
-  return vxlan_port_in(api.get(shared_at()).value_or(Json())).value_or(0);
+SharedTunnel shared_tunnel(const Client& api) {
+  return tunnel_in(api.get(shared_at()).value_or(Json()));
 }
 
-void share_vxlan_port(unsigned port, Client& admin) {
-  admin.change(shared_at(), [&](Json& map) { map["data"][kKind] = builtin_network_name(port); });
+unsigned shared_vxlan_port(const Client& api) { return shared_tunnel(api).port; }
+
+void share_tunnel(const SharedTunnel& chosen, Client& admin) {
+  admin.change(shared_at(), [&](Json& map) { put_tunnel(tunnel_in(map).after(chosen), map); });
 }
 
 // a cluster whose pods are not bridged does not let a kubelet ask

@@ -4,6 +4,7 @@
 #include <set>
 #include <sstream>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "host/pod_routes.h"
@@ -18,7 +19,15 @@
 namespace kcluster {
 namespace {
 
-constexpr const char* kTunnelAnnotation = "kcluster/vxlan";  // "PORT MTU"
+constexpr const char* kTunnelAnnotation = "kcluster/vxlan";  // "PORT MTU", or "PORT MTU offload"
+constexpr std::string_view kOffloadMark = " offload";
+
+/// Any such card counts, since it may lie below a bond, a VLAN or a bridge.
+bool has_vmxnet3(const Files& files) {
+  const auto names = attempt([&] { return files.list("/sys/bus/pci/drivers/vmxnet3"); });
+  const auto is_card = [](const std::string& name) { return name.find(':') != name.npos; };
+  return names && *names && std::ranges::any_of(**names, is_card);
+}
 
 /// The smallest of those interfaces; 0: unknown.
 unsigned link_mtu(const std::set<std::string>& interfaces, const Facts& facts) {
@@ -59,10 +68,12 @@ BridgeSeen look(const std::string& node, const BridgeCluster& cluster, const Fil
   const auto facts = system.facts();
   // The Node of a dry run has no address. Its kubelet would register this one.
   const auto own = std::ranges::find(seen.nodes, node, &BridgeNode::name);
-  if (cluster.vxlan_port != 0 && own != seen.nodes.end() && own->addresses.empty())
+  if (cluster.tunnel.port != 0 && own != seen.nodes.end() && own->addresses.empty())
     if (const auto usual = parse_ip(default_address(files, facts))) own->addresses = {*usual};
   const auto interfaces = own_interfaces(seen, facts);
-  seen.vxlan_port = cluster.vxlan_port;
+  seen.vxlan_port = cluster.tunnel.port;
+  seen.offload = cluster.tunnel.offload.value_or(false);
+  seen.has_vmxnet3 = seen.offload && has_vmxnet3(files);
   seen.link_mtu = link_mtu(interfaces, facts);
   for (const auto& route : read_routes(files))
     seen.table.push_back({route.destination, route.gateway, interfaces.count(route.interface) > 0});
@@ -106,20 +117,25 @@ BridgeNode bridge_node(const Json& object) {
     if (string_in(address, "/type") == "InternalIP")
       if (const auto ip = parse_ip(string_in(address, "/address")); ip && ip->global_unicast())
         node.addresses.push_back(*ip);
-  if (const auto& annotations = value_in(object, "/metadata/annotations"); annotations.contains(kTunnelAnnotation))
-    std::istringstream(string_in(annotations.at(kTunnelAnnotation), "")) >> node.tunnel.port >> node.tunnel.mtu;
+  if (const auto& annotations = value_in(object, "/metadata/annotations"); annotations.contains(kTunnelAnnotation)) {
+    const auto text = string_in(annotations.at(kTunnelAnnotation), "");
+    std::istringstream(text) >> node.tunnel.port >> node.tunnel.mtu;
+    node.tunnel.offload = text.ends_with(kOffloadMark);
+  }
   return node;
 }
 
 TunnelEnd tunnel_end(const BridgeWork& work) {
-  return work.tunnel ? TunnelEnd{work.tunnel->port, work.tunnel->mtu} : TunnelEnd();
+  return work.tunnel ? TunnelEnd{work.tunnel->port, work.tunnel->mtu, work.offload_wanted}
+                     : TunnelEnd();
 }
 
 void announce_tunnel(const std::string& node, const BridgeWork& work, Client& api) {
   const auto end = tunnel_end(work);
   api.change("/api/v1/nodes/" + node, [&](Json& live) {
     if (work.tunnel)
-      live["metadata"]["annotations"][kTunnelAnnotation] = fmt::format("{} {}", end.port, end.mtu);
+      live["metadata"]["annotations"][kTunnelAnnotation] =
+          fmt::format("{} {}{}", end.port, end.mtu, end.offload ? kOffloadMark : "");
     else if (value_in(live, "/metadata/annotations").contains(kTunnelAnnotation))
       live["metadata"]["annotations"].erase(kTunnelAnnotation);
   });
@@ -130,7 +146,7 @@ BridgeCluster read_bridge_cluster(const Client& api) {
   if (!ranges)
     throw Error("this cluster does not use kcluster's bridge network",
                 "`kcluster pod-network remove` removes what is left of one on this node");
-  BridgeCluster cluster{*ranges, {}, {}, shared_vxlan_port(api)};
+  BridgeCluster cluster{*ranges, {}, {}, shared_tunnel(api)};
   const auto add = [&](const Json& object) {
     cluster.nodes[string_in(object, "/metadata/name")] = bridge_node(object);
   };

@@ -57,9 +57,9 @@ class BridgeWatcher {
     const auto node = bridge_node(object);
     const auto before = std::exchange(cluster_.nodes[node.name], node);
     changed_ |= before != node;
-    // That node may know of a change between direct routes and the tunnel.
-    if (before.tunnel.port != node.tunnel.port && node.tunnel.port != cluster_.vxlan_port)
-      cluster_.vxlan_port = shared_vxlan_port(api());
+    // That node may know of a change to the tunnel's settings.
+    if (before.tunnel != node.tunnel && !cluster_.tunnel.is_followed_by(node.tunnel))
+      cluster_.tunnel = shared_tunnel(api());
   }
 
   void forget(const Json& object) {

@@ -15,6 +15,13 @@
 #include "status/virtual_ip.h"
 
 namespace kcluster {
+namespace {
+
+SharedTunnel chosen_tunnel(const MachinesFile& file) {
+  return {file.pod_network.vxlan_port, file.pod_network.tunnel_offload};
+}
+
+}  // namespace
 
 void ApplyPodNetwork::run(ActionRun& run) const {
   auto api = run.members.api();
@@ -48,12 +55,13 @@ NotYet ReplaceBridgeTimer::missing(ActionRun& run) const {
 
 void ShareTunnel::run(ActionRun& run) const {
   auto api = run.members.api();
-  share_vxlan_port(run.file.pod_network.vxlan_port, api);
+  share_tunnel(chosen_tunnel(run.file), api);
 }
 
 NotYet ShareTunnel::missing(ActionRun& run) const {
-  return unless(shared_vxlan_port(run.members.api()) == run.file.pod_network.vxlan_port,
-                "the cluster does not have the tunnel's port");
+  const auto shared = shared_tunnel(run.members.api());
+  return unless(shared == shared.after(chosen_tunnel(run.file)),
+                "the cluster does not have the tunnel's settings");
 }
 
 /// The service may still run a release that knows no tunnel.
@@ -64,7 +72,7 @@ void StartTunnel::run(ActionRun& run) const {
 }
 
 NotYet StartTunnel::missing(ActionRun& run) const {
-  return unless(bridge_node(run.node()).tunnel.port == run.file.pod_network.vxlan_port,
+  return unless(shared_tunnel(run.members.api()).is_followed_by(bridge_node(run.node()).tunnel),
                 "its pod network's service has not announced the tunnel");
 }
 

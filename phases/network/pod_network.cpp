@@ -15,6 +15,7 @@
 #include "phases/network/address_check.h"
 #include "phases/network/bridge.h"
 #include "phases/network/first_dns.h"
+#include "phases/network/named_network.h"
 
 namespace kcluster {
 namespace {
@@ -26,7 +27,7 @@ bool must_wait(const Json& object, const Client& api) {
 }
 
 /// A network's own pods use the host's network; the others only wait for them.
-std::vector<Finding> troubled_network_pods(const Client& api, const LastLogLine& logs, Time now) {
+std::vector<Finding> troubled_network_pods(const Client& api, const LogTail& logs, Time now) {
   constexpr std::size_t kMost = 5;
   std::vector<Finding> found;
   for (const auto& pod : api.list("/api/v1/pods")) {
@@ -47,10 +48,13 @@ std::vector<Finding> troubled_network_pods(const Client& api, const LastLogLine&
 }
 
 void install_manifests(const PodNetworkPlan& plan, Client& api, const Clock& clock,
-                       const LastLogLine& logs, const Tell& sink) {
+                       const LogTail& logs, const Tell& sink) {
   try {
     apply_objects(plan.manifests, kFieldManager, plan.limit, api, clock, sink);
-    if (plan.limit != Duration::zero()) await_pod_address(plan, api, clock);
+    if (plan.limit == Duration::zero()) return;
+    if (plan.moves_to)
+      await_release(*plan.moves_to, std::chrono::duration_cast<Millis>(plan.limit), api, clock);
+    await_pod_address(plan, api, clock);
   } catch (Error& error) {
     if (!lacks_specific_remedy(error)) throw;
     if (const auto pods = attempt([&] { return troubled_network_pods(api, logs, clock.now()); }))
@@ -94,11 +98,11 @@ void apply_objects(const std::vector<NetworkManifest>& manifests, const std::str
   }
 }
 
-void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports, const LastLogLine& logs) {
+void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports, const LogTail& logs) {
   const auto& clock = ports.clock;
   if (plan.kind == PodNetworkPlan::Kind::bridge) {
     const bool first = !ports.files.look(paths::cni_config);
-    share_bridge(plan.pod_subnet, api, plan.vxlan_port);
+    share_bridge(plan.pod_subnet, api, {plan.vxlan_port, plan.tunnel_offload});
     if (first) let_proxy_start_first(api, ports.http, clock);
     bridge_network(plan.bridge, api, ports.files, ports.system, clock, ports.tell);
     if (first) hasten_dns(api, clock);
@@ -110,7 +114,9 @@ void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports, const La
 Json network_receipt(const PodNetwork& network) {
   std::vector<std::string> digests;
   for (const auto& manifest : network.manifests) digests.push_back("sha256:" + manifest.sha256);
-  return config_map(names::kube_system, "kcluster-apply", {{"podNetwork", join(digests, ",")}});
+  return config_map(
+      names::kube_system, "kcluster-apply",
+      {{"podNetwork", network.release ? release_receipt(*network.release) : join(digests, ",")}});
 }
 
 }  // namespace kcluster

@@ -19,8 +19,7 @@ int apply_rank(const Json& object);
 /// server-side, each once the cluster serves its kind, and waits until a pod gets an address.
 /// A failure names the network's pods that do not run, with their last words from `logs`; by
 /// default from this node's files.
-void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports,
-                 const LastLogLine& logs = {});
+void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports, const LogTail& logs = {});
 
 /// The ConfigMap that says which manifests of a pod network were applied.
 Json network_receipt(const PodNetwork& network);

@@ -8,6 +8,7 @@
 #include "base/yaml.h"
 #include "kube/resource.h"
 #include "pki/digest.h"
+#include "plan/network_release.h"
 
 namespace kcluster {
 namespace {
@@ -61,7 +62,8 @@ std::string text_of(const ManifestSource& source, const Ports& ports) {
   if (auto text = ports.files.read(source.location)) return std::move(*text);
   throw Error(
       "the manifest " + source.location + " does not exist",
-      "use the path or https URL of a manifest; a pod network may also be none, bridge or vxlan",
+      "use the path or https URL of a manifest; a pod network may instead be just one of calico, "
+      "flannel, bridge, vxlan and none",
       Exit::usage);
 }
 
@@ -130,6 +132,11 @@ std::vector<Json> parse_objects(std::string_view text, const std::string& name) 
 
 PodNetwork read_pod_network(const PodNetworkChoice& choice, const Ports& ports) {
   PodNetwork network{choice, {}};
+  if (!choice.named.empty()) {
+    const auto file = ports.files.look(ports.files.resolved(choice.sources.front().location));
+    if (!file || file->kind == Stat::Kind::folder) return require_known_release(choice), network;
+    network.choice.named = network.choice.release = "";
+  }
   for (const auto& source : choice.sources) {
     network.manifests.push_back(read_manifest(source, ports));
     if (network.manifests.back().objects.empty())

@@ -13,7 +13,8 @@ std::vector<Json> parse_objects(std::string_view text, const std::string& name);
 /// checksum, or holds anything but API objects.
 NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports);
 
-/// The manifests of the choice, if it has any. None of them may be empty.
+/// The manifests of the choice, if it has any. None of them may be empty. A network that is chosen
+/// by its name gets none yet (named_network.h), unless there is a file of that name.
 PodNetwork read_pod_network(const PodNetworkChoice& choice, const Ports& ports);
 
 }  // namespace kcluster

@@ -162,7 +162,9 @@ class Forecaster {
         running != survey_.version)
       note(fmt::format("the backup is of {}, but the control plane runs {}", survey_.version,
                        running));
+    // What a network's name means depends on what will run; a step for it is asked about later.
     survey_.network_due = file_.has_network_manifest() && !file_.holds_workloads &&
+                          survey_.network.choice.named.empty() &&
                           network_receipt(survey_.network)["data"]["podNetwork"] !=
                               stored_.setting("kcluster-apply", "podNetwork");
     complete_from_cluster(config.cluster, file_);

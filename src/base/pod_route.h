@@ -34,6 +34,7 @@ struct Tunnel {
   std::map<Ip, Mac> neighbours = {};  ///< the addresses of the other nodes' devices
   std::map<Mac, Ip> nodes = {};       ///< where those are; packets of anyone else are dropped
   bool intact = true;                 ///< the device is up, and the filter is in place
+  bool offload = false;               ///< of checksums, and with that of segmentation
   bool operator==(const Tunnel& other) const = default;
 };
 

@@ -210,7 +210,12 @@ class Decoder : MachinesReader {
           parse_pod_network(words, std::filesystem::path(faults_.source()).parent_path());
     } catch (const Error& error) {
       faults_.error(yaml_, "/podNetwork", error.what(), error.remedy);
+      return;
     }
+    take::boolean(yaml_.root, "tunnelChecksumOffload", file_.pod_network.tunnel_offload);
+    if (file_.pod_network.tunnel_offload && file_.pod_network.vxlan_port == 0)
+      faults_.error(yaml_, "/tunnelChecksumOffload", "is only for `podNetwork: vxlan`",
+                    "remove it");
   }
 
   void backup(BackupSchedule& backup) {

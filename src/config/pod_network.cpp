@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "kubernetes/pod_networks.h"
 
 namespace kcluster {
 namespace {
@@ -40,6 +41,13 @@ void check_url(const ManifestSource& source) {
                 "use https://, or download the manifest and name the file", Exit::usage);
 }
 
+void note_named_network(const std::string& word, PodNetworkChoice& choice) {
+  const auto name = word.substr(0, word.find(':'));
+  if (releases_of(name).empty()) return;
+  choice.named = name;
+  if (word.size() > name.size()) choice.release = word.substr(name.size() + 1);
+}
+
 }  // namespace
 
 ManifestSource parse_manifest_source(const std::string& word,
@@ -68,6 +76,7 @@ std::string ManifestSource::name() const {
 std::vector<std::string> PodNetworkChoice::names() const {
   if (kind != PodNetworkChoice::Kind::manifest)
     return {kind == PodNetworkChoice::Kind::bridge ? builtin_network_name(vxlan_port) : "none"};
+  if (!named.empty()) return {release.empty() ? named : named + ":" + release};
   std::vector<std::string> all;
   for (const auto& source : sources) all.push_back(source.name());
   return all;
@@ -88,6 +97,7 @@ PodNetworkChoice parse_pod_network(std::span<const std::string> words,
     if (word != "none" && word != "bridge" && choice.vxlan_port == 0) {
       choice.kind = PodNetworkChoice::Kind::manifest;
       choice.sources.push_back(parse_manifest_source(word, directory));
+      if (std::ranges::count(words, "") == std::ssize(words) - 1) note_named_network(word, choice);
       continue;
     }
     if (std::ranges::count(words, word) != std::ssize(words))

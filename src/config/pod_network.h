@@ -1,5 +1,6 @@
 #pragma once
 #include <filesystem>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -27,8 +28,12 @@ struct PodNetworkChoice {
   Kind kind = Kind::none;
   std::vector<ManifestSource> sources;  ///< in the order in which they are applied
   unsigned vxlan_port = 0;              ///< of a bridge network that tunnels; 0: it routes directly
+  std::optional<bool> tunnel_offload = {};  ///< of checksums; nullopt: the user has not chosen
+  /// "calico" or "flannel", and what follows its colon. The only source is then the file of that
+  /// name, which counts instead if it exists (read_pod_network()).
+  std::string named = {}, release = {};
 
-  /// "none", "bridge", "vxlan", "vxlan:PORT", or the names of the sources.
+  /// "none", "bridge", "vxlan", "vxlan:PORT", "calico", "calico:RELEASE", or the sources' names.
   std::vector<std::string> names() const;
 };
 

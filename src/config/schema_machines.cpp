@@ -196,7 +196,13 @@ const Kind& machines_kind() {
       {"podNetwork",
        text_or_texts,
        {},
-       "`none` (default), `bridge`, `vxlan`, `vxlan:PORT`, or paths or https URLs of manifests"},
+       "`none` (default), `calico` or `flannel` with an optional `:RELEASE`, `bridge`, `vxlan`, "
+       "`vxlan:PORT`, or paths or https URLs of manifests"},
+      {"tunnelChecksumOffload",
+       boolean,
+       {},
+       "whether `vxlan` uses checksum offload on machines without a vmxnet3 card; default: true "
+       "for a new tunnel, and otherwise what the cluster has"},
       {"backup", object, kBackup, "scheduled backups on the control planes"},
       {"registries", objects, kRegistry, "mirrors, CAs and logins of image registries"},
       {"proxy", object, kHttpProxy, "HTTP proxy for packages, downloads and images"},

@@ -262,6 +262,12 @@ class Explainer {
          {does_not_forward(from, family), does_not_forward(to, family), lacks_route(from, to),
           lacks_route(to, from), drops_by_policy(from, family), drops_by_policy(to, family)})
       if (one) return *one;
+    if (probe.only_ping_works && seen_.tunnel_offload && &from != &to)
+      return cause(
+          "tunnel", "",
+          "ping gets through the pod network's tunnel, but TCP does not, as when a network "
+          "card corrupts the checksums of tunnelled packets",
+          turn_offload_off());
     // An overlay's packets are addressed to the node.
     if ((!seen_.bridge || seen_.vxlan_port != 0) && &from != &to)
       for (const auto& [node, other] : {std::pair{&to, &from}, {&from, &to}})
@@ -272,14 +278,19 @@ class Explainer {
       return cause("pod network", from.name, "its pods cannot reach each other",
                    "look for a NetworkPolicy in kube-system and for rules in `nft list ruleset`");
     return cause("pod network", to.name, "its pods cannot be reached from " + from.name,
-                 remedy_for_lost_packets(to));
+                 remedy_for_lost_packets(to, probe));
   }
 
-  std::string remedy_for_lost_packets(const CheckedNode& to) const {
+  std::string turn_offload_off() const {
+    return set_tunnel_offload(fmt::format("vxlan:{}", seen_.vxlan_port), false);
+  }
+
+  std::string remedy_for_lost_packets(const CheckedNode& to, const Probe& probe) const {
     std::string usual = to.probing
                             ? "look for a firewall between the nodes, a NetworkPolicy in "
                               "kube-system, and rules in `nft list ruleset`"
                             : "`kcluster doctor`; kcluster check -f FILE examines both nodes";
+    if (seen_.vxlan_port != 0 && probe.only_ping_works) return usual;  // so the port is open
     if (seen_.vxlan_port != 0)
       return fmt::format("open UDP port {} between the nodes; {}", seen_.vxlan_port, usual);
     if (!seen_.bridge) return usual;
@@ -304,8 +315,11 @@ class Explainer {
     return cause(
         "kube-proxy", "", "a new Service does not work on " + node.name,
         fmt::format("`kubectl -n kube-system delete pod -l k8s-app=kube-proxy "
-                    "--field-selector spec.nodeName={} --now`, then read the new pod's log",
-                    node.name));
+                    "--field-selector spec.nodeName={} --now`, then read the new pod's log{}",
+                    node.name,
+                    seen_.tunnel_offload && seen_.nodes.size() > 1
+                        ? "; if only Services on other nodes fail: " + turn_offload_off()
+                        : ""));
   }
 
   Finding explain_api(const CheckedNode& node, const Probe& probe) const {

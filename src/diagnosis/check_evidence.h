@@ -17,6 +17,7 @@ struct Probe {
   std::string address;    ///< dns: the pod's name server, which the node fills in
   std::string node = {};  ///< pod: where the other pod runs
   ProbeResult result = ProbeResult::not_tried;
+  bool only_ping_works = false;  ///< pod: TCP has timed out, but the pod replies to a ping
 
   /// A pause pod listens on no port, so its refusal proves the path.
   bool passed() const {
@@ -99,7 +100,8 @@ struct CheckEvidence {
   bool uses_bgp = false, has_kube_proxy = true;
   /// Warnings of what could not be checked, besides the nodes' own.
   std::vector<Finding> not_checked = {};
-  unsigned vxlan_port = 0;  ///< of kcluster's network; 0: it has no tunnel
+  unsigned vxlan_port = 0;      ///< of kcluster's network; 0: it has no tunnel
+  bool tunnel_offload = false;  ///< the cluster wants checksum offload in that tunnel
 
   const CheckedNode& node(const std::string& name) const;
 };

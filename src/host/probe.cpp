@@ -3,8 +3,10 @@
 #include <arpa/nameser.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <netinet/ip.h>
+#include <netinet/ip_icmp.h>
 #include <poll.h>
 #include <resolv.h>
 #include <sched.h>
@@ -131,6 +133,31 @@ ProbeResult probe_mtu(const std::string& address, unsigned port, Millis limit) {
   return send_to_closed_port(address, port, Size::small, limit) == ECONNREFUSED
              ? ProbeResult::too_large
              : ProbeResult::timed_out;
+}
+
+// A connected raw socket gets only that peer's packets. Those of IPv4 begin with their IP header.
+bool answers_ping(const std::string& address, Millis limit) {
+  const auto peer = socket_address(address, 0, SOCK_DGRAM);
+  if (!peer) return false;
+  const bool ipv6 = peer->ai_family == AF_INET6;
+  const int protocol = ipv6 ? int{IPPROTO_ICMPV6} : int{IPPROTO_ICMP};
+  const Connection connection{Fd(::socket(peer->ai_family, SOCK_RAW | SOCK_CLOEXEC, protocol))};
+  // Type, code and checksum. For IPv6 the kernel fills that in.
+  using Echo = std::array<unsigned char, 8>;
+  const auto request = ipv6 ? Echo{ICMP6_ECHO_REQUEST} : Echo{ICMP_ECHO, 0, 0xf7, 0xff};
+  const int socket = connection.socket.get();
+  if (!connection.socket || ::connect(socket, peer->ai_addr, peer->ai_addrlen) != 0 ||
+      ::send(socket, request.data(), request.size(), 0) < 0)
+    return false;
+  constexpr int kMostPackets = 4;  // the peer may be asking too
+  for (int packets = 0; packets < kMostPackets && connection.is_ready(POLLIN, limit); ++packets) {
+    std::array<unsigned char, 128> reply{};
+    const auto size = ::recv(socket, reply.data(), reply.size(), MSG_DONTWAIT);
+    const int type_at = ipv6 ? 0 : (reply[0] & 0x0f) * 4;
+    if (size > type_at && reply.at(type_at) == (ipv6 ? ICMP6_ECHO_REPLY : ICMP_ECHOREPLY))
+      return true;
+  }
+  return false;
 }
 
 ProbeResult probe_dns(const std::string& server, unsigned port, const std::string& name, bool ipv6,

@@ -28,6 +28,8 @@ bool answers_tcp(const std::string& address, unsigned port, Millis limit);
 /// Sends a small UDP packet and one of the route's MTU to a closed port. `too_large` if only the
 /// small one gets its "port unreachable".
 ProbeResult probe_mtu(const std::string& address, unsigned port, Millis limit);
+/// Whether it replies to an ICMP echo request. False also without the right to send one.
+bool answers_ping(const std::string& address, Millis limit);
 /// Asks the name server for an A record, or an AAAA record.
 ProbeResult probe_dns(const std::string& server, unsigned port, const std::string& name, bool ipv6,
                       Millis limit);

@@ -115,15 +115,15 @@ NetlinkMessage new_link(const Tunnel& tunnel) {
   return made;
 }
 
-/// Several drivers get the checksum of a tunnelled packet wrong after NAT. Services then stall for
-/// a minute while ping works.
-void disable_checksum_offload() {
+/// Sends a command of ethtool that takes or gives one number.
+std::uint32_t call_ethtool(std::uint32_t command, std::uint32_t value = 0) {
   const Fd socket(checked(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)));
-  ethtool_value off{ETHTOOL_STXCSUM, 0};
+  ethtool_value data{command, value};
   ifreq call{};
   std::strncpy(call.ifr_name, kTunnelInterface, IFNAMSIZ - 1);
-  call.ifr_data = reinterpret_cast<char*>(&off);
+  call.ifr_data = reinterpret_cast<char*>(&data);
   checked(::ioctl(socket.get(), SIOCETHTOOL, &call));
+  return data.data;
 }
 
 class TunnelWriter {
@@ -137,7 +137,7 @@ class TunnelWriter {
     }
     Netlink(NETLINK_NETFILTER).send(nft::replace_filter(wanted));  // before the port opens
     if (!present) kernel_.send({new_link(wanted)});
-    disable_checksum_offload();
+    call_ethtool(ETHTOOL_STXCSUM, wanted.offload ? 1 : 0);
     kernel_.send({link_request(RTM_NEWLINK, 0, IFF_UP).add(IFLA_MTU, netlink_bytes(wanted.mtu))});
     index_ = tunnel_index();
     const auto before = present.value_or(Tunnel());
@@ -215,6 +215,7 @@ std::optional<Tunnel> read_tunnel() {
     read_addresses(kernel, index, tunnel);
     read_peers(kernel, index, tunnel);
     tunnel.intact = tunnel.intact && has_filter(tunnel);
+    tunnel.offload = call_ethtool(ETHTOOL_GTXCSUM) != 0;
     return tunnel;
   } catch (const std::system_error& fault) {
     fail_tunnel("read", fault);

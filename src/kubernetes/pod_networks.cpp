@@ -1,5 +1,7 @@
 #include "kubernetes/pod_networks.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace kcluster {
@@ -28,13 +30,81 @@ struct CalicoRelease {
   unsigned minor, kubernetes;
 };
 // From Calico's system requirements. A row also stands for the releases before it.
-constexpr CalicoRelease kCalicoReleases[] = {{26, 28}, {27, 29}, {28, 30}, {29, 32}, {31, 35}};
+constexpr CalicoRelease kEarlierCalicos[] = {{26, 28}, {27, 29}, {28, 30}};
+
+/// Calico's operator. Up to v3.29 its file has the definitions too.
+constexpr NetworkRelease calico(std::string_view version, unsigned oldest, unsigned newest,
+                                std::string_view operator_sum, std::string_view resources_sum,
+                                std::string_view definitions_sum = {}) {
+  return {"calico",
+          "Calico",
+          version,
+          oldest,
+          newest,
+          "https://raw.githubusercontent.com/projectcalico/calico/{}/manifests/",
+          "calico-system",
+          {"tigera-operator.yaml", operator_sum},
+          {"custom-resources.yaml", resources_sum},
+          {definitions_sum.empty() ? "" : "operator-crds.yaml", definitions_sum}};
+}
+
+// Users name these releases in their files, so no row is ever changed or removed.
+constexpr NetworkRelease kCalicos[] = {
+    calico("v3.29.7", 29, 32, "a571ef21476c026618a7c7b092a3ab1744ec191e02492655d8c1468ac08f25f2",
+           "4043b5053798754892df9a994324aa45c4296ae6c2d7d2d7a4f91971acab5032"),
+    calico("v3.30.7", 31, 35, "bcc9f89c1847ee5237c29c1b7e4a67c86296cb0139619093df6ca98ec14abf18",
+           "f7cd142773609fc7f830b96d8f29bd1b5f05cdc5293324992d8524b54c09c717",
+           "53b2e2791915809db8016b72d4ceac9d1dd529d053984eb203c06b94c6639ee3"),
+    calico("v3.31.7", 32, 35, "092c10b3d0cb73617aca51367ca59755348f4647e6d2e63fa4e5b81266203214",
+           "4fb598a7fce1ad1f8bbfb9004f5efcdb835082e92e06323cb7b8ce60260ed891",
+           "380414d5756e9a1af29ddb1ad70cada07aa344ae7a2680ba7355248621f8adbf"),
+    calico("v3.32.1", 34, 36, "f18e073794207d372606bc3ea6f8fd73972f86d6828f4ba666dfe0d4aa8ab07f",
+           "4fb598a7fce1ad1f8bbfb9004f5efcdb835082e92e06323cb7b8ce60260ed891",
+           "192f8b2d934ef24b62e86b7e1a6e1762d1c8af26a916f78057bc13fa5ed60f71"),
+};
+constexpr NetworkRelease kFlannels[] = {
+    {"flannel",
+     "flannel",
+     "v0.28.9",
+     0,
+     0,
+     "https://raw.githubusercontent.com/flannel-io/flannel/{}/Documentation/",
+     "kube-flannel",
+     {"kube-flannel.yml", "e875824be2f552b45711dbda91af81b17eb961d00025d914d9fef18fad8f09c0"}},
+};
 
 }  // namespace
 
-std::optional<unsigned> newest_minor_for_calico(const Version& calico) {
-  for (const auto& row : kCalicoReleases)
-    if (calico.major == 3 && calico.minor <= row.minor) return row.kubernetes;
+std::string set_tunnel_offload(std::string_view network, bool offload) {
+  return fmt::format(
+      "set `tunnelChecksumOffload: {1}` in the file of `apply`, or run on a control plane "
+      "`kcluster init phase pod-network --pod-network {0} --tunnel-checksum-offload={1}`",
+      network, offload);
+}
+
+std::string NetworkRelease::url_of(const File& file) const {
+  return fmt::format(fmt::runtime(directory), version).append(file.name);
+}
+
+std::span<const NetworkRelease> releases_of(std::string_view network) {
+  if (network == "calico") return kCalicos;
+  if (network == "flannel") return kFlannels;
+  return {};
+}
+
+const NetworkRelease* fitting_release(std::string_view network, unsigned minor) {
+  const NetworkRelease* found = nullptr;
+  for (const auto& release : releases_of(network))
+    if (release.oldest <= minor) found = &release;
+  return found;
+}
+
+std::optional<unsigned> newest_minor_for_calico(const Version& running) {
+  if (running.major != 3) return std::nullopt;
+  for (const auto& row : kEarlierCalicos)
+    if (running.minor <= row.minor) return row.kubernetes;
+  for (const auto& release : kCalicos)
+    if (running.minor <= Version::parse(release.version).value().minor) return release.newest;
   return std::nullopt;
 }
 

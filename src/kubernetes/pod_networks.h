@@ -1,5 +1,7 @@
 #pragma once
 #include <optional>
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "kubernetes/versions.h"
@@ -22,12 +24,40 @@ inline constexpr const char* kUseVxlan =
     "use the built-in network across routers: `podNetwork: vxlan` in the file of `apply`, or on a "
     "control plane `kcluster init phase pod-network --pod-network vxlan`";
 
+/// In the ConfigMap of the built-in network: "true" or "false".
+inline constexpr const char* kTunnelOffloadKey = "checksumOffload";
+/// How the user changes that, as a remedy. `network` is "vxlan" or "vxlan:PORT".
+std::string set_tunnel_offload(std::string_view network, bool offload);
+
+/// A published release of a pod network that users can choose by its name.
+struct NetworkRelease {
+  struct File {
+    std::string_view name, sha256;  ///< both empty if the release needs no such file
+  };
+  std::string_view network, title;  ///< "calico", "Calico"
+  std::string_view version;         ///< "v3.32.1"
+  /// The minor versions of Kubernetes that its project has tested it with; 0: it names no limit.
+  unsigned oldest = 0, newest = 0;
+  std::string_view directory;  ///< the URL of its files, with {} for the version
+  std::string_view space;      ///< the namespace in which its DaemonSet runs
+  /// An installation applies `programs` and `settings`, and a move from an earlier release
+  /// `definitions` and `programs`.
+  File programs = {}, settings = {}, definitions = {};
+
+  std::string url_of(const File& file) const;
+};
+
+/// Oldest first; none for any other name than "calico" and "flannel".
+std::span<const NetworkRelease> releases_of(std::string_view network);
+/// The newest one for which that minor version of Kubernetes is not too old; nullptr: none.
+const NetworkRelease* fitting_release(std::string_view network, unsigned minor);
+
 /// Whether the interface belongs to a pod network or to kube-proxy, or is the loopback: its
 /// addresses and routes say nothing about the machine's own networks.
 bool is_pod_interface(std::string_view name);
 
-/// The newest minor version of Kubernetes that this Calico was tested with; nullopt: none that
-/// kcluster knows is too new for it.
+/// The newest minor version of Kubernetes that this Calico was tested with; nullopt: it is newer
+/// than any that kcluster knows.
 std::optional<unsigned> newest_minor_for_calico(const Version& calico);
 
 /// Whether it is one of the empty files with which the packages of pkgs.k8s.io keep a directory.

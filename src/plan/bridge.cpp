@@ -89,6 +89,8 @@ Tunnel own_tunnel(const BridgeSeen& seen) {
   const auto overhead = family == Ip::Family::v4 ? kOverIpv4 : kOverIpv6;
   const auto link_mtu = seen.link_mtu > overhead ? seen.link_mtu : kEthernetMtu;
   Tunnel tunnel{*local, seen.vxlan_port, link_mtu - overhead, tunnel_mac(own)};
+  // VMware's card corrupts the checksums of tunnelled packets: ping works, and TCP does not.
+  tunnel.offload = seen.offload && !seen.has_vmxnet3;
   for (const auto& range : own.pods) tunnel.addresses.insert(range.network);
   return tunnel;
 }
@@ -100,6 +102,7 @@ class Planner {
   BridgeWork run() && {
     work_.pods = taken_ = own_ranges(seen_);
     if (seen_.vxlan_port != 0) work_.tunnel = own_tunnel(seen_);
+    work_.offload_wanted = seen_.offload;
     work_.mtu = work_.tunnel ? work_.tunnel->mtu : seen_.link_mtu;
     for (const auto& range : work_.pods)
       work_.masquerades.push_back(masquerade_of(range, seen_.cluster));

@@ -21,6 +21,7 @@ struct BridgePlan {
 /// What a node announces once its tunnel is up.
 struct TunnelEnd {
   unsigned port = 0, mtu = 0;  ///< 0: it has no tunnel
+  bool offload = false;        ///< the cluster's setting as that node knows it, whatever its card
 
   bool operator==(const TunnelEnd&) const = default;
 };
@@ -52,6 +53,8 @@ struct BridgeSeen {
   std::vector<PodRoute> routes;  ///< those in the table that kcluster set
   unsigned vxlan_port = 0;       ///< 0: the cluster routes directly
   unsigned link_mtu = 0;         ///< of the interface with this node's InternalIP; 0: unknown
+  bool offload = false;          ///< the cluster wants checksum offload in its tunnel
+  bool has_vmxnet3 = false;      ///< this node has such a network card
 };
 
 struct NodeRoute {
@@ -68,6 +71,7 @@ struct BridgeWork {
   std::vector<Finding> findings;  ///< warnings: nodes that cannot be reached, and why
   std::optional<Tunnel> tunnel = {};
   unsigned mtu = 0;  ///< of new pods; 0: unknown
+  bool offload_wanted = false;  ///< by the cluster; this node's tunnel may have to do without
 };
 
 /// Pure. A kubelet writes its own Node, so a node's word is checked: a range must lie within the

@@ -91,11 +91,13 @@ PodNetworkPlan plan_pod_network(const Config& settled, const PodNetwork& wanted,
     plan.limit =
         init.dry_run ? Duration::zero() : init.timeouts.control_plane_component_health_check;
     plan.node = init.node.name;
+    if (!wanted.moves_from.empty()) plan.moves_to = wanted.release;
     plan.image = pause_image(settled.cluster);
   }
   if (plan.kind != PodNetworkPlan::Kind::bridge) return plan;
   require_node_ranges(settled.cluster);
   plan.vxlan_port = wanted.choice.vxlan_port;
+  plan.tunnel_offload = wanted.choice.tunnel_offload;
   plan.bridge = {init.node.name, program, init.timeouts.kubernetes_api_call};
   return plan;
 }

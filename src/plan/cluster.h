@@ -63,6 +63,8 @@ struct PodNetworkPlan {
   std::string pod_subnet;   ///< of all pods
   unsigned vxlan_port = 0;  ///< as in PodNetworkChoice
   BridgePlan bridge;
+  std::optional<bool> tunnel_offload = {};  ///< as in PodNetworkChoice
+  const NetworkRelease* moves_to = nullptr;  ///< the release that the running network has to reach
 };
 
 ApiPlan plan_api(const Config& settled);

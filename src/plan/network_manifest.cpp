@@ -100,6 +100,30 @@ const Cidr* of_family(const Cidrs& cidrs, const Cidr& like) {
   return found == cidrs.end() ? nullptr : &*found;
 }
 
+void set_calico_pools(const std::vector<Cidr>& subnets, Json& installation) {
+  constexpr int kIpv6BlockSize = 122;  // 64 addresses, as in the published pool
+  auto& pools = installation["spec"]["calicoNetwork"]["ipPools"];
+  const auto published = pools.at(0);
+  pools.clear();
+  for (const auto& subnet : subnets) {
+    pools.push_back(published);
+    pools.back()["cidr"] = subnet.text();
+    if (subnet.network.family == Ip::Family::v6)
+      pools.back().update({{"name", "default-ipv6-ippool"}, {"blockSize", kIpv6BlockSize}});
+  }
+}
+
+void set_flannel_networks(const std::vector<Cidr>& subnets, Json& config_map) {
+  auto settings = flannel_settings(config_map);
+  settings.erase("Network");
+  for (const auto& subnet : subnets)
+    settings.update(subnet.network.family == Ip::Family::v4
+                        ? Json{{"Network", subnet.text()}}
+                        : Json{{"EnableIPv6", true}, {"IPv6Network", subnet.text()}});
+  if (!settings.contains("Network")) settings["EnableIPv4"] = false;
+  config_map[Json::json_pointer(kFlannelSettings)] = settings.dump(2) + "\n";
+}
+
 class RangeFitter {
  public:
   RangeFitter(std::vector<NetworkManifest>& manifests, std::span<const Cidr> networks)
@@ -116,6 +140,24 @@ class RangeFitter {
       return result_;
     }
     for (const auto& range : ranges_) compare(range);
+    return result_;
+  }
+
+  /// The user has not written these manifests, so their ranges say nothing.
+  FittedRanges impose(Subnets given, PodSubnetIs state) {
+    if (given.empty() && state == PodSubnetIs::open) {
+      given = free_range();
+      result_.notices.push_back("podSubnet is not set, so pods get their addresses from " +
+                                given.text());
+    }
+    result_.pod_subnet = given.text();
+    if (given.empty()) require_no_need(state);
+    if (!given.value()) return result_;  // validation names an invalid one
+    for (auto& manifest : manifests_)
+      for (auto& object : manifest.objects) {
+        if (is_installation(object)) set_calico_pools(*given.value(), object);
+        if (flannel_settings(object).is_object()) set_flannel_networks(*given.value(), object);
+      }
     return result_;
   }
 
@@ -225,6 +267,13 @@ FittedRanges fit_ranges(std::vector<NetworkManifest>& manifests, const Subnets& 
   return RangeFitter(manifests, machine_networks).fit(pod_subnet, state);
 }
 
+FittedRanges fit_ranges(PodNetwork& network, const Subnets& pod_subnet, PodSubnetIs state,
+                        std::span<const Cidr> machine_networks) {
+  if (!network.moves_from.empty()) return {pod_subnet.text(), {}};
+  RangeFitter fitter(network.manifests, machine_networks);
+  return network.release ? fitter.impose(pod_subnet, state) : fitter.fit(pod_subnet, state);
+}
+
 std::vector<Cidr> declared_ranges(const std::vector<NetworkManifest>& manifests) {
   std::vector<Cidr> cidrs;
   for (const auto& range : find_ranges(manifests))
@@ -249,6 +298,8 @@ std::string cni_file_of(const PodNetwork& network) {
     });
   };
   if (network.choice.kind == PodNetworkChoice::Kind::bridge) return cni::bridge_file;
+  if (const auto& named = network.choice.named; !named.empty())
+    return named == "calico" ? cni::calico_file : cni::flannel_file;
   if (has("calico-node") || any_object(network.manifests, is_installation)) return cni::calico_file;
   return has("kube-flannel-ds") ? cni::flannel_file : "";
 }

@@ -9,6 +9,8 @@
 
 namespace kcluster {
 
+struct NetworkRelease;
+
 /// One file of a pod network, read and checked.
 struct NetworkManifest {
   std::string name;    ///< ManifestSource::name()
@@ -20,6 +22,9 @@ struct NetworkManifest {
 struct PodNetwork {
   PodNetworkChoice choice;
   std::vector<NetworkManifest> manifests;
+  /// Of a network that was chosen by its name, once choose_release() has found that one is due.
+  const NetworkRelease* release = nullptr;
+  std::string moves_from = {};  ///< the release that runs; "": the network is new
 };
 
 /// How the manifests' address ranges and the cluster's podSubnet were brought together.
@@ -36,6 +41,11 @@ enum class PodSubnetIs { open, fixed };
 /// objects only. Throws Error (exit usage) with both values for any other conflict.
 FittedRanges fit_ranges(std::vector<NetworkManifest>& manifests, const Subnets& pod_subnet,
                         PodSubnetIs state, std::span<const Cidr> machine_networks);
+
+/// The same for any network. The published ranges of a release that is installed by its name give
+/// way to `pod_subnet`, or to a free range if that is empty and open.
+FittedRanges fit_ranges(PodNetwork& network, const Subnets& pod_subnet, PodSubnetIs state,
+                        std::span<const Cidr> machine_networks);
 
 /// The ranges that pods get their addresses from; empty: the manifests name none that is known.
 std::vector<Cidr> declared_ranges(const std::vector<NetworkManifest>& manifests);

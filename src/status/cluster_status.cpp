@@ -136,6 +136,8 @@ struct RequestSide {
 void try_pod_network(const Client& api, const Http& http, Time now, RequestSide& side) {
   const auto network = attempt([&] { return look_at_pod_network(api, logs_through(http), now); });
   if (network.silence) side.late.push_back("the pod network: " + network.why);
+  if (const auto found = attempt([&] { return tunnel_without_offload(api); }); found && *found)
+    side.warnings.push_back((*found)->what + "; " + (*found)->remedy);
   if (!network) return;
   side.add(network->findings);
   if (const auto found = attempt([&] { return unenforced_policies(*network, api); }); found && *found)

@@ -12,6 +12,7 @@
 #include "host/rfc3339.h"
 #include "kube/rollout.h"
 #include "kubernetes/names.h"
+#include "kubernetes/pod_networks.h"
 #include "kubernetes/readiness.h"
 
 namespace kcluster {
@@ -39,13 +40,40 @@ const Json* unready_container(const Json& pod) {
   return nullptr;
 }
 
-std::string last_words(const Json& pod, const Json& container, const LastLogLine& logs) {
+bool mentions_any(const std::string& name, std::initializer_list<const char*> words) {
+  return std::ranges::any_of(
+      words, [&](const char* word) { return name.find(word) != std::string::npos; });
+}
+
+/// 2 for an error, 1 for a warning and 0 for anything else, in the formats of Calico, logrus and
+/// klog. Calico logs "Terminating" as a warning after each fatal cause.
+int log_severity(const std::string& line) {
+  const auto is_klog = [&](std::string_view levels) {
+    return line.find_first_of(levels) == 0 && line.find_first_not_of("0123456789", 1) == 5;
+  };
+  if (is_klog("EF") || line.starts_with("panic: ") ||
+      mentions_any(line, {"[ERROR]", "[FATAL]", "[PANIC]", "level=error", "level=fatal"}))
+    return 2;
+  const bool warns = is_klog("W") || mentions_any(line, {"[WARNING]", "level=warn"});
+  return warns && !line.ends_with("Terminating") ? 1 : 0;
+}
+
+/// A start script's last line is the same for any cause, so the newest of the gravest lines is
+/// shown before it.
+std::string telling_lines(const std::string& log) {
+  const auto lines = split(log, '\n');
+  const auto gravest = std::ranges::max_element(lines.rbegin(), lines.rend(), {}, log_severity);
+  const auto last = lines.back().substr(0, kLongestWords);
+  return gravest == lines.rbegin() ? last : gravest->substr(0, kLongestWords) + " ... " + last;
+}
+
+std::string last_words(const Json& pod, const Json& container, const LogTail& logs) {
   if (!value_in(container, "/state/waiting").is_null() &&
       value_in(container, "/lastState/terminated").is_null())
     return {};
   auto text = attempt([&] { return logs(pod, container); }).value.value_or("");
   if (text.empty()) text = string_in(container, "/lastState/terminated/message");
-  return mask_text(trim(text)).substr(0, kLongestWords);
+  return trim(text).empty() ? "" : telling_lines(mask_text(trim(text)));
 }
 
 std::string state_of(const Json& pod, const Json* container) {
@@ -59,18 +87,13 @@ std::string state_of(const Json& pod, const Json* container) {
   return pod_trouble(pod).empty() ? "it is not ready" : pod_trouble(pod);
 }
 
-void add_findings(const Json& workload, const Client& api, const LastLogLine& logs, Time now,
+void add_findings(const Json& workload, const Client& api, const LogTail& logs, Time now,
                   std::vector<Finding>& findings) {
   auto pods = pods_matching(value_in(workload, "/spec/selector/matchLabels"), workload, api);
   std::ranges::stable_partition(pods, [&](const Json& pod) { return !is_starting(pod, now); });
   const auto most = findings.size() + kPodsOfEachWorkload;
   for (auto pod = pods.begin(); pod != pods.end() && findings.size() < most; ++pod)
     if (auto finding = network_pod_finding(*pod, logs, now)) findings.push_back(*finding);
-}
-
-bool mentions_any(const std::string& name, std::initializer_list<const char*> words) {
-  return std::ranges::any_of(
-      words, [&](const char* word) { return name.find(word) != std::string::npos; });
 }
 
 }  // namespace
@@ -99,11 +122,11 @@ bool is_starting(const Json& pod, Time now) {
 
 /// A container that has only just restarted has logged nothing yet, so both fall back on its last
 /// run.
-LastLogLine logs_through(const Http& api) {
+LogTail logs_through(const Http& api) {
   return [&api](const Json& pod, const Json& container) -> std::string {
     for (const bool previous : {false, true}) {
       const auto log = api.get(
-          fmt::format("/api/v1/namespaces/{}/pods/{}/log?tailLines=1&container={}&previous={}",
+          fmt::format("/api/v1/namespaces/{}/pods/{}/log?tailLines=30&container={}&previous={}",
                       string_in(pod, "/metadata/namespace"), string_in(pod, "/metadata/name"),
                       string_in(container, "/name"), previous));
       if (log.ok() && !log.body.empty() && !log.body.starts_with("unable to retrieve"))
@@ -113,7 +136,7 @@ LastLogLine logs_through(const Http& api) {
   };
 }
 
-LastLogLine logs_in(const Files& files) {
+LogTail logs_in(const Files& files) {
   return [&files](const Json& pod, const Json& status) -> std::string {
     const auto run = status.value("restartCount", 0);
     for (const int each : {run, run - 1, run + 1}) {  // the status may lag behind
@@ -122,13 +145,13 @@ LastLogLine logs_in(const Files& files) {
           fmt::format("/var/log/pods/{}_{}_{}/{}/{}.log", string_in(pod, "/metadata/namespace"),
                       string_in(pod, "/metadata/name"), string_in(pod, "/metadata/uid"),
                       string_in(status, "/name"), each);
-      if (const auto lines = log_of(container, files); !lines.empty()) return lines.back();
+      if (const auto lines = log_of(container, files); !lines.empty()) return join(lines, "\n");
     }
     return "";
   };
 }
 
-std::optional<Finding> network_pod_finding(const Json& pod, const LastLogLine& logs, Time now) {
+std::optional<Finding> network_pod_finding(const Json& pod, const LogTail& logs, Time now) {
   const auto* container = unready_container(pod);
   const auto node = string_in(pod, "/spec/nodeName");
   const bool lost_its_node = !container && !list_in(pod, "/status/containerStatuses").empty();
@@ -150,7 +173,7 @@ std::optional<Finding> network_pod_finding(const Json& pod, const LastLogLine& l
                              space, name)};
 }
 
-SeenPodNetwork look_at_pod_network(const Client& api, const LastLogLine& logs, Time now) {
+SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time now) {
   SeenPodNetwork seen;
   std::vector<std::string> spaces{"tigera-operator"};
   for (const auto& set : api.list("/apis/apps/v1/daemonsets")) {
@@ -187,6 +210,19 @@ std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const 
                              string_in(policies.front(), "/metadata/namespace"),
                              string_in(policies.front(), "/metadata/name")),
                  "if you rely on them, use a pod network that does, such as Calico"};
+}
+
+std::optional<Finding> tunnel_without_offload(const Client& api) {
+  const auto map =
+      api.get(fmt::format("/api/v1/namespaces/kube-system/configmaps/{}", names::pod_network))
+          .value_or(Json());
+  const auto network = string_in(map, "/data/kind");
+  if (!network.starts_with("vxlan") || value_in(map, "/data").contains(kTunnelOffloadKey))
+    return std::nullopt;
+  return Finding{Finding::Weight::warning, "tunnel", "",
+                 "the pod network's tunnel was set up without checksum offload, which makes it "
+                 "several times slower",
+                 set_tunnel_offload(network, true) + "; false keeps it off, without this warning"};
 }
 
 }  // namespace kcluster

@@ -18,15 +18,15 @@ bool is_network_agent(const Json& pod);
 /// pulling its images or has not run for long.
 bool is_starting(const Json& pod, Time now);
 
-/// The last line that a container has logged; "" if it cannot be read.
-using LastLogLine = std::function<std::string(const Json& pod, const Json& container_status)>;
-LastLogLine logs_through(const Http& api);
+/// The last lines that a container has logged; "" if they cannot be read.
+using LogTail = std::function<std::string(const Json& pod, const Json& container_status)>;
+LogTail logs_through(const Http& api);
 /// For the pods of this node.
-LastLogLine logs_in(const Files& files);
+LogTail logs_in(const Files& files);
 
 /// For a pod that is not ready: an error with its last words, or a warning while it is starting.
 /// The finding's place is its node. nullopt: it is ready, or its node is to blame.
-std::optional<Finding> network_pod_finding(const Json& pod, const LastLogLine& logs, Time now);
+std::optional<Finding> network_pod_finding(const Json& pod, const LogTail& logs, Time now);
 
 struct SeenPodNetwork {
   /// As network_pod_finding(), for its agents and for what they need, such as Calico's Typha.
@@ -36,10 +36,14 @@ struct SeenPodNetwork {
 };
 
 /// Reads pods only of the workloads that are not fully available. Throws as Client does.
-SeenPodNetwork look_at_pod_network(const Client& api, const LastLogLine& logs, Time now);
+SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time now);
 
 /// A warning if the cluster has NetworkPolicies, and its bridge network has nothing that enforces
 /// them.
 std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const Client& api);
+
+/// A warning if the built-in network's tunnel is older than the setting for checksum offload, and
+/// nobody has chosen yet.
+std::optional<Finding> tunnel_without_offload(const Client& api);
 
 }  // namespace kcluster

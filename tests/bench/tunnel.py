@@ -16,16 +16,18 @@ from live.changes import sh
 from live.clusters import booted
 
 SECONDS = 5
+HAND_MADE, GOAL = "by hand, with offload", 0.95
 BY_HAND = """ip link add vx0 address 02:00:00:00:00:0{own} type vxlan id 1 dstport 8472 local {local} nolearning
-ethtool -K vx0 tx-checksum-ip-generic {offload} >/dev/null; ip link set vx0 mtu 1450 up
+ethtool -K vx0 tx-checksum-ip-generic on >/dev/null; ip link set vx0 mtu 1450 up
 ip address add 10.244.{own}.0/32 dev vx0
 ip neighbour add 10.244.{peer}.0 lladdr 02:00:00:00:00:0{peer} dev vx0 nud permanent
 bridge fdb add 02:00:00:00:00:0{peer} dev vx0 dst {remote}
 ip route replace 10.244.{peer}.0/24 via 10.244.{peer}.0 dev vx0 onlink"""
 
 
-def _choose(cluster, nodes, network):
-    sh(cluster.control, f"kcluster init phase pod-network --pod-network {network}")
+def _choose(cluster, nodes, network, offload="true"):
+    flag = f" --tunnel-checksum-offload={offload}" * (network == "vxlan")
+    sh(cluster.control, f"kcluster init phase pod-network --pod-network {network}{flag}")
     for node in nodes:
         sh(node, "kcluster pod-network install")
     for node in nodes:  # now that each knows of the other's tunnel
@@ -46,12 +48,10 @@ def _gigabits(cluster, nodes):
     return json.loads(report)["end"]["sum_received"]["bits_per_second"] / 1e9
 
 
-def _by_hand(cluster, nodes, offload):
+def _by_hand(cluster, nodes):
     _choose(cluster, nodes, "bridge")
     for own, node in enumerate(nodes):
-        script = BY_HAND.format(
-            own=own, peer=1 - own, local=node.address, remote=nodes[1 - own].address, offload=offload
-        )
+        script = BY_HAND.format(own=own, peer=1 - own, local=node.address, remote=nodes[1 - own].address)
         sh(node, f"systemctl stop {SERVICE}; {script}")
     try:
         return _gigabits(cluster, nodes)
@@ -61,11 +61,16 @@ def _by_hand(cluster, nodes, offload):
 
 
 def _round(cluster, nodes):
-    taken = {}
-    for network in ("vxlan", "bridge"):
-        _choose(cluster, nodes, network)
-        taken[network] = _gigabits(cluster, nodes)
-    return taken | {"by hand": _by_hand(cluster, nodes, "off"), "by hand, with offload": _by_hand(cluster, nodes, "on")}
+    def built_in(*choice):
+        _choose(cluster, nodes, *choice)
+        return _gigabits(cluster, nodes)
+
+    return {
+        "vxlan": built_in("vxlan"),
+        HAND_MADE: _by_hand(cluster, nodes),
+        "vxlan without offload": built_in("vxlan", "false"),
+        "bridge": built_in("bridge"),
+    }
 
 
 def _usage_with(cluster, count):
@@ -108,6 +113,7 @@ def throughput(rounds):
         taken = [_round(cluster, nodes) for _ in range(rounds)]
         speeds = {name: median(each[name] for each in taken) for name in taken[0]}
         lines = [f"{name}: {speed:.2f} Gbit/s, ratio {speeds['vxlan'] / speed:.2f}" for name, speed in speeds.items()]
+        lines[list(speeds).index(HAND_MADE)] += f" (goal: at least {GOAL})"
         _choose(cluster, nodes, "vxlan")
         # It would mark the copies as lost, and give each a kube-proxy.
         sh(cluster.control, "mv /etc/kubernetes/manifests/kube-controller-manager.yaml /root; pkill -x kube-controller")

@@ -3,9 +3,11 @@
 import hashlib
 import os
 import tempfile
+import unittest
 from pathlib import Path
 
-from cli.root import RootTest
+from cli.root import ROOT, RootTest
+from extent import OPTIONAL
 from servers import proxy, web_server
 
 FLANNEL = """apiVersion: v1
@@ -13,6 +15,12 @@ kind: ConfigMap
 metadata: {name: kube-flannel-cfg}
 data: {net-conf.json: '{"Network": "100.99.0.0/16"}'}
 """
+PUBLISHED = ROOT.parent / "shared/manifests"
+GITHUB = "raw.githubusercontent.com"
+RELEASES = {
+    "calico-v3.32.1": "projectcalico/calico/v3.32.1/manifests",
+    "flannel-v0.28.9": "flannel-io/flannel/v0.28.9/Documentation",
+}
 TAKEN = "--cluster-cidr=100.99.0.0/16"
 WITH_SYSTEM_CAS = 'mount --bind "$0" /etc/ssl/certs && exec "$@"'
 
@@ -23,7 +31,7 @@ class PodNetworkManifests(RootTest):
         scratch = tempfile.TemporaryDirectory()
         cls.addClassCleanup(scratch.cleanup)
         folder = Path(scratch.name)
-        cls.certificate = web_server.certify(folder, ("localhost", "manifests.invalid"))
+        cls.certificate = web_server.certify(folder, ("localhost", "manifests.invalid", GITHUB))
         cls.port = web_server.start(cls, folder, "127.0.0.1", 0)
         cls.url = f"https://localhost:{cls.port}"
         files = {
@@ -32,7 +40,10 @@ class PodNetworkManifests(RootTest):
             "localhost/latest.redirect": f"{cls.url}/flannel.yaml",
             "localhost/plain.redirect": f"http://localhost:{cls.port}/flannel.yaml",
             "manifests.invalid/flannel.yaml": FLANNEL,
+            f"{GITHUB}/projectcalico/calico/v3.31.7/manifests/tigera-operator.yaml": FLANNEL,
         }
+        for release, place in RELEASES.items():
+            files |= {f"{GITHUB}/{place}/{path.name}": path.read_text() for path in (PUBLISHED / release).glob("*")}
         for name, text in files.items():
             (folder / "served" / name).parent.mkdir(parents=True, exist_ok=True)
             (folder / "served" / name).write_text(text)
@@ -47,7 +58,13 @@ class PodNetworkManifests(RootTest):
         """The phase that shows podSubnet."""
         environment = {"PATH": os.environ["PATH"], "SSL_CERT_FILE": "/ca.crt", **variables}
         words = ["init", "phase", "control-plane", "controller-manager", "--config=/sound.yaml"]
-        return self.run_here(*words, *(f"--pod-network={source}" for source in sources), env=environment, inside=inside)
+        words += [each if each.startswith("--") else f"--pod-network={each}" for each in sources]
+        return self.run_here(*words, env=environment, inside=inside, cwd="/")
+
+    def by_name(self, *sources):
+        """Our server stands in for GitHub, behind a proxy. Returns the result and how often it was asked."""
+        with proxy.tunnelling(self.port) as tunnel:
+            return self.init(*sources, https_proxy=tunnel.url), len(tunnel.asked)
 
     def assert_taken(self, done):
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -62,6 +79,37 @@ class PodNetworkManifests(RootTest):
 
     def test_a_url_is_followed_and_its_checksum_compared(self):
         self.assert_taken(self.init(f"{self.url}/latest#sha256={hashlib.sha256(FLANNEL.encode()).hexdigest()}"))
+
+    @unittest.skipUnless(PUBLISHED.is_dir(), f"{OPTIONAL}the published manifests are not in ../shared/manifests")
+    def test_a_name_stands_for_the_published_release_and_takes_the_clusters_subnet(self):
+        (self.root / "calico").mkdir()
+        with (self.root / "sound.yaml").open("a") as config:
+            config.write("networking: {podSubnet: 100.77.0.0/16}\n")
+        for name, release in (("calico", "Calico v3.32.1"), ("flannel", "flannel v0.28.9")):
+            done, asked = self.by_name(name)
+            self.assertEqual((done.returncode, asked > 0), (0, True), done.stderr)
+            self.assertIn(f"using {release}", done.stderr)
+
+    def test_a_file_wins_over_the_network_of_its_name(self):
+        for name in ("calico", "flannel:mine"):
+            (self.root / name).write_text(FLANNEL)
+            done, asked = self.by_name(name)
+            self.assert_taken(done)
+            self.assertEqual(asked, 0)
+
+    def test_a_release_that_is_unknown_or_altered_is_refused(self):
+        before = self.snapshot()
+        for sources, says in (
+            (["calico:v3.31.7"], "(?s)tigera-operator.yaml has the SHA-256 .*not the file that its project published"),
+            (["calico:v3.1.0"], '(?s)does not know the release "v3.1.0" of calico.*v3.32.1'),
+            (["calico", "/flannel.yaml"], "just one of calico"),
+            (["bridge", "--tunnel-checksum-offload=false"], "only for the pod network vxlan"),
+        ):
+            with self.subTest(says):
+                done, _ = self.by_name(*sources)
+                self.assertNotEqual(done.returncode, 0)
+                self.assertRegex(done.stderr, says)
+        self.assertEqual(self.snapshot(), before)
 
     def test_the_users_proxy_counts(self):
         with proxy.tunnelling(self.port) as tunnel:

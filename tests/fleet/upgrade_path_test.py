@@ -160,7 +160,10 @@ class Path(FleetTest):
         pod = {"spec": {"containers": [{"name": "calico-node", "image": "docker.io/calico/node:v3.27.3"}]}}
         calico = {"metadata": {"name": "calico-node"}, "spec": {"template": pod}}
         self.fleet.api("/apis/apps/v1/namespaces/kube-system/daemonsets", "POST", calico)
-        self.assertIn("Calico v3.27.3 is only tested up to Kubernetes v1.29", self.refused(*APPLY))
+        self.assertRegex(
+            self.refused(*APPLY),
+            "(?s)Calico v3.27.3 is only tested up to Kubernetes v1.29.*`podNetwork: calico:v3.29.7`.*stop at v1.32",
+        )
         self.fleet.cluster["kubernetesVersion"] = "v1.30.3"
         self.assertIn("Calico v3.27.3", " ".join(self.fleet.run(*APPLY, "--dry-run").check().events("warning")))
 

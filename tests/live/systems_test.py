@@ -5,6 +5,8 @@ import re
 import unittest
 
 import oldest_libraries
+from cli.pod_network_test import GITHUB, RELEASES
+from extent import OPTIONAL
 from kclab.cgroups import is_unified
 from kclab.cluster import Cluster
 from kclab.parts.chosen import CURRENT, PREVIOUS
@@ -16,7 +18,7 @@ from live.clusters import booted, own_lab
 from live.consoles import DOCS, lines_to_type
 from live.internet import Internet, bring_package
 from live.life import Life
-from live.network_manifests_test import REPLACED, RESOURCES
+from live.network_manifests_test import PUBLISHED
 from live.ssh_site import APPLY, FILE, Site
 from servers import repository
 
@@ -137,6 +139,7 @@ class Debian13Swapped(Debian13):
     rust_tools = {CONTROL: False, WORKER: True}
 
 
+@unittest.skipUnless(PUBLISHED.is_dir(), f"{OPTIONAL}the published manifests are not in ../shared/manifests")
 class CalicoRecipe(unittest.TestCase):
     """Debian 12 that calls itself Ubuntu 22.04."""
 
@@ -149,15 +152,14 @@ class CalicoRecipe(unittest.TestCase):
         internet = Internet(type(self), lab, [node])
         internet.publish_packages(KUBERNETES)
         repository.publish_cri_o(internet.served, internet.key, KUBERNETES.rpartition(".")[0])
-        *set_up, variable, init = lines_to_type("CRI-O and Calico", (DOCS / "install.md").read_text())
-        folder = variable.partition("=")[2]
-        internet.publish(f"{folder}/tigera-operator.yaml", b"{apiVersion: v1, kind: Namespace, metadata: {name: a}}")
-        internet.publish(f"{folder}/custom-resources.yaml", RESOURCES)
+        *set_up, init = lines_to_type("CRI-O and Calico", (DOCS / "install.md").read_text())
+        for path in (PUBLISHED / "calico-v3.32.1").iterdir():
+            internet.publish(f"https://{GITHUB}/{RELEASES['calico-v3.32.1']}/{path.name}", path.read_bytes())
         for line in set_up:
             node.exec(["bash", "-c", line], b"y\n", 600).check()
         self.assertEqual(sh(node, "which crio containerd kubelet crictl || true").count("\n"), 3)
-        stopped = node.exec(["bash", "-c", f"{variable}; {init}"], timeout=600)
-        self.assertIn(REPLACED, stopped.err)
+        stopped = node.exec(["bash", "-c", init], timeout=600)
+        self.assertIn("using Calico v3.32.1", stopped.err)
         expected = ["CRI"] if is_unified() else ["SystemVerification", "CRI"]
         self.assertEqual(re.findall(r"\[ERROR\] (\w+):", stopped.err), expected, stopped.err)
         self.assertIn("crio.sock", stopped.err)

@@ -84,6 +84,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
       !nodes_in_kube_proxys_way(survey).empty() && kube_proxy_skips_balancer(file, survey);
   if (!kube_proxy_waits) add_kube_proxy_changes(file, survey, plan);
   add_tunnel(file, survey, plan);
+  add_network_move(survey, plan);
   add_upgrade_stages(file, survey, upgrade, choices.drain.batch, plan);
   add_joins(file, survey, plan);
   plan.add_for_each({}, survey, [&](const SeenMachine& each) {

@@ -1,11 +1,25 @@
 #include "phases/network/plan/fleet.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/text.h"
+#include "kubernetes/pod_networks.h"
 #include "plan/machines/differences.h"
 
 namespace kcluster {
+namespace {
+
+/// The file's own choice does not know yet whether a name is that of a file.
+std::string installation_summary(const MachinesFile& file, const PodNetwork& network) {
+  if (network.release)
+    return fmt::format("install {} {}", network.release->title, network.release->version);
+  const auto& choice = network.choice.sources.empty() ? file.pod_network : network.choice;
+  return "apply " + join(choice.names(), ", ");
+}
+
+}  // namespace
 
 /// A node learns of new control planes from the old ones, unless it was away while all were
 /// replaced.
@@ -27,6 +41,11 @@ void add_tunnel(const MachinesFile& file, const Survey& survey, FleetPlan& plan)
   if (survey.vxlan_port != port)
     plan.add(step_alone(
         {survey.leader, "change the pod network to " + builtin_network_name(port), ShareTunnel()}));
+  else if (survey.tunnel_offload_due)
+    plan.add(step_alone({survey.leader,
+                         fmt::format("turn the tunnel's checksum offload {}",
+                                     file.pod_network.tunnel_offload == true ? "on" : "off"),
+                         ShareTunnel()}));
   plan.add_for_each({.essential = true}, survey, [&](const SeenMachine& machine) -> FleetLane {
     if (!machine.is_member() || !survey.without_tunnel.contains(machine.spec.name)) return {};
     return {{machine.spec.name, "set up the pod network's tunnel", StartTunnel(),
@@ -34,12 +53,21 @@ void add_tunnel(const MachinesFile& file, const Survey& survey, FleetPlan& plan)
   });
 }
 
+void add_network_move(const Survey& survey, FleetPlan& plan) {
+  const auto& network = survey.network;
+  if (!survey.network_due || network.moves_from.empty()) return;
+  plan.add(step_alone({survey.leader,
+                       fmt::format("move {} from {} to {}", network.release->title,
+                                   network.moves_from, network.release->version),
+                       ApplyPodNetwork(), "the pod network's pods"}));
+}
+
 FleetLane plan_pod_network_on(const SeenMachine& machine, const MachinesFile& file,
                               const Survey& survey) {
   const auto& name = machine.spec.name;
   FleetLane lane;
-  if (name == survey.leader && survey.network_due)
-    lane.push_back({name, "apply " + join(file.pod_network.names(), ", "), ApplyPodNetwork()});
+  if (name == survey.leader && survey.network_due && survey.network.moves_from.empty())
+    lane.push_back({name, installation_summary(file, survey.network), ApplyPodNetwork()});
   if (machine.is_member() && machine.facts->bridge_timer)
     lane.push_back({name, "replace the bridge network's timer", ReplaceBridgeTimer()});
   return lane;

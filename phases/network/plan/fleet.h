@@ -51,6 +51,9 @@ void add_balancer_repairs(const MachinesFile& file, const Survey& survey, FleetP
 /// Moves the built-in network to the file's tunnel.
 void add_tunnel(const MachinesFile& file, const Survey& survey, FleetPlan& plan);
 
+/// Moves Calico or flannel to the release that the file names. An upgrade may need that first.
+void add_network_move(const Survey& survey, FleetPlan& plan);
+
 /// The manifests on the leader, and the built-in network's service on a node of an earlier release.
 FleetLane plan_pod_network_on(const SeenMachine& machine, const MachinesFile& file,
                               const Survey& survey);

@@ -18,7 +18,7 @@ constexpr Example kExamples[] = {
      "Create the first of several control planes"},
     {"init", "--config kubeadm.yaml --dry-run", "Show what a configuration file would create"},
     {"init phase", "control-plane scheduler", "Write the scheduler's static pod manifest again"},
-    {"init phase", "pod-network --pod-network calico.yaml",
+    {"init phase", "pod-network --pod-network calico",
      "Install a pod network in a cluster that has none"},
     {"join", "192.168.1.20:6443 --token $TOKEN --discovery-token-ca-cert-hash sha256:$HASH",
      "Join as a worker; kcluster join-command prints this line"},

@@ -85,10 +85,16 @@ void add_init_flags(CLI::App& command, InitOptions& options) {
       ->check(CLI::IsMember(std::vector<std::string>(kinds.begin(), kinds.end())));
   command
       .add_option("--pod-network", options.pod_network,
-                  "none (default), bridge, vxlan[:PORT], or a manifest's path or https URL, with "
-                  "an optional "
-                  "#sha256=HEX; repeat it for several manifests")
+                  "none (default), calico[:RELEASE], flannel[:RELEASE], bridge, vxlan[:PORT], or a "
+                  "manifest's path or https URL, with an optional #sha256=HEX; repeat it for "
+                  "several manifests")
       ->type_name("MANIFEST");
+  command
+      .add_option("--tunnel-checksum-offload", options.tunnel_offload,
+                  "whether vxlan uses checksum offload on machines without a vmxnet3 card; "
+                  "default: true for a new tunnel, and otherwise what the cluster has")
+      ->check(CLI::IsMember({"true", "false"}))
+      ->type_name("BOOL");
 }
 
 }  // namespace kcluster

@@ -101,6 +101,8 @@ NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Wor
   auto words = appended(
       {"init", "--config=-", "--skip-token-print"},
       option_if_set("--pod-network", file.has_bridge() ? file.pod_network.names().front() : ""));
+  if (const auto offload = file.pod_network.tunnel_offload)
+    words.push_back(std::string("--tunnel-checksum-offload=") + (*offload ? "true" : "false"));
   words = appended(words, option_if_set("--virtual-ip", file.virtual_ip));
   words = appended(words, flag_if(file.has_api_balancer(), "--api-balancer"));
   words = appended(words, option_if_set("--initial-control-planes", kcluster::join(together, ",")));

@@ -125,6 +125,7 @@ struct Survey {
   std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
   unsigned vxlan_port = 0;                      ///< of its built-in network; 0: that has no tunnel
   std::set<std::string> without_tunnel = {};    ///< the nodes that lack the file's
+  bool tunnel_offload_due = false;              ///< the file's setting is not the cluster's
   std::string kube_proxy_server = {};           ///< in its ConfigMap; "": the cluster has none
   bool kube_proxy_is_stuck = false;             ///< its rollout waits for a node that is down
   std::vector<PerformedAction> performed = {};  ///< by this run so far

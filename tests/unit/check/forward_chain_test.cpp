@@ -128,4 +128,16 @@ TEST_CASE_METHOD(CutOffWorker, "an nftables chain that cannot be the cause is no
   CHECK_THAT(findings(), Catch::Contains("cannot be reached") && !Catch::Contains("nft insert"));
 }
 
+TEST_CASE_METHOD(CutOffWorker, "checksum offload is named only if ping passes and offload is on") {
+  seen.tunnel_offload = GENERATE(true, false);
+  const bool pings = GENERATE(true, false);
+  for (auto& node : seen.nodes)
+    for (auto& probe : node.tried.probes)
+      probe.only_ping_works = pings && probe.kind == Probe::Kind::pod && !probe.passed();
+  seen.nodes[0].tried = Json(seen.nodes[0].tried).get<NodeProbes>();
+  const auto says = [&](const char* words) { return findings().find(words) != std::string::npos; };
+  CHECK(says("`tunnelChecksumOffload: false`") == (pings && seen.tunnel_offload));
+  CHECK(says("open UDP port 4789") == !pings);
+}
+
 }  // namespace kcluster

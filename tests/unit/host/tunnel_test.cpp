@@ -35,7 +35,9 @@ TEST_CASE("the kernel takes a tunnel, follows its nodes, and lets it go") {
         {*parse_cidr("fd00:1:1::/64"), *parse_ip("fd00:1:1::"), 1350}};
     write_tunnel(small);
     for (const auto& route : routes) write_pod_route(route);
-    for (const auto& tunnel : {small, large, small}) {
+    auto fast = small;
+    fast.offload = true;
+    for (const auto& tunnel : {small, fast, large, small}) {
       write_tunnel(tunnel);
       CHECK(read_tunnel() == tunnel);
       CHECK(read_pod_routes() == routes);
@@ -51,6 +53,20 @@ TEST_CASE("the kernel takes a tunnel, follows its nodes, and lets it go") {
     CHECK(read_tunnel() == moved);
     delete_tunnel();
     CHECK_FALSE(read_tunnel());
+  });
+}
+
+TEST_CASE("a ping tells a machine that replies from one that is not there") {
+  if (!PrivateNetwork::possible()) FAIL("left out: a network of its own needs root");
+  PrivateNetwork::within([&] {
+    ifinfomsg up{};
+    up.ifi_flags = up.ifi_change = IFF_UP;
+    Netlink(NETLINK_ROUTE)
+        .send({NetlinkMessage(RTM_NEWLINK, NLM_F_ACK, netlink_bytes(up))
+                   .add_text(IFLA_IFNAME, "lo")});
+    for (const auto* address : {"192.0.2.1", "::1"}) CHECK(answers_ping(address, Seconds(30)));
+    for (const auto* address : {"192.0.2.9", "fd00::9", "no address"})
+      CHECK_FALSE(answers_ping(address, Millis(50)));
   });
 }
 

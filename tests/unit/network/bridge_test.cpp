@@ -14,6 +14,7 @@
 #include "manifest/units.h"
 #include "phases/network/bridge_watch.h"
 #include "pki/certificate.h"
+#include "status/pod_network.h"
 #include "tests/support/fake_api.h"
 #include "tests/support/mortal_files.h"
 
@@ -87,6 +88,7 @@ struct WatchedBridge : Bridge, Http {
     return http->get(path);
   }
   Response send(const Request& request) override {
+    if (request.path.starts_with("/api/v1/nodes/")) return http->send(request);
     if (watches.empty()) throw Interrupted();
     const auto next = watches.front();
     watches.pop_front();
@@ -168,7 +170,7 @@ TEST_CASE("new pods get the MTU of the node's link, less the tunnel's headers") 
   b.system.machine.facts.addresses.back().mtu = 9000;
   b.sync();
   CHECK(Json::parse(*b.files.read(kConflist))["plugins"][0]["mtu"] == 9000);
-  share_vxlan_port(4789, b.api);
+  share_tunnel({4789}, b.api);
   b.sync();
   CHECK(Json::parse(*b.files.read(kConflist))["plugins"][0]["mtu"] == 8950);
 }
@@ -176,12 +178,12 @@ TEST_CASE("new pods get the MTU of the node's link, less the tunnel's headers") 
 TEST_CASE("a node on this segment keeps its direct route until it announces its tunnel") {
   Bridge b;
   b.node("far", {"10.244.2.0/24"}, "172.16.0.5", "2026-01-01T00:02:00Z");
-  share_vxlan_port(4789, b.api);
+  share_tunnel({4789}, b.api);
   b.whole();
   const PodRoute far{*parse_cidr("10.244.2.0/24"), *parse_ip("10.244.2.0"), 1450};
   CHECK(b.system.pod_routes() == std::vector{route("10.244.1.0/24", "192.168.1.21"), far});
   CHECK(b.system.tunnel()->nodes.size() == 2);
-  CHECK(bridge_node(*b.api.get("/api/v1/nodes/n1")).tunnel == TunnelEnd{4789, 1450});
+  CHECK(bridge_node(*b.api.get("/api/v1/nodes/n1")).tunnel == TunnelEnd{4789, 1450, true});
 
   BridgeWork other;
   other.tunnel = Tunnel{{}, 4789, 1350};
@@ -193,11 +195,62 @@ TEST_CASE("a node on this segment keeps its direct route until it announces its 
   b.whole();
   CHECK(b.system.changes().size() == changes);
 
-  share_vxlan_port(0, b.api);  // as after the restore of an older backup
+  share_tunnel({}, b.api);  // as after the restore of an older backup
   b.whole();
   CHECK_FALSE(b.system.tunnel());
   CHECK(b.system.pod_routes() == std::vector{route("10.244.1.0/24", "192.168.1.21")});
   CHECK(bridge_node(*b.api.get("/api/v1/nodes/n1")).tunnel == TunnelEnd{});
+}
+
+TEST_CASE("a new tunnel has checksum offload, but not on a machine with a vmxnet3 card") {
+  Bridge b;
+  share_bridge("10.244.0.0/16", b.api, {4789});
+  b.files.write("/sys/bus/pci/drivers/vmxnet3/bind", "", {});
+  b.whole();
+  CHECK(b.system.tunnel()->offload);
+  CHECK_FALSE(tunnel_without_offload(b.api));
+  b.files.make_dir("/sys/bus/pci/drivers/vmxnet3/0000:0b:00.0", 0755);
+  b.whole();
+  CHECK_FALSE(b.system.tunnel()->offload);
+  CHECK(shared_tunnel(b.api).is_followed_by(bridge_node(*b.api.get("/api/v1/nodes/n1")).tunnel));
+}
+
+TEST_CASE("a tunnel from before the setting stays without offload until the user chooses") {
+  Bridge b;
+  CHECK_FALSE(tunnel_without_offload(b.api));
+  b.api.change("/api/v1/namespaces/kube-system/configmaps/kcluster-pod-network",
+               [](Json& map) { map["data"]["kind"] = "vxlan"; });
+  share_bridge("10.244.0.0/16", b.api, {8472});
+  b.whole();
+  CHECK_FALSE(b.system.tunnel()->offload);
+  CHECK_THAT(tunnel_without_offload(b.api).value().remedy,
+             Catch::Contains("--pod-network vxlan:8472 --tunnel-checksum-offload=true"));
+  const bool chosen = GENERATE(true, false);
+  share_tunnel({8472, chosen}, b.api);
+  share_bridge("10.244.0.0/16", b.api, {8472});
+  b.whole();
+  CHECK(b.system.tunnel()->offload == chosen);
+  CHECK_FALSE(tunnel_without_offload(b.api));
+}
+
+TEST_CASE("the watcher learns of a change of offload from another node, but takes the cluster's") {
+  WatchedBridge b;
+  share_tunnel({4789, false}, b.api);
+  const auto announce = [&](const char* text, const Request& watch) {
+    auto event = Json::parse(node_event("MODIFIED", "n2", "10.244.1.0/24", "192.168.1.21"));
+    event["object"]["metadata"]["annotations"]["kcluster/vxlan"] = text;
+    watch.stream(event.dump() + "\n");
+  };
+  b.watches = {[&](const Request& watch) {
+    announce("4789 1400 offload", watch);
+    CHECK_FALSE(b.system.tunnel()->offload);
+    announce("4789 1450", watch);
+    share_tunnel({4789, true}, b.api);
+    announce("4789 1450 offload", watch);
+    CHECK(b.system.tunnel()->offload);
+    return Response{200};
+  }};
+  b.watch();
 }
 
 TEST_CASE("routes follow the nodes that join and leave") {

@@ -1,0 +1,23 @@
+#pragma once
+#include <optional>
+
+#include "kube/client.h"
+#include "plan/network_release.h"
+#include "ports/ports.h"
+
+/// Calico and flannel, when the user has chosen them by name.
+namespace kcluster {
+
+/// nullopt if the cluster has none of the well-known networks.
+std::optional<RunningNetwork> running_network(const Client& api);
+
+/// Downloads the manifests of the network's release, if one is due. A move leaves out their
+/// settings, which the user may have changed. Says so if the release was not tested with that
+/// minor version of Kubernetes. Throws Error as read_manifest() does.
+void download_release(PodNetwork& network, unsigned minor, const Ports& ports);
+
+/// Waits until the network's pods run that release, on all nodes that are up.
+void await_release(const NetworkRelease& release, Millis limit, const Client& api,
+                   const Clock& clock);
+
+}  // namespace kcluster
