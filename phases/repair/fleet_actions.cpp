@@ -22,8 +22,6 @@ void systemctl(Remote::Words words, ActionRun& run) {
   require_success(run.remote().run_program(words));
 }
 
-}
-
 }  // namespace
 
 void RepairService::run(ActionRun& run) const {
