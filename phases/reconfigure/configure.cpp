@@ -7,6 +7,7 @@
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
+#include "manifest/merge.h"
 #include "manifest/merge_pod.h"
 #include "manifest/pod_form.h"
 #include "manifest/pod_items.h"
@@ -121,19 +122,6 @@ PodsHere pods_here(const Config& config, const Surroundings& around, const Files
 
 }  // namespace
 
-void carry_over(const Json& before, const Json& after, Json& target) {
-  for (const auto& [key, value] : before.items())
-    if (!after.contains(key)) target.erase(key);
-  for (const auto& [key, value] : after.items()) {
-    const auto old = before.value(key, Json::object());
-    if (value == old) continue;
-    if (value.is_object() && old.is_object() && target[key].is_object())
-      carry_over(old, value, target[key]);
-    else
-      target[key] = value;
-  }
-}
-
 std::map<std::string, Json> generated_pods(const Config& config, Surroundings around) {
   around.proxies.clear();
   const auto plan = plan_control_plane(config, around);
@@ -188,12 +176,13 @@ bool configure_kubelet(const Config& before, const Config& after, const Surround
   bool changed = false;
   edit_file(files, paths::kubelet_config, [&](const std::string& text) {
     const auto here = one_mapping(text, paths::kubelet_config).value_or(Json::object());
-    auto next = here;
     auto later = around;
     later.kubelet_overrides = read_kubelet_overrides(files);
-    carry_over(unapplied == Unapplied::applied ? applied_kubelet_settings(before, around, here)
-                                               : plan_kubelet(before, around).config,
-               plan_kubelet(after, later).config, next);
+    const auto old = unapplied == Unapplied::applied
+                         ? applied_kubelet_settings(before, around, here)
+                         : plan_kubelet(before, around).config;
+    const ThreeWay settings{old, plan_kubelet(after, later).config, here};
+    auto next = apply_difference(settings, OnConflict::take_after).value;
     next.merge_patch(later.kubelet_overrides);  // an upgrade by kubeadm drops them
     changed = next != here;
     return changed ? write_yaml(next) : text;

@@ -29,9 +29,6 @@ bool configure_kubelet(const Config& before, const Config& after, const Surround
 /// one. Throws Error (exit usage) for another minor version, and on a node without etcd.
 void raise_etcd_patch(const std::string& tag, Files& files);
 
-/// Applies what differs between two documents to a third.
-void carry_over(const Json& before, const Json& after, Json& target);
-
 /// What this node's manifests have otherwise than the configuration says.
 std::vector<ManualChange> manual_edits(const Config& config, const Surroundings& around,
                                        const Files& files);
