@@ -65,7 +65,10 @@ Findings judge_pinned_tags(const UpgradeNeeds& needs) {
     behind.push_back(fmt::format("{} stays at {} instead of {}", name, tag, newest));
     keys.emplace_back(key);
   };
-  if (!pinned.external_etcd && needs.etcd == EtcdUpgrade::wanted)
+  const bool is_refused = std::ranges::any_of(needs.faults, [](const VersionFault& fault) {
+    return fault.finding.name == "EtcdVersionSkew";
+  });
+  if (!pinned.external_etcd && needs.etcd == EtcdUpgrade::wanted && !is_refused)
     judge("etcd", "etcd.local.imageTag", pinned.local_etcd.image_tag,
           target_etcd(usual, needs.last()));
   if (!pinned.dns.disabled)
