@@ -64,14 +64,13 @@ BegunUpgrade continued(BegunUpgrade left, const BegunUpgrade& fresh) {
 bool has_all_of(const BegunUpgrade& fresh, const BegunUpgrade& left, const Ports& observed) {
   const auto &now = fresh.saved, &then = left.saved;
   if (now.choices.renew_certificates && !then.choices.renew_certificates) return false;
-  const auto is_edited = [&] {
-    const auto uploaded = plan_of(left, observed);
-    const auto present = plan_of(fresh, observed);
-    return uploaded.kubelet.config != present.kubelet.config ||
-           cluster_configuration_json(uploaded.cluster) !=
-               cluster_configuration_json(present.cluster);
+  const auto stored = [&](const UpgradeOrigin& seen) {
+    auto config = upgraded_config(seen, fresh.spec.to, {});
+    add_graceful_shutdown(config.cluster);  // which that upgrade may have added
+    return std::pair(cluster_configuration_json(config.cluster), config.kubelet);
   };
-  return stands_already(plan_of(is_edited() ? fresh : continued(left, fresh), observed),
+  const bool is_edited = stored(now.seen) != stored(then.seen);
+  return stands_already(plan_of(is_edited ? fresh : continued(left, fresh), observed),
                         observed.files);
 }
 
