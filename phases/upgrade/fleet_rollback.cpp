@@ -1,5 +1,7 @@
 #include "phases/upgrade/fleet_rollback.h"
 
+#include <set>
+
 #include "base/attempt.h"
 #include "phases/upgrade/package_check.h"
 #include "phases/upgrade/plan/fleet_rollback.h"
@@ -17,8 +19,10 @@ void survey_upgrades(Members& members) {
   members.read_nodes();
 }
 
-std::vector<DueStep> due_rollbacks(Members& now) {
+std::vector<DueStep> due_rollbacks(const std::set<std::string>& keep_runtime, Members& now) {
   survey_upgrades(now);
+  for (auto& machine : now.survey.machines)
+    machine.keeps_runtime = keep_runtime.contains(machine.spec.name);
   return due_steps(plan_remaining_rollback(now.file, now.survey));
 }
 
@@ -35,7 +39,11 @@ void roll_back_cluster(const DrainChoices& choices, Executor& executor, Members&
     members.survey.has_deferred_addons = !deferred_addons(api).empty();
   });
   check_previous_packages(members.file, plan(members.survey), members.fleet, members.survey);
-  const PlansAgain closing{"the upgrade is not rolled back everywhere", due_rollbacks};
+  std::set<std::string> keep_runtime;  // the user was told to change these by hand
+  for (const auto& machine : members.survey.machines)
+    if (machine.keeps_runtime) keep_runtime.insert(machine.spec.name);
+  const PlansAgain closing{"the upgrade is not rolled back everywhere",
+                           [&](Members& now) { return due_rollbacks(keep_runtime, now); }};
   if (executor.run({plan, closing}, members).outcome != RunOutcome::complete) return;
   attempt([&] {
     for (const auto& warning : deferred_addon_warnings(members.api()))
