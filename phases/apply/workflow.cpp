@@ -166,6 +166,16 @@ Survey checked_survey(
   }
 }
 
+/// The text has shown both plans; JSON gets them as one.
+void include_repairs(const ApplyRequest& request, const FleetPlan& repairs, FleetPlan& plan,
+                     Members& members) {
+  for (const auto& each : repairs.actions())
+    members.survey.performed.push_back({each.machine, each.summary});
+  plan.stages.insert(plan.stages.begin(), repairs.stages.begin(), repairs.stages.end());
+  members.here.report.results = plan_results(request, members.survey, plan);
+  for (auto& result : members.here.report.results) result.words.clear();
+}
+
 /// Checks the machines, shows the plan and carries it out.
 Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
                 Executor& executor) {
@@ -196,13 +206,7 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
     command.declined = Error("the cluster is restored, but the file was not applied",
                              "to finish the recovery: " + file.command("apply"));
   auto [plan, outcome] = executor.run(command, members);
-  if (!repairs.stages.empty()) {  // the text has shown both plans; JSON gets them as one
-    for (const auto& each : repairs.actions())
-      members.survey.performed.push_back({each.machine, each.summary});
-    plan.stages.insert(plan.stages.begin(), repairs.stages.begin(), repairs.stages.end());
-    members.here.report.results = plan_results(request, survey, plan);
-    for (auto& result : members.here.report.results) result.words.clear();
-  }
+  if (!repairs.stages.empty()) include_repairs(request, repairs, plan, members);
   const bool applied = !plan.stages.empty() && outcome != RunOutcome::only_shown;
   // A run that was killed has left its token.
   if (!runner.dry_run() && survey.exists && !members.has_invited()) members.withdraw_invitations();

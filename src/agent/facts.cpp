@@ -121,6 +121,15 @@ void observe_program(const std::string& own, const Files& files, const System& s
     facts.packaged_program = std::exchange(facts.program, kUnpackaged);
 }
 
+void observe_kubelet_and_runtime(const Files& files, const System& system, MachineFacts& facts) {
+  facts.kubelet = installed_kubelet(files, system);
+  facts.kubelet_config = kubelet_config_file(files);
+  if (const auto path = kubelet_kubeconfig_file(files);
+      path != paths::kubelet_conf && files.look(path))
+    facts.other_kubeconfig = path;
+  facts.has_open_runtime_upgrade = has_open_runtime_upgrade(files);
+}
+
 }  // namespace
 
 MachineFacts observe_machine(const Files& files, const System& system, Time now,
@@ -131,12 +140,7 @@ MachineFacts observe_machine(const Files& files, const System& system, Time now,
     if (!address.loopback) facts.addresses.push_back(address.ip);
   observe_program(own_program, files, system, facts);
   facts.needs_reboot = needs_reboot(files, system);
-  facts.kubelet = installed_kubelet(files, system);
-  facts.kubelet_config = kubelet_config_file(files);
-  if (const auto path = kubelet_kubeconfig_file(files);
-      path != paths::kubelet_conf && files.look(path))
-    facts.other_kubeconfig = path;
-  facts.has_open_runtime_upgrade = has_open_runtime_upgrade(files);
+  observe_kubelet_and_runtime(files, system, facts);
   facts.cri_sockets = cri_sockets(files);
   for (const auto& network : machine_networks(host)) facts.networks.push_back(network.text());
   if (const auto names = cni_configurations(files); !names.empty()) facts.cni_file = names.front();

@@ -158,6 +158,13 @@ constexpr Field kAddon[] = {
     {"timeout", duration, {}, "how long it may take to become ready; default: 5m"},
 };
 
+constexpr Field kTunnelOffload{
+    "tunnelChecksumOffload",
+    boolean,
+    {},
+    "whether `vxlan` uses checksum offload on machines without a vmxnet3 card; default: true "
+    "for a new tunnel, and otherwise what the cluster has"};
+
 Fields kubelet_override_fields() {
   static const Field fields[] = {
       kByRole,
@@ -198,11 +205,7 @@ const Kind& machines_kind() {
        {},
        "`none` (default), `calico` or `flannel` with an optional `:RELEASE`, `bridge`, `vxlan`, "
        "`vxlan:PORT`, or paths or https URLs of manifests"},
-      {"tunnelChecksumOffload",
-       boolean,
-       {},
-       "whether `vxlan` uses checksum offload on machines without a vmxnet3 card; default: true "
-       "for a new tunnel, and otherwise what the cluster has"},
+      kTunnelOffload,
       {"backup", object, kBackup, "scheduled backups on the control planes"},
       {"registries", objects, kRegistry, "mirrors, CAs and logins of image registries"},
       {"proxy", object, kHttpProxy, "HTTP proxy for packages, downloads and images"},

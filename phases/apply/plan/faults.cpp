@@ -115,6 +115,21 @@ void check_kube_proxy(const MachinesFile& file, const Survey& survey, const Appl
                        (survey.endpoint.empty() ? "HOST:PORT" : survey.endpoint)));
 }
 
+void check_unlisted_nodes(const MachinesFile& file, const Survey& survey,
+                          const ApplyChoices& choices, std::vector<Finding>& faults) {
+  for (const auto& name : unlisted_nodes(file, survey)) {
+    if (may_remove(choices, name) && !survey.endpoint.empty() &&
+        last_known_address(survey, name) == endpoint_host(survey.endpoint))
+      faults.push_back(
+          machine_fault(name, "its address is the cluster's endpoint",
+                        "keep it, or first run on every node: kcluster reconfigure endpoint"));
+    if (survey.version != file.version())
+      faults.push_back(
+          machine_fault(name, "it is not in the file, so the upgrade would leave it behind",
+                        "add it, or remove it with --prune before you raise the version"));
+  }
+}
+
 }  // namespace
 
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
@@ -148,17 +163,7 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
             machine_fault(name, "no control plane can join while this one is down",
                           "if it is gone for good, add --prune, which removes it first: " +
                               file.command("apply") + " --prune"));
-  for (const auto& name : unlisted_nodes(file, survey)) {
-    if (may_remove(choices, name) && !survey.endpoint.empty() &&
-        last_known_address(survey, name) == endpoint_host(survey.endpoint))
-      faults.push_back(
-          machine_fault(name, "its address is the cluster's endpoint",
-                        "keep it, or first run on every node: kcluster reconfigure endpoint"));
-    if (survey.version != file.version())
-      faults.push_back(
-          machine_fault(name, "it is not in the file, so the upgrade would leave it behind",
-                        "add it, or remove it with --prune before you raise the version"));
-  }
+  check_unlisted_nodes(file, survey, choices, faults);
   return faults;
 }
 

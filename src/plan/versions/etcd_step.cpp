@@ -21,7 +21,7 @@ std::optional<Version> etcd_floor(const std::vector<Version>& members, const Ver
 std::string etcd_tag(const Version& version, const std::string& like) {
   const auto other = Version::parse(like);
   if (!other) return version.text().substr(1) + "-0";
-  const auto tag = version.text().substr(like.starts_with('v') ? 0 : 1);
+  auto tag = version.text().substr(like.starts_with('v') ? 0 : 1);
   if (other->pre.empty()) return tag;
   const bool is_revision = other->pre.find_first_not_of("0123456789") == std::string::npos;
   return tag + "-" + (is_revision ? "0" : other->pre);

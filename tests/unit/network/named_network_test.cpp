@@ -106,7 +106,7 @@ TEST_CASE_METHOD(ClusterWithNetwork, "a release gets the cluster's pod subnets, 
   const auto fit = [&](const std::string& given, PodSubnetIs state) {
     auto network = choose(name);
     network.manifests = {{"net.yaml", "", {*object}}};
-    const auto subnet = fit_ranges(network, given, state, machines).pod_subnet;
+    auto subnet = fit_ranges(network, given, state, machines).pod_subnet;
     CHECK(declared_ranges(network.manifests) == parse_cidrs(subnet));
     return subnet;
   };
