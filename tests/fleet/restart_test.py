@@ -108,7 +108,7 @@ class Crashes(Restarts):
         self.fleet.request(do="script", text="w1: systemctl show", exit=0, output=shown, times=times)
 
     def test_a_service_that_keeps_crashing_is_restarted(self):
-        self.let_crash(times=1)
+        self.let_crash(times=2)  # for the first survey, which asks about the kubelet before it asks about all units
         self.assertEqual(self.fleet.run(*APPLY).check().actions(), ["w1: restart containerd, which keeps crashing"])
 
     def test_if_that_does_not_help_the_run_fails_and_names_its_log(self):
