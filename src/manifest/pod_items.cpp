@@ -105,6 +105,8 @@ void take_resources(const Json& container, Items& items) {
 void take_rest(const Json& pod, const Json& container, Items& items) {
   Json rest = container;
   for (const auto name : kOwn) rest.erase(std::string(name));
+  for (const auto& [key, value] : value_in(container, "/resources").items())
+    if (!value.is_object()) rest["resources"][key] = value;  // such as claims
   take_fields(rest, "", items);
   Json spec = value_in(pod, "/spec");
   for (const auto& each : list_in(spec, "/containers"))

@@ -184,6 +184,7 @@ TEST_CASE("every other kind of change stays, and goes when the configuration is 
       PodItem{Kind::resource, "requests.cpu", "500m"},
       PodItem{Kind::resource, "limits.memory", "4Gi"},
       PodItem{Kind::other, "spec/dnsPolicy", "None"},
+      PodItem{Kind::other, "resources/claims", Json::array({{{"name", "gpu"}}})},
       PodItem{Kind::other, "livenessProbe/failureThreshold", 30},
       PodItem{
           Kind::other, "container sidecar", {{"image", "proxy:1"}, {"resources", Json::object()}}},
