@@ -77,9 +77,9 @@ ENDS = {
 }
 
 # Groups of components that cases need beyond nodes of two versions.
-PARTS = {"maintenance": "client", "maintenance-ha": "client", "upgrade-path": "path", "recover": "etcd-tools"}
-PARTS |= dict.fromkeys(storage.NAMES, "etcd-tools")
-NEWEST_ONLY = ("maintenance", "maintenance-ha", "upgrade-path")
+PARTS = {"maintenance": "client", "maintenance-ha": "client", "upgrade-path": "prebuilt-path"}
+PARTS |= dict.fromkeys(("recover", *storage.NAMES), "etcd-tools")
+NEWEST_ONLY = ("maintenance", "maintenance-ha")
 TARGETS = {"simulated": "simulated_fleet", **dict.fromkeys(storage.NAMES, "restore_alone")}
 
 

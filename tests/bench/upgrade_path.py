@@ -6,7 +6,7 @@ from collections.abc import Callable
 from statistics import median
 
 from kclab import Lab
-from kclab.parts.versions import ENDED, PREBUILT
+from kclab.parts.versions import ENDED, ETCDS_ON_PATH, PREBUILT
 from kclab.settings import CACHE, CONTROL, WORKERS
 from kclab.shell import wait
 from live.changes import sh
@@ -14,6 +14,7 @@ from live.old_site import OldSite
 from servers.repository import KUBERNETES
 
 FIRST, *STEPS = (*ENDED[2:], PREBUILT[1])
+ETCD_STEPS = [tag for tag in ETCDS_ON_PATH if tag.startswith("3.5.")]
 IGNORED = "--ignore-preflight-errors=SystemVerification"
 
 
@@ -48,7 +49,7 @@ def measure(work: Callable[[OldSite], None]) -> float:
     lab = Lab("benchpath")
     lab.down()
     try:
-        site = OldSite(Owner, lab, (CONTROL, *WORKERS), FIRST)
+        site = OldSite(Owner, lab, (CONTROL, *WORKERS), FIRST, path=STEPS, etcds=ETCD_STEPS)
         site.internet.publish_packages(*STEPS)
         site.describe()
         began = time.monotonic()

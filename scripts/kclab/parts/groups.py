@@ -56,6 +56,12 @@ def inherited() -> list[Part]:
     return [*(part for version in (ENDED[-1], *PREBUILT) for part in images.of(version)), steps[-1]]
 
 
+def prebuilt_path() -> list[Part]:
+    """Three minor versions that compile no Kubernetes."""
+    steps = [part for tag, part in zip(ETCDS_ON_PATH, images.etcds_on_path()) if tag.startswith("3.5.")]
+    return [*(part for version in (*ENDED[2:], PREBUILT[1]) for part in images.of(version)), *steps]
+
+
 def etcds() -> list[Part]:
     """Servers of the other lines of etcd: snapshots are restored from and to them."""
     return others.etcd_servers()
@@ -95,7 +101,7 @@ _GROUPS = {
     "core": core, "compare": compare, "etcds": etcds, "upgrade": upgrade, "all": everything,
     "minors": minors, "machine": machine, CURRENT: core, PREVIOUS: upgrade, FIRST_CLUSTER: first_release,
     **{version: partial(images.of, version) for version in (NEXT, *DOWNLOADED)}, "path": path,
-    "inherited": inherited,
+    "inherited": inherited, "prebuilt-path": prebuilt_path,
     **{commit: partial(release, commit) for commit in RELEASES},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
