@@ -1,5 +1,5 @@
-# Machines without a registry or a package server. They have containerd and the kubelet already.
-#   kcluster bundle create --kubernetes-version v1.37.3 --output images.tar    # where a registry is reachable
+# Blank machines without internet access. Everything comes from one signed file.
+#   kcluster bundle create -f offline.yaml --sign-key sign.pem    # on a connected computer
 #   kcluster apply -f offline.yaml
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
@@ -8,7 +8,10 @@ machines:
 - {name: cka-control, address: 192.168.1.20, role: control-plane}
 - {name: cka-worker1, address: 192.168.1.21, role: worker}
 - {name: cka-worker2, address: 192.168.1.22, role: worker}
-install: bundle images.tar
+install: bundle site.tar
+bundle:
+  publicKey: sign.pub
+  systems: [ubuntu-24.04/amd64]
 podNetwork: bridge
 ---
 apiVersion: kubeadm.k8s.io/v1beta4

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# What setup-container.sh, setup-kubetools.sh and upgrade-runtime.sh share: sourced, not run. Everything that changes the
-# machine goes through `change` and `put`, which say what they do, and with --dry-run only say it.
+# What the set-up scripts share: sourced, not run. Everything that changes the machine goes through `change` and `put`,
+# which say what they do, and with --dry-run only say it.
 set -euo pipefail
 
 dry_run=
@@ -10,6 +10,7 @@ apt_root=/etc/apt # where apt reads its sources; see use_private_sources
 apt_said=         # the output of the last apt command
 update_problems=  # the warnings and errors of the last `apt-get update`
 lock_limit=600    # seconds; cloud-init and unattended-upgrades keep apt busy on a new machine
+bundled=${KCLUSTER_PACKAGES:-} # a directory with a bundle's packages, which is then apt's only source
 
 # The proxy that `kcluster apply` has set up, for apt and for downloading keys.
 if [ -r /etc/kcluster/proxy.env ]; then
@@ -138,7 +139,7 @@ signature.v3 a later date there"
 
 # A repository that has nothing to do with Kubernetes may be broken, so only the installation decides.
 update_package_lists() {
-  [ -z "$updated" ] || return 0
+  [ -z "$updated$bundled" ] || return 0
   refresh_keys
   apt_get update || [[ $apt_said != *"Could not get lock"* ]] || fail_apt "apt-get update failed" ""
   # the line after an "Err:" has the reason, such as a 404 or an untrusted certificate
@@ -147,11 +148,16 @@ update_package_lists() {
   updated=1
 }
 
+# With these apt reads no source, list or cache of the machine's, and leaves them as they are.
+bundle_options=(--with-source="$bundled/Packages" -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null
+  -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o APT::Sandbox::User=root)
+
 apt_get() { # VERB ARGUMENT...
   local private=()
   [ "$apt_root" = /etc/apt ] || private=(-o "Dir::Etc::SourceList=$apt_root/sources.list"
     -o "Dir::Etc::SourceParts=$apt_root/sources.list.d" -o APT::Get::List-Cleanup=false)
   [ -z "$checking" ] || private+=(-o "Dir::State::Lists=$apt_root/lists" -o "Dir::Cache=$apt_root/cache")
+  [ -z "$bundled" ] || private=("${bundle_options[@]}")
   run_apt apt-get "$1" -q "${private[@]}" "${@:2}"
 }
 
@@ -230,6 +236,7 @@ source_file() { # NAME
 # Makes the packages of that minor version available. A source that is there keeps its server, options and keyring.
 add_repository() { # NAME [MINOR]
   local name=$1 minor=${2:-} file lines keyring suite=/
+  [ -z "$bundled" ] || return 0
   disable_ended_sources "$name" "$minor"
   file=$(source_file "$name")
   if [ -z "$file" ]; then

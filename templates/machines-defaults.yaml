@@ -15,7 +15,7 @@ machines:
   # taints: [dedicated=batch:NoSchedule]
 # With several control planes each node balances the API itself, unless you set this or a controlPlaneEndpoint below.
 # endpoint: {virtualIP: 192.168.1.10}
-install: packages   # or `bundle FILE` (images only), or nothing
+install: packages   # or `bundle FILE` for machines without internet access, or nothing
 runtime: containerd # or cri-o
 podNetwork: bridge  # or vxlan across routers, calico, flannel, none, or manifests by path or https URL: [a.yaml, b.yaml]
 # backup: {schedule: daily, keep: 7, directory: /var/backups}

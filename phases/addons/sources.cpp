@@ -7,6 +7,7 @@
 #include "diagnosis/mask.h"
 #include "host/scratch_folder.h"
 #include "phases/network/read_manifests.h"
+#include "phases/setup/bundle_source.h"
 #include "phases/setup/inputs.h"
 #include "pki/digest.h"
 
@@ -94,11 +95,14 @@ std::string chart_digest(const AddonSpec& spec, const Ports& here) {
 std::vector<ListedAddon> read_addons(const MachinesFile& file, const Ports& here) {
   std::vector<ListedAddon> addons;
   for (const auto& spec : file.setup.addons) {
+    if (!unbundled(spec, file).empty()) continue;
     auto& addon = addons.emplace_back(ListedAddon{spec, {}, ""});
     addon.spec.chart = with_home(spec.chart, here);
     for (const auto& source : spec.manifests)
-      add_source(source, with_file_proxy(file, here), addon.manifests);
-    if (!spec.chart.empty()) addon.chart_digest = chart_digest(addon.spec, here);
+      add_source(source, with_file_downloads(file, here), addon.manifests);
+    if (spec.chart.empty()) continue;
+    addon.chart_digest = chart_digest(addon.spec, here);
+    *addon.archive = bundled_download(chart_source(spec), file).value_or("");
   }
   return addons;
 }

@@ -37,15 +37,15 @@
 #include "phases/reconfigure/send_files.h"
 #include "phases/restore/agent_calls.h"
 #include "phases/restore/loss.h"
-#include "phases/setup/inputs.h"
+#include "phases/setup/bundle_source.h"
 #include "phases/setup/send_file_sets.h"
-#include "phases/upgrade/package_check.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/file_sets.h"
 #include "plan/machines/old_nodes.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
+#include "plan/network_release.h"
 #include "plan/pods/args.h"
 #include "plan/pods/shutdown.h"
 #include "status/deferred_addons.h"
@@ -248,7 +248,8 @@ void prepare_network(MachinesFile& file, const Fleet& fleet, const Ports& here, 
   auto& network = survey.network;
   const auto minor = minor_of_cluster(file, survey);
   if (!survey.exists && !network.choice.named.empty()) choose_release(network, {}, minor);
-  download_release(network, minor, with_file_proxy(file, here));
+  if (network.release != nullptr && !unbundled(release_sources(network), file).empty()) return;
+  download_release(network, minor, with_file_downloads(file, here));
   fit_network(network, file, fleet, survey);
 }
 
@@ -302,8 +303,7 @@ bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
 void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote& remote,
                    const Fleet& fleet) {
   auto missing = missing_packages(file, machine);
-  std::erase(missing, "keepalived");
-  std::erase(missing, "haproxy");
+  for (const auto* helper : {"keepalived", "haproxy", "skopeo"}) std::erase(missing, helper);
   const auto assumed = with_files_written(with_runtime_set_up(file, machine), machine);
   const auto warn = [&](const std::string& check, const std::string& text) {
     const auto is_fixed = [&](const char* each) { return check == each; };
@@ -520,7 +520,6 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   warn_of_unchecked_machines(file, fleet, survey);
   check_tunnel_port(file, survey, here.clock, fleet);
   check_kubelet_settings(file, fleet, survey);
-  check_packages(file, fleet, survey);
 }
 
 void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet& fleet, Ports& here,

@@ -11,6 +11,7 @@
 #include "machines/plan/maintenance.h"
 #include "machines/records/machine_records.h"
 #include "machines/transport/remote.h"
+#include "phases/apply/bundle_needs.h"
 #include "phases/apply/describe.h"
 #include "phases/apply/ending.h"
 #include "phases/apply/plan/planner.h"
@@ -19,12 +20,13 @@
 #include "phases/backup/backup_changes.h"
 #include "phases/backup/timer_backup.h"
 #include "phases/check/fleet.h"
-#include "phases/images/bundle.h"
 #include "phases/network/read_manifests.h"
 #include "phases/reconfigure/report/reconfigure.h"
 #include "phases/repair/api_access.h"
 #include "phases/restore/loss.h"
+#include "phases/setup/bundle_source.h"
 #include "phases/setup/inputs.h"
+#include "phases/upgrade/package_check.h"
 #include "plan/images.h"
 #include "plan/machines/few_names.h"
 #include "plan/machines/survey.h"
@@ -151,9 +153,12 @@ Survey checked_survey(
     survey.network = request.network;
     if (const auto recovery = last_recovery(survey)) adapt_to_rehearsal(recovery->rehearsal, file);
     if (!file.holds_workloads) survey.addons = request.addons;
-    survey.bundled_images = request.bundled_images;
     survey_cluster(file, request.choices, fleet, runner.observed(), survey);
     if (survey.addons) survey_addons(file, request.choices.addons, fleet, *request.tools, survey);
+    survey_bundled_images(file, fleet, survey);
+    if (file.is_offline())
+      check_bundle_covers(plan_apply(file, survey, request.choices), file, survey, fleet);
+    check_packages(file, fleet, survey);
     survey_retention(file, fleet, runner, survey);
     return survey;
   } catch (Error& error) {
@@ -280,19 +285,17 @@ void read_local_files(ApplyRequest& options, MachinesFile& file, const Ports& po
                   "use KIND/NAMESPACE/NAME, or KIND/NAME for an object without a namespace",
                   Exit::usage);
   check_user_kubeconfig(options.kubeconfig, ports);
-  if (!file.bundle.empty()) {
-    const auto opened = open_bundle_file({file.bundle}, ports.files, {});
-    for (const auto& image : opened.bundle.layout.images)
-      options.bundled_images.push_back(image.name);
-    const auto server = kubernetes_image(file.config.cluster, "kube-apiserver");
-    if (std::ranges::none_of(opened.bundle.layout.images,
-                             [&](const auto& image) { return image.name.ends_with(server); }))
-      throw Error(file.bundle + " lacks " + server,
-                  "create one: kcluster bundle create --kubernetes-version " + file.version(),
-                  Exit::usage);
-  }
+  if (!file.bundle.empty()) open_file_bundle(file, ports);
+  if (const auto server = kubernetes_image(file.config.cluster, "kube-apiserver");
+      !file.bundle.empty() && !file.is_offline() &&
+      std::ranges::none_of(file.bundled_images,
+                           [&](const auto& image) { return image.name.ends_with(server); }))
+    throw Error(file.bundle + " lacks " + server,
+                "create one that has it: " + file.command("bundle create"), Exit::usage);
   read_setup_inputs(file, ports);
-  options.network = read_pod_network(file.pod_network, with_file_proxy(file, ports));
+  options.network = unbundled(file.pod_network.sources, file).empty()
+                        ? read_pod_network(file.pod_network, with_file_downloads(file, ports))
+                        : PodNetwork{file.pod_network, {}};
 }
 
 std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHooks& hooks,

@@ -16,7 +16,6 @@ struct ApplyRequest {
   PodNetwork network;
   /// nullopt for a restore, whose data has them already.
   std::optional<std::vector<ListedAddon>> addons = {};
-  std::vector<std::string> bundled_images = {};  ///< as in Survey
   Ports* tools = nullptr;  ///< with `addons`: they run helm, also in a dry run
   bool diff = false;       ///< the plan shows fields and file contents
 };

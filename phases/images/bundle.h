@@ -6,6 +6,7 @@
 #include "bundle/bundle.h"
 #include "cri/cri.h"
 #include "cri/image_store.h"
+#include "phases/images/runtime_images.h"
 #include "plan/preflight.h"
 #include "ports/ports.h"
 
@@ -35,19 +36,15 @@ struct OpenBundle {
 OpenBundle open_bundle_file(const BundleChoice& choice, const Files& files,
                             const ArchivePace& pace = {});
 
-/// Brings the named images of a bundle into the store and waits until the runtime shows them.
-/// Leaves all of them or, on a failure, none.
-void import_images(const OpenBundle& from, const std::vector<std::string>& names, ImageStore& store,
-                   const Cri& cri, const Clock& clock, const Tell& tell);
+/// Throws Error (exit usage) if there is no such file, or it has no public key.
+SignatureCheck read_bundle_key(const std::string& path, const Files& files);
 
-/// Pins those of the bundle's images that the store has: an offline node cannot get them again once
-/// the kubelet has collected them. The version before stays pinned for a rollback, older ones not.
-void pin_images(const Bundle& bundle, ImageStore& store);
-
-/// `bundle load`: every image that the store does not have just so, and pins all. Returns the names
-/// of those that it has loaded.
-std::vector<std::string> load_bundle(const OpenBundle& from, ImageStore& store, const Cri& cri,
-                                     const Clock& clock, const Tell& tell);
+/// Loads the named images, and pins all of the bundle's that the runtime then has.
+void import_images(const OpenBundle& from, const std::vector<std::string>& names,
+                   RuntimeImages& runtime);
+/// `bundle load`: the same for every image that the runtime does not have just so. Returns their
+/// names.
+std::vector<std::string> load_bundle(const OpenBundle& from, RuntimeImages& runtime);
 
 /// The images of a plan, out of its bundle where it has one, else pulled (node/preflight.h).
 /// Throws Error (exit preflight) for a bundle that lacks an image which the runtime lacks, too.

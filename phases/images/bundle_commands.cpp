@@ -30,12 +30,6 @@ std::string default_name(const std::string& version) {
   return fmt::format("kcluster-bundle-{}-{}.tar", version, architecture);
 }
 
-std::vector<std::string> names_of(const Bundle& bundle) {
-  std::vector<std::string> names;
-  for (const auto& image : bundle.layout.images) names.push_back(image.name);
-  return names;
-}
-
 OpenBundle open_with_progress(const BundleChoice& choice, Runner& runner) {
   const auto& ports = runner.ports();
   return open_bundle_file(choice, ports.files, told_advance("bundle", ports.tell, runner.stop()));
@@ -49,7 +43,7 @@ void create_bundle(const BundleRequest& request, const Signer* signer, Runner& r
   const auto& socket = wanted.init.node.cri_socket;
   const auto cri = ports.cri(socket);
   const auto sandbox = sandbox_image(*cri, ports.system);
-  refuse_to_save(with_sandbox(images(wanted), sandbox), *cri);
+  refuse_to_save(*cri);
   BundlePlan plan;
   plan.kubernetes_version = wanted.cluster.kubernetes_version.text();
   plan.file = absolute(request.file.empty() ? default_name(plan.kubernetes_version) : request.file);
@@ -86,10 +80,12 @@ void import_bundle(const BundleSource& source, Runner& runner) {
   registration.cri_socket = source.cri_socket.value_or("");
   settle_socket(registration,
                 observe_node(ports.files, ports.system, ports.cri, registration.cri_socket));
-  const auto& socket = registration.cri_socket;
-  refuse_to_load(source.choice.file, names_of(seen.bundle), *ports.cri(socket));
-  const auto names =
-      load_bundle(seen, *ports.images(socket), *ports.cri(socket), ports.clock, ports.tell);
+  RuntimeImages runtime(registration.cri_socket, ports);
+  const auto names = load_bundle(seen, runtime);
+  for (const auto& name : names)
+    if (!runner.dry_run() && !runtime.has_name(name))
+      throw Error("skopeo has copied " + name + ", but CRI-O does not show it",
+                  "set the same root and driver in /etc/containers/storage.conf as CRI-O has");
   ports.report.results.push_back(loaded_result(names));
 }
 

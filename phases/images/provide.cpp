@@ -121,10 +121,9 @@ void provide_images(const PullPlan& wished, const std::string& socket, Ports& po
   auto wanted = lacking(plan, *cri);
   need_sandbox(sandbox, wanted, from.bundle, plan, ports.tell);
   need_all(wanted, from.bundle);
-  if (!wanted.empty()) refuse_to_load(plan.bundle.file, wanted, *cri);
-  import_images(from, wanted, *ports.images(socket), *cri, ports.clock, ports.tell);
-  if (!wanted.empty() || cri->version().name == "containerd")
-    pin_images(from.bundle, *ports.images(socket));
+  if (wanted.empty() && cri->version().name != "containerd" && !is_crio(*cri)) return;
+  RuntimeImages runtime(socket, ports);
+  import_images(from, wanted, runtime);
 }
 
 void pull_deferred_images(const PullPlan& plan, const std::string& socket, Ports& ports) {

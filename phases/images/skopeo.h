@@ -2,15 +2,20 @@
 #include <string>
 #include <vector>
 
-#include "cri/cri.h"
+#include "phases/images/runtime_images.h"
 
-/// CRI-O's images can be neither read nor written through its socket. Each of these throws an Error
-/// with the whole line that does it instead; of any other runtime they say nothing.
+/// CRI-O's images can be neither read nor written through its socket.
 namespace kcluster {
 
-void refuse_to_save(const std::vector<std::string>& images, const Cri& cri);
-/// `images` as the bundle names them.
-void refuse_to_load(const std::string& bundle, const std::vector<std::string>& images,
-                    const Cri& cri);
+bool is_crio(const Cri& cri);
+bool has_skopeo(const Files& files);
+
+/// For CRI-O, throws an Error that says how else to create a bundle.
+void refuse_to_save(const Cri& cri);
+void copy_into_crio(const ImageTree& image, const OpenBlob& open, Ports& ports);
+
+/// They are in a file of kcluster's in crio.conf.d.
+ImagePins crio_pins(const Files& files);
+void set_crio_pins(const ImagePins& pins, Ports& ports);
 
 }  // namespace kcluster

@@ -11,9 +11,6 @@
 #include "plan/network_release.h"
 
 namespace kcluster {
-namespace {
-
-constexpr std::chrono::minutes kDownloadLimit{5};
 
 std::string user_authorities(const Ports& ports) {
   for (const auto* variable : {"CURL_CA_BUNDLE", "SSL_CERT_FILE"}) {
@@ -25,6 +22,10 @@ std::string user_authorities(const Ports& ports) {
   }
   return {};
 }
+
+namespace {
+
+constexpr std::chrono::minutes kDownloadLimit{5};
 
 Response fetch(const ManifestSource& source, const Ports& ports) {
   const auto& url = source.location;

@@ -8,6 +8,9 @@ namespace kcluster {
 /// adds. Of a key that stands twice the last one counts. Throws Error for anything but objects.
 std::vector<Json> parse_objects(std::string_view text, const std::string& name);
 
+/// The CAs that CURL_CA_BUNDLE or SSL_CERT_FILE names; "": the system's count.
+std::string user_authorities(const Ports& ports);
+
 /// Reads or downloads it. A download uses the proxy of the environment, and the system's CAs or
 /// those of SSL_CERT_FILE or CURL_CA_BUNDLE. Throws Error if it cannot be had, has another
 /// checksum, or holds anything but API objects.

@@ -49,7 +49,6 @@ class Forecaster {
     survey_.virtual_ip = file_.virtual_ip;
     survey_.vxlan_port = file_.pod_network.vxlan_port;
     survey_.network = request_.network;
-    survey_.bundled_images = request_.bundled_images;
     survey_.initial_control_planes.clear();
     if (recovery_.suspends_webhooks && !file_.holds_workloads)
       survey_.suspended_webhooks.assign(stored_.webhooks.begin(), stored_.webhooks.end());

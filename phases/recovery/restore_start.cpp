@@ -25,6 +25,7 @@
 #include "machines/executor/members.h"
 #include "machines/transport/remote.h"
 #include "node/reach.h"
+#include "phases/apply/bundle_needs.h"
 #include "phases/apply/plan/planner.h"
 #include "phases/apply/survey.h"
 #include "phases/backup/backup_file.h"
@@ -190,6 +191,12 @@ class RecoveryStart {
       if (std::ranges::count(recovery.left_out, each) > 0)
         faults.push_back(fault(each, "its etcd still runs, and would go on as a second cluster",
                                "add it to the file, or shut it down"));
+    for (const auto& each : known_.late)
+      if (std::ranges::count(recovery.left_out, each) > 0)
+        members_.fleet.warn(survivors_.front(),
+                            "the etcd of " + each +
+                                " did not respond in time, so it may be off or only busy; shut "
+                                "that machine down, or it goes on as a second cluster");
     for (const auto& name : survivors_)
       if (members_.facts(name).etcd_member.empty())
         faults.push_back(
@@ -394,6 +401,7 @@ class RecoveryStart {
     Members unprepared(completed, members_.fleet, runner_, members_.survey);
     auto forecast = forecast_restore(recovery, stored_, options_.apply, unprepared, runner_);
     const auto preparation = recovery.onto_new_machine ? prepare(unprepared) : FleetPlan();
+    check_bundle(preparation, forecast, unprepared);
     report_loss(recovery, seen);
     report_differences(recovery, forecast);
     const auto& choices = options_.restore.choices;
@@ -415,6 +423,16 @@ class RecoveryStart {
         [&] { return archived_ ? read_kubeconfig(paths::admin_conf, *archived_).server : ""; });
     if (file.endpoint().empty() && server.value == api_balancer::url) file.use_api_balancer();
     return file;
+  }
+
+  /// Once the cluster runs again, `apply` checks the rest.
+  void check_bundle(const FleetPlan& preparation, const RestoreForecast& forecast,
+                    const Members& unprepared) const {
+    auto survey = unprepared.survey;
+    survey.leader = forecast.survey.leader;
+    survey.exists = false;  // nothing can be asked of its API
+    if (!preparation.stages.empty())
+      check_bundle_covers(preparation, unprepared.file, survey, members_.fleet);
   }
 
   FleetPlan prepare(Members& unprepared) const {

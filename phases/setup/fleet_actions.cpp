@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "base/text.h"
+#include "phases/setup/bundle_delivery.h"
 #include "phases/setup/plan/fleet.h"
 #include "phases/setup/send_file_sets.h"
 #include "plan/machines/differences.h"
@@ -9,15 +10,6 @@
 #include "plan/machines/setup.h"
 
 namespace kcluster {
-namespace {
-
-NotYet lacking_images(const std::vector<std::string>& images, ActionRun& run) {
-  const std::vector<std::string> lacking =
-      run.remote().call("missing-images", {{"images", images}});
-  return unless(lacking.empty(), "its runtime lacks " + join(lacking, ", "));
-}
-
-}  // namespace
 
 void SendProgram::run(ActionRun& run) const {
   run.remote().install_kcluster(run.machine().facts->program);
@@ -33,6 +25,7 @@ void InstallPackages::run(ActionRun& run) const {
   auto file = with_version(run.file, version);
   file.config.kubelet.merge_patch(run.machine().spec.kubelet);  // it may keep its swap
   auto& remote = run.remote();
+  const auto sent = send_bundled_packages(requests(run.file, run.machine()), run);
   for (const auto& package : packages) {
     auto command = setup_command(file, package, kAgentCache);
     if (reinstalls) command.emplace_back("--reinstall");
@@ -41,6 +34,7 @@ void InstallPackages::run(ActionRun& run) const {
       remote.step_of_program("upgrade containerd",
                              RuntimeUpgrade{package, *oldest, ""}.command(kAgentCache));
   }
+  if (!sent.empty()) remote.remove(sent);
 }
 
 NotYet InstallPackages::missing(ActionRun& run) const {
@@ -65,16 +59,12 @@ NotYet WriteFiles::missing(ActionRun& run) const {
 }
 
 void LoadBundle::run(ActionRun& run) const {
-  const std::string path = Path(kAgentCache) / "bundle.tar";
-  const auto bundle = run.members.here.files.open(run.file.bundle);
-  if (!bundle) throw Error(run.file.bundle + " no longer exists");
-  run.remote().upload(*bundle, path);
-  run.step(node_command::load_bundle(path, run.file));
-  run.remote().remove({path});
+  BundleDelivery(run.file, run.machine(), run.remote()).send_images(images);
 }
 
 NotYet LoadBundle::missing(ActionRun& run) const {
-  return lacking_images(run.survey.bundled_images, run);
+  const auto due = BundleDelivery(run.file, run.machine(), run.remote()).due_images(images);
+  return unless(due.empty(), "its runtime lacks or has not pinned " + join(due, ", "));
 }
 
 void PullImages::run(ActionRun& run) const {
@@ -94,7 +84,10 @@ void PullImages::run(ActionRun& run) const {
 }
 
 NotYet PullImages::missing(ActionRun& run) const {
-  return run.has_changed ? lacking_images(images, run) : NotYet();
+  if (!run.has_changed) return std::nullopt;
+  const std::vector<std::string> lacking =
+      run.remote().call("missing-images", {{"images", images}});
+  return unless(lacking.empty(), "its runtime lacks " + join(lacking, ", "));
 }
 
 }  // namespace kcluster

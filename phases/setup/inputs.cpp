@@ -79,14 +79,18 @@ std::string read_input(const std::string& path, const std::string& key, const Po
   return read_up_to(kLargestInput, "check that this is the right file", path, key, ports);
 }
 
-void read_setup_inputs(MachinesFile& file, const Ports& ports) {
+void read_download_logins(MachinesFile& file, const Ports& ports) {
   auto& setup = file.setup;
   if (setup.proxy) read_password(setup.proxy->credentials, ports);
   for (auto& registry : setup.registries) {
     read_access(registry.upstream, ports);
     for (auto& mirror : registry.mirrors) read_access(mirror, ports);
   }
-  for (auto& spec : setup.files) {
+}
+
+void read_setup_inputs(MachinesFile& file, const Ports& ports) {
+  read_download_logins(file, ports);
+  for (auto& spec : file.setup.files) {
     if (spec.source.empty()) continue;
     spec.content = std::make_shared<const Secret>(
         read_up_to(kLargestSource, "`files` is for configuration; install programs from a package",

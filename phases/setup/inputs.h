@@ -13,8 +13,10 @@ std::string with_home(std::string path, const Ports& ports);
 /// Throws Error (exit usage) that names `key` if there is no such file, or if it is too large.
 std::string read_input(const std::string& path, const std::string& key, const Ports& ports);
 
-/// Reads the passwords, CAs and sources of `registries`, `proxy` and `files` into the file, and
-/// adds the volumes that the control plane needs for them. Throws Error (exit usage).
+/// Reads the passwords and CAs of `registries` and `proxy` into the file. Throws Error (exit
+/// usage).
+void read_download_logins(MachinesFile& file, const Ports& ports);
+/// The same, and the sources of `files`. It adds the volumes that the control plane needs for them.
 void read_setup_inputs(MachinesFile& file, const Ports& ports);
 
 /// A new name for a directory with a tool's input and output, which may be secret.

@@ -4,9 +4,10 @@
 
 #include <algorithm>
 
-#include "base/error.h"
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "phases/images/registry.h"
 #include "plan/machines/file_sets.h"
 
 namespace kcluster {
@@ -14,36 +15,11 @@ namespace {
 
 constexpr int kOk = 200, kBadRequest = 400, kUnauthorized = 401, kForbidden = 403, kNotFound = 404;
 
-constexpr const char* kManifestTypes =
-    "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
-    "application/vnd.docker.distribution.manifest.list.v2+json, "
-    "application/vnd.docker.distribution.manifest.v2+json";
-
 /// Where a server keeps the image's manifest; without an image, its API's root.
 std::string manifest_path_at(const RegistryEndpoint& server, const std::string& image) {
   const auto root = registry_api_path(server);
-  if (image.empty()) return root.substr(0, (root + "/").find("/v2/")) + "/v2/";
-  const auto registry = image.substr(0, image.find('/')), name = image.substr(registry.size() + 1);
-  const auto digest = name.find('@');
-  const auto end = std::min({digest, name.find(':'), name.size()});
-  const auto reference = digest != std::string::npos ? name.substr(digest + 1)
-                         : end < name.size()         ? name.substr(end + 1)
-                                                     : "latest";
-  auto repository = name.substr(0, end);
-  if (registry == "docker.io" && repository.find('/') == std::string::npos)
-    repository.insert(0, "library/");
-  // As containerd does, for a mirror that serves several registries.
-  return fmt::format("{}/{}/manifests/{}?ns={}", root, repository, reference,
-                     percent_encoded(registry, ".-"));
-}
-
-/// Of `Bearer realm="https://…",service=name`.
-std::string challenge_parameter(const std::string& challenge, const std::string& name) {
-  const auto start = lower(challenge).find(name + "=");
-  if (start == std::string::npos) return {};
-  const auto value = challenge.substr(start + name.size() + 1);
-  return value.starts_with('"') ? value.substr(1, value.find('"', 1) - 1)
-                                : value.substr(0, value.find(','));
+  return image.empty() ? root.substr(0, (root + "/").find("/v2/")) + "/v2/"
+                       : registry_path(server, image);
 }
 
 bool is_denied(const Json& response) {
@@ -67,7 +43,7 @@ class MirrorCheck {
     auto response = fetch(server_.origin(), path, "", server_.ca);
     if (!is_denied(response)) return response;
     const auto challenge = string_in(response, "/challenge");
-    if (!lower(challenge).starts_with("bearer"))
+    if (!asks_for_token(challenge))
       return server_.credentials ? fetch(server_.origin(), path, basic(), server_.ca) : response;
     auto issued = ask_for_token(challenge);
     // Without an image there is no scope, which a token service may refuse as well.
@@ -75,11 +51,9 @@ class MirrorCheck {
         (!server_.credentials || issued.at("status") != kUnauthorized))
       return {{"status", kOk}};
     if (value_in(issued, "/status") != kOk) return issued;
-    const auto body = parse_json(string_in(issued, "/body"));
-    const auto token = string_in(body, body.contains("token") ? "/token" : "/access_token");
-    if (token.empty() || std::ranges::any_of(token, [](char each) { return each <= ' '; }))
-      return {{"failure", "its token service returned no token"}};
-    return fetch(server_.origin(), path, "Bearer " + token, server_.ca);
+    const auto token = attempt([&] { return bearer_authorization(string_in(issued, "/body")); });
+    if (!token) return {{"failure", token.why}};
+    return fetch(server_.origin(), path, *token, server_.ca);
   }
 
   /// "": it works.
@@ -101,22 +75,12 @@ class MirrorCheck {
   }
 
  private:
-  std::string basic() const {
-    return server_.credentials ? "Basic " + base64(basic_login(*server_.credentials).reveal()) : "";
-  }
+  std::string basic() const { return basic_authorization(server_); }
 
   Json ask_for_token(const std::string& challenge) const {
-    const auto realm = challenge_parameter(challenge, "realm");
-    if (!realm.starts_with("https://") && !(server_.plain_http && realm.starts_with("http://")))
-      return {{"failure", "its token service does not use https"}};
-    const auto split_at = std::min(realm.find_first_of("/?", realm.find("//") + 2), realm.size());
-    auto path = realm.substr(split_at);
-    for (const std::string name : {"service", "scope"})
-      if (const auto value = challenge_parameter(challenge, name); !value.empty())
-        path += fmt::format("{}{}={}", path.find('?') == std::string::npos ? '?' : '&', name,
-                            percent_encoded(value, ".-_"));
-    if (!path.starts_with('/')) path.insert(0, "/");
-    const auto origin = realm.substr(0, split_at);
+    const auto request = attempt([&] { return token_request(challenge, server_); });
+    if (!request) return {{"failure", request.why}};
+    const auto& [origin, path] = *request;
     auto response = fetch(origin, path, basic(), server_.ca);
     if (response.contains("failure") && !server_.ca.empty())  // it may have a public certificate
       response = fetch(origin, path, basic(), "");

@@ -22,17 +22,14 @@ std::vector<std::string> exceptions_of(const MachinesFile& file, const SeenMachi
   return proxy_exceptions(file, machine.spec.address, machine.facts->networks);
 }
 
-std::string socket_of(const MachinesFile& file, const SeenMachine& machine) {
-  if (machine.is_member()) return machine.facts->kubelet_socket;
-  const auto& configured = file.config.init.node.cri_socket;
-  return configured.empty() ? socket_of_runtime(runtime_to_set_up(file, machine)) : configured;
-}
-
 FileSet set_named(const std::string& name, const MachinesFile& file, const SeenMachine& machine) {
   if (name == kFilesSet)
-    return {name, files_set(file, machine.spec).files, socket_of(file, machine)};
-  if (name == kRegistriesSet) return registries_set(file, socket_of(file, machine));
-  return proxy_set(file, exceptions_of(file, machine), socket_of(file, machine));
+    return {name, files_set(file, machine.spec).files, runtime_socket(file, machine)};
+  if (name == kProxySet)
+    return proxy_set(file, exceptions_of(file, machine), runtime_socket(file, machine));
+  auto set = registries_set(file, runtime_socket(file, machine));
+  if (file.is_offline()) set.test_images.clear();
+  return set;
 }
 
 /// A proxy checks the login before it finds out that the name does not exist.
@@ -98,6 +95,7 @@ void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& 
   preview_file_sets(file, machine, remote);
   for (const auto& entry : machine.due_file_sets)
     for (const auto& text : entry.second.warnings) fleet.warn(machine.spec.name, text);
+  if (file.is_offline()) return;  // those servers may only be there for creating the bundle
   if (file.setup.proxy && machine.due_file_sets.contains(kProxySet))
     check_proxy(*file.setup.proxy, remote);
   if (!machine.due_file_sets.contains(kRegistriesSet) && !machine.due_file_sets.contains(kProxySet))

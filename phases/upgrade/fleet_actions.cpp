@@ -5,6 +5,7 @@
 #include "kubernetes/versions.h"
 #include "machines/executor/action_run.h"
 #include "phases/backup/timer_backup.h"
+#include "phases/setup/bundle_delivery.h"
 #include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_rollback.h"
@@ -20,6 +21,16 @@ void run_script(const std::string& summary, Remote::Words command, const std::st
   SendProgram().run(run);  // with the scripts
   if (!flag.empty()) command.push_back(flag);
   run.remote().step_of_program(summary, command);
+}
+
+void remove_sent(const Remote::Words& packages, ActionRun& run) {
+  if (!packages.empty()) run.remote().remove(packages);
+}
+
+/// The node installs it itself, together with the kubelet.
+Remote::Words send_crio(const std::optional<RuntimeUpgrade>& runtime, ActionRun& run) {
+  if (!runtime || runtime->crio_minor().empty()) return {};
+  return send_bundled_packages({runtime->request()}, run);
 }
 
 bool is_same_release(const std::string& one, const std::string& other) {
@@ -64,13 +75,16 @@ void return_to_previous(const Json& node, bool with_crio, Error& error, ActionRu
 
 void DownloadKubelet::run(ActionRun& run) const {
   run.has_changed = false;
-  run_script(run.action.summary,
-             setup_command(with_version(run.file, version), "kubelet", kAgentCache),
-             "--download-only", run);
+  const auto file = with_version(run.file, version);
+  send_bundled_packages({package_request(file, "kubelet")}, run);
+  if (file.is_offline()) return;
+  run_script(run.action.summary, setup_command(file, "kubelet", kAgentCache), "--download-only",
+             run);
 }
 
 void DownloadRuntime::run(ActionRun& run) const {
   run.has_changed = false;
+  send_bundled_packages({upgrade.request()}, run);
   run_script(run.action.summary, upgrade.command(kAgentCache), "--download-only", run);
 }
 
@@ -138,7 +152,9 @@ NotYet RollBackControlPlane::missing(ActionRun& run) const {
 /// also works.
 void UpgradeRuntime::run(ActionRun& run) const {
   const auto command = upgrade.command(kAgentCache);
+  const auto sent = send_bundled_packages({upgrade.request()}, run);
   run_script("upgrade " + upgrade.words(), command, "", run);
+  remove_sent(sent, run);
   try {
     run.maintenance.await_node(
         run.action.machine, [&](const Json& node) -> std::optional<std::string> {
@@ -170,6 +186,7 @@ void UpgradeKubelet::run(ActionRun& run) const {
   const auto previous = running_kubelet(before);
   const auto upgrade = node_command::upgrade_drained_node(run.file, crio);
   const bool is_installed = run.machine().facts->kubelet == version;
+  send_crio(runtime, run);
   if (!is_installed) {
     run.step(upgrade);
     const InstallPackages package{{"kubelet"}, version};
@@ -180,7 +197,9 @@ void UpgradeKubelet::run(ActionRun& run) const {
           "remove the kubelet that no package owns, and let kubelet.service run /usr/bin/kubelet");
   }
   try {
+    const auto sent = send_crio(runtime, run);  // the kubelet's packages may have shared some
     run.step(upgrade);
+    remove_sent(sent, run);
   } catch (const Interrupted&) {
     throw;
   } catch (const Unreachable&) {
@@ -203,11 +222,14 @@ NotYet DowngradeKubelet::missing(ActionRun& run) const {
 }
 
 void DowngradeKubelet::run(ActionRun& run) const {
+  send_crio(runtime, run);
   if (runtime)
     run_script("download " + runtime->runtime, runtime->command(kAgentCache), "--download-only",
                run);
   if (run.remote().facts().kubelet != version) InstallPackages{{"kubelet"}, version}.run(run);
+  const auto sent = send_crio(runtime, run);
   run.remote().step("restart the kubelet", node_command::restart_kubelet(crio_minor(runtime)));
+  remove_sent(sent, run);
   run.maintenance.await_node(run.action.machine);
 }
 

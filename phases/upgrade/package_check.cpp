@@ -1,6 +1,7 @@
 #include "phases/upgrade/package_check.h"
 
 #include "manifest/template.h"
+#include "phases/setup/bundle_check.h"
 #include "phases/upgrade/plan/fleet_path.h"
 #include "phases/upgrade/plan/fleet_rollback.h"
 #include "plan/machines/setup.h"
@@ -32,6 +33,23 @@ void check_runtime_package(const RuntimeUpgrade& runtime, const Fleet& fleet, Re
   fleet.warn(machine.spec.name, "its CRI-O is not from a package, so change its version yourself");
 }
 
+/// CRI-O goes back to a copy that the node has kept.
+BundleNeeds needs_of_rollback(const std::vector<MachineAction>& actions, const MachinesFile& file,
+                              const Survey& survey) {
+  BundleNeeds needs;
+  for (const auto& action : actions) {
+    const auto& machine = survey.machine(action.machine);
+    auto& own = needs.machines[action.machine];
+    if (const auto* previous = action.work.as<RollBackControlPlane>())
+      own.images = images_in_version(file, machine.spec, previous->version);
+    const auto* previous = action.work.as<DowngradeKubelet>();
+    if (previous == nullptr) continue;
+    own.images = images_in_version(file, machine.spec, previous->version);
+    own.packages.push_back(package_request(with_version(file, previous->version), "kubelet"));
+  }
+  return needs;
+}
+
 }  // namespace
 
 void check_packages(const MachinesFile& file, Fleet& fleet, Survey& survey) {
@@ -51,6 +69,8 @@ void check_packages(const MachinesFile& file, Fleet& fleet, Survey& survey) {
 void check_previous_packages(const MachinesFile& file, const FleetPlan& rollback, Fleet& fleet,
                              Survey& survey) {
   const auto actions = rollback.actions();
+  if (file.is_offline())
+    require_in_bundle(needs_of_rollback(actions, file, survey), file, survey, fleet);
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     auto& machine = survey.machine(spec.name);
     for (const auto& action : actions) {

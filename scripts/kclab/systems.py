@@ -59,5 +59,11 @@ def machine_folders(more: Sequence[str]) -> list[Path]:
     return _with(packages, "machine", ())
 
 
+def debian_packages() -> Path:
+    """A folder with all that an empty Debian 12 would need to become a node."""
+    wanted = ("containerd", "iptables", "haproxy", "keepalived", "skopeo")
+    return layers.ensure("mirror", [rootfs.ensure()], wanted, ()) / "srv/mirror"
+
+
 def _with(below: list[Path], name: str, words: Sequence[str], files: Sequence[Path] = ()) -> list[Path]:
     return [layers.ensure(name, below, words, files), *below]

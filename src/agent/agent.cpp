@@ -29,6 +29,7 @@
 #include "phases/check/agent_calls.h"
 #include "phases/check/objects.h"
 #include "phases/check/on_node.h"
+#include "phases/images/receive.h"
 #include "phases/init/agent_calls.h"
 #include "phases/init/upload_certs.h"
 #include "phases/join/download_certs.h"
@@ -155,6 +156,20 @@ class NodeAgent : public Agent {
     return images;
   }
 
+  Json lacking_images(const Json& request) { return answer_lacking_images(request, ports_); }
+
+  Json receive_image(const Json& request) {
+    receive_bundled_image(request, ports_);
+    return {};
+  }
+
+  Json pin_images(const Json& request) {
+    Ports ports = ports_;
+    ports.tell = warnings();
+    pin_received_images(request, ports);
+    return {};
+  }
+
   /// Null while it does not run.
   Json kubelet_start(const Json&) {
     const auto since = ports_.system.running_since("kubelet");
@@ -251,6 +266,7 @@ class NodeAgent : public Agent {
   Launch launch_of(const Json& request) const {
     Launch launch{string_in(request, "/summary"), request.at("argv"),
                   Secret(unbase64(string_in(request, "/input")).value_or("")), fleet_run_};
+    launch.packages = string_in(request, "/packages");
     launch.is_kcluster = launch.argv.at(0) == "kcluster";
     if (launch.is_kcluster) launch.argv[0] = program_;
     return launch;
@@ -490,6 +506,9 @@ class NodeAgent : public Agent {
       {"facts", &NodeAgent::facts},
       {"time", &NodeAgent::time},
       {"missing-images", &NodeAgent::missing_images},
+      {"lacking-images", &NodeAgent::lacking_images},
+      {"receive-image", &NodeAgent::receive_image},
+      {"pin-images", &NodeAgent::pin_images},
       {"kubelet-start", &NodeAgent::kubelet_start},
       {"kube-proxy-rules", &NodeAgent::kube_proxy_rules},
       {"probe", &NodeAgent::probe},

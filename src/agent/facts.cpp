@@ -7,6 +7,7 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/platform.h"
 #include "base/text.h"
 #include "kube/join_command.h"
 #include "kube/kubeconfig.h"
@@ -16,6 +17,7 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
+#include "kubernetes/systems.h"
 #include "kubernetes/versions.h"
 #include "manifest/static_pod.h"
 #include "node/endpoint/api_balancer.h"
@@ -29,6 +31,7 @@
 #include "phases/backup/backup_timer.h"
 #include "phases/certs/handover.h"
 #include "phases/certs/recover_kubelet.h"
+#include "phases/images/skopeo.h"
 #include "phases/init/together.h"
 #include "phases/network/bridge.h"
 #include "phases/overview/metrics.h"
@@ -121,6 +124,13 @@ void observe_program(const std::string& own, const Files& files, const System& s
     facts.packaged_program = std::exchange(facts.program, kUnpackaged);
 }
 
+void observe_system(const Files& files, MachineFacts& facts) {
+  facts.system = system_name(files.read("/etc/os-release").value_or(""), architecture);
+  facts.keepalived = files.look(kKeepalived).has_value();
+  facts.haproxy = files.look(api_balancer::haproxy).has_value();
+  facts.skopeo = has_skopeo(files);
+}
+
 void observe_kubelet_and_runtime(const Files& files, const System& system, MachineFacts& facts) {
   facts.kubelet = installed_kubelet(files, system);
   facts.kubelet_config = kubelet_config_file(files);
@@ -144,8 +154,7 @@ MachineFacts observe_machine(const Files& files, const System& system, Time now,
   facts.cri_sockets = cri_sockets(files);
   for (const auto& network : machine_networks(host)) facts.networks.push_back(network.text());
   if (const auto names = cni_configurations(files); !names.empty()) facts.cni_file = names.front();
-  facts.keepalived = files.look(kKeepalived).has_value();
-  facts.haproxy = files.look(api_balancer::haproxy).has_value();
+  observe_system(files, facts);
   facts.balanced_servers = balanced_servers(files);
   facts.services = observe_services(files, system, now);
   facts.unfinished = unfinished_command(files);

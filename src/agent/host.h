@@ -16,6 +16,7 @@ struct Launch {
   Secret input;
   std::string fleet_run;  ///< for kFleetRunVariable; "": the driver holds no lock
   bool is_kcluster = false;
+  std::string packages = {};  ///< for kPackagesVariable; "": apt's own sources count
 };
 
 /// What an agent needs of its machine and its connection, besides the ports.

@@ -23,6 +23,7 @@ std::vector<std::string> launch_command(const Launch& launch, const Path& direct
   if (launch.is_kcluster) argv.insert(argv.end(), {"-u", "HOME", "-u", "KUBECONFIG"});
   argv.push_back(kErrorFileVariable + ("=" + (directory / "error").string()));
   if (!launch.fleet_run.empty()) argv.push_back(kFleetRunVariable + ("=" + launch.fleet_run));
+  if (!launch.packages.empty()) argv.push_back(kPackagesVariable + ("=" + launch.packages));
   argv.insert(argv.end(), launch.argv.begin(), launch.argv.end());
   return argv;
 }

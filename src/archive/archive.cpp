@@ -32,7 +32,7 @@ void ArchiveWriter::append(std::string_view bytes) {
   left_ -= bytes.size();
   out_.append(bytes);
   whole_.add(bytes);
-  while (!bytes.empty()) {
+  while (kind_.has_mebibytes && !bytes.empty()) {
     const auto taken = bytes.substr(0, mebibyte - in_mebibyte_);
     part_.add(taken);
     in_mebibyte_ += taken.size();
@@ -58,6 +58,11 @@ void ArchiveWriter::close() {
                     {"sha256", hex(whole_.finish())},
                     {"mebibytes", std::move(sums_)}});
   begun_ = false;
+}
+
+std::string ArchiveWriter::end() {
+  close();
+  return files_.back().at("sha256");
 }
 
 void ArchiveWriter::add(const std::string& name, unsigned mode, std::string_view bytes) {

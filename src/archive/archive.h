@@ -23,10 +23,11 @@ inline constexpr std::uint64_t mebibyte = 1 << 20;
 /// What an archive is for, as its manifest says.
 struct Kind {
   const char* name = "";
-  int version = 1;
+  int version = 1;  ///< that is written; earlier ones are read too
   std::uint64_t largest_manifest = 0;  ///< bytes
   bool signable = false;
   const char* remedy = "";  ///< of a damaged one
+  bool has_mebibytes = true;  ///< false: it has many small files, which locate damage well enough
 };
 inline constexpr Kind backup{"kcluster-backup", 1, 64 << 20, false, "take another backup"};
 /// Of all files of a backup but its snapshot, in bytes.
@@ -48,6 +49,8 @@ class ArchiveWriter {
   /// A file whose bytes come in pieces, all of them before the next begin, add or finish.
   void begin(const std::string& name, unsigned mode, std::uint64_t size);
   void append(std::string_view bytes);
+  /// Ends the file that was begun, and returns its SHA-256 in hex.
+  std::string end();
   /// The manifest gets its files here. Keeps nothing: that is the caller's.
   void finish(Json manifest, const Sign& sign = {});
   /// Where the file that was begun last lies.

@@ -1,10 +1,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <mutex>
+#include <thread>
 
 #include "archive/archive.h"
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/parallel.h"
 #include "base/text.h"
 
 namespace kcluster {
@@ -53,49 +56,61 @@ Json parse_manifest(const std::string& text, const Kind& kind) {
                 kind.remedy);
   if (!manifest.is_object() || string_in(manifest, "/kind") != kind.name)
     throw Error("the archive is not a " + std::string(kind.name), kind.remedy);
-  if (manifest.value("version", Json()) != kind.version)
+  if (const auto& version = value_in(manifest, "/version");
+      !version.is_number_unsigned() || version < 1 || version > kind.version)
     throw Error("the archive was created by a newer kcluster", "use that version");
   return manifest;
 }
 
 class Check {
  public:
-  Check(const FileBytes& bytes, const ArchivePace& pace, std::vector<Finding>& findings)
-      : bytes_(bytes), pace_(pace), findings_(findings) {}
+  Check(const FileBytes& bytes, const Kind& kind, const ArchivePace& pace)
+      : bytes_(bytes), kind_(kind), pace_(pace) {}
 
-  void file(const tar::Entry& entry, const Json& said) {
+  /// May be called from several threads, if the bytes can be shared.
+  std::vector<Finding> file(const tar::Entry& entry, const Json& said) {
     const bool same = string_in(said, "/name") == entry.name &&
-                      said.value("size", Json()) == entry.size &&
+                      value_in(said, "/size") == entry.size &&
                       string_in(said, "/mode") == fmt::format("{:04o}", entry.mode);
-    if (!same) return find(entry.name, "it does not match the manifest");
+    if (!same) return {damage(entry.name, "it does not match the manifest")};
     const auto& sums = list_in(said, "/mebibytes");
-    if (sums.size() != (entry.size + mebibyte - 1) / mebibyte)
-      return find(entry.name, "the manifest lacks checksums for it");
+    const auto count = (entry.size + mebibyte - 1) / mebibyte;
+    if (kind_.has_mebibytes && sums.size() != count)
+      return {damage(entry.name, "the manifest lacks checksums for it")};
+    std::vector<Finding> found;
     Sha256 whole;
-    for (std::size_t i = 0; i < sums.size(); ++i) part(entry, i, sums[i], whole);
+    std::string block;
+    for (std::size_t i = 0; i < count; ++i) {
+      const auto from = i * mebibyte;
+      block.resize(std::min(mebibyte, entry.size - from));
+      bytes_.read(entry.offset + from, block);
+      whole.add(block);
+      if (kind_.has_mebibytes && sums[i] != hex(sha256(block)))
+        found.push_back(
+            damage(fmt::format("{}, bytes {} to {}", entry.name, from, from + block.size() - 1),
+                   "it was changed"));
+      advance(block.size());
+    }
     if (hex(whole.finish()) != string_in(said, "/sha256"))
-      find(entry.name, "its SHA-256 does not match the manifest");
+      found.push_back(damage(entry.name, "its SHA-256 does not match the manifest"));
+    return found;
   }
 
  private:
-  void find(std::string place, std::string what) {
-    findings_.push_back({Finding::Weight::error, "archive", std::move(place), std::move(what), {}});
+  static Finding damage(std::string place, std::string what) {
+    return {Finding::Weight::error, "archive", std::move(place), std::move(what), {}};
   }
 
-  void part(const tar::Entry& entry, std::size_t index, const Json& sum, Sha256& whole) {
-    const auto from = index * mebibyte;
-    std::string block(std::min(mebibyte, entry.size - from), '\0');
-    bytes_.read(entry.offset + from, block);
-    whole.add(block);
-    if (sum != hex(sha256(block)))
-      find(fmt::format("{}, bytes {} to {}", entry.name, from, from + block.size() - 1),
-           "it was changed");
-    if (pace_) pace_(entry.offset + from + block.size(), bytes_.size());
+  void advance(std::uint64_t size) {
+    const std::lock_guard held(telling_);
+    if (pace_) pace_(done_ += size, bytes_.size());
   }
 
   const FileBytes& bytes_;
+  const Kind& kind_;
   const ArchivePace& pace_;
-  std::vector<Finding>& findings_;
+  std::mutex telling_;
+  std::uint64_t done_ = 0;
 };
 
 }  // namespace
@@ -114,8 +129,14 @@ void check_archive(const ArchiveSeen& seen, const FileBytes& bytes, const Kind& 
   const auto& said = list_in(seen.manifest, "/files");
   if (said.size() != seen.files.size()) throw Error("the manifest lists other files", kind.remedy);
   Error error("the archive is damaged", kind.remedy);
-  Check check(bytes, pace, error.findings);
-  for (std::size_t i = 0; i < seen.files.size(); ++i) check.file(seen.files[i], said[i]);
+  Check check(bytes, kind, pace);
+  std::vector<std::vector<Finding>> found(said.size());
+  const auto check_file = [&](std::size_t i) { found[i] = check.file(seen.files[i], said[i]); };
+  if (bytes.is_shareable() && !kind.has_mebibytes)
+    in_parallel(found.size(), std::max(1U, std::thread::hardware_concurrency()), check_file);
+  else
+    for (std::size_t i = 0; i < found.size(); ++i) check_file(i);
+  for (auto& each : found) std::ranges::move(each, std::back_inserter(error.findings));
   if (!error.findings.empty()) throw error;
 }
 

@@ -64,7 +64,31 @@ ArchivePace behind(const ArchivePace& pace, std::uint64_t done) {
   return [&pace, done](std::uint64_t more, std::uint64_t) { pace(done + more, 2 * done); };
 }
 
+void read_site(const ArchiveSeen& seen, const FileBytes& bytes, const ArchivePace& pace,
+               Bundle& bundle) {
+  check_archive(seen, bytes, archive::site_bundle, pace);
+  bundle.layout.blobs = site_blobs(seen);
+  bundle.site = read_site_contents(seen, bundle.layout.blobs, bytes);
+  bundle.prefer(bundle.about.architecture);
+}
+
 }  // namespace
+
+std::span<const ImageTree> Bundle::images_for(const std::string& wanted) const {
+  if (site && site->images.contains(wanted)) return site->images.at(wanted);
+  return wanted == about.architecture ? layout.images : std::span<const ImageTree>();
+}
+
+void Bundle::prefer(const std::string& wanted) {
+  if (!site || !site->images.contains(wanted)) return;
+  about.architecture = wanted;
+  layout.images = site->images.at(wanted);
+}
+
+const std::string& Bundle::version_of(const std::string& image) const {
+  return site && site->versions.contains(image) ? site->versions.at(image)
+                                                : about.kubernetes_version;
+}
 
 Json bundle_manifest(const BundleAbout& about, std::span<const ImageTree> trees) {
   return {{"created", about.created},
@@ -75,11 +99,13 @@ Json bundle_manifest(const BundleAbout& about, std::span<const ImageTree> trees)
 }
 
 Bundle open_bundle(const FileBytes& bytes, const SignatureCheck* key, const ArchivePace& pace) {
-  const auto seen = open_archive(bytes, archive::bundle);
+  const auto seen = open_archive(bytes, archive::site_bundle);
   Bundle made;
   made.is_signed = check_signature(seen, key);
   made.size = bytes.size();
   made.about = about(seen.manifest);
+  if (seen.manifest.at("version") != archive::bundle.version)
+    return read_site(seen, bytes, pace, made), made;
   const auto& section = need_files(seen);
   made.images_at = section.offset;
   const ArchivePace first = [&](std::uint64_t done, std::uint64_t all) {

@@ -1,21 +1,25 @@
 #pragma once
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "archive/archive.h"
 #include "bundle/layout.h"
+#include "bundle/site.h"
 #include "pki/signature.h"
 
-/// A bundle: an archive (archive/archive.h) of kind "kcluster-bundle" with `kcluster`, the program,
-/// and `images.tar`, the images of one Kubernetes version as an OCI image layout
-/// (bundle/layout.h). Its manifest: {"created", "createdBy", "kubernetesVersion", "architecture",
-/// "images": [{"name", "mediaType", "digest", "size"}], …}. A signature is of the manifest's bytes.
+/// A bundle: an archive (archive/archive.h) of kind "kcluster-bundle", whose signature is of the
+/// manifest's bytes. Version 1 has `kcluster`, the program, and `images.tar`, the images of one
+/// Kubernetes version as an OCI image layout (bundle/layout.h). Its manifest: {"created",
+/// "createdBy", "kubernetesVersion", "architecture", "images": [{"name", "mediaType", "digest",
+/// "size"}], …}. Version 2 has all that a Machines file needs (bundle/site.h).
 namespace kcluster {
 
 namespace archive {
 inline constexpr Kind bundle{"kcluster-bundle", 1, 4 << 20, true,
                              "copy the bundle again, or create a new one"};
+inline constexpr Kind site_bundle{bundle.name, 2, 16 << 20, true, bundle.remedy, false};
 }  // namespace archive
 
 namespace bundle_names {
@@ -39,8 +43,16 @@ struct Bundle {
   BundleAbout about;
   Signed is_signed = Signed::no;
   std::uint64_t size = 0;  ///< bytes of the file
-  LayoutSeen layout;
+  LayoutSeen layout;  ///< with the images of about.architecture
   std::uint64_t images_at = 0;  ///< of images.tar in the file
+  std::optional<SiteContents> site = {};  ///< of version 2
+
+  /// Makes that about.architecture, if it has images for it.
+  void prefer(const std::string& wanted);
+  /// Empty if it has none for that architecture.
+  std::span<const ImageTree> images_for(const std::string& wanted) const;
+  /// The Kubernetes version that the image is pinned for.
+  const std::string& version_of(const std::string& image) const;
 };
 
 /// Reads every byte. Throws Error for a signature that is not the key's, or is missing where there

@@ -23,14 +23,6 @@ Json named(const ImageTree& image) {
   return made;
 }
 
-std::string index_of(std::span<const ImageTree> images) {
-  Json manifests = Json::array();
-  for (const auto& image : images) manifests.push_back(named(image));
-  return Json{{"schemaVersion", 2}, {"mediaType", oci::index_type}, {"manifests", manifests}}.dump(
-             1) +
-         "\n";
-}
-
 class Writer {
  public:
   Writer(std::int64_t modified, const TakeBytes& append) : modified_(modified), append_(append) {}
@@ -74,9 +66,17 @@ std::string layout_names::path_of(const std::string& digest) {
   return std::string(blob_folder) + oci::hex_part(digest);
 }
 
+std::string layout_index(std::span<const ImageTree> images) {
+  Json manifests = Json::array();
+  for (const auto& image : images) manifests.push_back(named(image));
+  return Json{{"schemaVersion", 2}, {"mediaType", oci::index_type}, {"manifests", manifests}}.dump(
+             1) +
+         "\n";
+}
+
 Layout plan_layout(std::span<const ImageTree> images) {
   Layout made;
-  made.index = index_of(images);
+  made.index = layout_index(images);
   made.size = room_of(std::string_view(version_text).size()) + room_of(made.index.size()) +
               tar::end().size();
   std::set<std::string> seen;

@@ -19,6 +19,8 @@ struct Layout {
   std::vector<Blob> blobs;  ///< each once
   std::uint64_t size = 0;   ///< bytes of the whole archive
 };
+/// The text of index.json.
+std::string layout_index(std::span<const ImageTree> images);
 Layout plan_layout(std::span<const ImageTree> images);
 
 using TakeBytes = std::function<void(std::string_view)>;

@@ -70,7 +70,7 @@ constexpr Command kCommands[] = {
     {"encryption", "encrypt Secrets at rest, on all control planes", add_encryption, kSecure},
     {"audit", "check this node and its cluster against the CIS benchmark", add_audit, kSecure},
     {"config", "print and check configuration files", add_config, kOther},
-    {"bundle", "create and load image bundles for offline nodes", add_bundle, kOther},
+    {"bundle", "create, verify and load bundles for machines without internet access", add_bundle, kOther},
     {"completion", "print a shell completion script", add_completion, kOther},
     {"version", "print the version of kcluster", add_version, kOther},
     {"agent", "serve kcluster apply, which starts this over ssh", add_agent, kInternal},

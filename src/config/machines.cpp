@@ -21,6 +21,7 @@
 #include "config/syntax.h"
 #include "config/take.h"
 #include "kubernetes/api_balancer.h"
+#include "kubernetes/systems.h"
 
 namespace kcluster {
 namespace {
@@ -62,6 +63,7 @@ class Decoder : MachinesReader {
                           [](const auto& each) { return each.control_plane; });
     if (!at("/endpoint/virtualIP").empty()) file_.virtual_ip = address("/endpoint/virtualIP");
     install();
+    bundle(file_.bundle_settings);
     file_.runtime = at("/runtime");
     if (!file_.runtime.empty() && socket_of_runtime(file_.runtime).empty())
       invalid("/runtime", "runtime", "use containerd or cri-o");
@@ -174,6 +176,25 @@ class Decoder : MachinesReader {
       file_.bundle = beside_file(std::string(trim(given.substr(kBundle.size()))));
     else if (!file_.install_packages && given != "nothing")
       invalid("/install", "value", "use packages, bundle FILE or nothing");
+  }
+
+  void bundle(BundleSettings& settings) {
+    settings.public_key = local_file("/bundle/publicKey");
+    for (const auto& pointer : items_of("/bundle/systems"))
+      if (!find_system(settings.systems.emplace_back(at(pointer))))
+        invalid(pointer, "system", kSystemNames);
+    settings.images = texts_at("/bundle/images");
+    settings.excluded_images = texts_at("/bundle/excludeImages");
+    std::erase(settings.excluded_images, "");
+    const auto is_plain_url = [](const std::string& url) {
+      return (url.starts_with("http://") || url.starts_with("https://")) &&
+             url.find_first_of("@ \t\n") == std::string::npos;
+    };
+    for (const auto& [origin, mirror] : value_in(yaml_.root, "/bundle/aptMirrors").items())
+      if (!is_plain_url(origin) ||
+          !is_plain_url(settings.apt_mirrors[origin] = string_in(mirror, "")))
+        faults_.error(yaml_, "/bundle/aptMirrors", "has something other than a URL without a login",
+                      "write entries such as `http://deb.debian.org: https://apt.example.com`");
   }
 
   void containerd_version() {
@@ -342,6 +363,11 @@ std::string runtime_of_socket(std::string_view socket) {
 std::string runtime_unit(std::string_view socket) {
   const auto runtime = runtime_of_socket(socket);
   return runtime == "cri-o" ? "crio.service" : runtime.empty() ? "" : "containerd.service";
+}
+
+bool BundleSettings::excludes(const std::string& image) const {
+  return std::ranges::any_of(excluded_images,
+                             [&](const std::string& start) { return image.starts_with(start); });
 }
 
 void MachinesFile::set_pod_subnet(const std::string& ranges) {

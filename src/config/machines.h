@@ -1,6 +1,7 @@
 #pragma once
 #include <chrono>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -49,6 +50,24 @@ struct BackupSchedule {
   bool encrypts() const { return !key_file.empty() || !public_key.empty(); }
 };
 
+/// The key `bundle`.
+struct BundleSettings {
+  std::string public_key;            ///< path; "": the signature is not checked
+  std::vector<std::string> systems;  ///< as in kubernetes/systems.h
+  std::vector<std::string> images, excluded_images;
+  std::map<std::string, std::string> apt_mirrors;  ///< by the start of the URLs that they replace
+
+  /// Whether the full name begins with one of `excluded_images`.
+  bool excludes(const std::string& image) const;
+};
+
+struct BundledImage {
+  std::string name, architecture;
+  bool is_for_all = false;  ///< every machine gets it, whatever its role and version
+};
+
+struct OpenBundle;
+
 /// The file of `kcluster apply`: a Machines document beside kubeadm's.
 struct MachinesFile {
   std::string source;                 ///< its name, as the user gave it
@@ -59,6 +78,10 @@ struct MachinesFile {
   std::string
       runtime;         ///< "containerd" or "cri-o"; "": the one that a machine has, else containerd
   std::string bundle;  ///< path
+  BundleSettings bundle_settings;
+  /// Read later, as in machine_setup.h. A bundle with packages also sets `install_packages`.
+  std::shared_ptr<const OpenBundle> opened_bundle;
+  std::vector<BundledImage> bundled_images;
   std::optional<Version> containerd_version;   ///< the oldest that is wanted
   std::vector<Version> intermediate_versions;  ///< pinned, for an upgrade through several minors
   PodNetworkChoice pod_network;
@@ -80,6 +103,8 @@ struct MachinesFile {
   bool pulls_images() const {
     return bundle.empty() && config.init.node.image_pull_policy != "Never";
   }
+  /// Whether packages, manifests and charts come from the bundle, like the images.
+  bool is_offline() const { return !bundle.empty() && install_packages; }
   bool has_network_manifest() const { return !pod_network.sources.empty(); }
   bool has_bridge() const { return pod_network.kind == PodNetworkChoice::Kind::bridge; }
   bool has_api_balancer() const;

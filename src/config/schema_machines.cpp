@@ -158,6 +158,22 @@ constexpr Field kAddon[] = {
     {"timeout", duration, {}, "how long it may take to become ready; default: 5m"},
 };
 
+constexpr Field kBundleSettings[] = {
+    {"publicKey", text, {}, "file with the key that the bundle must be signed with"},
+    {"systems",
+     texts,
+     {},
+     "the machines' systems, such as ubuntu-24.04/amd64; default: that of the computer that "
+     "creates "
+     "the bundle"},
+    {"images", texts, {}, "further images for every machine"},
+    {"excludeImages", texts, {}, "leave out the images whose full names begin like this"},
+    {"aptMirrors",
+     text_map,
+     {},
+     "for each start of a package server's URL, the URL to use instead"},
+};
+
 constexpr Field kTunnelOffload{
     "tunnelChecksumOffload",
     boolean,
@@ -186,7 +202,8 @@ const Kind& machines_kind() {
       {"install",
        text,
        {},
-       "`packages` (default), `bundle FILE` for only that bundle's images, or `nothing`"},
+       "`packages` (default), `bundle FILE` to take everything from that bundle, or `nothing`"},
+      {"bundle", object, kBundleSettings, "how the bundle is created and checked"},
       {"runtime",
        text,
        {},

@@ -20,8 +20,7 @@ ContainerdLine::ContainerdLine(const std::string& socket, std::stop_token stop,
 void ContainerdLine::check(const CallStatus& status, const std::string& doing) const {
   if (status.code == CallStatus::Code::unimplemented)
     throw Error(doing + ": only containerd gives access to its image store: " + status.message,
-                "for CRI-O: tar -xf BUNDLE images.tar; then for each IMAGE of kcluster bundle "
-                "verify: skopeo copy oci-archive:images.tar:IMAGE containers-storage:IMAGE");
+                "use containerd or CRI-O, or import the images with this runtime's own tools");
   line_.check(status, doing);
 }
 

@@ -63,6 +63,11 @@ class Files {
   /// As durable as write, for what is too large for it: nothing lies there before keep(), which
   /// replaces an older file. Parents are made (0755 unless they exist).
   virtual std::unique_ptr<NewFile> create(const Path& path, Mode mode) = 0;
+  /// As create(), but for a download: the new file begins with what an earlier one of that name had
+  /// when it was given up. Only the real files keep those bytes.
+  virtual std::unique_ptr<NewFile> resume(const Path& path, Mode mode) {
+    return create(path, mode);
+  }
   /// Missing parents get the same mode; an existing folder's mode is set, its parents' are kept.
   virtual void make_dir(const Path& path, unsigned mode) = 0;
   virtual void own(const Path& path, unsigned uid, unsigned gid) = 0;

@@ -119,6 +119,13 @@ Fd open_temp(int folder, const std::string& name, unsigned mode) {
   return file;
 }
 
+Fd reopen_temp(int folder, const std::string& name, unsigned mode) {
+  const int flags = O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC;
+  Fd file(checked(::openat(folder, temp_name(name).c_str(), flags, mode)));
+  if (!take_temp(file.get())) fail_with(EBUSY);
+  return file;
+}
+
 bool take_temp(int file) { return ::flock(file, LOCK_EX | LOCK_NB) == 0; }
 
 void keep_temp(int folder, const std::string& name) { put_in_place(folder, temp_name(name), name); }

@@ -21,6 +21,8 @@ void replace_link(int folder, const std::string& name, const Path& target);
 /// The steps of a replacement whose bytes come in pieces: a fresh dot-temp file of that name, open
 /// for reading and writing, and the rename with fsync of the folder.
 Fd open_temp(int folder, const std::string& name, unsigned mode);
+/// The same, with the bytes that it has from before.
+Fd reopen_temp(int folder, const std::string& name, unsigned mode);
 void keep_temp(int folder, const std::string& name);
 void drop_temp(int folder, const std::string& name);  ///< absent is fine
 /// While its maker has it open nobody else can take it; false: so it is.

@@ -150,6 +150,14 @@ std::unique_ptr<NewFile> RealFiles::create(const Path& path, Mode mode) {
   });
 }
 
+std::unique_ptr<NewFile> RealFiles::resume(const Path& path, Mode mode) {
+  return naming("write", path, [&] {
+    auto [folder, name] = rooted_.made_place(path);
+    return std::make_unique<RealNewFile>(std::move(folder), name, mode, path,
+                                         RealNewFile::Unfinished::stays);
+  });
+}
+
 bool RealFiles::write(const Path& path, std::string_view bytes, Mode mode) {
   return naming("write", path, [&] {
     const auto [folder, name] = rooted_.made_place(path);

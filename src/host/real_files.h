@@ -20,6 +20,7 @@ class RealFiles : public Files {
 
   bool write(const Path& path, std::string_view bytes, Mode mode) override;
   std::unique_ptr<NewFile> create(const Path& path, Mode mode) override;
+  std::unique_ptr<NewFile> resume(const Path& path, Mode mode) override;
   void make_dir(const Path& path, unsigned mode) override;
   void own(const Path& path, unsigned uid, unsigned gid) override;
   void link(const Path& target, const Path& path) override;

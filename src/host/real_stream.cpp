@@ -43,14 +43,20 @@ void RealFileBytes::read(std::uint64_t offset, std::span<char> into) const {
   naming("read", path_, [&] { read_at(file_.get(), offset, into); });
 }
 
-RealNewFile::RealNewFile(Fd folder, std::string name, Mode mode, Path path)
+RealNewFile::RealNewFile(Fd folder, std::string name, Mode mode, Path path, Unfinished unfinished)
     : folder_(std::move(folder)),
       name_(std::move(name)),
       path_(std::move(path)),
-      file_(open_temp(folder_.get(), name_, mode.bits)) {}
+      file_((unfinished == Unfinished::stays ? reopen_temp : open_temp)(folder_.get(), name_,
+                                                                        mode.bits)),
+      stays_(unfinished == Unfinished::stays) {
+  struct stat seen {};
+  checked(::fstat(file_.get(), &seen));
+  size_ = handed_ = static_cast<std::uint64_t>(seen.st_size);
+}
 
 RealNewFile::~RealNewFile() {
-  if (!kept_) drop_temp(folder_.get(), name_);
+  if (!stays_) drop_temp(folder_.get(), name_);
 }
 
 void RealNewFile::read(std::uint64_t offset, std::span<char> into) const {
@@ -105,7 +111,7 @@ void RealNewFile::sync() {
 void RealNewFile::keep() {
   sync();
   naming("write", path_, [&] { keep_temp(folder_.get(), name_); });
-  kept_ = true;
+  stays_ = true;
 }
 
 }  // namespace kcluster

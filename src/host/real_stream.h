@@ -29,7 +29,10 @@ class RealFileBytes : public FileBytes {
 /// A dot-temp file (host/folder.h) in an open folder.
 class RealNewFile : public NewFile {
  public:
-  RealNewFile(Fd folder, std::string name, Mode mode, Path path);
+  enum class Unfinished { goes, stays };
+
+  RealNewFile(Fd folder, std::string name, Mode mode, Path path,
+              Unfinished unfinished = Unfinished::goes);
   ~RealNewFile() override;
 
   std::uint64_t size() const override { return size_; }
@@ -49,7 +52,7 @@ class RealNewFile : public NewFile {
   Path path_;
   Fd file_;
   std::uint64_t size_ = 0, handed_ = 0;  // bytes: written, and given to the disk
-  bool kept_ = false;
+  bool stays_;
   std::future<void> flush_;  // last, so that it ends before the file is closed
 };
 

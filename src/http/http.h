@@ -1,5 +1,6 @@
 #pragma once
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -59,6 +60,9 @@ struct Request {
   /// the request and is passed on.
   std::function<void(std::string_view piece)> stream = {};
   std::vector<std::string> headers = {};  ///< further ones, as "Name: value"
+  /// With `stream`: it gets the body from this byte on, also from a server that ignores ranges. The
+  /// status may then be 206.
+  std::uint64_t offset = 0;
 };
 
 struct Response {

@@ -36,8 +36,12 @@ struct Transfer {
   std::function<void(std::string_view)> stream;
   bool streaming = false;     ///< the response is one for `stream`
   std::exception_ptr thrown;  ///< by `stream`; it must not pass through libcurl
+  std::uint64_t offset = 0, to_skip = 0;
 
   bool pass_on(std::string_view piece) {
+    const auto skipped = std::min<std::uint64_t>(to_skip, piece.size());
+    to_skip -= skipped;
+    piece.remove_prefix(skipped);
     try {
       stream(piece);
       return true;
@@ -74,7 +78,10 @@ std::size_t on_header(char* data, std::size_t, std::size_t size, void* user) {
   const std::string_view line(data, size);
   if (line.starts_with("HTTP/")) {
     headers.clear();  // an interim answer came before
-    transfer.streaming = transfer.stream && line.find(" 200") == line.find(' ');
+    const bool is_whole = line.find(" 200") == line.find(' ');
+    const bool is_rest = transfer.offset > 0 && line.find(" 206") == line.find(' ');
+    transfer.streaming = transfer.stream && (is_whole || is_rest);
+    transfer.to_skip = is_whole ? transfer.offset : 0;
   }
   const auto colon = line.find(':');
   if (colon == std::string_view::npos) return size;
@@ -108,6 +115,7 @@ class CurlHttp : public Http {
     transfer.stop = stop_;
     transfer.largest = endpoint_.largest_body;
     transfer.stream = request.stream;
+    transfer.offset = request.offset;
     Easy easy = take();
     const Lines lines =
         endpoint_.aws ? curl_options::signed_headers(endpoint_, request) : header_lines(request);
@@ -132,6 +140,8 @@ class CurlHttp : public Http {
     const std::string type = "Content-Type: " + request.content_type;
     curl_slist_append(lines.get(), request.body.empty() ? "Content-Type:" : type.c_str());
     curl_slist_append(lines.get(), "Expect:");  // no second round trip before large bodies
+    if (request.offset > 0)
+      curl_slist_append(lines.get(), fmt::format("Range: bytes={}-", request.offset).c_str());
     if (request.websocket.empty()) return lines;
     // libcurl has a WebSocket API only from 7.86 on. The key is no secret, and we send no frame.
     for (const auto* line :

@@ -86,6 +86,23 @@ std::string NetworkRelease::url_of(const File& file) const {
   return fmt::format(fmt::runtime(directory), version).append(file.name);
 }
 
+/// The operator has moved from docker.io to quay.io in patch releases. Both have the same images.
+std::vector<std::string> NetworkRelease::operator_images() const {
+  if (network != "calico") return {};
+  const auto minor = Version::parse(version).value().minor;
+  std::vector<std::string> images;
+  const auto add = [&](std::initializer_list<const char*> components) {
+    for (const auto* component : components) {
+      images.push_back(fmt::format("quay.io/calico/{}:{}", component, version));
+      if (minor < 31) images.push_back(fmt::format("docker.io/calico/{}:{}", component, version));
+    }
+  };
+  add({"node", "cni", "typha", "kube-controllers", "apiserver", "csi", "node-driver-registrar",
+       "pod2daemon-flexvol"});
+  if (minor >= 30) add({"goldmane", "whisker", "whisker-backend"});
+  return images;
+}
+
 std::span<const NetworkRelease> releases_of(std::string_view network) {
   if (network == "calico") return kCalicos;
   if (network == "flannel") return kFlannels;

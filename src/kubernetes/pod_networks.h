@@ -3,6 +3,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "kubernetes/versions.h"
 
@@ -45,6 +46,8 @@ struct NetworkRelease {
   File programs = {}, settings = {}, definitions = {};
 
   std::string url_of(const File& file) const;
+  /// Those that its operator starts, and its manifests do not name.
+  std::vector<std::string> operator_images() const;
 };
 
 /// Oldest first; none for any other name than "calico" and "flannel".

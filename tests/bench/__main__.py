@@ -11,6 +11,7 @@ import sys
 
 from bench import (
     addons,
+    bundle,
     changes,
     check,
     join,
@@ -71,6 +72,7 @@ ENDS = {
     "addons": addons.unchanged_plan,
     "simulated": simulated.upgrade,
     "upgrade-path": upgrade_path.three_minors,
+    "bundle": bundle.create_and_deliver,
     "tunnel": tunnel.throughput,
     "maintenance": maintenance.one_control_plane,
     "maintenance-ha": maintenance.three_control_planes,

@@ -1,8 +1,6 @@
 """`kcluster apply` upgrades three control planes and a worker from the etcd that the previous version really has, is
 killed on the way, and rolls them back."""
 
-from contextlib import contextmanager
-
 from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.parts.images import ETCD_STEP_ARCHIVE
 from kclab.parts.versions import ETCD_OF, ETCD_STEP
@@ -42,14 +40,6 @@ class UpgradeOfThree(Applying):
         members = result(self.first, "etcd", "status")["etcd"]["members"]
         self.assertEqual([each["version"] for each in members], [version] * 3)
 
-    @contextmanager
-    def offline(self):
-        away = self.internet.served.rename(self.internet.served.with_name("away"))
-        try:
-            yield
-        finally:
-            away.rename(self.internet.served)
-
     def bundle(self):
         made = kcluster(self.first, "bundle", "create", "--kubernetes-version", CURRENT, "--output=images.tar").check()
         self.site.laptop.push(self.first.folder / "upper/root/images.tar", "images.tar")
@@ -86,7 +76,7 @@ class UpgradeOfThree(Applying):
         self.site.write()
         with self.site.writing("meanwhile") as acknowledged:
             self.assertEqual(strike(self.site.laptop, EVENTS, crash).code, 1)
-            with self.offline():  # all was fetched before the first node changed
+            with self.internet.switched_off():  # all was fetched before the first node changed
                 steps = [line.partition(": ")[2] for line in self.site.apply("--dry-run") if "etcd" in line]
                 self.assertEqual(steps, ["finish the upgrade of etcd", STEP, STEP])
                 kill_at(self.site.laptop, EVENTS, at_phase("control-plane/swap"))

@@ -3,14 +3,24 @@
 It listens on a lab's switch, and a node finds it by its /etc/hosts; nothing is asked for outside.
 """
 
+import shutil
 import tempfile
+from contextlib import contextmanager
 from pathlib import Path
 
+from kclab import systems
 from kclab.settings import GATEWAY, REPOSITORY
 from kclab.shell import run
 from servers import registry, repository, web_server
 
-NAMES = ("pkgs.k8s.io", "download.opensuse.org", "download.docker.com", "registry.k8s.io", "raw.githubusercontent.com")
+NAMES = (
+    "deb.debian.org",
+    "pkgs.k8s.io",
+    "download.opensuse.org",
+    "download.docker.com",
+    "registry.k8s.io",
+    "raw.githubusercontent.com",
+)
 
 
 class Internet:
@@ -27,6 +37,14 @@ class Internet:
             self.introduce(node, resolving)
         web_server.start(test, folder, GATEWAY, 443, ["ip", "netns", "exec", lab.switch])
 
+    @contextmanager
+    def switched_off(self):
+        away = self.served.rename(self.served.with_name("away"))
+        try:
+            yield
+        finally:
+            away.rename(self.served)
+
     def introduce(self, node, resolving=True):
         node.push(self.certificate, "/usr/local/share/ca-certificates/lab.crt")
         node.exec(["update-ca-certificates"]).check()
@@ -35,6 +53,11 @@ class Internet:
 
     def publish_packages(self, *versions):
         repository.publish_kubernetes(self.served, self.key, versions)
+
+    def publish_debian(self):
+        """Debian's real packages, as far as nodes need them. Returns the keyring."""
+        shutil.copytree(systems.debian_packages(), self.served / repository.DEBIAN)
+        return repository.publish_debian(self.served, self.key)
 
     def publish_images(self, *versions):
         for version in versions:

@@ -1,6 +1,7 @@
 """Signed apt repositories laid out as the projects' own are, with packages that behave like theirs."""
 
 import hashlib
+import shutil
 import tempfile
 from email.utils import formatdate
 from pathlib import Path
@@ -13,6 +14,8 @@ from kclab.shell import run
 KUBERNETES = "pkgs.k8s.io/core:/stable:/{minor}/deb"
 CRI_O = "download.opensuse.org/repositories/isv:/cri-o:/stable:/{minor}/deb"
 DOCKER = "download.docker.com/linux/debian"
+DEBIAN = "deb.debian.org/debian"
+DEBIAN_BY_HTTPS = {"http://deb.debian.org": "https://deb.debian.org"}  # for bundle.aptMirrors
 KUBELET_UNIT = "usr/lib/systemd/system/kubelet.service"
 CONTAINERD_UNIT = "usr/lib/systemd/system/containerd.service"
 PLACEHOLDER = "#!/bin/sh\necho 'this is only a placeholder' >&2\nexit 1\n"
@@ -45,14 +48,15 @@ class Key:
             run(["gpgconf", "--homedir", str(self.home), "--kill", "gpg-agent"])
 
 
-def pack(target, name, version, files, depends="", replaces="", overwritten=()):
+def pack(target, name, version, files, depends="", replaces="", overwritten=(), architecture="amd64"):
     """`files` maps paths to texts or to files of this machine. Those with text in /etc are configuration files, unless
     they are `overwritten`."""
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
         root = Path(scratch)
         root.chmod(0o755)
-        control = f"Package: {name}\nVersion: {version}-1.1\nArchitecture: amd64\nMaintainer: a <a@example.org>\n"
+        control = f"Package: {name}\nVersion: {version}-1.1\nArchitecture: {architecture}\n"
+        control += "Maintainer: a <a@example.org>\n"
         if replaces:
             control += "".join(f"{field}: {replaces}\n" for field in ("Conflicts", "Replaces", "Provides"))
         own = {
@@ -68,22 +72,33 @@ def pack(target, name, version, files, depends="", replaces="", overwritten=()):
         run(["dpkg-deb", "-Znone", "--root-owner-group", "--build", scratch, str(target)]).check()
 
 
-def sign(folder, key, suite=""):
-    """Indexes the packages of a flat repository, or of that suite's component `stable`."""
+def sign(folder, key, suite="", component="stable"):
+    """Indexes the packages of a flat repository, or of that suite and component."""
     entries = []
     for deb in sorted(folder.glob("*.deb")):
         digest = hashlib.sha256(deb.read_bytes()).hexdigest()
         fields = run(["dpkg-deb", "--field", str(deb)]).check().out
         entries.append(f"{fields}Filename: {deb.name}\nSize: {deb.stat().st_size}\nSHA256: {digest}\n")
     packages = "\n".join(entries).encode()
-    top, index = (folder / "dists" / suite, "stable/binary-amd64/Packages") if suite else (folder, "Packages")
-    (top / index).parent.mkdir(parents=True, exist_ok=True)
-    (top / index).write_bytes(packages)
-    digest = hashlib.sha256(packages).hexdigest()
-    release = f"Date: {formatdate(usegmt=True)}\nSHA256:\n {digest} {len(packages)} {index}\n"
-    release = (f"Suite: {suite}\n" if suite else "") + release
+    top = folder / "dists" / suite if suite else folder
+    indexes = [f"{component}/binary-{each}/Packages" for each in ("amd64", "arm64")] if suite else ["Packages"]
+    release = (f"Suite: {suite}\n" if suite else "") + f"Date: {formatdate(usegmt=True)}\nSHA256:\n"
+    for index in indexes:
+        (top / index).parent.mkdir(parents=True, exist_ok=True)
+        (top / index).write_bytes(packages)
+        release += f" {hashlib.sha256(packages).hexdigest()} {len(packages)} {index}\n"
     (top / "InRelease").write_bytes(key.gpg("--clearsign", stdin=release.encode()))
     (folder / ("gpg" if suite else "Release.key")).write_bytes(key.current)
+
+
+def publish_debian(served, key):
+    """Debian 12's three suites, of which the first has the packages that are in served/DEBIAN. Returns the keyring."""
+    sign(served / DEBIAN, key, "bookworm", "main")
+    for place, suite in ((DEBIAN, "bookworm-updates"), (f"{DEBIAN}-security", "bookworm-security")):
+        with tempfile.TemporaryDirectory() as empty:
+            sign(Path(empty), key, suite, "main")
+            shutil.copytree(Path(empty, "dists"), served / place / "dists", dirs_exist_ok=True)
+    return key.gpg("--export")
 
 
 def publish_kubernetes(served, key, versions, real=True, place=KUBERNETES):

@@ -1,10 +1,13 @@
 """web_server.py ADDRESS PORT FOLDER: serves FOLDER/served/HOST/PATH over TLS, with the certificate of certify().
 
-A file NAME.redirect holds the URL that NAME has moved to. It prints its port once it listens.
+A file NAME.redirect holds the URL that NAME has moved to, and NAME.stall the number of bytes after which a download of
+NAME hangs. FOLDER/requests gets a line for each file: the first byte that is sent, and the path. It prints its port
+once it listens.
 """
 
 import contextlib
 import http.server
+import re
 import ssl
 import subprocess
 import sys
@@ -48,12 +51,36 @@ class Files(http.server.SimpleHTTPRequestHandler):
         self.directory = f"{sys.argv[3]}/served/{Path(self.headers['Host'].partition(':')[0]).name}"
         moved = Path(self.translate_path(self.path) + ".redirect")
         if not moved.exists():
-            return super().send_head()
+            return self.send_file_head(moved.with_suffix(""))
         self.send_response(302)
         self.send_header("Location", moved.read_text())
         self.send_header("Content-Length", "0")
         self.end_headers()
         return None
+
+    def send_file_head(self, path):
+        """Like some real servers, it ignores the range of a package."""
+        wanted = re.fullmatch(r"bytes=(\d+)-", self.headers.get("Range", ""))
+        first = int(wanted[1]) if wanted and "/blobs/" in self.path else 0
+        with Path(sys.argv[3], "requests").open("a") as log:
+            print(first, path.relative_to(f"{sys.argv[3]}/served"), file=log)
+        if not first:
+            return super().send_head()
+        size = path.stat().st_size
+        self.send_response(206)
+        self.send_header("Content-Range", f"bytes {first}-{size - 1}/{size}")
+        self.send_header("Content-Length", str(size - first))
+        self.end_headers()
+        source = path.open("rb")
+        source.seek(first)
+        return source
+
+    def copyfile(self, source, outputfile):
+        stall = Path(f"{getattr(source, 'name', '')}.stall")
+        if stall.exists():
+            outputfile.write(source.read(int(stall.read_text())))
+            self.rfile.read()
+        super().copyfile(source, outputfile)
 
     def guess_type(self, path):
         return OCI_MANIFEST if "/v2/" in path and "/manifests/" in path else super().guess_type(path)

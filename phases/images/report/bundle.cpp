@@ -32,6 +32,40 @@ std::uint64_t size_of(const ImageTree& image) {
 
 std::string size_words(std::uint64_t bytes) { return size_text(static_cast<std::int64_t>(bytes)); }
 
+void add_site(const SiteContents& site, Result& result) {
+  Rows systems{{"SYSTEM", "PACKAGES", "SIZE"}}, downloads{{"MANIFEST OR CHART", "SIZE"}};
+  auto& value = result.value;
+  value["systems"] = value["downloads"] = Json::array();
+  for (const auto& [name, system] : site.systems) {
+    Json packages = Json::array();
+    std::uint64_t size = 0;
+    for (const auto& each : system.packages) {
+      packages.push_back({{"name", each.name}, {"version", each.version}, {"size", each.file.size}});
+      size += each.file.size;
+    }
+    value["systems"].push_back({{"name", name}, {"packages", packages}});
+    systems.push_back({name, std::to_string(packages.size()), size_words(size)});
+  }
+  for (const auto& [key, each] : site.downloads) {
+    value["downloads"].push_back({{"name", each.name}, {"size", each.file.size}});
+    downloads.push_back({each.name, size_words(each.file.size)});
+  }
+  if (!site.upgrades_from.empty()) value["upgradesFrom"] = site.upgrades_from;
+  result.words += "\n" + columns(systems) + (downloads.size() > 1 ? "\n" + columns(downloads) : "");
+}
+
+std::string versions_text(const Bundle& bundle) {
+  const bool has_path = bundle.site && !bundle.site->upgrades_from.empty();
+  return bundle.about.kubernetes_version + (has_path ? ", from " + bundle.site->upgrades_from : "");
+}
+
+std::string platforms_text(const Bundle& bundle) {
+  if (!bundle.site) return "linux/" + bundle.about.architecture;
+  std::vector<std::string> platforms;
+  for (const auto& entry : bundle.site->images) platforms.push_back("linux/" + entry.first);
+  return join(platforms, ", ");
+}
+
 }  // namespace
 
 Result bundle_result(const Bundle& bundle, const std::string& file) {
@@ -55,10 +89,12 @@ Result bundle_result(const Bundle& bundle, const std::string& file) {
   const auto head = columns({{"BUNDLE", file},
                              {"SIZE", size_words(bundle.size)},
                              {"MADE", about.created + " by " + about.created_by},
-                             {"KUBERNETES", about.kubernetes_version},
-                             {"PLATFORM", "linux/" + about.architecture},
+                             {"KUBERNETES", versions_text(bundle)},
+                             {"PLATFORM", platforms_text(bundle)},
                              {"SIGNATURE", words.text}});
-  return {"bundle", value, head + "\n" + columns(rows)};
+  Result result{"bundle", value, head + "\n" + columns(rows)};
+  if (bundle.site) add_site(*bundle.site, result);
+  return result;
 }
 
 Result loaded_result(const std::vector<std::string>& names) {

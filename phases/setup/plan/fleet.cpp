@@ -3,8 +3,12 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "kubernetes/image_name.h"
+#include "kubernetes/systems.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
+#include "plan/machines/runtime.h"
+#include "plan/machines/setup.h"
 
 namespace kcluster {
 namespace {
@@ -35,6 +39,34 @@ void add_file_set(const SeenMachine& machine, const std::string& set, FleetLane&
 }
 
 }  // namespace
+
+std::vector<std::string> InstallPackages::requests(const MachinesFile& file,
+                                                   const SeenMachine& machine) const {
+  const auto missing = missing_packages(file, machine);
+  const auto wanted = with_version(file, version);
+  std::vector<std::string> requests;
+  for (const auto& package : packages) {
+    if (package == "kubelet" || std::ranges::count(missing, package) > 0)
+      requests.push_back(package_request(wanted, package));
+    if (const auto oldest = oldest_containerd(wanted); oldest && package == "containerd")
+      requests.push_back(RuntimeUpgrade{package, *oldest, ""}.request());
+  }
+  return requests;
+}
+
+LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const MachinesFile& file,
+                            const SeenMachine& machine) {
+  LoadBundle load;
+  for (const auto& image : file.bundled_images) {
+    const auto is_it = [&](const std::string& name) {
+      return stored_image_name(name) == image.name;
+    };
+    if (image.architecture == architecture_of(machine.facts->system) &&
+        (image.is_for_all || std::ranges::any_of(wanted, is_it)))
+      load.images.push_back(image.name);
+  }
+  return load;
+}
 
 FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine) {
   const auto& name = machine.spec.name;

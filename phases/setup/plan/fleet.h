@@ -17,6 +17,8 @@ struct InstallPackages {
   std::vector<std::string> packages;
   std::string version = {};  ///< of Kubernetes; "": the file's
   bool reinstalls = false;   ///< a kubelet that dpkg lists already, as after its program was lost
+  /// As package_request(), of those that the machine is to get.
+  std::vector<std::string> requests(const MachinesFile& file, const SeenMachine& machine) const;
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };
@@ -28,6 +30,7 @@ struct WriteFiles {
 };
 
 struct LoadBundle {
+  std::vector<std::string> images;  ///< as the bundle names them
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };
@@ -39,6 +42,11 @@ struct PullImages {
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };
+
+/// Those of the wanted images that the file's bundle has for the machine, and those that it has for
+/// every machine.
+LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const MachinesFile& file,
+                            const SeenMachine& machine);
 
 /// kcluster, the proxy, the packages, the registries, and a new machine's files.
 FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine);

@@ -159,19 +159,31 @@ class UpgradePlanner {
 
 }  // namespace
 
+LoadBundle plan_bundled_images(const SeenMachine& machine, const MachinesFile& file,
+                               const FleetUpgrade& upgrade) {
+  auto wanted = upgrade.images_of(machine);
+  if (const auto& running = upgrade.path().front().version;
+      machine.is_member() && find_minor(running))
+    std::ranges::copy(images_in_version(file, machine.spec, running.text()),
+                      std::back_inserter(wanted));
+  return plan_bundle_load(wanted, file, machine);
+}
+
 FleetLane plan_downloads(const SeenMachine& machine, const MachinesFile& file,
                          const FleetUpgrade& upgrade) {
   const auto& name = machine.spec.name;
   FleetLane lane;
-  if (!file.bundle.empty() &&
-      (!machine.is_member() || upgrade.path().back().kubelets.contains(name)))
-    lane.push_back({name, "load the bundle's images", LoadBundle()});
+  if (!file.bundle.empty() && (!machine.is_member() || machine.lacks_bundled_images ||
+                               upgrade.path().back().kubelets.contains(name)))
+    lane.push_back({name, "load the bundle's images", plan_bundled_images(machine, file, upgrade)});
+  const auto fetch = [&](const std::string& what) {
+    return file.is_offline() ? "copy " + what + " from the bundle" : "download " + what;
+  };
   if (file.install_packages) {
     for (const auto& version : upgrade.kubelets_to_install(machine))
-      lane.push_back({name, "download the kubelet " + version, DownloadKubelet{version}});
+      lane.push_back({name, fetch("the kubelet " + version), DownloadKubelet{version}});
     for (const auto& runtime : upgrade.runtime_upgrades(machine))
-      lane.push_back(
-          {name, "download the upgrade of " + runtime.words(), DownloadRuntime{runtime}});
+      lane.push_back({name, fetch("the upgrade of " + runtime.words()), DownloadRuntime{runtime}});
   }
   const bool is_long = upgrade.spans_several_minors();
   const auto first =

@@ -3,6 +3,7 @@
 
 #include "config/machines.h"
 #include "machines/plan/fleet_plan.h"
+#include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_path.h"
 
 namespace kcluster {
@@ -65,6 +66,10 @@ struct UpgradeKubelet {
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };
+
+/// The bundle's images for all steps, and those that a rollback of the first would need.
+LoadBundle plan_bundled_images(const SeenMachine& machine, const MachinesFile& file,
+                               const FleetUpgrade& upgrade);
 
 /// The packages and images of all steps, which a machine fetches before anything stops.
 FleetLane plan_downloads(const SeenMachine& machine, const MachinesFile& file,

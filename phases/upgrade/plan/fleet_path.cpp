@@ -104,6 +104,13 @@ bool is_too_old(const Version& kube_proxy, const Version& servers) {
 
 }  // namespace
 
+std::vector<std::string> images_in_version(const MachinesFile& file, const MachineSpec& machine,
+                                           const std::string& version) {
+  Config config{.cluster = file.config.cluster};
+  config.cluster.kubernetes_version = version;
+  return machine.control_plane ? images(config) : worker_images(config);
+}
+
 std::optional<Finding> unpackaged_kubelet(const SeenMachine& machine,
                                           const std::vector<std::string>& versions) {
   const auto& program = machine.facts->services.kubelet_program;
@@ -184,21 +191,33 @@ std::string FleetUpgrade::etcd_patch_image(const SeenMachine& machine,
   return before_tag(etcd_image_before_patch(machine)) + etcd_patch_tag(machine, step);
 }
 
-std::vector<std::string> FleetUpgrade::missing_images(const SeenMachine& machine) const {
+std::vector<std::string> FleetUpgrade::images_of(const SeenMachine& machine) const {
   std::vector<std::string> wanted;
   const auto add = [&](const std::string& image) {
-    if (std::ranges::count(wanted, image) + std::ranges::count(machine.facts->images, image) == 0)
-      wanted.push_back(image);
+    if (std::ranges::count(wanted, image) == 0) wanted.push_back(image);
   };
-  Config config{.cluster = file_.config.cluster};
   for (const auto& step : path_) {
-    config.cluster.kubernetes_version = step.version.text();
     if (&step == &path_.back() || (machine.is_member() && &step != &path_.front()))
-      std::ranges::for_each(machine.spec.control_plane ? images(config) : worker_images(config),
-                            add);
+      std::ranges::for_each(images_in_version(file_, machine.spec, step.version.text()), add);
     if (step.etcd_members.contains(machine.spec.name)) add(etcd_patch_image(machine, step));
   }
   return wanted;
+}
+
+std::vector<std::string> FleetUpgrade::etcd_patch_images(const SeenMachine& machine) const {
+  std::vector<std::string> patches;
+  for (const auto& step : path_)
+    if (step.etcd_members.contains(machine.spec.name))
+      patches.push_back(etcd_patch_image(machine, step));
+  return patches;
+}
+
+std::vector<std::string> FleetUpgrade::missing_images(const SeenMachine& machine) const {
+  auto missing = images_of(machine);
+  std::erase_if(missing, [&](const std::string& image) {
+    return std::ranges::count(machine.facts->images, image) > 0;
+  });
+  return missing;
 }
 
 std::vector<std::string> FleetUpgrade::images_to_pull(const SeenMachine& machine) const {
@@ -212,13 +231,15 @@ std::vector<std::string> FleetUpgrade::images_to_pull(const SeenMachine& machine
 /// A machine that may not pull must have the image already, or get it from the bundle.
 void FleetUpgrade::check_etcd_patches(const SeenMachine& machine, Findings& faults) const {
   for (const auto& step : path_) {
-    if (!step.etcd_members.contains(machine.spec.name) || file_.pulls_images()) continue;
+    if (!step.etcd_members.contains(machine.spec.name) || file_.pulls_images() ||
+        file_.is_offline())
+      continue;
     const auto image = etcd_patch_image(machine, step);
     const auto is_it = [&](const std::string& name) {
       return name == image || name == "docker.io/" + image;
     };
     if (std::ranges::any_of(machine.facts->images, is_it) ||
-        std::ranges::any_of(survey_.bundled_images, is_it))
+        std::ranges::any_of(file_.bundled_images, is_it, &BundledImage::name))
       continue;
     faults.push_back(fault(machine.spec.name,
                            fmt::format("it lacks {}, which etcd must run before the upgrade to {}",
@@ -240,7 +261,7 @@ void FleetUpgrade::check_long_path(const SeenMachine& machine, Findings& faults)
                                        installed->text(), next.text()),
                            "install " + running_kubelet(survey_, machine) +
                                " again; apply installs each kubelet in its turn"));
-  if (file_.pulls_images() || file_.ignores("ImagePull")) return;
+  if (file_.pulls_images() || file_.is_offline() || file_.ignores("ImagePull")) return;
   if (const auto missing = missing_images(machine); !missing.empty())
     faults.push_back(fault(name, "it lacks the images " + join(missing, ", "),
                            "import them there, since imagePullPolicy is Never"));

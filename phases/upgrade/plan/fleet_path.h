@@ -30,7 +30,11 @@ class FleetUpgrade {
   /// Their versions, oldest first.
   std::vector<std::string> kubelets_to_install(const SeenMachine& machine) const;
   std::vector<RuntimeUpgrade> runtime_upgrades(const SeenMachine& machine) const;
-  /// Those that it lacks for its join or for all steps of its upgrade, and can pull beforehand.
+  /// Those of its join, or of all steps of its upgrade.
+  std::vector<std::string> images_of(const SeenMachine& machine) const;
+  /// Those of the patch releases that its etcd passes through.
+  std::vector<std::string> etcd_patch_images(const SeenMachine& machine) const;
+  /// Those of images_of() that it lacks, and can pull beforehand.
   std::vector<std::string> images_to_pull(const SeenMachine& machine) const;
 
   /// What stands in the way of any step, as far as the file and the machines' facts show it.
@@ -48,6 +52,10 @@ class FleetUpgrade {
   const Survey& survey_;
   std::vector<UpgradeStep> path_;
 };
+
+/// Those that a machine of that role needs in that version of Kubernetes.
+std::vector<std::string> images_in_version(const MachinesFile& file, const MachineSpec& machine,
+                                           const std::string& version);
 
 /// Why no package can give it these versions of the kubelet; nullopt: one can.
 std::optional<Finding> unpackaged_kubelet(const SeenMachine& machine,

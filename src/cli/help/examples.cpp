@@ -158,6 +158,8 @@ constexpr Example kExamples[] = {
     {"config images pull", "--kubernetes-version v1.37.3", "Pull them before an upgrade"},
     {"config diff", "", "Find changes that were made to this node by hand"},
     {"config diff", "-f cluster.yaml", "Find them on all nodes"},
+    {"bundle create", "-f cluster.yaml --sign-key sign.pem", "Download all that a cluster needs"},
+    {"bundle create", "-f cluster.yaml --from v1.36.8", "Also cover the upgrade and its rollback"},
     {"bundle create", "--output v1.37.3.tar --sign-key sign.pem",
      "Save and sign the images of the installed version"},
     {"bundle verify", "v1.37.3.tar --verify-key sign.pub", "Check a bundle's signature and images"},

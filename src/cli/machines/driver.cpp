@@ -86,6 +86,8 @@ MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
     for (auto* path : {&backup->key_file, &backup->public_key, &backup->store.ca_file,
                        &backup->store.credentials_file})
       *path = with_home(*path, ports);
+  for (auto* path : {&file.bundle, &file.bundle_settings.public_key})
+    *path = with_home(*path, ports);
   return file;
 }
 

@@ -26,6 +26,7 @@
 #include "phases/recovery/rehearsal.h"
 #include "phases/recovery/restore.h"
 #include "phases/restore/leftovers.h"
+#include "phases/setup/bundle_source.h"
 #include "plan/machines/differences.h"
 #include "workflow/confirm.h"
 
@@ -124,6 +125,9 @@ void run_upkeep(const Globals& globals, const MachinesOptions& options, const Up
     drop_machines(driver.file, std::not_fn(&MachineSpec::control_plane));
   drop_absent_control_planes(driver);
   check_user_kubeconfig("", ports);
+  if (const auto& bundle = driver.file.bundle;
+      scope.uses_bundle && !bundle.empty() && ports.files.look(ports.files.resolved(bundle)))
+    open_file_bundle(driver.file, ports);
   driver.locked([&] {
     auto members = driver.executor.members();
     members.left_out = driver.left_out;

@@ -276,18 +276,23 @@ Login::Session Login::log_in_with_retries(const SshTarget& target,
   return session;
 }
 
+Path program_for(const std::string& wanted, const Ports& ports) {
+  Path program = ports.system.facts().program;
+  if (wanted == architecture) return program;
+  const Path beside = program.string() + "-" + wanted;
+  const auto packaged =
+      program.parent_path().parent_path() / "lib/kcluster" / ("kcluster-" + wanted);
+  return ports.files.look(beside) || !ports.files.look(packaged) ? beside : packaged;
+}
+
 const Login::Build& Login::build_for(const std::string& machine) {
   const std::lock_guard held(reading_);
   if (builds_.contains(machine)) return builds_[machine];
   const std::string wanted = machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : "";
   if (wanted.empty())
     throw Error("its architecture is " + machine, "use an amd64 or arm64 machine");
-  const Path program = ports_.system.facts().program;
-  const Path beside = program.string() + (wanted == architecture ? "" : "-" + wanted);
+  const auto beside = program_for(wanted, ports_);
   auto bytes = ports_.files.read(beside);
-  if (!bytes)  // where the Debian package has it
-    bytes = ports_.files.read(program.parent_path().parent_path() / "lib/kcluster" /
-                              ("kcluster-" + wanted));
   if (!bytes)
     throw Error(fmt::format("it is {}, and this kcluster is built for {}", wanted, architecture),
                 fmt::format("install kcluster's package, which has both builds, or copy "

@@ -59,4 +59,7 @@ class Login {
   std::map<std::string, Build> builds_;
 };
 
+/// Where this kcluster's build for that architecture is, or else belongs.
+Path program_for(const std::string& wanted, const Ports& ports);
+
 }  // namespace kcluster

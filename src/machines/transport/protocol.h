@@ -28,6 +28,9 @@ inline constexpr std::size_t kTransferPiece = 1U << 20;
 /// A kcluster or a set-up script that fails writes "ERROR\0REMEDY" to the file that this names.
 inline constexpr const char* kErrorFileVariable = "KCLUSTER_ERROR_FILE";
 
+/// Names a directory with a bundle's Packages file. The set-up scripts then use no other source.
+inline constexpr const char* kPackagesVariable = "KCLUSTER_PACKAGES";
+
 /// The remedy for a failed preflight check; `kcluster apply` has no flag for it.
 inline constexpr const char* kIgnoreInFile =
     "fix that, or list the check in nodeRegistration.ignorePreflightErrors of an InitConfiguration";
@@ -58,15 +61,13 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeenUnit, name, file_state, active, crashing,
                                    lost_program)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeServices, units, kubelet_program, credentials_fault,
                                    is_paused)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
-                                   cri_sockets, keepalived, node, cas, server, control_plane,
-                                   unfinished, backup_units, networks, cni_file, advertise_address,
-                                   images, bridge_timer, initial_control_planes, etcd_member,
-                                   restore, restore_finished, recovery, kubelet_socket, file_sets,
-                                   kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
-                                   etcd_image, owes_backup, newer_kcluster, packaged_program,
-                                   needs_reboot, changing_cas, init_has_graceful_shutdown,
-                                   upgrade_target, haproxy, balanced_servers, services)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(
+    MachineFacts, addresses, program, same_program, kubelet, cri_sockets, keepalived, node, cas,
+    server, control_plane, unfinished, backup_units, networks, cni_file, advertise_address, images,
+    bridge_timer, initial_control_planes, etcd_member, restore, restore_finished, recovery,
+    kubelet_socket, file_sets, kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
+    etcd_image, owes_backup, newer_kcluster, packaged_program, needs_reboot, changing_cas,
+    init_has_graceful_shutdown, upgrade_target, haproxy, balanced_servers, services, system, skopeo)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings)
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PhaseFacts, command, node, role, address, version,

@@ -70,6 +70,7 @@ Json Remote::call(const std::string& operation, Json request) {
 Json Remote::exchange(const std::string& operation, Json request, std::string& bytes) {
   const std::lock_guard held(calling_);
   request["op"] = operation;
+  if (!packages_.empty() && request.contains("argv")) request["packages"] = packages_;
   if (!bytes.empty()) request["bytes"] = bytes.size();
   auto response = connection_->exchange(request, bytes, events_);
   if (response.contains("result")) return std::move(response["result"]);
@@ -147,6 +148,11 @@ Path Remote::spool() { return call("spool").get<std::string>(); }
 Remote::Words Remote::journal(const std::string& unit) { return call("journal", {{"unit", unit}}); }
 
 void Remote::install_kcluster(const std::string& path) { call("install", {{"program", path}}); }
+
+void Remote::use_packages(const Path& directory) {
+  const std::lock_guard held(calling_);
+  packages_ = directory;
+}
 
 std::optional<FileSetPreview> Remote::preview_files(const FileSet& set, bool even_if_current) {
   const auto preview = call("preview-files", {{"set", file_set_document(set)}});

@@ -78,6 +78,8 @@ class Remote {
 
   /// Installs the driver's kcluster at that path, and its set-up scripts in kAgentCache.
   void install_kcluster(const std::string& path);
+  /// From now on, its programs and steps get that directory as kPackagesVariable.
+  void use_packages(const Path& directory);
   /// nullopt: the machine has the files already.
   std::optional<FileSetPreview> preview_files(const FileSet& set, bool even_if_current);
   void write_files(const FileSet& set);
@@ -113,6 +115,7 @@ class Remote {
   std::unique_ptr<Connection> connection_;
   Connection::Events events_;
   std::mutex calling_;
+  std::string packages_;
 };
 
 /// Throws the program's error or last words, unless it succeeded.

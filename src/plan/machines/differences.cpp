@@ -126,6 +126,12 @@ std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machi
   return present.empty() ? "containerd" : present.size() == 1 ? runtime_of_socket(present[0]) : "";
 }
 
+std::string runtime_socket(const MachinesFile& file, const SeenMachine& machine) {
+  if (machine.is_member()) return machine.facts->kubelet_socket;
+  const auto& configured = file.config.init.node.cri_socket;
+  return configured.empty() ? socket_of_runtime(runtime_to_set_up(file, machine)) : configured;
+}
+
 std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine) {
   std::vector<std::string> missing;
   const auto runtime = runtime_to_set_up(file, machine);
@@ -139,6 +145,9 @@ std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMa
   if (file.has_api_balancer() && !machine.facts->haproxy &&
       (!machine.is_member() || machine.facts->server != api_balancer::url))
     missing.emplace_back("haproxy");
+  if (file.is_offline() && !machine.facts->skopeo &&
+      runtime_socket(file, machine).ends_with("/crio.sock"))
+    missing.emplace_back("skopeo");
   // A member's kubelet comes back in the version that it had, which is a repair (phases/repair).
   for (const auto& fault : service_faults(machine.facts->services))
     if (const auto& service = *fault.service;

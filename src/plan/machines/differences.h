@@ -13,6 +13,8 @@ namespace kcluster {
 std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine);
 /// "containerd" or "cri-o", installed or not; "" for a member, and for any other runtime.
 std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machine);
+/// Of the runtime that it has or gets; "": that is not known.
+std::string runtime_socket(const MachinesFile& file, const SeenMachine& machine);
 /// What the set-up scripts are run for: the missing packages, and the runtime of every new machine,
 /// because one that came with Docker or as a bare package does not suit Kubernetes yet.
 std::vector<std::string> packages_to_set_up(const MachinesFile& file, const SeenMachine& machine);

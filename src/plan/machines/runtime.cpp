@@ -52,6 +52,10 @@ std::vector<std::string> RuntimeUpgrade::command(const std::string& directory) c
           fmt::format("{}.{}", version.major, version.minor)};
 }
 
+std::string RuntimeUpgrade::request() const {
+  return fmt::format("{}:{}.{}", runtime, version.major, version.minor);
+}
+
 std::optional<Version> oldest_containerd(const MachinesFile& file) {
   if (!does(file.version(), Trait::needs_containerd_2)) return file.containerd_version;
   return std::max(file.containerd_version.value_or(Version()), Version{2, 0, 0});

@@ -26,6 +26,8 @@ struct RuntimeUpgrade {
   bool runs_on(const Json& node) const;
   /// `directory` has the set-up scripts.
   std::vector<std::string> command(const std::string& directory) const;
+  /// As package_request().
+  std::string request() const;
 };
 
 /// The oldest containerd that the file and its Kubernetes version allow; nullopt: any will do.

@@ -28,7 +28,7 @@ bool allows_swap(const MachinesFile& file) {
 std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
                                        const std::string& directory) {
   const auto version = file.version();
-  if (package == "keepalived" || package == "haproxy")
+  if (package == "keepalived" || package == "haproxy" || package == "skopeo")
     return {"bash", "-c", ". \"$0\" && require_system && apt_install " + package + " --reinstall",
             directory + "/setup-common.sh"};
   if (package == "kubelet") {
@@ -46,6 +46,12 @@ std::vector<std::string> setup_command(const MachinesFile& file, const std::stri
                                    pause_image(file.config.cluster)};
   if (uses_ipv6(file)) command.emplace_back("--ipv6");
   return command;
+}
+
+std::string package_request(const MachinesFile& file, const std::string& package) {
+  if (package == "kubelet") return "kubelet:" + file.version().substr(1);
+  if (package != "cri-o") return package;
+  return "cri-o:1." + std::to_string(file.config.cluster.kubernetes_version.value()->minor);
 }
 
 MachinesFile with_version(MachinesFile file, const std::string& version) {

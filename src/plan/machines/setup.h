@@ -6,10 +6,13 @@
 
 namespace kcluster {
 
-/// The command that sets up "containerd", "cri-o", "kubelet", "keepalived" or "haproxy" on a
-/// machine that has the set-up scripts in `directory`.
+/// The command that sets up "containerd", "cri-o", "kubelet", "keepalived", "haproxy" or "skopeo"
+/// on a machine that has the set-up scripts in `directory`.
 std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
                                        const std::string& directory);
+
+/// The same package as a request to scripts/bundle-packages.sh.
+std::string package_request(const MachinesFile& file, const std::string& package);
 
 /// The file with another kubernetesVersion; "": its own.
 MachinesFile with_version(MachinesFile file, const std::string& version);

@@ -59,6 +59,8 @@ struct MachineFacts {
   bool haproxy = false;
   std::vector<std::string> balanced_servers = {};  ///< of its API balancer; none: it has none
   NodeServices services = {};
+  std::string system = {};  ///< as in kubernetes/systems.h
+  bool skopeo = false;
 };
 
 /// What writing a FileSet would do.
@@ -80,10 +82,11 @@ struct SeenMachine {
   std::string backup_changes = {};  ///< what a timer that is due changes, besides its schedule
   bool backup_untested = false;     ///< that timer is new, or has another destination or key
   bool retention_changes = false;
-  Json upgrade = {};                 ///< of `kcluster upgrade status`
-  bool settings_need_drain = false;  ///< its kubelet's new ones do not apply to running pods
-  bool keeps_runtime = false;        ///< its CRI-O is of no package, so apply cannot upgrade it
-  bool keeps_server = false;         ///< it reaches the API in a way of its own, which stays
+  Json upgrade = {};                  ///< of `kcluster upgrade status`
+  bool settings_need_drain = false;   ///< its kubelet's new ones do not apply to running pods
+  bool keeps_runtime = false;         ///< its CRI-O is of no package, so apply cannot upgrade it
+  bool keeps_server = false;          ///< it reaches the API in a way of its own, which stays
+  bool lacks_bundled_images = false;  ///< or has not pinned them
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -124,7 +127,6 @@ struct Survey {
   std::string file_name = "FILE";                       ///< for remedies
   std::optional<std::vector<ListedAddon>> addons = {};  ///< nullopt: this run leaves them alone
   AddonPlan addon_plan = {};
-  std::vector<std::string> bundled_images = {};      ///< the names of those in the file's bundle
   std::map<std::string, Json> inheritances = {};     ///< by machine (plan/machines/old_nodes.h)
   std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
   unsigned vxlan_port = 0;                      ///< of its built-in network; 0: that has no tunnel

@@ -229,9 +229,11 @@ TEST_CASE("several etcd members go to the patch release that their next minor ne
     REQUIRE(faults.size() == 1);
     CHECK(faults[0].name == "c1");
     site.file.bundle = "images.tar";
+    site.file.install_packages = false;
+    for (auto& machine : machines) machine.facts->kubelet = site.file.version();
     CHECK_THAT(apply_faults(site.file, site.survey, {}).at(0).remedy,
                Catch::Contains("pull --image " + image));
-    site.survey.bundled_images = {image};
+    site.file.bundled_images = {{image, "amd64"}};
     CHECK(apply_faults(site.file, site.survey, {}).empty());
   }
   SECTION("but not") {

@@ -32,6 +32,10 @@ struct BundleWorld {
     plan.program = "/usr/bin/kcluster";
   }
   Bundle save() { return save_bundle(plan, store, files, clock); }
+  Names load(const OpenBundle& from) {
+    RuntimeImages runtime("unix:///c.sock", ports);
+    return load_bundle(from, runtime);
+  }
   void provide(const Names& images) {
     PullPlan pull;
     pull.images = images;
@@ -67,7 +71,7 @@ TEST_CASE("what was packed on one node is loaded on another, and a second time n
   const auto from = open_bundle_file(world.choice, world.files);
   CHECK(from.bundle.about.kubernetes_version == "v1.36.3");
   CHECK(from.bundle.about.architecture == architecture);
-  const auto load = [&] { return load_bundle(from, *world.empty, *world.cri, world.clock, {}); };
+  const auto load = [&] { return world.load(from); };
   CHECK(load() == kBoth);
   CHECK(world.empty->blobs == world.store.blobs);
   for (const auto& name : kBoth) CHECK(world.empty->names[name] == world.store.names[name]);
@@ -78,9 +82,9 @@ TEST_CASE("a name that stands for something else is brought anew") {
   BundleWorld world;
   world.save();
   const auto from = open_bundle_file(world.choice, world.files);
-  load_bundle(from, *world.empty, *world.cri, world.clock, {});
+  world.load(from);
   world.empty->names[kBoth[1]] = world.empty->names[kBoth[0]];
-  CHECK(load_bundle(from, *world.empty, *world.cri, world.clock, {}) == Names{kBoth[1]});
+  CHECK(world.load(from) == Names{kBoth[1]});
   CHECK(world.empty->names[kBoth[1]] == world.store.names[kBoth[1]]);
 }
 
@@ -189,7 +193,7 @@ TEST_CASE("a bundle of another architecture is not loaded") {
   world.save();
   auto from = open_bundle_file(world.choice, world.files);
   from.bundle.about.architecture = "s390x";
-  CHECK_THROWS_WITH(load_bundle(from, *world.empty, *world.cri, world.clock, {}),
+  CHECK_THROWS_WITH(world.load(from),
                     Catch::Contains("the bundle is for s390x"));
 }
 
@@ -227,36 +231,34 @@ TEST_CASE(
   CHECK(world.empty->imported() == kBoth);
 }
 
-TEST_CASE(
-    "on CRI-O a bundle's images are brought with the line that is told, then nothing is missing") {
+TEST_CASE("CRI-O gets a bundle's images through skopeo, and pins them in a file of its own") {
   BundleWorld world;
   world.save();
   world.cri->spoken_version.name = "cri-o";
-  try {
-    world.provide({"k8s/apiserver:1", "k8s/pause:1"});
-    FAIL("provided");
-  } catch (const Error& error) {
-    CHECK_THAT(error.remedy,
-               Catch::Contains("tar -xf '/bundle.tar' images.tar && for i in "
-                               "docker.io/k8s/apiserver:1 docker.io/k8s/pause:1; do skopeo copy "
-                               "oci-archive:images.tar:$i containers-storage:$i"));
-  }
-  world.cri->there = {"k8s/apiserver:1", "k8s/pause:1"};
-  world.provide({"k8s/apiserver:1", "k8s/pause:1"});
+  CHECK_THROWS_WITH(world.provide(kBoth), Catch::Contains("skopeo, which is not installed"));
+  CHECK(crio_pins(world.files).empty());
+  world.files.write("/usr/bin/skopeo", "", {0755});
+  world.provide(kBoth);
   CHECK(world.empty->blobs.empty());
+  CHECK(crio_pins(world.files) == ImagePins{{kBoth[0], "v1.36.3"}, {kBoth[1], "v1.36.3"}});
+  CHECK_FALSE(world.files.look("/var/cache/kcluster/skopeo"));
 }
 
-TEST_CASE("no bundle is made from CRI-O's images, but skopeo's line is told") {
+TEST_CASE("no bundle is made from CRI-O's images") {
   SpokenCri cri;
-  refuse_to_save({"a:1"}, cri);
+  refuse_to_save(cri);
   cri.spoken_version.name = "cri-o";
-  try {
-    refuse_to_save({"a:1", "b:2"}, cri);
-    FAIL("it can");
-  } catch (const Error& error) {
-    CHECK_THAT(error.remedy, Catch::StartsWith("`for i in a:1 b:2; do skopeo copy "
-                                               "containers-storage:$i oci:kcluster-images:$i"));
-  }
+  CHECK_THROWS_WITH(refuse_to_save(cri), Catch::Contains("does not export"));
+}
+
+TEST_CASE("the images of every step of a long upgrade stay pinned") {
+  BundleWorld world;
+  RuntimeImages runtime("unix:///c.sock", world.ports);
+  ImagePins steps{{"a:32", "v1.32.3"}, {"a:33", "v1.33.4"}, {"a:34", "v1.34.3"}};
+  for (const auto& step : steps) world.empty->names[step.first] = {};
+  world.empty->pin("a:31", "v1.31.4");
+  runtime.pin(steps);
+  CHECK(runtime.pins() == steps);
 }
 
 TEST_CASE("a bundle's images are pinned, and so stay those of the version before") {

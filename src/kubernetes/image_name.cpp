@@ -1,0 +1,20 @@
+#include "kubernetes/image_name.h"
+
+#include <algorithm>
+
+namespace kcluster {
+
+std::string stored_image_name(const std::string& image) {
+  const auto head = image.substr(0, image.find('/'));
+  const bool has_registry =
+      head != image && (head == "localhost" || head.find_first_of(".:") != std::string::npos);
+  auto name = has_registry ? image : "docker.io/" + image;
+  if (head == "index.docker.io") name.erase(0, name.find('.') + 1);
+  if (name.starts_with("docker.io/") && std::ranges::count(name, '/') == 1)
+    name.insert(name.find('/'), "/library");
+  const auto digest = name.find('@'), colon = name.find(':', name.find('/'));
+  if (digest == std::string::npos) return colon == std::string::npos ? name + ":latest" : name;
+  return colon < digest ? name.erase(colon, digest - colon) : name;
+}
+
+}  // namespace kcluster

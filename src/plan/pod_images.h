@@ -1,0 +1,17 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "base/json.h"
+
+namespace kcluster {
+
+struct PodImage {
+  std::string name;       ///< as the runtime stores it
+  bool is_always_pulled;  ///< by its imagePullPolicy, or by that policy's default
+};
+
+/// Those of every list of containers in the object, so also of a custom resource's pod template.
+std::vector<PodImage> pod_images(const Json& object);
+
+}  // namespace kcluster

@@ -1,0 +1,245 @@
+"""`bundle create --file` with the real apt, against stand-ins for the package servers and registries behind a proxy."""
+
+import json
+import os
+import random
+import subprocess
+import tarfile
+import tempfile
+import unittest
+from pathlib import Path
+
+import schemas
+from cli.pod_network_test import GITHUB, PUBLISHED, RELEASES
+from extent import OPTIONAL
+from kclab.settings import KCLUSTER
+from kclab.shell import run, wait
+from servers import proxy, registry, repository, web_server
+
+OLD, NEW = "v1.33.4", "v1.34.3"
+HOSTS = ("deb.debian.org", "pkgs.k8s.io", "download.docker.com", "download.opensuse.org", GITHUB)
+REGISTRIES = ("registry.k8s.io", "registry-1.docker.io", "quay.io", "ghcr.io", "mirror.example")
+MANIFEST = f"https://{GITHUB}/shop/shop.yaml"
+SHOP = """{apiVersion: v1, kind: Pod, metadata: {name: shop},
+ spec: {initContainers: [{name: a, image: busybox}], containers: [{name: b, image: "quay.io/shop/web:1@%s"}]}}"""
+MEBIBYTE = 1 << 20
+
+
+def images_of(version):
+    listed = run([str(KCLUSTER), "config", "images", "list", "--kubernetes-version", version])
+    return listed.check().out.split()
+
+
+class BundleForAFile(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.servers = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.served = served = cls.servers / "served"
+        cls.key = key = repository.Key(cls.servers / "gnupg")
+        cls.certificate = web_server.certify(cls.servers, (*HOSTS, *REGISTRIES))
+        cls.proxy = cls.enterClassContext(proxy.tunnelling(web_server.start(cls, cls.servers, "127.0.0.1", 0)))
+        debian = {"containerd": "runc", "runc": "libc6", "iptables": "libc6", "haproxy": "", "skopeo": ""}
+        for name, depends in (debian | {"libc6": "", "emacs": ""}).items():
+            repository.pack(served / repository.DEBIAN, name, "1:1.6", {}, depends, architecture="all")
+        cls.keyring = repository.publish_debian(served, key)
+        repository.publish_kubernetes(served, key, (OLD, NEW), real=False)
+        for image in (*images_of(OLD), *images_of(NEW), "registry.k8s.io/etcd:3.5.32-0"):
+            registry.publish_small_image(served, image)
+        registry.publish_small_image(served, "docker.io/library/busybox:latest")
+        large = random.Random(1).randbytes(3 * MEBIBYTE)
+        cls.digest, cls.layer = registry.publish_small_image(served, "quay.io/shop/web:1", large)
+        (served / GITHUB / "shop").mkdir(parents=True)
+        (served / GITHUB / "shop/shop.yaml").write_text(SHOP % cls.digest)
+
+    def setUp(self):
+        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.home / "debian-archive-keyring.gpg").write_bytes(self.keyring)
+        self.settings = {"systems": ["debian-12/amd64"], "aptMirrors": repository.DEBIAN_BY_HTTPS}
+        self.document = {
+            "apiVersion": "kcluster.dev/v1alpha1",
+            "kind": "Machines",
+            "machines": [{"name": "one", "address": "192.0.2.1", "role": "control-plane"}],
+            "install": "bundle site.tar",
+            "bundle": self.settings,
+            "proxy": {"http": self.proxy.url},
+            "addons": [{"name": "shop", "manifests": f"{MANIFEST}?token=hunter2"}],
+        }
+        self.requests()
+
+    def start(self, *words):
+        cluster = f"apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: {NEW}\n"
+        (self.home / "site.yaml").write_text(f"{json.dumps(self.document)}\n---\n{cluster}")
+        variables = {"PATH": os.environ["PATH"], "HOME": str(self.home), "SSL_CERT_FILE": str(self.certificate)}
+        pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
+        return subprocess.Popen([KCLUSTER, "bundle", *words], cwd=self.home, env=variables, **pipes)
+
+    def bundle(self, *words, code=0):
+        process = self.start(*words)
+        out, self.said = process.communicate()
+        self.assertEqual(process.returncode, code, self.said)
+        return out
+
+    def create(self, *flags):
+        words = ["create", "-f", "site.yaml", "-o", "json", *flags]
+        printed = self.bundle(*words)
+        schemas.hold(["bundle", *words], printed)
+        return json.loads(printed)["bundle"]
+
+    def refused(self, *flags, code=1):
+        self.bundle("create", "-f", "site.yaml", *flags, code=code)
+        self.assertEqual(list(self.home.glob("*site.tar*")), [])
+        return self.said
+
+    def requests(self):
+        """Since the last call: by path, the first byte that was sent."""
+        log = self.servers / "requests"
+        lines = log.read_text().splitlines() if log.exists() else []
+        log.write_text("")
+        return {path: int(first) for first, path in map(str.split, lines)}
+
+    def packages(self, made):
+        return sorted(f"{each['name']} {each['version'][:-4]}" for each in made["systems"][0]["packages"])
+
+    def test_it_holds_the_packages_with_their_dependencies_and_every_image_that_the_file_leads_to(self):
+        made = self.create()
+        debian = [f"{name} 1:1.6" for name in ("containerd", "haproxy", "iptables", "libc6", "runc")]
+        own = ["cri-tools 1.37.0", "kubectl 1.34.3", "kubelet 1.34.3", "kubernetes-cni 1.9.1"]
+        self.assertEqual(self.packages(made), sorted(debian + own))
+        workloads = ["docker.io/library/busybox:latest", f"quay.io/shop/web@{self.digest}"]
+        self.assertCountEqual([each["name"] for each in made["images"]], images_of(NEW) + workloads)
+        self.assertEqual([each["name"] for each in made["downloads"]], [MANIFEST])
+        self.assertIn("the add-on shop pulls docker.io/library/busybox:latest at every start", self.said)
+        self.assertEqual(json.loads(self.bundle("verify", "site.tar", "-o", "json"))["bundle"], made)
+        with tarfile.open(self.home / "site.tar") as archive:
+            self.assertNotIn(b"hunter2", archive.extractfile("manifest.json").read())
+
+    def test_a_second_bundle_fetches_only_the_way_from_the_running_version(self):
+        self.create()
+        before = {path for path in self.requests() if "/blobs/" in path or path.endswith(".deb")}
+        made = self.create("--from", OLD)
+        self.assertEqual(before & set(self.requests()), set())
+        self.assertEqual(made["upgradesFrom"], OLD)
+        self.assertLess({"kubelet 1.33.4", "kubelet 1.34.3"}, set(self.packages(made)))
+        wanted = {*images_of(OLD), *images_of(NEW), "registry.k8s.io/etcd:3.5.32-0"}
+        self.assertLess(wanted, {each["name"] for each in made["images"]})
+
+    def test_a_killed_run_goes_on_in_the_middle_of_a_layer_and_of_a_package(self):
+        kubelet = next((self.served / repository.KUBERNETES.format(minor="v1.34")).glob("kubelet_*"))
+        stalls = {Path(f"{self.layer}.stall"): 2 * MEBIBYTE, Path(f"{kubelet}.stall"): 5000}
+        for path, size in stalls.items():
+            path.write_text(str(size))
+        cache = self.home / ".cache/kcluster/sha256"
+        with self.start("create", "-f", "site.yaml") as process:
+            try:
+                sizes = set(stalls.values())
+                wait("both downloads", 120, lambda: unfinished_sizes(cache) >= sizes, 0.2)
+            finally:
+                process.kill()
+                for path in stalls:
+                    path.unlink()
+        self.create()
+        self.assertEqual(self.requests()[str(self.layer.relative_to(self.served))], 2 * MEBIBYTE)
+        self.bundle("verify", "site.tar")
+        self.assertEqual(unfinished(cache) + unfinished(self.home), [])
+
+    def test_damage_in_the_cache_never_gets_into_a_bundle(self):
+        cache = self.home / ".cache/kcluster/sha256"
+        cache.mkdir(parents=True)
+        name = self.layer.name.removeprefix("sha256:")
+        (cache / f".{name}.kcluster").write_bytes(b"not its beginning")
+        self.create()
+        (self.home / "site.tar").unlink()
+        (cache / name).write_bytes(bytes(self.layer.stat().st_size))
+        self.assertIn(f"{name} was damaged", self.refused())
+        self.create()
+
+    def test_an_altered_or_truncated_or_foreign_bundle_is_refused(self):
+        for name in ("own", "other"):
+            run(["openssl", "genpkey", "-algorithm", "ed25519", "-out", f"{self.home}/{name}.pem"]).check()
+            run(["openssl", "pkey", "-in", f"{self.home}/{name}.pem", "-pubout", "-out", f"{self.home}/{name}.pub"])
+        self.settings["publicKey"] = "own.pub"
+        self.assertIn("add --sign-key", self.refused(code=3))
+        self.assertIn("does not belong to", self.refused("--sign-key", "other.pem", code=3))
+        self.assertEqual(self.requests(), {})
+        self.create("--sign-key", "own.pem")
+        whole = (self.home / "site.tar").read_bytes()
+        at = whole.index(self.layer.read_bytes()[:4096]) + MEBIBYTE
+        for content, key, says in (
+            (whole, "other.pub", "not signed with this key"),
+            (whole[:at] + bytes(8) + whole[at + 8 :], "own.pub", self.layer.name.removeprefix("sha256:")),
+            (whole[:at], "own.pub", "archive"),
+        ):
+            (self.home / "copy.tar").write_bytes(content)
+            self.bundle("verify", "copy.tar", "--verify-key", key, code=1)
+            self.assertIn(says, self.said)
+
+    def test_every_image_that_cannot_be_had_is_named_with_each_server_that_was_asked(self):
+        self.settings["images"] = ["quay.io/shop/gone:1", "nothing", "no such name"]
+        self.document["registries"] = [{"name": "quay.io", "mirrors": [{"url": "https://mirror.example/quay"}]}]
+        said = self.refused()
+        self.assertRegex(said, "gone:1.*https://mirror.example/quay: it does not have it; https://quay.io: it does not")
+        self.assertRegex(said, r"(?s)no such name.*not the name of an image.*library/nothing:latest")
+        registry.publish_small_image(self.served, "mirror.example/quay/shop/gone:1")
+        self.settings["excludeImages"] = ["docker.io/"]
+        names = [each["name"] for each in self.create()["images"]]
+        self.assertEqual([name for name in names if "k8s" not in name and "@" not in name], ["quay.io/shop/gone:1"])
+
+    def test_packages_need_the_distributions_key_and_an_existing_version(self):
+        self.assertRegex(self.refused("--from", "v1.33.9"), "apt cannot install kubelet=1.33.9")
+        (self.home / "debian-archive-keyring.gpg").write_bytes(repository.Key(self.home / "gnupg").gpg("--export"))
+        self.assertRegex(self.refused(), r"(?s)could not read the lists.*NO_PUBKEY")
+
+    def test_a_newer_containerd_comes_from_docker_and_cri_o_comes_with_skopeo(self):
+        self.document["containerdVersion"] = "2"
+        repository.pack(self.served / repository.DOCKER, "containerd.io", "2.2.1", {}, "libc6")
+        repository.sign(self.served / repository.DOCKER, self.key, "bookworm")
+        repository.publish_cri_o(self.served, self.key, "v1.34")
+        wanted = {"containerd 1:1.6", "containerd.io 2.2.1", "cri-o 1.34.0", "skopeo 1:1.6"}
+        self.assertLess(wanted, set(self.packages(self.create("--runtime", "cri-o"))))
+
+    def test_each_architecture_gets_its_own_packages_and_images(self):
+        place = self.served / repository.KUBERNETES.format(minor="v1.34")
+        for name, version in (("kubelet", NEW[1:]), ("kubectl", NEW[1:]), ("cri-tools", "1.34.0")):
+            repository.pack(place, name, version, {}, architecture="arm64")
+        repository.sign(place, self.key)
+        registry.publish_small_image(self.served, "quay.io/shop/intel:1", platforms=["amd64"])
+        flags = ["--system", "debian-12/arm64"]
+        self.assertIn("not available for linux/arm64", self.refused(*flags, "--image", "quay.io/shop/intel:1"))
+        amd64, arm64 = ({each["name"] for each in system["packages"]} for system in self.create(*flags)["systems"])
+        self.assertEqual((amd64 - arm64, arm64 - amd64), ({"kubernetes-cni", "iptables"}, set()))
+        self.assertIn("linux/amd64, linux/arm64", self.bundle("verify", "site.tar"))
+
+    @unittest.skipUnless(PUBLISHED.is_dir(), f"{OPTIONAL}the published manifests are not in ../shared/manifests")
+    def test_calico_by_name_brings_the_images_that_only_its_operator_names(self):
+        place = self.served / GITHUB / RELEASES["calico-v3.32.1"]
+        place.mkdir(parents=True)
+        for path in (PUBLISHED / "calico-v3.32.1").iterdir():
+            (place / path.name).write_bytes(path.read_bytes())
+        self.document["podNetwork"] = "calico"
+        said = self.refused()
+        for image in ("tigera/operator:v1.42.3", "calico/node:v3.32.1", "calico/whisker:v3.32.1"):
+            self.assertIn(f"quay.io/{image}", said)
+
+    def test_bad_input_is_refused_before_any_download(self):
+        for flags, says in (
+            (["--from", "v1.35.0"], "is newer than the file's v1.34.3"),
+            (["--from", "stable"], 'invalid version "stable"'),
+            (["--system", "fedora-41/amd64"], "ubuntu-24.04"),
+            (["--output", "site.yaml"], "exists, and is not a bundle"),
+            (["--kubernetes-version", NEW], "excludes"),
+        ):
+            self.assertIn(says, self.refused(*flags, code=3))
+        del self.document["install"]
+        self.assertIn("add `install: bundle site.tar`", self.refused(code=3))
+        self.assertEqual(self.requests(), {})
+
+
+def unfinished(folder):
+    return list(folder.glob(".*.kcluster"))
+
+
+def unfinished_sizes(folder):
+    try:
+        return {each.stat().st_size for each in unfinished(folder)}
+    except FileNotFoundError:  # one has just been finished
+        return set()

@@ -1,0 +1,57 @@
+"""Blank machines that reach no server, and a laptop that can create a bundle for them."""
+
+from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.settings import GATEWAY
+from kclab.systems import BARE, System
+from live.changes import sh
+from live.internet import Internet
+from live.protected_site import ProtectedSite
+from live.ssh_site import FILE
+from live.systems_test import PREPARED
+from servers import repository
+
+CREATE = f"kcluster bundle create -f {FILE} --sign-key /root/sign.pem"
+KEYS = "cd /root; openssl genpkey -algorithm ed25519 -out sign.pem; openssl pkey -in sign.pem -pubout -out sign.pub"
+# Its packages are gone, and its one source would be at the gateway.
+CUT_OFF = f"""/usr/local/lib/lab-modules
+rm -r /srv/packages; echo 'deb https://deb.debian.org/debian bookworm main' >/etc/apt/sources.list.d/packages.list
+iptables -t mangle -N OUTSIDE; iptables -t mangle -A POSTROUTING -p tcp --syn -j OUTSIDE
+iptables -t mangle -A OUTSIDE -d {GATEWAY} -j ACCEPT
+for own in 127.0.0.0/8 10.0.0.0/8 {GATEWAY}/24; do iptables -t mangle -A OUTSIDE -d $own -j RETURN; done
+iptables -t mangle -A OUTSIDE -j ACCEPT"""
+
+
+class OfflineSite(ProtectedSite):
+    system = System(BARE, ssh=True)
+
+    def __init__(self, test, lab, names, version=PREVIOUS):
+        super().__init__(lab, (), version)
+        self.internet = Internet(test, lab, [self.laptop])
+        self.laptop.push(self.internet.publish_debian(), "/root/debian-archive-keyring.gpg")
+        self.internet.publish_packages(PREVIOUS, CURRENT)
+        self.internet.publish_images(PREVIOUS, CURRENT)
+        sh(self.laptop, KEYS)
+        self.bundle = {"publicKey": "sign.pub", "aptMirrors": repository.DEBIAN_BY_HTTPS}
+        self.document |= {"install": "bundle site.tar", "bundle": self.bundle}
+        self.nodes = [self.add(name) for name in names]
+
+    def add(self, name, address=None):
+        """It knows the servers' names and certificate, so that any attempt to use them would show."""
+        node = self.enlist(self.lab.node(name, address).up(None, self.system))
+        self.internet.introduce(node)
+        sh(node, CUT_OFF)
+        if self.system.runtime == BARE:
+            node.push(PREPARED, "/etc/containerd/config.toml")
+        return node
+
+    def create_bundle(self, command=CREATE):
+        """As a user who is not root."""
+        self.write()
+        sh(self.laptop, "chown -R ubuntu /root; chown -R root /root/.ssh")
+        return self.laptop.exec(["su", "-l", "ubuntu", "-c", command], timeout=900).check()
+
+
+def attempts_to_leave(node):
+    """How many connections it and its pods have tried to open to anything but the cluster."""
+    rules = sh(node, "iptables -t mangle -vnxL OUTSIDE").splitlines()
+    return sum(int(rule.split()[0]) for rule in rules if "ACCEPT" in rule)
