@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,12 @@ struct LiveEdit {
   /// The renderings differ here too.
   bool is_conflict() const { return values.before != values.after; }
 };
+
+/// For messages; nullopt: it is absent.
+inline std::optional<std::string> value_text(const Json& value) {
+  if (value.is_null()) return std::nullopt;
+  return value.is_string() ? value.get<std::string>() : value.dump();
+}
 
 enum class OnConflict { keep_live, take_after };
 

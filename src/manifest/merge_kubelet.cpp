@@ -13,11 +13,6 @@ constexpr const char* kDriver = "cgroupDriver";
 constexpr const char* kCgroupV1 = "failCgroupV1";
 constexpr const char* kSocket = "containerRuntimeEndpoint";
 
-std::optional<std::string> setting_text(const Json& value) {
-  if (value.is_null()) return std::nullopt;
-  return value.is_string() ? value.get<std::string>() : value.dump();
-}
-
 std::string pointer_to(const LiveEdit& edit) {
   Json::json_pointer place;
   for (const auto& key : edit.path) place.push_back(key);
@@ -26,6 +21,14 @@ std::string pointer_to(const LiveEdit& edit) {
 
 bool is_removed_gate(const std::string& name, const Json& value, unsigned minor) {
   return !without_removed_gates(name + "=" + value.dump(), minor).removed.empty();
+}
+
+/// Of the gates that `listed` has.
+Json without_removed_gates_of(const Json& listed, Json config, unsigned minor) {
+  for (const auto& [name, value] : value_in(listed, "/featureGates").items())
+    if (is_removed_gate(name, value, minor) && config.contains("featureGates"))
+      config["featureGates"].erase(name);
+  return config;
 }
 
 /// The cluster's settings, as far as the user has asked for them.
@@ -50,9 +53,7 @@ Json upgraded(const KubeletPlan& plan, const Json& patched) {
   config = with_configuration(std::move(config), plan);
   config.merge_patch(node.overrides);
   config = apply_difference({plan.config, patched, config}, OnConflict::take_after).value;
-  for (const auto& [name, value] : value_in(node.config, "/featureGates").items())
-    if (is_removed_gate(name, value, plan.minor) && config.contains("featureGates"))
-      config["featureGates"].erase(name);
+  config = without_removed_gates_of(node.config, std::move(config), plan.minor);
   if (config.value("featureGates", Json()).empty()) config.erase("featureGates");
   return config;
 }
@@ -88,7 +89,7 @@ ManualChange change_of(const LiveEdit& edit, const KubeletPlan& plan, const Json
   const auto place = pointer_to(edit);
   const auto& node = plan.on_node;
   ManualChange change{"kubelet", ManualChange::Kind::other, join(edit.path, "."),
-                      setting_text(edit.values.after), setting_text(edit.values.live)};
+                      value_text(edit.values.after), value_text(edit.values.live)};
   change.kept = value_in(merged, place) == edit.values.live;
   change.is_conflict =
       change.kept && value_in(node.old_defaults, place) != value_in(node.defaults, place);
@@ -105,14 +106,6 @@ ManualChange change_of(const LiveEdit& edit, const KubeletPlan& plan, const Json
   return change;
 }
 
-/// The configuration without the gates that the upgrade removes, so that each is listed.
-Json as_reference(Json patched, unsigned minor) {
-  const Json gates = patched.value("featureGates", Json::object());
-  for (const auto& [name, value] : gates.items())
-    if (is_removed_gate(name, value, minor)) patched["featureGates"].erase(name);
-  return patched;
-}
-
 }  // namespace
 
 MergedKubelet merge_kubelet(const KubeletPlan& plan) {
@@ -123,7 +116,8 @@ MergedKubelet merge_kubelet(const KubeletPlan& plan) {
                             !string_in(node.config, std::string("/") + kSocket).empty();
   if (plan.socket_is_local && !keeps_socket) merged.config[kSocket] = plan.cri_socket;
   if (!node.config.is_object()) return merged;
-  const auto reference = as_reference(patched, plan.minor);
+  // Without them in the reference, each removed gate is listed.
+  const auto reference = without_removed_gates_of(patched, patched, plan.minor);
   for (const auto& edit : apply_difference({reference, reference, node.config}).edits)
     if (!is_nobodys_choice(edit, plan))
       merged.changes.push_back(change_of(edit, plan, patched, merged.config));

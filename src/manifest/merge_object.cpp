@@ -64,11 +64,6 @@ std::string place_of(const LiveEdit& edit, const std::string& container) {
   return path[1].starts_with('-') ? "argument " + path[1] : "an argument's value";
 }
 
-std::optional<std::string> value_text(const Json& value) {
-  if (value.is_null()) return std::nullopt;
-  return value.is_string() ? value.get<std::string>() : value.dump();
-}
-
 ManualChange conflict_of(const std::string& component, std::string name, const LiveEdit& edit) {
   return {.component = component,
           .name = std::move(name),
