@@ -4,6 +4,7 @@
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "kube/kubeconfig.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/kubelet_files.h"
@@ -65,7 +66,7 @@ std::optional<std::string> fault_of(const std::string& node, const Files& files,
 }
 
 std::string authority_file(const Files& files) {
-  const auto text = files.read(paths::kubelet_config);
+  const auto text = files.read(kubelet_config_file(files));
   const auto config = text ? one_mapping(*text, paths::kubelet_config) : std::nullopt;
   auto file = config ? string_in(*config, "/authentication/x509/clientCAFile") : "";
   return file.empty() ? std::string(paths::pki) + "/ca.crt" : file;

@@ -6,6 +6,7 @@
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "kube/kubeconfig.h"
+#include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
@@ -211,7 +212,7 @@ void rotate_worker(const Rotation& rotation, const SignKubelet& sign, Files& fil
 
 std::optional<std::string> lacks_serving_certificate(const Files& files, Time now) {
   const auto config =
-      one_mapping(files.read(paths::kubelet_config).value_or(""), paths::kubelet_config)
+      one_mapping(files.read(kubelet_config_file(files)).value_or(""), paths::kubelet_config)
           .value_or(Json());
   if (value_in(config, "/serverTLSBootstrap") != true ||
       files.read(serving_path(kubelet_identity(files, now))))

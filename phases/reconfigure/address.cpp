@@ -31,7 +31,7 @@ void move_control_plane(const std::string& from, const std::string& to, Files& f
   const auto moved = [&](const std::string& text) { return replace_address(text, from, to); };
   for (const auto* component : kControlPlanePods) edit_file(files, manifest_path(component), moved);
   for (const auto* path : kControlPlaneKubeconfigs) edit_file(files, path, moved);
-  edit_file(files, paths::kubelet_config, moved);
+  edit_file(files, kubelet_config_file(files), moved);
 }
 
 void add_kubelet_flag(const std::string& flag, Files& files) {
@@ -50,7 +50,7 @@ void move_kubelet(const std::string& from, const std::string& to, Files& files) 
     if (!ip || ip->unspecified() || ip->family != parse_ip(to)->family ||
         (!from.empty() && old != from))
       continue;
-    for (const auto& path : {flag.path, std::string(paths::kubelet_config)})
+    for (const auto& path : {flag.path, kubelet_config_file(files)})
       edit_file(files, path,
                 [&](const std::string& text) { return replace_address(text, old, to); });
   }

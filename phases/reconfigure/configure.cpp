@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/yaml.h"
+#include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
@@ -174,8 +175,9 @@ void raise_etcd_patch(const std::string& tag, Files& files) {
 bool configure_kubelet(const Config& before, const Config& after, const Surroundings& around,
                        Files& files, Unapplied unapplied) {
   bool changed = false;
-  edit_file(files, paths::kubelet_config, [&](const std::string& text) {
-    const auto here = one_mapping(text, paths::kubelet_config).value_or(Json::object());
+  const auto path = kubelet_config_file(files);
+  edit_file(files, path, [&](const std::string& text) {
+    const auto here = one_mapping(text, path).value_or(Json::object());
     auto later = around;
     later.kubelet_overrides = read_kubelet_overrides(files);
     const auto old = unapplied == Unapplied::applied

@@ -186,9 +186,9 @@ void compare_kubelet(const Wanted& wanted, const Surroundings& around, const Fil
                      Drifts& all) {
   const auto plan = plan_kubelet(wanted.config, around);
   const auto texts = kubelet_files(plan);
-  add(document_drift("kubelet", paths::kubelet_config,
-                     one_mapping(texts.config, paths::kubelet_config).value_or(Json::object()),
-                     files.read(paths::kubelet_config)),
+  const auto path = kubelet_config_file(files);
+  add(document_drift("kubelet", path, one_mapping(texts.config, path).value_or(Json::object()),
+                     files.read(path)),
       all);
   add(flags_drift(paths::kubelet_flags, plan.flags, files.read(paths::kubelet_flags).value_or(""),
                   wanted.made_here ? Beyond::drift : Beyond::own),

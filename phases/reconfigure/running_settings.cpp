@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "diagnosis/mask.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/versions.h"
 #include "manifest/static_pod.h"
 #include "node/api.h"
@@ -83,7 +84,8 @@ bool is_per_node(const SettingChange& change) {
 }
 
 void take_kubelet(Config config, const Surroundings& around, const Files& files, Json& settings) {
-  const auto file = one_mapping(files.read(paths::kubelet_config).value_or(""), "the kubelet's");
+  const auto file =
+      one_mapping(files.read(kubelet_config_file(files)).value_or(""), "the kubelet's");
   if (!file) return;
   config.kubelet = *file;
   const auto written = flat_settings({{kKubeletSettings, *file}});

@@ -12,6 +12,7 @@
 #include "cri/exec.h"
 #include "host/memory_files.h"
 #include "kube/client.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
 #include "node/api.h"
 #include "node/cluster_changes.h"
@@ -136,7 +137,7 @@ RunComponent in_containers(const std::string& socket, Runner& runner) {
 
 void refuse_pushed_out_pods(const View& view, const Files& before, const Files& after) {
   const auto config_in = [](const Files& files) {
-    return kubelet_settings_in(files.read(paths::kubelet_config).value_or(""));
+    return kubelet_settings_in(files.read(kubelet_config_file(files)).value_or(""));
   };
   if (const auto fault = pushed_out_pods(config_in(before), config_in(after), view.own_node(),
                                          pods_on(view.member.node.name, view.api)))

@@ -95,7 +95,7 @@ void check_etcd(const NodeChange& change, Ports& ports) {
 }
 
 void remove_outdated_checkpoints(const NodeChange& change, Files& files) {
-  const auto edit = std::ranges::find(change.files, paths::kubelet_config, &FileEdit::path);
+  const auto edit = std::ranges::find(change.files, kubelet_config_file(files), &FileEdit::path);
   if (edit == change.files.end()) return;
   const auto root = kubelet_flag(files, "--root-dir").value;
   for (const auto& name : outdated_checkpoints(kubelet_settings_in(edit->before.content->reveal()),

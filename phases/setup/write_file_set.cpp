@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "diagnosis/mask.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "observe/surroundings.h"
@@ -55,7 +56,7 @@ std::vector<FileEdit> undoing(std::vector<FileEdit> edits) {
 }
 
 bool changes_kubelet(const std::vector<FileEdit>& edits, const Files& files) {
-  const auto text = files.read(paths::kubelet_config);
+  const auto text = files.read(kubelet_config_file(files));
   if (!text) return false;
   const auto running = one_mapping(*text, paths::kubelet_config).value_or(Json::object());
   auto wanted = running;

@@ -2,6 +2,7 @@
 
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
 #include "node/preflight.h"
 #include "phases/upgrade/request.h"
@@ -15,7 +16,7 @@ void check_node_offline(const std::string& version, const std::vector<std::strin
                         const Ports& ports) {
   UpgradeRequest request;
   request.final_version = version;
-  const auto text = ports.files.read(paths::kubelet_config).value_or("");
+  const auto text = ports.files.read(kubelet_config_file(ports.files)).value_or("");
   const auto kubelet = first_mapping(text, paths::kubelet_config).value_or(Json::object());
   CheckPlan checks;
   checks.upgrade.final_version = final_version_of(request);

@@ -5,6 +5,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
@@ -41,7 +42,7 @@ std::string certificates_directory(const Files& files) {
   for (const auto* flag : {flag_names::client_ca_file, flag_names::tls_cert_file})
     if (command) used.emplace_back(flag_value(*command, flag).value_or(""));
   attempt([&] {
-    const auto kubelet = first_mapping(files.read(paths::kubelet_config).value_or(""), "it");
+    const auto kubelet = first_mapping(files.read(kubelet_config_file(files)).value_or(""), "it");
     used.emplace_back(string_in(kubelet.value_or(Json()), "/authentication/x509/clientCAFile"));
   });
   // Any of these settings may name a file of the user's in another directory.

@@ -147,3 +147,12 @@ class KubesprayWithCrio(unittest.TestCase):
         sh(self.node, "rm /root/starts")
         kcluster(self.node, "upgrade", "node", "--drain", f"--cri-o={OLD_CRIO}").check()
         self.assert_crio_has_changed_in_order(OLD_CRIO)
+
+    def test_5_a_new_setting_reaches_the_file_that_the_kubelet_reads(self):
+        kcluster(self.node, "reconfigure", "apply", "--yes", "--set", "kubelet.maxPods=77").check()
+        self.assertIn("maxPods: 77", sh(self.node, f"cat {CONFIG}"))
+        wait(
+            "the kubelet's report",
+            60,
+            lambda: self.site.cluster.objects("nodes")[0]["status"]["capacity"]["pods"] == "77",
+        )
