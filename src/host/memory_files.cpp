@@ -57,6 +57,9 @@ Space MemoryFiles::space(const Path& path) const {
 std::unique_ptr<FileBytes> MemoryFiles::open(const Path& path) const {
   const std::shared_lock hold(lock_);
   return naming("read", path, [&]() -> std::unique_ptr<FileBytes> {
+    if (const auto node = tree_.find(path);
+        node && !node->held && node->stat.kind != Stat::Kind::folder)
+      return below_->open(*node->below);  // it may be larger than memory
     auto bytes = tree_.read(path);
     return bytes ? std::make_unique<MemoryBytes>(std::move(bytes)) : nullptr;
   });

@@ -3,6 +3,7 @@
 import io
 import json
 import re
+import signal
 import subprocess
 import tarfile
 import unittest
@@ -93,11 +94,11 @@ class Offline(unittest.TestCase):
 
     def test_1_what_is_altered_or_missing_is_refused_before_anything_is_installed(self):
         site = self.site
-        image_store.damaged(site.laptop, "/root/site.tar", "/root/altered.tar")
+        sh(site.laptop, "cd /root; cp site.tar altered.tar; echo altered | dd of=altered.tar bs=1M seek=300 conv=notrunc")
         site.document["install"] = "bundle altered.tar"
         self.assertIn("the archive is damaged", site.refused())
         site.document["install"] = "bundle site.tar"
-        site.document["addons"].append({"name": "note", "manifests": f"{PLACE}/note.yaml"})
+        site.document["addons"][1:] = [{"name": "note", "manifests": f"{PLACE}/note.yaml"}]
         site.bundle["images"] = [TOOL]
         sh(site.nodes[2], "sed -i 's/^VERSION_ID=.*/VERSION_ID=13/' /usr/lib/os-release")
         said = site.refused()
@@ -119,7 +120,7 @@ class Offline(unittest.TestCase):
                 wait("an upload", 300, lambda: applying.poll() or control.exec(["sh", "-c", RECEIVING]).ok, 0.1)
             finally:
                 site.laptop.exec(["sh", "-c", "kill -9 $(cat /root/pid)"])
-        self.assertEqual(applying.returncode % 128 or -applying.returncode, 9)
+        self.assertEqual(applying.returncode, -signal.SIGKILL)
         self.assertIn("check: the cluster works", site.run(*APPLY).check().out)
         self.assert_shop_runs_on(*WORKERS)
         site.kubectl("get", "configmap", "note")

@@ -300,7 +300,9 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .needs_reboot = said.needs_reboot,
           .haproxy = said.haproxy,
           .balanced_servers = said.balanced_servers,
-          .services = said.services};
+          .services = said.services,
+          .system = said.system,
+          .skopeo = said.skopeo};
 }
 
 void accept_changing_cas(Survey& survey) {
