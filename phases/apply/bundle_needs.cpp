@@ -92,6 +92,12 @@ void survey_bundled_images(const MachinesFile& file, Fleet& fleet, Survey& surve
     const auto due =
         attempt([&] { return BundleDelivery(file, machine, remote).due_images(images); });
     machine.lacks_bundled_images = due && !due->empty();
+    if (survey.nodes.contains(spec.name) && ignores_pinned_images(survey.nodes.at(spec.name)) &&
+        !oldest_containerd(file))
+      fleet.warn(spec.name,
+                 "its containerd is too old to pin images, so on a full disk the kubelet may delete "
+                 "some that only the next apply brings back; set `containerdVersion: \"2\"`, and "
+                 "create the bundle again");
   });
 }
 

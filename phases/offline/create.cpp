@@ -146,6 +146,7 @@ void create_site_bundle(const SiteBundleRequest& request, MachinesFile file, Por
   ArchiveWriter::Sign sign;
   if (request.signer != nullptr) sign = std::bind_front(&Signer::sign, request.signer);
   writer.finish(manifest, sign);
+  open_archive(*output, archive::site_bundle);  // it may exceed what a reader takes
   bundle.size = output->size();
   bundle.is_signed = sign ? Signed::yes : Signed::no;
   output->keep();

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from kclab import Node
 from kclab.cluster import Cluster
-from kclab.seed import bring_programs
+from kclab.seed import bring_programs, sandbox
 from kclab.settings import CONTROL, KUBERNETES
 from kclab.shell import Result
 from live.clusters import booted, own_lab
@@ -63,7 +63,8 @@ class Bundles(unittest.TestCase):
                              "--output", BUNDLE, "--sign-key", "/root/own.pem", "-o", "json").check()
         told = json.loads(made.out)["bundle"]
         listed = self.kcluster(self.source, "config", "images", "list", "--kubernetes-version", KUBERNETES)
-        self.assertEqual([image["name"] for image in told["images"]], listed.out.split())
+        wanted = list(dict.fromkeys([*listed.out.split(), sandbox(self.source)]))
+        self.assertEqual([image["name"] for image in told["images"]], wanted)
         there = named(self.source)
         self.assertEqual({i["name"]: i["digest"] for i in told["images"]},
                          {i["name"]: there[i["name"]] for i in told["images"]})

@@ -10,9 +10,8 @@ import unittest
 from pathlib import Path
 
 import real_servers
-from kclab import web
 from kclab.parts.chosen import CURRENT, PREVIOUS
-from kclab.parts.images import WEB_ARCHIVE, WEB_TAG
+from kclab.parts.images import WEB_ARCHIVE
 from kclab.settings import CACHE, CONTROL, WORKERS
 from kclab.shell import wait
 from kclab.systems import System
@@ -121,7 +120,7 @@ class Offline(unittest.TestCase):
             finally:
                 site.laptop.exec(["sh", "-c", "kill -9 $(cat /root/pid)"])
         self.assertEqual(applying.returncode, -signal.SIGKILL)
-        self.assertIn("check: the cluster works", site.run(*APPLY).check().out)
+        self.assertRegex(site.run(*APPLY).check().out, "(?s)check: the cluster works.*too old to pin images")
         self.assert_shop_runs_on(*WORKERS)
         site.kubectl("get", "configmap", "note")
         self.assertIn(TOOL, image_store.named(worker))
@@ -138,15 +137,12 @@ class Offline(unittest.TestCase):
         self.assertEqual(self.versions(), {CURRENT})
 
     def test_4_it_is_rolled_back_after_the_kubelets_have_collected_images(self):
+        """Debian 12's containerd ignores the pins, so the old version's images have to come from the bundle."""
+        old = f"registry.k8s.io/kube-proxy:{PREVIOUS}"
         for node in self.site.nodes:
-            web.bring(node)
-            sh(node, COLLECT)
-
-            def has_collected(node=node):
-                sh(node, "systemctl restart kubelet; sleep 8")  # it collects at its start, and then every five minutes
-                return not any(WEB_TAG in name for name in image_store.named(node))
-
-            wait("the removal of an unused image", 120, has_collected)
+            sh(node, f"{COLLECT}; systemctl restart kubelet")
+        for node in self.site.nodes:  # a kubelet collects every five minutes
+            wait(f"the removal of {old}", 120, lambda node=node: old not in image_store.named(node), 5)
             sh(node, "mv /root/config.yaml /var/lib/kubelet; systemctl restart kubelet")
         self.site.await_health()
         self.site.drive("upgrade", "rollback", *FROM_FILE, "--yes")

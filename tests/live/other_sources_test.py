@@ -7,7 +7,6 @@ from pathlib import Path
 import real_servers
 from kclab import host, registry
 from kclab.parts.images import WEB_TAG
-from kclab.seed import sandbox
 from kclab.settings import KUBERNETES, REPOSITORY
 from kclab.shell import run, wait
 from live.addons_test import HERE, WithAddons, config_map, deployment
@@ -29,7 +28,7 @@ class OtherSources(WithAddons):
         cls.private = cls.enterClassContext(registry.serving(cls.site.lab, KUBERNETES, private=True))
         cls.enterClassContext(registry.serving_plain(cls.site.lab, KUBERNETES))
         cls.internet = Internet(cls, cls.site.lab, (cls.site.laptop,))
-        cls.pause = sandbox(cls.control)
+        cls.pause = sh(cls.control, f"kcluster config images list --kubernetes-version {KUBERNETES} | grep /pause:").strip()
         cls.plain_image = f"{registry.PLAIN_ADDRESS}/{registry.PROJECT}/{cls.pause.partition('/')[2]}"
         cls.site.settings = ENCRYPTED
         cls.site.apply("--skip-check")

@@ -56,6 +56,12 @@ std::string RuntimeUpgrade::request() const {
   return fmt::format("{}:{}.{}", runtime, version.major, version.minor);
 }
 
+bool ignores_pinned_images(const Json& node) {
+  const auto version = version_of(kContainerd, node);
+  return version && version->major == 1 &&
+         *version < (version->minor == 7 ? Version{1, 7, 3} : Version{1, 6, 22});
+}
+
 std::optional<Version> oldest_containerd(const MachinesFile& file) {
   if (!does(file.version(), Trait::needs_containerd_2)) return file.containerd_version;
   return std::max(file.containerd_version.value_or(Version()), Version{2, 0, 0});

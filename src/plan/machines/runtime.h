@@ -30,6 +30,9 @@ struct RuntimeUpgrade {
   std::string request() const;
 };
 
+/// Whether the Node reports a containerd that lets the kubelet delete pinned images.
+bool ignores_pinned_images(const Json& node);
+
 /// The oldest containerd that the file and its Kubernetes version allow; nullopt: any will do.
 std::optional<Version> oldest_containerd(const MachinesFile& file);
 

@@ -139,7 +139,7 @@ TEST_CASE("a bundle whose sums are true but that is none is refused") {
       {"another architecture", [](Parts& p) { p.manifest["architecture"] = "arm64"; }},
       {"no version", [](Parts& p) { p.manifest.erase("kubernetesVersion"); }},
       {"a version with an escape", [](Parts& p) { p.manifest["kubernetesVersion"] = "v1\x1b[2J"; }},
-      {"a manifest too large", [](Parts& p) { p.manifest["x"] = std::string(5 << 20, 'x'); }},
+      {"a manifest too large", [](Parts& p) { p.manifest["x"] = std::string(17 << 20, 'x'); }},
   };
   REQUIRE(is_taken(Parts().made()));
   for (const auto& [name, spoil] : rows) {

@@ -142,14 +142,14 @@ TEST_CASE("a stop ends an import and what it left is taken back all the same") {
   CHECK(server.leases.open.empty());
 }
 
-TEST_CASE("a runtime that is not containerd is told so, with the way for CRI-O") {
+TEST_CASE("a runtime that is not containerd is told so") {
   Server server(Server::Speaks::nothing);
   try {
     server.store()->find("a:1");
     FAIL("it knew");
   } catch (const Error& error) {
     CHECK_THAT(error.what(), Catch::Contains("only containerd gives access"));
-    CHECK_THAT(error.remedy, Catch::Contains("skopeo copy oci-archive:images.tar:"));
+    CHECK_THAT(error.remedy, Catch::Contains("this runtime's own tools"));
   }
   CHECK_THROWS_AS(make_image_store("/nowhere.sock", {})->find("a:1"), Silence);
 }
