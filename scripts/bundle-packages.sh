@@ -141,9 +141,9 @@ add_containerd() { # OLDEST
 
 resolve() {
   local id=$2 codename=$3 architecture=$4 keyring=$5 request version
-  command -v apt-get >/dev/null && command -v curl >/dev/null ||
-    fail "a bundle's packages are chosen with apt and curl, which this computer lacks" \
-      "create the bundle on Debian or Ubuntu, or in a container of one" 3
+  command -v apt-get >/dev/null || fail "a bundle's packages are chosen by apt, which this computer lacks" \
+    "create the bundle on Debian or Ubuntu, or in a container of one" 3
+  command -v curl >/dev/null || fail "curl is needed to fetch the keys of package repositories" "apt-get install curl" 3
   # shellcheck disable=SC2317 # repository_url calls it
   os_release() { echo "$id"; }
   unset KCLUSTER_PACKAGES

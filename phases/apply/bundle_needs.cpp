@@ -94,10 +94,11 @@ void survey_bundled_images(const MachinesFile& file, Fleet& fleet, Survey& surve
     machine.lacks_bundled_images = due && !due->empty();
     if (survey.nodes.contains(spec.name) && ignores_pinned_images(survey.nodes.at(spec.name)) &&
         !oldest_containerd(file))
-      fleet.warn(spec.name,
-                 "its containerd is too old to pin images, so on a full disk the kubelet may delete "
-                 "some that only the next apply brings back; set `containerdVersion: \"2\"`, and "
-                 "create the bundle again");
+      fleet.warn(
+          spec.name,
+          "its containerd is too old to pin images, so on a full disk the kubelet may delete "
+          "some that only the next apply brings back; set `containerdVersion: \"2\"`, and "
+          "create the bundle again");
   });
 }
 

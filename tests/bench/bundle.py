@@ -5,6 +5,7 @@ import unittest
 from collections.abc import Callable
 from statistics import median
 
+from bench.usage import usage
 from kclab import Lab
 from kclab.parts.chosen import CURRENT
 from kclab.settings import CONTROL, WORKERS
@@ -90,7 +91,8 @@ def create_and_deliver(rounds: int) -> str:
         site.laptop.push(SOURCES.encode(), "/etc/apt/sources.list.d/packages.list")
         sh(site.laptop, "chmod 755 /root; apt-get update -q; apt-get install -qy --no-install-recommends skopeo")
         site.write()
-        sh(site.laptop, CREATE)
+        memory = usage(site.laptop.command(["sh", "-c", CREATE])).resident / 1e6
+        size = int(sh(site.laptop, "stat -c %s /root/site.tar")) / 1e6
         site.refused()  # which installs the packages
         taken = [one_round(site) for _ in range(rounds)]
     finally:
@@ -98,7 +100,7 @@ def create_and_deliver(rounds: int) -> str:
         lab.down()
     made, scripted, delivered, copied = (median(column) for column in zip(*taken, strict=False))
     rows = (("create", made, "skopeo and apt", scripted), ("deliver", delivered, "scp and ctr", copied))
-    return "\n".join(
+    return f"a bundle of {size:.0f} MB, created in {memory:.0f} MB of memory\n" + "\n".join(
         f"{what}: kcluster {ours:.1f} s, {peer} {theirs:.1f} s, ratio {ours / theirs:.2f} (to reach: 0.7)"
         for what, ours, peer, theirs in rows
     )

@@ -18,7 +18,7 @@ from servers import proxy, registry, repository, web_server
 
 OLD, NEW = "v1.33.4", "v1.34.3"
 HOSTS = ("deb.debian.org", "pkgs.k8s.io", "download.docker.com", "download.opensuse.org", GITHUB)
-REGISTRIES = ("registry.k8s.io", "registry-1.docker.io", "quay.io", "ghcr.io", "mirror.example")
+REGISTRIES = ("registry.k8s.io", "registry-1.docker.io", "quay.io", "cdn.example", "mirror.example")
 MANIFEST = f"https://{GITHUB}/shop/shop.yaml"
 SHOP = """{apiVersion: v1, kind: Pod, metadata: {name: shop},
  spec: {initContainers: [{name: a, image: busybox}], containers: [{name: b, image: "quay.io/shop/web:1@%s"}]}}"""
@@ -45,7 +45,12 @@ class BundleForAFile(unittest.TestCase):
         repository.publish_kubernetes(served, key, (OLD, NEW), real=False)
         for image in (*images_of(OLD), *images_of(NEW), "registry.k8s.io/etcd:3.5.32-0"):
             registry.publish_small_image(served, image)
-        registry.publish_small_image(served, "docker.io/library/busybox:latest")
+        # As Docker Hub: it wants a token, and has its layers on another host.
+        _, layer = registry.publish_small_image(served, "docker.io/library/busybox:latest")
+        (served / "registry-1.docker.io/issued").write_text('{"token": "t0ken"}')
+        (served / "cdn.example").mkdir()
+        layer.rename(served / "cdn.example/layer")
+        Path(f"{layer}.redirect").write_text("https://cdn.example/layer")
         large = random.Random(1).randbytes(3 * MEBIBYTE)
         cls.digest, cls.layer = registry.publish_small_image(served, "quay.io/shop/web:1", large)
         (served / GITHUB / "shop").mkdir(parents=True)

@@ -3,6 +3,7 @@
 import io
 import json
 import re
+import shutil
 import signal
 import subprocess
 import tarfile
@@ -10,6 +11,7 @@ import unittest
 from pathlib import Path
 
 import real_servers
+from kclab import registry as real_registry
 from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.parts.images import WEB_ARCHIVE
 from kclab.settings import CACHE, CONTROL, WORKERS
@@ -93,7 +95,10 @@ class Offline(unittest.TestCase):
 
     def test_1_what_is_altered_or_missing_is_refused_before_anything_is_installed(self):
         site = self.site
-        sh(site.laptop, "cd /root; cp site.tar altered.tar; echo altered | dd of=altered.tar bs=1M seek=300 conv=notrunc")
+        sh(
+            site.laptop,
+            "cd /root; cp site.tar altered.tar; echo altered | dd of=altered.tar bs=1M seek=300 conv=notrunc",
+        )
         site.document["install"] = "bundle altered.tar"
         self.assertIn("the archive is damaged", site.refused())
         site.document["install"] = "bundle site.tar"
@@ -197,10 +202,25 @@ class SiteWithContainerd(OfflineSite):
 
 
 class OfflineCrio(unittest.TestCase):
+    def use_private_mirror(self, site):
+        """A real registry with a login. Only it has Kubernetes' images."""
+        mirror = self.enterContext(real_registry.serving(site.lab, CURRENT, private=True))
+        shutil.rmtree(site.internet.served / "registry.k8s.io")
+        site.laptop.push(mirror.certificate, "/root/mirror.crt")
+        site.laptop.push(real_registry.PASSWORD.encode(), "/root/mirror.password", "0600")
+        login = {"username": real_registry.USER, "passwordFile": "mirror.password"}
+        entry = {
+            "url": f"https://{mirror.address}/{real_registry.PROJECT}",
+            "caFile": "mirror.crt",
+            "credentials": login,
+        }
+        site.document["registries"] = [{"name": "registry.k8s.io", "mirrors": [entry]}]
+
     def test_its_package_comes_from_the_bundle_and_the_real_skopeo_fills_its_store(self):
         site = SiteWithContainerd(type(self), own_lab(type(self), "liveoffcrio"), [CONTROL], CURRENT)
         (node,) = site.nodes
         repository.publish_cri_o(site.internet.served, site.internet.key, CURRENT.rpartition(".")[0], CRIO_UNIT)
+        self.use_private_mirror(site)
         digest, _ = registry.publish_small_image(site.internet.served, TOOL)
         site.bundle["images"] = [TOOL, f"{TOOL}@{digest}"]
         site.document |= {"runtime": "cri-o", "hooks": [{"name": "stop", "when": "beforeJoin", "run": "false"}]}

@@ -28,7 +28,8 @@ class OtherSources(WithAddons):
         cls.private = cls.enterClassContext(registry.serving(cls.site.lab, KUBERNETES, private=True))
         cls.enterClassContext(registry.serving_plain(cls.site.lab, KUBERNETES))
         cls.internet = Internet(cls, cls.site.lab, (cls.site.laptop,))
-        cls.pause = sh(cls.control, f"kcluster config images list --kubernetes-version {KUBERNETES} | grep /pause:").strip()
+        listed = sh(cls.site.laptop, f"kcluster config images list --kubernetes-version {KUBERNETES}")
+        cls.pause = next(image for image in listed.split() if "/pause:" in image)
         cls.plain_image = f"{registry.PLAIN_ADDRESS}/{registry.PROJECT}/{cls.pause.partition('/')[2]}"
         cls.site.settings = ENCRYPTED
         cls.site.apply("--skip-check")

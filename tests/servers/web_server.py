@@ -1,12 +1,14 @@
 """web_server.py ADDRESS PORT FOLDER: serves FOLDER/served/HOST/PATH over TLS, with the certificate of certify().
 
 A file NAME.redirect holds the URL that NAME has moved to, and NAME.stall the number of bytes after which a download of
-NAME hangs. FOLDER/requests gets a line for each file: the first byte that is sent, and the path. It prints its port
-once it listens.
+NAME hangs. FOLDER/requests gets a line for each file: the first byte that is sent, and the path. A host with a file
+`issued` is a registry that wants the token in it, and one named cdn.* refuses any login.
+It prints its port once it listens.
 """
 
 import contextlib
 import http.server
+import json
 import re
 import ssl
 import subprocess
@@ -50,13 +52,21 @@ class Files(http.server.SimpleHTTPRequestHandler):
     def send_head(self):
         self.directory = f"{sys.argv[3]}/served/{Path(self.headers['Host'].partition(':')[0]).name}"
         moved = Path(self.translate_path(self.path) + ".redirect")
-        if not moved.exists():
-            return self.send_file_head(moved.with_suffix(""))
-        self.send_response(302)
-        self.send_header("Location", moved.read_text())
+        host, login = self.headers["Host"], self.headers.get("Authorization")
+        issued = Path(self.directory, "issued")
+        if issued.exists() and "/v2/" in self.path and login != f"Bearer {json.loads(issued.read_text())['token']}":
+            return self.send_empty(401, "WWW-Authenticate", f'Bearer realm="https://{host}/issued",service="{host}"')
+        if host.startswith("cdn.") and login:
+            return self.send_error(400)
+        if moved.exists():
+            return self.send_empty(302, "Location", moved.read_text())
+        return self.send_file_head(moved.with_suffix(""))
+
+    def send_empty(self, status, header, value):
+        self.send_response(status)
+        self.send_header(header, value)
         self.send_header("Content-Length", "0")
         self.end_headers()
-        return None
 
     def send_file_head(self, path):
         """Like some real servers, it ignores the range of a package."""
