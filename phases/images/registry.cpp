@@ -49,7 +49,7 @@ std::string basic_authorization(const RegistryEndpoint& server) {
 
 bool asks_for_token(const std::string& challenge) { return lower(challenge).starts_with("bearer"); }
 
-TokenRequest token_request(const std::string& challenge, const RegistryEndpoint& server) {
+TokenServiceRequest token_request(const std::string& challenge, const RegistryEndpoint& server) {
   const auto realm = challenge_parameter(challenge, "realm");
   if (!realm.starts_with("https://") && !(server.plain_http && realm.starts_with("http://")))
     throw Error("its token service does not use https");

@@ -23,11 +23,11 @@ std::string registry_path(const RegistryEndpoint& server, const std::string& ima
 std::string basic_authorization(const RegistryEndpoint& server);
 bool asks_for_token(const std::string& challenge);
 
-struct TokenRequest {
+struct TokenServiceRequest {
   std::string origin, path;
 };
 /// From a WWW-Authenticate header. Throws Error if the login would travel unencrypted.
-TokenRequest token_request(const std::string& challenge, const RegistryEndpoint& server);
+TokenServiceRequest token_request(const std::string& challenge, const RegistryEndpoint& server);
 /// The value of an Authorization header, from the token service's response. Throws Error.
 std::string bearer_authorization(const std::string& body);
 

@@ -3,6 +3,7 @@
 #include <future>
 
 #include "base/platform.h"
+#include "bundle/oci.h"
 #include "host/rfc3339.h"
 #include "kubernetes/systems.h"
 #include "machines/transport/login.h"
@@ -105,6 +106,7 @@ void add_contents(const SiteContents& contents, const DownloadCache& cache, File
   const auto copy = [&](const Blob& blob, const TakeBytes& take) {
     const auto file = files.open(cache.path_of(blob));
     if (!file) damaged(blob);
+    if (cache.is_fresh(blob)) writer.take_sum(oci::hex_part(blob.digest));
     read_pieces(*file, 0, blob.size, [&](std::string_view piece) {
       take(piece);
       pace(done += piece.size(), total);

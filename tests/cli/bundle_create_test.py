@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import signal
 import subprocess
 import tarfile
 import tempfile
@@ -137,11 +138,12 @@ class BundleForAFile(unittest.TestCase):
         with self.start("create", "-f", "site.yaml") as process:
             try:
                 sizes = set(stalls.values())
-                wait("both downloads", 120, lambda: unfinished_sizes(cache) >= sizes, 0.2)
+                wait("both downloads", 120, lambda: process.poll() or unfinished_sizes(cache) >= sizes, 0.2)
             finally:
                 process.kill()
                 for path in stalls:
                     path.unlink()
+            self.assertEqual(process.wait(), -signal.SIGKILL, process.stderr.read())
         self.create()
         self.assertEqual(self.requests()[str(self.layer.relative_to(self.served))], 2 * MEBIBYTE)
         self.bundle("verify", "site.tar")

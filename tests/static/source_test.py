@@ -6,6 +6,7 @@ import re
 import shlex
 import subprocess
 import unittest
+from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
@@ -40,6 +41,21 @@ class Architecture(Tool):
         for path in (REPOSITORY / "src/machines/executor").iterdir():
             code = re.sub(r'//.*|"[^"\n]* [^"\n]*"', "", path.read_text())  # comments and sentences
             self.assertEqual(features.findall(code), [], path)
+
+    def test_no_two_headers_define_the_same_type(self):
+        """The linker would take one's destructor for both, without a word."""
+        defined = defaultdict(list)
+        for path in (each for top in ("src", "phases", "pki", "preflight") for each in (REPOSITORY / top).rglob("*.h")):
+            inside = []
+            for line in path.read_text().splitlines():
+                if opened := re.fullmatch(r"namespace ([\w:]+) \{", line):
+                    inside.append(opened[1])
+                elif line.startswith("}  // namespace"):
+                    inside.pop()
+                elif found := re.match(r"(?:struct|class) (\w+) (?:final )?[:{]", line):
+                    defined["::".join((*inside, found[1]))].append(path.name)
+        self.assertIn("kcluster::Error", defined)
+        self.assertEqual({name: paths for name, paths in defined.items() if len(paths) > 1}, {})
 
     def test_only_the_terminal_prints_so_that_its_filter_sees_everything(self):
         found = subprocess.run(
