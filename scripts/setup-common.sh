@@ -83,9 +83,10 @@ require_system() {
 
 # A node that is set up already only gets other versions of its packages, which any system with apt can.
 require_apt() {
-  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null ||
+  if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then
     fail "this is $(os_release ID) $(os_release VERSION_ID), which has no apt" \
       "set \`install: nothing\`, install its packages yourself, and upgrade by one minor version at a time" 3
+  fi
   require_root
 }
 

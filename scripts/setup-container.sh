@@ -254,7 +254,7 @@ set_up_crio() {
   local action=start
   if ! command -v crio >/dev/null; then
     add_repository cri-o "$version"
-    install_packages cri-o
+    installed cri-o || apt_install "cri-o${bundled:+=${version#v}.*}" # a bundle may have several minor versions
   fi
   enable_unit crio.service
   if set_crio_sandbox; then action=restart; fi

@@ -284,6 +284,7 @@ starts() {
 }
 
 revert() {
+  local bundle_options=("${bundle_options[@]:1}") # apt would prefer a bundle's file of the same version, which was not sent
   compgen -G "$saved/*.deb" >/dev/null || fail "there is no upgrade of $runtime to revert" "install the package yourself" 3
   if [ "$runtime" = cri-o ]; then touch $saved/unfinished && change systemctl stop crio.service; fi
   dpkg --configure -a || true

@@ -191,8 +191,9 @@ class Decoder : MachinesReader {
              url.find_first_of("@ \t\n") == std::string::npos;
     };
     for (const auto& [origin, mirror] : value_in(yaml_.root, "/bundle/aptMirrors").items())
-      if (!is_plain_url(origin) ||
-          !is_plain_url(settings.apt_mirrors[origin] = string_in(mirror, "")))
+      settings.apt_mirrors[origin] = string_in(mirror, "");
+    for (const auto& [origin, mirror] : settings.apt_mirrors)
+      if (!is_plain_url(origin) || !is_plain_url(mirror))
         faults_.error(yaml_, "/bundle/aptMirrors", "has something other than a URL without a login",
                       "write entries such as `http://deb.debian.org: https://apt.example.com`");
   }

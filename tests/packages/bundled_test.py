@@ -8,6 +8,7 @@ from kclab.parts.part import ensure
 from kclab.shell import run
 from kclab.systems import System
 from packages import setup_test
+from packages.made import ROOT
 from packages.runtime_test import CTR
 from servers import repository
 
@@ -37,6 +38,7 @@ class Bundled(setup_test.InFreshRoot):
             repository.publish_cri_o(served, key, minor)
         repository.pack(served, "haproxy", "3.0", {}, replaces="less")
         repository.pack(served, "keepalived", "3.0", {}, "libc6 (>= 9)")
+        shutil.copy(ROOT / "scripts/bundle-packages.sh", cls.given)
         (cls.given / "bundle").mkdir()
         with (cls.given / "bundle/Packages").open("w") as index:
             for deb in served.rglob("*.deb"):
