@@ -130,7 +130,7 @@ class BundleForAFile(unittest.TestCase):
         self.assertLess(wanted, {each["name"] for each in made["images"]})
 
     def test_a_killed_run_goes_on_in_the_middle_of_a_layer_and_of_a_package(self):
-        kubelet = next((self.served / repository.KUBERNETES.format(minor="v1.34")).glob("kubelet_*"))
+        kubelet = next((self.served / repository.KUBERNETES.format(minor="v1.34")).glob("kubelet_*_amd64.deb"))
         stalls = {Path(f"{self.layer}.stall"): 2 * MEBIBYTE, Path(f"{kubelet}.stall"): 5000}
         for path, size in stalls.items():
             path.write_text(str(size))
