@@ -105,10 +105,6 @@ NodeCommand pull_images(const Words& images, const MachinesFile& file, const Mac
   return with_input(words, init_documents(file, machine));
 }
 
-NodeCommand load_bundle(const std::string& path, const MachinesFile& file) {
-  return {{"bundle", "load", path, "--cri-socket=" + file.config.init.node.cri_socket}};
-}
-
 NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together) {
   auto words = appended(
       {"init", "--config=-", "--skip-token-print"},

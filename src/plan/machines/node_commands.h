@@ -60,7 +60,6 @@ NodeCommand preflight(const MachinesFile& file, const MachineSpec& machine);
 /// Those of a worker's join that need no cluster.
 NodeCommand join_preflight(const MachinesFile& file, const MachineSpec& machine);
 NodeCommand pull_images(const Words& images, const MachinesFile& file, const MachineSpec& machine);
-NodeCommand load_bundle(const std::string& path, const MachinesFile& file);
 NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together);
 /// `phase` is "certs ca", say.
 NodeCommand init_phase(const std::string& phase, const MachinesFile& file,
