@@ -78,18 +78,6 @@ bool is_kube_proxy(const Workload& workload) {
   return PodSummary(workload.stale.front()).workload == kKubeProxy;
 }
 
-/// The lack of an event proves nothing, so it only delays the evictions.
-void await_kube_proxy(const std::string& since, const Client& api, const Clock& clock) {
-  constexpr Seconds kLimit{90}, kFirstRules{3};
-  bool is_late = false;
-  try_await(clock, "kube-proxy to start", kLimit, [&]() -> Reason {
-    const auto node = unannounced_kube_proxy(since, api);
-    is_late |= node.has_value();
-    return node ? Reason("it has not reached the API server from " + *node) : std::nullopt;
-  });
-  if (is_late) pause(clock, kFirstRules);
-}
-
 void restart_together(const std::map<std::string, Workload>& before, const std::string& since,
                       Millis limit, Client& api, const Clock& clock) {
   for (bool evicted = true; std::exchange(evicted, false);)
@@ -138,7 +126,7 @@ void restart_stale_pods(const std::string& since, Millis limit, Client& api, con
   std::erase_if(proxy, [](const auto& entry) { return !is_kube_proxy(entry.second); });
   std::erase_if(before, [](const auto& entry) { return is_kube_proxy(entry.second); });
   restart_together(proxy, since, limit, api, clock);
-  if (!before.empty()) await_kube_proxy(since, api, clock);
+  if (!before.empty()) await_kube_proxy_start(since, api, clock);
   restart_together(before, since, limit, api, clock);
 }
 

@@ -11,6 +11,7 @@
 #include "node/stored_configuration.h"
 #include "phases/upgrade/later_changes.h"
 #include "phases/upgrade/notes.h"
+#include "phases/upgrade/rollout_order.h"
 #include "phases/upgrade/table.h"
 #include "workflow/undo_http.h"
 
@@ -90,7 +91,10 @@ void put_back_cluster(const UpgradePlan& plan, const Files& files, const Dial& d
   if (!files.look(upgrade_folder::objects)) return;
   const auto api = dial(strongest_endpoint(plan.api, files));
   Client client(api);
-  for (const auto& left : put_back_objects(files, upgrade_folder::objects, *api)) {
+  // An add-on restarts when its configuration is back, and in the order of an upgrade.
+  std::vector<std::string> last{"deployments", "daemonsets"};
+  if (replaces_proxy_first(client)) std::ranges::reverse(last);
+  for (const auto& left : put_back_objects(files, upgrade_folder::objects, *api, last)) {
     const bool partly = left.why == kChangedSince && put_back_version(left.name, plan.spec, client);
     tell(sink, {Event::Kind::warning, left.name,
                 (partly ? "only its version was rolled back: " : "not rolled back: ") + left.why +

@@ -197,6 +197,7 @@ void upgrade_control_plane(const UpgradeRequest& wanted, const Confirm& confirm,
   plan.pull.bundle = wanted.bundle;
   plan.final_version = final_version_of(wanted);
   plan.defers_addons = wanted.defers_addons;
+  plan.runs_proxy_phase = selected(selection, "addon/kube-proxy");
   if (!plan.whole && !wanted.phase.empty())
     plan.kubelet.on_node.kept = kubelet_edits_of(begun.saved.choices, wanted.phase);
   if (begun.row.empty() && plan.whole)

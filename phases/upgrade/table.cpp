@@ -22,7 +22,7 @@ Client admin(const UpgradePlan& plan, Ports& ports) {
   return admin_client(plan.api, ports.files, ports.http, ports.clock);
 }
 
-Dial ordered_dial(Ports& ports) { return with_proxy_after_dns(ports.http, ports.clock, ports.tell); }
+Dial ordered_dial(Ports& ports) { return with_addons_in_turn(ports.http, ports.clock, ports.tell); }
 
 auto runtime(const UpgradePlan& plan, Ports& ports) {
   return [&plan, &ports] { return ports.cri(plan.aside.cri_socket); };
@@ -84,25 +84,29 @@ void upgrade_or_defer(Addon which, const UpgradePlan& plan, Client& api, Ports& 
   if (behind(plan, api).empty()) forget_deferred_addon(addon, api);
 }
 
+void upgrade_dns(const UpgradePlan& plan, Ports& ports) {
+  auto api = admin_client(plan.api, ports.files, ordered_dial(ports), ports.clock);
+  // The phases keep kubeadm's order. That of kube-proxy then only reports what it keeps.
+  if (plan.proxy.wanted && plan.runs_proxy_phase && !plan.defers_addons &&
+      replaces_proxy_first(api) && behind(plan, api).empty())
+    upgrade_addon_objects(Addon::kube_proxy, plan, api, ports.tell);
+  upgrade_or_defer(Addon::coredns, plan, api, ports);
+}
+
+void upgrade_proxy(const UpgradePlan& plan, Ports& ports) {
+  auto api = admin_client(plan.api, ports.files, ordered_dial(ports), ports.clock);
+  upgrade_or_defer(Addon::kube_proxy, plan, api, ports);
+}
+
 constexpr Row kAddons[] = {
-    {"coredns",
-     "upgrade CoreDNS",
-     [](auto& p, auto& w) {
-       auto api = admin(p, w);
-       upgrade_or_defer(Addon::coredns, p, api, w);
-     },
-     {},
-     nullptr,
-     [](auto& p) { return p.coredns.wanted; }},
-    {"kube-proxy",
-     "upgrade kube-proxy",
-     [](auto& p, auto& w) {
-       auto api = admin_client(p.api, w.files, ordered_dial(w), w.clock);
-       upgrade_or_defer(Addon::kube_proxy, p, api, w);
-     },
-     {},
-     nullptr,
-     [](auto& p) { return p.proxy.wanted; }},
+    {.name = "coredns",
+     .summary = "upgrade CoreDNS",
+     .run = upgrade_dns,
+     .wanted = [](auto& p) { return p.coredns.wanted; }},
+    {.name = "kube-proxy",
+     .summary = "upgrade kube-proxy",
+     .run = upgrade_proxy,
+     .wanted = [](auto& p) { return p.proxy.wanted; }},
 };
 
 void check_and_pull_images(const UpgradePlan& plan, Ports& ports) {

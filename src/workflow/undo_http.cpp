@@ -123,17 +123,18 @@ Response UndoHttp::send(const Request& request) {
   return answer;
 }
 
-std::vector<LeftObject> put_back_objects(const Files& files, const Path& folder, Http& api) {
+std::vector<LeftObject> put_back_objects(const Files& files, const Path& folder, Http& api,
+                                         const std::vector<std::string>& last) {
   std::vector<LeftObject> all;
   const auto cluster = cluster_of(api);
   auto names = files.list(folder).value_or(std::vector<std::string>{});
   // a write that was cut off: nothing was sent yet
   std::erase_if(names, [](const std::string& name) { return name.starts_with('.'); });
-  // As in an upgrade, kube-proxy restarts last: with its own configuration, and after CoreDNS.
-  std::ranges::stable_partition(names, [&](const std::string& name) {
-    const auto note = parse_object_note(files.read(folder / name).value_or(""));
-    return !note || ApiPath::parse(note->path)->resource != "daemonsets";
-  });
+  for (const auto& resource : last)
+    std::ranges::stable_partition(names, [&](const std::string& name) {
+      const auto note = parse_object_note(files.read(folder / name).value_or(""));
+      return !note || ApiPath::parse(note->path)->resource != resource;
+    });
   for (const auto& name : names) {
     const auto note = read_note(folder / name, files);
     if (auto why = put_back_one(note, cluster, api))

@@ -37,7 +37,9 @@ struct LeftObject {
 
 /// Makes the objects that were noted there what they were, by what they say themselves: deletes
 /// what was created, puts back what was changed or deleted. What is so already is left alone, and
-/// so is, as it says, what is not the very object that the transaction left.
-std::vector<LeftObject> put_back_objects(const Files& files, const Path& folder, Http& api);
+/// so is, as it says, what is not the very object that the transaction left. The resources in
+/// `last`, such as "daemonsets", follow all others, in that order.
+std::vector<LeftObject> put_back_objects(const Files& files, const Path& folder, Http& api,
+                                         const std::vector<std::string>& last = {});
 
 }  // namespace kcluster

@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "host/await.h"
 #include "kube/rollout.h"
 #include "kube/stored_yaml.h"
 #include "kubernetes/readiness.h"
@@ -123,6 +124,18 @@ std::optional<std::string> unannounced_kube_proxy(const std::string& since, cons
       return node;
   }
   return std::nullopt;
+}
+
+void await_kube_proxy_start(const std::string& since, const Client& api, const Clock& clock) {
+  constexpr Seconds kLimit{90}, kFirstRules{3};
+  bool is_late = false;
+  try_await(clock, "kube-proxy to start", kLimit, [&]() -> std::optional<std::string> {
+    const auto node = unannounced_kube_proxy(since, api);
+    if (!node) return std::nullopt;
+    is_late = true;
+    return "it has not reached the API server from " + *node;
+  });
+  if (is_late) pause(clock, kFirstRules);
 }
 
 }  // namespace kcluster

@@ -38,5 +38,7 @@ bool has_written_rules(std::string_view metrics);
 /// For those who can only ask the API. Just before it writes its first rules, kube-proxy reports an
 /// event. Returns a node whose pod has started since then without one. Events may get lost.
 std::optional<std::string> unannounced_kube_proxy(const std::string& since, const Client& api);
+/// Waits for those events. The lack of one proves nothing, so it gives up quietly after 90 s.
+void await_kube_proxy_start(const std::string& since, const Client& api, const Clock& clock);
 
 }  // namespace kcluster

@@ -58,6 +58,7 @@ struct UpgradePlan {
   Duration limit = std::chrono::minutes(5);
   std::optional<Version> final_version = {};  ///< of this command's --final-version
   bool defers_addons = false;                 ///< likewise, as in UpgradeRequest
+  bool runs_proxy_phase = false;              ///< this command has selected addon/kube-proxy
 };
 
 
