@@ -5,6 +5,7 @@
 #include "base/attempt.h"
 #include "base/text.h"
 #include "preflight/checks.h"
+#include "preflight/volume.h"
 
 namespace kcluster {
 namespace {
@@ -16,6 +17,7 @@ constexpr std::uint64_t kImages = 2'000'000'000;  // what a control plane's imag
 struct Disk {
   Space space;
   std::vector<DiskNeed> needs;
+  Volume volume;
 };
 
 /// Where runtimes keep images unless they are told otherwise; asked for only when they do not say.
@@ -59,7 +61,10 @@ std::vector<Disk> disks(const CheckPlan& plan, const ReadPorts& look) {
     disk.needs.push_back(need);
   }
   std::vector<Disk> out;
-  for (auto& [device, disk] : by_device) out.push_back(std::move(disk));
+  for (auto& [device, disk] : by_device) {
+    disk.volume = observe_volume(device, look.files);
+    out.push_back(std::move(disk));
+  }
   return out;
 }
 
@@ -69,19 +74,42 @@ std::string folders(const std::vector<DiskNeed>& needs) {
   return join(paths, ", ");
 }
 
+std::string grow_or(const Disk& disk, const std::string& otherwise) {
+  if (disk.volume.grow_command.empty()) return otherwise;
+  return "its disk has unused space; to give that to the volume, run as root: " + disk.volume.grow_command;
+}
+
+/// The requirement is one of disks. Installers often give the root volume only a part of one.
+std::uint64_t size_of_disks(const std::vector<Disk>& all) {
+  std::map<std::string, std::uint64_t> disks;
+  std::uint64_t total = 0;
+  for (const auto& each : all) {
+    disks.insert(each.volume.disks.begin(), each.volume.disks.end());
+    if (each.volume.disks.empty()) total += each.space.total;
+  }
+  for (const auto& [name, bytes] : disks) total += bytes;
+  return total;
+}
+
 void judge_total(const std::vector<Disk>& all, Findings& out) {
   std::uint64_t total = 0;
   std::vector<DiskNeed> needs;
+  std::string remedy = "enlarge them, or mount another disk at one of these directories";
   for (const auto& disk : all) {
     total += disk.space.total;
     needs.insert(needs.end(), disk.needs.begin(), disk.needs.end());
+    remedy = grow_or(disk, remedy);
   }
-  if (total >= kTotal) return;
-  out.push_back(
-      finding(total < kTotalBound ? Finding::Weight::error : Finding::Weight::warning, "Disk",
-              fmt::format("the file systems of {} have {:.1f} GB in total; a node needs {:.0f} GB",
-                          folders(needs), double(total) / kGb, kTotal / kGb),
-              "enlarge them, or mount another disk at one of these directories"));
+  const auto disks = std::max(total, size_of_disks(all));
+  if (disks >= kTotal && total >= kTotalBound) return;
+  const auto sizes = fmt::format("the file systems of {} have {:.1f} GB in total", folders(needs),
+                                 double(total) / kGb);
+  out.push_back(finding(
+      disks < kTotalBound ? Finding::Weight::error : Finding::Weight::warning, "Disk",
+      disks < kTotal ? fmt::format("{}; a node needs {:.0f} GB", sizes, kTotal / kGb)
+                     : fmt::format("{}, of {:.1f} GB of disk; images can soon fill that", sizes,
+                                   double(disks) / kGb),
+      remedy));
 }
 
 void judge_free(const Disk& disk, Findings& out) {
@@ -92,8 +120,8 @@ void judge_free(const Disk& disk, Findings& out) {
       error("Disk",
             fmt::format("{:.1f} GB are free for {}; at least {:.1f} GB are needed",
                         double(disk.space.free) / kGb, folders(disk.needs), double(need) / kGb),
-            fmt::format("free some disk space; `du -xhd1 {} | sort -h` shows what uses it",
-                        disk.needs.front().path)));
+            grow_or(disk, fmt::format("free some disk space; `du -xhd1 {} | sort -h` shows what uses it",
+                        disk.needs.front().path))));
 }
 
 void judge_eviction(const Disk& disk, Findings& out) {
@@ -103,7 +131,7 @@ void judge_eviction(const Disk& disk, Findings& out) {
   out.push_back(warning("Disk",
                         fmt::format("less than {} % are free for {}: the kubelet would evict pods",
                                     percent, folders(disk.needs)),
-                        "free some disk space, or set evictionHard in the KubeletConfiguration"));
+                        grow_or(disk, "free some disk space, or set evictionHard in the KubeletConfiguration")));
 }
 
 void judge_own(const Disk& disk, Findings& out) {
@@ -113,7 +141,7 @@ void judge_own(const Disk& disk, Findings& out) {
           "Disk",
           fmt::format("the file system of {} ({}) has {:.1f} GB; {:.0f} GB are needed", need.path,
                       need.purpose, double(disk.space.total) / kGb, double(need.total) / kGb),
-          "enlarge it"));
+          grow_or(disk, "enlarge it")));
 }
 
 }  // namespace
