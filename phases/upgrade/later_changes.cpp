@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "host/before_image_file.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
 #include "manifest/kubelet_files.h"
@@ -84,8 +85,9 @@ bool needs_old_identity(const Path& path, const UpgradePlan& plan) {
              does(plan.spec.to, Trait::kubelet_client_is_admin);
 }
 
-bool is_merged(const Path& path) {
-  return !component_of_manifest(path).empty() || path == paths::kubelet_config;
+bool is_merged(const Path& path, const Files& files) {
+  return !component_of_manifest(path).empty() || path == paths::kubelet_config ||
+         path == kubelet_config_file(files);
 }
 
 /// nullopt: the file stays as it is now.
@@ -93,7 +95,7 @@ std::optional<RolledBack> merge(const BeforeImage& image, const UpgradePlan& pla
                                 const Files& files) {
   if (needs_old_identity(image.path, plan)) return RolledBack{image.bytes, "it is rolled back"};
   const bool manifest = !component_of_manifest(image.path).empty();
-  if (!image.stat || !is_merged(image.path)) return std::nullopt;
+  if (!image.stat || !is_merged(image.path, files)) return std::nullopt;
   const auto merged = attempt([&] {
     return (manifest ? merge_manifest : merge_settings)(image, written_by_upgrade(image, plan),
                                                         files.read(image.path).value_or(""));
@@ -104,7 +106,7 @@ std::optional<RolledBack> merge(const BeforeImage& image, const UpgradePlan& pla
 /// Without a record of what was written, only the time tells the upgrade's own certificates from
 /// later ones: it noted each file just before it replaced it.
 bool is_upgrades_own(const BeforeImage& image, const Files& files) {
-  if (!image.written.empty() || is_merged(image.path)) return false;
+  if (!image.written.empty() || is_merged(image.path, files)) return false;
   const auto note = files.look(Path(upgrade_folder::files) / note_name(image.path.string()));
   const auto file = files.look(image.path);
   return note && file && file->modified < note->modified + std::chrono::seconds(10);

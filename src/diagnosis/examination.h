@@ -25,7 +25,8 @@ struct Examination {
     std::optional<Time> since;  ///< its process runs
     std::string unit_file;   ///< "enabled" …; empty: there is no such unit, or it was not seen
     std::string unwell;      ///< why its health endpoint is not content
-    bool has_config = true;  ///< /var/lib/kubelet/config.yaml
+    std::string config_file = "/var/lib/kubelet/config.yaml";  ///< or another that its unit names
+    bool has_config = true;
     std::string config_fault;
     bool has_kubeconfig = true, has_bootstrap = false;
     std::string bootstrap_refused;  ///< what the API server says to the bootstrap credentials

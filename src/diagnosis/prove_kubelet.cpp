@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shell.h"
 #include "diagnosis/proofs.h"
 #include "kubernetes/paths.h"
 
@@ -10,10 +11,13 @@ namespace {
 
 constexpr std::size_t kShown = 4;
 constexpr Seconds kStartup{30};
-constexpr const char* kConfigAgain =
-    "restore the cluster's: `kubectl -n kube-system get cm kubelet-config -o "
-    "jsonpath='{.data.kubelet}' > /var/lib/kubelet/config.yaml && systemctl restart kubelet` (on a "
-    "control plane also: `kcluster init phase kubelet-start --config FILE`)";
+
+std::string config_again(const Examination& seen) {
+  return "restore the cluster's: `kubectl -n kube-system get cm kubelet-config -o "
+         "jsonpath='{.data.kubelet}' > " + shell_word(seen.kubelet.config_file) +
+         " && systemctl restart kubelet` (on a control plane also: `kcluster init phase "
+         "kubelet-start --config FILE`)";
+}
 
 bool in_no_cluster(const Examination& seen) { return seen.role == Examination::Role::none; }
 
@@ -55,15 +59,15 @@ MaybeProof prove_token_expired(const Examination& seen) {
 
 MaybeProof prove_kubelet_unreadable(const Examination& seen) {
   if (in_no_cluster(seen) || seen.kubelet.config_fault.empty()) return std::nullopt;
-  return Proof{paths::kubelet_config,
+  return Proof{seen.kubelet.config_file,
                "it is not a valid configuration",
                {seen.kubelet.config_fault},
-               kConfigAgain};
+               config_again(seen)};
 }
 
 MaybeProof prove_kubelet_unconfigured(const Examination& seen) {
   if (in_no_cluster(seen) || seen.kubelet.has_config) return std::nullopt;
-  return Proof{paths::kubelet_config, "there is no such file", {}, kConfigAgain};
+  return Proof{seen.kubelet.config_file, "there is no such file", {}, config_again(seen)};
 }
 
 MaybeProof prove_kubeconfig_missing(const Examination& seen) {

@@ -1,6 +1,7 @@
 #include "base/attempt.h"
 #include "base/yaml.h"
 #include "kube/kubeconfig.h"
+#include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
 
@@ -10,11 +11,12 @@ namespace {
 constexpr int kUnauthorized = 401;
 
 void read_configuration(const Files& files, Examination::Kubelet& kubelet) {
-  const auto text = attempt([&] { return files.read(paths::kubelet_config); });
+  attempt([&] { kubelet.config_file = kubelet_config_file(files); });
+  const auto text = attempt([&] { return files.read(kubelet.config_file); });
   kubelet.has_config = !text || text->has_value();
   if (!text) kubelet.config_fault = text.why;
   if (!text || !*text) return;
-  const auto root = attempt([&] { return one_mapping(**text, paths::kubelet_config); });
+  const auto root = attempt([&] { return one_mapping(**text, kubelet.config_file); });
   if (!root || !*root) {
     kubelet.config_fault = root ? "it is not a YAML object" : root.why;
     return;

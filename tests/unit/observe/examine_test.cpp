@@ -188,6 +188,14 @@ TEST_CASE("a plugin counts only where the runtime looks, and flannel uses a brid
   CHECK(examine_cni(world.files, newer.cni_plugin_directories).missing_plugins.empty());
 }
 
+TEST_CASE("the kubelet's configuration is the file that its flags name") {
+  ExaminedWorld world;
+  Unseen unseen;
+  world.files.write("/etc/default/kubelet", "KUBELET_EXTRA_ARGS=--config=/etc/own.yaml\n", {});
+  world.files.write("/etc/own.yaml", "cgroupDriver: systemd\n", {});
+  CHECK(examine_kubelet(world.ports(), unseen).cgroup_driver == "systemd");
+}
+
 TEST_CASE("the kubelet's configuration: missing, damaged, with swap allowed") {
   ExaminedWorld world;
   Unseen unseen;
