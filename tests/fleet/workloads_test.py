@@ -188,6 +188,29 @@ class Addons(FleetTest):
             self.assertIn("CoreDNS to roll out", " ".join(self.fleet.run(*words).check().events("warning")))
 
 
+class AddonsOfOne(FleetTest):
+    start = staticmethod(small_fleet)
+    BY_HAND = (("upgrade", "apply", NEW, "--yes"), ("upgrade", "rollback", "--yes"))
+
+    def test_coredns_waits_for_the_new_kube_proxy_there_and_back_but_not_forever(self):
+        self.fleet.pods("web")  # the first ones have started
+        self.fleet.request(do="proxies", annotations={"seconds-to-start": str(NEVER)})
+        for words in self.BY_HAND:
+            self.assertRegex(self.fleet.run(*words, on="c1").check().err, "DNS queries.*kube-proxy to roll out")
+
+    def test_it_says_nothing_if_kube_proxy_starts_or_a_worker_is_down(self):
+        for power in ("on", "off"):
+            self.fleet.power("w2", power)
+            for words in self.BY_HAND:
+                self.assertNotIn("DNS queries", self.fleet.run(*words, on="c1").check().err)
+
+    def test_a_kube_proxy_whose_phase_is_skipped_stays_as_it_is(self):
+        path = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
+        before = self.fleet.api(path)["spec"]
+        self.fleet.run(*self.BY_HAND[0], "--skip-phases=addon/kube-proxy", on="c1").check()
+        self.assertEqual(self.fleet.api(path)["spec"], before)
+
+
 class SinglePoints(FleetTest):
     def status(self):
         return json.loads(self.fleet.run("status", "-o", "json", on="c1").out)

@@ -5,9 +5,10 @@ import unittest
 from functools import partial
 
 from kclab.cluster import Cluster
+from kclab.parts.chosen import CURRENT
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
-from live.changes import result, sh
+from live.changes import kcluster, result, sh
 from live.clusters import own_lab
 from live.protected_site import FROM_FILE
 from live.ssh_site import APPLY
@@ -54,7 +55,7 @@ class MaintenanceOfThree(LivedInCluster):
         self.assertEqual((stops[CONTROL], status["warnings"]), (["the API"], []))
         self.assertIn("StatefulSet shop/db", stops[WORKERS[0]])
 
-    def test_3_a_policy_that_would_refuse_the_replacements_is_named(self):
+    def test_2_a_policy_that_would_refuse_the_replacements_is_named(self):
         self.tenants.create(SHOP, *policy("limits", SHOP, "has(object.spec.containers[0].resources.limits)"))
         trial = ["-n", SHOP, "run", "trial", "--image=none", "--labels=app=trial", "--dry-run=server"]
         wait("the policy", 30, lambda: not self.kubectl(*trial).ok, 0.3)
@@ -62,7 +63,7 @@ class MaintenanceOfThree(LivedInCluster):
         self.kubectl("delete", "validatingadmissionpolicybinding", "limits").check()
         wait("the policy's end", 30, lambda: self.kubectl(*trial).ok, 0.3)
 
-    def test_4_a_webhook_without_which_the_node_could_not_be_uncordoned_is_refused(self):
+    def test_3_a_webhook_without_which_the_node_could_not_be_uncordoned_is_refused(self):
         def pin(selector):
             patch = json.dumps({"spec": {"template": {"spec": {"nodeSelector": selector}}}})
             self.kubectl("-n", POLICY, "patch", "deployment/gate", "--type=merge", "-p", patch).check()
@@ -74,7 +75,7 @@ class MaintenanceOfThree(LivedInCluster):
         self.addCleanup(self.tenants.create, SHOP, self.tenants.webhook())
         self.assertRegex(self.refusal(*REBOOT), "webhook gate.example.com: .*the node could not be uncordoned")
 
-    def test_5_kubelet_settings_that_would_push_pods_out_are_refused(self):
+    def test_4_kubelet_settings_that_would_push_pods_out_are_refused(self):
         worker = self.site.lab.node(WORKERS[1])
         room = self.kubectl("get", "node", worker.name, "-o", "jsonpath={.status.allocatable.memory}").check().out
         large = {"resources": {"requests": {"memory": f"{int(room.removesuffix('Ki')) // 1024 - 500}Mi"}}}
@@ -84,6 +85,22 @@ class MaintenanceOfThree(LivedInCluster):
         self.site.document["kubelet"] = [{"role": "worker", "settings": {"systemReserved": {"memory": "1Gi"}}}]
         self.addCleanup(self.site.document.pop, "kubelet")
         self.assertRegex(self.refusal(*APPLY), f"{worker.name}: the new kubelet settings leave .* of memory")
+
+    def test_5_no_dns_query_fails_in_an_upgrade_by_hand_or_its_rollback(self):
+        def images():
+            addons = ("deployment/coredns", "daemonset/kube-proxy")
+            for addon in addons:
+                self.kubectl("-n", "kube-system", "rollout", "status", addon).check()
+            wait("the old pods' end", 60, lambda: "Terminating" not in self.kubectl("get", "pods", "-A").out, 1)
+            return set(self.kubectl("-n", "kube-system", "get", *addons, "-o", "jsonpath={..image}").out.split())
+
+        before = images()
+        upgrade = ["apply", CURRENT, "--ignore-preflight-errors=SystemVerification"]
+        for words, kept in ((upgrade, set()), (["rollback"], before)):
+            with self.clients() as seen:
+                kcluster(self.site.nodes[0], "upgrade", *words, "--yes").check()
+                self.assertEqual(images() & before, kept)
+            assert_no_failure(seen, "application", "DNS")
 
     def assert_a_policy_against_kube_proxy_is_refused(self):
         self.tenants.create(SHOP, *policy("unprivileged", "kube-system", "!has(object.spec.hostNetwork)"))
