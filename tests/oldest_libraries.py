@@ -19,13 +19,17 @@ ON_NODE = "/opt/oldest"
 required = unittest.skipUnless(shutil.which("micromamba"), "micromamba is not installed")
 
 
-def folder():
-    prefix = HOME / "_".join(PACKAGES).replace("=", "-")
+def folder(packages=PACKAGES):
+    prefix = HOME / "_".join(packages).replace("=", "-")
     with turn(HOME):
         if not (prefix / "complete").exists():
-            run(["micromamba", "create", "-qy", "-p", str(prefix), "-c", "conda-forge", *PACKAGES]).check()
+            run(["micromamba", "create", "-qy", "-p", str(prefix), "-c", "conda-forge", *packages]).check()
             (prefix / "complete").touch()
     return prefix / "lib"
+
+
+def libcurl_of_rhel9():
+    return folder(("libcurl=7.76.1",)) / "libcurl.so.4"
 
 
 def install(node):

@@ -1,5 +1,12 @@
 #include "http/curl_options.h"
 
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <map>
+#include <mutex>
+#include <system_error>
+
 namespace kcluster::curl_options {
 namespace {
 
@@ -7,6 +14,21 @@ namespace {
 void set_blob(CURL* easy, CURLoption option, const std::string& bytes) {
   curl_blob blob{const_cast<char*>(bytes.data()), bytes.size(), CURL_BLOB_NOCOPY};
   set(easy, option, &blob);
+}
+
+/// RHEL 9's libcurl takes CAs only from a file. A process meets few, so each stays open in memory.
+std::string as_file(const std::string& certificates) {
+  static std::mutex mutex;
+  static std::map<std::string, int> files;
+  const std::lock_guard held(mutex);
+  if (!files.contains(certificates)) {
+    const int file = ::memfd_create("ca.crt", MFD_CLOEXEC);
+    if (file < 0 || ::write(file, certificates.data(), certificates.size()) != std::ssize(certificates))
+      throw Error("cannot pass the CA certificates to libcurl: " +
+                  std::generic_category().message(errno));
+    files.emplace(certificates, file);
+  }
+  return fmt::format("/proc/self/fd/{}", files.at(certificates));
 }
 
 // a peer that goes away in the handshake leaves a system error or an early end, one that speaks no
@@ -63,7 +85,9 @@ void set_peer(CURL* easy, const Endpoint& endpoint) {
   if (endpoint.authorities.empty()) return;
   // without this the distribution's folder of public authorities would be trusted as well
   set(easy, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-  set_blob(easy, CURLOPT_CAINFO_BLOB, endpoint.authorities);
+  if (curl_version_info(CURLVERSION_NOW)->version_num >= CURL_VERSION_BITS(7, 77, 0))
+    return set_blob(easy, CURLOPT_CAINFO_BLOB, endpoint.authorities);
+  set(easy, CURLOPT_CAINFO, as_file(endpoint.authorities).c_str());
 }
 
 Lines signed_headers(const Endpoint& endpoint, const Request& request) {

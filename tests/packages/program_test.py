@@ -1,4 +1,4 @@
-"""The release program runs where Ubuntu 22.04's libraries are: their names, and their symbols' versions."""
+"""The release program runs where the libraries of Ubuntu 22.04 or RHEL 9 are: their names, and their symbols' versions."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from packages.made import KCLUSTER, ROOT, ask, packages
 
 NEEDED = {"libssl.so.3", "libcrypto.so.3", "libstdc++.so.6", "libm.so.6", "libgcc_s.so.1", "libc.so.6",
           "libcurl.so.4", "libsystemd.so.0"}
-NEWEST = {"GLIBC": (2, 35), "GLIBCXX": (3, 4, 30), "CXXABI": (1, 3, 13), "OPENSSL": (3, 0, 2), "GCC": (12, 0),
+NEWEST = {"GLIBC": (2, 34), "GLIBCXX": (3, 4, 29), "CXXABI": (1, 3, 13), "OPENSSL": (3, 0, 1), "GCC": (7, 0, 0),
           "LIBSYSTEMD": (249,)}
 
 
@@ -32,10 +32,13 @@ class Program(unittest.TestCase):
         names = re.findall(rb"\0(lib[\w+-]+\.so\.\d+)\0", self.program.read_bytes())
         self.assertEqual({name.decode() for name in names} - NEEDED, set())
 
-    def test_no_symbol_is_newer_than_ubuntus_libraries(self):
+    def test_no_symbol_is_newer_than_the_oldest_libraries(self):
         found = needed_versions(self.program)
         self.assertEqual({name for name, _ in found}, set(NEWEST))
         self.assertEqual([row for row in sorted(found) if row[1] > NEWEST[row[0]]], [])
+
+    def test_it_asks_for_no_version_of_libcurls_symbols_and_has_no_search_path(self):
+        self.assertNotRegex(ask("readelf", "-V", "-d", "-W", str(self.program)), "CURL_|RUNPATH|RPATH")
 
     def test_it_is_stripped(self):
         self.assertNotIn(".symtab", ask("readelf", "-S", "-W", str(self.program)))
