@@ -1,14 +1,26 @@
+# scripts/package defines `revision`, and `program` for one that is built already. `native_program` then writes the
+# manual and the completions, and `other_program` is that of the other architecture.
+%{!?revision:%global revision 1}
+%if %{defined program}
+%global debug_package %{nil}
+%global __os_install_post /usr/lib/rpm/brp-compress
+%global _build_id_links none
+%global __requires_exclude_from ^%{_prefix}/lib/kcluster/
+%endif
+
 Name:           kcluster
-Version:        0.2.0
-Release:        1%{?dist}
+Version:        0.3.0
+Release:        %{revision}%{?dist}
 Summary:        Bootstrap and manage Kubernetes clusters
 License:        Apache-2.0
 Source0:        %{name}-%{version}.tar.gz
 
+%if %{undefined program}
 BuildRequires:  cmake >= 3.22, ninja-build, gcc-c++ >= 11, pkgconf, protobuf-compiler
 BuildRequires:  cli11-devel, libcurl-devel, openssl-devel >= 3.0, yaml-cpp-devel, json-devel, fmt-devel
-BuildRequires:  spdlog-devel, systemd-devel, systemd-rpm-macros, protobuf-lite-devel, grpc-devel, libarchive-devel, dtl-devel
+BuildRequires:  spdlog-devel, systemd-devel, protobuf-lite-devel, grpc-devel, libarchive-devel, dtl-devel
 BuildRequires:  expat-devel
+%endif
 Recommends:     iproute, nftables
 Suggests:       containerd, kubelet
 
@@ -22,15 +34,18 @@ so that a cluster can pass between both tools.
 %autosetup
 
 %build
+%if %{undefined program}
 %cmake -G Ninja -DCMAKE_BUILD_TYPE=Release -DKCLUSTER_TESTS=OFF
 %cmake_build
+%endif
 
 %install
-install -D -p -m 0755 %{_vpath_builddir}/kcluster %{buildroot}%{_bindir}/kcluster
-install -D -p -m 0644 packaging/10-kcluster.conf %{buildroot}%{_unitdir}/kubelet.service.d/10-kcluster.conf
+install -D -p -m 0755 %{?program}%{!?program:%{_vpath_builddir}/kcluster} %{buildroot}%{_bindir}/kcluster
+install -D -p -m 0644 packaging/10-kcluster.conf %{buildroot}%{_prefix}/lib/systemd/system/kubelet.service.d/10-kcluster.conf
 install -d %{buildroot}%{_prefix}/lib/kcluster
 ln -s ../../bin/kcluster %{buildroot}%{_prefix}/lib/kcluster/kubeadm
-program=%{buildroot}%{_bindir}/kcluster
+%{?other_program:install -p -m 0644 %{other_program} %{buildroot}%{_prefix}/lib/kcluster}
+program=%{?native_program}%{!?native_program:%{buildroot}%{_bindir}/kcluster}
 $program man --output-dir %{buildroot}%{_mandir}/man1
 install -d %{buildroot}%{_datadir}/{bash-completion/completions,zsh/site-functions,fish/vendor_completions.d}
 $program completion bash > %{buildroot}%{_datadir}/bash-completion/completions/kcluster
@@ -40,15 +55,22 @@ install -d %{buildroot}%{_datadir}/kcluster
 install -p -m 0755 scripts/setup-container.sh scripts/setup-kubetools.sh scripts/upgrade-runtime.sh %{buildroot}%{_datadir}/kcluster
 install -p -m 0644 scripts/setup-common.sh packaging/alerts.yaml %{buildroot}%{_datadir}/kcluster
 
-%check
-%{buildroot}%{_bindir}/kcluster version
+%preun
+# The timers run a program that is about to be gone.
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+  for link in /etc/systemd/system/*.wants/kcluster-*.timer; do
+    if [ -e "$link" ]; then
+      systemctl disable --now "$(basename "$link")" || true
+    fi
+  done
+fi
 
 %files
 %license LICENSE
-%doc README.md CHANGELOG.md
+%doc README.md CHANGELOG.md SECURITY.md docs examples
 %{_bindir}/kcluster
 %{_prefix}/lib/kcluster/
-%{_unitdir}/kubelet.service.d/10-kcluster.conf
+%{_prefix}/lib/systemd/system/kubelet.service.d/10-kcluster.conf
 %{_datadir}/kcluster/
 %{_mandir}/man1/kcluster*.1*
 %{_datadir}/bash-completion/completions/kcluster
@@ -56,6 +78,9 @@ install -p -m 0644 scripts/setup-common.sh packaging/alerts.yaml %{buildroot}%{_
 %{_datadir}/fish/vendor_completions.d/kcluster.fish
 
 %changelog
+* Sat Jan 02 2027 The kcluster project <packages@kcluster.invalid> - 0.3.0-1
+- See CHANGELOG.md.
+
 * Sun Dec 27 2026 The kcluster project <packages@kcluster.invalid> - 0.2.0-1
 - See CHANGELOG.md.
 

@@ -9,6 +9,7 @@
 #include "base/json_in.h"
 #include "base/platform.h"
 #include "base/text.h"
+#include "host/rfc3339.h"
 #include "kube/join_command.h"
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_flag.h"
@@ -109,7 +110,24 @@ void observe_restores(const Files& files, MachineFacts& facts) {
   facts.recovery = files.read(kRecoveryJournal).value_or("");
 }
 
-/// dpkg would not know that its file has changed, so another build goes before it in the PATH.
+/// A build's date is that of its commit. nullopt: it was not built from a checkout.
+std::optional<Time> build_date(const std::string& program, const System& system) {
+  const auto facts = parse_json(system.ask({program, "version", "--output=json"}).out);
+  return parse_time(string_in(facts, "/clientVersion/buildDate"));
+}
+
+/// Builds are ordered by their version, and then by their date. "": `other` is not the newer one.
+std::string newer_build(const std::string& other, const std::string& own, const System& system) {
+  const auto version = Version::parse(trim(system.ask({other, "version", "--output=short"}).out));
+  const auto own_version = Version::parse(KCLUSTER_VERSION);
+  if (version != own_version) return version > own_version ? version->text() : "";
+  const auto date = build_date(other, system), own_date = build_date(own, system);
+  if (!own_date || date <= own_date) return "";
+  return fmt::format("{} from a later commit ({})", version->text(), rfc3339(*date));
+}
+
+/// A package manager would not know that its file has changed, so another build goes before it in
+/// the PATH.
 void observe_program(const std::string& own, const Files& files, const System& system,
                      MachineFacts& facts) {
   constexpr const char* kUnpackaged = "/usr/local/bin/kcluster";
@@ -117,10 +135,9 @@ void observe_program(const std::string& own, const Files& files, const System& s
   facts.program = found.empty() ? kUnpackaged : files.resolved(found).string();
   facts.same_program = facts.program == own;
   if (facts.same_program || found.empty()) return;
-  const auto version = Version::parse(trim(system.ask({found, "version", "--output=short"}).out));
-  if (version && *version > *Version::parse(KCLUSTER_VERSION))
-    facts.newer_kcluster = version->text();
-  if (system.ask({"dpkg-query", "--search", facts.program}).exit == 0)
+  facts.newer_kcluster = newer_build(found, own, system);
+  if (system.ask({"dpkg-query", "--search", facts.program}).exit == 0 ||
+      system.ask({"rpm", "--query", "--file", facts.program}).exit == 0)
     facts.packaged_program = std::exchange(facts.program, kUnpackaged);
 }
 

@@ -57,6 +57,9 @@ void print_version(const Globals& globals) {
   const auto minors = known_minors();
   print_text(fmt::format("kcluster version v{}, for Kubernetes v1.{} to v1.{}\n", KCLUSTER_VERSION,
              minors.front().minor, minors.back().minor));
+  if (const auto build = build_info(); std::string_view(build.date) != "unknown")
+    print_text(fmt::format("built from commit {:.12} of {}{}\n", build.commit, build.date,
+                           std::string_view(build.state) == "dirty" ? ", with changes" : ""));
 }
 
 }  // namespace

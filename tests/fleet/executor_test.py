@@ -175,6 +175,14 @@ class SeveralVersions(FleetTest):
         self.assertIn("although the machine has v99.0.0", self.fleet.run(*APPLY, "--allow-downgrade").check().out)
         self.assertEqual(self.fleet.read("w1", INSTALLED), self.fleet.read("w2", INSTALLED))
 
+    def test_builds_of_one_version_are_ordered_by_their_commits(self):
+        version = self.fleet.read("w2", INSTALLED)
+        self.fleet.write("w1", INSTALLED, f"{version} 2027-01-01T00:00:01Z")
+        self.assertRegex(self.refused(*APPLY), r"(?s)w1: it has kcluster \S+ from a later commit.*--allow-downgrade")
+        self.fleet.write("w1", INSTALLED, f"{version} 2026-12-31T23:59:59Z")
+        self.fleet.run(*APPLY).check()
+        self.assertEqual(self.fleet.read("w1", INSTALLED), version)
+
     def test_a_backup_and_a_defragmentation_respect_it_too(self):
         self.fleet.write("c1", INSTALLED, "v99.0.0")
         for words in (("etcd", "backup", BACKUP, "--no-encrypt"), ("etcd", "defrag")):

@@ -20,6 +20,8 @@ FILES = ["/usr/bin/kcluster", "/usr/lib/systemd/system/kubelet.service.d/10-kclu
          "/usr/share/man/man1/kcluster-init.1.gz", "/usr/share/doc/kcluster/README.md.gz", "/usr/share/doc/kcluster/docs/tasks.md.gz",
          "/usr/share/doc/kcluster/copyright", "/usr/share/doc/kcluster/changelog.Debian.gz",
          "/usr/share/doc/kcluster/third-party/libyaml-cpp-dev", "/usr/share/kcluster/setup-container.sh"]
+TIMERS = ["kcluster-" + path.stem.replace("approve", "certs-approve")
+          for path in sorted((HERE.parents[1] / "templates/systemd").glob("*.timer"))]
 # dpkg's own books
 LIST = r"""list() { find / -xdev \( -path /proc -o -path /given -o -path /var/lib/dpkg -o -path /var/log -o -path /tmp \
   -o -path /var/cache/ldconfig \) -prune -o -print | sort; }
@@ -38,19 +40,23 @@ def fields(deb: Path) -> dict[str, str]:
     return dict(re.findall(r"^([\w-]+): (.*)$", ask("dpkg-deb", "-f", str(deb)), re.M))
 
 
+def in_fresh_root(test: unittest.TestCase, script: str, given: Path) -> str:
+    if os.geteuid():
+        test.skipTest("only root can mount a fresh root file system")
+    done = subprocess.run(["unshare", "--mount", "--pid", "--fork", str(HERE / "fresh_root.sh"),
+                           str(rootfs.ensure()), LIST + script, str(given)],
+                          capture_output=True, text=True, timeout=LIMIT)
+    test.assertEqual(done.returncode, 0, done.stdout[-3000:] + done.stderr[-3000:])
+    return done.stdout
+
+
 class Package(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.deb = only("kcluster_*.deb")
 
     def in_fresh_root(self, script: str) -> str:
-        if os.geteuid():
-            self.skipTest("only root can mount a fresh root file system")
-        done = subprocess.run(["unshare", "--mount", "--pid", "--fork", str(HERE / "fresh_root.sh"),
-                               str(rootfs.ensure()), LIST + script, str(self.deb.parent)],
-                              capture_output=True, text=True, timeout=LIMIT)
-        self.assertEqual(done.returncode, 0, done.stdout[-3000:] + done.stderr[-3000:])
-        return done.stdout
+        return in_fresh_root(self, script, self.deb.parent)
 
     def test_what_is_in_it(self):
         rows = [row.split() for row in ask("dpkg-deb", "-c", str(self.deb)).splitlines()]
@@ -102,8 +108,11 @@ kind: ClusterConfiguration
 X
 bash -c 'source /usr/share/bash-completion/completions/kcluster; complete -p kcluster'
 mkdir -p /var/lib/kcluster/upgrade /etc/systemd/system/timers.target.wants
-touch /var/lib/kcluster/upgrade/journal /etc/systemd/system/kcluster-etcd-backup.{timer,service}
-ln -s ../kcluster-etcd-backup.timer /etc/systemd/system/timers.target.wants/kcluster-etcd-backup.timer
+touch /var/lib/kcluster/upgrade/journal
+for name in """ + " ".join(TIMERS) + """; do
+  touch /etc/systemd/system/$name.{timer,service}
+  ln -s ../$name.timer /etc/systemd/system/timers.target.wants/$name.timer
+done
 dpkg -V kcluster && echo as packed
 dpkg -r kcluster >/dev/null 2>&1
 test ! -e /usr/bin/kcluster && test -e /var/lib/kcluster/upgrade/journal && echo removed

@@ -62,7 +62,10 @@ class Others(unittest.TestCase):
     def test_all_name_the_same_version(self):
         changelog = (ROOT / "packaging/deb/changelog").read_text()
         self.assertEqual(re.match(r"kcluster \(([\d.]+)-1\)", changelog)[1], self.version())
-        self.assertIn(f"_{self.version()}-1_", only("kcluster_*.deb").name)
+        date = json.loads(ask(str(KCLUSTER), "version", "-o", "json"))["clientVersion"]["buildDate"]
+        build = f"{self.version()}-{re.sub('[-:Z]', '', date).replace('T', '.')}"
+        self.assertIn(f"_{build}_", only("kcluster_*.deb").name)
+        self.assertEqual(only("*.x86_64.rpm").name, f"kcluster-{build}.x86_64.rpm")
 
 
 if __name__ == "__main__":

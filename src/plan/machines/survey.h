@@ -50,7 +50,7 @@ struct MachineFacts {
   std::string etcd_image = {};              ///< in its manifest; "": it has no etcd
   bool owes_backup = false;           ///< an earlier run did not get to the one that it planned
   std::string newer_kcluster = {};    ///< the version that it has, if that is newer than this one
-  std::string packaged_program = {};  ///< another build that belongs to dpkg, and so stays
+  std::string packaged_program = {};  ///< another build that belongs to a package, and so stays
   bool needs_reboot = false;
   /// While it leads `certs rotate-ca --compromised`: the pins of the old and the new cluster CA.
   std::vector<std::string> changing_cas = {};

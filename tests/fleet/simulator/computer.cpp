@@ -337,7 +337,12 @@ Outcome Computer::execute(const Words& argv) {
         kInstallPaths, [&](const char* each) { return files->look(each).has_value(); });
     return path == std::end(kInstallPaths) ? Outcome{1} : Outcome{0, *path};
   }
-  if (line.ends_with("kcluster version --output=short")) return {0, *files->read(argv.front())};
+  if (argv.size() == 3 && argv.front().ends_with("kcluster") && argv[1] == "version") {
+    const auto build = split(*files->read(argv.front()), ' ');  // its version, and maybe its date
+    const Json facts{{"buildDate", build.size() > 1 ? build.back() : "2027-01-01T00:00:00Z"}};
+    return {
+        0, argv.back() == "--output=short" ? build.front() : Json{{"clientVersion", facts}}.dump()};
+  }
   if (argv.front() == "sha256sum") return {0, hex(sha256(files->read(argv.back()).value()))};
   if (argv.front() == "dpkg-query") return {argv.back().starts_with("/usr/bin/") ? 0 : 1};
   if (std::ranges::count(Words{"bash", "env", "systemctl", "tar", "timeout"}, argv.front()) == 0)
