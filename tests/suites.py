@@ -79,6 +79,14 @@ SUITES = {
     "arm64-unit": Suite("unit", (*ctest("cross", "unit"), "--exclude-regex", _BEYOND_QEMU), CROSS),
     "etcd": Suite("etcd", ctest("dev", "etcd", jobs=3), DEV, ("etcd-tools", "etcds"), _etcd_programs()),
     "machine": Suite(NODES, pytest("tests/machine"), RELEASE, ("core", "machine"), _OPTIMIZED | _NEWEST, True),
+    "conformance": Suite(
+        NODES,
+        pytest("--capture=no", "--timeout=0", "tests/conformance"),
+        PROGRAM,
+        ("core", "upgrade", "conformance"),
+        _NEWEST,
+        True,
+    ),
     "hosts": Suite(NODES, pytest("--capture=no", "--timeout=0", "tests/hosts"), needs_root=True),
 }
 QUICK = ("architecture", "lab", "Journey", "cli", "fleet-once", "unit")
@@ -88,7 +96,7 @@ GATE = (
     *("FirstReleaseData", "SecondReleaseData", "ThirdReleaseData", "SecondReleaseSite", "ThirdReleaseSite"),
 )
 GATE_IF_WARM = {"sanitized": "dev", "packages": "release"}  # and the preset whose cache that is
-_ON_REQUEST = ("machine", "hosts", *live_classes.ON_REQUEST)
+_ON_REQUEST = ("machine", "hosts", "conformance", *live_classes.ON_REQUEST)
 
 
 def everything() -> list[str]:

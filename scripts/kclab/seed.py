@@ -57,6 +57,10 @@ def bring_etcd_step(node: Node) -> None:
     _import(node, CACHE / ETCD_STEP_ARCHIVE)
 
 
+def bring_archive(node: Node, archive: Path) -> None:
+    _import(node, archive)
+
+
 def bring_sandbox(node: Node, version: str) -> None:
     """A registry would also have the older one that the distribution's runtime is configured for."""
     wanted = sandbox(node)

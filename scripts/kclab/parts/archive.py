@@ -53,27 +53,45 @@ def _entry(name: str, kind: bytes, mode: int) -> tarfile.TarInfo:
     return entry
 
 
+@dataclass(frozen=True)
+class Image:
+    """Its layers come lowest first. A pod's `args` replace the command, and its `command` both."""
+
+    tags: list[str]
+    layers: list[Path]
+    entrypoint: list[str]
+    command: list[str] = field(default_factory=list)
+
+
 def write_image(target: Path, tag: str, layers: list[Path], entrypoint: list[str]) -> None:
-    """One image of these layers, lowest first. Layers are stored under their digest, which is how
-    a containerd that has one already recognises it."""
-    digests = [_digest(layer) for layer in layers]
-    config = _config(digests, entrypoint)
-    names = [f"{digest}.tar" for digest in digests]
-    config_name = hashlib.sha256(config).hexdigest() + ".json"
-    manifest = [{"Config": config_name, "RepoTags": [tag], "Layers": names}]
+    write_images(target, [Image([tag], layers, entrypoint)])
+
+
+def write_images(target: Path, images: list[Image]) -> None:
+    """Layers are stored once, under their digest, which is how a containerd that has one already
+    recognises it."""
+    digests = {layer: _digest(layer) for image in images for layer in image.layers}
+    documents, manifest = {}, []
+    for image in images:
+        config = _config([digests[layer] for layer in image.layers], image)
+        name = hashlib.sha256(config).hexdigest() + ".json"
+        documents[name] = config
+        manifest.append({"Config": name, "RepoTags": image.tags,
+                         "Layers": [f"{digests[layer]}.tar" for layer in image.layers]})
     with tarfile.open(target, "w", format=tarfile.GNU_FORMAT) as archive:
-        _add(archive, "manifest.json", io.BytesIO(_as_json(manifest)), len(_as_json(manifest)))
-        _add(archive, config_name, io.BytesIO(config), len(config))
-        for name, layer in zip(names, layers):
+        for name, text in {"manifest.json": _as_json(manifest), **documents}.items():
+            _add(archive, name, io.BytesIO(text), len(text))
+        for layer, digest in digests.items():
             with open(layer, "rb") as file:
-                _add(archive, name, file, layer.stat().st_size)
+                _add(archive, f"{digest}.tar", file, layer.stat().st_size)
 
 
-def _config(digests: list[str], entrypoint: list[str]) -> bytes:
+def _config(digests: list[str], image: Image) -> bytes:
     diff_ids = [f"sha256:{digest}" for digest in digests]
+    command = {"Cmd": image.command} if image.command else {}
     return _as_json({
         "architecture": "amd64", "os": "linux", "created": EPOCH,
-        "config": {"Env": [PATH, *GO], "Entrypoint": entrypoint, "WorkingDir": "/"},
+        "config": {"Env": [PATH, *GO], "Entrypoint": image.entrypoint, "WorkingDir": "/", **command},
         "rootfs": {"type": "layers", "diff_ids": diff_ids},
         "history": [{"created": EPOCH, "created_by": "kcluster lab"} for _ in digests]})
 

@@ -101,20 +101,23 @@ def _alone(name: str, program: Part, output: str, reference: str, path: str = ""
 
 
 def proxy_root() -> Part:
+    return unpacked_root("proxy-root", PROXY_ROOT, PROXY_PACKAGES)
+
+
+def unpacked_root(name: str, output: str, included: tuple[str, ...]) -> Part:
     """A tiny root of the machine's own distribution: packages unpacked, nothing configured."""
-    recipe = (RECIPE, packages.codename(), *PROXY_PACKAGES, *PROXY_UNUSED, "times=0")
-    return Part("proxy-root", (PROXY_ROOT,), recipe, _unpack_proxy_root)
 
+    def build(step: Step) -> None:
+        packages.ensure_command(step, "mmdebstrap", ("mmdebstrap",))
+        step.env["SOURCE_DATE_EPOCH"] = "0"  # unpacking again gives the same layer
+        sources = step.workspace / "sources.list"
+        sources.write_text("\n".join(packages.source_lines(step)) + "\n", encoding="utf-8")
+        without = [f"--dpkgopt=path-exclude={pattern}" for pattern in PROXY_UNUSED]
+        step.run(("mmdebstrap", "--variant=extract", "--skip=output/dev", *without,
+                  f"--include={','.join(included)}", packages.codename(),
+                  str(step.output(output)), str(sources)))
 
-def _unpack_proxy_root(step: Step) -> None:
-    packages.ensure_command(step, "mmdebstrap", ("mmdebstrap",))
-    step.env["SOURCE_DATE_EPOCH"] = "0"  # unpacking again gives the same layer
-    sources = step.workspace / "sources.list"
-    sources.write_text("\n".join(packages.source_lines(step)) + "\n", encoding="utf-8")
-    without = [f"--dpkgopt=path-exclude={pattern}" for pattern in PROXY_UNUSED]
-    step.run(("mmdebstrap", "--variant=extract", "--skip=output/dev", *without,
-              f"--include={','.join(PROXY_PACKAGES)}", packages.codename(),
-              str(step.output(PROXY_ROOT)), str(sources)))
+    return Part(name, (output,), (RECIPE, packages.codename(), *included, *PROXY_UNUSED, "times=0"), build)
 
 
 def of(version: str) -> list[Part]:

@@ -35,14 +35,29 @@ def commands(version: str) -> Part:
 
 
 def e2e_kubeadm(version: str) -> Part:
-    """kubeadm's end-to-end suite, as a test binary to be run against a cluster."""
-    output = f"{folder(version)}/e2e_kubeadm.test"
+    return suite("e2e_kubeadm", version)
+
+
+def suite(name: str, version: str) -> Part:
+    """An end-to-end suite of the directory test/, as a test binary to be run against a cluster."""
+    output = f"{folder(version)}/{name}.test"
 
     def build(step: Step) -> None:
-        rest = ("-vet=off", "-ldflags=-s -w", "-o", str(step.output(output)), f"{MODULE}/test/e2e_kubeadm")
+        rest = ("-vet=off", "-o", str(step.output(output)), f"{MODULE}/test/{name}")
         _go(step, version, ("test", "-c"), rest)
 
-    return Part(f"e2e_kubeadm-{version}", (output,), (RECIPE, version), build)
+    return Part(f"{name}-{version}", (output,), (RECIPE, version), build)
+
+
+def program(package: str, version: str) -> Part:
+    """The command of any package that this version's module has or requires."""
+    name = package.rpartition("/")[2]
+    output = f"image/{version}/{name}"
+
+    def build(step: Step) -> None:
+        _go(step, version, ("build",), ("-o", str(step.output(output)), package))
+
+    return Part(f"{name}-{version}", (output,), (RECIPE, version), build)
 
 
 def client(version: str) -> Part:
@@ -70,8 +85,7 @@ def _go(step: Step, version: str, verb: Sequence[str], rest: Sequence[str]) -> N
     module = modules.fetch(step, go, MODULE, version)
     source = step.cache / "src" / f"kubernetes-{version}"
     write_go_mod(source, module, version)
-    stamped = () if verb[0] == "test" else (ldflags(version, module.made_at),)
-    modules.run_go(step, go, source, verb, (*stamped, *rest))
+    modules.run_go(step, go, source, verb, (ldflags(version, module.made_at), *rest))
 
 
 def write_go_mod(source: Path, module: modules.Module, version: str) -> None:

@@ -1,0 +1,80 @@
+"""Kubernetes' conformance suite, and one archive with the images that its specs run.
+
+The suite's own programs are built from Kubernetes' module. The tools that specs call in containers are Debian's.
+"""
+
+import tarfile
+from pathlib import Path
+
+from . import archive, images, kubernetes, modules, toolchain
+from .part import Part
+from .step import Step
+from .versions import CURRENT
+
+RECIPE = "1"  # to be raised when what follows packs something else
+ARCHIVE = "images/conformance.tar"
+SUITE = kubernetes.suite("e2e", CURRENT)
+AGNHOST = kubernetes.program(f"{kubernetes.MODULE}/test/images/agnhost", CURRENT)
+API_SERVER = kubernetes.program("k8s.io/sample-apiserver", CURRENT)
+BUSYBOX = images.unpacked_root("busybox-root", "image/busybox-root.tar", ("busybox-static",))
+TOOLS = images.unpacked_root(
+    "tools-root",
+    "image/tools-root.tar",
+    ("busybox-static", "bash", "curl", "netcat-openbsd", "bind9-dnsutils", "iproute2", "socat", "netbase", "libc-bin"),
+)
+# Specs on supplemental groups expect this user and this group in the image.
+ACCOUNTS = {
+    "etc/passwd": "root:x:0:0::/root:/bin/sh\nuser-defined-in-image:x:1000:1000::/:/bin/sh\n",
+    "etc/group": "root:x:0:\nuser-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n",
+}
+
+
+def parts() -> list[Part]:
+    return [Part("image-conformance", (ARCHIVE,), (RECIPE,), _pack, (SUITE, AGNHOST, API_SERVER, BUSYBOX, TOOLS))]
+
+
+def _layer(step: Step, name: str, files: dict[str, Path], links: dict[str, str]) -> Path:
+    layer = step.workspace / f"{name}.tar"
+    archive.write_layer(layer, archive.Content(files, links))
+    return layer
+
+
+def _with_applets(step: Step, root: Part, links: dict[str, str]) -> list[Path]:
+    """The root, and a layer that does what its packages' scripts would: accounts, and BusyBox for missing commands."""
+    base, busybox = step.cache / root.outputs[0], step.workspace / "busybox"
+    with tarfile.open(base) as tar:
+        present = {Path(name).name for name in tar.getnames() if Path(name).parent.name in ("bin", "sbin")}
+        if source := tar.extractfile("./bin/busybox"):
+            busybox.write_bytes(source.read())
+    busybox.chmod(0o755)
+    applets = {f"bin/{name}": "busybox" for name in step.read((str(busybox), "--list")).split() if name not in present}
+    files = {path: step.workspace / Path(path).name for path in ACCOUNTS}
+    for path, text in ACCOUNTS.items():
+        files[path].write_text(text, encoding="utf-8")
+    return [base, _layer(step, root.name, files, applets | {"usr/bin/env": "/bin/busybox"} | links)]
+
+
+def _pack(step: Step) -> None:
+    sources = modules.fetch(step, toolchain.provide(step), kubernetes.MODULE, CURRENT).folder / "test/images"
+    listed = step.read((str(step.cache / SUITE.outputs[0]), "--list-images")).split()
+
+    def image(name: str, layers: list[Path], entrypoint: list[str], command: list[str]) -> archive.Image:
+        tags = sorted({tag for tag in listed if tag.startswith(f"registry.k8s.io/e2e-test-images/{name}:")})
+        return archive.Image(tags, layers, entrypoint, command)
+
+    tools = _with_applets(step, TOOLS, {"bin/sh": "bash", "bin/nc": "nc.openbsd"})
+    own = {name: sources / "agnhost/porter" / name for name in ("localhost.crt", "localhost.key")}
+    own |= {"agnhost": step.cache / AGNHOST.outputs[0]}
+    agnhost = [*tools, _layer(step, "agnhost", own, {"agnhost-2": "agnhost"})]
+    server = _layer(step, "server", {"sample-apiserver": step.cache / API_SERVER.outputs[0]}, {})
+    packed = [
+        image("agnhost", agnhost, ["/agnhost"], ["pause"]),
+        image("busybox", _with_applets(step, BUSYBOX, {}), [], ["sh"]),
+        image("glibc-dns-testing", tools, [], ["bash"]),
+        image("sample-apiserver", [server], ["/sample-apiserver"], []),
+        image("nginx", agnhost, [], ["/agnhost", "test-webserver"]),  # the specs only need a server that keeps running
+    ]
+    for name in ("kitten", "nautilus"):
+        pages = _layer(step, name, {path.name: path for path in (sources / name / "html").iterdir()}, {})
+        packed.append(image(name, [*agnhost, pages], ["/agnhost"], ["test-webserver"]))
+    archive.write_images(step.output(ARCHIVE), packed)
