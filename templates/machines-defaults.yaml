@@ -4,20 +4,16 @@
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 # For all machines: user, port, identityFile. ~/.ssh/config, the agent and known_hosts apply as always.
-ssh: {user: ubuntu}
+ssh: @ssh@
+# The address is the one at which the other machines reach it. With `taints: []`, a control plane also runs your pods.
 machines:
-- {name: cka-control, address: 192.168.1.20, role: control-plane}
-- {name: cka-worker1, address: 192.168.1.21, role: worker, labels: {disk: ssd}}
-- name: cka-worker2
-  address: 192.168.1.22  # at which the other machines reach it
-  role: worker
-  # ssh: {host: worker2.example.com, port: 2222}
-  # taints: [dedicated=batch:NoSchedule]
+@machines@
 # With several control planes each node balances the API itself, unless you set this or a controlPlaneEndpoint below.
 # endpoint: {virtualIP: 192.168.1.10}
 install: packages   # or `bundle FILE` for machines without internet access, or nothing
-runtime: containerd # or cri-o
-podNetwork: bridge  # or vxlan across routers, calico, flannel, none, or manifests by path or https URL: [a.yaml, b.yaml]
+runtime: @runtime@ # containerd or cri-o
+# bridge needs all machines on one network segment, and vxlan works across routers; neither enforces NetworkPolicies.
+podNetwork: @network@  # or calico, flannel, none, or manifests by path or https URL: [a.yaml, b.yaml]
 # backup: {schedule: daily, keep: 7, directory: /var/backups}
 # or off-site: {destination: s3://BUCKET/PREFIX, s3: {endpoint: https://minio.example.com}, keyFile: backup.key}
 # registries: [{name: docker.io, mirrors: [{url: "https://harbor.example.com/docker-hub"}]}]
@@ -29,4 +25,4 @@ podNetwork: bridge  # or vxlan across routers, calico, flannel, none, or manifes
 # InitConfiguration, KubeletConfiguration and KubeProxyConfiguration may follow.
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
-kubernetesVersion: v1.37.3
+kubernetesVersion: @version@

@@ -7,7 +7,7 @@ from kclab.parts.chosen import CURRENT
 ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, check, doctor, audit, etcd members,
 etcd status, etcd alarm list, etcd verify, etcd backups, etcd drill, etcd restore plan, virtual-ip check, token list,
 token generate, reconfigure plan, reconfigure status, certs check-expiration, certs generate-csr,
-certs certificate-key, encryption status, kubeconfig user, config validate, config migrate,
+certs certificate-key, encryption status, kubeconfig user, config generate, config validate, config migrate,
 config print machines-defaults, config print machines, config print schema,
 config print reset-defaults, config print upgrade-defaults,
 config print init-defaults, config print join-defaults, config images list, config images pull, config diff,

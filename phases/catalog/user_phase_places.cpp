@@ -65,9 +65,13 @@ void check_declaration(const UserPhase& phase, const std::string& command) {
 
 }  // namespace
 
-void check_user_phase_places(const Files& files) {
-  for (const auto& phase : read_declarations(files))
+void check_user_phase_places(const std::vector<UserPhase>& declared) {
+  for (const auto& phase : declared)
     for (const auto& command : phase.commands) check_declaration(phase, command);
+}
+
+void check_user_phase_places(const Files& files) {
+  check_user_phase_places(read_declarations(files));
 }
 
 }  // namespace kcluster

@@ -61,7 +61,8 @@ void require_alone(const RestoreOptions& options, const Ports& ports) {
                 "to remove a lost control plane: kcluster node remove NAME", Exit::usage);
   if (!responding.empty())
     throw Error("these members still respond: " + join(responding, ", "),
-                "recover them together: kcluster etcd restore -f FILE --from-member", Exit::usage);
+                "recover them together: kcluster etcd restore --file FILE --from-member",
+                Exit::usage);
   const auto is_named = [&](const std::string& name) {
     return std::ranges::count(options.choices.without, name) > 0;
   };

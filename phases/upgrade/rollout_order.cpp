@@ -97,7 +97,8 @@ class AddonsInTurn : public Http {
 }  // namespace
 
 bool replaces_proxy_first(const Client& api) {
-  return api.list(std::string("/api/v1/nodes?labelSelector=") + names::control_plane_label).size() < 2;
+  return api.list(std::string("/api/v1/nodes?labelSelector=") + names::control_plane_label).size() <
+         2;
 }
 
 Dial with_addons_in_turn(const Dial& dial, const Clock& clock, const Tell& sink) {

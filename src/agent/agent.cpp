@@ -200,6 +200,11 @@ class NodeAgent : public Agent {
     return {};
   }
 
+  Json identity(const Json&) {
+    const auto host = ports_.system.facts();
+    return {{"hostname", host.hostname}, {"defaultAddress", default_address(ports_.files, host)}};
+  }
+
   Json time(const Json&) {
     return std::chrono::duration_cast<Millis>(ports_.clock.now().time_since_epoch()).count();
   }
@@ -504,6 +509,7 @@ class NodeAgent : public Agent {
       {"lock", &NodeAgent::lock},
       {"record", &NodeAgent::record},
       {"facts", &NodeAgent::facts},
+      {"identity", &NodeAgent::identity},
       {"time", &NodeAgent::time},
       {"missing-images", &NodeAgent::missing_images},
       {"lacking-images", &NodeAgent::lacking_images},

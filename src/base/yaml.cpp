@@ -27,8 +27,9 @@ constexpr std::size_t kMaxPieces = 4'000'000;  // lines, commas and brackets; ya
 constexpr std::size_t kMaxPointerBytes = 64u << 20;  // beyond it lines are known for parents only
 constexpr std::string_view kCore = "tag:yaml.org,2002:";
 
-[[noreturn]] void fail(std::string_view source, int line, const std::string& what) {
-  throw Error(fmt::format("{}:{}: {}", source, line, what), "correct the YAML", Exit::usage);
+[[noreturn]] void fail(std::string_view source, int line, const std::string& what,
+                       const char* remedy = "correct the YAML") {
+  throw Error(fmt::format("{}:{}: {}", source, line, what), remedy, Exit::usage);
 }
 
 struct Extent {
@@ -118,6 +119,7 @@ class Builder : public YAML::EventHandler {
   void attach(const YAML::Mark& mark, Json value);
   void enter(const YAML::Mark& mark);
   void note_line(const YAML::Mark& mark);
+  void note_spelling(const std::string& text);
   void merge(const YAML::Mark& mark, Json value);
   [[noreturn]] void fail_at(const YAML::Mark& mark, const std::string& what) const {
     fail(source_, mark.line + 1, what);
@@ -139,7 +141,16 @@ void Builder::OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anc
     levels_.back().merging = true;
     return;
   }
-  add(mark, scalar(mark, tag, value), anchor);
+  auto resolved = scalar(mark, tag, value);
+  if ((resolved.is_number() || resolved.is_boolean()) && !expects_key()) note_spelling(value);
+  add(mark, std::move(resolved), anchor);
+}
+
+void Builder::note_spelling(const std::string& text) {
+  if (levels_.empty() || pointer_bytes_ > kMaxPointerBytes) return;
+  const auto& parent = levels_.back().value;
+  document_.spellings.emplace(
+      parent.is_array() ? path_ + '/' + std::to_string(parent.size()) : path_, text);
 }
 
 Json Builder::scalar(const YAML::Mark& mark, const std::string& tag,
@@ -200,8 +211,12 @@ void Builder::take_key(const YAML::Mark& mark, const Json& key) {
   if (key.is_null() || key.is_structured()) fail_at(mark, "a key must be a string");
   auto& level = levels_.back();
   level.key = key.is_string() ? key.get<std::string>() : key.dump();
-  if (repeated_ == RepeatedKey::refuse && level.value.contains(*level.key))
-    fail_at(mark, fmt::format("key \"{}\" is already set in this mapping", *level.key));
+  if (repeated_ == RepeatedKey::refuse && level.value.contains(*level.key)) {
+    const bool begins_document = levels_.size() == 1 && (key == "apiVersion" || key == "kind");
+    fail(source_, mark.line + 1, fmt::format("key \"{}\" is already set in this mapping", *level.key),
+         begins_document ? "if another document begins here, put a line with --- before it"
+                         : "keep only one of them");
+  }
   path_ += '/' + escape(*level.key);
   note_line(mark);
 }

@@ -15,6 +15,8 @@ struct YamlDocument {
   Json root;
   std::map<std::string, int> lines;  ///< JSON pointer of a key or element -> 1-based line
   int line = 1;                      ///< where the document begins
+  /// By JSON pointer: how a number or a boolean was written, such as "0644" or "1.10".
+  std::map<std::string, std::string> spellings = {};
 };
 
 /// All documents of a stream, empty ones left out. Throws Error (exit usage) naming "source:line" for

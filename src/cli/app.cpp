@@ -59,7 +59,7 @@ constexpr Command kCommands[] = {
     {"reconfigure", "change the settings or addresses of a running cluster", add_reconfigure,
      kMaintain},
     {"etcd", "back up, restore, inspect and maintain etcd", add_etcd, kMaintain},
-    {"reboot", "patch and reboot the machines of a file, without an outage", add_reboot, kMaintain},
+    {"reboot", "drain, patch and reboot the machines of a file in turn", add_reboot, kMaintain},
     {"exec", "run a command as root on the machines of a file", add_exec, kMaintain},
     {"pod-network", "manage this node's part of the built-in pod network", add_pod_network,
      kMaintain},
@@ -69,7 +69,7 @@ constexpr Command kCommands[] = {
     {"kubeconfig", "create kubeconfigs for users", add_kubeconfig_files, kSecure},
     {"encryption", "encrypt Secrets at rest, on all control planes", add_encryption, kSecure},
     {"audit", "check this node and its cluster against the CIS benchmark", add_audit, kSecure},
-    {"config", "print and check configuration files", add_config, kOther},
+    {"config", "generate, print and check configuration files", add_config, kOther},
     {"bundle", "create, verify and load bundles for machines without internet access", add_bundle, kOther},
     {"completion", "print a shell completion script", add_completion, kOther},
     {"version", "print the version of kcluster", add_version, kOther},
@@ -165,7 +165,6 @@ int fail(const Error& error, std::span<char* const> argv, CommandLog& log) {
   return static_cast<int>(called_as_kubeadm() ? Exit::failed : error.exit);
 }
 
-/// A faulty declaration is for the command itself to report.
 void add_user_phases(CLI::App& command, std::vector<std::string> names, const Globals& globals) {
   if (names.back() == "phase") names.pop_back();
   const auto rows = attempt(
@@ -174,8 +173,10 @@ void add_user_phases(CLI::App& command, std::vector<std::string> names, const Gl
         check_user_phase_places(files);
         return user_phase_rows(declared_phases(join(names, " "), files));
       });
-  if (!rows || rows->size() == 1) return;
   auto footer = command.get_footer();
+  if (!rows && !footer.empty())
+    print_text("warning: your own phases are not listed: " + rows.why + "\n", stderr);
+  if (!rows || rows->size() == 1) return;
   for (const auto& row : *rows) footer += fmt::format("  {} {}\n", row.path, row.summary);
   command.footer(footer);
 }
@@ -193,6 +194,8 @@ std::string help_for_chosen(CLI::App& app, const Globals& globals) {
 
 // CLI11 reports --help by throwing too; what is left is the user's slip.
 void read_command_line(CLI::App& app, Session& session, std::vector<std::string> words) {
+  if (std::ranges::find_first_of(words, kCommands, {}, {}, &Command::name) == words.end())
+    std::ranges::replace(words, std::string("--version"), std::string("version"));
   build_for(app, session, words);
   put_command_first(app, words);
   try {
@@ -200,7 +203,7 @@ void read_command_line(CLI::App& app, Session& session, std::vector<std::string>
   } catch (const CLI::Success&) {
     session.run = [&] { print_text(help_for_chosen(app, session.globals)); };
   } catch (const CLI::ParseError& slip) {
-    throw slip_of(app, slip);
+    throw slip_of(app, slip, words, whole_program());
   }
 }
 

@@ -49,11 +49,10 @@ void add_reset_of_machines(CLI::App& command, Session& session,
                    ->needs("--force");
   for (auto* local : file->get_excludes()) word->excludes(local);
   command.get_subcommand("phase")->excludes(file)->excludes(word);
-  const auto* yes = command.add_flag("-y,--yes")->description("with --file: do not prompt");
-  runs(command, session, [&session, options, machines, yes] {
+  command.get_option("--yes")->description("with --file: do not prompt");
+  runs(command, session, [&session, options, machines] {
     if (machines->file.empty()) return run_reset(session.globals, *options, "");
-    reset_all_machines(session.globals, *machines, options->choices,
-                       yes->count() > 0 && yes->as<bool>());
+    reset_all_machines(session.globals, *machines, options->choices, machines->yes);
   });
 }
 

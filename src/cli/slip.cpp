@@ -43,13 +43,55 @@ std::optional<std::string> stray(const CLI::App& app) {
   return words.empty() ? std::nullopt : std::optional(words.front());
 }
 
+/// What people type who know etcdctl, kubectl or similar tools. The first match counts.
+struct Habit {
+  std::string_view typed, command;
+};
+constexpr Habit kHabits[] = {
+    {"etcd snapshot restore", "etcd restore"},
+    {"etcd snapshot status", "etcd verify"},
+    {"etcd snapshot", "etcd backup"},
+    {"etcd member remove", "etcd remove-member"},
+    {"etcd member", "etcd members"},
+    {"etcd endpoint", "etcd status"},
+    {"config init", "config generate"},
+    {"config create", "config generate"},
+};
+
+void add_commands_named(const std::string& name, const Outline& command,
+                        std::vector<std::string>& found) {
+  for (const auto* below : listed_commands(command)) {
+    if (name_of(*below) == name) found.push_back(below->path);
+    else add_commands_named(name, *below, found);
+  }
+}
+
+/// For words that are a command elsewhere. They go first, since its flags are unknown here too.
+std::optional<Error> misplaced_command(const CLI::App& app, std::span<const std::string> typed,
+                                       const Outline& program) {
+  const auto refusal = [&](std::string_view words, const std::vector<std::string>& meant) {
+    return Error(fmt::format("{} has no command {}", app.get_name(), words),
+                 fmt::format("did you mean `{}`?", join(meant, "` or `")), Exit::usage);
+  };
+  const auto line = " " + join(typed, " ") + " ";
+  for (const auto& habit : kHabits)
+    if (line.find(fmt::format(" {} ", habit.typed)) != std::string::npos)
+      return refusal(habit.typed, {fmt::format("{} {}", app.get_name(), habit.command)});
+  const auto first = app.remaining(true).front();
+  std::vector<std::string> found;
+  if (app.get_subcommands().empty()) add_commands_named(first, program, found);
+  return found.empty() ? std::nullopt : std::optional(refusal(first, found));
+}
+
 }  // namespace
 
-Error slip_of(const CLI::App& app, const CLI::ParseError& fault) {
+Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const std::string> typed,
+              const Outline& program) {
   const auto& command = named(app);
   std::string remedy = fmt::format("see `{} --help`", full_name(command));
   const auto word = stray(app);
   if (!word) return Error(fault.what(), remedy, Exit::usage);
+  if (auto misplaced = misplaced_command(app, typed, program)) return *misplaced;
   const bool flag = word->rfind("-", 0) == 0;
   const auto near = did_you_mean(*word, flag ? flags(&command) : commands(command));
   if (near) remedy = fmt::format("did you mean {}?", *near);

@@ -8,6 +8,7 @@
 #include "base/program.h"
 #include "base/text.h"
 #include "config/duration.h"
+#include "config/machines.h"
 #include "config/migrate.h"
 
 namespace kcluster {
@@ -79,6 +80,37 @@ constexpr Moved kMoved[] = {
     {"/discovery/timeout", "timeouts.discovery"},
 };
 
+/// What other tools call a key. It only counts where the key on the right exists.
+struct Synonym {
+  std::string_view typed, key;
+};
+constexpr Synonym kSynonyms[] = {
+    {"hosts", "machines"},   {"nodes", "machines"},      {"servers", "machines"},
+    {"names", "machines"},   {"host", "address"},        {"ip", "address"},
+    {"hostname", "name"},    {"roles", "role"},          {"username", "user"},
+    {"key", "identityFile"}, {"keyPath", "identityFile"}, {"cni", "podNetwork"},
+    {"network", "podNetwork"}, {"containerRuntime", "runtime"}, {"vip", "virtualIP"},
+    {"command", "run"},      {"script", "run"},          {"src", "source"},
+    {"dest", "path"},        {"permissions", "mode"},
+};
+
+std::optional<std::string> meant_key(std::string_view key, const std::vector<std::string>& known) {
+  for (const auto& row : kSynonyms)
+    if (row.typed == key && std::ranges::count(known, row.key) > 0) return std::string(row.key);
+  return did_you_mean(key, known);
+}
+
+/// Whether the value at the end of that path, below those fields, is to be a string.
+bool takes_text(Fields fields, std::span<const std::string> path) {
+  const auto field = std::ranges::find(fields, path.front(), &Field::name);
+  if (field == fields.end()) return false;
+  const auto is = [&](auto... types) { return ((field->type == types) || ...); };
+  if (path.size() == 1) return is(Type::text, Type::text_or_texts);
+  if (is(Type::object)) return takes_text(field->fields, path.subspan(1));
+  if (path.size() == 2) return is(Type::texts, Type::text_or_texts, Type::text_map);
+  return is(Type::objects, Type::texts_or_objects) && takes_text(field->fields, path.subspan(2));
+}
+
 class Checker {
  public:
   Checker(const Kind& kind, const YamlDocument& yaml, Faults& faults)
@@ -108,7 +140,8 @@ class Checker {
   void unknown_key(std::string_view key, Fields fields, const std::string& pointer) {
     std::vector<std::string> known;
     for (const auto& field : fields) known.emplace_back(field.name);
-    const auto near = did_you_mean(key, known);
+    const auto near =
+        kind_.api_version == kMachinesApi ? meant_key(key, known) : did_you_mean(key, known);
     if (const auto odd = find_look_alike(key); odd != key.npos)
       return faults_.error(yaml_, pointer,
                            fmt::format("the key contains {}", look_alike(key.substr(odd))->name),
@@ -228,6 +261,13 @@ class Checker {
 
 void check(const Kind& kind, const YamlDocument& yaml, Faults& faults) {
   Checker(kind, yaml, faults).object(yaml.root, kind.fields, "");
+}
+
+void take_scalars_as_written(const Kind& kind, YamlDocument& yaml) {
+  for (const auto& [pointer, text] : yaml.spellings)
+    if (const Json::json_pointer place(pointer);
+        takes_text(kind.fields, split(pointer.substr(1), '/')) && yaml.root.contains(place))
+      yaml.root[place] = text;
 }
 
 }  // namespace kcluster

@@ -8,4 +8,8 @@ namespace kcluster {
 /// of the wrong type. Values are never quoted: a token may stand where it does not belong.
 void check(const Kind& kind, const YamlDocument& yaml, Faults& faults);
 
+/// For kcluster's own kinds: a number or a boolean where the kind takes a string becomes the text
+/// that the user wrote. kubeadm refuses those in its kinds.
+void take_scalars_as_written(const Kind& kind, YamlDocument& yaml);
+
 }  // namespace kcluster

@@ -62,11 +62,24 @@ Json field_schema(const Field& field, Unknown unknown) {
   return Json::object();
 }
 
+/// As take_scalars_as_written() does.
+void allow_scalars_for_strings(Json& schema) {
+  if (!schema.is_object()) return;
+  for (auto& each : schema) allow_scalars_for_strings(each);
+  if (!schema.contains("type") || schema["type"].is_object()) return;
+  auto types = schema["type"].is_array() ? schema["type"] : Json::array({schema["type"]});
+  if (types.front() != "string") return;
+  types.push_back("number");
+  types.push_back("boolean");
+  schema["type"] = types;
+}
+
 /// With "if", an editor reports the faults of the right kind only.
 Json kind_rule(const Kind& kind) {
   const Json identity{{"apiVersion", {{"const", kind.api_version}}},
                       {"kind", {{"const", kind.name}}}};
   auto document = object_schema(kind.fields, kind.unknown);
+  if (kind.api_version == machines_kind().api_version) allow_scalars_for_strings(document);
   document["properties"].update(identity);
   return {{"if", {{"properties", identity}, {"required", Json::array({"apiVersion", "kind"})}}},
           {"then", document}};
@@ -83,6 +96,8 @@ Json configuration_schema() {
     names.insert(kind.name);
   };
   add(machines_kind());
+  add(phase_kind());
+  add(preflight_check_kind());
   for (const auto& kind : known_kinds()) add(kind);
   return {{"$schema", "http://json-schema.org/draft-07/schema#"},
           {"title", "A document of kcluster's configuration file"},

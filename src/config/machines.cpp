@@ -112,13 +112,11 @@ class Decoder : MachinesReader {
     return ip ? ip->text() : "";
   }
 
-  /// ssh passes both to the shell of a ProxyCommand.
   void ssh(const std::string& pointer, SshTarget& target) {
     for (const auto& [key, value] :
          {std::pair{"/user", &target.user}, std::pair{"/host", &target.host}}) {
       const auto given = at(pointer + key);
-      if (given.starts_with('-') ||
-          lower(given).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-:@") != given.npos)
+      if (!is_ssh_name(given))
         invalid(pointer + key, "name", "use letters, digits, '.', '_' and '-'");
       if (!given.empty()) *value = given;
     }
@@ -204,8 +202,7 @@ class Decoder : MachinesReader {
     file_.containerd_version =
         Version::parse(given + (given.find('.') == given.npos ? ".0.0" : ".0"));
     if (!file_.containerd_version)
-      invalid("/containerdVersion", "version",
-              R"(use a major or minor version, such as "2" or "2.2")");
+      invalid("/containerdVersion", "version", "use a major or minor version, such as 2 or 2.2");
     else if (file_.runtime == "cri-o")
       faults_.error(yaml_, "/containerdVersion", "does not go with the runtime cri-o",
                     "remove it; CRI-O follows the version of Kubernetes");
@@ -293,6 +290,30 @@ class Decoder : MachinesReader {
   std::map<std::string, int> names_, addresses_;
 };
 
+/// For "v1.37", "1.37" and "stable-1.37" the newest known release of that minor, else of all.
+std::string suggested_version(std::string given) {
+  if (given.starts_with("stable-")) given.erase(0, given.find('-') + 1);
+  const auto parsed = Version::parse(given + ".0");
+  const auto* minor = parsed ? find_minor(*parsed) : nullptr;
+  if (minor == nullptr) minor = &known_minors().back();
+  return Version{1, minor->minor, minor->patch}.text();
+}
+
+void note_lack_of_version(const Document* cluster, const YamlDocument& machines, Faults& faults) {
+  constexpr const char* kKey = "/kubernetesVersion";
+  if (cluster == nullptr)
+    return faults.error(machines, "",
+                        "the file needs a ClusterConfiguration with a kubernetesVersion such as " +
+                            suggested_version(""),
+                        kExample);
+  const auto& yaml = cluster->yaml;
+  const auto given =
+      yaml.spellings.contains(kKey) ? yaml.spellings.at(kKey) : string_in(yaml.root, kKey);
+  faults.error(yaml, kKey,
+               given.empty() ? "is missing" : "\"" + given + "\" is not an exact version",
+               "name a patch release, such as " + suggested_version(given));
+}
+
 void take_kubeadm_documents(std::string_view source_text, const YamlDocument& machines,
                             MachinesFile& file, Faults& faults) {
   auto documents = read_documents(source_text, faults.source(), faults, Others::passed_over);
@@ -311,16 +332,14 @@ void take_kubeadm_documents(std::string_view source_text, const YamlDocument& ma
       faults.error(yaml, "/dryRun", "is not for this file", "use kcluster apply --dry-run");
   }
   if (!Version::parse(string_in(file.documents["ClusterConfiguration"], "/kubernetesVersion")))
-    faults.error(machines, "",
-                 "the file needs a ClusterConfiguration with a kubernetesVersion such as v1.37.3",
-                 kExample);
+    note_lack_of_version(find(documents, Role::cluster), machines, faults);
 }
 
 void check_endpoint(const YamlDocument& yaml, const MachinesFile& file, Faults& faults) {
   const auto control_planes = std::ranges::count(file.machines, true, &MachineSpec::control_plane);
   const auto named = parse_host_port(
       string_in(file.documents.at("ClusterConfiguration"), "/controlPlaneEndpoint"));
-  if (control_planes == 0)
+  if (control_planes == 0 && (!file.machines.empty() || !faults.broken()))
     faults.error(yaml, "/machines", "has no control plane",
                  "give a machine the role control-plane");
   if (named && !file.virtual_ip.empty() && named->host != file.virtual_ip)
@@ -350,6 +369,11 @@ void settle_runtime(const YamlDocument& yaml, MachinesFile& file, Faults& faults
 }
 
 }  // namespace
+
+bool is_ssh_name(std::string_view name) {
+  return !name.starts_with('-') &&
+         lower(name).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-:@") == name.npos;
+}
 
 std::string socket_of_runtime(std::string_view runtime) {
   if (runtime == "containerd") return "unix:///var/run/containerd/containerd.sock";
@@ -395,7 +419,10 @@ bool MachinesFile::ignores(const std::string& check) const {
 }
 
 std::string MachinesFile::command(const std::string& words) const {
-  return "kcluster " + words + " -f " + (source.empty() ? "FILE" : shell_word(source));
+  // Without the file, -f would make these two work on this node, and ask nothing.
+  const bool has_force = words.starts_with("reset") || words.starts_with("etcd restore");
+  return "kcluster " + words + (has_force ? " --file " : " -f ") +
+         (source.empty() ? "FILE" : shell_word(source));
 }
 
 std::string MachinesFile::endpoint() const {
@@ -418,6 +445,7 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   MachinesFile file;
   file.source = source;
   Faults faults(source);
+  take_scalars_as_written(machines_kind(), documents.front());
   Decoder(documents.front(), file, faults).decode();
   take_kubeadm_documents(source_text, documents.front(), file, faults);
   check_endpoint(documents.front(), file, faults);

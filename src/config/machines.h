@@ -123,4 +123,7 @@ bool has_machines(std::string_view text, std::string_view source);
 /// all faults, each with key path and line.
 MachinesFile load_machines(std::string_view text, const std::string& source);
 
+/// Whether it is safe as a user or host for ssh, which passes both to the shell of a ProxyCommand.
+bool is_ssh_name(std::string_view name);
+
 }  // namespace kcluster

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/json_in.h"
+#include "base/text.h"
 #include "config/check.h"
 #include "config/duration.h"
 #include "config/machines.h"
@@ -52,7 +53,7 @@ void limit_check(const YamlDocument& yaml, UserPhase& check, Faults& faults) {
                  "to wait for something, use a Phase with `retry: true`");
 }
 
-UserPhase decode_user_phase(const YamlDocument& yaml, Faults& faults) {
+UserPhase decode_user_phase(YamlDocument yaml, Faults& faults) {
   const auto kind = string_in(yaml.root, "/kind");
   const bool is_check = kind == preflight_check_kind().name;
   if (string_in(yaml.root, "/apiVersion") != kMachinesApi || (!is_check && kind != "Phase")) {
@@ -60,7 +61,9 @@ UserPhase decode_user_phase(const YamlDocument& yaml, Faults& faults) {
                  fmt::format("begin it with `apiVersion: {}` and `kind: Phase`", kMachinesApi));
     return {};
   }
-  check(is_check ? preflight_check_kind() : phase_kind(), yaml, faults);
+  const auto& schema = is_check ? preflight_check_kind() : phase_kind();
+  take_scalars_as_written(schema, yaml);
+  check(schema, yaml, faults);
   UserPhase phase{decode_user_program(yaml, "", faults),
                   strings_at(value_in(yaml.root, "/command"))};
   phase.source = fmt::format("{}:{}", faults.source(), yaml.line);
@@ -98,6 +101,14 @@ UserProgram decode_user_program(const YamlDocument& yaml, const std::string& poi
   if (program.timeout < std::chrono::seconds(1))
     faults.error(yaml, pointer + "/timeout", "is shorter than a second", "use one such as 10m");
   return program;
+}
+
+bool has_user_phases(std::string_view text, const std::string& source) {
+  const std::vector<std::string> kinds{std::string(phase_kind().name),
+                                       std::string(preflight_check_kind().name)};
+  return std::ranges::any_of(read_yaml(text, source), [&](const YamlDocument& yaml) {
+    return did_you_mean(string_in(yaml.root, "/kind"), kinds).has_value();
+  });
 }
 
 std::vector<UserPhase> load_user_phases(std::string_view text, const std::string& source) {

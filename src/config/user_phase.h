@@ -42,6 +42,9 @@ std::string_view moment_name(Hook::Moment moment);
 UserProgram decode_user_program(const YamlDocument& yaml, const std::string& pointer,
                                 Faults& faults);
 
+/// Whether a document is a Phase or a PreflightCheck, or is misspelt for one.
+bool has_user_phases(std::string_view text, const std::string& source);
+
 /// Throws one Error (exit usage) with all faults. It does not know the commands or their phases.
 std::vector<UserPhase> load_user_phases(std::string_view text, const std::string& source);
 

@@ -7,7 +7,6 @@
 #include "base/attempt.h"
 #include "base/warnings.h"
 #include "config/load.h"
-#include "config/machines.h"
 #include "config/migrate_file.h"
 #include "node/reach.h"
 
@@ -55,12 +54,6 @@ std::string read_configuration(const std::string& named, const Files& files) {
   if (!text) refuse(text.why);
   if (!*text) refuse("there is no configuration file " + path);
   return **text;
-}
-
-void validate_configuration(const std::string& path, const Ports& ports) {
-  const auto text = read_configuration(path, ports.files);
-  tell_warnings(ports.tell, has_machines(text, path) ? load_machines(text, path).warnings
-                                                     : check_configuration(text, path));
 }
 
 std::string migrate_configuration(const std::string& path, const std::string& new_path,

@@ -10,9 +10,6 @@ namespace kcluster {
 /// The text of a configuration file, "-" is standard input. Throws Error (exit usage).
 std::string read_configuration(const std::string& path, const Files& files);
 
-/// Throws Error with every fault of a kubeadm or Machines file, and tells its warnings.
-void validate_configuration(const std::string& path, const Ports& ports);
-
 /// Converts a file to the current API version and tells its warnings. Writes the result to
 /// `new_path` and returns "", or returns the result if `new_path` is empty.
 std::string migrate_configuration(const std::string& path, const std::string& new_path,

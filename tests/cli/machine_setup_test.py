@@ -33,7 +33,7 @@ FAULTS = (
     ("files: [{path: /etc/a/../kubernetes/pki/ca.key, content: a}]", "absolute path"),
     ("files: [{path: /etc/kubernetes/pki/ca.key, content: a}]", "written by kcluster itself"),
     ("files: [{path: /etc/a}]", "exactly one of source and content"),
-    ("files: [{path: /etc/a, content: a, mode: 0644}]", "put the value in quotes"),
+    ("files: [{path: /etc/a, content: a, mode: 0688}]", "use three octal digits"),
     ("files: [{path: /etc/a, content: a, mode: '4755'}]", 'invalid mode "4755"'),
     ("files: [{path: /etc/a, content: a, machines: d}]", 'there is no machine "d"'),
     ("files: [{path: /etc/a, content: a}, {path: /etc/a, content: b, role: control-plane}]", "c already gets /etc/a"),
@@ -56,7 +56,7 @@ def file_with(keys, settings=""):
 
 class MachineSetup(RootTest):
     def validate(self, text):
-        return self.run_here("config", "validate", "--config=-", input=text)
+        return self.run_here("config", "validate", "--syntax-only", "--config=-", input=text)
 
     def schema_faults(self, text):
         schema = json.loads(self.run_here("config", "print", "schema").stdout)

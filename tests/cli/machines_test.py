@@ -14,7 +14,7 @@ class Machines(RootTest):
         for key in ("ssh", "taints", "endpoint", "backup", "registries", "proxy", "files", "kubelet", "addons"):
             complete = complete.replace(f"# {key}:", f"{key}:")
         for text in (example, complete):
-            done = self.run_here("config", "validate", "--config=-", input=text)
+            done = self.run_here("config", "validate", "--syntax-only", "--config=-", input=text)
             self.assertEqual((done.stdout, done.stderr), ("ok\n", ""))
 
     def test_a_virtual_ip_serves_only_the_port_of_the_api_servers(self):
@@ -71,7 +71,7 @@ class Machines(RootTest):
             ("keepFor: a month", 'invalid duration "a month"'),
         ):
             with self.subTest(keys):
-                done = self.run_here("config", "validate", "--config=-", input=self.with_backup(keys))
+                done = self.run_here("config", "validate", "--syntax-only", "--config=-", input=self.with_backup(keys))
                 self.assertIn(says, done.stderr)
                 self.assertEqual(done.returncode, 3 if says else 0, done.stderr)
 

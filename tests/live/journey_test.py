@@ -4,6 +4,8 @@ import json
 import re
 from pathlib import Path
 
+import yaml
+
 from kclab import web
 from kclab.cluster import Cluster
 from kclab.parts.chosen import CURRENT, PREVIOUS
@@ -60,6 +62,16 @@ class Journey(Steps, Life):
         self.site.version = version
         for node in self.site.nodes:
             bring_programs(node, version)
+
+    def test_0_generate_finds_the_machines_names_and_addresses(self):
+        sh(self.site.laptop, f"printf 'Host second\\nHostName {self.worker.address}\\n' >>/root/.ssh/config")
+        targets = (f"ubuntu@{self.control.address}", "ubuntu@second")
+        text = kcluster(self.site.laptop, "config", "generate", "--accept-new-host-keys", *targets).check().out
+        machines, cluster = yaml.safe_load_all(text)
+        expected = [self.site.machines[CONTROL], self.site.machines[WORKER] | {"ssh": {"host": "second"}}]
+        self.assertEqual(machines["machines"], expected)
+        self.assertEqual((machines["podNetwork"], cluster["kubernetesVersion"]), ("bridge", PREVIOUS))
+        self.site.laptop.exec(["kcluster", "config", "validate", "-f", "-"], text.encode()).check()
 
     def test_1_apply_creates_the_cluster(self):
         self.site.apply()

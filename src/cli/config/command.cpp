@@ -2,23 +2,41 @@
 
 #include <CLI/App.hpp>
 
+#include "base/warnings.h"
 #include "cli/local_runner.h"
 #include "cli/machines/commands.h"
 #include "cli/terminal.h"
 #include "config/join.h"
 #include "config/load.h"
+#include "config/machines.h"
 #include "config/print.h"
 #include "config/reset.h"
 #include "config/upgrade.h"
+#include "config/user_phase.h"
 #include "node/read_configuration.h"
+#include "phases/catalog/user_phase_places.h"
 #include "plan/components.h"
 
 namespace kcluster {
 namespace {
 
-void validate_file(const Globals& globals, const std::string& path) {
+struct ValidateOptions {
+  std::string path;
+  bool syntax_only = false;
+};
+
+void validate_file(const Globals& globals, const ValidateOptions& options) {
   LocalRunner runner(globals);
-  validate_configuration(path, runner.ports());
+  const auto& path = options.path;
+  const auto text = read_configuration(path, runner.ports().files);
+  if (has_user_phases(text, path))
+    check_user_phase_places(load_user_phases(text, path));
+  else if (!has_machines(text, path))
+    tell_warnings(runner.ports().tell, check_configuration(text, path));
+  else if (options.syntax_only)
+    tell_warnings(runner.ports().tell, load_machines(text, path).warnings);
+  else
+    validate_machines_file(globals, text, path);
   print_text("ok\n");
 }
 
@@ -41,15 +59,19 @@ void print_defaults(const std::vector<std::string>& kinds) {
 }
 
 void add_validate(CLI::App& config, Session& session) {
-  auto* command = config.add_subcommand("validate", "check a configuration file");
-  auto path = std::make_shared<std::string>();
-  command->add_option("--config", *path, "configuration file, - for standard input")->required();
+  auto* command = config.add_subcommand(
+      "validate", "check a kubeadm configuration, a Machines file or your own phases");
+  auto options = std::make_shared<ValidateOptions>();
+  command->add_option("-f,--config,--file", options->path, "file to check, - for standard input")
+      ->required();
+  command->add_flag("--syntax-only", options->syntax_only,
+                    "do not read the files, passwords and URLs that a Machines file refers to");
   // kubeadm's; old versions are always read here, with a warning, and there are no experimental
   // ones
   const std::string same = "has no effect";
   command->add_flag("--allow-deprecated-api", same);
   command->add_flag("--allow-experimental-api", same);
-  runs(*command, session, [&session, path] { validate_file(session.globals, *path); });
+  runs(*command, session, [&session, options] { validate_file(session.globals, *options); });
 }
 
 void add_migrate(CLI::App& config, Session& session) {
@@ -97,6 +119,7 @@ void add_print(CLI::App& config, Session& session) {
 
 void add_config(CLI::App& command, Session& session) {
   command.require_subcommand(1);
+  add_generate_machines(command, session);
   add_validate(command, session);
   add_migrate(command, session);
   add_print(command, session);

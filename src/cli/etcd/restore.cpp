@@ -115,7 +115,7 @@ void settle_rehearsal(RestoreFlags& options, const MachinesOptions& machines) {
   if (!options.rehearsal) return;
   if (machines.file.empty() && !options.pki)
     throw Error("a rehearsal needs a file with spare machines",
-                "kcluster etcd restore -f spare.yaml --rehearsal; to test only a backup: kcluster "
+                "kcluster etcd restore --file spare.yaml --rehearsal; to test only a backup: kcluster "
                 "etcd drill",
                 Exit::usage);
   options.choices.rehearsal =

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/warnings.h"
 #include "cli/confirm.h"
 #include "cli/local_runner.h"
 #include "cli/machines/board.h"
@@ -14,10 +15,11 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "config/json_schema.h"
-#include "manifest/template.h"
 #include "node/reach.h"
 #include "phases/addons/sources.h"
 #include "phases/apply/describe.h"
+#include "phases/apply/first_file.h"
+#include "phases/apply/plan/file_alone.h"
 #include "phases/apply/survey.h"
 #include "phases/apply/workflow.h"
 #include "phases/backup/remote_backup.h"
@@ -30,7 +32,7 @@ namespace kcluster {
 namespace {
 
 struct ApplyOptions : ApplyRequest {
-  bool yes = false, prune_all = false, exit_code = false;
+  bool prune_all = false, exit_code = false;
 };
 
 /// 1 to 3 are taken by failures.
@@ -52,20 +54,24 @@ void refuse_excepted_control_planes(const MachinesFile& file, const MachinesOpti
                   Exit::usage);
 }
 
+void read_inputs(ApplyRequest& request, MachinesFile& file, const Ports& ports, Ports& tools) {
+  read_local_files(request, file, ports);
+  if (file.backup) check_backup_keys(*file.backup, ports.files);
+  request.tools = &tools;
+  request.addons = read_addons(file, tools);
+}
+
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
-  Driver driver(globals, machines, options.yes);
+  Driver driver(globals, machines, machines.yes);
   if (options.exit_code && !driver.runner.dry_run())
     throw Error("--exit-code is only for a dry run", "add --dry-run", Exit::usage);
   refuse_excepted_control_planes(driver.file, machines);
   options.choices.prune |= options.prune_all;
   options.choices.addons.prune |= options.prune_all;
-  read_local_files(options, driver.file, driver.runner.observed());
-  if (driver.file.backup) check_backup_keys(*driver.file.backup, driver.runner.observed().files);
   auto tools = driver.runner.ports_for_tools();
-  options.tools = &tools;
-  options.addons = read_addons(driver.file, tools);
+  read_inputs(options, driver.file, driver.runner.observed(), tools);
   // a plan that is only shown, or that someone is asked about, must be complete
-  if (options.yes && !driver.runner.dry_run()) driver.fleet.connect();
+  if (machines.yes && !driver.runner.dry_run()) driver.fleet.connect();
   const ApplyHooks hooks{[&] { driver.board.close(); }};
   std::optional<Error> failed_check;
   const auto work = [&] {
@@ -98,11 +104,23 @@ void print_machines(const Globals& globals) {
 
 }  // namespace
 
+void validate_machines_file(const Globals& globals, std::string_view text,
+                            const std::string& name) {
+  LocalRunner runner(globals);
+  auto& ports = runner.observed();
+  auto file = parse_machines_file(text, name, ports);
+  tell_warnings(ports.tell, file.warnings);
+  ApplyRequest request;
+  auto tools = runner.ports_for_tools();
+  read_inputs(request, file, ports, tools);
+  tell_warnings(ports.tell, check_file_alone(file, request.network));
+}
+
 void add_apply(CLI::App& command, Session& session) {
   const auto machines = add_changed_machines(command, {}, Hooks::run);
   command.get_option("--file")->required();
   const auto options = std::make_shared<ApplyOptions>();
-  command.add_flag("-y,--yes", options->yes, "do not prompt");
+  command.get_option("--yes")->description("do not prompt");
   add_dry_run(command, "check the machines and show the plan; change nothing");
   command.add_flag("--diff", options->diff,
                    "show how objects and files change; Secrets and private files are masked");
@@ -136,7 +154,7 @@ void add_apply(CLI::App& command, Session& session) {
 
 void add_print_machines(CLI::App& print, Session& session) {
   runs(*print.add_subcommand("machines-defaults", "print an example file for kcluster apply"),
-       session, [] { print_data(find_template("machines-defaults").text); });
+       session, [] { print_data(example_machines_file()); });
   runs(*print.add_subcommand("machines", "print this cluster as a file for kcluster apply"),
        session, [&session] { print_machines(session.globals); });
   runs(

@@ -24,6 +24,7 @@ struct MachinesOptions {
   int sudo_password_fd = -1;
   std::vector<std::string> skip_hooks;  ///< as in RunChoices
   bool allow_downgrade = false;
+  bool yes = false;                       ///< unless the command had a --yes of its own
   std::vector<std::string> only, except;  ///< as in MachineSelection
   bool has_selection = false;             ///< the command has those flags
 };
@@ -33,9 +34,14 @@ struct MachinesOptions {
 std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
                                                    const std::vector<std::string>& compatible = {});
 
+/// How ssh and sudo get in. A file brings them along.
+void add_login_flags(CLI::App& command, MachinesOptions& options);
+/// Scripts may pass it to every command that changes machines, whether that prompts or not.
+void add_yes(CLI::App& command, MachinesOptions& options);
+
 enum class Hooks { none, run };
-/// The same for a command that changes machines: its --dry-run works with --file, and it gets the
-/// flags of the executor.
+/// The same for a command that changes machines: its --dry-run works with --file, and it gets
+/// --yes and the flags of the executor.
 std::shared_ptr<MachinesOptions> add_changed_machines(CLI::App& command,
                                                       std::vector<std::string> compatible = {},
                                                       Hooks hooks = Hooks::none);
@@ -47,7 +53,11 @@ void add_apply(CLI::App& command, Session& session);
 void add_exec(CLI::App& command, Session& session);
 void add_reboot(CLI::App& command, Session& session);
 void add_agent(CLI::App& command, Session& session);
+void add_generate_machines(CLI::App& config, Session& session);
 void add_print_machines(CLI::App& print, Session& session);
+
+/// Throws Error for all that `apply` refuses before it asks a machine.
+void validate_machines_file(const Globals& globals, std::string_view text, const std::string& name);
 
 /// If there is a `judge`, it alone decides how the command ends.
 void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch,

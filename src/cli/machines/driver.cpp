@@ -80,8 +80,9 @@ LoginOptions login_options(const MachinesOptions& options, const std::stop_token
 }  // namespace
 
 /// ssh expands the ~ of its own files.
-MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
-  auto file = load_machines(read_configuration(name, ports.files), name);
+MachinesFile parse_machines_file(std::string_view text, const std::string& name,
+                                 const Ports& ports) {
+  auto file = load_machines(text, name);
   if (auto& backup = file.backup)
     for (auto* path : {&backup->key_file, &backup->public_key, &backup->store.ca_file,
                        &backup->store.credentials_file})
@@ -91,9 +92,14 @@ MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
   return file;
 }
 
-Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes)
+MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
+  return parse_machines_file(read_configuration(name, ports.files), name, ports);
+}
+
+Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes,
+               std::optional<MachinesFile> given)
     : runner(for_driver(globals)),
-      file(read_machines_file(options.file, runner.observed())),
+      file(given ? std::move(*given) : read_machines_file(options.file, runner.observed())),
       left_out(left_out_machines(file, {options.only, options.except})),
       has_selection(options.has_selection),
       board(choose_progress(globals.progress), globals.verbosity),
@@ -171,12 +177,21 @@ std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
                                options->file, "work on the machines of this file, over ssh")
                    ->check(CLI::Validator(named, ""));
   for (auto* option : local) file->excludes(option);
-  command.add_flag("--accept-new-host-keys", options->accept_new_host_keys,
+  add_login_flags(command, *options);
+  return options;
+}
+
+void add_login_flags(CLI::App& command, MachinesOptions& options) {
+  command.add_flag("--accept-new-host-keys", options.accept_new_host_keys,
                    "trust ssh host keys that are not known yet");
   command.add_option(
-      "--sudo-password-fd", options->sudo_password_fd,
+      "--sudo-password-fd", options.sudo_password_fd,
       "read the machines' sudo password from this file descriptor; default: prompt if needed");
-  return options;
+}
+
+void add_yes(CLI::App& command, MachinesOptions& options) {
+  if (command.get_option_no_throw("--yes") == nullptr)
+    command.add_flag("-y,--yes", options.yes, "has no effect: this command does not prompt");
 }
 
 std::shared_ptr<MachinesOptions> add_changed_machines(CLI::App& command,
@@ -184,6 +199,7 @@ std::shared_ptr<MachinesOptions> add_changed_machines(CLI::App& command,
                                                       Hooks hooks) {
   compatible.emplace_back("--dry-run");
   auto options = add_machines_file(command, compatible);
+  add_yes(command, *options);
   command.add_flag("--allow-downgrade", options->allow_downgrade,
                    "with a file: go on although a machine has a newer kcluster");
   if (hooks == Hooks::run)

@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <optional>
 #include <set>
 
 #include "cli/local_runner.h"
@@ -13,12 +14,15 @@
 
 namespace kcluster {
 
+MachinesFile parse_machines_file(std::string_view text, const std::string& name,
+                                 const Ports& ports);
 MachinesFile read_machines_file(const std::string& name, const Ports& ports);
 
 /// This end of a command over several machines. Connections open at their first use.
 struct Driver {
-  /// `yes` answers the question of a plan.
-  Driver(const Globals& globals, const MachinesOptions& options, bool yes = false);
+  /// `yes` answers the question of a plan. A file that is `given` stands for that of the options.
+  Driver(const Globals& globals, const MachinesOptions& options, bool yes = false,
+         std::optional<MachinesFile> given = {});
 
   /// As the executor's. An interruption also says what goes on.
   void locked(const std::function<void()>& work);

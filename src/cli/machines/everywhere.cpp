@@ -135,6 +135,7 @@ void add_exec(CLI::App& command, Session& session) {
       .add_option("command", *argv, "after --: the program and its arguments; no shell reads them")
       ->required();
   add_selection(command, *machines, "machines");
+  add_yes(command, *machines);
   add_output(command, session.globals);
   runs(command, session,
        [&session, machines, argv] { exec_on_machines(session.globals, *machines, *argv); });

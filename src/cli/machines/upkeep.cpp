@@ -215,11 +215,11 @@ void add_reboot(CLI::App& command, Session& session) {
                      "-y --with-new-pkgs upgrade\"");
   add_drain_choices(command, options->drain);
   add_selection(command, *machines, "machines");
-  const auto* yes = command.add_flag("-y,--yes")->description("do not prompt");
+  command.get_option("--yes")->description("do not prompt");
   add_dry_run(command, "check the machines and show the plan; change nothing");
   add_output(command, session.globals);
-  runs(command, session, [&session, machines, options, yes] {
-    run_upkeep(session.globals, *machines, {.yes = yes->count() > 0 && yes->as<bool>()},
+  runs(command, session, [&session, machines, options] {
+    run_upkeep(session.globals, *machines, {.yes = machines->yes},
                std::bind_front(reboot_machines, *options));
   });
 }

@@ -94,7 +94,7 @@ std::optional<Finding> reinstalled_control_plane(const Survey& survey,
           survey.leader,
           fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
                       worker.spec.name, worker.facts->server),
-          "restore a backup: `kcluster etcd restore -f " + survey.file_name +
+          "restore a backup: `kcluster etcd restore --file " + survey.file_name +
               " BACKUP`; without one, run "
               "`kcluster reset` on each worker to start a new cluster");
   return std::nullopt;

@@ -86,7 +86,7 @@ std::vector<Finding> abandoned_member_faults(const MachinesFile& file, const Sur
     faults.push_back(
         {Finding::Weight::error, name, "",
          "the cluster was begun with this control plane, which is no longer in the file",
-         hopeless ? "put it back, or start over: kcluster reset -f FILE"
+         hopeless ? "put it back, or start over: kcluster reset --file FILE"
                   : "put it back; if it is gone for good, add --prune"});
   return faults;
 }

@@ -1,0 +1,216 @@
+#include "phases/apply/first_file.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+
+#include "base/json_in.h"
+#include "base/text.h"
+#include "base/yaml_scalar.h"
+#include "config/syntax.h"
+#include "manifest/template.h"
+#include "plan/machines/survey.h"
+
+namespace kcluster {
+namespace {
+
+struct AskedMachine {
+  MachineSpec spec;
+  MachineFacts facts = {};
+  std::string hostname = {}, default_address = {};
+};
+using AskedMachines = std::vector<AskedMachine>;
+
+std::string newest_version() {
+  return Version{1, known_minors().back().minor, known_minors().back().patch}.text();
+}
+
+SshTarget parse_target(const std::string& typed) {
+  SshTarget target;
+  auto rest = typed.starts_with("ssh://") ? typed.substr(typed.find('/') + 2) : typed;
+  if (const auto at = rest.rfind('@'); at != std::string::npos) {
+    target.user = rest.substr(0, at);
+    rest.erase(0, at + 1);
+  }
+  bool is_valid = true;
+  if (const auto colon = rest.rfind(':');
+      colon != std::string::npos && !parse_ip(rest) && !rest.ends_with(']')) {
+    std::uint16_t port = 0;
+    const auto* end = rest.data() + rest.size();
+    is_valid = std::from_chars(rest.data() + colon + 1, end, port).ptr == end && port != 0;
+    target.port = port;
+    rest.resize(colon);
+  }
+  target.host =
+      rest.starts_with('[') && rest.ends_with(']') ? rest.substr(1, rest.size() - 2) : rest;
+  if (!is_valid || target.host.empty() || !is_ssh_name(target.host) || !is_ssh_name(target.user))
+    throw Error("invalid ssh address \"" + typed + "\"",
+                "use [USER@]HOST[:PORT], such as ubuntu@192.168.1.20", Exit::usage);
+  return target;
+}
+
+/// An address that several machines have, as Vagrant's NAT or Docker's bridge, reaches none of
+/// them.
+std::string choose_address(const AskedMachine& machine, const AskedMachines& all) {
+  std::vector<std::string> candidates{machine.spec.ssh.host, machine.default_address};
+  std::ranges::copy(machine.facts.addresses, std::back_inserter(candidates));
+  for (const auto& text : candidates) {
+    const auto address = parse_ip(text);
+    if (!address || !address->global_unicast()) continue;
+    const auto has_it = [&](const AskedMachine& each) {
+      return std::ranges::count(each.facts.addresses, address->text()) > 0;
+    };
+    if (has_it(machine) && std::ranges::count_if(all, has_it) == 1) return address->text();
+  }
+  throw Error(machine.spec.name + " has no IP address of its own",
+              "check that the list names each machine once, and that a network connects them");
+}
+
+/// Machines that were cloned from one image often have the same host name.
+void choose_names(AskedMachines& all, const Fleet& fleet) {
+  std::map<std::string, int> numbers;
+  for (auto& machine : all) {
+    auto name = machine.hostname;
+    if (!is_dns_subdomain(name) || name.starts_with("localhost") ||
+        std::ranges::count(all, name, &AskedMachine::hostname) > 1) {
+      const std::string role = machine.spec.control_plane ? "control" : "worker";
+      do name = role + std::to_string(++numbers[role]);
+      while (std::ranges::count(all, name, &AskedMachine::hostname) > 0);
+      fleet.warn(
+          machine.spec.name,
+          fmt::format(
+              "its host name {} is not a unique and valid node name, so the file calls it {}",
+              Json(machine.hostname).dump(), name));
+    }
+    machine.spec.name = name;
+  }
+}
+
+bool share_network(const AskedMachines& all) {
+  return std::ranges::any_of(all.front().facts.networks, [&](const std::string& text) {
+    const auto network = parse_cidr(text);
+    return network && std::ranges::all_of(all, [&](const AskedMachine& each) {
+             return network->contains(parse_ip(each.spec.address).value_or(Ip()));
+           });
+  });
+}
+
+/// The kubelet's that all machines have, so that none is installed.
+std::string choose_version(const AskedMachines& all) {
+  const auto version = Version::parse(all.front().facts.kubelet);
+  const auto has_it = [&](const AskedMachine& each) {
+    return Version::parse(each.facts.kubelet) == version;
+  };
+  if (!version || !find_minor(*version) || version->minor < kOldestMinorOfNewClusters ||
+      !std::ranges::all_of(all, has_it))
+    return newest_version();
+  return Version{1, version->minor, version->patch, version->pre}.text();
+}
+
+std::string flow_scalar(const std::string& text) {
+  const bool is_plain = lower(text).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-/") ==
+                        std::string::npos;
+  return is_plain && !reads_as_other_type(text) ? text : Json(text).dump();
+}
+
+std::string machine_line(const MachineSpec& spec, const std::string& common_user) {
+  std::vector<std::string> ssh;
+  if (spec.ssh.host != spec.address) ssh.push_back("host: " + flow_scalar(spec.ssh.host));
+  if (spec.ssh.user != common_user) ssh.push_back("user: " + flow_scalar(spec.ssh.user));
+  if (spec.ssh.port != 0) ssh.push_back(fmt::format("port: {}", spec.ssh.port));
+  return fmt::format("- {{name: {}, address: {}, role: {}{}}}", flow_scalar(spec.name),
+                     flow_scalar(spec.address), spec.control_plane ? "control-plane" : "worker",
+                     ssh.empty() ? "" : ", ssh: {" + join(ssh, ", ") + "}");
+}
+
+std::string file_text(const AskedMachines& all) {
+  const auto& first = all.front().spec.ssh;
+  const auto has_first_user = [&](const AskedMachine& each) {
+    return each.spec.ssh.user == first.user;
+  };
+  const auto user = std::ranges::all_of(all, has_first_user) ? first.user : "";
+  std::vector<std::string> ssh, lines;
+  if (!user.empty()) ssh.push_back("user: " + flow_scalar(user));
+  if (!first.identity_file.empty())
+    ssh.push_back("identityFile: " + flow_scalar(first.identity_file));
+  const bool has_worker = !all.back().spec.control_plane;
+  for (const auto& machine : all) {
+    lines.push_back(machine_line(machine.spec, user));
+    if (!has_worker) lines.back().insert(lines.back().size() - 1, ", taints: []");
+  }
+  const bool has_crio = std::ranges::all_of(all, [](const AskedMachine& each) {
+    return each.facts.cri_sockets.size() == 1 &&
+           runtime_of_socket(each.facts.cri_sockets.front()) == "cri-o";
+  });
+  return fill_plain("machines-defaults", {{"ssh", "{" + join(ssh, ", ") + "}"},
+                                          {"machines", join(lines, "\n")},
+                                          {"runtime", has_crio ? "cri-o     " : "containerd"},
+                                          {"network", share_network(all) ? "bridge" : "vxlan "},
+                                          {"version", choose_version(all)}});
+}
+
+AskedMachines ask_machines(const MachinesFile& asked, Fleet& fleet) {
+  AskedMachines all;
+  for (const auto& spec : asked.machines) all.push_back({spec});
+  fleet.each([&](const MachineSpec& spec, Remote& remote) {
+    auto& machine =
+        *std::ranges::find(all, spec.name, [](const auto& each) { return each.spec.name; });
+    machine.facts = remote.facts();
+    if (!machine.facts.node.empty())
+      throw Error(
+          "it is already in a cluster",
+          "to describe that cluster, run on a control plane: kcluster config print machines");
+    const auto identity = remote.call("identity");
+    machine.hostname = lower(string_in(identity, "/hostname"));
+    machine.default_address = string_in(identity, "/defaultAddress");
+  });
+  fleet.require_no_failure();
+  return all;
+}
+
+}  // namespace
+
+std::string example_machines_file() {
+  return fill_plain(
+      "machines-defaults",
+      {{"ssh", "{user: ubuntu}"},
+       {"machines",
+        "- {name: cka-control, address: 192.168.1.20, role: control-plane}\n"
+        "- {name: cka-worker1, address: 192.168.1.21, role: worker, labels: {disk: ssd}}\n"
+        "- name: cka-worker2\n"
+        "  address: 192.168.1.22\n"
+        "  role: worker\n"
+        "  # ssh: {host: worker2.example.com, port: 2222}\n"
+        "  # taints: [dedicated=batch:NoSchedule]"},
+       {"runtime", "containerd"},
+       {"network", "bridge"},
+       {"version", newest_version()}});
+}
+
+MachinesFile machines_to_ask(const std::vector<std::string>& targets, unsigned control_planes,
+                             const std::string& identity_file) {
+  if (control_planes == 0 || control_planes > targets.size())
+    throw Error(
+        fmt::format("invalid --control-planes {} for {} machines", control_planes, targets.size()),
+        "use at least 1, and name that many machines first", Exit::usage);
+  MachinesFile file;
+  for (const auto& typed : targets) {
+    if (std::ranges::count(targets, typed) > 1)
+      throw Error(typed + " is listed twice", "name each machine once", Exit::usage);
+    file.machines.push_back(
+        {typed, "", file.machines.size() < control_planes, parse_target(typed)});
+    file.machines.back().ssh.identity_file = identity_file;
+  }
+  return file;
+}
+
+std::string generate_machines_file(const MachinesFile& asked, Fleet& fleet) {
+  auto all = ask_machines(asked, fleet);
+  for (auto& machine : all) machine.spec.address = choose_address(machine, all);
+  choose_names(all, fleet);
+  return file_text(all);
+}
+
+}  // namespace kcluster

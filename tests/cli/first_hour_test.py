@@ -1,0 +1,151 @@
+"""What a new user types and writes: near misses get the right suggestion, and ordinary forms are accepted."""
+
+import json
+import re
+
+import jsonschema
+import yaml
+
+from cli.help_pages import commands, flags_in
+from cli.root import CLUSTER, ROOT, RootTest
+
+OWN = "apiVersion: kcluster.dev/v1alpha1\n"
+MACHINES = f"{OWN}kind: Machines\nmachines: [{{name: c, address: 192.168.1.20, role: control-plane}}]\n"
+PHASE = f"{OWN}kind: Phase\nname: mine\ncommand: join\nafter: kubelet-start\nrun: [sleep, 30]\n"
+FLANNEL = """apiVersion: v1
+kind: ConfigMap
+metadata: {name: kube-flannel-cfg, namespace: kube-flannel}
+data: {net-conf.json: '{"Network": "10.244.0.0/16"}'}
+"""
+
+
+def file_with(keys="", version="v1.37.3", settings=""):
+    return f"{MACHINES}{keys}\n---\n{CLUSTER}kubernetesVersion: {version}\n{settings}"
+
+
+class Validate(RootTest):
+    def validate(self, text, *flags):
+        (self.root / "cluster.yaml").write_text(text)
+        return self.run_here("config", "validate", "-f", "/cluster.yaml", *flags, env={"HOME": "/root"})
+
+    def assert_refused(self, text, pattern):
+        done = self.validate(text)
+        self.assertRegex(done.stderr, f"(?s){pattern}")
+        self.assertEqual((done.returncode, done.stdout), (3, ""))
+        return done.stderr
+
+    def test_numbers_need_no_quotes_also_for_the_schema(self):
+        keys = "containerdVersion: 2\nfiles: [{path: /etc/a, content: 1, mode: 0644, owner: 1000}]\n"
+        keys += "hooks: [{name: wait, when: afterReady, run: [sleep, 30], undo: true}]"
+        schema = json.loads(self.run_here("config", "print", "schema").stdout)
+        for text in (file_with(keys), PHASE):
+            done = self.validate(text)
+            self.assertEqual((done.stdout, done.stderr), ("ok\n", ""))
+            for document in yaml.safe_load_all(text):
+                jsonschema.validate(document, schema)
+
+    def test_a_mode_that_a_tool_has_made_decimal_is_refused(self):
+        self.assert_refused(file_with("files: [{path: /etc/a, content: a, mode: 420}]"), "decimal.*0644")
+        self.assertEqual(self.validate(file_with("files: [{path: /etc/a, content: a, mode: '420'}]")).stdout, "ok\n")
+
+    def test_kubeadms_own_documents_still_need_the_quotes(self):
+        self.assert_refused(file_with(settings="apiServer: {extraArgs: [{name: v, value: 2}]}"), "in quotes")
+
+    def test_another_tools_name_for_the_list_is_the_only_error(self):
+        for key in ("hosts", "nodes"):
+            said = self.assert_refused(file_with().replace("machines:", f"{key}:"), r"did you mean machines\?")
+            self.assertNotIn("no control plane", said)
+
+    def test_a_version_without_its_patch_gets_a_release_of_that_minor_at_its_own_line(self):
+        for version in ("v1.36", "1.36", "stable-1.36"):
+            self.assert_refused(file_with(version=version), r"cluster.yaml:8\b.*not an exact version.*v1\.36\.\d+")
+
+    def test_a_missing_separator_is_named(self):
+        self.assert_refused(file_with().replace("---\n", ""), "cluster.yaml:5: .*a line with --- before it")
+
+    def test_it_refuses_what_apply_refuses_in_the_same_words(self):
+        for keys in (
+            "podNetwork: missing.yaml",
+            "podNetwork: calico:v1.0.0",
+            "files: [{path: /etc/a, source: missing}]",
+            "addons: [{name: a, manifests: missing}]",
+            "install: bundle missing.tar",
+            "backup: {keyFile: missing.key}",
+            "registries: [{name: a.example, credentials: {username: a, passwordEnv: UNSET}}]",
+        ):
+            with self.subTest(keys):
+                said = self.assert_refused(file_with(keys), "missing|v1.0.0|UNSET")
+                without_ssh = {"HOME": "/root", "PATH": "/nowhere"}
+                self.assertEqual(said, self.run_here("apply", "-f", "/cluster.yaml", env=without_ssh).stderr)
+                self.assertEqual(self.validate(file_with(keys), "--syntax-only").stdout, "ok\n")
+
+    def test_a_manifest_with_another_range_than_the_clusters_is_refused(self):
+        (self.root / "flannel.yaml").write_text(FLANNEL)
+        text = file_with("podNetwork: flannel.yaml", settings="networking: {podSubnet: 10.50.0.0/16}")
+        self.assert_refused(text, "10.244.0.0/16.*10.50.0.0/16|10.50.0.0/16.*10.244.0.0/16")
+
+    def test_what_only_a_new_cluster_is_refused_for_is_a_warning(self):
+        done = self.validate(file_with(version="v1.31.4", settings="networking: {podSubnet: 192.168.0.0/16}"))
+        self.assertRegex(done.stderr, "(?s)contains the address of c.*v1.31.4 is only supported")
+        self.assertEqual(done.stdout, "ok\n")
+
+    def test_a_users_phase_is_checked_against_its_command(self):
+        self.assert_refused(PHASE.replace("kubelet-start", "kubelet-strat"), r"did you mean kubelet-start\?")
+        self.assert_refused(PHASE.replace("join", "status"), "runs no phases of yours")
+        self.assert_refused(PHASE.replace("Phase", "phase"), "kind: Phase")
+
+    def test_help_says_why_it_lacks_a_users_phases(self):
+        (self.root / "etc/kcluster/phases.d").mkdir(parents=True)
+        (self.root / "etc/kcluster/phases.d/a.yaml").write_text(PHASE.replace("kubelet-start", "nothing"))
+        done = self.run_here("join", "--help")
+        self.assertRegex(done.stderr, "your own phases are not listed: .*a.yaml")
+        self.assertEqual(done.returncode, 0)
+
+
+class CommandLine(RootTest):
+    def test_a_command_of_another_place_or_tool_gets_ours(self):
+        for typed, meant in (
+            ("restore backup.tar --force", "etcd restore"),
+            ("backup", "etcd backup"),
+            ("etcd snapshot save a.db", "etcd backup"),
+            ("etcd snapshot restore a.db --data-dir /a", "etcd restore"),
+            ("etcd member list", "etcd members"),
+            ("rollback", "upgrade rollback` or `kcluster reconfigure rollback"),
+        ):
+            with self.subTest(typed):
+                done = self.run_here(*typed.split())
+                self.assertIn(f"did you mean `kcluster {meant}`?", done.stderr)
+                self.assertEqual(done.returncode, 3)
+
+    def test_the_version_flag_prints_the_version_and_the_build(self):
+        said = self.run_here("--version").stdout
+        self.assertEqual(said, self.run_here("version").stdout)
+        self.assertRegex(said, r"^kcluster version v\d+\.\d+\.\d+")
+
+    def test_generate_refuses_a_bad_list_before_it_connects(self):
+        for words, says in (
+            (["a@b;c"], "invalid ssh address"),
+            (["--", "-oProxyCommand=x"], "invalid ssh address"),
+            (["a:99999"], "invalid ssh address"),
+            (["ubuntu@"], "invalid ssh address"),
+            (["a", "a"], "listed twice"),
+            (["--control-planes=3", "a", "b"], "invalid --control-planes"),
+        ):
+            with self.subTest(words):
+                done = self.run_here("config", "generate", *words, env={"PATH": "/nowhere"})
+                self.assertIn(says, done.stderr)
+                self.assertEqual((done.returncode, done.stdout), (3, ""))
+
+    def test_every_command_that_changes_the_machines_of_a_file_takes_yes(self):
+        flags = {" ".join(words): flags_in(told) for words, told in commands([]) if "phase" not in words}
+        changing = [name for name in flags if "--allow-downgrade" in flags[name]]
+        self.assertGreater(len(changing), 10)
+        self.assertEqual([name for name in (*changing, "exec") if "--yes" not in flags[name]], [])
+
+    def test_no_text_says_f_where_that_can_mean_force(self):
+        short = re.compile(r"\b(reset|etcd restore)( --[a-z-]+)* -f\b")
+        pages = [path for pattern in ("README.md", "docs/**/*.md", "examples/*") for path in ROOT.glob(pattern)]
+        lines = [line for path in pages if path.is_file() for line in path.read_text().splitlines()]
+        for pattern in ("src/**/*.cpp", "phases/**/*.cpp", "preflight/*.cpp"):
+            lines += [text for path in ROOT.glob(pattern) for text in re.findall('".*"', path.read_text())]
+        self.assertEqual([line for line in lines if short.search(line) and "--force" not in line], [])
