@@ -200,7 +200,7 @@ class TwoSubnets(LivedInCluster, Guide):
 
     def assert_the_others_go_on_without(self, lost):
         others = [node for node in self.site.nodes if node.name != lost.name]
-        time.sleep(3)  # what docs/api-balancer.md promises
+        time.sleep(3)  # what docs/guides/any-network.md promises
         for node in others:
             sh(node, f"curl -skf -m 30 https://{BALANCER}/version")
         survivor, since = Cluster(self.site.lab, others[0]), time.strftime("%FT%T", time.gmtime())
