@@ -1,6 +1,6 @@
 # Three control planes and two workers in two subnets, reached from outside through NAT.
 # It needs no load balancer, no virtual IP and no network add-on.
-#   kcluster apply -f any-network.yaml
+#   kcluster apply --file any-network.yaml
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 ssh: {user: ubuntu}

@@ -1,7 +1,7 @@
 # Three control planes that share a virtual IP, with encrypted backups in a bucket.
 #   (umask 077; openssl genpkey -algorithm X25519 -out backup.key)
 #   openssl pkey -in backup.key -pubout -out backup.pub
-#   AWS_PROFILE=backups kcluster apply -f high-availability.yaml
+#   AWS_PROFILE=backups kcluster apply --file high-availability.yaml
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 ssh: {user: ubuntu}

@@ -1,6 +1,6 @@
 # Blank machines without internet access. Everything comes from one signed file.
-#   kcluster bundle create -f offline.yaml --sign-key sign.pem    # on a connected computer
-#   kcluster apply -f offline.yaml
+#   kcluster bundle create --file offline.yaml --sign-key sign.pem   # on a connected computer
+#   kcluster apply --file offline.yaml
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 ssh: {user: ubuntu}

@@ -1,5 +1,5 @@
 # Machines that reach the internet only through a proxy, and pull images from the company's mirror.
-#   MIRROR_PASSWORD=... kcluster apply -f proxy-and-mirror.yaml
+#   MIRROR_PASSWORD=... kcluster apply --file proxy-and-mirror.yaml
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 ssh: {user: ubuntu}

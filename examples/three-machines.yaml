@@ -1,5 +1,5 @@
 # One control plane and two workers on one network segment.
-#   kcluster apply -f three-machines.yaml
+#   kcluster apply --file three-machines.yaml
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 ssh: {user: ubuntu}

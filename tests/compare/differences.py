@@ -25,13 +25,13 @@ ROWS = [
     Difference("all", "Exit code 2 for failed preflight checks, 3 for an invalid command line or configuration; kubeadm "
                "exits with 1 for everything."),
     Difference("all", "An interrupted init, join or upgrade continues when it is run again, and a finished one changes "
-               "nothing. What it needs for that is in /var/lib/kcluster (mode 0700)."),
+               "nothing. Its state is in /var/lib/kcluster (mode 0700)."),
     Difference("all", "Commands that change a node take turns, and those that restart etcd or an API server take turns "
                "in the whole cluster."),
-    Difference("all", "Commands of kcluster's own: apply, exec, reboot, agent, virtual-ip, "
+    Difference("all", "Commands of kcluster's own: apply, exec, reboot, agent, virtual-ip, api-balancer, "
                "preflight, status, check, doctor, audit, etcd, encryption, pod-network, "
                "join-command, node remove, reconfigure, bundle, history, recover, upgrade status and rollback, certs recover, "
-               "rotate-ca and approve-serving, config diff."),
+               "rotate-ca and approve-serving, config diff and generate."),
     Difference("all", "-o go-template has no define, template, break, continue, slice or escaping functions. Templates "
                "print whole numbers without an exponent."),
     Difference("configuration", "Unknown keys of kubeadm.k8s.io documents are refused, with the nearest known one; "
@@ -76,8 +76,8 @@ ROWS = [
     Difference("init", "Existing certificates are refused if they have expired, were signed by another CA, do not match "
                "their key, or lack a name or usage; kubeadm warns about some of these and continues."),
     Difference("init", "etcd's data directory gets mode 0700 even if it existed, and may contain a lost+found."),
-    Difference("init", "An object in the cluster that already says what would be written is not touched, nor are the "
-               "labels, annotations and fields that users added to it; kubeadm's update removes them."),
+    Difference("init", "Objects that are already correct are left alone, with the labels, annotations and fields that "
+               "users have added to them; kubeadm's update removes those additions."),
     Difference("init", "Phases of kcluster's own: controller-accounts (creates the controllers' service accounts, for "
                "which the controller manager needs five seconds), addon-images, pod-network, leaders, "
                "virtual-ip (with --virtual-ip), api-balancer (with --api-balancer), encryption (with "
@@ -109,25 +109,25 @@ ROWS = [
                "configurations."),
     Difference("reset", "Only the kubelet's own mounts below /var/lib/kubelet are unmounted; others and busy ones stay, "
                "are listed, and the exit code is 1. kubeadm unmounts everything and deletes what is below."),
-    Difference("reset", "Refuses if the other etcd members would lose their quorum, or have none; kubeadm warns and "
-               "continues."),
+    Difference("reset", "Refuses if the other etcd members would lose their quorum, or have none, or if its own etcd runs "
+               "but times out for 30 s; `--allow-quorum-loss` continues anyway. kubeadm warns and continues."),
     Difference("reset", "Without etcd's manifest, /var/lib/etcd is kept; kubeadm empties it."),
-    Difference("certs", "`certs renew` restarts what uses the renewed certificates, one component after another, and "
-               "checks that each serves its new one; --no-restart leaves that to you, as kubeadm does."),
+    Difference("certs", "`certs renew` restarts the components that use a renewed certificate, and "
+               "checks that each serves the new one; --no-restart leaves that to you, as kubeadm does."),
     Difference("certs", "`certs renew` takes several names and --within-days, and renews a certificate embedded in "
                "kubelet.conf; a kubeconfig without one is skipped, where kubeadm stops."),
-    Difference("certs", "A kubeconfig that trusts further CAs still trusts them after its renewal."),
+    Difference("certs", "A kubeconfig that trusts additional CAs still trusts them after its renewal."),
     Difference("certs", "`certs check-expiration` also works if a CA certificate is missing."),
     Difference("certs", "`certs generate-csr` creates no requests for an external etcd, and names all existing files "
                "before it writes any."),
     Difference("upgrade", "`upgrade plan` needs no internet: without a version it offers those whose images are on the "
-               "node. It shows the order of the nodes and exits with 2 if something is in the way. kube-proxy's version "
+               "node. It shows the order of the nodes and exits with 2 if it finds a problem. kube-proxy's version "
                "is its image tag."),
     Difference("upgrade", "Checks change nothing: the components' health is queried instead of running CreateJob's pod. "
                "etcd members, deprecated APIs in use, removed flags and feature gates, and disruption budgets are "
                "checked as well."),
     Difference("upgrade", "Downgrades are refused; kubeadm allows one minor version."),
-    Difference("upgrade", "Only what the version changes is changed: changes made by hand stay, absent objects stay "
+    Difference("upgrade", "Only the differences between the versions are applied: manual changes stay, absent objects stay "
                "absent, and settings that only the ConfigMaps have are not applied. kubeadm writes everything anew "
                "from the ConfigMaps; --reset-manual-changes does that for a node's files."),
     Difference("upgrade", "Corefile plugins without a known migration are kept with a warning; kubeadm stops "

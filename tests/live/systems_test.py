@@ -152,7 +152,8 @@ class CalicoRecipe(unittest.TestCase):
         internet = Internet(type(self), lab, [node])
         internet.publish_packages(KUBERNETES)
         repository.publish_cri_o(internet.served, internet.key, KUBERNETES.rpartition(".")[0])
-        *set_up, init = lines_to_type("CRI-O and Calico", (DOCS / "install.md").read_text())
+        page = (DOCS / "install.md").read_text()
+        *set_up, init = lines_to_type("Install the package", page) + lines_to_type("CRI-O and Calico", page)
         for path in (PUBLISHED / "calico-v3.32.1").iterdir():
             internet.publish(f"https://{GITHUB}/{RELEASES['calico-v3.32.1']}/{path.name}", path.read_bytes())
         for line in set_up:
