@@ -62,6 +62,12 @@ def recipes(text: str) -> list[Recipe]:
     return [Recipe(title.rstrip(":."), commands(lines)) for title, lines in _blocks(text)]
 
 
+def console_sections(text: str) -> dict[str, str]:
+    """By heading, the sections of a page that have such a block."""
+    sections = re.findall(r"(?ms)^##+ (.*?)$(.*?)(?=^##|\Z)", text)
+    return {title: body for title, body in sections if "```console" in body}
+
+
 def lines_to_type(section: str, text: str) -> list[str]:
     """The commands of the section's first ```sh block, without what they say beside them."""
     found = re.search(rf"(?ms)^## {re.escape(section)}$(.*?)(?=^## |\Z)", text)

@@ -14,7 +14,7 @@ from kclab.cluster import CONFIG
 from kclab.settings import CACHE, KUBERNETES
 from live.changes import sh
 from live.clusters import own_lab
-from live.consoles import DOCS, recipes
+from live.consoles import DOCS, console_sections, recipes
 from live.protected_site import ProtectedSite
 from live.recording import screen_text, without_secrets
 from terminal import on_terminal
@@ -46,8 +46,7 @@ class Guide(unittest.TestCase):
 
     def open(self, name):
         self.page = DOCS / "guides" / name
-        sections = re.findall(r"(?ms)^##+ (.*?)$(.*?)(?=^##|\Z)", self.page.read_text())
-        self.unread = {title: text for title, text in sections if "```console" in text}
+        self.unread = console_sections(self.page.read_text())
         self.addCleanup(lambda: self.assertEqual(list(self.unread), [], "sections that were not run"))
 
     def adapted(self, text):

@@ -1,4 +1,4 @@
-"""The recipes of docs/tasks.md, typed on real nodes as they stand there, in its order."""
+"""The manual's short recipes, typed on real nodes as they stand on their pages, in the order of SECTIONS."""
 
 from __future__ import annotations
 
@@ -8,11 +8,25 @@ import unittest
 from kclab import Node
 from kclab.cluster import Cluster
 from kclab.parts.chosen import CURRENT, PREVIOUS
-from kclab.seed import bring_etcd_step, bring_images
+from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import KCLUSTER
 from kclab.shell import Result
 from live.clusters import booted, made
-from live.consoles import DOCS, Command, recipes
+from live.consoles import DOCS, Command, console_sections, recipes
+
+SECTIONS = (
+    ("nodes.md", "Add a worker"),
+    ("certificates.md", "Giving a user access"),
+    ("backup.md", "Taking backups"),
+    ("guides/restore-by-hand.md", "One control plane"),
+    ("certificates.md", "Renewing"),
+    ("troubleshooting.md", "A full etcd"),
+    ("nodes.md", "Add a control plane"),
+    ("upgrade.md", "By hand"),
+    ("nodes.md", "Remove a node"),
+    ("troubleshooting.md", "Where to begin"),
+)
+INSTALL_KUBELET = f"/usr/share/kcluster/setup-kubetools.sh {CURRENT}"
 
 
 class Recipes(unittest.TestCase):
@@ -45,7 +59,10 @@ class Recipes(unittest.TestCase):
     def follow(self, lines: list[Command]) -> None:
         printed = ""
         for command in lines:
-            printed = self.type(command, printed).out
+            if command.line == INSTALL_KUBELET:  # these nodes have no packages; cka_test.py runs the script
+                bring_programs(self.node(command.node), CURRENT)
+            else:
+                printed = self.type(command, printed).out
 
     def tearDown(self) -> None:
         """A person takes longer from one recipe to the next than the cluster does to settle."""
@@ -56,6 +73,8 @@ def _name(place: int, title: str) -> str:
     return f"test_{place:02}_" + re.sub(r"\W+", "_", title.lower()).strip("_")
 
 
-for _place, _recipe in enumerate(recipes((DOCS / "tasks.md").read_text()), 1):
-    setattr(Recipes, _name(_place, _recipe.title),
+_RECIPES = [(title, recipe) for page, title in SECTIONS
+            for recipe in recipes(console_sections((DOCS / page).read_text())[title])]
+for _place, (_title, _recipe) in enumerate(_RECIPES, 1):
+    setattr(Recipes, _name(_place, _title),
             lambda self, _lines=_recipe.commands: self.follow(_lines))

@@ -17,7 +17,7 @@ HERE = Path(__file__).resolve().parent
 FILES = ["/usr/bin/kcluster", "/usr/lib/systemd/system/kubelet.service.d/10-kcluster.conf",
          "/usr/share/bash-completion/completions/kcluster", "/usr/share/zsh/vendor-completions/_kcluster",
          "/usr/share/fish/vendor_completions.d/kcluster.fish", "/usr/share/man/man1/kcluster.1.gz",
-         "/usr/share/man/man1/kcluster-init.1.gz", "/usr/share/doc/kcluster/README.md.gz", "/usr/share/doc/kcluster/docs/tasks.md.gz",
+         "/usr/share/man/man1/kcluster-init.1.gz", "/usr/share/doc/kcluster/README.md.gz", "/usr/share/doc/kcluster/docs/nodes.md.gz",
          "/usr/share/doc/kcluster/copyright", "/usr/share/doc/kcluster/changelog.Debian.gz",
          "/usr/share/doc/kcluster/third-party/libyaml-cpp-dev", "/usr/share/kcluster/setup-container.sh"]
 # dpkg's own books

@@ -18,7 +18,7 @@ class Others(unittest.TestCase):
         with tarfile.open(only("kcluster-*-linux-*.tar.gz")) as tar:
             top = tar.getnames()[0]
             self.assertEqual(tar.extractfile(f"{top}/kcluster").read(), KCLUSTER.read_bytes())
-            for name in ("LICENSE", "README.md", "docs/tasks.md", "sbom.cdx.json", "10-kcluster.conf", "share/man/man1/kcluster.1.gz"):
+            for name in ("LICENSE", "README.md", "docs/nodes.md", "sbom.cdx.json", "10-kcluster.conf", "share/man/man1/kcluster.1.gz"):
                 self.assertIn(f"{top}/{name}", tar.getnames())
             self.assertEqual({(member.uid, member.gid) for member in tar}, {(0, 0)})
 
