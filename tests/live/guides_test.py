@@ -17,16 +17,18 @@ from live.external_etcd import ENDPOINTS, ExternalEtcd
 from live.guide import RECORD, Guide
 from live.internet import Internet
 from live.join_external_etcd_test import CLIENT
-from live.network_manifests_test import RESOURCES
+from live.network_manifests_test import REPLACED, RESOURCES
 from live.recording import picture, screen_text
 
 THREE = (CONTROL, "cka-worker1", "cka-worker2")
 
 
 class ThreeMachines(Guide):
+    """The CKA guide's joins, in a cluster that was created with Calico's manifests. cka_test.py has the other steps."""
+
     def test_the_guide(self):
         self.boot("guidethree", THREE)
-        self.open("three-machines.md")
+        self.open("../pod-network.md")
         control, lab = self.site.nodes[0], self.site.lab
         operator = Path(__file__).with_name("stand_in_calico.yaml").read_text().replace("@pause@", sandbox(control))
         internet = Internet(type(self), lab, [control])
@@ -35,7 +37,12 @@ class ThreeMachines(Guide):
             internet.publish(url, content)
         control.push(configured(control, CURRENT), "/root/lab.yaml")
         self.in_lab = {"--pod-network-cidr 10.244.0.0/16": "--config lab.yaml"}
-        self.follow("2. Create the control plane")
+        created = "\n".join(self.follow("Your own manifests")[-1])
+        self.assertIn(REPLACED, created)
+        self.assertIn("Your Kubernetes control plane is ready.", created)
+        sh(control, "mkdir -p ~/.kube && cp /etc/kubernetes/admin.conf ~/.kube/config")
+        self.open("cka.md")
+        self.unread = {title: self.unread[title] for title in ("3. Join the workers", "4. Look at the cluster")}
         self.follow("3. Join the workers")
         for item in self.site.cluster.objects("nodes"):  # the stand-in serves only the control plane
             node = lab.node(item["metadata"]["name"])
@@ -78,6 +85,7 @@ class LoadBalancer(Guide):
         self.site.cluster.wait_settled()
 
         self.open("restore-by-hand.md")
+        del self.unread["One control plane"]  # recipes_test.py runs it
         first, *others = self.site.nodes
         sh(first, "kcluster etcd backup /root/monday.tar")
         self.site.cluster.kubectl("create", "configmap", "later").check()
