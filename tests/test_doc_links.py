@@ -1,4 +1,4 @@
-"""Every link between the manual's pages leads somewhere, and the README leads to every page."""
+"""Every link between the manual's pages leads somewhere, and the index leads to every page."""
 
 import re
 import unittest
@@ -28,6 +28,12 @@ class Links(unittest.TestCase):
                 if anchor:
                     self.assertIn(anchor, anchors(target), f"{page} links to {target}")
 
-    def test_the_readme_links_to_every_page(self):
-        readme = ROOT / "README.md"
-        self.assertEqual(set(PAGES) - {target for target, _ in links(readme)}, {readme})
+    def test_the_readme_links_to_the_index_and_the_index_to_every_page(self):
+        readme, index = ROOT / "README.md", ROOT / "docs/README.md"
+        self.assertIn(index, {target for target, _ in links(readme)})
+        self.assertEqual(set(PAGES) - {target for target, _ in links(index)}, {readme, index})
+
+    def test_no_page_writes_the_short_flag_where_it_can_mean_force(self):
+        for page in [*PAGES, *ROOT.glob("examples/*.yaml")]:
+            if page.parent.name != "reference":  # generated
+                self.assertNotRegex(page.read_text(), r"\b(reset|restore|upgrade apply) -f\b", page)
