@@ -6,7 +6,7 @@
 #include "bundle/tree.h"
 #include "ports/ports.h"
 
-/// The agent's side of bringing a bundle's images to a machine (phases/setup/bundle_images.h).
+/// The agent's side of bringing a bundle's images to a machine (phases/setup/bundle_delivery.h).
 /// Each request names the runtime's "socket"; if that is empty, it is the only one that there is.
 namespace kcluster {
 

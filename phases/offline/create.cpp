@@ -36,14 +36,24 @@ void require_fitting_signer(const Signer* signer, const MachinesFile& file, cons
                 "use that key's private half, or change bundle.publicKey", Exit::usage);
 }
 
+/// A damaged bundle may be replaced too, but no backup or other archive. A tar begins with the name
+/// of its first file.
+bool begins_as_bundle(const FileBytes& bytes) {
+  if (!is_archive(bytes)) return false;
+  std::string name(tar::block, '\0');
+  bytes.read(0, name);
+  name.resize(std::min(name.find('\0'), name.size()));
+  return name == bundle_names::program || name == "kcluster-amd64" || name == "kcluster-arm64";
+}
+
 Path output_path(const SiteBundleRequest& request, const MachinesFile& file, const Files& files) {
   if (request.output.empty() && file.bundle.empty())
     throw Error(file.source + " names no bundle", "add `install: bundle site.tar` to it",
                 Exit::usage);
   auto path = std::filesystem::absolute(request.output.empty() ? file.bundle : request.output);
   if (const auto there = files.look(files.resolved(path));
-      there &&
-      (there->kind != Stat::Kind::file || (there->size > 0 && !is_archive(*files.open(path)))))
+      there && (there->kind != Stat::Kind::file ||
+                (there->size > 0 && !begins_as_bundle(*files.open(path)))))
     throw Error(path.string() + " exists, and is not a bundle", "choose another name", Exit::usage);
   return path;
 }

@@ -242,8 +242,11 @@ class RecoveryStart {
     auto faults = rehearsal_faults(originals, stored_, members_);
     for (const auto* cluster : {&archived.cluster, &file_.config.cluster})
       if (const auto why = foreign_etcd_fault(*cluster); faults.empty() && !why.empty())
-        faults.push_back(fault("backup", "the copy would write to the original's etcd: " + why,
-                               "test the backup with `kcluster etcd drill`"));
+        faults.push_back(
+            fault("backup", "the copy would write to the original's etcd: " + why, kDrillInstead));
+    if (const auto why = hold_fault(archived.cluster, options_.restore.choices.rehearsal);
+        !why.empty())
+      faults.push_back(fault("backup", why, kDrillInstead));
     return faults;
   }
 

@@ -76,6 +76,15 @@ std::string foreign_etcd_fault(const ClusterConfiguration& cluster) {
   return {};
 }
 
+std::string hold_fault(const ClusterConfiguration& cluster, Rehearsal rehearsal) {
+  constexpr unsigned kFirstWithPolicies = 30;
+  const auto& version = cluster.kubernetes_version.value();
+  if (rehearsal != Rehearsal::workloads_held || !version || version->minor >= kFirstWithPolicies)
+    return {};
+  return "the copy would start the original's workloads: " + version->text() +
+         " has no admission policies that could hold them";
+}
+
 void isolate_copy(const IsolationPlan& plan, Client& api, const Clock& clock, const Tell& sink) {
   if (plan.rehearsal == Rehearsal::workloads_held) hold_workloads(api, clock);
   forget_virtual_ip(api);

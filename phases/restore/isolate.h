@@ -21,6 +21,10 @@ struct IsolationPlan {
 /// original's; "" if it would not.
 std::string foreign_etcd_fault(const ClusterConfiguration& cluster);
 
+/// Why that cluster could not hold its workloads in that rehearsal; "" if it can, or need not.
+std::string hold_fault(const ClusterConfiguration& cluster, Rehearsal rehearsal);
+inline constexpr const char* kDrillInstead = "test the backup with `kcluster etcd drill`";
+
 /// Removes from a restored copy all that leads to the original cluster: its endpoint, its virtual
 /// IP, its Nodes and their pods. If the workloads are held, it returns only once this API server
 /// refuses to start them. The scheduler must not have run yet.

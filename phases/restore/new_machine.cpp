@@ -137,7 +137,9 @@ void require_separate_copy(const RestoreOptions& options, const std::string& nod
   if (options.choices.rehearsal == Rehearsal::none) return;
   if (const auto fault = foreign_etcd_fault(archived.cluster); !fault.empty())
     throw Error("the copy would write to the original's etcd: " + fault,
-                "test the backup with `kcluster etcd drill`", Exit::usage);
+                kDrillInstead, Exit::usage);
+  if (const auto fault = hold_fault(archived.cluster, options.choices.rehearsal); !fault.empty())
+    throw Error(fault, kDrillInstead, Exit::usage);
   if (options.endpoint.empty() || stored.nodes.contains(node))
     throw Error("a rehearsal needs an endpoint and a node name that the original does not use",
                 "set them with --control-plane-endpoint and --node-name", Exit::usage);

@@ -9,7 +9,9 @@ namespace {
 void target(const VersionSetting& version, const std::string& path, Found& found) {
   if (version.empty() || version.value()) return;
   found.error(path, fmt::format("invalid version \"{}\"", version.text()),
-              "use one such as v1.37.3; version labels are not looked up on the internet");
+              version.text().ends_with(".yaml") || version.text().ends_with(".yml")
+                  ? "to upgrade from a Machines file, raise its kubernetesVersion and run: kcluster apply --file FILE"
+                  : "use one such as v1.37.3; version labels are not looked up on the internet");
 }
 
 void work(const UpgradeWork& work, const std::string& part, Found& found) {

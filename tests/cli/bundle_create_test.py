@@ -72,12 +72,12 @@ class BundleForAFile(unittest.TestCase):
         }
         self.requests()
 
-    def start(self, *words):
+    def start(self, *words, group="bundle"):
         cluster = f"apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: {NEW}\n"
         (self.home / "site.yaml").write_text(f"{json.dumps(self.document)}\n---\n{cluster}")
         variables = {"PATH": os.environ["PATH"], "HOME": str(self.home), "SSL_CERT_FILE": str(self.certificate)}
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
-        return subprocess.Popen([KCLUSTER, "bundle", *words], cwd=self.home, env=variables, **pipes)
+        return subprocess.Popen([KCLUSTER, group, *words], cwd=self.home, env=variables, **pipes)
 
     def bundle(self, *words, code=0):
         process = self.start(*words)
@@ -180,6 +180,16 @@ class BundleForAFile(unittest.TestCase):
             self.bundle("verify", "copy.tar", "--verify-key", key, code=1)
             self.assertIn(says, self.said)
 
+    def test_apply_would_refuse_an_unsigned_bundle_and_one_of_another_key(self):
+        for name in ("own", "other"):
+            run(["openssl", "genpkey", "-algorithm", "ed25519", "-out", f"{self.home}/{name}.pem"]).check()
+        run(["openssl", "pkey", "-in", f"{self.home}/own.pem", "-pubout", "-out", f"{self.home}/own.pub"]).check()
+        for flags, says in (([], "not signed"), (["--sign-key", "other.pem"], "not signed with this key")):
+            self.settings.pop("publicKey", None)
+            self.create(*flags)
+            self.settings["publicKey"] = "own.pub"
+            self.assertIn(says, self.start("validate", "-f", "site.yaml", group="config").communicate()[1])
+
     def test_every_image_that_cannot_be_had_is_named_with_each_server_that_was_asked(self):
         self.settings["images"] = ["quay.io/shop/gone:1", "nothing", "no such name"]
         self.document["registries"] = [{"name": "quay.io", "mirrors": [{"url": "https://mirror.example/quay"}]}]
@@ -228,7 +238,9 @@ class BundleForAFile(unittest.TestCase):
             self.assertIn(f"quay.io/{image}", said)
 
     def test_bad_input_is_refused_before_any_download(self):
+        run(["tar", "-cf", str(self.home / "backup.tar"), "-C", str(self.servers), "tls.crt"]).check()
         for flags, says in (
+            (["--output", "backup.tar"], "exists, and is not a bundle"),
             (["--from", "v1.35.0"], "is newer than the file's v1.34.3"),
             (["--from", "stable"], 'invalid version "stable"'),
             (["--system", "fedora-41/amd64"], "ubuntu-24.04"),

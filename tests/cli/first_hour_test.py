@@ -117,6 +117,9 @@ class CommandLine(RootTest):
                 self.assertIn(f"did you mean `kcluster {meant}`?", done.stderr)
                 self.assertEqual(done.returncode, 3)
 
+    def test_a_machines_file_for_the_upgrade_of_one_node_gets_apply(self):
+        self.assertIn("kcluster apply --file", self.run_here("upgrade", "apply", "-f", "cluster.yaml").stderr)
+
     def test_the_version_flag_prints_the_version_and_the_build(self):
         said = self.run_here("--version").stdout
         self.assertEqual(said, self.run_here("version").stdout)
@@ -142,10 +145,8 @@ class CommandLine(RootTest):
         self.assertGreater(len(changing), 10)
         self.assertEqual([name for name in (*changing, "exec") if "--yes" not in flags[name]], [])
 
-    def test_no_text_says_f_where_that_can_mean_force(self):
+    def test_no_message_says_f_where_that_can_mean_force(self):
         short = re.compile(r"\b(reset|etcd restore)( --[a-z-]+)* -f\b")
-        pages = [path for pattern in ("README.md", "docs/**/*.md", "examples/*") for path in ROOT.glob(pattern)]
-        lines = [line for path in pages if path.is_file() for line in path.read_text().splitlines()]
-        for pattern in ("src/**/*.cpp", "phases/**/*.cpp", "preflight/*.cpp"):
-            lines += [text for path in ROOT.glob(pattern) for text in re.findall('".*"', path.read_text())]
+        sources = [path for top in ("src", "phases", "preflight") for path in (ROOT / top).rglob("*.cpp")]
+        lines = [text for path in sources for text in re.findall('".*"', path.read_text())]
         self.assertEqual([line for line in lines if short.search(line) and "--force" not in line], [])

@@ -70,7 +70,7 @@ std::string would_restart(const Report& report, const Selection& selection) {
 
 void add_certs_renew(CLI::App& certs, Session& session) {
   auto* c = certs.add_subcommand(
-      "renew", "renew certificates, then restart the components that use them one by one");
+      "renew", "renew certificates, then restart the components that use them");
   auto options = std::make_shared<RenewOptions>();
   c->add_option("name", options->names, "\"all\", or names as listed by check-expiration");
   add_certs_choice(*c, options->choice);
