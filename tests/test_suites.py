@@ -25,9 +25,9 @@ class Jobs(unittest.TestCase):
         texts = "".join(path.read_text() for path in (REPOSITORY / "tests/live").glob("*.py"))
         self.assertCountEqual(re.findall(r"@long\s+(?:@\S+\s+)*(?:class|def) (\w+)", texts), live_classes.ON_REQUEST)
 
-    def test_every_suite_is_part_of_all_but_for_smaller_ones_and_two_on_request(self):
+    def test_every_suite_is_part_of_all_but_for_smaller_ones_and_those_on_request(self):
         smaller = {"fleet-once", "fleet", "faults", "compare", "packages"}
-        self.assertEqual(suites.SUITES.keys() - suites.everything(), {*smaller, "machine", "hosts"})
+        self.assertEqual(suites.SUITES.keys() - suites.everything(), {*smaller, "machine", "hosts", "conformance"})
 
     def test_the_tables_and_the_record_name_only_jobs_that_exist(self):
         tables = (live_classes.LARGE, live_classes.ALONE, live_classes.OPTIMIZED, live_classes.NEWEST_ONLY)

@@ -24,7 +24,7 @@ class OneFinding(FleetTest):
             run = self.fleet.run(words)
             said = run.out + run.error
             self.assertEqual(said.count("etcd restore"), 1, said)
-            self.assertIn(f"etcd restore -f {FILE} --from-member", said)
+            self.assertIn(f"etcd restore --file {FILE} --from-member", said)
 
     def test_a_removed_server_of_kube_proxy_is_named_once_and_the_remedy_works(self):
         self.point_kube_proxy_at("10.0.1.99")

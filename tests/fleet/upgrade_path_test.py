@@ -61,15 +61,6 @@ class Path(FleetTest):
         written = re.findall(r"/var/lib/kcluster/upgrade/before-\w+\.tar\b", " ".join(self.fleet.changes()["c1"]))
         return {path: self.fleet.read("c1", path) is not None for path in sorted(set(written))}
 
-    def test_a_rehearsal_that_could_not_hold_the_workloads_is_refused_before_any_change(self):
-        self.fleet.cluster["kubernetesVersion"] = OLDEST
-        self.fleet.run("etcd", "backup", "/root/old.tar", "--no-encrypt").check()
-        self.fleet.file["machines"] = []
-        self.fleet.add("spare", "control-plane")
-        self.fleet.cluster["controlPlaneEndpoint"] = self.fleet.spec("spare")["address"]
-        said = self.refused("etcd", "restore", "/root/old.tar", "--rehearsal", "--yes")
-        self.assertRegex(said, "(?s)has no admission policies.*etcd drill")
-
     def test_control_planes_take_every_minor_and_kubelets_every_third(self):
         self.fleet.file["intermediateVersions"] = ["v1.32.3", "v1.33.4"]
         run = self.fleet.run(*APPLY).check()

@@ -369,7 +369,7 @@ class DayOne(Checking):
         sh(self.control, "kcluster reset --force")
         self.assertNotIn("kcluster", sh(self.control, "iptables -S FORWARD"))
         refused = self.site.run(*APPLY)
-        self.assertRegex(refused.err, f"(?s){CONTROL}: it has no cluster any more.*etcd restore -f {FILE} BACKUP")
+        self.assertRegex(refused.err, f"(?s){CONTROL}: it has no cluster any more.*etcd restore --file {FILE} BACKUP")
         self.assertEqual(refused.code, 2)
 
 

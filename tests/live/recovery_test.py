@@ -134,7 +134,7 @@ class RecoveryOfOne(Recovering):
         self.assertEqual(self.site.drive(*RESTORE, "--dry-run")["plan"][0]["machine"], CONTROL)
         self.assertEqual(self.site.data(), latest)
         self.restore_killed_at(["build"])
-        self.assert_all_name(f"to complete it: kcluster etcd restore -f {FILE} s3://")
+        self.assert_all_name(f"to complete it: kcluster etcd restore --file {FILE} s3://")
         self.assertIn("check", self.site.drive(*RESTORE)["apply"])
         self.assertEqual(self.site.data(), backed_up)
         self.assertIn("--discard-writes", self.site.run(*RESTORE, "--undo").err)
@@ -147,7 +147,7 @@ class RecoveryOfOne(Recovering):
         self.site.destroy(CONTROL)
         del self.site.machines[CONTROL]
         self.site.reinstall("cka-control2", "192.168.1.30")
-        self.assert_all_name(f"kcluster etcd restore -f {FILE}")
+        self.assert_all_name(f"kcluster etcd restore --file {FILE}")
         self.assertNotIn("DirAvailable", json.dumps(self.site.drive(*RESTORE)))
         self.assertEqual(self.site.data(), backed_up)
         self.assertEqual(sh(self.worker, "pgrep -x web"), self.pod)
@@ -244,7 +244,7 @@ class RecoveryOntoASpare(Recovering):
         for words in (["doctor", *FROM_FILE], ["status", *FROM_FILE]):
             done = self.site.run(*words)
             self.assertEqual(done.code, 1)
-            self.assertIn(f"kcluster etcd restore -f {FILE}", done.out + done.err)
+            self.assertIn(f"kcluster etcd restore --file {FILE}", done.out + done.err)
 
     def test_3_the_workloads_run_again_although_their_webhook_was_lost(self):
         planned = self.site.run(*RESTORE, "--dry-run").check().out
@@ -325,7 +325,7 @@ class RecoveryWithAnOldFile(Recovering):
         self.site.reinstall(CONTROL)
         self.site.apply("--skip-check")
         refused = self.site.run(*RESTORE, self.wanted, "--dry-run")
-        self.assertRegex(refused.err, f"(?s)run another cluster.*kcluster reset -f {FILE}")
+        self.assertRegex(refused.err, f"(?s)run another cluster.*kcluster reset --file {FILE}")
         self.site.drive("reset", *FROM_FILE, "--yes")
 
     def test_4_a_file_that_a_flag_names_comes_back_from_the_archive(self):
@@ -404,7 +404,7 @@ class RecoveryOfFive(Recovering):
             wait("a write without it", 120, lambda: self.site.first.kubectl(*ANNOTATE).ok, 2)
             self.site.drive("etcd", "backup", *FROM_FILE)
             self.site.destroy(*CONTROL_PLANES[:2])
-        self.assert_all_name(f"members that are left: kcluster etcd restore -f {FILE} --destroyed cka-control,")
+        self.assert_all_name(f"members that are left: kcluster etcd restore --file {FILE} --destroyed cka-control,")
         for name in CONTROL_PLANES[:2]:
             self.site.reinstall(name)
         for source, newer in (("--from-member", "the backup of"), (older, f"{third.name} has revision")):

@@ -121,7 +121,7 @@ class Rehearsal(Recovering):
         self.assertEqual(result(self.site.laptop, "apply", *ON_SPARE, "--yes")["plan"], [])
         self.assertIn("runs a rehearsal", kcluster(self.site.laptop, "etcd", "backup", *ON_SPARE).err)
         for again in (RESTORE_ON_SPARE, REHEARSE):
-            self.assertIn(f"kcluster reset -f {SPARE_FILE}", kcluster(self.site.laptop, *again).err)
+            self.assertIn(f"kcluster reset --file {SPARE_FILE}", kcluster(self.site.laptop, *again).err)
         self.write_spare_file(self.spare_line, self.site.machines[CONTROL])
         for words in (["apply"], ["reset"]):
             self.assertIn("it runs a rehearsal, but", kcluster(self.site.laptop, *words, *ON_SPARE, "--yes").err)

@@ -144,7 +144,7 @@ constexpr Example kExamples[] = {
     {"token generate", "", "Print a token for init --token"},
     {"kubeconfig user", "--client-name jane --org dev > jane.conf",
      "Create a kubeconfig for a member of the group dev"},
-    {"config generate", "ubuntu@192.168.1.20 ubuntu@192.168.1.21 > cluster.yaml",
+    {"config generate", "192.168.1.20 192.168.1.21 > cluster.yaml",
      "Write a file for one control plane and one worker"},
     {"config validate", "--file cluster.yaml", "List every error in a file"},
     {"config migrate", "--old-config old.yaml --new-config new.yaml",

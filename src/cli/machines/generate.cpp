@@ -37,10 +37,14 @@ void add_generate_machines(CLI::App& config, Session& session) {
   command
       .add_option("machine", options->targets, "[USER@]HOST[:PORT] for ssh; control planes first")
       ->required();
-  command.add_option("--control-planes", options->control_planes,
-                     "how many of the machines are control planes; default: 1");
-  command.add_option("-i,--identity-file", options->identity_file,
-                     "private key for ssh; default: from your ssh configuration or agent");
+  command
+      .add_option("--control-planes", options->control_planes,
+                  "how many of the machines are control planes; default: 1")
+      ->type_name("N");
+  command
+      .add_option("-i,--identity-file", options->identity_file,
+                  "private key for ssh; default: from your ssh configuration or agent")
+      ->type_name("FILE");
   add_login_flags(command, options->login);
   runs(command, session, [&session, options] { print_generated_file(session.globals, *options); });
 }

@@ -413,9 +413,10 @@ TEST_CASE("each loss is named with its one command") {
   site.survey.machines[1].facts->node.clear();
   CHECK_THAT(remedy({"c1"}, true), Catch::EndsWith("apply -f FILE --replace c1"));
   site.survey.machines[2].facts.reset();
-  CHECK_THAT(remedy({"c1", "c2"}, false), Catch::EndsWith("-f FILE --from-member --destroyed c2"));
+  CHECK_THAT(remedy({"c1", "c2"}, false),
+             Catch::EndsWith("--file FILE --from-member --destroyed c2"));
   site.survey.machines[0].facts->node.clear();
-  CHECK_THAT(remedy({}, true), Catch::EndsWith("etcd restore -f FILE BACKUP"));
+  CHECK_THAT(remedy({}, true), Catch::EndsWith("etcd restore --file FILE BACKUP"));
 }
 
 TEST_CASE("a restore can be undone only if its machines had a quorum") {
