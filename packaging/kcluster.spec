@@ -3,7 +3,7 @@
 %{!?revision:%global revision 1}
 %if %{defined program}
 %global debug_package %{nil}
-%global __os_install_post /usr/lib/rpm/brp-compress
+%global __os_install_post %{nil}
 %global _build_id_links none
 %global __requires_exclude_from ^%{_prefix}/lib/kcluster/
 %endif
@@ -47,7 +47,10 @@ ln -s ../../bin/kcluster %{buildroot}%{_prefix}/lib/kcluster/kubeadm
 %{?other_program:install -p -m 0644 %{other_program} %{buildroot}%{_prefix}/lib/kcluster}
 program=%{?native_program}%{!?native_program:%{buildroot}%{_bindir}/kcluster}
 $program man --output-dir %{buildroot}%{_mandir}/man1
-install -d %{buildroot}%{_datadir}/{bash-completion/completions,zsh/site-functions,fish/vendor_completions.d}
+gzip -9n %{buildroot}%{_mandir}/man1/*.1
+for shell in bash-completion/completions zsh/site-functions fish/vendor_completions.d; do
+  install -d %{buildroot}%{_datadir}/$shell
+done
 $program completion bash > %{buildroot}%{_datadir}/bash-completion/completions/kcluster
 $program completion zsh > %{buildroot}%{_datadir}/zsh/site-functions/_kcluster
 $program completion fish > %{buildroot}%{_datadir}/fish/vendor_completions.d/kcluster.fish
