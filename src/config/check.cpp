@@ -4,9 +4,11 @@
 
 #include <algorithm>
 
+#include "base/json_in.h"
 #include "base/look_alikes.h"
 #include "base/program.h"
 #include "base/text.h"
+#include "base/yaml_scalar.h"
 #include "config/duration.h"
 #include "config/machines.h"
 #include "config/migrate.h"
@@ -265,9 +267,10 @@ void check(const Kind& kind, const YamlDocument& yaml, Faults& faults) {
 
 void take_scalars_as_written(const Kind& kind, YamlDocument& yaml) {
   for (const auto& [pointer, text] : yaml.spellings)
-    if (const Json::json_pointer place(pointer);
-        takes_text(kind.fields, split(pointer.substr(1), '/')) && yaml.root.contains(place))
-      yaml.root[place] = text;
+    // A value that "<<" has brought in may have been overridden.
+    if (takes_text(kind.fields, split(pointer.substr(1), '/')) &&
+        resolve_scalar(text) == std::optional(value_in(yaml.root, pointer)))
+      yaml.root[Json::json_pointer(pointer)] = text;
 }
 
 }  // namespace kcluster

@@ -48,6 +48,9 @@ class Validate(RootTest):
         self.assert_refused(file_with("files: [{path: /etc/a, content: a, mode: 420}]"), "decimal.*0644")
         self.assertEqual(self.validate(file_with("files: [{path: /etc/a, content: a, mode: '420'}]")).stdout, "ok\n")
 
+    def test_a_merged_number_does_not_replace_the_value_that_overrides_it(self):
+        self.assert_refused(file_with("files: [{<<: {mode: 0644}, path: /a, content: a, mode: wrong}]"), '"wrong"')
+
     def test_kubeadms_own_documents_still_need_the_quotes(self):
         self.assert_refused(file_with(settings="apiServer: {extraArgs: [{name: v, value: 2}]}"), "in quotes")
 

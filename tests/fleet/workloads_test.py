@@ -195,6 +195,7 @@ class AddonsOfOne(FleetTest):
     def test_coredns_waits_for_the_new_kube_proxy_there_and_back_but_not_forever(self):
         self.fleet.pods("web")  # the first ones have started
         self.fleet.request(do="proxies", annotations={"seconds-to-start": str(NEVER)})
+        self.assertNotIn("DNS queries", self.fleet.run(*self.BY_HAND[0], "--dry-run", on="c1").check().err)
         for words in self.BY_HAND:
             self.assertRegex(self.fleet.run(*words, on="c1").check().err, "DNS queries.*kube-proxy to roll out")
 
