@@ -7,8 +7,9 @@ go when every spec has passed.
 import re
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import ExitStack
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -21,8 +22,10 @@ from kclab.seed import bring_archive, bring_images, bring_programs
 from kclab.settings import CACHE, CONTROL, REPOSITORY
 from kclab.shell import say
 from live.changes import sh
+from live.internet import Internet
 from live.protected_site import FROM_FILE, RESTORE, ProtectedSite
 from live.tenants import WORKERS
+from servers import registry
 
 RESULTS = REPOSITORY / "build/conformance"
 PASSES = RESULTS / f"passed-{CURRENT}.txt"
@@ -36,8 +39,10 @@ def reason_not_to_run(name):
     return next((reason for part, reason in NOT_IN_THE_LAB.items() if part in name), None)
 
 
-def lived_cluster(lab):
+def lived_cluster(lab, stack):
     site = ProtectedSite(lab, (CONTROL, *WORKERS), PREVIOUS)
+    internet = Internet(SimpleNamespace(addClassCleanup=stack.callback), lab, site.nodes)
+    registry.publish_image(internet.served, CACHE / conformance.ARCHIVE)  # for the specs that always pull
     site.document["podNetwork"] = "vxlan"
     site.settings = "controlPlaneEndpoint: 127.0.0.1:7445"
     site.apply()
@@ -57,24 +62,21 @@ def lived_cluster(lab):
     return site
 
 
-@contextmanager
-def suite_command():
+def suite_command(stack):
     """It runs in the control plane's network, and so reaches the API through that node's balancer."""
     lab = Lab("conformance")
     lab.down()
-    try:
-        control = lived_cluster(lab).cluster.control
-        with tempfile.TemporaryDirectory() as scratch:
-            kubeconfig = Path(scratch, "admin.conf")
-            kubeconfig.write_bytes(control.read("/etc/kubernetes/admin.conf"))
-            flags = [f"--kubeconfig={kubeconfig}", f"--kubectl-path={specs.SUITE.with_name('kubectl')}"]
-            yield ["ip", "netns", "exec", control.full_name, specs.SUITE, "--provider=skeleton", *flags]
-    finally:
-        lab.down()
+    stack.callback(lab.down)
+    control = lived_cluster(lab, stack).cluster.control
+    kubeconfig = Path(stack.enter_context(tempfile.TemporaryDirectory()), "admin.conf")
+    kubeconfig.write_bytes(control.read("/etc/kubernetes/admin.conf"))
+    flags = [f"--kubeconfig={kubeconfig}", f"--kubectl-path={specs.SUITE.with_name('kubectl')}"]
+    return ["ip", "netns", "exec", control.full_name, specs.SUITE, "--provider=skeleton", *flags]
 
 
 def run_pending(pending, outcomes):
-    with suite_command() as command:
+    with ExitStack() as stack:
+        command = suite_command(stack)
 
         def run(batch):
             log = RESULTS / (re.sub(r"\W+", "-", batch[0])[:150].strip("-") + ".log")

@@ -19,7 +19,9 @@ def publish_images(served, version):
 
 def publish_image(served, archive, name=None):
     with tarfile.open(archive) as tar:
-        _publish(served, tar, name)
+        for image in json.load(tar.extractfile("manifest.json")):
+            for reference in [name] if name else image["RepoTags"]:
+                _publish(served, tar, image, reference)
 
 
 def publish_small_image(served, image, layer=b"", platforms=("amd64", "arm64")):
@@ -57,9 +59,8 @@ def _store(folder, kind, content, media_type):
     return {"mediaType": media_type, "digest": digest, "size": len(content)}
 
 
-def _publish(served, tar, other_name):
-    (image,) = json.load(tar.extractfile("manifest.json"))
-    name, _, tag = (other_name or image["RepoTags"][0]).rpartition(":")
+def _publish(served, tar, image, reference):
+    name, _, tag = reference.rpartition(":")
     host, _, repository = name.partition("/")
     folder = served / host / "v2" / repository
 

@@ -23,6 +23,7 @@ class Content:
 
     files: dict[str, Path]
     links: dict[str, str] = field(default_factory=dict)
+    mode: int = 0o755  # of the files
 
 
 def write_layer(target: Path, content: Content) -> None:
@@ -31,7 +32,7 @@ def write_layer(target: Path, content: Content) -> None:
             layer.addfile(_entry(folder, tarfile.DIRTYPE, 0o1777 if folder == "tmp" else 0o755))
         for name, path in content.files.items():
             with open(path, "rb") as file:
-                entry = _entry(name, tarfile.REGTYPE, 0o755)
+                entry = _entry(name, tarfile.REGTYPE, content.mode)
                 entry.size = path.stat().st_size
                 layer.addfile(entry, file)
         for name, to in content.links.items():

@@ -16,7 +16,9 @@ ARCHIVE = "images/conformance.tar"
 SUITE = kubernetes.suite("e2e", CURRENT)
 AGNHOST = kubernetes.program(f"{kubernetes.MODULE}/test/images/agnhost", CURRENT)
 API_SERVER = kubernetes.program("k8s.io/sample-apiserver", CURRENT)
-BUSYBOX = images.unpacked_root("busybox-root", "image/busybox-root.tar", ("busybox-static",))
+SETUID = kubernetes.program(f"{kubernetes.MODULE}/test/images/nonewprivs", CURRENT)
+# The shell of Debian's BusyBox hides variables with a dash in their names, which specs expect.
+BUSYBOX = images.unpacked_root("busybox-root", "image/busybox-root.tar", ("busybox-static", "bash-static"))
 TOOLS = images.unpacked_root(
     "tools-root",
     "image/tools-root.tar",
@@ -30,12 +32,13 @@ ACCOUNTS = {
 
 
 def parts() -> list[Part]:
-    return [Part("image-conformance", (ARCHIVE,), (RECIPE,), _pack, (SUITE, AGNHOST, API_SERVER, BUSYBOX, TOOLS))]
+    needs = (SUITE, AGNHOST, API_SERVER, SETUID, BUSYBOX, TOOLS)
+    return [Part("image-conformance", (ARCHIVE,), (RECIPE,), _pack, needs)]
 
 
-def _layer(step: Step, name: str, files: dict[str, Path], links: dict[str, str]) -> Path:
+def _layer(step: Step, name: str, files: dict[str, Path], links: dict[str, str], mode: int = 0o755) -> Path:
     layer = step.workspace / f"{name}.tar"
-    archive.write_layer(layer, archive.Content(files, links))
+    archive.write_layer(layer, archive.Content(files, links, mode))
     return layer
 
 
@@ -67,9 +70,11 @@ def _pack(step: Step) -> None:
     own |= {"agnhost": step.cache / AGNHOST.outputs[0]}
     agnhost = [*tools, _layer(step, "agnhost", own, {"agnhost-2": "agnhost"})]
     server = _layer(step, "server", {"sample-apiserver": step.cache / API_SERVER.outputs[0]}, {})
+    setuid = _layer(step, "setuid", {"nonewprivs": step.cache / SETUID.outputs[0]}, {}, 0o4755)
     packed = [
+        image("nonewprivs", [setuid], [], ["/nonewprivs"]),
         image("agnhost", agnhost, ["/agnhost"], ["pause"]),
-        image("busybox", _with_applets(step, BUSYBOX, {}), [], ["sh"]),
+        image("busybox", _with_applets(step, BUSYBOX, {"bin/sh": "bash-static"}), [], ["sh"]),
         image("glibc-dns-testing", tools, [], ["bash"]),
         image("sample-apiserver", [server], ["/sample-apiserver"], []),
         image("nginx", agnhost, [], ["/agnhost", "test-webserver"]),  # the specs only need a server that keeps running
