@@ -11,6 +11,20 @@ if(KCLUSTER_LLD)
   list(APPEND OFTEN_READ <array> <charconv> <filesystem> <stop_token> <cmake/common_templates.h>)
 endif()
 
+# dpkg gives an upgraded header the time at which its package was built. Ninja would then keep the precompiled header,
+# which clang refuses. So the versions of these packages decide, too.
+set(HEADER_PACKAGES libc6-dev linux-libc-dev "libstdc++-*-dev" "libgcc-*-dev" "libclang-common-*-dev" libfmt-dev
+  nlohmann-json3-dev catch2)
+execute_process(COMMAND dpkg-query --show ${HEADER_PACKAGES} OUTPUT_VARIABLE header_versions ERROR_QUIET)
+string(SHA256 header_versions "${header_versions}")
+if(NOT header_versions STREQUAL "${KCLUSTER_HEADER_VERSIONS}")
+  file(GLOB outdated ${CMAKE_BINARY_DIR}/CMakeFiles/*.dir/cmake_pch.hxx.[gp]ch)
+  if(outdated)
+    file(REMOVE ${outdated})
+  endif()
+  set(KCLUSTER_HEADER_VERSIONS ${header_versions} CACHE INTERNAL "")
+endif()
+
 # precompile(TARGET HEADERS...): parses them once, under the settings of those who reuse them.
 function(precompile target)
   if(KCLUSTER_PRECOMPILE)
