@@ -32,7 +32,7 @@ PARTS = {
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],
     FIRST_RELEASE: ["FirstRelease"],
-    **dict.fromkeys(PREBUILT, ["FirstReleaseData"]),
+    **dict.fromkeys(PREBUILT, ["FirstReleaseData", "FourthReleaseData", "FourthReleaseSite"]),
 }
 # They cross a minor version or name the newest one, so the prebuilt Kubernetes will not do.
 NEWEST_ONLY = [

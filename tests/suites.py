@@ -93,7 +93,8 @@ QUICK = ("architecture", "lab", "Journey", "cli", "fleet-once", "unit")
 GATE = (
     *("architecture", "lab", "lint", "cli", "fleet", "unit", "faults", "tidy"),
     *("Laws", "LawsFromAFile", "Harmless", "RecoveryOfOne", "Journey"),
-    *("FirstReleaseData", "SecondReleaseData", "ThirdReleaseData", "SecondReleaseSite", "ThirdReleaseSite"),
+    *("FirstReleaseData", "SecondReleaseData", "ThirdReleaseData"),
+    *("SecondReleaseSite", "ThirdReleaseSite", "FourthReleaseSite"),
 )
 GATE_IF_WARM = {"sanitized": "dev", "packages": "release"}  # and the preset whose cache that is
 _ON_REQUEST = ("machine", "hosts", "conformance", *live_classes.ON_REQUEST)

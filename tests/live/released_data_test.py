@@ -4,13 +4,13 @@ import unittest
 
 from kclab.cluster import Cluster
 from kclab.parts import prebuilt
-from kclab.parts.versions import FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE
+from kclab.parts.versions import FIRST_RELEASE, FOURTH_RELEASE, SECOND_RELEASE, THIRD_RELEASE
 from kclab.seed import bring_images
 from kclab.settings import CONTROL
 from live.changes import process, result, sh
 from live.clusters import booted, own_lab
 from live.sequences import MANIFESTS, Sequences
-from released.recording import CHANGE, INIT, KEY, ROTATE, Recording, await_control_plane, upgrade_to
+from released.recording import CHANGE, INIT, KEY, ROTATE, UNDONE, Recording, await_control_plane, upgrade_to
 
 
 class Released:
@@ -111,6 +111,13 @@ class SinceTheSecond(Released):
         self.assert_runs(self.new)
 
 
+class SinceTheThird(SinceTheSecond):
+    def test_8_its_history_is_listed(self):
+        history = self.run_("history").out
+        for command in ("init", "etcd restore", "reconfigure apply", "upgrade apply"):
+            self.assertIn(command, history)
+
+
 @unittest.skipUnless(prebuilt.available(), "micromamba is not installed")
 class FirstReleaseData(Released, Sequences):
     commit = FIRST_RELEASE
@@ -120,10 +127,18 @@ class SecondReleaseData(SinceTheSecond, Sequences):
     commit = SECOND_RELEASE
 
 
-class ThirdReleaseData(SinceTheSecond, Sequences):
+class ThirdReleaseData(SinceTheThird, Sequences):
     commit = THIRD_RELEASE
 
-    def test_8_its_history_is_listed(self):
-        history = self.run_("history").out
-        for command in ("init", "etcd restore", "reconfigure apply", "upgrade apply"):
-            self.assertIn(command, history)
+
+@unittest.skipUnless(prebuilt.available(), "micromamba is not installed")
+class FourthReleaseData(SinceTheThird, Sequences):
+    commit = FOURTH_RELEASE
+
+    def test_9_the_rollback_of_its_change_undoes_the_users_phase_that_it_ran(self):
+        self.start_from("change")
+        self.await_api()
+        self.assertFalse(self.control.exec(["test", "-e", UNDONE]).ok)
+        self.run_("reconfigure rollback --yes")
+        sh(self.control, f"test -e {UNDONE}")
+        self.assert_runs(self.old)

@@ -3,21 +3,22 @@
 import json
 
 import real_servers
-from kclab.parts.versions import SECOND_RELEASE, THIRD_RELEASE
+from kclab.parts.versions import FOURTH_RELEASE, SECOND_RELEASE, THIRD_RELEASE
 from kclab.settings import CONTROL
 from kclab.shell import wait
-from live.changes import result, sh
+from live.changes import kcluster, result, sh
 from live.clusters import own_lab
 from live.protected_site import PREFIX, RESTORE, ProtectedSite
 from live.sequences import Sequences
 from live.ssh_site import APPLY, FILE
-from released.recording import REBOOT, Recording, await_control_plane
+from released.recording import HOOKED, REBOOT, Recording, await_control_plane
 
 
 class ReleasedSite:
     """The tests go on from one another."""
 
     replaced = []  # what today's `apply` changes on that release's machines
+    has_virtual_ip = True  # or else the API balancer
 
     @classmethod
     def setUpClass(cls):
@@ -30,7 +31,10 @@ class ReleasedSite:
     @classmethod
     def start_from(cls, state):
         cls.recording.copy("laptop", cls.laptop)
-        sh(cls.control, "apt-get install -y --no-install-recommends keepalived")
+        sh(
+            cls.control,
+            f"apt-get install -y --no-install-recommends {'keepalived' if cls.has_virtual_ip else 'haproxy'}",
+        )
         cls.recording.boot(state, cls.control, "/usr/local/bin/kcluster")
         wait("sshd", 30, lambda: cls.control.exec(["systemctl", "is-active", "ssh"]).ok)
         cls.site.forget_neighbours()
@@ -45,9 +49,9 @@ class ReleasedSite:
     def node(self):
         return self.cluster.objects("nodes")[0]
 
-    def test_2_its_file_and_its_virtual_ip_work(self):
+    def test_2_its_file_and_its_endpoint_work(self):
         self.cluster.wait_ready()
-        self.assertEqual((self.apply(), self.site.holders()), (self.replaced, [CONTROL]))
+        self.assertEqual((self.apply(), self.site.holders()), (self.replaced, [CONTROL] if self.has_virtual_ip else []))
         self.assert_readable("old")
 
     def test_3_a_label_that_it_set_goes_with_its_line(self):
@@ -61,10 +65,7 @@ class SecondReleaseSite(ReleasedSite, Sequences):
     commit, replaced = SECOND_RELEASE, ["replace the bridge network's timer"]
 
 
-@real_servers.required
-class ThirdReleaseSite(ReleasedSite, Sequences):
-    commit = THIRD_RELEASE
-
+class SinceTheThird(ReleasedSite):
     def test_1_its_reboot_is_finished_and_its_cordon_removed(self):
         progress = ("get", "-n", "kube-system", "configmap", "kcluster-reboot")
         self.assertTrue(self.node()["spec"].get("unschedulable") and self.cluster.kubectl(*progress).ok)
@@ -83,8 +84,8 @@ class ThirdReleaseSite(ReleasedSite, Sequences):
         self.site.reinstall(CONTROL)
         self.site.protect(self.enterClassContext)
         self.start_from("recovery")
-        for path in (self.recording.directory / "bucket").iterdir():
-            self.site.store.write(f"{PREFIX}/{path.name}", path.read_bytes())
+        bucket = f"store:{real_servers.BUCKET}/{PREFIX}"
+        self.site.store.rclone("copy", str(self.recording.directory / "bucket"), bucket).check()
         self.edit_file(backup=self.site.document["backup"])
         self.assertEqual(len(result(self.laptop, "etcd", "backups", "--file", FILE)["backups"]), 1)
         self.assertIn("to complete it: kcluster etcd restore", self.laptop.exec(["kcluster", *APPLY]).err)
@@ -94,6 +95,38 @@ class ThirdReleaseSite(ReleasedSite, Sequences):
     def test_6_its_backup_in_the_bucket_restores_a_blank_machine(self):
         self.site.destroy(CONTROL)
         self.site.reinstall(CONTROL)
-        (backup,) = (self.recording.directory / "bucket").glob("*.sealed")
+        (backup,) = (self.recording.directory / "bucket").glob(f"*.{self.encryption}")
         result(self.laptop, *RESTORE, f"s3://{real_servers.BUCKET}/{PREFIX}/{backup.name}")
         self.assert_readable("old", gone=["later"])
+
+
+@real_servers.required
+class ThirdReleaseSite(SinceTheThird, Sequences):
+    commit, encryption = THIRD_RELEASE, "sealed"
+
+
+@real_servers.required
+class FourthReleaseSite(SinceTheThird, Sequences):
+    commit, encryption, has_virtual_ip = FOURTH_RELEASE, "age", False
+
+    def test_1b_the_hook_that_was_due_has_run(self):
+        sh(self.control, f"test -e {HOOKED}")
+
+    def test_2b_its_tunnel_and_its_balancer_run(self):
+        sh(self.control, "ip -o link show type vxlan | grep ,UP; grep -q 127.0.0.1:7445 /etc/kubernetes/admin.conf")
+        self.assertTrue(result(self.laptop, "check", "--file", FILE)["complete"])
+
+    def test_7_its_backup_stays_in_the_history_that_it_noted(self):
+        (marker,) = (self.recording.directory / "bucket/histories").iterdir()
+        name, history, _ = marker.name.split("_")
+        listed = result(self.laptop, "etcd", "backups", "--file", FILE)["backups"]
+        self.assertEqual([each["history"] for each in listed if each["file"].endswith(name)], [history])
+
+    def test_8_the_replicas_that_were_ready_before_its_drain_are_waited_for(self):
+        self.site.destroy(CONTROL)
+        self.site.reinstall(CONTROL)
+        self.start_from("applied")
+        await_control_plane(self.cluster)
+        self.cluster.kubectl("taint", "node", CONTROL, "held:NoSchedule").check()
+        self.cluster.kubectl("delete", "pods", "-n", "kube-system", "-l", "k8s-app=kube-dns", "--force").check()
+        self.assertIn("coredns has 0 of 2 replicas ready", kcluster(self.laptop, *REBOOT, "--workload-timeout=5s").err)

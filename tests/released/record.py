@@ -7,12 +7,13 @@ import tempfile
 from contextlib import ExitStack
 from pathlib import Path
 
+import real_servers
 from kclab import Lab, Node, host
 from kclab.cluster import Cluster, configured
 from kclab.jobs import build_parts
 from kclab.parts import released
 from kclab.parts.chosen import CURRENT, PREVIOUS, node_parts
-from kclab.parts.versions import FIRST_RELEASE, PREBUILT, RELEASES, SECOND_RELEASE
+from kclab.parts.versions import FIRST_RELEASE, FOURTH_RELEASE, PREBUILT, RELEASES, SECOND_RELEASE
 from kclab.seed import bring_images
 from kclab.settings import CACHE, CONTROL
 from kclab.shell import LabError, run, say, wait
@@ -22,7 +23,7 @@ from live.clusters import booted
 from live.protected_site import FROM_FILE, PREFIX, RESTORE, ProtectedSite
 from live.ssh_site import APPLY, VIRTUAL_IP
 from live.strike import Moment, at_action, at_phase, strike
-from released.recording import CHANGE, INIT, KEY, REBOOT, ROTATE, archive, upgrade_to
+from released.recording import CHANGE, HOOKED, INIT, KEY, REBOOT, RECORDED_TWICE, ROTATE, UNDONE, archive, upgrade_to
 
 STORED = """etc/kubernetes etc/kcluster etc/cni etc/motd etc/systemd/system/k* etc/systemd/system/*.wants/kcluster*
 var/lib/kcluster var/lib/etcd* var/lib/kubelet/*.yaml var/lib/kubelet/*.env var/lib/kubelet/pki/kubelet-client*
@@ -32,17 +33,22 @@ caCertificateValidityPeriod: 438000h
 controllerManager: {extraArgs: [{name: cluster-signing-duration, value: 438000h}]}"""
 LEAST_LIFETIME = 9 * 365 * 86400
 ADDON = b"{apiVersion: v1, kind: ConfigMap, metadata: {name: of-the-addon, namespace: default}}"
+PHASE = f"""{{apiVersion: kcluster.dev/v1alpha1, kind: Phase, name: own, command: reconfigure apply, before: health,
+run: "true", undo: touch {UNDONE}}}"""
 
 
 class Recorder:
     def __init__(self, commit: str, directory: Path, lab: Lab) -> None:
         self.commit, self.directory, self.lab = commit, directory, lab
         self.program = CACHE / released.program(commit)
-        self.old, self.new = PREBUILT if commit == FIRST_RELEASE else (PREVIOUS, CURRENT)
+        self.old, self.new = (PREVIOUS, CURRENT) if commit in RECORDED_TWICE else PREBUILT
         (directory / "versions.json").write_text(json.dumps([self.old, self.new]))
         self.cluster = Cluster(lab, lab.node(CONTROL))
         self.node = self.cluster.control
         build_parts([commit, *node_parts(self.old, self.new)], CACHE / "log").check()
+
+    def since(self, release: str) -> bool:
+        return RELEASES.index(self.commit) >= RELEASES.index(release)
 
     def bring_libraries(self, node: Node) -> None:
         """The quick build of a release does not carry its libraries, as the package does."""
@@ -105,6 +111,8 @@ class Recorder:
         self.store("meanwhile")
         self.interrupt("restore", "etcd restore /root/plain.tar --force", "etcd")
         sh(self.node, "rm /root/*.tar")
+        if self.since(FOURTH_RELEASE):
+            self.node.push(PHASE.encode(), "/etc/kcluster/phases.d/own.yaml")
         if self.commit != FIRST_RELEASE:
             self.interrupt("change", CHANGE, "health")
         self.interrupt("upgrade", upgrade_to(self.new), "control-plane/health")
@@ -118,7 +126,12 @@ class Recorder:
             self.bring_libraries(node)
         site.laptop.push(self.program, "/usr/bin/kcluster", "0755")
         site.settings = LONG_LIVED
-        site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
+        if self.since(FOURTH_RELEASE):
+            site.settings += "\ncontrolPlaneEndpoint: 127.0.0.1:7445"
+            site.document["podNetwork"] = "vxlan"
+            site.document["hooks"] = [{"name": "own", "when": "afterReady", "run": f"touch {HOOKED}"}]
+        else:
+            site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
         site.machines[CONTROL]["labels"] = {"disk": "ssd"}
         if self.commit != SECOND_RELEASE:
             site.laptop.push(ADDON, "/root/addon.yaml")
@@ -144,6 +157,11 @@ class Recorder:
         self.keep("applied", self.node)
         site.run(*REBOOT).check()
         site.protect(stack.enter_context)
+        if self.since(FOURTH_RELEASE):
+            keygen = real_servers.from_debian("age", "age-keygen")
+            identity = run([keygen]).check().raw
+            site.laptop.push(identity, "/root/backup.key", "0600")
+            site.laptop.push(run([keygen, "-y"], identity).check().raw, "/root/backup.pub")
         site.run("etcd", "backup", *FROM_FILE).check()
         self.store("later")
         self.kill(site.laptop, RESTORE, at_action("build"))
@@ -151,9 +169,7 @@ class Recorder:
         for name in ("backup.key", "backup.pub"):
             (self.directory / "laptop/root" / name).write_bytes(site.laptop.read(name))
             (self.directory / "laptop/root" / name).chmod(0o600)
-        (self.directory / "bucket").mkdir()
-        for name in site.store.names(PREFIX):
-            (self.directory / "bucket" / name).write_bytes(site.store.read(f"{PREFIX}/{name}"))
+        site.store.rclone("copy", f"store:{real_servers.BUCKET}/{PREFIX}", str(self.directory / "bucket")).check()
 
 
 def main() -> None:

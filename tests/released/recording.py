@@ -9,11 +9,14 @@ import tempfile
 from pathlib import Path
 
 from kclab.parts import chosen
-from kclab.parts.versions import FIRST_RELEASE
+from kclab.parts.versions import SECOND_RELEASE, THIRD_RELEASE
 from kclab.settings import KCLUSTER
 from kclab.shell import run, wait
 from live.changes import sh
 
+# These were recorded with both choices of Kubernetes. The others have only the prebuilt one, which serves for both.
+RECORDED_TWICE = (SECOND_RELEASE, THIRD_RELEASE)
+UNDONE, HOOKED = "/root/undone", "/root/hooked"  # a user's phase and a hook leave these
 KEY = "--key-file /root/key"
 INIT = "init --config /root/cluster.yaml --pod-network bridge --encrypt-secrets"
 CHANGE = "reconfigure apply --yes --set scheduler.extraArgs.v=3"
@@ -35,8 +38,8 @@ def upgrade_to(version: str) -> str:
 
 
 def archive(commit: str) -> Path:
-    """The one for the chosen Kubernetes. The first release knew only the prebuilt one."""
-    prebuilt = chosen.NAME == chosen.PREBUILT and commit != FIRST_RELEASE
+    """The one for the chosen Kubernetes."""
+    prebuilt = chosen.NAME == chosen.PREBUILT and commit in RECORDED_TWICE
     return Path(__file__).with_name(f"{commit}{'-prebuilt' * prebuilt}.tar.xz")
 
 
