@@ -81,11 +81,11 @@ fi
 %{_datadir}/fish/vendor_completions.d/kcluster.fish
 
 %changelog
-* Sat Jan 02 2027 The kcluster project <packages@kcluster.invalid> - 0.3.0-1
+* Sat Jan 02 2027 The kcluster project - 0.3.0-1
 - See CHANGELOG.md.
 
-* Sun Dec 27 2026 The kcluster project <packages@kcluster.invalid> - 0.2.0-1
+* Sun Dec 27 2026 The kcluster project - 0.2.0-1
 - See CHANGELOG.md.
 
-* Sun Nov 22 2026 The kcluster project <packages@kcluster.invalid> - 0.1.0-1
+* Sun Nov 22 2026 The kcluster project - 0.1.0-1
 - First release.
