@@ -43,7 +43,7 @@ def parse() -> argparse.Namespace:
     mode.add_argument("--pending", nargs="?", const="HEAD", metavar="COMMIT", help=about)
     parser.add_argument("--minutes", type=float, help="with --all: start no job that would end later")
     about = "the version for the live tests (default: the newest if it is in the cache; with --all, always)"
-    parser.add_argument("--kubernetes", choices=chosen.VERSIONS, help=about)
+    parser.add_argument("--kubernetes", choices=(chosen.NEWEST, chosen.PREBUILT), help=about)
     about = f"live, {', '.join(suites.SUITES)}; a live class; or FILE, FILE::CLASS, FILE::CLASS::TEST, FILE.cpp::CASE"
     parser.add_argument("names", nargs="*", metavar="JOB", help=about)
     options = parser.parse_intermixed_args()

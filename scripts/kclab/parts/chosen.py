@@ -10,7 +10,11 @@ from . import cache, kubernetes, prebuilt, versions
 VARIABLE = "KCLUSTER_KUBERNETES"
 NEWEST, PREBUILT = "newest", "prebuilt"
 # The versions before and after an upgrade.
-VERSIONS = {NEWEST: (versions.PREVIOUS, versions.CURRENT), PREBUILT: versions.PREBUILT}
+VERSIONS = {
+    NEWEST: (versions.PREVIOUS, versions.CURRENT),
+    PREBUILT: versions.PREBUILT,
+    "prebuilt-minor": (versions.ENDED[-1], versions.PREBUILT[1]),  # for the bench: that upgrade crosses a minor version
+}
 
 
 def _is_compiled(version: str) -> bool:
