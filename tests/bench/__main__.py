@@ -30,7 +30,7 @@ from bench import (
 from bench.measure import HEADER, Case, binary_line, compare
 from kclab import host, progress
 from kclab.jobs import build_parts, build_preset
-from kclab.parts.chosen import CURRENT, NAME, NEWEST, PREVIOUS, VERSIONS, node_parts
+from kclab.parts.chosen import CURRENT, NAME, NEWEST, PREBUILT_MINOR, PREVIOUS, VERSIONS, node_parts
 from kclab.settings import CACHE
 from kclab.shell import LabError
 
@@ -90,6 +90,7 @@ def prepare(names: list[str]) -> None:
     host.prepare()
     host.provide(["iperf3"] * ("tunnel" in names))
     parts = [*node_parts(CURRENT, PREVIOUS), *dict.fromkeys(PARTS[name] for name in names if name in PARTS)]
+    parts += ["prebuilt-path"] * (NAME == PREBUILT_MINOR)
     with build_parts(parts, CACHE / "log") as components:
         for target in ("kcluster", *(TARGETS[name] for name in names if name in TARGETS)):
             with build_preset("release", CACHE / "log", target=target) as build:

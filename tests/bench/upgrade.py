@@ -1,4 +1,4 @@
-"""The upgrade of a single control plane, each tool on a cluster that it made itself, and where its
+"""The upgrade of a single control plane, each tool on a cluster that kubeadm made, and where its
 time goes."""
 
 from __future__ import annotations
@@ -18,8 +18,8 @@ from bench.component_watch import COMPONENTS, now
 from bench.measure import TOOLS
 from kclab import Lab, Node
 from kclab.cluster import Cluster, configured
-from kclab.parts.chosen import CURRENT, PREVIOUS
-from kclab.seed import bring_images, seed
+from kclab.parts.chosen import CURRENT, NAME, PREBUILT_MINOR, PREVIOUS
+from kclab.seed import bring_archive, bring_images, seed
 from kclab.settings import CACHE
 from kclab.shell import wait
 
@@ -153,15 +153,16 @@ def _old(tool: str) -> Iterator[Node]:
     try:
         node = lab.node("cka-control").up(PREVIOUS)
         seed(node, PREVIOUS)
-        cluster = Cluster(lab, node, tool)
-        cluster.equip(node)
+        cluster = Cluster(lab, node, "kubeadm")  # kcluster creates no cluster of an ended version
+        Cluster(lab, node, tool).equip(node)
         node.push(configured(node, PREVIOUS), CONFIG)
         node.exec(cluster.init_command()).check()
-        if tool == "kubeadm":
-            cluster.connect()
-            node.push(KUBEADM, "/usr/bin/kubeadm", "0755")
+        cluster.connect()
+        node.push(KUBEADM, "/usr/bin/kubeadm", "0755")
         cluster.wait_ready()
         bring_images(node, CURRENT)
+        if NAME == PREBUILT_MINOR:  # kcluster takes a later patch of etcd than that version's kubeadm
+            bring_archive(node, CACHE / "images/etcd-3.5.24.tar")
         yield node
     finally:
         lab.down()

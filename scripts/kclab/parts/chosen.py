@@ -8,12 +8,12 @@ import os
 from . import cache, kubernetes, prebuilt, versions
 
 VARIABLE = "KCLUSTER_KUBERNETES"
-NEWEST, PREBUILT = "newest", "prebuilt"
+NEWEST, PREBUILT, PREBUILT_MINOR = "newest", "prebuilt", "prebuilt-minor"
 # The versions before and after an upgrade.
 VERSIONS = {
     NEWEST: (versions.PREVIOUS, versions.CURRENT),
     PREBUILT: versions.PREBUILT,
-    "prebuilt-minor": (versions.ENDED[-1], versions.PREBUILT[1]),  # for the bench: that upgrade crosses a minor version
+    PREBUILT_MINOR: versions.ENDED[-2:],  # for the bench's upgrade; the next one needs a step of etcd first
 }
 
 
