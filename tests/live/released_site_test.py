@@ -31,10 +31,8 @@ class ReleasedSite:
     @classmethod
     def start_from(cls, state):
         cls.recording.copy("laptop", cls.laptop)
-        sh(
-            cls.control,
-            f"apt-get install -y --no-install-recommends {'keepalived' if cls.has_virtual_ip else 'haproxy'}",
-        )
+        package = "keepalived" if cls.has_virtual_ip else "haproxy"
+        sh(cls.control, f"apt-get install -y --no-install-recommends {package}")
         cls.recording.boot(state, cls.control, "/usr/local/bin/kcluster")
         wait("sshd", 30, lambda: cls.control.exec(["systemctl", "is-active", "ssh"]).ok)
         cls.site.forget_neighbours()
@@ -111,6 +109,7 @@ class FourthReleaseSite(SinceTheThird, Sequences):
 
     def test_1b_the_hook_that_was_due_has_run(self):
         sh(self.control, f"test -e {HOOKED}")
+        self.assertNotIn("kcluster/after-ready-hooks-due", self.node()["metadata"]["annotations"])
 
     def test_2b_its_tunnel_and_its_balancer_run(self):
         sh(self.control, "ip -o link show type vxlan | grep ,UP; grep -q 127.0.0.1:7445 /etc/kubernetes/admin.conf")
