@@ -10,9 +10,8 @@ add_library(settings INTERFACE)
 target_compile_features(settings INTERFACE cxx_std_20)
 target_include_directories(settings INTERFACE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/src)
 target_compile_definitions(settings INTERFACE KCLUSTER_VERSION="${PROJECT_VERSION}")
-# GCC's -Wshadow also objects to a global name that a header does not include, if another file of the unit does.
-target_compile_options(settings INTERFACE -Wall -Wextra -Wpedantic $<IF:$<CXX_COMPILER_ID:GNU>,-Wshadow=local,-Wshadow>
-  -Wnon-virtual-dtor -Woverloaded-virtual -Wno-missing-field-initializers)
+target_compile_options(settings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor
+  -Woverloaded-virtual -Wno-missing-field-initializers)
 if(KCLUSTER_WERROR)
   target_compile_options(settings INTERFACE -Werror)
 endif()
