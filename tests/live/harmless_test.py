@@ -6,6 +6,7 @@ from pathlib import Path
 
 from cli.help_pages import commands, flags_in
 from kclab.settings import KUBERNETES
+from kclab.shell import wait
 from live.changes import kcluster, sh
 from live.clusters import booted
 from live.sequences import ETCDCTL, MANIFESTS, Sequences, bring_etcd_tools
@@ -70,8 +71,18 @@ RESTLESS = re.compile(
 SPECIFICATIONS = "jsonpath={range .items[*]}{.metadata.uid}{.metadata.labels}{.spec}{'\\n'}{end}"
 
 
+def signatures_are_current(cluster):
+    """Whether cluster-info is signed with exactly the tokens that exist."""
+    tokens = cluster.objects("secrets", "-n", "kube-system", "--field-selector=type=bootstrap.kubernetes.io/token")
+    signing = {each["metadata"]["name"][-6:] for each in tokens if "usage-bootstrap-signing" in each["data"]}
+    info = cluster.read("-n", "kube-public", "get", "configmap", "cluster-info", "-o", "json")
+    return set(re.findall(r'"jws-kubeconfig-(\w+)"', info)) == signing
+
+
 def stored_objects(cluster):
     """The revision at which each key was last written, and how far etcd's history reaches."""
+    # After a restart of the API server, the controller manager may see a new token only when its watch is back.
+    wait("the signatures of cluster-info", 120, lambda: signatures_are_current(cluster), 0.5)
     node = cluster.control
     if not node.exec(["which", "etcdctl"]).ok:
         bring_etcd_tools(node)
