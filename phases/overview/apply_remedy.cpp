@@ -10,7 +10,7 @@ namespace {
 bool is_cause_of(const std::string& cause, const ServiceFault& fault) {
   const auto kind = fault.service->kind;
   if (cause == "service-broken") return kind != Service::Kind::timer;
-  if (fault.unit.active && fault.kind != ServiceFault::Kind::masked) return false;
+  if (fault.unit.active && fault.kind != ServiceFault::Kind::masked_unit) return false;
   if (cause == "api-balancer") return kind == Service::Kind::api_balancer;
   if (cause == "runtime-down") return kind == Service::Kind::runtime;
   return (cause == "kubelet-down" || cause == "kubelet-masked") && kind == Service::Kind::kubelet;

@@ -34,10 +34,10 @@ inline bool is_programming_error(const std::exception& error) {
 /// programming error are still thrown. A function without a result gives Attempt<std::monostate>.
 template <class Function>
 auto attempt(Function&& function) {
-  using Result = std::decay_t<std::invoke_result_t<Function>>;
-  using Attempted = Attempt<std::conditional_t<std::is_void_v<Result>, std::monostate, Result>>;
+  using Returned = std::decay_t<std::invoke_result_t<Function>>;
+  using Attempted = Attempt<std::conditional_t<std::is_void_v<Returned>, std::monostate, Returned>>;
   try {
-    if constexpr (std::is_void_v<Result>) {
+    if constexpr (std::is_void_v<Returned>) {
       function();
       return Attempted{std::monostate(), {}, false};
     } else {

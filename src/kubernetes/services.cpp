@@ -57,7 +57,7 @@ std::optional<ServiceFault> fault_of_unit(const Service& service, const SeenUnit
     return fault(no_unit, fmt::format("cannot start: there is no {}", unit.name),
                  std::string(service.reinstall));
   if (unit.file_state.starts_with("masked"))
-    return fault(masked, "cannot start: its unit is masked",
+    return fault(masked_unit, "cannot start: its unit is masked",
                  fmt::format("`systemctl unmask {1}{0} && systemctl enable --now {0}`", unit.name,
                              unit.file_state == "masked" ? "" : "--runtime "));
   if (!is_enabled_for_boot(unit))
@@ -75,7 +75,7 @@ bool is_obstacle(const ServiceFault& fault, RestartOf restarted) {
     return fault.kind != stopped && fault.service->kind != Service::Kind::timer;
   // Without a unit, nothing of kcluster's stops the kubelet.
   return fault.service->kind == Service::Kind::kubelet && !fault.unit.file_state.empty() &&
-         (fault.kind == no_program || fault.kind == masked);
+         (fault.kind == no_program || fault.kind == masked_unit);
 }
 
 }  // namespace

@@ -42,7 +42,7 @@ struct NodeServices {
 };
 
 struct ServiceFault {
-  enum class Kind { no_program, no_unit, masked, disabled, stopped };
+  enum class Kind { no_program, no_unit, masked_unit, disabled, stopped };
   const Service* service = nullptr;
   Kind kind = Kind::stopped;
   SeenUnit unit;

@@ -46,7 +46,8 @@ std::optional<NodeCommand> install_command(const ServiceFault& fault, const Seen
   const auto kind = fault.service->kind;
   if (kind == ServiceKind::api_balancer)
     return node_command::install_api_balancer(machine.facts->balanced_servers);
-  if (fault.kind != FaultKind::no_unit && fault.kind != FaultKind::masked && !fault.unit.crashing)
+  if (fault.kind != FaultKind::no_unit && fault.kind != FaultKind::masked_unit &&
+      !fault.unit.crashing)
     return std::nullopt;
   if (kind == ServiceKind::pod_network) return node_command::install_pod_network();
   if (kind == ServiceKind::virtual_ip) return NodeCommand{{"virtual-ip", "sync"}};
@@ -60,7 +61,7 @@ std::string repair_summary(const RepairService& repair) {
   if (has_lost_kcluster(fault))
     return fmt::format("restore {} for {}", fault.unit.lost_program, title);
   if (fault.kind == FaultKind::no_unit) return fmt::format("reinstall {}", title);
-  if (fault.kind == FaultKind::masked) return fmt::format("unmask {}", title);
+  if (fault.kind == FaultKind::masked_unit) return fmt::format("unmask {}", title);
   if (fault.kind == FaultKind::stopped && fault.unit.crashing)
     return fmt::format("{} {}, which keeps crashing", repair.install ? "reinstall" : "restart",
                        title);
