@@ -244,7 +244,7 @@ add_repository() { # NAME [MINOR]
     [ -n "$checking" ] || install_packages ca-certificates curl
     [ "$name" != docker ] || suite="$(os_release VERSION_CODENAME) stable"
     keyring=/etc/apt/keyrings/$name.asc
-    [ -z "$checking" ] || keyring=$apt_root/$name.asc
+    [ -z "$checking" ] || keyring=$(private_keyring "$keyring")
     refresh_key "$name" "$minor" "$keyring" any
     file=$apt_root/sources.list.d/$name.list
     { grep -s '^ *#' "$file" || true; echo "deb [signed-by=$keyring] $(repository_url "$name" "$minor") $suite"; } | put "$file"
@@ -274,6 +274,12 @@ use_private_sources() {
   find /var/lib/apt/lists -maxdepth 1 -type f -exec cp -p -t "$apt_root/lists" {} +
 }
 
+# Prints the path of the copy that a check uses instead. The stored key still serves if it cannot be downloaded again.
+private_keyring() { # KEYRING
+  cp "$1" "$apt_root" 2>/dev/null || true
+  echo "$apt_root/${1##*/}"
+}
+
 # The projects extend the lifetime of their keys, so a stored copy expires although the key does not. One expired key
 # breaks `apt-get update` for everything.
 refresh_keys() {
@@ -290,9 +296,8 @@ refresh_keys() {
     [[ ${keyring##*/} == "$name"* && ($name = docker || -n $minor) ]] || continue
     if [[ $entry == *"$(repository_url "$name" "$minor" | sed 's,/$,,')"* ]]; then accept=any; else accept=same; fi
     if [[ -n $checking && $keyring != "$apt_root"/* ]]; then
-      cp "$keyring" "$apt_root" 2>/dev/null || true
       sed -i "s,$keyring,$apt_root/${keyring##*/}," "$file"
-      keyring=$apt_root/${keyring##*/}
+      keyring=$(private_keyring "$keyring")
     fi
     refresh_key "$name" "$minor" "$keyring" $accept
   done

@@ -97,6 +97,17 @@ rm /etc/kubernetes/kubelet.conf; setup-kubetools.sh v1.33.4 2>&1 || true""")
                 expected = f"{SOURCES}/{name} names a repository that has ended.*pkgs.k8s.io.*\nnothing changed\n"
                 self.assertRegex(said, expected + "kubelet 1.33.4-1.1 hold\nerror: this is ubuntu 20.04; supported")
 
+    def test_what_was_downloaded_passes_the_check_of_a_resumed_run_without_the_network(self):
+        for name, prepare in {"with sources": "", "without sources": f"rm {SOURCES}/* /etc/apt/keyrings/*"}.items():
+            with self.subTest(name):
+                said = self.run_there(f"""{BEGIN}quietly setup-kubetools.sh v1.32.3; join_cluster; {prepare}
+rm -f /etc/apt/apt.conf.d/docker-clean; echo 'Acquire::Retries 0;' >/etc/apt/apt.conf.d/no-retries
+quietly setup-kubetools.sh v1.33.4 --download-only; quietly upgrade-runtime.sh cri-o 1.34 --download-only
+export https_proxy=http://127.0.0.1:9
+again setup-kubetools.sh v1.33.4 --check 2>/dev/null; again upgrade-runtime.sh cri-o 1.34 --check 2>/dev/null
+upgrade-runtime.sh cri-o 1.35 --check >/dev/null 2>&1 || echo missing""")
+                self.assertEqual(said.splitlines(), ["nothing changed", "nothing changed", "missing"])
+
     def test_a_signature_that_debian_13_rejects_is_named(self):
         said = self.run_there("""mkdir /tmp/bin; PATH=/tmp/bin:$PATH; cat >/tmp/bin/apt-get <<'END'
 #!/bin/sh
