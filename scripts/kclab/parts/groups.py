@@ -46,8 +46,9 @@ def minors() -> list[Part]:
 
 
 def path() -> list[Part]:
-    """What an upgrade from the oldest minor to the current one passes through."""
-    return [*(part for version in PATH for part in images.of(version)), *images.etcds_on_path(), others.containerd()]
+    """What an upgrade from the oldest minor to the current one starts from and passes through."""
+    nodes = (part for version in (ENDED[0], *PATH) for part in images.of(version))
+    return [*nodes, *images.etcds_on_path(), others.containerd()]
 
 
 def inherited() -> list[Part]:
