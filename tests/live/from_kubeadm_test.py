@@ -50,6 +50,13 @@ run: |
 class FromKubeadm(Guide):
     maxDiff = None
 
+    def dns_pod(self):
+        (dns,) = self.site.first.objects("deployments", "-n", "kube-system")
+        return dns["spec"]["template"]["spec"]
+
+    def dns_ports(self):
+        return [port["name"] for port in self.dns_pod()["containers"][0]["ports"]]
+
     def edit_by_hand(self):
         control, worker, _ = self.site.nodes
         self.site.add_flags("kube-apiserver", f"--feature-gates={GATE}=true", FLAG)
@@ -64,6 +71,8 @@ class FromKubeadm(Guide):
         worker.exec(["tee", "-a", "/etc/containerd/config.toml"], MIRROR.encode()).check()
         patch = json.dumps({"spec": {"template": {"spec": DNS_EDITS}}})
         self.site.cluster.kubectl("-n", "kube-system", "patch", "deployment/coredns", "-p", patch).check()
+        self.edited_ports = self.dns_ports()
+        self.assertIn("debug", self.edited_ports)
         control.push(ASK_KUBEADM.encode(), "/etc/kcluster/phases.d/kubeadm.yaml")
         for version in PATH:
             control.push(CACHE / f"bin/kubernetes-{version}/kubeadm", f"/root/kubeadm-{version}", "0755")
@@ -91,13 +100,10 @@ class FromKubeadm(Guide):
         self.assertIn("--v=2", sh(control, "pgrep -a kube-scheduler"))
         capacities = {each["metadata"]["name"]: each["status"]["capacity"] for each in self.site.first.objects("nodes")}
         self.assertEqual((capacities[worker.name]["pods"], capacities[other.name]["pods"]), ("250", "110"))
-        (dns,) = self.site.first.objects("deployments", "-n", "kube-system")
-        pod = dns["spec"]["template"]["spec"]
+        pod = self.dns_pod()
         (container,) = pod["containers"]
         self.assertEqual((pod["hostAliases"], pod["dnsConfig"]), (DNS_EDITS["hostAliases"], DNS_EDITS["dnsConfig"]))
-        self.assertEqual(
-            [port["name"] for port in container["ports"]][-3:], ["liveness-probe", "readiness-probe", "debug"]
-        )
+        self.assertEqual(self.dns_ports(), [*self.edited_ports, "liveness-probe", "readiness-probe"])
         probe = container["livenessProbe"]
         self.assertEqual((probe["timeoutSeconds"], probe["httpGet"]["port"]), (9, "liveness-probe"))
         self.assertEqual(list(container["resources"]), ["requests"])
