@@ -32,7 +32,9 @@ PASSES = RESULTS / f"passed-{CURRENT}.txt"
 # Most specs wait most of the time. Each start of the suite takes seconds of CPU time, so they go in batches.
 AT_ONCE, BATCH = 5, 10
 # What the lab cannot show: a part of a spec's name, and the reason.
-NOT_IN_THE_LAB = {}
+NOT_IN_THE_LAB = {
+    "ImageVolume should succeed with pod and pull policy of Always": "it needs an image that is built on Alpine Linux",
+}
 
 
 def reason_not_to_run(name):

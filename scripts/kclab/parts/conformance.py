@@ -3,10 +3,11 @@
 The suite's own programs are built from Kubernetes' module. The tools that specs call in containers are Debian's.
 """
 
+import os
 import tarfile
 from pathlib import Path
 
-from . import archive, images, kubernetes, modules, toolchain
+from . import archive, images, kubernetes, modules, packages, toolchain
 from .part import Part
 from .step import Step
 from .versions import CURRENT
@@ -17,8 +18,8 @@ SUITE = kubernetes.suite("e2e", CURRENT)
 AGNHOST = kubernetes.program(f"{kubernetes.MODULE}/test/images/agnhost", CURRENT)
 API_SERVER = kubernetes.program("k8s.io/sample-apiserver", CURRENT)
 SETUID = kubernetes.program(f"{kubernetes.MODULE}/test/images/nonewprivs", CURRENT)
-# The shell of Debian's BusyBox hides variables with a dash in their names, which specs expect.
-BUSYBOX = images.unpacked_root("busybox-root", "image/busybox-root.tar", ("busybox-static", "bash-static"))
+BUSYBOX = images.unpacked_root("busybox-root", "image/busybox-root.tar", ("busybox-static",))
+ORIGINAL_BUSYBOX = "image/busybox"
 TOOLS = images.unpacked_root(
     "tools-root",
     "image/tools-root.tar",
@@ -32,8 +33,19 @@ ACCOUNTS = {
 
 
 def parts() -> list[Part]:
-    needs = (SUITE, AGNHOST, API_SERVER, SETUID, BUSYBOX, TOOLS)
+    busybox = Part("busybox", (ORIGINAL_BUSYBOX,), (RECIPE, packages.codename()), _build_busybox)
+    needs = (SUITE, AGNHOST, API_SERVER, SETUID, BUSYBOX, busybox, TOOLS)
     return [Part("image-conformance", (ARCHIVE,), (RECIPE,), _pack, needs)]
+
+
+def _build_busybox(step: Step) -> None:
+    """Debian's patches make BusyBox's shell hide variables with a dash in their names, which specs expect to see."""
+    for tool in ("make", "gcc", "bzip2"):
+        packages.ensure_command(step, tool, (tool,))
+    source = packages.original_source(step, "busybox")
+    step.run(("make", "defconfig"), source)
+    step.run(("make", f"-j{os.cpu_count()}", "CONFIG_STATIC=y"), source)
+    (source / "busybox").rename(step.output(ORIGINAL_BUSYBOX))
 
 
 def _layer(step: Step, name: str, files: dict[str, Path], links: dict[str, str], mode: int = 0o755) -> Path:
@@ -71,10 +83,11 @@ def _pack(step: Step) -> None:
     agnhost = [*tools, _layer(step, "agnhost", own, {"agnhost-2": "agnhost"})]
     server = _layer(step, "server", {"sample-apiserver": step.cache / API_SERVER.outputs[0]}, {})
     setuid = _layer(step, "setuid", {"nonewprivs": step.cache / SETUID.outputs[0]}, {}, 0o4755)
+    busybox = _layer(step, "original-busybox", {"bin/busybox": step.cache / ORIGINAL_BUSYBOX}, {})
     packed = [
         image("nonewprivs", [setuid], [], ["/nonewprivs"]),
         image("agnhost", agnhost, ["/agnhost"], ["pause"]),
-        image("busybox", _with_applets(step, BUSYBOX, {"bin/sh": "bash-static"}), [], ["sh"]),
+        image("busybox", [*_with_applets(step, BUSYBOX, {}), busybox], [], ["sh"]),
         image("glibc-dns-testing", tools, [], ["bash"]),
         image("sample-apiserver", [server], ["/sample-apiserver"], []),
         image("nginx", agnhost, [], ["/agnhost", "test-webserver"]),  # the specs only need a server that keeps running

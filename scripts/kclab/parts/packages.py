@@ -40,16 +40,31 @@ def source_lines(step: Step) -> list[str]:
     return sorted({line for line in listed.splitlines() if own.match(line)})
 
 
-def unpack(step: Step, suite: str, names: Sequence[str], target: Path) -> None:
-    """Unpacks packages of another Debian release. apt gets lists of its own, so this host's sources stay as they are."""
+def _download(step: Step, kind: str, suite: str, command: Sequence[str]) -> Path:
+    """Returns the directory with the files. apt gets lists of its own, so this host's sources stay as they are."""
     release = f" {codename()} main"
-    mirror = next(line for line in source_lines(step) if line.endswith(release)).removesuffix(release)
+    mirror = next(line for line in source_lines(step) if line.endswith(release)).split()[1]
     apt = step.workspace / f"apt-{suite}"
     (apt / "lists/partial").mkdir(parents=True)
-    (apt / "sources.list").write_text(f"{mirror} {suite} main\n", encoding="utf-8")
+    (apt / "sources.list").write_text(f"{kind} {mirror} {suite} main\n", encoding="utf-8")
     apt_get = ("apt-get", f"-oDir::Etc::SourceList={apt}/sources.list", "-oDir::Etc::SourceParts=-",
                f"-oDir::State::Lists={apt}/lists", f"-oDir::Cache={apt}")
     step.run((*apt_get, "update"))
-    step.run((*apt_get, "download", *names), apt)
-    for package in apt.glob("*.deb"):
+    step.run((*apt_get, *command), apt)
+    return apt
+
+
+def unpack(step: Step, suite: str, names: Sequence[str], target: Path) -> None:
+    """Unpacks packages of another Debian release."""
+    for package in _download(step, "deb", suite, ("download", *names)).glob("*.deb"):
         step.run(("dpkg-deb", "--extract", str(package), str(target)))
+
+
+def original_source(step: Step, name: str) -> Path:
+    """Unpacks the sources of a package without Debian's patches, and returns their directory."""
+    folder = _download(step, "deb-src", codename(), ("source", "--download-only", name))
+    source = step.workspace / name
+    source.mkdir()
+    (original,) = folder.glob(f"{name}_*.orig.tar.*[z2]")
+    step.run(("tar", "-xf", str(original), "--strip-components=1"), source)
+    return source
