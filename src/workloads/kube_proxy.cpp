@@ -33,6 +33,16 @@ std::string current_revision(const Json& daemons, const Client& api) {
   return newest == revisions.end() ? "" : string_in(*newest, kRevisionHash);
 }
 
+/// The controller also keeps a pod that has the template's generation, whatever its revision is.
+/// That matters around v1.34, whose controller records an unchanged template as a new revision.
+bool is_up_to_date(const Json& pod, const Json& daemons, const std::string& revision) {
+  const auto generation =
+      string_in(daemons, "/metadata/annotations/deprecated.daemonset.template.generation");
+  return revision.empty() || string_in(pod, kRevisionHash) == revision ||
+         (!generation.empty() &&
+          string_in(pod, "/metadata/labels/pod-template-generation") == generation);
+}
+
 std::vector<Json> proxy_pods(const Json& daemons, const Client& api) {
   return pods_matching(value_in(daemons, "/spec/selector/matchLabels"), daemons, api);
 }
@@ -52,7 +62,7 @@ ProxyPods observe_kube_proxy(const Client& api) {
     const PodSummary pod(item);
     seen.has_down_node |= down.contains(pod.node);
     if (down.contains(pod.node) || pod.workload != kKubeProxy || pod.finished) continue;
-    const bool is_current = revision.empty() || string_in(item, kRevisionHash) == revision;
+    const bool is_current = is_up_to_date(item, *daemons, revision);
     if (!is_current) seen.outdated.push_back(pod);
     if (pod.ready) seen.ready.insert(pod.node);
     if (pod.ready && is_current) seen.current.insert(pod.node);

@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "http/memory_http.h"
+#include "workloads/redundancy.h"
 
 namespace kcluster {
 
@@ -19,6 +20,45 @@ TEST_CASE("kube-proxy's metrics are asked for where its configuration serves the
   http->put("/api/v1/namespaces/kube-system/configmaps/kube-proxy",
             {{"data", {{"config.conf", "metricsBindAddress: \"" + address + "\"\n"}}}});
   CHECK(kube_proxy_metrics_url(Client(http)) == url);
+}
+
+TEST_CASE("a pod of kube-proxy is outdated only if its controller would replace it") {
+  const auto [hash, generation, is_outdated] = GENERATE(table<std::string, std::string, bool>({
+      {"newest", "2", false},
+      {"newest", "1", false},  // the template was changed, and changed back
+      {"older", "2", false},   // the controller manager of v1.34 has recorded the template again
+      {"older", "1", true},
+  }));
+  const Json labels{{"k8s-app", "kube-proxy"}};
+  const auto owned = [&](const std::string& revision_hash) {
+    Json metadata{{"namespace", "kube-system"}, {"labels", labels}};
+    metadata["labels"]["controller-revision-hash"] = revision_hash;
+    metadata["ownerReferences"] = {
+        {{"kind", "DaemonSet"}, {"name", "kube-proxy"}, {"uid", "1"}, {"controller", true}}};
+    return Json{{"metadata", metadata}};
+  };
+  const auto http = std::make_shared<MemoryHttp>();
+  http->put(kKubeProxy.path(),
+            {{"metadata",
+              {{"namespace", "kube-system"},
+               {"uid", "1"},
+               {"annotations", {{"deprecated.daemonset.template.generation", "2"}}}}},
+             {"spec", {{"selector", {{"matchLabels", labels}}}}}});
+  int number = 0;
+  for (const std::string name : {"older", "newest"}) {
+    auto revision = owned(name);
+    revision["revision"] = ++number;
+    http->put("/apis/apps/v1/namespaces/kube-system/controllerrevisions/" + name, revision);
+  }
+  auto pod = owned(hash);
+  pod["metadata"]["labels"]["pod-template-generation"] = generation;
+  pod["spec"]["nodeName"] = "cka-control";
+  pod["status"]["conditions"] = {{{"type", "Ready"}, {"status", "True"}}};
+  http->put("/api/v1/namespaces/kube-system/pods/kube-proxy-1", pod);
+
+  const auto seen = observe_kube_proxy(Client(http));
+  CHECK(seen.outdated.empty() != is_outdated);
+  CHECK(seen.current.contains("cka-control") != is_outdated);
 }
 
 TEST_CASE("kube-proxy has written its rules once one IP family has the time of a sync") {
