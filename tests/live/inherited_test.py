@@ -103,7 +103,8 @@ class Inherited(unittest.TestCase):
         self.assertEqual(self.site.versions() | self.site.server_versions(), {NEXT})
         self.assertEqual(self.settings(), before)
         self.assertFalse(self.kubectl("get", *ANONYMOUS).ok)
-        dns = self.kubectl(*SYSTEM, "get", "deployment/coredns", "-o", "jsonpath={..httpGet.port}").check().out
+        ports = "jsonpath={..livenessProbe.httpGet.port} {..readinessProbe.httpGet.port}"
+        dns = self.kubectl(*SYSTEM, "get", "deployment/coredns", "-o", ports).check().out
         self.assertEqual(dns.split(), ["8181", "readiness-probe"])
         self.site.await_health()
         self.assertEqual(self.site.cluster.resolve("printer.corp.example"), ["192.168.1.9"])
