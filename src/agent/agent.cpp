@@ -341,6 +341,7 @@ class NodeAgent : public Agent {
 
   /// Throws if etcd would lose its quorum.
   Json prepare_reboot(const Json&) {
+    const auto node_lock = hold_node(ports_, std::chrono::minutes(5));
     if (ports_.files.look(manifest_path("etcd")))
       spare_member_if_running(*own_etcd(ports_)(), warnings());
     if (shutdown_seconds(ports_.files) == 0) {

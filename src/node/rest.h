@@ -16,6 +16,7 @@ namespace kcluster {
 ///
 /// The rest ends whatever happens: before it begins, a note (paths::rest), a unit that runs at boot
 /// ahead of the kubelet and a timer are laid down; when the command is gone, they recover().
+/// They know that by the node's lock, so whoever calls a function here must hold it (hold_node).
 void set_aside(const AsidePlan& plan, const std::function<std::shared_ptr<Cri>()>& runtime,
                Files& files, System& system, const Tell& tell);
 

@@ -3,7 +3,7 @@
 import json
 
 from fleet.laws import leftovers
-from fleet.simulation import APPLY, NEW, FleetTest, meanwhile, small_fleet
+from fleet.simulation import APPLY, NEW, FleetTest, kill_driver, meanwhile, small_fleet
 
 REBOOT = ("reboot", "--yes")
 NEVER = 10**6
@@ -257,6 +257,13 @@ class GracefulShutdown(FleetTest):
     def test_several_control_planes_have_it_from_the_start_and_the_file_needs_no_line_for_it(self):
         self.assertEqual(self.servers_with_the_flag(), 3)
         self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
+
+    def test_a_reboot_that_is_killed_once_the_api_server_has_stopped_can_be_repeated(self):
+        killed = self.fleet.run(*REBOOT, fault=kill_driver(["c1", "prepare-reboot", 1]))
+        self.assertEqual((killed.struck, killed.incidents), (True, []))
+        self.assertNotIn("kube-apiserver", self.fleet.machines()["c1"]["pods"])
+        self.assertEqual(self.fleet.run(*REBOOT).check().incidents, [])
+        self.assertEqual(leftovers(self.fleet), [])
 
     def test_the_file_can_choose_another_delay(self):
         self.fleet.cluster["apiServer"] = {"extraArgs": [{"name": "shutdown-delay-duration", "value": "20s"}]}

@@ -14,6 +14,7 @@
 #include "kube/pod_command.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
+#include "node/rest.h"
 #include "phases/overview/metrics.h"
 #include "pki/digest.h"
 #include "plan/pods/mounts.h"
@@ -23,8 +24,9 @@
 namespace kcluster::simulated {
 namespace {
 
-constexpr Seconds kPodStart{2}, kBootTime{30};
+constexpr Seconds kPodStart{2}, kBootTime{30}, kRecoveryDelay{5};
 constexpr const char* kNetworkPod = "network";
+constexpr const char* kRecoveryTimer = "kcluster-recover.timer";
 constexpr const char* kLockLease =
     "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kcluster-control-plane";
 constexpr const char* kInstallPaths[] = {"/usr/local/bin/kcluster", "/usr/bin/kcluster"};
@@ -80,6 +82,10 @@ class Systemd : public MemorySystem {
   void unit(const std::string& name, UnitAction action) override {
     const std::lock_guard held(computer_.site.mutex);
     computer_.reconcile();
+    if (name == kRecoveryTimer && action == UnitAction::restart &&
+        !computer_.locks.contains(paths::rest_lock))
+      computer_.site.incidents.push_back(
+          computer_.name + " lacked the node's lock, so its recovery timer could interfere");
     MemorySystem::unit(name, action);
     computer_.reconcile();
   }
@@ -216,6 +222,9 @@ void Computer::start_pod(const std::string& component, const std::string& text) 
 
 void Computer::reconcile() {
   if (!is_up()) return;
+  if (const auto armed = system->running_since(kRecoveryTimer);
+      armed && site.clock.now() >= *armed + kRecoveryDelay)
+    recover_if_cut_off(*files, *system, {});
   const auto since = system->running_since("kubelet");
   if (kubelet && kubelet->since != since) {
     kubelet.reset();

@@ -46,7 +46,7 @@ class Computer {
  public:
   Computer(Site& its_site, std::string its_name, std::string its_address);
 
-  /// Lets the kubelet act on what has changed.
+  /// Lets the kubelet and the recovery timer (node/rest.h) act on what has changed.
   void reconcile();
   /// nullptr until that static pod is ready.
   const StaticPod* serving(const std::string& component) const;
