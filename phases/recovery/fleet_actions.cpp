@@ -135,7 +135,7 @@ NotYet ReceiveData::missing(ActionRun& run) const {
   return unless(run.remote().has(kSentBackup), "it does not have the backup");
 }
 
-void RestoreStep::run(ActionRun& run) const {
+void RunRestoreStep::run(ActionRun& run) const {
   const bool is_alone = step == Step::new_machine && recovery.machines.size() == 1;
   if (step != Step::stop && !is_alone && has_started(recovery, run.remote())) return;
   if (step != Step::start && !is_alone)
@@ -143,7 +143,7 @@ void RestoreStep::run(ActionRun& run) const {
   run.step(command);
 }
 
-NotYet RestoreStep::missing(ActionRun& run) const {
+NotYet RunRestoreStep::missing(ActionRun& run) const {
   auto& remote = run.remote();
   if (step == Step::stop)
     return unless(!remote.has(manifest_path("etcd")), "its kubelet still runs etcd");

@@ -43,16 +43,16 @@ class Architecture(Tool):
             self.assertEqual(features.findall(code), [], path)
 
     def test_no_two_headers_define_the_same_type(self):
-        """The linker would take one's destructor for both, without a word."""
-        defined = defaultdict(list)
-        for path in (each for top in ("src", "phases", "pki", "preflight") for each in (REPOSITORY / top).rglob("*.h")):
+        """The linker would take one's destructor for both, without a word, and no file could include both."""
+        defined, tops = defaultdict(list), ("src", "phases", "pki", "preflight", "tests")
+        for path in (each for top in tops for each in (REPOSITORY / top).rglob("*.h")):
             inside = []
             for line in path.read_text().splitlines():
                 if opened := re.fullmatch(r"namespace ([\w:]+) \{", line):
                     inside.append(opened[1])
                 elif line.startswith("}  // namespace"):
                     inside.pop()
-                elif found := re.match(r"(?:struct|class) (\w+) (?:final )?[:{]", line):
+                elif found := re.match(r"(?:struct|class|union|enum|enum class) (\w+) (?:final )?[:{]", line):
                     defined["::".join((*inside, found[1]))].append(path.name)
         self.assertIn("kcluster::Error", defined)
         self.assertEqual({name: paths for name, paths in defined.items() if len(paths) > 1}, {})

@@ -12,7 +12,7 @@ namespace {
 class RecoveryPlanner {
  public:
   using Stage = ClusterRecovery::Stage;
-  using Step = RestoreStep::Step;
+  using Step = RunRestoreStep::Step;
 
   RecoveryPlanner(const MachinesFile& file, const Survey& survey, const ClusterRecovery& recovery,
                   RecoveryChoices choices)
@@ -79,7 +79,7 @@ class RecoveryPlanner {
   void replace_data(const std::array<Stage, 3>& stages, bool undoing) {
     if (reaches(stages[0]))
       on_each("stop the control plane", [this](const auto&) {
-        return RestoreStep{recovery_, Step::stop, node_command::stop_for_restore()};
+        return RunRestoreStep{recovery_, Step::stop, node_command::stop_for_restore()};
       });
     if (reaches(stages[1]))
       on_each(undoing ? "bring back etcd's previous data" : "build etcd's data", [&](const auto&) {
@@ -87,16 +87,16 @@ class RecoveryPlanner {
       });
     if (reaches(stages[2]))
       on_each("start the control plane", [this](const auto&) {
-        return RestoreStep{recovery_, Step::start,
-                           node_command::start_restored(recovery_, choices_.keep_tokens)};
+        return RunRestoreStep{recovery_, Step::start,
+                              node_command::start_restored(recovery_, choices_.keep_tokens)};
       });
   }
 
   void start_new_machines() {
     if (!reaches(Stage::start)) return;
     on_each("restore the control plane", [this](const auto& spec) {
-      return RestoreStep{recovery_, Step::new_machine,
-                         node_command::restore_onto_new_machine(recovery_, file_, spec)};
+      return RunRestoreStep{recovery_, Step::new_machine,
+                            node_command::restore_onto_new_machine(recovery_, file_, spec)};
     });
     if (file_.virtual_ip.empty()) return;
     for (const auto& name : std::span(recovery_.machines).subspan(1))

@@ -17,7 +17,7 @@ struct ReceiveData {
 };
 
 /// One step of the node's own restore. A machine that has finished its restore is left alone.
-struct RestoreStep {
+struct RunRestoreStep {
   enum class Step { stop, start, new_machine };
 
   ClusterRecovery recovery;

@@ -118,7 +118,7 @@ void disown(AuditEvidence& seen, const std::string& path) { file(seen, path).uid
 
 using Seen = AuditEvidence;
 
-const Spoiled spoiled[] = {
+const SpoiledEvidence spoiled[] = {
     {"1.1.1", [](Seen& s) { widen(s, manifest_of("kube-apiserver").front()); }},
     {"1.1.2", [](Seen& s) { disown(s, manifest_of("kube-apiserver").front()); }},
     {"1.1.3", [](Seen& s) { widen(s, manifest_of("kube-controller-manager").front()); }},
@@ -269,7 +269,7 @@ AuditEvidence sound_evidence() {
   return seen;
 }
 
-std::span<const Spoiled> spoiled_evidence() { return spoiled; }
+std::span<const SpoiledEvidence> spoiled_evidence() { return spoiled; }
 
 void give(AuditEvidence::Program& program, const std::string& name, const std::string& value) {
   std::erase_if(program.flags.given, [&](const auto& flag) { return flag.first == name; });

@@ -11,11 +11,11 @@ namespace kcluster {
 AuditEvidence sound_evidence();
 
 /// Evidence with which one point does not pass.
-struct Spoiled {
+struct SpoiledEvidence {
   const char* id;
   void (*spoil)(AuditEvidence& seen);
 };
-std::span<const Spoiled> spoiled_evidence();
+std::span<const SpoiledEvidence> spoiled_evidence();
 
 /// The program with that flag instead of any of its name; "": without one.
 void give(AuditEvidence::Program& program, const std::string& name, const std::string& value);

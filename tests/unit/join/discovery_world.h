@@ -10,7 +10,7 @@
 namespace kcluster {
 
 /// What a peer was asked by whom.
-struct Asked {
+struct SeenRequest {
   Endpoint endpoint;
   std::string path;
 };
@@ -19,7 +19,7 @@ struct Asked {
 class Watched : public Http {
  public:
   using Answer = std::function<Response(const std::string& path, bool verified)>;
-  Watched(Endpoint endpoint, Answer answer, std::vector<Asked>& asked)
+  Watched(Endpoint endpoint, Answer answer, std::vector<SeenRequest>& asked)
       : endpoint_(std::move(endpoint)), answer_(std::move(answer)), asked_(asked) {}
   Response get(const std::string& path) const override {
     asked_.push_back({endpoint_, path});
@@ -30,14 +30,14 @@ class Watched : public Http {
  private:
   Endpoint endpoint_;
   Answer answer_;
-  std::vector<Asked>& asked_;
+  std::vector<SeenRequest>& asked_;
 };
 
 /// A cluster to be found, and what finding it asked.
 struct World {
   Joinable cluster;
   MemoryFiles files;
-  std::vector<Asked> asked;
+  std::vector<SeenRequest> asked;
   std::string date;
   Watched::Answer answer = [this](const std::string& path, bool) {
     auto response = cluster.api->get(path);
