@@ -90,6 +90,7 @@ class EachCommand:
                     self.assertTrue(first.struck, f"{first.error}\n{first.calls}")
                     self.assert_lawful(first, self.case)
                     fleet.power(fault["call"][0], "on")
+                    await_stopped_member(fleet, fault["call"])
                     self.run_to_the_end(fleet, self.case)
                     self.assert_done(fleet, self.case, before)
 
@@ -135,6 +136,13 @@ class EachCommand:
                 self.assert_lawful(fleet.run(*APPLY, "--prune").check(), self.case)
                 self.assertIn("no changes", fleet.run(*APPLY).check().out)
                 self.assert_done(fleet, self.case, before)
+
+
+def await_stopped_member(fleet, call):
+    """After this call alone, etcd stays stopped until the recovery timer starts it. Until then, a reboot of another
+    control plane is rightly refused."""
+    if call[1] == "prepare-reboot":
+        fleet.await_recovery_timer()
 
 
 def drawn(choices, most):
@@ -186,6 +194,7 @@ class Pairs(Laws):
                     self.assert_lawful(fleet.run(*first.words, fault=kill_driver(call)), first)
                     between = fleet.run(*second.words)
                     self.assert_lawful(between, second)
+                    await_stopped_member(fleet, call)
                     self.run_to_the_end(fleet, first)
                     if between.exit != 0:
                         self.run_to_the_end(fleet, second)

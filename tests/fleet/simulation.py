@@ -155,6 +155,10 @@ class Fleet:
     def wait(self, seconds: int) -> None:
         self.request(do="wait", seconds=seconds)
 
+    def await_recovery_timer(self) -> None:
+        self.wait(5)
+        self.wait(2)  # for the static pods to start
+
     def write(self, machine: str, path: str, text: str, mode: int = 0o644) -> None:
         self.request(do="write", on=machine, path=path, text=text, mode=mode)
 

@@ -259,9 +259,10 @@ class GracefulShutdown(FleetTest):
         self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
 
     def test_a_reboot_that_is_killed_once_the_api_server_has_stopped_can_be_repeated(self):
-        killed = self.fleet.run(*REBOOT, fault=kill_driver(["c1", "prepare-reboot", 1]))
+        killed = self.fleet.run(*REBOOT, fault=kill_driver(["c2", "prepare-reboot", 1]))
         self.assertEqual((killed.struck, killed.incidents), (True, []))
-        self.assertNotIn("kube-apiserver", self.fleet.machines()["c1"]["pods"])
+        self.assertNotIn("kube-apiserver", self.fleet.machines()["c2"]["pods"])
+        self.fleet.await_recovery_timer()
         self.assertEqual(self.fleet.run(*REBOOT).check().incidents, [])
         self.assertEqual(leftovers(self.fleet), [])
 
