@@ -476,12 +476,15 @@ class NodeAgent : public Agent {
     return ports_.system.journal(request.at("unit"), kLines);
   }
 
-  /// In pieces; an empty one ends the file.
+  /// In pieces; an empty one ends the file, which is only kept if it is complete.
   Json write(const Json& request) {
     const auto path = string_in(request, "/path");
-    if (std::exchange(upload_path_, path) != path || !upload_)
+    const std::uint64_t offset = request.at("offset");
+    if (std::exchange(upload_path_, path) != path || !upload_ || offset == 0)
       upload_ = ports_.files.create(path, {0600});
     auto file = std::exchange(upload_, nullptr);  // a failure must not leave it for the next file
+    if (file->size() != offset)
+      throw Error("a part of " + path + " did not arrive", "run the same command again");
     if (received_.empty()) return file->keep(), Json();
     file->append(received_);
     upload_ = std::move(file);

@@ -203,6 +203,16 @@ class Pairs(Laws):
                     self.assertEqual(leftovers(fleet), [])
 
 
+class Uploads(Laws):
+    def test_a_backup_that_arrives_incomplete_is_not_kept_for_the_second_run(self):
+        case = CASES["rebuild"]
+        with self.prepared(case) as (fleet, before):
+            run = fleet.run(*case.words, lies={"call": ["n1", "write", 1], "response": {"result": None}})
+            self.assertRegex(run.error, "n1: a part of .*/backup did not arrive")
+            self.run_to_the_end(fleet, case)
+            self.assert_done(fleet, case, before)
+
+
 class EveryCommand(unittest.TestCase):
     def test_each_that_changes_machines_from_a_file_has_a_case_and_a_dry_run(self):
         flags = {tuple(words): flags_in(text) for words, text in commands([]) if "phase" not in words}

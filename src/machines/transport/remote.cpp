@@ -186,9 +186,11 @@ void Remote::prepare_reboot() { call("prepare-reboot"); }
 
 void Remote::check_quorum() { call("check-quorum"); }
 void Remote::upload(const FileBytes& file, const std::string& path) {
+  std::uint64_t offset = 0;
   const auto write = [&](std::string_view piece) {
     std::string bytes(piece);
-    exchange("write", {{"path", path}}, bytes);
+    exchange("write", {{"path", path}, {"offset", offset}}, bytes);
+    offset += piece.size();
   };
   read_pieces(file, 0, file.size(), write);
   write("");
