@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "base/platform.h"
-#include "bundle/oci.h"
 #include "cri/sandbox_image.h"
+#include "kubernetes/image_name.h"
 #include "node/advance.h"
 #include "node/reach.h"
 #include "node/read_configuration.h"
@@ -50,10 +50,10 @@ void create_bundle(const BundleRequest& request, const Signer* signer, Runner& r
   const auto store = ports.images(socket);
   plan.images = images(wanted);
   // the other nodes' runtimes are like this one; where the image is not here, they can do without
-  if (!sandbox.empty() && store->find(oci::full_name(sandbox)))
+  if (!sandbox.empty() && store->find(stored_image_name(sandbox)))
     plan.images = with_sandbox(std::move(plan.images), sandbox);
   if (const auto etcd = intermediate_etcd_image(wanted.cluster); !etcd.empty()) {
-    if (store->find(oci::full_name(etcd)))
+    if (store->find(stored_image_name(etcd)))
       plan.images.push_back(etcd);
     else
       tell(ports.tell, {Event::Kind::notice, "bundle",

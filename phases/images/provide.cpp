@@ -6,8 +6,8 @@
 #include <set>
 
 #include "base/error.h"
-#include "bundle/oci.h"
 #include "cri/sandbox_image.h"
+#include "kubernetes/image_name.h"
 #include "node/preflight.h"
 #include "phases/images/bundle.h"
 #include "phases/images/registry.h"
@@ -22,7 +22,7 @@ using ImageNames = std::vector<std::string>;
 ImageNames lacking(const PullPlan& plan, const Cri& cri) {
   ImageNames made;
   for (const auto& image : plan.images)
-    if (!cri.has_image(image)) made.push_back(oci::full_name(image));
+    if (!cri.has_image(image)) made.push_back(stored_image_name(image));
   return made;
 }
 
@@ -50,7 +50,7 @@ SandboxNeed sandbox_need(const PullPlan& plan, const Cri& cri, const Ports& port
 
 void need_sandbox(const SandboxNeed& need, ImageNames& wanted, const Bundle& bundle,
                   const PullPlan& plan, const Tell& sink) {
-  const auto name = need.image.empty() ? "" : oci::full_name(need.image);
+  const auto name = need.image.empty() ? "" : stored_image_name(need.image);
   if (std::find(wanted.begin(), wanted.end(), name) == wanted.end() || holds(bundle, name)) return;
   settle_findings({error("SandboxImage",
                          fmt::format("the container runtime starts every pod with the image {}, "

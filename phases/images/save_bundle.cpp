@@ -5,6 +5,7 @@
 #include "base/platform.h"
 #include "bundle/oci.h"
 #include "host/rfc3339.h"
+#include "kubernetes/image_name.h"
 #include "phases/images/bundle.h"
 
 namespace kcluster {
@@ -30,7 +31,7 @@ void need_blob(const Blob& blob, const ImageStore& store) {
 }
 
 ImageTree whole_image(const std::string& image, const ImageStore& store) {
-  const auto name = oci::full_name(image);
+  const auto name = stored_image_name(image);
   const auto target = store.find(name);
   if (!target) throw Error("it is not in the runtime's image store");
   const auto tree = follow_image(name, *target, architecture,

@@ -60,14 +60,6 @@ bool is_image_name(std::string_view name) {
          std::all_of(name.begin(), name.end(), is_name_letter);
 }
 
-std::string full_name(const std::string& image) {
-  const auto slash = image.find('/');
-  if (slash == std::string::npos) return "docker.io/library/" + image;
-  const auto head = image.substr(0, slash);
-  const bool registry = head == "localhost" || head.find_first_of(".:") != std::string::npos;
-  return registry ? image : "docker.io/" + image;
-}
-
 Json to_json(const Blob& blob) {
   return {{"mediaType", blob.media_type}, {"digest", blob.digest}, {"size", blob.size}};
 }

@@ -21,8 +21,6 @@ bool is_digest(std::string_view text);
 std::string digest_of(std::string_view bytes);
 /// Of a digest: what stands after the colon.
 std::string hex_part(const std::string& digest);
-/// As runtimes call an image: without a registry it is Docker Hub's, docker.io/library/busybox:1.
-std::string full_name(const std::string& image);
 /// Whether it can name an image: a registry, a path, a tag or a digest, nothing else.
 bool is_image_name(std::string_view name);
 

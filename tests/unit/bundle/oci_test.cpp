@@ -24,14 +24,6 @@ TEST_CASE("a digest is SHA-256 in small hex digits and nothing else") {
   }
 }
 
-TEST_CASE("images are called as runtimes call them") {
-  CHECK(oci::full_name("registry.k8s.io/pause:3.10") == "registry.k8s.io/pause:3.10");
-  CHECK(oci::full_name("localhost/pause:3.10") == "localhost/pause:3.10");
-  CHECK(oci::full_name("mirror:5000/a/pause:3.10") == "mirror:5000/a/pause:3.10");
-  CHECK(oci::full_name("team/pause:3.10") == "docker.io/team/pause:3.10");
-  CHECK(oci::full_name("busybox:1") == "docker.io/library/busybox:1");
-}
-
 TEST_CASE("names with anything but names' letters are refused") {
   CHECK(oci::is_image_name("registry.k8s.io/coredns/coredns:v1.14.2"));
   CHECK(oci::is_image_name("mirror:5000/a@sha256:" + std::string(64, 'a')));

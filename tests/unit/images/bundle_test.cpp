@@ -231,6 +231,18 @@ TEST_CASE(
   CHECK(world.empty->imported() == kBoth);
 }
 
+TEST_CASE("an image that is pinned by a tag and a digest is bundled under its stored name") {
+  BundleWorld world;
+  const auto digest = world.store.names["k8s/pause:1"].digest;
+  const auto pinned = "k8s/pause:1@" + digest, stored = "docker.io/k8s/pause@" + digest;
+  world.store.names[stored] = world.store.names["k8s/pause:1"];
+  world.plan.images = {pinned};
+  world.save();
+  world.cri->spoken_settings.sandbox_image = pinned;
+  world.provide({});
+  CHECK(world.empty->imported() == Names{stored});
+}
+
 TEST_CASE("CRI-O gets a bundle's images through skopeo, and pins them in a file of its own") {
   BundleWorld world;
   world.save();

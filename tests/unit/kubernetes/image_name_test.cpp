@@ -13,6 +13,7 @@ TEST_CASE("an image has the name under which a runtime stores it") {
       {"docker.io/nginx", "docker.io/library/nginx:latest"},
       {"index.docker.io/grafana/loki:3", "docker.io/grafana/loki:3"},
       {"grafana/loki", "docker.io/grafana/loki:latest"},
+      {"registry.k8s.io/pause:3.10", "registry.k8s.io/pause:3.10"},
       {"localhost/a", "localhost/a:latest"},
       {"harbor:5000/team/a", "harbor:5000/team/a:latest"},
       {"harbor:5000/a:1@sha256:ab", "harbor:5000/a@sha256:ab"},
