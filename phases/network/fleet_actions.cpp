@@ -80,7 +80,6 @@ NotYet StartTunnel::missing(ActionRun& run) const {
 void SyncVirtualIps::run(ActionRun& run) const {
   auto& fleet = run.members.fleet;
   const Remote::Words sync{"systemctl", "start", "kcluster-virtual-ip-sync.service"};
-  const auto control_planes = run.survey.control_planes();
   for (int round = 0; round < 2; ++round) {
     Queues all;
     for (const auto& name : control_planes)
@@ -90,7 +89,7 @@ void SyncVirtualIps::run(ActionRun& run) const {
 }
 
 NotYet SyncVirtualIps::missing(ActionRun& run) const {
-  auto names = run.survey.control_planes();
+  auto names = control_planes;
   std::erase_if(names, [&](const auto& name) { return run.members.fleet.failure(name); });
   for (const auto& name : names) {
     const auto state = parse_json(run.members.fleet.at(name).read(virtual_ip_state_path()));

@@ -29,7 +29,6 @@
 #include "plan/machines/old_nodes.h"
 #include "plan/reset/own_files.h"
 #include "plan/restore/plan.h"
-#include "status/virtual_ip.h"
 #include "workflow/transact.h"
 
 namespace kcluster {
@@ -161,8 +160,8 @@ NotYet BuildData::missing(ActionRun& run) const {
 }
 
 NotYet ShareVirtualIp::missing(ActionRun& run) const {
-  return unless(run.remote().has(virtual_ip_state_path()),
-                "its keepalived does not have the address");
+  return unless(run.remote().has(Path(paths::systemd_units) / "kcluster-virtual-ip-sync.timer"),
+                "it does not have the virtual IP's timer");
 }
 
 void RemoveLostNodes::run(ActionRun& run) const {

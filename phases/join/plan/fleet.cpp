@@ -41,8 +41,8 @@ void add_joins(const MachinesFile& file, const Survey& survey, FleetPlan& plan) 
                     .adds_node = true});
   }
   if (auto& lane = stage.lanes.front(); has_control_plane && !file.virtual_ip.empty())
-    lane.push_back(
-        {lane.back().machine, "share the virtual IP among the control planes", SyncVirtualIps()});
+    lane.push_back({lane.back().machine, "share the virtual IP among the control planes",
+                    SyncVirtualIps{survey.control_planes()}});
   plan.add(stage);
   plan.newcomers = newcomers_of(file, survey);
 }

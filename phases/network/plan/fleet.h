@@ -29,8 +29,9 @@ struct StartTunnel {
   NotYet missing(ActionRun& run) const;
 };
 
-/// On all control planes. Their timers would do it within seconds.
+/// Their timers would do it within seconds.
 struct SyncVirtualIps {
+  std::vector<std::string> control_planes;
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };

@@ -1,4 +1,5 @@
 #include "phases/recovery/plan/fleet.h"
+#include "phases/network/plan/fleet.h"
 #include "phases/reset/plan/fleet.h"
 
 #include <fmt/format.h>
@@ -98,11 +99,12 @@ class RecoveryPlanner {
       return RunRestoreStep{recovery_, Step::new_machine,
                             node_command::restore_onto_new_machine(recovery_, file_, spec)};
     });
-    if (file_.virtual_ip.empty()) return;
+    if (file_.virtual_ip.empty() || recovery_.machines.size() == 1) return;
     for (const auto& name : std::span(recovery_.machines).subspan(1))
       plan_.add(step_alone(
           {name, "share the virtual IP",
            ShareVirtualIp{{node_command::set_endpoint(file_, survey_.machine(name).spec)}}}));
+    on_leader("start keepalived on all control planes", SyncVirtualIps{recovery_.machines});
   }
 
   void reconnect() {

@@ -33,6 +33,8 @@ struct BuildData : RunsCommand {
   NotYet missing(ActionRun& run) const;
 };
 
+/// Its keepalived may start only later: it waits until every other control plane knows its address,
+/// and the restored Nodes still name the old ones.
 struct ShareVirtualIp : RunsCommand {
   NotYet missing(ActionRun& run) const;
 };
