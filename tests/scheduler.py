@@ -83,7 +83,7 @@ class Scheduler:
         return [name for name in self._running if isinstance(name, str) and self._suites[name].lane == lane]
 
     def _start_needs(self) -> None:
-        for need in (need for name in self._waiting for need in needs(self._suites[name])):
+        for need in dict.fromkeys(need for name in self._waiting for need in needs(self._suites[name])):
             busy = any(isinstance(other, Need) and other.lane == need.lane for other in self._running)
             if need in self._errors or need in self._running:
                 continue
