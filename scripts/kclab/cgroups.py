@@ -80,6 +80,12 @@ class Groups:
         files = (folder / "cpuacct.usage" for folder in self.folders)
         return int(next(file for file in files if file.exists()).read_text()) / 1e9
 
+    def set_cpu_weight(self, factor: int) -> None:
+        """When the CPUs are busy, the node gets that many times an ordinary node's share."""
+        name, default = ("cpu.weight", 100) if is_unified() else ("cpu.shares", 1024)
+        for file in filter(Path.exists, (folder / name for folder in self.folders)):
+            file.write_text(str(factor * default))
+
     def has(self, pid: int) -> bool:
         """Much cheaper than pids(), which reads hundreds of groups."""
         try:

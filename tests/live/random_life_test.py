@@ -26,6 +26,9 @@ SHORTENING_ATTEMPTS = int(os.environ.get("KCLUSTER_LIFE_ATTEMPTS", "12"))  # eac
 JOIN_EVERY = 10
 REPLACING_PODS = ("rotate", "stage", "network")
 POD_START = Allowance("", 600, "the restored data name pods that were replaced, and those get a minute to start")
+# With an ordinary node's share of two busy cores, kube-proxy can take longer to write its rules than the application's
+# pods sleep before they stop.
+CPU_WEIGHT = 8
 FAILURES = (AssertionError, CommandError, LabError)
 
 
@@ -175,6 +178,8 @@ class Living(Sequences):
         else:
             cls.one_control_plane(name, PREVIOUS)
         cls.control_planes = cls.nodes if self.several else [cls.control]
+        for node in cls.control_planes:
+            node.groups.set_cpu_weight(CPU_WEIGHT)
         cls.worker = booted(cls.cluster.lab, "cka-worker1", PREVIOUS)
         cls.cluster.equip(cls.worker)
         for node in (*cls.control_planes, cls.worker):
