@@ -1,4 +1,5 @@
 #include "kubernetes/api_balancer.h"
+#include "kubernetes/virtual_ip.h"
 
 #include <algorithm>
 #include "base/json_in.h"
@@ -79,7 +80,7 @@ NotYet StartTunnel::missing(ActionRun& run) const {
 /// Twice, because a new control plane waits until the others know it.
 void SyncVirtualIps::run(ActionRun& run) const {
   auto& fleet = run.members.fleet;
-  const Remote::Words sync{"systemctl", "start", "kcluster-virtual-ip-sync.service"};
+  const Remote::Words sync{"systemctl", "start", virtual_ip_units::sync_service};
   for (int round = 0; round < 2; ++round) {
     Queues all;
     for (const auto& name : control_planes)

@@ -12,6 +12,7 @@
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/names.h"
 #include "kubernetes/nodes.h"
+#include "kubernetes/virtual_ip.h"
 #include "machines/executor/action_run.h"
 #include "machines/executor/heartbeat.h"
 #include "machines/records/old_nodes.h"
@@ -160,7 +161,7 @@ NotYet BuildData::missing(ActionRun& run) const {
 }
 
 NotYet ShareVirtualIp::missing(ActionRun& run) const {
-  return unless(run.remote().has(Path(paths::systemd_units) / "kcluster-virtual-ip-sync.timer"),
+  return unless(run.remote().has(Path(paths::systemd_units) / virtual_ip_units::sync_timer),
                 "it does not have the virtual IP's timer");
 }
 

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "kubernetes/api_balancer.h"
+#include "kubernetes/virtual_ip.h"
 
 namespace kcluster {
 namespace {
@@ -15,13 +16,13 @@ constexpr Service kServices[] = {
     {Service::Kind::runtime, "crio.service", "CRI-O"},
     {Service::Kind::api_balancer, api_balancer::unit, "the API balancer", api_balancer::haproxy,
      "haproxy", "`kcluster api-balancer install ADDRESS`, with the address of a control plane"},
-    {Service::Kind::virtual_ip, "kcluster-virtual-ip.service", "the virtual IP's service",
+    {Service::Kind::virtual_ip, virtual_ip_units::service, "the virtual IP's service",
      "/usr/sbin/keepalived", "keepalived", "`kcluster virtual-ip sync`"},
     {Service::Kind::kubelet, kKubeletUnit, "the kubelet", kPackagedKubelet, "kubelet"},
     {Service::Kind::pod_network, "kcluster-pod-network.service", "the pod network's service", "",
      "", "`kcluster pod-network install`"},
     {Service::Kind::timer, "kcluster-api-balancer-sync.timer", "the API balancer's timer"},
-    {Service::Kind::timer, "kcluster-virtual-ip-sync.timer", "the virtual IP's timer"},
+    {Service::Kind::timer, virtual_ip_units::sync_timer, "the virtual IP's timer"},
     {Service::Kind::timer, "kcluster-certs-approve-serving.timer", "the approval timer"},
     {Service::Kind::timer, "kcluster-etcd-backup.timer", "the backup timer"},
 };

@@ -17,6 +17,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/readiness.h"
+#include "kubernetes/virtual_ip.h"
 #include "manifest/template.h"
 #include "manifest/units.h"
 #include "node/cluster_objects.h"
@@ -28,8 +29,8 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kName = "kcluster-virtual-ip";
-constexpr const char* kUnit = "kcluster-virtual-ip.service";
-constexpr const char* kSync = "kcluster-virtual-ip-sync";
+constexpr const char* kUnit = virtual_ip_units::service;
+constexpr const char* kSync = virtual_ip_units::sync;
 constexpr const char* kOwn = "/metadata/annotations/kcluster~1vrrp-address";
 constexpr const char* kPeers = "/metadata/annotations/kcluster~1vrrp-peers";
 // A removed node that stopped hearing the holder before it noticed would claim the address.
