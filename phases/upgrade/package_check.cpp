@@ -2,6 +2,7 @@
 
 #include "manifest/template.h"
 #include "phases/setup/bundle_check.h"
+#include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_path.h"
 #include "phases/upgrade/plan/fleet_rollback.h"
 #include "plan/machines/setup.h"

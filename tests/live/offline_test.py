@@ -9,6 +9,7 @@ import subprocess
 import tarfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 import real_servers
 from kclab import registry as real_registry
@@ -142,7 +143,7 @@ class Offline(unittest.TestCase):
         self.assertEqual(self.versions(), {CURRENT})
 
     def test_4_it_is_rolled_back_after_the_kubelets_have_collected_images(self):
-        """Debian 12's containerd ignores the pins, so the old version's images have to come from the bundle."""
+        """Debian 12's containerd ignores the pins, so the images of both versions have to come from the bundle."""
         old = f"registry.k8s.io/kube-proxy:{PREVIOUS}"
         for node in self.site.nodes:
             sh(node, f"{COLLECT}; systemctl restart kubelet")
@@ -154,12 +155,32 @@ class Offline(unittest.TestCase):
         self.assertEqual(self.versions(), {PREVIOUS})
         self.site.version = PREVIOUS
 
-    def test_5_a_new_worker_gets_everything_from_the_same_file(self):
+    def test_5_other_commands_reload_lost_images_before_they_restart_anything(self):
+        site = self.site
+        control, worker, _ = site.nodes
+        lost = {TOOL, *(name for name in image_store.named(control) if "/pause:" in name)}
+        for node in (control, worker):
+            image_store.ctr(node, "images", "rm", *lost).check()
+
+        def plan_reboot(*flags):
+            done = site.run("reboot", *FROM_FILE, "--dry-run", *flags).check()
+            return re.findall(r"(?m)^(\S+) +load the bundle's images", done.out), done.out + done.err
+
+        self.assertEqual(plan_reboot()[0], [CONTROL, worker.name])
+        self.assertEqual(plan_reboot("--except", worker.name)[0], [CONTROL])
+        self.assertEqual(plan_reboot("--if-needed")[0], [])
+        with mock.patch.dict(site.document, install="bundle altered.tar"):
+            self.assertRegex(plan_reboot()[1], "cannot check whether .* images: .*the archive is damaged")
+        site.drive("certs", "renew", "apiserver", *FROM_FILE)
+        self.assertLessEqual(lost, set(image_store.named(control)))
+        self.assertEqual(plan_reboot()[0], [worker.name])
+
+    def test_6_a_new_worker_gets_everything_from_the_same_file(self):
         self.site.nodes.append(self.site.add("cka-worker3", "192.168.1.23"))
         self.site.apply("--skip-check")
         self.assert_shop_runs_on(*WORKERS, "cka-worker3")
 
-    def test_6_a_lost_control_plane_comes_back_on_a_blank_machine(self):
+    def test_7_a_lost_control_plane_comes_back_on_a_blank_machine(self):
         site = self.site
         site.drive("etcd", "backup", "/root/backup.tar", "--no-encrypt", *FROM_FILE)
         self.assertEqual(attempts_to_leave(site.nodes[0]), 0)
@@ -171,7 +192,7 @@ class Offline(unittest.TestCase):
         self.assertIn("check: the cluster works", site.run(*RESTORE, "/root/backup.tar").check().out)
         site.kubectl("get", "configmap", "note")
 
-    def test_7_the_count_of_connections_sees_one(self):
+    def test_8_the_count_of_connections_sees_one(self):
         node = self.site.nodes.pop()
         node.exec(["curl", "-m", "5", "https://registry.k8s.io/v2/"])
         self.assertGreater(attempts_to_leave(node), 0)

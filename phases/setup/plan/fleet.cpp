@@ -5,6 +5,8 @@
 #include "base/text.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/systems.h"
+#include "kubernetes/versions.h"
+#include "plan/images.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
 #include "plan/machines/runtime.h"
@@ -54,6 +56,13 @@ std::vector<std::string> InstallPackages::requests(const MachinesFile& file,
   return requests;
 }
 
+std::vector<std::string> images_in_version(const MachinesFile& file, const MachineSpec& machine,
+                                           const std::string& version) {
+  Config config{.cluster = file.config.cluster};
+  config.cluster.kubernetes_version = version;
+  return machine.control_plane ? images(config) : worker_images(config);
+}
+
 LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const MachinesFile& file,
                             const SeenMachine& machine) {
   LoadBundle load;
@@ -61,11 +70,40 @@ LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const Machin
     const auto is_it = [&](const std::string& name) {
       return stored_image_name(name) == image.name;
     };
+    const bool is_pause = image.name.find("/pause:") != std::string::npos;
     if (image.architecture == architecture_of(machine.facts->system) &&
-        (image.is_for_all || std::ranges::any_of(wanted, is_it)))
+        (image.is_for_all || is_pause || std::ranges::any_of(wanted, is_it)))
       load.images.push_back(image.name);
   }
   return load;
+}
+
+FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey,
+                             std::set<std::string> versions) {
+  FleetStage stage{.essential = true};
+  if (!file.is_offline()) return stage;
+  // During an upgrade, kube-proxy and CoreDNS may still be those of the kubelets' version.
+  for (const auto& machine : survey.machines)
+    if (machine.spec.control_plane && machine.facts)
+      versions.insert({machine.facts->control_plane, machine.facts->kubelet});
+  std::erase_if(versions, [](const std::string& text) {
+    const auto version = Version::parse(text);
+    return !version || !find_minor(*version);
+  });
+  for (const auto& machine : survey.machines) {
+    // A runtime that lists no image is not responding, and a reboot may be the cure for that.
+    if (!machine.is_member() || machine.facts->images.empty()) continue;
+    std::vector<std::string> wanted;
+    for (const auto& version : versions)
+      std::ranges::copy(images_in_version(file, machine.spec, version), std::back_inserter(wanted));
+    const auto load = plan_bundle_load(wanted, file, machine);
+    const auto has = [&](const std::string& image) {
+      return std::ranges::count(machine.facts->images, image) > 0 || image.find('@') != image.npos;
+    };
+    if (!std::ranges::all_of(load.images, has))
+      stage.lanes.push_back({{machine.spec.name, "load the bundle's images", load}});
+  }
+  return stage;
 }
 
 FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine) {

@@ -1,4 +1,5 @@
 #pragma once
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,10 +44,20 @@ struct PullImages {
   NotYet missing(ActionRun& run) const;
 };
 
+/// Those that a machine of that role needs in that version of Kubernetes.
+std::vector<std::string> images_in_version(const MachinesFile& file, const MachineSpec& machine,
+                                           const std::string& version);
+
 /// Those of the wanted images that the file's bundle has for the machine, and those that it has for
-/// every machine.
+/// every machine. These include each pause image, because the runtime may still use an older one.
 LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const MachinesFile& file,
                             const SeenMachine& machine);
+
+/// Reloads the images that the nodes of an offline cluster have lost to the kubelet's garbage
+/// collection. A pod that is restarted or moved cannot pull them. It covers the Kubernetes versions
+/// that the control planes run, and `versions`. The stage has no lanes if nothing is lost.
+FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey,
+                             std::set<std::string> versions = {});
 
 /// kcluster, the proxy, the packages, the registries, and a new machine's files.
 FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine);

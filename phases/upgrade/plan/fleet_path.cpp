@@ -9,6 +9,7 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/readiness.h"
 #include "kubernetes/traits.h"
+#include "phases/setup/plan/fleet.h"
 #include "plan/images.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/few_names.h"
@@ -103,13 +104,6 @@ bool is_too_old(const Version& kube_proxy, const Version& servers) {
 }
 
 }  // namespace
-
-std::vector<std::string> images_in_version(const MachinesFile& file, const MachineSpec& machine,
-                                           const std::string& version) {
-  Config config{.cluster = file.config.cluster};
-  config.cluster.kubernetes_version = version;
-  return machine.control_plane ? images(config) : worker_images(config);
-}
 
 std::optional<Finding> unpackaged_kubelet(const SeenMachine& machine,
                                           const std::vector<std::string>& versions) {

@@ -53,10 +53,6 @@ class FleetUpgrade {
   std::vector<UpgradeStep> path_;
 };
 
-/// Those that a machine of that role needs in that version of Kubernetes.
-std::vector<std::string> images_in_version(const MachinesFile& file, const MachineSpec& machine,
-                                           const std::string& version);
-
 /// Why no package can give it these versions of the kubelet; nullopt: one can.
 std::optional<Finding> unpackaged_kubelet(const SeenMachine& machine,
                                           const std::vector<std::string>& versions);

@@ -36,9 +36,7 @@ class RollbackPlanner {
                   "see `kcluster upgrade status` on a control plane", Exit::usage);
     const auto kubelets = newer_kubelets();
     refuse_faults(kubelets);
-    if (file_.is_offline())
-      plan.add_for_each({.essential = true}, survey_,
-                        [this](const SeenMachine& each) { return load_images(each); });
+    plan.add(plan_image_reload(file_, survey_, {from_, to_}));
     FleetStage drains{.essential = true};
     for (const auto& name : kubelets) drains.lanes.push_back({downgrade(name)});
     plan.add_rolling(drains, survey_, choices.batch);
@@ -66,17 +64,6 @@ class RollbackPlanner {
 
  private:
   const MachineFacts& facts(const std::string& name) const { return *survey_.machine(name).facts; }
-
-  /// The kubelet may have deleted those that no bundle has pinned.
-  FleetLane load_images(const SeenMachine& machine) const {
-    const auto load =
-        plan_bundle_load(images_in_version(file_, machine.spec, from_), file_, machine);
-    const auto has = [&](const std::string& image) {
-      return std::ranges::count(machine.facts->images, image) > 0 || image.find('@') != image.npos;
-    };
-    if (!machine.is_member() || std::ranges::all_of(load.images, has)) return {};
-    return {{machine.spec.name, "load the bundle's images", load}};
-  }
 
   MachineAction roll_back(const std::string& name) const {
     return {name, "roll the control plane back to " + from_,

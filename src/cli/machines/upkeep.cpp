@@ -27,6 +27,7 @@
 #include "phases/recovery/restore.h"
 #include "phases/restore/leftovers.h"
 #include "phases/setup/bundle_source.h"
+#include "phases/setup/image_reload.h"
 #include "plan/machines/differences.h"
 #include "workflow/confirm.h"
 
@@ -69,6 +70,18 @@ std::string first_control_plane(Driver& driver) {
   }
   driver.fleet.require_no_failure();
   throw Error("the file has no control plane");
+}
+
+/// A damaged bundle must not stop a command that only takes lost images from it.
+void open_bundle_if_present(const UpkeepScope& scope, Driver& driver) {
+  auto& file = driver.file;
+  const auto& ports = driver.runner.observed();
+  if (file.bundle.empty() || !ports.files.look(ports.files.resolved(file.bundle))) return;
+  if (scope.uses_bundle) return open_file_bundle(file, ports);
+  if (const auto opened = attempt([&] { open_file_bundle(file, ports); }); !opened)
+    driver.fleet.warn(
+        file.machines.front().name,
+        "cannot check whether the machines still have the bundle's images: " + opened.why);
 }
 
 /// A recovery must not wait for the credentials or the key that only future backups need.
@@ -125,14 +138,13 @@ void run_upkeep(const Globals& globals, const MachinesOptions& options, const Up
     drop_machines(driver.file, std::not_fn(&MachineSpec::control_plane));
   drop_absent_control_planes(driver);
   check_user_kubeconfig("", ports);
-  if (const auto& bundle = driver.file.bundle;
-      scope.uses_bundle && !bundle.empty() && ports.files.look(ports.files.resolved(bundle)))
-    open_file_bundle(driver.file, ports);
+  open_bundle_if_present(scope, driver);
   driver.locked([&] {
     auto members = driver.executor.members();
     members.left_out = driver.left_out;
     if (scope.rotates_cas) accept_changing_cas(members.survey);
     members.require_cluster();
+    if (!scope.uses_bundle) reload_images_first(driver.executor, members);
     plan_leftover_webhooks(driver.executor, members);
     work(driver.executor, members);
   });

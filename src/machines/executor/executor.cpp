@@ -262,6 +262,8 @@ FleetRun Executor::run(const FleetCommand& command, Members& members) {
   for (std::size_t round = 0; round < most; ++round) {
     command.survey();
     auto plan = command.plan(members.survey);
+    if (opening_ && !plan.actions().empty())
+      plan.stages.insert(plan.stages.begin(), *std::exchange(opening_, std::nullopt));
     if (closing_) plan.add(*closing_);
     prepare(plan, members);
     if (round > 0) {

@@ -65,6 +65,8 @@ class Executor {
   /// command of several parts calls it itself, and throws the error after its results.
   std::optional<Error> confirm(const PlansAgain& closing, Members& members);
 
+  /// The next plan that has any action begins with this stage.
+  void begin_plan_with(FleetStage stage) { opening_ = std::move(stage); }
   /// Every plan from now on ends with this stage.
   void close_plans_with(FleetStage stage) { closing_ = std::move(stage); }
 
@@ -104,7 +106,7 @@ class Executor {
   bool is_locked_ = false, recorded_ = false;
   std::string failure_;
   std::optional<Result> kubeconfig_;
-  std::optional<FleetStage> closing_;
+  std::optional<FleetStage> opening_, closing_;
   CheckTimer step_checks_, closing_checks_;
 };
 

@@ -8,6 +8,7 @@
 #include "phases/repair/plan/fleet.h"
 #include "phases/upgrade/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_path.h"
+#include "phases/upgrade/plan/fleet_rollback.h"
 #include "plan/images.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
@@ -543,4 +544,42 @@ TEST_CASE("only what keeps the leader from the API is repaired before the survey
   site.survey.machine("c1").facts->services = {};
   CHECK(plan_api_repairs(site.file, site.survey, true).stages.empty());
   CHECK(plan_api_repairs(site.file, site.survey, false).actions().size() == 1);
+}
+
+TEST_CASE("an offline cluster gets its lost images back before any pod moves") {
+  Site site(1, 1);
+  const std::string previous = "registry.k8s.io/kube-proxy:v1.35.4",
+                    running = "registry.k8s.io/kube-proxy:v1.36.8",
+                    old_pause = "registry.k8s.io/pause:3.9";
+  site.file.bundle = "site.tar";
+  for (const auto& image : {previous, running, old_pause}) {
+    site.file.bundled_images.push_back({image, "amd64", false});
+    for (auto& machine : site.survey.machines) {
+      machine.facts->system = "debian-12/amd64";
+      machine.facts->images.push_back(image);
+    }
+  }
+  auto& on_worker = site.survey.machine("w0").facts->images;
+  const auto reloads = [&] { return plan_image_reload(site.file, site.survey).lanes.size(); };
+  CHECK(reloads() == 0);
+
+  SECTION("a rollback needs both versions, since its drains move the newer pods") {
+    site.survey.machine("c0").upgrade["upgrade"] = {{"from", "v1.35.4"}, {"to", "v1.36.8"}};
+    const auto lost = GENERATE_COPY(previous, running, old_pause);
+    std::erase(on_worker, lost);
+    const auto first = plan_rollback(site.file, site.survey, {}).actions().at(0);
+    REQUIRE(first.work.as<LoadBundle>() != nullptr);
+    CHECK(first.machine == "w0");
+    CHECK_THAT(first.work.as<LoadBundle>()->images, Catch::VectorContains(lost));
+  }
+  SECTION("other commands need only the running version") {
+    std::erase(on_worker, previous);
+    CHECK(reloads() == 0);
+    std::erase(on_worker, running);
+    CHECK(reloads() == 1);
+  }
+  SECTION("a runtime that does not respond is left alone") {
+    on_worker.clear();
+    CHECK(reloads() == 0);
+  }
 }
