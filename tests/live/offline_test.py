@@ -24,6 +24,7 @@ from live.clusters import own_lab
 from live.offline_site import CREATE, OfflineSite, attempts_to_leave
 from live.protected_site import FROM_FILE, RESTORE
 from live.ssh_site import APPLY
+from live.strike import at_action
 from servers import registry, repository
 
 PLACE = "https://raw.githubusercontent.com/example"
@@ -174,6 +175,19 @@ class Offline(unittest.TestCase):
         site.drive("certs", "renew", "apiserver", *FROM_FILE)
         self.assertLessEqual(lost, set(image_store.named(control)))
         self.assertEqual(plan_reboot()[0], [worker.name])
+
+    def test_5b_a_worker_that_cannot_load_them_stops_all_drains_but_not_a_recovery_of_certificates(self):
+        worker, spool = self.site.nodes[1], "/var/cache/kcluster/images"
+        sh(worker, f"mkdir -p {spool}; mount -t tmpfs -o ro none {spool}")
+        self.addCleanup(sh, worker, f"umount {spool}")
+        for words, on_control in ((["reboot"], set()), (["certs", "recover"], {"recover the certificates"})):
+            image_store.ctr(worker, "images", "rm", TOOL).check()
+            done = self.site.run(*words, *FROM_FILE, "--yes", "--progress=json")
+            self.assertFalse(done.ok)
+            self.assertIn(spool, done.err)
+            events = [json.loads(line) for line in done.err.splitlines() if line.startswith("{")]
+            begun = {each["text"] for each in filter(at_action(""), events) if each.get("machine") == CONTROL}
+            self.assertEqual(begun, on_control, done.err)
 
     def test_6_a_new_worker_gets_everything_from_the_same_file(self):
         self.site.nodes.append(self.site.add("cka-worker3", "192.168.1.23"))

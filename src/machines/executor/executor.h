@@ -65,7 +65,7 @@ class Executor {
   /// command of several parts calls it itself, and throws the error after its results.
   std::optional<Error> confirm(const PlansAgain& closing, Members& members);
 
-  /// The next plan that has any action begins with this stage.
+  /// The next plan with any action begins with this stage, which is essential if that plan drains.
   void begin_plan_with(FleetStage stage) { opening_ = std::move(stage); }
   /// Every plan from now on ends with this stage.
   void close_plans_with(FleetStage stage) { closing_ = std::move(stage); }
