@@ -19,17 +19,20 @@ std::string installation_summary(const MachinesFile& file, const PodNetwork& net
   return "apply " + join(choice.names(), ", ");
 }
 
-}  // namespace
-
 /// A node learns of new control planes from the old ones, unless it was away while all were
 /// replaced.
+bool has_lost_servers(const SeenMachine& machine, const std::vector<std::string>& running) {
+  const auto& known = machine.facts->balanced_servers;
+  return machine.is_member() && !known.empty() && !running.empty() &&
+         std::ranges::find_first_of(known, running) == known.end();
+}
+
+}  // namespace
+
 void add_balancer_repairs(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
   const auto servers = running_api_servers(file, survey);
   plan.add_for_each({}, survey, [&](const SeenMachine& machine) -> FleetLane {
-    const auto& known = machine.facts->balanced_servers;
-    if (!machine.is_member() || known.empty() || servers.empty() ||
-        std::ranges::find_first_of(known, servers) != known.end())
-      return {};
+    if (!has_lost_servers(machine, servers)) return {};
     return {{machine.spec.name, "point the API balancer at the control planes",
              PointApiBalancer{{node_command::install_api_balancer(servers)}, servers}}};
   });
@@ -78,8 +81,11 @@ void add_balancer_updates(const MachinesFile& file, const Survey& survey, FleetP
   std::vector<std::string> servers;
   for (const auto& machine : file.machines)
     if (machine.control_plane) servers.push_back(api_server_of(file, machine));
+  const auto running = running_api_servers(file, survey);
   plan.add_for_each({.after_all = true}, survey, [&](const SeenMachine& machine) -> FleetLane {
-    if (std::ranges::is_permutation(machine.facts->balanced_servers, servers)) return {};
+    const auto& after_repairs =
+        has_lost_servers(machine, running) ? running : machine.facts->balanced_servers;
+    if (std::ranges::is_permutation(after_repairs, servers)) return {};
     return {{machine.spec.name, "update the API balancer's servers", SyncApiBalancer()}};
   });
 }

@@ -191,6 +191,16 @@ TEST_CASE("the plan updates the API balancers that lack a server, but only along
   site.survey.machines.front().facts->same_program = false;
   CHECK(site.order() == "c0 w0");
   CHECK(site.actions_of("w0") == std::vector<std::string>{"update the API balancer's servers"});
+
+  SECTION("one that is pointed at all control planes needs no update afterwards") {
+    for (auto& machine : site.survey.machines)
+      machine.facts->advertise_address = machine.spec.address;
+    site.survey.machines.back().facts->balanced_servers = {"10.0.0.99:6443"};
+    CHECK(site.actions_of("w0") ==
+          std::vector<std::string>{"point the API balancer at the control planes"});
+    site.survey.machine("c1").facts->node.clear();  // it has yet to join
+    CHECK(site.actions_of("w0").back() == "update the API balancer's servers");
+  }
 }
 
 TEST_CASE("several etcd members go to the patch release that their next minor needs, one by one") {
