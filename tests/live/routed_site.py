@@ -70,7 +70,10 @@ class RoutedSite(ProtectedSite):
 
     def forget_neighbours(self):
         super().forget_neighbours()
-        self.on_router("ip", "neighbour", "flush", "all")
+        # The first round deletes every old entry. ip then waits for an empty table, which the traffic may prevent.
+        flushed = run(["ip", "netns", "exec", self.lab.switch, "ip", "neighbour", "flush", "all"])
+        if "Flush not complete" not in flushed.out + flushed.err:
+            flushed.check()
 
     @contextmanager
     def dropping(self, packets):
