@@ -7,6 +7,7 @@ from unittest import mock
 from kclab.cluster import Cluster
 from kclab.shell import LabError, Result, Unreadable, wait
 from life_steps import assert_outcomes
+from live.ssh_site import flush_neighbours
 from live.tenants import Tenants
 from live.traffic import assert_no_failure
 
@@ -85,3 +86,10 @@ class Lives(unittest.TestCase):
         assert_outcomes(["succeeded", "refused"])
         with self.assertRaisesRegex(AssertionError, "most steps were refused"):
             assert_outcomes(["refused"] * 40)
+
+
+class Neighbours(unittest.TestCase):
+    def test_a_table_that_fills_again_is_the_only_accepted_failure_of_a_flush(self):
+        flush_neighbours(lambda argv: Result(argv, 255, b"*** Flush not complete bailing out after 10 rounds\n"))
+        with self.assertRaisesRegex(LabError, "not permitted"):
+            flush_neighbours(lambda argv: Result(argv, 1, err="Failed to send flush request: Operation not permitted"))

@@ -8,7 +8,7 @@ from kclab.settings import CONTROL_PLANES
 from live.apply_test import EVENTS, Applying
 from live.changes import kcluster, result, sh
 from live.clusters import own_lab
-from live.ssh_site import APPLY, Site
+from live.ssh_site import APPLY, Site, flush_neighbours
 from live.strike import strike
 
 # What a control plane consists of, less what names its time or its predecessors.
@@ -97,7 +97,7 @@ class ApplyTogetherLosingOne(Together):
         self.lose_third("livelosing1", "began start the control plane")
         self.site.enlist(self.third.up())
         for node in (self.site.laptop, self.first, self.second):
-            sh(node, "ip neighbour flush all")  # in the lab it comes back with another MAC address
+            flush_neighbours(node.exec)  # in the lab it comes back with another MAC address
         self.assertIn("cka-control3: start the control plane", self.site.apply())
         self.assert_members(3)
         self.site.cluster.wait_settled()

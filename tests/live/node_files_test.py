@@ -8,7 +8,7 @@ from kclab.seed import bring_etcd_step, bring_images, bring_programs
 from kclab.settings import CONTROL, KUBERNETES
 from live.changes import SUMS, kcluster, process, result, sh
 from live.clusters import own_lab
-from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site
+from live.ssh_site import APPLY, FILE, VIRTUAL_IP, Site, flush_neighbours
 
 WORKER = "cka-worker1"
 POLICY, AUTHORIZATION = "/etc/audit-policy.yaml", "/etc/kubernetes/auth/authorization.yaml"
@@ -184,7 +184,8 @@ class FilesThroughALife(NodeFiles):
         kcluster(self.site.laptop, "etcd", "backup", "--file", FILE, "/root/backup.tar").check()
         for node in self.site.nodes:
             node.forget()
-        sh(self.site.laptop, "rm /root/.ssh/known_hosts; ip neighbour flush all")
+        sh(self.site.laptop, "rm /root/.ssh/known_hosts")
+        flush_neighbours(self.site.laptop.exec)
         self.site.version = CURRENT
         self.site.nodes = [self.site.add(name) for name in self.site.machines]
         self.site.machines["cka-control2"]["labels"] = {"size": "small"}

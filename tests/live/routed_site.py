@@ -7,6 +7,7 @@ from kclab import network
 from kclab.shell import run
 from kclab.systems import System
 from live.protected_site import ProtectedSite
+from live.ssh_site import flush_neighbours
 
 FAR = {"cka-control3": "192.168.2.24", "cka-worker2": "192.168.2.22"}
 FAR_MTU = 1400
@@ -70,10 +71,7 @@ class RoutedSite(ProtectedSite):
 
     def forget_neighbours(self):
         super().forget_neighbours()
-        # The first round deletes every old entry. ip then waits for an empty table, which the traffic may prevent.
-        flushed = run(["ip", "netns", "exec", self.lab.switch, "ip", "neighbour", "flush", "all"])
-        if "Flush not complete" not in flushed.out + flushed.err:
-            flushed.check()
+        flush_neighbours(lambda argv: run(["ip", "netns", "exec", self.lab.switch, *argv]))
 
     @contextmanager
     def dropping(self, packets):

@@ -15,6 +15,13 @@ VIRTUAL_IP = "192.168.1.10"
 LAPTOP = System(BARE, ssh=True)
 
 
+def flush_neighbours(execute):
+    """ip's first round deletes every old entry. It then tries to reach an empty table, which traffic may prevent."""
+    flushed = execute(["ip", "neighbour", "flush", "all"])
+    if "Flush not complete" not in flushed.out + flushed.err:
+        flushed.check()
+
+
 class Site:
     """`machines`, `document`, `version` and `settings` make up the file, less the lines with a word of `without`;
     they may be changed between runs."""
