@@ -5,6 +5,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "kube/pause_pod.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/names.h"
 #include "phases/check/on_node.h"
 
@@ -99,7 +100,7 @@ std::string pause_image_of(const Json& node, const std::string& configured) {
     for (const auto& entry : list_in(image, "/names")) {
       const auto name = string_in(entry, "");
       if (name == configured) return configured;
-      if (name.find("/pause:") != name.npos) found = name;
+      if (is_pause_image(name)) found = name;
     }
   return found;
 }

@@ -40,9 +40,7 @@ struct SandboxNeed {
 
 SandboxNeed sandbox_need(const PullPlan& plan, const Cri& cri, const Ports& ports) {
   SandboxNeed need{sandbox_image(cri, ports.system), {}};
-  const auto released =
-      std::find_if(plan.images.begin(), plan.images.end(),
-                   [](const std::string& image) { return image.find("/pause:") != image.npos; });
+  const auto released = std::ranges::find_if(plan.images, is_pause_image);
   if (!need.image.empty() && released != plan.images.end() && *released != need.image)
     need.remedy = set_sandbox_image(cri.version().name, *released, ports.files);
   return need;

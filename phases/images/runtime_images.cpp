@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "kubernetes/image_name.h"
 #include "kubernetes/versions.h"
 #include "phases/images/skopeo.h"
 
@@ -22,7 +23,7 @@ ImagePins with_pins(ImagePins pins, const ImagePins& added) {
   // The runtime may still make its sandboxes from an old pause image.
   std::erase_if(pins, [oldest = std::min(previous, *versions.begin())](const auto& pin) {
     const auto version = Version::parse(pin.second);
-    return version && version < oldest && pin.first.find("/pause:") == std::string::npos;
+    return version && version < oldest && !is_pause_image(pin.first);
   });
   return pins;
 }

@@ -17,4 +17,6 @@ std::string stored_image_name(const std::string& image) {
   return colon < digest ? name.erase(colon, digest - colon) : name;
 }
 
+bool is_pause_image(const std::string& image) { return image.find("/pause:") != std::string::npos; }
+
 }  // namespace kcluster

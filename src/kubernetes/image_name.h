@@ -7,4 +7,7 @@ namespace kcluster {
 /// a tag and a digest, only the digest stays.
 std::string stored_image_name(const std::string& image);
 
+/// Of any registry and version.
+bool is_pause_image(const std::string& image);
+
 }  // namespace kcluster

@@ -70,9 +70,8 @@ LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const Machin
     const auto is_it = [&](const std::string& name) {
       return stored_image_name(name) == image.name;
     };
-    const bool is_pause = image.name.find("/pause:") != std::string::npos;
     if (image.architecture == architecture_of(machine.facts->system) &&
-        (image.is_for_all || is_pause || std::ranges::any_of(wanted, is_it)))
+        (image.is_for_all || is_pause_image(image.name) || std::ranges::any_of(wanted, is_it)))
       load.images.push_back(image.name);
   }
   return load;
