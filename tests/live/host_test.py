@@ -8,6 +8,7 @@ from live.changes import sh
 from live.clusters import booted, own_lab
 
 OF_THE_KUBELET = ("kernel/panic", "kernel/panic_on_oops", "vm/overcommit_memory")
+CPU_WEIGHT_FILES = ("cpu.shares", "cpu.weight")  # of cgroup v1 and v2
 
 
 def on_host(*settings):
@@ -34,3 +35,10 @@ class HostIsolation(unittest.TestCase):
         before = on_host("net/ipv4/ip_default_ttl")
         sh(self.node, f"sysctl net.ipv4.ip_default_ttl={int(before[0]) - 1}")
         self.assertEqual(on_host("net/ipv4/ip_default_ttl"), before)
+
+    def test_it_gets_a_larger_share_of_the_cpus_on_request(self):
+        groups = self.node.groups
+        (weight,) = (file for each in groups.folders for name in CPU_WEIGHT_FILES for file in each.glob(name))
+        usual = int(weight.read_text())
+        groups.set_cpu_weight(8)
+        self.assertEqual(int(weight.read_text()), 8 * usual)
