@@ -89,9 +89,7 @@ void survey_bundled_images(const MachinesFile& file, Fleet& fleet, Survey& surve
     auto& machine = survey.machine(spec.name);
     if (!machine.is_member()) return;
     const auto images = plan_bundled_images(machine, file, upgrade).images;
-    const auto due =
-        attempt([&] { return BundleDelivery(file, machine, remote).due_images(images); });
-    machine.lacks_bundled_images = due && !due->empty();
+    machine.lacks_bundled_images = BundleDelivery(file, machine, remote).has_due_images(images);
     if (survey.nodes.contains(spec.name) && ignores_pinned_images(survey.nodes.at(spec.name)) &&
         !oldest_containerd(file))
       fleet.warn(

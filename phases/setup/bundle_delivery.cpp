@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "bundle/oci.h"
@@ -50,6 +51,11 @@ BundleDelivery::Names BundleDelivery::due_images(const Names& images) const {
     return !lists(answer, "/lacking", name) && !lists(answer, "/unpinned", name);
   });
   return due;
+}
+
+bool BundleDelivery::has_due_images(const Names& images) const {
+  const auto due = attempt([&] { return due_images(images); });
+  return due && !due->empty();
 }
 
 /// One by one, so that the machine needs spare room for only one.

@@ -19,6 +19,8 @@ class BundleDelivery {
 
   /// Those that its runtime does not have as they are in the bundle, or has not pinned.
   Names due_images(const Names& images) const;
+  /// False if its runtime does not respond: a repair or a reboot has to come first.
+  bool has_due_images(const Names& images) const;
   void send_images(const Names& images) const;
 
   /// Whether the bundle has packages for its system.

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "base/attempt.h"
+#include "phases/setup/image_reload.h"
 #include "phases/upgrade/package_check.h"
 #include "phases/upgrade/plan/fleet_rollback.h"
 #include "status/deferred_addons.h"
@@ -30,6 +31,7 @@ std::vector<DueStep> due_rollbacks(const std::set<std::string>& keep_runtime, Me
 
 void roll_back_cluster(const DrainChoices& choices, Executor& executor, Members& members) {
   survey_upgrades(members);
+  survey_lost_images(members);
   const auto plan = [&](const Survey& survey) {
     return plan_rollback(members.file, survey, choices);
   };

@@ -158,7 +158,7 @@ class Offline(unittest.TestCase):
 
     def test_5_other_commands_reload_lost_images_before_they_restart_anything(self):
         site = self.site
-        control, worker, _ = site.nodes
+        control, worker, emptied = site.nodes
         lost = {TOOL, *(name for name in image_store.named(control) if "/pause:" in name)}
         for node in (control, worker):
             image_store.ctr(node, "images", "rm", *lost).check()
@@ -174,6 +174,11 @@ class Offline(unittest.TestCase):
             self.assertRegex(plan_reboot()[1], "cannot check whether .* images: .*the archive is damaged")
         site.drive("certs", "renew", "apiserver", *FROM_FILE)
         self.assertLessEqual(lost, set(image_store.named(control)))
+        self.assertEqual(plan_reboot()[0], [worker.name])
+        image_store.remove_all_but(set(), emptied)
+        self.assertEqual(plan_reboot()[0], [worker.name, emptied.name])
+        sh(emptied, "systemctl stop containerd")  # a reboot may be the cure for this
+        self.addCleanup(sh, emptied, "systemctl start containerd")
         self.assertEqual(plan_reboot()[0], [worker.name])
 
     def test_5b_a_worker_that_cannot_load_them_stops_all_drains_but_not_a_recovery_of_certificates(self):

@@ -1,7 +1,9 @@
 #include "phases/setup/plan/fleet.h"
 
 #include <algorithm>
+#include <set>
 
+#include "base/json_in.h"
 #include "base/text.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/systems.h"
@@ -77,31 +79,28 @@ LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const Machin
   return load;
 }
 
-FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey,
-                             std::set<std::string> versions) {
-  FleetStage stage{.essential = true};
-  if (!file.is_offline()) return stage;
+LoadBundle plan_images_in_use(const MachinesFile& file, const Survey& survey,
+                              const SeenMachine& machine) {
+  std::set<std::string> versions;
   // During an upgrade, kube-proxy and CoreDNS may still be those of the kubelets' version.
+  for (const auto& each : survey.machines)
+    if (each.spec.control_plane && each.facts)
+      versions.insert({each.facts->control_plane, each.facts->kubelet,
+                       string_in(each.upgrade, "/upgrade/from"),
+                       string_in(each.upgrade, "/upgrade/to")});
+  std::vector<std::string> wanted;
+  for (const auto& text : versions)
+    if (const auto version = Version::parse(text); version && find_minor(*version))
+      std::ranges::copy(images_in_version(file, machine.spec, text), std::back_inserter(wanted));
+  return plan_bundle_load(wanted, file, machine);
+}
+
+FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey) {
+  FleetStage stage{.essential = true};
   for (const auto& machine : survey.machines)
-    if (machine.spec.control_plane && machine.facts)
-      versions.insert({machine.facts->control_plane, machine.facts->kubelet});
-  std::erase_if(versions, [](const std::string& text) {
-    const auto version = Version::parse(text);
-    return !version || !find_minor(*version);
-  });
-  for (const auto& machine : survey.machines) {
-    // A runtime that lists no image is not responding, and a reboot may be the cure for that.
-    if (!machine.is_member() || machine.facts->images.empty()) continue;
-    std::vector<std::string> wanted;
-    for (const auto& version : versions)
-      std::ranges::copy(images_in_version(file, machine.spec, version), std::back_inserter(wanted));
-    const auto load = plan_bundle_load(wanted, file, machine);
-    const auto has = [&](const std::string& image) {
-      return std::ranges::count(machine.facts->images, image) > 0 || image.find('@') != image.npos;
-    };
-    if (!std::ranges::all_of(load.images, has))
-      stage.lanes.push_back({{machine.spec.name, "load the bundle's images", load}});
-  }
+    if (machine.lacks_bundled_images)
+      stage.lanes.push_back({{machine.spec.name, "load the bundle's images",
+                              plan_images_in_use(file, survey, machine)}});
   return stage;
 }
 

@@ -1,5 +1,4 @@
 #pragma once
-#include <set>
 #include <string>
 #include <vector>
 
@@ -53,11 +52,14 @@ std::vector<std::string> images_in_version(const MachinesFile& file, const Machi
 LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const MachinesFile& file,
                             const SeenMachine& machine);
 
-/// Reloads the images that the nodes of an offline cluster have lost to the kubelet's garbage
-/// collection. A pod that is restarted or moved cannot pull them. It covers the Kubernetes versions
-/// that the control planes run, and `versions`. The stage has no lanes if nothing is lost.
-FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey,
-                             std::set<std::string> versions = {});
+/// The bundle's images for the Kubernetes versions that the control planes run. If the survey has
+/// their last upgrade, as for a rollback, both of its versions count.
+LoadBundle plan_images_in_use(const MachinesFile& file, const Survey& survey,
+                              const SeenMachine& machine);
+
+/// Reloads those on each node that has lost one to the kubelet's garbage collection, because a pod
+/// that is restarted or moved cannot pull them. The stage has no lanes if nothing is lost.
+FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey);
 
 /// kcluster, the proxy, the packages, the registries, and a new machine's files.
 FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine);

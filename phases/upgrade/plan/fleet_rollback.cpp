@@ -36,7 +36,7 @@ class RollbackPlanner {
                   "see `kcluster upgrade status` on a control plane", Exit::usage);
     const auto kubelets = newer_kubelets();
     refuse_faults(kubelets);
-    plan.add(plan_image_reload(file_, survey_, {from_, to_}));
+    plan.add(plan_image_reload(file_, survey_));
     FleetStage drains{.essential = true};
     for (const auto& name : kubelets) drains.lanes.push_back({downgrade(name)});
     plan.add_rolling(drains, survey_, choices.batch);

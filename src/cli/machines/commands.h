@@ -86,7 +86,7 @@ struct UpkeepScope {
   bool control_planes_only = false;  ///< the workers are not even connected to
   bool yes = false;                  ///< --yes
   bool rotates_cas = false;          ///< so the nodes may be half way through that
-  bool uses_bundle = false;          ///< it plans what to take from the file's bundle itself
+  bool changes_version = false;      ///< it plans which packages and images to take from a bundle
 };
 
 /// Runs the work with the file's machines locked, if they are one cluster, and prints its results.

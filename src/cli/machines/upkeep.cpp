@@ -77,7 +77,7 @@ void open_bundle_if_present(const UpkeepScope& scope, Driver& driver) {
   auto& file = driver.file;
   const auto& ports = driver.runner.observed();
   if (file.bundle.empty() || !ports.files.look(ports.files.resolved(file.bundle))) return;
-  if (scope.uses_bundle) return open_file_bundle(file, ports);
+  if (scope.changes_version) return open_file_bundle(file, ports);
   if (const auto opened = attempt([&] { open_file_bundle(file, ports); }); !opened)
     driver.fleet.warn(
         file.machines.front().name,
@@ -144,7 +144,7 @@ void run_upkeep(const Globals& globals, const MachinesOptions& options, const Up
     members.left_out = driver.left_out;
     if (scope.rotates_cas) accept_changing_cas(members.survey);
     members.require_cluster();
-    if (!scope.uses_bundle) reload_images_first(driver.executor, members);
+    if (!scope.changes_version) reload_images_first(driver.executor, members);
     plan_leftover_webhooks(driver.executor, members);
     work(driver.executor, members);
   });

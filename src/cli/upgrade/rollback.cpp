@@ -46,7 +46,7 @@ void add_upgrade_rollback(CLI::App& command, Session& session) {
   for (auto* flag : add_drain_choices(command, *drains)) flag->needs("--file");
   runs(command, session, [&session, options, machines, drains] {
     if (machines->file.empty()) return run_rollback(session.globals, *options);
-    run_upkeep(session.globals, *machines, {.yes = options->yes, .uses_bundle = true},
+    run_upkeep(session.globals, *machines, {.yes = options->yes, .changes_version = true},
                std::bind_front(roll_back_cluster, *drains));
   });
 }

@@ -262,8 +262,8 @@ FleetRun Executor::run(const FleetCommand& command, Members& members) {
   for (std::size_t round = 0; round < most; ++round) {
     command.survey();
     auto plan = command.plan(members.survey);
-    if (const auto actions = plan.actions(); opening_ && !actions.empty()) {
-      opening_->essential = std::ranges::any_of(actions, &MachineAction::drains);
+    if (opening_ && !plan.actions().empty()) {
+      opening_->essential = std::ranges::any_of(plan.actions(), &MachineAction::drains);
       plan.stages.insert(plan.stages.begin(), *std::exchange(opening_, std::nullopt));
     }
     if (closing_) plan.add(*closing_);

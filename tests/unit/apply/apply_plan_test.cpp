@@ -562,34 +562,26 @@ TEST_CASE("an offline cluster gets its lost images back before any pod moves") {
                     running = "registry.k8s.io/kube-proxy:v1.36.8",
                     old_pause = "registry.k8s.io/pause:3.9";
   site.file.bundle = "site.tar";
-  for (const auto& image : {previous, running, old_pause}) {
+  for (const auto& image : {previous, running, old_pause})
     site.file.bundled_images.push_back({image, "amd64", false});
-    for (auto& machine : site.survey.machines) {
-      machine.facts->system = "debian-12/amd64";
-      machine.facts->images.push_back(image);
-    }
-  }
-  auto& on_worker = site.survey.machine("w0").facts->images;
-  const auto reloads = [&] { return plan_image_reload(site.file, site.survey).lanes.size(); };
-  CHECK(reloads() == 0);
+  CHECK(plan_image_reload(site.file, site.survey).lanes.empty());
+  auto& worker = site.survey.machine("w0");
+  worker.facts->system = "debian-12/amd64";
+  worker.lacks_bundled_images = true;
+  const auto loaded_by = [](const MachineAction& action) {
+    CHECK(action.machine == "w0");
+    REQUIRE(action.work.as<LoadBundle>() != nullptr);
+    return action.work.as<LoadBundle>()->images;
+  };
 
   SECTION("a rollback needs both versions, since its drains move the newer pods") {
     site.survey.machine("c0").upgrade["upgrade"] = {{"from", "v1.35.4"}, {"to", "v1.36.8"}};
-    const auto lost = GENERATE_COPY(previous, running, old_pause);
-    std::erase(on_worker, lost);
     const auto first = plan_rollback(site.file, site.survey, {}).actions().at(0);
-    REQUIRE(first.work.as<LoadBundle>() != nullptr);
-    CHECK(first.machine == "w0");
-    CHECK_THAT(first.work.as<LoadBundle>()->images, Catch::VectorContains(lost));
+    CHECK(loaded_by(first) == std::vector{previous, running, old_pause});
   }
   SECTION("other commands need only the running version") {
-    std::erase(on_worker, previous);
-    CHECK(reloads() == 0);
-    std::erase(on_worker, running);
-    CHECK(reloads() == 1);
-  }
-  SECTION("a runtime that does not respond is left alone") {
-    on_worker.clear();
-    CHECK(reloads() == 0);
+    const auto lanes = plan_image_reload(site.file, site.survey).lanes;
+    REQUIRE(lanes.size() == 1);
+    CHECK(loaded_by(lanes[0].at(0)) == std::vector{running, old_pause});
   }
 }
