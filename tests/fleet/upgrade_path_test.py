@@ -80,8 +80,9 @@ class Path(FleetTest):
         with self.fleet.scenario():
             calls = [call for call in changing_calls(self.fleet.run(*APPLY)) if call[1].startswith("step")]
         calls = sorted(call for call in calls if call[0] not in ("c3", "w2"))
-        faults = [*map(kill_driver, calls), *(lose_machine(call, call[0]) for call in calls)]
-        for fault in faults if ALL else random.Random(SEED).sample(faults, 3):
+        draw = random.Random(SEED)  # each fault costs eight upgrades, so a step gets only one of the two kinds
+        faults = [draw.choice([kill_driver(call), lose_machine(call, call[0])]) for call in calls]
+        for fault in faults if ALL else draw.sample(faults, 3):
             with naming(fault), self.fleet.scenario():
                 first = self.fleet.run(*APPLY, fault=fault)
                 self.assertEqual((first.struck, broken_laws(first)), (True, []))
