@@ -96,7 +96,7 @@ def install_packages(jobs: dict[str, Suite]) -> None:
     """Before the builds start, since two installations cannot run at once."""
     if any(suite.needs_root for suite in jobs.values()):
         host.prepare()
-    if any("cross" in suite.builds for suite in jobs.values()):
+    if any(build.startswith("cross") for suite in jobs.values() for build in suite.builds):
         setup = ["sh", "-c", "scripts/setup-cross && scripts/setup-qemu"]
         with Job("cross libraries and qemu", setup, LOGS / "setup-cross.log") as job:
             job.check()

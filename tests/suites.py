@@ -54,6 +54,8 @@ _EMULATED = {"KCLUSTER_UNDER_TEST": str(REPOSITORY / "build/cross/emulated/kclus
 _BEYOND_QEMU = "the kernel takes (the rules of both|a tunnel)|nft shows the rule|a missing program is exit status 127"
 _SIMULATOR = (*PROGRAM, "fast:simulated_fleet")
 _OPTIMIZED_SIMULATOR = (*RELEASE, "release:simulated_fleet")
+_CROSS_PROGRAM = ("cross:kcluster",)
+_ON_ALL_CORES = (f"-n{CORES}", "--dist=loadscope")
 _LONG = {"KCLUSTER_TEST_ALL": "1"}
 _NEWEST = {chosen.VARIABLE: chosen.NEWEST}
 
@@ -64,12 +66,14 @@ SUITES = {
     "cli": Suite("program", pytest("tests/cli"), PROGRAM),
     "fleet-once": Suite("program", pytest("tests/fleet/laws_test.py", "-k", "what_the_run_then_does"), _SIMULATOR),
     "fleet": Suite("program", pytest("tests/fleet"), _SIMULATOR),
-    "fleet-all": Suite("program", pytest("--timeout=0", "tests/fleet"), _OPTIMIZED_SIMULATOR, (), _LONG | _OPTIMIZED),
+    "fleet-all": Suite(
+        "program", pytest("--timeout=0", "tests/fleet", *_ON_ALL_CORES), _OPTIMIZED_SIMULATOR, (), _LONG | _OPTIMIZED
+    ),
     "packages": Suite("program", pytest("tests/packages"), RELEASE, (), _OPTIMIZED, needs_root=True),
-    "packages-all": Suite("program", pytest("tests/packages"), RELEASE + CROSS, (), _OPTIMIZED | _LONG, True),
+    "packages-all": Suite("program", pytest("tests/packages"), RELEASE + _CROSS_PROGRAM, (), _OPTIMIZED | _LONG, True),
     "compare": Suite("program", pytest("tests/compare"), PROGRAM, ("compare",)),
     "compare-all": Suite("program", pytest("tests/compare"), PROGRAM, ("compare", "minors"), _LONG),
-    "arm64-cli": Suite("program", pytest("tests/cli", f"-n{CORES}", "--dist=loadscope"), CROSS, (), _EMULATED),
+    "arm64-cli": Suite("program", pytest("tests/cli", *_ON_ALL_CORES), _CROSS_PROGRAM, (), _EMULATED),
     "unit": Suite("unit", ctest("fast", "unit"), FAST),
     "faults": Suite("unit", ctest("fast", "faults"), FAST),
     "tidy": Suite("unit", pytest("--capture=no", "--timeout=0", f"{_STATIC}::Tidy"), FAST),
