@@ -222,7 +222,8 @@ Prepared prepare_init(const InitInput& input, const InitOptions& options, Scope 
   if (!finished && phase.empty()) require_complete_network(input.pod_network.manifests);
   const auto network =
       finished ? input.pod_network : fit_pod_network(input.pod_network, wanted, phase, observed);
-  prepared.settled = settle_valid(wanted, seen, observed.tell);
+  // A file's warnings were shown when it was read, with their lines.
+  prepared.settled = settle_valid(wanted, seen, options.flags.config ? Tell() : observed.tell);
   prepared.initial_control_planes = options.initial_control_planes;
   if (resumed) resume(*journal, options, network.choice, scope, prepared);
   complete_tokens(prepared.settled, journal);

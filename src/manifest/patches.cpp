@@ -104,8 +104,9 @@ Json applied(Json object, const Patch& patch) {
     object.merge_patch(patch.body);
     return object;
   } catch (const Json::exception& why) {
+    const std::string text = why.what();  // "[json.exception.out_of_range.403] key 'a' not found"
     throw fault(
-        patch.file, "does not apply to " + patch.target + ": " + why.what(),
+        patch.file, "does not apply to " + patch.target + ": " + text.substr(text.find(' ') + 1),
         "correct its paths; `kcluster init phase control-plane all --dry-run` shows the manifest");
   } catch (const std::invalid_argument& why) {
     throw fault(patch.file, "does not apply to " + patch.target + ": " + why.what(),

@@ -34,6 +34,19 @@ class Typed(RootTest):
         self.assertIn("merge it into kube-apiserver.yaml", said)
         self.assertNotIn("rename", said)
 
+    def test_a_patch_that_does_not_apply_names_the_missing_key(self):
+        (self.root / "patches").mkdir()
+        (self.root / "patches/kube-apiserver+json.yaml").write_text("- {op: remove, path: /spec/none}\n")
+        (self.root / "patched.yaml").write_text("patches: {directory: /patches}\n" + SOUND)
+        said = self.run_here("init", "phase", "control-plane", "all", "--config", "/patched.yaml").stderr
+        self.assertIn("does not apply to kube-apiserver: key 'none' not found", said)
+
+    def test_certificates_for_ten_years_get_one_warning_with_its_line(self):
+        (self.root / "long.yaml").write_text(SOUND + "certificateValidityPeriod: 87600h\n")
+        said = self.run_here(*CERTS, "/long.yaml").stderr
+        self.assertRegex(said, r"warning: /long.yaml:\d+: certificateValidityPeriod")
+        self.assertEqual(said.count("longer than the recommended"), 1, said)
+
     def test_addons_are_printed_and_kubeconfigs_go_where_they_are_wanted(self):
         printed = self.run_here("init", "phase", "addon", "kube-proxy", "--print-manifest", "--config", "/sound.yaml")
         self.assertIn("kind: DaemonSet", printed.stdout)
