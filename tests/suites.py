@@ -56,6 +56,7 @@ _SIMULATOR = (*PROGRAM, "fast:simulated_fleet")
 _OPTIMIZED_SIMULATOR = (*RELEASE, "release:simulated_fleet")
 _CROSS_PROGRAM = ("cross:kcluster",)
 _ON_ALL_CORES = (f"-n{CORES}", "--dist=loadscope")
+_COMPARE = pytest("tests/compare", f"-n{4 * CORES}")  # a third of kubeadm's dry runs sit idle for 15 s
 _LONG = {"KCLUSTER_TEST_ALL": "1"}
 _NEWEST = {chosen.VARIABLE: chosen.NEWEST}
 
@@ -71,8 +72,8 @@ SUITES = {
     ),
     "packages": Suite("program", pytest("tests/packages"), RELEASE, (), _OPTIMIZED, needs_root=True),
     "packages-all": Suite("program", pytest("tests/packages"), RELEASE + _CROSS_PROGRAM, (), _OPTIMIZED | _LONG, True),
-    "compare": Suite("program", pytest("tests/compare"), PROGRAM, ("compare",)),
-    "compare-all": Suite("program", pytest("tests/compare"), PROGRAM, ("compare", "minors"), _LONG),
+    "compare": Suite("program", _COMPARE, PROGRAM, ("compare",)),
+    "compare-all": Suite("program", _COMPARE, PROGRAM, ("compare", "minors"), _LONG),
     "arm64-cli": Suite("program", pytest("tests/cli", *_ON_ALL_CORES), _CROSS_PROGRAM, (), _EMULATED),
     "unit": Suite("unit", ctest("fast", "unit"), FAST),
     "faults": Suite("unit", ctest("fast", "faults"), FAST),

@@ -20,6 +20,7 @@ FOR_OTHERS = ["component-configs", "etcd-below-3.6", "external-etcd", "extra-arg
              "plain", "taints-given"]
 SEEDS = [3, 14, 15, 92, 65, 35]
 MANY = range(1000, 1300) if ALL else []
+REFUSED = [1084, 1209, 1219, 1251]  # by both tools: a JSON patch names a key that is not there
 # Everything that can be said without a configuration.
 FLAGS = """--kubernetes-version v1.36.8 --apiserver-advertise-address 192.168.1.20 --apiserver-bind-port 7443
  --apiserver-cert-extra-sans Extra.example.test,10.1.2.3 --cert-dir /srv/pki --cri-socket unix:///run/c.sock
@@ -73,4 +74,4 @@ for each in CONFIGS:
     for old in oracle.VERSIONS[1:] if each.stem in FOR_OTHERS else []:
         add(f"{old}_{each.stem}", fixed(each, old))
 for seed in [*SEEDS, *MANY]:
-    add(f"random_{seed}", random_configs.trial(seed), refusable=seed in MANY)
+    add(f"random_{seed}", random_configs.trial(seed), refusable=seed in REFUSED)
