@@ -71,13 +71,19 @@ class Scheduler:
                 self._waiting = list(filter(self._may_start, self._waiting))
                 self._start_needs()
                 self._start_tests()
-                time.sleep(0.1)
+                self._wait_for_a_job()
                 self._collect()
         finally:
             for job in self._running.values():
                 job.interrupt()
             for job in self._running.values():
                 job.stop()
+
+    def _wait_for_a_job(self) -> None:
+        """Until one ends, or for five seconds. Going through a hundred waiting jobs more often takes CPU from labs."""
+        deadline = time.monotonic() + 5
+        while self._running and all(job.running() for job in self._running.values()) and time.monotonic() < deadline:
+            time.sleep(0.1)
 
     def _in_lane(self, lane: str) -> list[str]:
         return [name for name in self._running if isinstance(name, str) and self._suites[name].lane == lane]
