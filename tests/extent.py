@@ -3,7 +3,14 @@
 import os
 import unittest
 
+from kclab.settings import KCLUSTER
+
 ALL = bool(os.environ.get("KCLUSTER_TEST_ALL"))
 # In CI a skipped test counts as failed, unless its reason begins with this.
 OPTIONAL = "optional: "
 long = unittest.skipUnless(ALL, f"{OPTIONAL}it runs with scripts/test --all, or when it is named")
+
+
+def native_only(reason: str):
+    """Skips a test when the program under test is the cross build, which runs in qemu-user."""
+    return unittest.skipIf(KCLUSTER.parent.name == "emulated", OPTIONAL + reason)

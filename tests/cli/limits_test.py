@@ -4,10 +4,9 @@ import gzip
 import hashlib
 import json
 import subprocess
-import unittest
 
-from cli.root import INIT, KCLUSTER, RootTest
-from extent import OPTIONAL
+from cli.root import INIT, RootTest
+from extent import native_only
 
 CAP = ("prlimit", f"--as={2 << 30}", "--cpu=10")
 BLOCK = 512
@@ -40,7 +39,7 @@ class Inputs(RootTest):
             out.write(entry("manifest.json", manifest) + entry("manifest.json.sha256", checksum) + bytes(2 * BLOCK))
 
 
-@unittest.skipIf(KCLUSTER.parent.name == "emulated", f"{OPTIONAL}the emulator needs more than the cap")
+@native_only("the emulator needs more than the cap")
 class Limits(Inputs):
     def assert_refused(self, says, *words):
         done = self.run_here(*words, inside=CAP)

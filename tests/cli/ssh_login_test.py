@@ -9,6 +9,7 @@ import unittest
 from pathlib import Path
 
 from cli.root import KCLUSTER
+from extent import native_only
 
 MACHINES = {
     "apiVersion": "kcluster.dev/v1alpha1",
@@ -74,6 +75,7 @@ class Login(unittest.TestCase):
         subprocess.run(["sh", "-c", re.search("`(ssh-keygen .*?)`", said)[1]], capture_output=True, check=True)
         self.assertEqual(known.read_text(), f"other {key}")
 
+    @native_only("this host plays the machine, and kcluster does not copy itself to another architecture")
     def test_a_disk_that_cannot_take_the_program_is_named(self):
         if subprocess.run(["unshare", "-rm", "true"], capture_output=True, check=False).returncode != 0:
             self.skipTest("no mount namespace")
