@@ -22,6 +22,7 @@ _LIVES = "ShortLife RestoresAndUndos RestoresAcrossCaRotations LifeOnAnyNetwork 
 _TENANTS = [*_LIVES, *"LongLifeOfThree TwoSubnets FromKubeadm MaintenanceOfThree MaintenanceOfFive".split()]
 _KUBEADM_SUITE = "Init Join Reconfigure RotateCa UpgradeNodes".split()
 _OLD_CLUSTERS = "FromKubeadm OldClusterOfOne OldClusterOfThree".split()
+_RECORDED_ON_PREBUILT = "FirstReleaseData FourthReleaseData FourthReleaseSite FifthReleaseData FifthReleaseSite".split()
 # Further groups of the lab's components, and who needs them.
 PARTS = {
     "client": _TENANTS,
@@ -32,7 +33,7 @@ PARTS = {
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],
     FIRST_RELEASE: ["FirstRelease"],
-    **dict.fromkeys(PREBUILT, ["FirstReleaseData", "FourthReleaseData", "FourthReleaseSite"]),
+    **dict.fromkeys(PREBUILT, _RECORDED_ON_PREBUILT),
 }
 # They cross a minor version or name the newest one, so the prebuilt Kubernetes will not do.
 NEWEST_ONLY = [

@@ -4,7 +4,7 @@ import unittest
 
 from kclab.cluster import Cluster
 from kclab.parts import prebuilt
-from kclab.parts.versions import FIRST_RELEASE, FOURTH_RELEASE, SECOND_RELEASE, THIRD_RELEASE
+from kclab.parts.versions import FIFTH_RELEASE, FIRST_RELEASE, FOURTH_RELEASE, SECOND_RELEASE, THIRD_RELEASE
 from kclab.seed import bring_images
 from kclab.settings import CONTROL
 from live.changes import process, result, sh
@@ -28,7 +28,7 @@ class Released:
     def start_from(self, state):
         self.control.forget()
         booted(self.cluster.lab, CONTROL, self.old)
-        if state in ("upgrade", "rotation"):
+        if state in ("deferred", "upgrade", "rotation"):
             bring_images(self.control, self.new)
         self.recording.boot(state, self.control)
 
@@ -132,9 +132,7 @@ class ThirdReleaseData(SinceTheThird, Sequences):
 
 
 @unittest.skipUnless(prebuilt.available(), "micromamba is not installed")
-class FourthReleaseData(SinceTheThird, Sequences):
-    commit = FOURTH_RELEASE
-
+class SinceTheFourth(SinceTheThird):
     def test_9_the_rollback_of_its_change_undoes_the_users_phase_that_it_ran(self):
         self.start_from("change")
         self.await_api()
@@ -142,3 +140,21 @@ class FourthReleaseData(SinceTheThird, Sequences):
         self.run_("reconfigure rollback --yes")
         sh(self.control, f"test -e {UNDONE}")
         self.assert_runs(self.old)
+
+
+class FourthReleaseData(SinceTheFourth, Sequences):
+    commit = FOURTH_RELEASE
+
+
+class FifthReleaseData(SinceTheFourth, Sequences):
+    commit = FIFTH_RELEASE
+
+    def test_9b_the_addons_that_its_upgrade_deferred_catch_up(self):
+        self.start_from("deferred")
+        await_control_plane(self.cluster)
+        warning = f"an upgrade has left kube-proxy {self.old}"
+        self.assertIn(warning, self.run_("status -o json").out)
+        self.run_(self.upgrade)
+        self.assertNotIn(warning, self.run_("status -o json").out)
+        daemons = self.cluster.kubectl("get", "daemonsets", "-n", "kube-system", "-o", "wide").check().out
+        self.assertIn(f"kube-proxy:{self.new}", daemons)

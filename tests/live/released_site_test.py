@@ -3,15 +3,15 @@
 import json
 
 import real_servers
-from kclab.parts.versions import FOURTH_RELEASE, SECOND_RELEASE, THIRD_RELEASE
-from kclab.settings import CONTROL
+from kclab.parts.versions import FIFTH_RELEASE, FOURTH_RELEASE, SECOND_RELEASE, THIRD_RELEASE
+from kclab.settings import CONTROL, WORKERS
 from kclab.shell import wait
 from live.changes import kcluster, result, sh
 from live.clusters import own_lab
 from live.protected_site import PREFIX, RESTORE, ProtectedSite
 from live.sequences import Sequences
 from live.ssh_site import APPLY, FILE
-from released.recording import HOOKED, REBOOT, Recording, await_control_plane
+from released.recording import BUNDLED_IMAGE, HOOKED, REBOOT, WITH_BUNDLE, Recording, await_control_plane
 
 
 class ReleasedSite:
@@ -103,9 +103,8 @@ class ThirdReleaseSite(SinceTheThird, Sequences):
     commit, encryption = THIRD_RELEASE, "sealed"
 
 
-@real_servers.required
-class FourthReleaseSite(SinceTheThird, Sequences):
-    commit, encryption, has_virtual_ip = FOURTH_RELEASE, "age", False
+class SinceTheFourth(SinceTheThird):
+    encryption, has_virtual_ip = "age", False
 
     def test_1b_the_hook_that_was_due_has_run(self):
         sh(self.control, f"test -e {HOOKED}")
@@ -129,3 +128,25 @@ class FourthReleaseSite(SinceTheThird, Sequences):
         self.cluster.kubectl("taint", "node", CONTROL, "held:NoSchedule").check()
         self.cluster.kubectl("delete", "pods", "-n", "kube-system", "-l", "k8s-app=kube-dns", "--force").check()
         self.assertIn("coredns has 0 of 2 replicas ready", kcluster(self.laptop, *REBOOT, "--workload-timeout=5s").err)
+
+
+@real_servers.required
+class FourthReleaseSite(SinceTheFourth, Sequences):
+    commit = FOURTH_RELEASE
+
+
+@real_servers.required
+class FifthReleaseSite(SinceTheFourth, Sequences):
+    commit = FIFTH_RELEASE
+
+    def test_1c_status_names_the_worker_that_missed_its_apply(self):
+        self.assertIn(f"{WORKERS[0]}: it has missed changes", json.dumps(result(self.control, "status")))
+
+    def test_4b_its_signed_bundle_has_the_same_packages_and_supplies_an_image_and_an_addon(self):
+        created = json.loads(self.laptop.read("/root/site.json"))["bundle"]
+        verified = result(self.laptop, "bundle", "verify", "site.tar", "--verify-key", "sign.pub")["bundle"]
+        self.assertEqual((verified["signature"], verified["systems"]), ("good", created["systems"]))
+        self.edit_file(**WITH_BUNDLE)
+        self.apply()
+        self.assertIn("of-the-bundle", self.site.data())
+        self.assertIn(BUNDLED_IMAGE, sh(self.control, "ctr -n k8s.io images ls -q"))

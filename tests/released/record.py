@@ -6,6 +6,8 @@ import re
 import tempfile
 from contextlib import ExitStack
 from pathlib import Path
+from types import SimpleNamespace
+from unittest import mock
 
 import real_servers
 from kclab import Lab, Node, host
@@ -13,17 +15,34 @@ from kclab.cluster import Cluster, configured
 from kclab.jobs import build_parts
 from kclab.parts import released
 from kclab.parts.chosen import CURRENT, PREVIOUS, node_parts
-from kclab.parts.versions import FIRST_RELEASE, FOURTH_RELEASE, PREBUILT, RELEASES, SECOND_RELEASE
+from kclab.parts.versions import FIFTH_RELEASE, FIRST_RELEASE, FOURTH_RELEASE, PREBUILT, RELEASES, SECOND_RELEASE
 from kclab.seed import bring_images
-from kclab.settings import CACHE, CONTROL
+from kclab.settings import CACHE, CONTROL, WORKERS
 from kclab.shell import LabError, run, say, wait
 from live import false_images
 from live.changes import sh
 from live.clusters import booted
+from live.internet import Internet
+from live.offline_site import CREATE, KEYS
 from live.protected_site import FROM_FILE, PREFIX, RESTORE, ProtectedSite
 from live.ssh_site import APPLY, VIRTUAL_IP
 from live.strike import Moment, at_action, at_phase, strike
-from released.recording import CHANGE, HOOKED, INIT, KEY, REBOOT, RECORDED_TWICE, ROTATE, UNDONE, archive, upgrade_to
+from released.recording import (
+    BUNDLED_IMAGE,
+    BUNDLED_MANIFEST,
+    CHANGE,
+    HOOKED,
+    INIT,
+    KEY,
+    REBOOT,
+    RECORDED_TWICE,
+    ROTATE,
+    UNDONE,
+    WITH_BUNDLE,
+    archive,
+    upgrade_to,
+)
+from servers import registry, repository
 
 STORED = """etc/kubernetes etc/kcluster etc/cni etc/motd etc/systemd/system/k* etc/systemd/system/*.wants/kcluster*
 var/lib/kcluster var/lib/etcd* var/lib/kubelet/*.yaml var/lib/kubelet/*.env var/lib/kubelet/pki/kubelet-client*
@@ -32,6 +51,7 @@ LONG_LIVED = """certificateValidityPeriod: 438000h
 caCertificateValidityPeriod: 438000h
 controllerManager: {extraArgs: [{name: cluster-signing-duration, value: 438000h}]}"""
 LEAST_LIFETIME = 9 * 365 * 86400
+LOADER = "/lib64/ld-linux-x86-64.so.2"  # started through it, kcluster bundles this small file instead of itself
 ADDON = b"{apiVersion: v1, kind: ConfigMap, metadata: {name: of-the-addon, namespace: default}}"
 PHASE = f"""{{apiVersion: kcluster.dev/v1alpha1, kind: Phase, name: own, command: reconfigure apply, before: health,
 run: "true", undo: touch {UNDONE}}}"""
@@ -89,11 +109,31 @@ class Recorder:
         self.cluster.wait_settled()
 
     def small_bundle(self) -> None:
-        """Its images hold a line of text. Started through the C loader, kcluster packs that instead of itself."""
+        """Its images hold a line of text."""
         flags = f"--kubernetes-version {self.old} --image-repository small.test"
         for image in sh(self.node, f"kcluster config images list {flags}").split():
             false_images.pack(self.node, self.directory / "versions.json", image)
-        sh(self.node, f"/lib64/ld-linux-x86-64.so.2 /usr/bin/kcluster bundle create {flags} --output bundle.tar")
+        sh(self.node, f"{LOADER} /usr/bin/kcluster bundle create {flags} --output bundle.tar")
+
+    def small_site_bundle(self, site: ProtectedSite, stack: ExitStack) -> None:
+        """A signed bundle of version 2, and the release's list of its contents. Its packages are placeholders."""
+        owner = SimpleNamespace(addClassCleanup=stack.callback)
+        internet = Internet(owner, self.lab, [site.laptop])
+        for name in ("containerd", "iptables", "haproxy"):
+            repository.pack(internet.served / repository.DEBIAN, name, "1.6", {})
+        site.laptop.push(repository.publish_debian(internet.served, internet.key), "/root/debian-archive-keyring.gpg")
+        repository.publish_kubernetes(internet.served, internet.key, [self.new], real=False)
+        registry.publish_small_image(internet.served, BUNDLED_IMAGE)
+        internet.publish(BUNDLED_MANIFEST, ADDON.replace(b"of-the-addon", b"of-the-bundle"))
+        with mock.patch.dict(site.document, WITH_BUNDLE):
+            site.write()
+        sh(site.laptop, f"{KEYS}; {LOADER} /usr/bin/{CREATE} -o json >site.json; rm sign.pem")
+
+    def apply_without_a_worker(self, site: ProtectedSite) -> None:
+        """The cluster notes what that worker still needs."""
+        worker = {"name": WORKERS[0], "address": self.lab.node(WORKERS[0]).address, "role": "worker"}
+        with mock.patch.dict(site.machines, {WORKERS[0]: worker}):
+            site.run(*APPLY, "--except", WORKERS[0]).check()
 
     def on_a_node(self) -> None:
         booted(self.lab, CONTROL, self.old)
@@ -115,6 +155,11 @@ class Recorder:
             self.node.push(PHASE.encode(), "/etc/kcluster/phases.d/own.yaml")
         if self.commit != FIRST_RELEASE:
             self.interrupt("change", CHANGE, "health")
+        if self.since(FIFTH_RELEASE):
+            self.kcluster(f"{upgrade_to(self.new)} --defer-addons")
+            self.keep("deferred", self.node)
+            self.kcluster("upgrade rollback --yes")
+            self.cluster.wait_settled()
         self.interrupt("upgrade", upgrade_to(self.new), "control-plane/health")
         if self.commit != FIRST_RELEASE:
             self.kcluster(f"{ROTATE} front-proxy")
@@ -141,6 +186,10 @@ class Recorder:
         site.run(*APPLY).check()
         self.cluster.wait_settled()
         self.store("old")
+        if self.since(FIFTH_RELEASE):
+            self.small_site_bundle(site, stack)
+            self.apply_without_a_worker(site)
+            site.write()
         self.keep("laptop", site.laptop)
         if self.commit == SECOND_RELEASE:
             self.keep("applied", self.node)

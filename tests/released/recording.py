@@ -13,6 +13,7 @@ from kclab.parts.versions import SECOND_RELEASE, THIRD_RELEASE
 from kclab.settings import KCLUSTER
 from kclab.shell import run, wait
 from live.changes import sh
+from servers import repository
 
 # These were recorded with both choices of Kubernetes. The others have only the prebuilt one, which serves for both.
 RECORDED_TWICE = (SECOND_RELEASE, THIRD_RELEASE)
@@ -31,6 +32,18 @@ REBOOT = [
     "--run",
     "sleep 1",
 ]
+# The keys of a Machines file that use the bundle of version 2, which has this image and this manifest.
+BUNDLED_IMAGE, BUNDLED_MANIFEST = "registry.k8s.io/example/tool:1", "https://raw.githubusercontent.com/example/a.yaml"
+WITH_BUNDLE = {
+    "install": "bundle site.tar",
+    "bundle": {
+        "publicKey": "sign.pub",
+        "aptMirrors": repository.DEBIAN_BY_HTTPS,
+        "images": [BUNDLED_IMAGE],
+        "excludeImages": [f"registry.k8s.io/{name}" for name in ("kube-", "etcd", "coredns", "pause")],
+    },
+    "addons": [{"name": "bundled", "manifests": [BUNDLED_MANIFEST]}],
+}
 
 
 def upgrade_to(version: str) -> str:

@@ -16,11 +16,16 @@ def kcluster(commit: str) -> Part:
     """Unoptimized, and by clang where there is one: that is the quickest build."""
 
     def build(step: Step) -> None:
-        source, built = str(step.workspace / "source"), str(step.workspace / "build")
+        source = str(step.workspace / "source")
         step.run(("git", "clone", "--quiet", "--no-checkout", str(Path(__file__).resolve().parents[3]), source))
         step.run(("git", "-C", source, "checkout", "--quiet", commit))
-        step.env["CXX"] = shutil.which("clang++-16") or "c++"
-        step.run(("cmake", "-G", "Ninja", "-S", source, "-B", built, "-DKCLUSTER_TESTS=OFF"))
+        if '"fast"' in step.read(("cmake", "-S", source, "--list-presets")):  # ccache may still have its objects
+            built = f"{source}/build/fast"
+            step.run(("cmake", "-S", source, "--preset", "fast"))
+        else:
+            built = str(step.workspace / "build")
+            step.env["CXX"] = shutil.which("clang++-16") or "c++"
+            step.run(("cmake", "-G", "Ninja", "-S", source, "-B", built, "-DKCLUSTER_TESTS=OFF"))
         step.run(("cmake", "--build", built, "--target", "kcluster"))
         shutil.copy(f"{built}/kcluster", step.output(program(commit)))
 
