@@ -51,6 +51,12 @@ Evidence that_counts(const Examination& seen) {
   return told;
 }
 
+bool explains(const Ailment& cause, std::string_view effect) {
+  const auto row = std::ranges::find(ailment_table(), cause.name, &AilmentRow::name);
+  return std::ranges::count(row->explains, effect) > 0 ||
+         std::ranges::count(cause.proof.also_explains, effect) > 0;
+}
+
 }  // namespace
 
 std::string summary_of(const AilmentRow& row) {
@@ -74,11 +80,8 @@ std::vector<Ailment> find_ailments(const Examination& seen) {
     if (!proof) continue;
     for (auto& line : proof->shown_by) line = mask_text(line);
     Ailment ailment{std::string(row.name), summary_of(row), row.weight, std::move(*proof), {}};
-    for (const auto& before : ailment_table())
-      if (std::count(before.explains.begin(), before.explains.end(), row.name) &&
-          std::any_of(found.begin(), found.end(),
-                      [&](const Ailment& other) { return other.name == before.name; }))
-        ailment.follows_from.emplace_back(before.name);
+    for (const auto& before : found)
+      if (explains(before, row.name)) ailment.follows_from.push_back(before.name);
     found.push_back(std::move(ailment));
   }
   return found;

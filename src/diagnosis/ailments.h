@@ -15,6 +15,8 @@ struct Proof {
   std::string what;                   ///< one sentence without a full stop
   std::vector<std::string> shown_by;  ///< facts and lines, may be empty
   std::string remedy;                 ///< commands to paste stand in backquotes
+  /// Rows further down that follow from it in this case, beside those that its row always explains.
+  std::vector<std::string_view> also_explains = {};
 };
 
 /// A row of the table: a way in which a node or its cluster is known to fail.

@@ -68,7 +68,11 @@ IN_TIME = (
      f"cp /root/kube-scheduler.yaml {SCHEDULER}"),
     ("manifest-unreadable", f"cp {SCHEDULER} /root/; echo 'spec: [' > {SCHEDULER}",
      f"cp /root/kube-scheduler.yaml {SCHEDULER}"),
-    ("cni-unconfigured", "systemctl stop kcluster-pod-network.service; "
+    # The remedy for the root alone brings the file back.
+    ("service-broken", "systemctl stop kcluster-pod-network.service; "
+     "rm /etc/cni/net.d/10-kcluster.conflist; systemctl restart containerd",
+     "systemctl enable --now kcluster-pod-network.service"),
+    ("cni-unconfigured", "systemctl kill --signal=STOP kcluster-pod-network.service; "
      "mv /etc/cni/net.d/10-kcluster.conflist /root/; systemctl restart containerd",
      "mv /root/10-kcluster.conflist /etc/cni/net.d/; systemctl restart containerd kcluster-pod-network.service"),
     ("kubelet-down", "systemctl stop kubelet", "systemctl start kubelet"),

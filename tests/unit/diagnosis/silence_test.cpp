@@ -175,6 +175,18 @@ TEST_CASE("a missing pod network explains itself, and not what else is wrong") {
   CHECK(roots(seen) == Names{"cni-unconfigured", "dns"});
 }
 
+TEST_CASE("a lost CNI file follows from the pod network's stopped service, and from no other") {
+  auto seen = healthy_node();
+  seen.cni.configuration.clear();
+  seen.runtime.network_ready = false;
+  seen.services.units = {{"kcluster-pod-network.service", "enabled", false}};
+  CHECK(roots(seen) == Names{"service-broken"});
+  seen.services.units = {{"kcluster-pod-network.service", "disabled", true}};
+  CHECK(roots(seen) == Names{"cni-unconfigured"});
+  seen.services.units = {{"kcluster-virtual-ip.service", "enabled", false}};
+  CHECK(roots(seen) == Names{"service-broken", "cni-unconfigured"});
+}
+
 TEST_CASE("a lost CNI file is found although CRI-O still calls the network ready") {
   auto seen = healthy_node();
   seen.runtime.socket = "unix:///var/run/crio/crio.sock";
