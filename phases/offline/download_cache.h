@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "archive/archive.h"
+#include "base/finding.h"
 #include "ports/ports.h"
 
 namespace kcluster {

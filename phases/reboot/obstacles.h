@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "machines/executor/members.h"
+#include "machines/plan/fleet_plan.h"
 
 namespace kcluster {
 

@@ -8,6 +8,7 @@
 #include "base/yaml.h"
 #include "diagnosis/mask.h"
 #include "kube/kubelet_flag.h"
+#include "kube/pod_command.h"
 #include "kubernetes/versions.h"
 #include "manifest/static_pod.h"
 #include "node/api.h"
