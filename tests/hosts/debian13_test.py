@@ -64,7 +64,7 @@ class Debian13Host(unittest.TestCase):
 
     def test_2_the_quick_tests_pass(self):
         printed = self.type("sudo scripts/test")
-        self.assertRegex(printed, r"Journey: [1-9]\d* passed")
+        self.assertIn("Journey: 7 passed", printed)
         self.assertRegex(printed, r"\d{4} passed, 0 failed, 0 skipped\n$")
 
     def test_3_the_package_is_built_from_a_source_archive_and_installs(self):
@@ -79,4 +79,4 @@ class Debian13Host(unittest.TestCase):
 
     def test_5_a_contributor_builds_and_tests_with_its_own_compiler_and_libraries(self):
         self.type("sudo scripts/setup-build --tests && cmake --preset fast && cmake --build --preset fast")
-        self.assertRegex(self.type("scripts/test unit Journey"), r"\d+ skipped: the lab .* needs root")
+        self.assertRegex(self.type("scripts/test unit Journey"), "7 skipped: the lab .* needs root")
