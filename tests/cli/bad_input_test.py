@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from cli.root import API, CLUSTER, INIT, NODE, RootTest
-from extent import OPTIONAL
+from extent import native_only
 
 
 @dataclass
@@ -401,9 +401,8 @@ class CommandLines(BadInput):
         self.assertNotIn(SECRET, message)
 
     @unittest.skipIf(os.geteuid(), "only root can become somebody else")
+    @native_only("an emulated program cannot be copied")
     def test_unreadable(self):
-        if self.program.is_symlink():
-            self.skipTest(f"{OPTIONAL}an emulated program cannot be copied")
         path = self.root / "secret.yaml"
         path.write_text(NODE)
         path.chmod(0o600)
