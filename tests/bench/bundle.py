@@ -1,12 +1,12 @@
 """Creating a bundle and bringing its images to one control plane and two workers, against scripts that do the same."""
 
 import time
-import unittest
 from collections.abc import Callable
+from contextlib import ExitStack
 from statistics import median
 
+from bench.changes import fresh_lab
 from bench.usage import usage
-from kclab import Lab
 from kclab.parts.chosen import CURRENT
 from kclab.settings import CONTROL, WORKERS
 from kclab.systems import System
@@ -80,13 +80,8 @@ def one_round(site: Site) -> list[float]:
 
 
 def create_and_deliver(rounds: int) -> str:
-    class Owner(unittest.TestCase):
-        """Of the stand-in servers."""
-
-    lab = Lab("benchbundle")
-    lab.down()
-    try:
-        site = Site(Owner, lab, (CONTROL, *WORKERS), CURRENT)
+    with fresh_lab() as lab, ExitStack() as stack:
+        site = Site(stack.callback, lab, (CONTROL, *WORKERS), CURRENT)
         site.document["hooks"] = [{"name": "stop", "when": "beforeJoin", "run": "false"}]
         site.laptop.push(SOURCES.encode(), "/etc/apt/sources.list.d/packages.list")
         sh(site.laptop, "chmod 755 /root; apt-get update -q; apt-get install -qy --no-install-recommends skopeo")
@@ -95,9 +90,6 @@ def create_and_deliver(rounds: int) -> str:
         size = int(sh(site.laptop, "stat -c %s /root/site.tar")) / 1e6
         site.refused()  # which installs the packages
         taken = [one_round(site) for _ in range(rounds)]
-    finally:
-        Owner.doClassCleanups()
-        lab.down()
     made, scripted, delivered, copied = (median(column) for column in zip(*taken, strict=False))
     rows = (("create", made, "skopeo and apt", scripted), ("deliver", delivered, "scp and ctr", copied))
     return f"a bundle of {size:.0f} MB, created in {memory:.0f} MB of memory\n" + "\n".join(

@@ -1,11 +1,11 @@
 """An upgrade of one control plane and two workers through three minor versions, with downloads from servers."""
 
 import time
-import unittest
 from collections.abc import Callable
+from contextlib import ExitStack
 from statistics import median
 
-from kclab import Lab
+from bench.changes import fresh_lab
 from kclab.parts.versions import ENDED, ETCDS_ON_PATH, PREBUILT
 from kclab.settings import CACHE, CONTROL, WORKERS
 from kclab.shell import wait
@@ -43,22 +43,14 @@ def by_kubeadm(site: OldSite) -> None:
 
 
 def measure(work: Callable[[OldSite], None]) -> float:
-    class Owner(unittest.TestCase):
-        """Of the stand-in servers."""
-
-    lab = Lab("benchpath")
-    lab.down()
-    try:
-        site = OldSite(Owner, lab, (CONTROL, *WORKERS), FIRST, path=STEPS, etcds=ETCD_STEPS)
+    with fresh_lab() as lab, ExitStack() as stack:
+        site = OldSite(stack.callback, lab, (CONTROL, *WORKERS), FIRST, path=STEPS, etcds=ETCD_STEPS)
         site.internet.publish_packages(*STEPS)
         site.describe()
         began = time.monotonic()
         work(site)
         wait("the new kubelets", 120, lambda: site.versions() == {STEPS[-1]}, 0.5)
         return time.monotonic() - began
-    finally:
-        Owner.doClassCleanups()
-        lab.down()
 
 
 def three_minors(rounds: int) -> str:

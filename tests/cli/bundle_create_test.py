@@ -38,7 +38,8 @@ class BundleForAFile(unittest.TestCase):
         cls.served = served = cls.servers / "served"
         cls.key = key = repository.Key(cls.servers / "gnupg")
         cls.certificate = web_server.certify(cls.servers, (*HOSTS, *REGISTRIES))
-        cls.proxy = cls.enterClassContext(proxy.tunnelling(web_server.start(cls, cls.servers, "127.0.0.1", 0)))
+        port = web_server.start(cls.addClassCleanup, cls.servers, "127.0.0.1", 0)
+        cls.proxy = cls.enterClassContext(proxy.tunnelling(port))
         debian = {"containerd": "runc", "runc": "libc6", "iptables": "libc6", "haproxy": "", "skopeo": ""}
         for name, depends in (debian | {"libc6": "", "emacs": ""}).items():
             repository.pack(served / repository.DEBIAN, name, "1:1.6", {}, depends, architecture="all")

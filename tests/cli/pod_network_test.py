@@ -32,7 +32,7 @@ class PodNetworkManifests(RootTest):
         cls.addClassCleanup(scratch.cleanup)
         folder = Path(scratch.name)
         cls.certificate = web_server.certify(folder, ("localhost", "manifests.invalid", GITHUB))
-        cls.port = web_server.start(cls, folder, "127.0.0.1", 0)
+        cls.port = web_server.start(cls.addClassCleanup, folder, "127.0.0.1", 0)
         cls.url = f"https://localhost:{cls.port}"
         files = {
             "localhost/flannel.yaml": FLANNEL,

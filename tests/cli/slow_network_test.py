@@ -23,7 +23,7 @@ class SlowConnection(RootTest):
         (folder / "served" / HOST / "bucket").mkdir(parents=True)
         for name, text in FILES.items():
             (folder / "served" / HOST / name).write_text(text)
-        cls.port = web_server.start(cls, folder, "127.0.0.1", 0)
+        cls.port = web_server.start(cls.addClassCleanup, folder, "127.0.0.1", 0)
 
     def setUp(self):
         super().setUp()

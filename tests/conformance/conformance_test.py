@@ -9,7 +9,6 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
@@ -43,7 +42,7 @@ def reason_not_to_run(name):
 
 def lived_cluster(lab, stack):
     site = ProtectedSite(lab, (CONTROL, *WORKERS), PREVIOUS)
-    internet = Internet(SimpleNamespace(addClassCleanup=stack.callback), lab, site.nodes)
+    internet = Internet(stack.callback, lab, site.nodes)
     registry.publish_image(internet.served, CACHE / conformance.ARCHIVE)  # for the specs that always pull
     site.document["podNetwork"] = "vxlan"
     site.settings = "controlPlaneEndpoint: 127.0.0.1:7445"

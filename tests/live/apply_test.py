@@ -480,7 +480,7 @@ class ApplyAfterKubeadm(Applying):
     def test_3_a_bare_machine_gets_its_packages_and_later_a_bundle(self):
         bare = self.site.enlist(self.site.lab.node(WORKERS[1]).up(None, System(BARE, ssh=True)))
         sh(bare, "/usr/local/lib/lab-modules")
-        internet = Internet(type(self), self.site.lab, [bare])
+        internet = Internet(self.addClassCleanup, self.site.lab, [bare])
         internet.publish_packages(CURRENT)
         internet.publish_images(CURRENT)
         self.site.document["install"] = "nothing"

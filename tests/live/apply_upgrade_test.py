@@ -25,7 +25,7 @@ class UpgradeOfThree(Applying):
         cls.site = ProtectedSite(own_lab(cls, "liveapplyup"), (*CONTROL_PLANES, "cka-worker1"), PREVIOUS)
         *cls.control_planes, cls.worker = cls.site.nodes
         cls.first = cls.control_planes[0]
-        cls.internet = Internet(cls, cls.site.lab, cls.site.nodes)
+        cls.internet = Internet(cls.addClassCleanup, cls.site.lab, cls.site.nodes)
         for node in cls.site.nodes:
             sh(node, "systemctl restart containerd")  # to read the certificate
         for node in cls.control_planes:

@@ -32,7 +32,7 @@ class Cka(Guide):
         bring_package(*self.nodes)
         for node in self.nodes:
             node.exec(["/usr/local/lib/lab-modules"]).check()
-        Internet(type(self), lab, self.nodes).publish_packages(PREVIOUS, CURRENT)
+        Internet(self.addClassCleanup, lab, self.nodes).publish_packages(PREVIOUS, CURRENT)
 
     def prepare_each_machine(self):
         lines = lines_to_type("1. Prepare each machine", self.page.read_text())

@@ -31,7 +31,7 @@ class BehindAProxy(unittest.TestCase):
         cls.control = site.enlist(cls.lab.node(CONTROL).up(None, System(BARE, ssh=True)))
         site.nodes.append(cls.control)
         cls.control.push(PREPARED, "/etc/containerd/config.toml")
-        internet = Internet(cls, cls.lab, (cls.control, site.laptop), resolving=False)
+        internet = Internet(cls.addClassCleanup, cls.lab, (cls.control, site.laptop), resolving=False)
         internet.publish_packages(KUBERNETES)
         internet.publish(MANIFEST, b"{apiVersion: v1, kind: ConfigMap, metadata: {name: downloaded}}")
         cls.proxy_log = cls.enterClassContext(real_servers.tinyproxy(cls.lab, 3128, PROXY_LOGIN, NAMES))

@@ -32,7 +32,7 @@ class FirstScreen(unittest.TestCase):
         cls.cluster = Cluster(lab, cls.node)
         bring_package(cls.node)
         cls.node.exec(["/usr/local/lib/lab-modules"]).check()
-        Internet(cls, lab, [cls.node]).publish_packages(KUBERNETES)
+        Internet(cls.addClassCleanup, lab, [cls.node]).publish_packages(KUBERNETES)
 
     def type(self, line: str) -> Result:
         return self.node.exec(["bash", "-c", f"cd && {line}"], timeout=600)

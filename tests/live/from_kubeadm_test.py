@@ -118,7 +118,7 @@ class FromKubeadm(Guide):
             self.assertEqual((ours ^ theirs) - {"creationTimestamp: null"}, edits, version)
 
     def test_the_guide(self):
-        self.site = site = OldSite(type(self), own_lab(type(self), "guideadm"), (CONTROL, *WORKERS))
+        self.site = site = OldSite(self.addClassCleanup, own_lab(type(self), "guideadm"), (CONTROL, *WORKERS))
         self.prepare_reader()
         self.open("from-kubeadm.md")
         control = site.nodes[0]

@@ -31,7 +31,7 @@ class ThreeMachines(Guide):
         self.open("../pod-network.md")
         control, lab = self.site.nodes[0], self.site.lab
         operator = Path(__file__).with_name("stand_in_calico.yaml").read_text().replace("@pause@", sandbox(control))
-        internet = Internet(type(self), lab, [control])
+        internet = Internet(self.addClassCleanup, lab, [control])
         urls = re.findall(r"https://raw\S+", self.page.read_text())
         for url, content in zip(urls, (operator.encode(), RESOURCES), strict=True):
             internet.publish(url, content)

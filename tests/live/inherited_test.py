@@ -41,7 +41,7 @@ class Inherited(unittest.TestCase):
     def setUpClass(cls):
         etcd_step = [tag for tag in ETCDS_ON_PATH if tag.startswith("3.5.")][-1:]
         lab = own_lab(cls, "liveheir")
-        cls.site = site = OldSite(cls, lab, [CONTROL, WORKERS[0]], OLD, path=PREBUILT, etcds=etcd_step)
+        cls.site = site = OldSite(cls.addClassCleanup, lab, [CONTROL, WORKERS[0]], OLD, path=PREBUILT, etcds=etcd_step)
         cls.control, cls.worker = site.nodes
         cls.kubectl = site.cluster.kubectl
         site.internet.publish_packages(NEXT)

@@ -24,18 +24,18 @@ NAMES = (
 
 
 class Internet:
-    """Until the end of the test's class; the nodes trust it as a user's machines do the real servers."""
+    """Runs until the cleanups are called. The nodes trust it as a user's machines do the real servers."""
 
-    def __init__(self, test, lab, nodes, resolving=True):
+    def __init__(self, add_cleanup, lab, nodes, resolving=True):
         """Without `resolving`, the nodes reach the servers only through a proxy."""
         scratch = tempfile.TemporaryDirectory()
-        test.addClassCleanup(scratch.cleanup)
+        add_cleanup(scratch.cleanup)
         folder = Path(scratch.name)
         self.served, self.key = folder / "served", repository.Key(folder / "gnupg")
         self.certificate = web_server.certify(folder, NAMES)
         for node in nodes:
             self.introduce(node, resolving)
-        web_server.start(test, folder, GATEWAY, 443, ["ip", "netns", "exec", lab.switch])
+        web_server.start(add_cleanup, folder, GATEWAY, 443, ["ip", "netns", "exec", lab.switch])
 
     @contextmanager
     def switched_off(self):

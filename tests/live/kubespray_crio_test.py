@@ -59,16 +59,16 @@ DNS = ("-n", "kube-system", "deployment/coredns")
 
 
 class SiteOfOne(OldSite):
-    def __init__(self, test, lab):
+    def __init__(self, add_cleanup, lab):
         ProtectedSite.__init__(self, lab, [CONTROL], PREVIOUS)
-        self.internet = Internet(test, lab, self.nodes)
+        self.internet = Internet(add_cleanup, lab, self.nodes)
         self.create(PREVIOUS)
 
 
 class KubesprayWithCrio(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.site = site = SiteOfOne(cls, own_lab(cls, "livespray"))
+        cls.site = site = SiteOfOne(cls.addClassCleanup, own_lab(cls, "livespray"))
         cls.node = node = site.nodes[0]
         bring_images(node, CURRENT)
         site.internet.publish_packages(CURRENT)

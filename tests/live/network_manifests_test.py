@@ -57,7 +57,7 @@ class NetworkManifests(unittest.TestCase):
         cls.image = sandbox(cls.control)
         operator = Path(__file__).with_name("stand_in_calico.yaml").read_bytes().replace(b"@pause@", cls.image.encode())
         cls.operator = f"{URL}#sha256={hashlib.sha256(operator).hexdigest()}"
-        Internet(cls, cls.site.lab, (cls.control, cls.site.laptop)).publish(URL, operator)
+        Internet(cls.addClassCleanup, cls.site.lab, (cls.control, cls.site.laptop)).publish(URL, operator)
         for node in (cls.control, cls.site.laptop):
             node.push(RESOURCES, "/root/resources.yaml")
         cls.control.push(configured(cls.control, KUBERNETES), "/root/cluster.yaml")
@@ -209,7 +209,7 @@ class NetworkByName(unittest.TestCase):
     def setUpClass(cls):
         cls.site = Site(own_lab(cls, "livebyname"), (CONTROL,))
         cls.control, cls.cluster = cls.site.nodes[0], cls.site.cluster
-        cls.internet = Internet(cls, cls.site.lab, (cls.control, cls.site.laptop))
+        cls.internet = Internet(cls.addClassCleanup, cls.site.lab, (cls.control, cls.site.laptop))
         for release, place in RELEASES.items():
             for path in (PUBLISHED / release).iterdir():
                 cls.internet.publish(f"https://{GITHUB}/{place}/{path.name}", path.read_bytes())

@@ -24,9 +24,9 @@ iptables -t mangle -A OUTSIDE -j ACCEPT"""
 class OfflineSite(ProtectedSite):
     system = System(BARE, ssh=True)
 
-    def __init__(self, test, lab, names, version=PREVIOUS):
+    def __init__(self, add_cleanup, lab, names, version=PREVIOUS):
         super().__init__(lab, (), version)
-        self.internet = Internet(test, lab, [self.laptop])
+        self.internet = Internet(add_cleanup, lab, [self.laptop])
         self.laptop.push(self.internet.publish_debian(), "/root/debian-archive-keyring.gpg")
         self.internet.publish_packages(PREVIOUS, CURRENT)
         self.internet.publish_images(PREVIOUS, CURRENT)

@@ -60,7 +60,7 @@ def publish_chart(internet):
 class Offline(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.site = site = OfflineSite(cls, own_lab(cls, "liveoffline"), [CONTROL, *WORKERS])
+        cls.site = site = OfflineSite(cls.addClassCleanup, own_lab(cls, "liveoffline"), [CONTROL, *WORKERS])
         site.laptop.push(Path(real_servers.from_conda("kubernetes-helm", "helm")), "/usr/local/bin/helm", "0755")
         publish_chart(site.internet)
         site.internet.publish(f"{PLACE}/note.yaml", b"{apiVersion: v1, kind: ConfigMap, metadata: {name: note}}")
@@ -257,7 +257,7 @@ class OfflineCrio(unittest.TestCase):
         site.document["registries"] = [{"name": "registry.k8s.io", "mirrors": [entry]}]
 
     def test_its_package_comes_from_the_bundle_and_the_real_skopeo_fills_its_store(self):
-        site = SiteWithContainerd(type(self), own_lab(type(self), "liveoffcrio"), [CONTROL], CURRENT)
+        site = SiteWithContainerd(self.addClassCleanup, own_lab(type(self), "liveoffcrio"), [CONTROL], CURRENT)
         (node,) = site.nodes
         repository.publish_cri_o(site.internet.served, site.internet.key, CURRENT.rpartition(".")[0], CRIO_UNIT)
         self.use_private_mirror(site)

@@ -21,7 +21,7 @@ FLOW_SCHEMAS = "/apis/flowcontrol.apiserver.k8s.io/v1beta3/flowschemas"
 class OldClusterOfOne(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.site = OldSite(cls, own_lab(cls, "liveold1"), [CONTROL], without_images=[LAST])
+        cls.site = OldSite(cls.addClassCleanup, own_lab(cls, "liveold1"), [CONTROL], without_images=[LAST])
         (cls.node,) = cls.site.nodes
         cls.kubectl = cls.site.cluster.kubectl
         cls.site.describe()
@@ -97,7 +97,7 @@ class OldClusterOfThree(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.site = OldSite(cls, own_lab(cls, "liveold3"), CONTROL_PLANES, LAST)
+        cls.site = OldSite(cls.addClassCleanup, own_lab(cls, "liveold3"), CONTROL_PLANES, LAST)
         cls.site.internet.publish_packages(LAST, PREBUILT[1], *PATH[-2:])
         cls.site.describe()
         cls.site.apply("--skip-check")  # for the user's kubeconfig

@@ -21,10 +21,10 @@ OLD_SYSTEM = System("debian12", ssh=True)
 class OldSite(ProtectedSite):
     """Its file is the text that `config print machines` has printed."""
 
-    def __init__(self, test, lab, names, version=ENDED[0], without_images=(), path=PATH, etcds=ETCDS_ON_PATH):
+    def __init__(self, add_cleanup, lab, names, version=ENDED[0], without_images=(), path=PATH, etcds=ETCDS_ON_PATH):
         super().__init__(lab, names, version)
         self.text = ""
-        self.internet = Internet(test, lab, self.nodes)
+        self.internet = Internet(add_cleanup, lab, self.nodes)
         for node in self.nodes:
             sh(node, "systemctl restart containerd")  # to read the certificate
         self.internet.publish_images(*(each for each in (version, *path) if each not in without_images))

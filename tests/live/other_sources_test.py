@@ -27,7 +27,7 @@ class OtherSources(WithAddons):
         cls.bring_helm("kubernetes-helm=3")
         cls.private = cls.enterClassContext(registry.serving(cls.site.lab, KUBERNETES, private=True))
         cls.enterClassContext(registry.serving_plain(cls.site.lab, KUBERNETES))
-        cls.internet = Internet(cls, cls.site.lab, (cls.site.laptop,))
+        cls.internet = Internet(cls.addClassCleanup, cls.site.lab, (cls.site.laptop,))
         listed = sh(cls.site.laptop, f"kcluster config images list --kubernetes-version {KUBERNETES}")
         cls.pause = next(image for image in listed.split() if "/pause:" in image)
         cls.plain_image = f"{registry.PLAIN_ADDRESS}/{registry.PROJECT}/{cls.pause.partition('/')[2]}"

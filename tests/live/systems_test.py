@@ -72,7 +72,7 @@ class Debian13(Life):
             for name, rust in cls.rust_tools.items()
         ]
         cls.cluster = Cluster(lab, cls.control)
-        cls.internet = Internet(cls, lab, cls.site.nodes)
+        cls.internet = Internet(cls.addClassCleanup, lab, cls.site.nodes)
         cls.internet.publish_packages(PREVIOUS, CURRENT)
         cls.internet.publish_images(PREVIOUS, CURRENT)
         bring_package(cls.site.laptop, cls.control)
@@ -149,7 +149,7 @@ class CalicoRecipe(unittest.TestCase):
         node.push(b'ID=ubuntu\nVERSION_ID="22.04"\nVERSION_CODENAME=jammy\n', "/usr/lib/os-release")
         self.assertRegex(sh(node, "apt-get update -q; apt-config dump"), 'APT::Install-Recommends "(1|true)"')
         bring_package(node)
-        internet = Internet(type(self), lab, [node])
+        internet = Internet(self.addClassCleanup, lab, [node])
         internet.publish_packages(KUBERNETES)
         repository.publish_cri_o(internet.served, internet.key, KUBERNETES.rpartition(".")[0])
         page = (DOCS / "install.md").read_text()

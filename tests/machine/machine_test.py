@@ -29,7 +29,7 @@ class OwnKernel(unittest.TestCase):
         cls.node.boot()
         say("the machine has booted")
         bring_package(cls.node)
-        Internet(cls, lab, [cls.node]).publish_packages(KUBERNETES)
+        Internet(cls.addClassCleanup, lab, [cls.node]).publish_packages(KUBERNETES)
         cls.package, *cls.scripts = lines_to_type("Install", README.read_text())
 
     def type(self, line):

@@ -22,7 +22,7 @@ class OldLibcurl(RootTest):
         cls.certificate = web_server.certify(folder, ("localhost",))
         (folder / "served/localhost/bucket").mkdir(parents=True)
         (folder / "served/localhost/bucket/index.html").write_text(EMPTY_BUCKET)
-        cls.port = web_server.start(cls, folder, "127.0.0.1", 0)
+        cls.port = web_server.start(cls.addClassCleanup, folder, "127.0.0.1", 0)
         cls.variables = {"PATH": os.environ["PATH"], "LD_PRELOAD": str(oldest_libraries.libcurl_of_rhel9())}
 
     def list_backups(self, certificate):

@@ -6,7 +6,6 @@ import re
 import tempfile
 from contextlib import ExitStack
 from pathlib import Path
-from types import SimpleNamespace
 from unittest import mock
 
 import real_servers
@@ -117,8 +116,7 @@ class Recorder:
 
     def small_site_bundle(self, site: ProtectedSite, stack: ExitStack) -> None:
         """A signed bundle of version 2, and the release's list of its contents. Its packages are placeholders."""
-        owner = SimpleNamespace(addClassCleanup=stack.callback)
-        internet = Internet(owner, self.lab, [site.laptop])
+        internet = Internet(stack.callback, self.lab, [site.laptop])
         for name in ("containerd", "iptables", "haproxy"):
             repository.pack(internet.served / repository.DEBIAN, name, "1.6", {})
         site.laptop.push(repository.publish_debian(internet.served, internet.key), "/root/debian-archive-keyring.gpg")

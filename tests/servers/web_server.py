@@ -31,12 +31,12 @@ def certify(folder, names):
     return certificate
 
 
-def start(test, folder, address, port, inside=()):
-    """Until the end of the test's class, behind the command `inside`. Returns the port."""
+def start(add_cleanup, folder, address, port, inside=()):
+    """Runs behind the command `inside` until the cleanups are called, in reverse order. Returns the port."""
     argv = [*inside, sys.executable, __file__, address, str(port), str(folder)]
     server = subprocess.Popen(argv, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-    test.addClassCleanup(server.communicate)
-    test.addClassCleanup(server.kill)
+    add_cleanup(server.communicate)
+    add_cleanup(server.kill)
     return int(server.stdout.readline())
 
 
