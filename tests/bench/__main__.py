@@ -8,6 +8,7 @@ join-asks and cp-asks count requests to API servers by their audit logs, not sec
 
 import argparse
 import sys
+from functools import partial
 
 from bench import (
     addons,
@@ -30,7 +31,7 @@ from bench import (
 from bench.measure import HEADER, Case, binary_line, compare
 from kclab import host, progress
 from kclab.jobs import build_parts, build_preset
-from kclab.parts.chosen import CURRENT, NAME, NEWEST, PREBUILT_MINOR, PREVIOUS, VERSIONS, node_parts
+from kclab.parts.chosen import CURRENT, NAME, PREBUILT_MINOR, PREVIOUS, VERSIONS, node_parts
 from kclab.settings import CACHE
 from kclab.shell import LabError
 
@@ -40,7 +41,7 @@ CASES = [
     Case("memory", "MB", offline.version_memory, 0.5),
     Case("certs", "s", offline.certificates, None),
     Case("offline", "s", offline.offline_phases, None),
-    Case("join-new", "s", join.after_init, 0.3),
+    Case("join-new", "s", join.after_init, 0.3, warm_up=False),
     Case("join", "s", join.worker, 0.3),
     Case("join-asks", "", join.worker_requests, None),
     Case("join-cp", "s", join.control_plane, 0.8),
@@ -49,7 +50,7 @@ CASES = [
     Case("reset-cp", "s", join.reset_control_plane, 0.3),
     Case("renew", "s", node.renew, None),
     Case("images", "ms", node.images, None),
-    Case("upgrade", "s", upgrade.apply, 0.1),
+    Case("upgrade", "s", upgrade.apply, 0.1, warm_up=False),
 ]
 # Cases that make their own lines, of that many rounds.
 ENDS = {
@@ -81,7 +82,7 @@ ENDS = {
 # Groups of components that cases need beyond nodes of two versions.
 PARTS = {"maintenance": "client", "maintenance-ha": "client", "upgrade-path": "prebuilt-path"}
 PARTS |= dict.fromkeys(("recover", *storage.NAMES), "etcd-tools")
-NEWEST_ONLY = ("maintenance", "maintenance-ha")
+ON_SHARED_CLUSTER = "join join-asks join-cp cp-asks reset reset-cp renew join-bound reset-bound many doctor".split()
 TARGETS = {"simulated": "simulated_fleet", **dict.fromkeys(storage.NAMES, "restore_alone")}
 
 
@@ -96,6 +97,16 @@ def prepare(names: list[str]) -> None:
             with build_preset("release", CACHE / "log", target=target) as build:
                 build.check()
         components.check()
+
+
+def measure(names: list[str], rounds: int) -> None:
+    """The shared cluster ends before any other case begins, because even an idle control plane uses the CPU."""
+    lines = {case.name: partial(compare, case) for case in CASES} | ENDS
+    for shared in (True, False):
+        for name, line in lines.items():
+            if name in names and (name in ON_SHARED_CLUSTER) == shared:
+                print(line(rounds), flush=True)
+        join.settled.end()
 
 
 def main() -> int:
@@ -113,25 +124,15 @@ def main() -> int:
     every = [*(case.name for case in CASES), *ENDS, *storage.NAMES]
     parser.add_argument("cases", nargs="*", metavar="CASE", help=", ".join(every))
     chosen = parser.parse_args()
-    possible = [name for name in every if NAME == NEWEST or name not in NEWEST_ONLY]
     for name in chosen.cases:
-        if name not in possible:
-            parser.error(
-                f"the case {name} needs --kubernetes newest" if name in every else f'there is no case "{name}"'
-            )
-    names = chosen.cases or possible
+        if name not in every:
+            parser.error(f'there is no case "{name}"')
+    names = chosen.cases or every
     progress.report_when_quiet(60)
     prepare(names)
-    if not chosen.cases and possible != every:
-        print(f"left out without --kubernetes newest: {', '.join(NEWEST_ONLY)}")
     print(f"Kubernetes {CURRENT}, upgrades from {PREVIOUS}")
     print(binary_line(), HEADER, sep="\n", flush=True)
-    for case in CASES:
-        if case.name in names:
-            print(compare(case, chosen.rounds), flush=True)
-    for name, line in ENDS.items():
-        if name in names:
-            print(line(chosen.rounds), flush=True)
+    measure(names, chosen.rounds)
     if any(name in names for name in storage.NAMES):
         storage.compare(names, [int(size) for size in chosen.sizes.split(",")], chosen.rounds)
     return 0

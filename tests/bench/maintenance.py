@@ -1,4 +1,4 @@
-"""What the clients of a lived-in cluster notice of an upgrade to the next minor, and of a renewal."""
+"""What the clients of a lived-in cluster notice of an upgrade, and of a renewal."""
 
 import time
 from collections.abc import Callable
@@ -63,14 +63,14 @@ def compare(control_planes: list[str], rounds: int) -> str:
         ours = {"renewal": lambda site: site.drive("certs", "renew", "all", *FROM_FILE), **ours}
     tools = {"kcluster": ours, "kubeadm": {"upgrade": upgrade_by_kubeadm}}
     taken = [{tool: measure(control_planes, tool, works) for tool, works in tools.items()} for _ in range(rounds)]
-    lines = [f"maintenance of {len(control_planes)} + 2: failed requests, and the longest gap"]
+    lines = [f"maintenance of {len(control_planes)} + 2: median time; the most failed requests and the longest gap"]
     for tool, works in tools.items():
         for work in works:
             figures = [each[tool][work] for each in taken]
             lines.append(f"  {tool}, {work}: {median(each['time'][1] for each in figures):.0f} s")
             for stream in sorted(figures[0].keys() - {"time"}):
-                failed, gap = (median(each[stream][part] for each in figures) for part in (0, 1))
-                lines.append(f"    {stream:<24}{failed:>6.0f}{gap:>8.1f} s")
+                failed, gaps = zip(*(each[stream] for each in figures), strict=True)
+                lines.append(f"    {stream:<24}{max(failed):>6.0f}{max(gaps):>8.1f} s")
     return "\n".join(lines)
 
 

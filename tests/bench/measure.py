@@ -21,6 +21,7 @@ class Case:
     unit: str
     once: Callable[[Path], float]  # one measurement of that tool
     goal: Optional[float]  # the ratio to be reached; None: told only
+    warm_up: bool = True  # False if each measurement boots new nodes anyway
 
 
 def binary_line() -> str:
@@ -29,9 +30,9 @@ def binary_line() -> str:
 
 
 def compare(case: Case, rounds: int) -> str:
-    """A line of the table. The first pair only warms caches and is not counted."""
+    """A line of the table. An extra first pair warms the caches, and is not counted."""
     taken: dict[str, list[float]] = {name: [] for name in TOOLS}
-    for number in range(rounds + 1):
+    for number in range(0 if case.warm_up else 1, rounds + 1):
         for name, path in TOOLS.items():
             value = case.once(path)
             if number:

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from kclab import web
-from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.parts.chosen import CURRENT, NAME, NEWEST, PREVIOUS
 from kclab.parts.images import CLIENT_ARCHIVE, CLIENT_TAG
 from kclab.parts.kubernetes import CLIENT
 from kclab.seed import bring_etcd_step, bring_images, bring_programs
@@ -203,7 +203,8 @@ def lived_in_site(lab, control_planes, settings=""):
     tenants = Tenants(site.cluster, site.nodes, site.named("worker"))
     for node in site.nodes:
         bring_images(node, CURRENT)
-        bring_etcd_step(node)
+        if NAME == NEWEST:  # the prebuilt versions are of one minor version
+            bring_etcd_step(node)
     return site, tenants
 
 
