@@ -20,7 +20,7 @@ from kclab import host, network, warm
 from kclab.lab import Lab
 from kclab.locks import turn
 from kclab.node import Node
-from kclab.seed import bring_programs, tags
+from kclab.seed import bring_programs, tags, use_own_sandbox
 from kclab.settings import CACHE, GATEWAY
 from kclab.shell import LabError, Result, Source, run, wait
 from kclab.systems import BUILT
@@ -42,6 +42,7 @@ class Registry:
         node = self._lab.node(name).up()
         self.introduce(node)
         bring_programs(node, self._version)
+        use_own_sandbox(node, self._version)
         return node
 
     def introduce(self, node: Node) -> None:
