@@ -18,7 +18,9 @@ from live.ssh_site import FILE, Site
 SIMULATED_SSH = """#!/bin/sh
 case "$*" in *" -G "*) exit ;; esac
 sleep 0.1; echo 'kcluster: connected'; echo 'kcluster: ready'
-while read -r request; do [ -z "$request" ] || echo '{"result":{"exit":0,"out":"","err":""}}'; done
+while read -r request; do
+  [ -z "$request" ] || echo '{"result":{"exit":0,"out":"","err":"","error":"","remedy":""}}'
+done
 """
 
 
