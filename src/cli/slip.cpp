@@ -83,6 +83,20 @@ std::optional<Error> misplaced_command(const CLI::App& app, std::span<const std:
   return found.empty() ? std::nullopt : std::optional(refusal(first, found));
 }
 
+/// For a YAML file that was given without a flag: the flags that the command could take it with.
+std::optional<std::string> with_missing_flag(const CLI::App& command, const std::string& word) {
+  if (!word.ends_with(".yaml") && !word.ends_with(".yml")) return std::nullopt;
+  std::vector<std::string> meant;
+  const CLI::Option* previous = nullptr;  // both names may belong to one option
+  for (const auto* name : {"--file", "--config"}) {
+    const auto* option = command.get_option_no_throw(name);
+    if (option && option != previous && option->count() == 0)
+      meant.push_back(fmt::format("`{} {}`", name, word));
+    previous = option;
+  }
+  return meant.empty() ? std::nullopt : std::optional(join(meant, " or "));
+}
+
 }  // namespace
 
 Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const std::string> typed,
@@ -93,7 +107,8 @@ Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const
   if (!word) return Error(fault.what(), remedy, Exit::usage);
   if (auto misplaced = misplaced_command(app, typed, program)) return *misplaced;
   const bool flag = word->rfind("-", 0) == 0;
-  const auto near = did_you_mean(*word, flag ? flags(&command) : commands(command));
+  auto near = did_you_mean(*word, flag ? flags(&command) : commands(command));
+  if (!near && !flag) near = with_missing_flag(command, *word);
   if (near) remedy = fmt::format("did you mean {}?", *near);
   return Error(fmt::format("{} has no {} {}", full_name(command),
                            flag                        ? "flag"
