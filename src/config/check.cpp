@@ -12,6 +12,7 @@
 #include "config/duration.h"
 #include "config/machines.h"
 #include "config/migrate.h"
+#include "kubernetes/versions.h"
 
 namespace kcluster {
 namespace {
@@ -168,6 +169,8 @@ class Checker {
     if (value.is_null()) return;  // not given, as Go's decoder has it
     switch (field.type) {
       case Type::text:
+        if (field.name == "kubernetesVersion" && value.is_number())  // quotes would not help
+          return note_inexact_version(yaml_, pointer, faults_);
         require(value.is_string(), value, field.type, pointer);
         return check_ends(value, field, pointer);
       case Type::boolean:
@@ -271,6 +274,22 @@ void take_scalars_as_written(const Kind& kind, YamlDocument& yaml) {
     if (takes_text(kind.fields, split(pointer.substr(1), '/')) &&
         resolve_scalar(text) == std::optional(value_in(yaml.root, pointer)))
       yaml.root[Json::json_pointer(pointer)] = text;
+}
+
+std::string suggested_version(std::string given) {
+  if (given.starts_with("stable-")) given.erase(0, given.find('-') + 1);
+  const auto parsed = Version::parse(given + ".0");
+  const auto* minor = parsed ? find_minor(*parsed) : nullptr;
+  if (minor == nullptr) minor = &known_minors().back();
+  return Version{1, minor->minor, minor->patch}.text();
+}
+
+void note_inexact_version(const YamlDocument& yaml, const std::string& pointer, Faults& faults) {
+  const auto given =
+      yaml.spellings.contains(pointer) ? yaml.spellings.at(pointer) : string_in(yaml.root, pointer);
+  faults.error(yaml, pointer,
+               given.empty() ? "is missing" : "\"" + given + "\" is not an exact version",
+               "name a patch release, such as " + suggested_version(given));
 }
 
 }  // namespace kcluster

@@ -290,15 +290,6 @@ class Decoder : MachinesReader {
   std::map<std::string, int> names_, addresses_;
 };
 
-/// For "v1.37", "1.37" and "stable-1.37" the newest known release of that minor, else of all.
-std::string suggested_version(std::string given) {
-  if (given.starts_with("stable-")) given.erase(0, given.find('-') + 1);
-  const auto parsed = Version::parse(given + ".0");
-  const auto* minor = parsed ? find_minor(*parsed) : nullptr;
-  if (minor == nullptr) minor = &known_minors().back();
-  return Version{1, minor->minor, minor->patch}.text();
-}
-
 void note_lack_of_version(const Document* cluster, const YamlDocument& machines, Faults& faults) {
   constexpr const char* kKey = "/kubernetesVersion";
   if (cluster == nullptr)
@@ -307,11 +298,8 @@ void note_lack_of_version(const Document* cluster, const YamlDocument& machines,
                             suggested_version(""),
                         kExample);
   const auto& yaml = cluster->yaml;
-  const auto given =
-      yaml.spellings.contains(kKey) ? yaml.spellings.at(kKey) : string_in(yaml.root, kKey);
-  faults.error(yaml, kKey,
-               given.empty() ? "is missing" : "\"" + given + "\" is not an exact version",
-               "name a patch release, such as " + suggested_version(given));
+  if (value_in(yaml.root, kKey).is_number()) return;  // check() has reported it
+  note_inexact_version(yaml, kKey, faults);
 }
 
 void take_kubeadm_documents(std::string_view source_text, const YamlDocument& machines,

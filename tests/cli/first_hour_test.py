@@ -63,6 +63,11 @@ class Validate(RootTest):
         for version in ("v1.36", "1.36", "stable-1.36"):
             self.assert_refused(file_with(version=version), r"cluster.yaml:8\b.*not an exact version.*v1\.36\.\d+")
 
+    def test_a_version_that_yaml_reads_as_a_number_gets_one_error_and_no_advice_to_quote_it(self):
+        for text in (file_with(version="1.30"), f"{CLUSTER}kubernetesVersion: 1.30\n"):
+            said = self.assert_refused(text, r'1 configuration fault\n.*"1.30" is not an exact version.*v1\.30\.\d+')
+            self.assertNotIn("quotes", said)
+
     def test_a_missing_separator_is_named(self):
         self.assert_refused(file_with().replace("---\n", ""), "cluster.yaml:5: .*a line with --- before it")
 
