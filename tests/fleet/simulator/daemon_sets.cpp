@@ -19,6 +19,10 @@ std::string path_of_pod(const std::string& daemons, const Computer& computer) {
   return fmt::format("/api/v1{}pods/{}-{}", kSystem, daemons, computer.name);
 }
 
+std::string container_of(const std::string& daemons, const Computer& computer) {
+  return fmt::format("{}-{}", path_of_pod(daemons, computer), computer.boots);
+}
+
 class DaemonSet {
  public:
   DaemonSet(Json object, Datastore& store, Site& site)
@@ -30,13 +34,16 @@ class DaemonSet {
 
   void reconcile() {
     note_revision();
-    std::vector<Computer*> nodes;
-    for (auto& [address, computer] : site_.computers)
-      if (!store_.objects.find("/api/v1/nodes/" + computer.name).is_null())
-        nodes.push_back(&computer);
-    std::size_t unavailable = 0, updated = 0;
-    for (auto* each : nodes) unavailable += run_pod(*each) ? 0U : 1U;
-    for (auto* each : nodes) {
+    std::vector<Computer*> unsettled;
+    std::size_t nodes = 0;
+    for (auto& [address, computer] : site_.computers) {
+      if (store_.objects.find("/api/v1/nodes/" + computer.name).is_null()) continue;
+      ++nodes;
+      if (!is_settled(computer)) unsettled.push_back(&computer);
+    }
+    std::size_t unavailable = 0, updated = nodes - unsettled.size();
+    for (auto* each : unsettled) unavailable += run_pod(*each) ? 0U : 1U;
+    for (auto* each : unsettled) {
       if (!is_current(*each) && (unavailable == 0 || !readiness(pod_on(*each)).ready)) {
         const bool was_ready = readiness(pod_on(*each)).ready;
         auto pod = pod_on(*each);
@@ -46,10 +53,10 @@ class DaemonSet {
       }
       updated += is_current(*each) ? 1U : 0U;
     }
-    object_["status"] = {{"desiredNumberScheduled", nodes.size()},
-                         {"currentNumberScheduled", nodes.size()},
+    object_["status"] = {{"desiredNumberScheduled", nodes},
+                         {"currentNumberScheduled", nodes},
                          {"updatedNumberScheduled", updated},
-                         {"numberAvailable", nodes.size() - unavailable}};
+                         {"numberAvailable", nodes - unavailable}};
     store_.objects.put(fmt::format("/apis/apps/v1{}daemonsets/{}", kSystem, name_), object_);
   }
 
@@ -60,6 +67,16 @@ class DaemonSet {
 
   bool is_current(const Computer& computer) const {
     return string_in(pod_on(computer), "/metadata/labels/controller-revision-hash") == hash_;
+  }
+
+  /// Every request for pods reconciles every node, so a large fleet must skip those that are done.
+  bool is_settled(Computer& computer) const {
+    const auto& pod = pod_on(computer);
+    return readiness(pod).ready && !pod.at("metadata").contains("deletionTimestamp") &&
+           string_in(pod, "/metadata/labels/controller-revision-hash") == hash_ &&
+           string_in(pod, "/status/containerStatuses/0/containerID") ==
+               container_of(name_, computer) &&
+           reports_to(computer, store_);
   }
 
   Json owned_metadata() const {
@@ -97,7 +114,7 @@ class DaemonSet {
       store_.objects.erase(path);
     auto pod = pod_on(computer).is_null() ? new_pod(computer) : pod_on(computer);
     const auto now = site_.clock.now();
-    const auto container = fmt::format("{}-{}", path, computer.boots);
+    const auto container = container_of(name_, computer);
     auto& status = pod["status"];
     const auto mark = [&](bool ready) {
       status["conditions"] = {{{"type", "Ready"}, {"status", ready ? "True" : "False"}}};
