@@ -35,7 +35,8 @@ std::string wanted_version(const UpgradeRequest& wanted) {
                 Exit::usage);
   if (version) return version->text();
   throw Error(text.empty() ? "no version specified" : fmt::format("invalid version \"{}\"", text),
-              "specify the target version: kcluster upgrade apply v1.37.3", Exit::usage);
+              "specify the target version: kcluster upgrade apply " + suggested_version(text),
+              Exit::usage);
 }
 
 /// A node follows where the cluster's first control plane went.

@@ -49,7 +49,7 @@ std::optional<Version> final_version_of(const UpgradeRequest& request) {
   auto version = Version::parse(request.final_version);
   if (version && find_minor(*version)) return version;
   throw Error("invalid or unsupported version \"" + request.final_version + "\" in --final-version",
-              "use one such as v1.37.3", Exit::usage);
+              "use one such as " + suggested_version(request.final_version), Exit::usage);
 }
 
 Duration drain_limit(const DrainOptions& drain) {

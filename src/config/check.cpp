@@ -276,14 +276,6 @@ void take_scalars_as_written(const Kind& kind, YamlDocument& yaml) {
       yaml.root[Json::json_pointer(pointer)] = text;
 }
 
-std::string suggested_version(std::string given) {
-  if (given.starts_with("stable-")) given.erase(0, given.find('-') + 1);
-  const auto parsed = Version::parse(given + ".0");
-  const auto* minor = parsed ? find_minor(*parsed) : nullptr;
-  if (minor == nullptr) minor = &known_minors().back();
-  return Version{1, minor->minor, minor->patch}.text();
-}
-
 void note_inexact_version(const YamlDocument& yaml, const std::string& pointer, Faults& faults) {
   const auto given =
       yaml.spellings.contains(pointer) ? yaml.spellings.at(pointer) : string_in(yaml.root, pointer);

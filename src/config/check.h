@@ -12,9 +12,6 @@ void check(const Kind& kind, const YamlDocument& yaml, Faults& faults);
 /// that the user wrote. kubeadm refuses those in its kinds.
 void take_scalars_as_written(const Kind& kind, YamlDocument& yaml);
 
-/// For "v1.37", "1.37" and "stable-1.37" the newest known release of that minor, else of all.
-std::string suggested_version(std::string given);
-
 /// Notes that the value at `pointer` names no patch release of Kubernetes, and suggests one.
 void note_inexact_version(const YamlDocument& yaml, const std::string& pointer, Faults& faults);
 

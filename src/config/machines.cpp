@@ -213,7 +213,8 @@ class Decoder : MachinesReader {
     for (const auto& pointer : items_of("/intermediateVersions")) {
       const auto version = Version::parse(at(pointer));
       if (!version || !find_minor(*version) || !version->pre.empty())
-        invalid(pointer, "version", "use a supported release such as v1.33.4");
+        invalid(pointer, "version",
+                "use a supported release such as " + suggested_version(at(pointer)));
       else if (std::ranges::count(pinned, version->minor, &Version::minor) > 0)
         faults_.error(yaml_, pointer, fmt::format("v1.{} is listed twice", version->minor),
                       "keep one patch release of each minor version");

@@ -56,6 +56,7 @@ void alternative_names(const std::vector<std::string>& names, const std::string&
                        Found& found);
 void absolute(const std::string& value, const std::string& path, Found& found);
 void repository(const std::string& value, const std::string& path, Found& found);
+std::string exact_version_remedy(const VersionSetting& given);
 std::string indexed(const std::string& path, std::size_t index);
 
 }  // namespace kcluster::rules

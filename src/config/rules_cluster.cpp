@@ -41,7 +41,7 @@ void version(const VersionSetting& given, Found& found) {
   const auto& parsed = given.value();
   if (!parsed)
     return found.error("kubernetesVersion", fmt::format("invalid version \"{}\"", given.text()),
-                       "use one such as v1.37.3; version labels are not looked up on the internet");
+                       exact_version_remedy(given));
   if (!find_minor(*parsed))
     found.error("kubernetesVersion", fmt::format("{} is not supported", parsed->text()),
                 fmt::format("use a version from {}", range));
@@ -127,6 +127,11 @@ void lifetimes(const ClusterConfiguration& cluster, Found& found) {
 }
 
 }  // namespace
+
+std::string exact_version_remedy(const VersionSetting& given) {
+  return fmt::format("use one such as {}; version labels are not looked up on the internet",
+                     suggested_version(given.text()));
+}
 
 void cluster(const ClusterConfiguration& cluster, Found& found) {
   version(cluster.kubernetes_version, found);

@@ -11,7 +11,7 @@ void target(const VersionSetting& version, const std::string& path, Found& found
   found.error(path, fmt::format("invalid version \"{}\"", version.text()),
               version.text().ends_with(".yaml") || version.text().ends_with(".yml")
                   ? "to upgrade from a Machines file, raise its kubernetesVersion and run: kcluster apply --file FILE"
-                  : "use one such as v1.37.3; version labels are not looked up on the internet");
+                  : exact_version_remedy(version));
 }
 
 void work(const UpgradeWork& work, const std::string& part, Found& found) {

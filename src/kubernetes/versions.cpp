@@ -112,4 +112,16 @@ const MinorVersions* find_minor(const Version& version) {
   return nullptr;
 }
 
+std::string suggested_version(std::string_view given) {
+  for (const std::string_view prefix : {"stable-", "latest-", "v"})
+    if (given.starts_with(prefix)) given.remove_prefix(prefix.size());
+  const auto parts = split(given, '.');
+  Version named;
+  const bool names_minor =
+      parts.size() >= 2 && number(parts[0], named.major) && number(parts[1], named.minor);
+  const auto* minor = names_minor ? find_minor(named) : nullptr;
+  if (minor == nullptr) minor = &known_minors().back();
+  return Version{1, minor->minor, minor->patch}.text();
+}
+
 }  // namespace kcluster

@@ -39,4 +39,8 @@ inline constexpr unsigned kOldestMinorOfNewClusters = 34;
 std::span<const MinorVersions> known_minors();
 const MinorVersions* find_minor(const Version& version);
 
+/// The release to suggest for a text that is not an exact version. For "v1.36", "1.36.x" or
+/// "stable-1.36", that is the newest known release of v1.36; for any other text, the newest of all.
+std::string suggested_version(std::string_view given);
+
 }  // namespace kcluster

@@ -7,7 +7,7 @@ import jsonschema
 import yaml
 
 from cli.help_pages import commands, flags_in
-from cli.root import CLUSTER, ROOT, RootTest
+from cli.root import API, CLUSTER, ROOT, RootTest
 
 OWN = "apiVersion: kcluster.dev/v1alpha1\n"
 MACHINES = f"{OWN}kind: Machines\nmachines: [{{name: c, address: 192.168.1.20, role: control-plane}}]\n"
@@ -68,6 +68,16 @@ class Validate(RootTest):
             said = self.assert_refused(text, r'1 configuration fault\n.*"1.30" is not an exact version.*v1\.30\.\d+')
             self.assertNotIn("quotes", said)
 
+    def test_every_key_with_a_version_suggests_a_release_of_the_same_minor(self):
+        for text in (
+            f'{CLUSTER}kubernetesVersion: "1.35"\n',
+            f"{API}kind: UpgradeConfiguration\napply: {{kubernetesVersion: latest-1.35}}\n",
+            file_with(version="v1.35.x"),
+            file_with("intermediateVersions: [v1.35]"),
+        ):
+            with self.subTest(text):
+                self.assert_refused(text, r"such as v1\.35\.\d+")
+
     def test_a_missing_separator_is_named(self):
         self.assert_refused(file_with().replace("---\n", ""), "cluster.yaml:5: .*a line with --- before it")
 
@@ -127,6 +137,19 @@ class CommandLine(RootTest):
 
     def test_a_machines_file_for_the_upgrade_of_one_node_gets_apply(self):
         self.assertIn("kcluster apply --file", self.run_here("upgrade", "apply", "-f", "cluster.yaml").stderr)
+
+    def test_a_minor_version_gets_a_release_of_that_minor_and_not_the_newest(self):
+        for typed in (
+            "init --kubernetes-version 1.35",
+            "config images list --kubernetes-version stable-1.35",
+            "upgrade plan v1.35",
+            "upgrade apply v1.35.x",
+            "upgrade apply v1.34.3 --final-version v1.35",
+        ):
+            with self.subTest(typed):
+                done = self.run_here(*typed.split())
+                self.assertRegex(done.stderr, r"such as v1\.35\.\d+")
+                self.assertEqual(done.returncode, 3)
 
     def test_the_version_flag_prints_the_version_and_the_build(self):
         said = self.run_here("--version").stdout
