@@ -44,14 +44,14 @@ class DaemonSet {
     std::size_t unavailable = 0, updated = nodes - unsettled.size();
     for (auto* each : unsettled) unavailable += run_pod(*each) ? 0U : 1U;
     for (auto* each : unsettled) {
-      if (!is_current(*each) && (unavailable == 0 || !readiness(pod_on(*each)).ready)) {
+      if (!is_current(pod_on(*each)) && (unavailable == 0 || !readiness(pod_on(*each)).ready)) {
         const bool was_ready = readiness(pod_on(*each)).ready;
         auto pod = pod_on(*each);
         pod["metadata"]["deletionTimestamp"] = "2025-01-01T00:00:00Z";
         store_.objects.put(path_of_pod(name_, *each), pod);
         if (!run_pod(*each) && was_ready) ++unavailable;
       }
-      updated += is_current(*each) ? 1U : 0U;
+      updated += is_current(pod_on(*each)) ? 1U : 0U;
     }
     object_["status"] = {{"desiredNumberScheduled", nodes},
                          {"currentNumberScheduled", nodes},
@@ -65,15 +65,15 @@ class DaemonSet {
     return store_.objects.find(path_of_pod(name_, computer));
   }
 
-  bool is_current(const Computer& computer) const {
-    return string_in(pod_on(computer), "/metadata/labels/controller-revision-hash") == hash_;
+  bool is_current(const Json& pod) const {
+    return string_in(pod, "/metadata/labels/controller-revision-hash") == hash_;
   }
 
   /// Every request for pods reconciles every node, so a large fleet must skip those that are done.
   bool is_settled(Computer& computer) const {
     const auto& pod = pod_on(computer);
     return readiness(pod).ready && !pod.at("metadata").contains("deletionTimestamp") &&
-           string_in(pod, "/metadata/labels/controller-revision-hash") == hash_ &&
+           is_current(pod) &&
            string_in(pod, "/status/containerStatuses/0/containerID") ==
                container_of(name_, computer) &&
            reports_to(computer, store_);
