@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "archive/sealed_file.h"
+#include "archive/tar.h"
 #include "base/attempt.h"
 #include "base/error.h"
 #include "host/files.h"
@@ -36,6 +38,23 @@ bool names_directory(const Path& path, const Files& files) {
   return !path.has_filename() || (stat && stat->kind == Stat::Kind::folder);
 }
 
+/// A backup may replace an earlier one, even a damaged one, but not a text file or a key. Archives
+/// and snapshots have zero bytes in their first block.
+void require_replaceable(const Path& path, const Files& files) {
+  const auto stat = files.look(files.resolved(path));
+  if (!stat || stat->kind != Stat::Kind::file || stat->size == 0) return;
+  const auto bytes = files.open(path);
+  if (!bytes || sealed_kind(*bytes)) return;
+  if (std::string first(tar::block, '\0'); bytes->size() >= first.size()) {
+    bytes->read(0, first);
+    if (first.find('\0') != std::string::npos) return;
+  }
+  throw Error(path.string() + " exists, and is not a backup",
+              "choose another name for the backup; a Machines file needs --file before it, and a "
+              "key needs --key-file",
+              Exit::usage);
+}
+
 }  // namespace
 
 BackupDestination::BackupDestination(const BackupRequest& request, Runner& runner)
@@ -55,6 +74,7 @@ BackupDestination::BackupDestination(const BackupRequest& request, Runner& runne
     if (store_) store_->list();
   } else {
     file_ = name_ = store_ ? store_->location(backup_.name) : absolute(request.place);
+    require_replaceable(file_, ports.files);
   }
 }
 
