@@ -35,5 +35,4 @@ class Links(unittest.TestCase):
 
     def test_no_page_writes_the_short_flag_where_it_can_mean_force(self):
         for page in [*PAGES, *ROOT.glob("examples/*.yaml")]:
-            if page.parent.name != "reference":  # generated
-                self.assertNotRegex(page.read_text(), r"\b(reset|restore|upgrade apply) -f\b", page)
+            self.assertNotRegex(page.read_text(), r"\b(reset|restore|upgrade apply) -f\b", page)

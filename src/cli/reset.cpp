@@ -1,6 +1,8 @@
 #include <CLI/App.hpp>
 #include <fmt/format.h>
 
+#include "base/error.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "cli/confirm.h"
 #include "cli/dry_run_text.h"
@@ -44,13 +46,16 @@ void add_reset_of_machines(CLI::App& command, Session& session,
                            const std::shared_ptr<ResetOptions>& options) {
   const auto machines = add_changed_machines(command, {"--force", "--clean-network"});
   auto* file = command.get_option("--file");
-  auto* word = command.add_option("machines", machines->file, "after -f: the same as --file")
-                   ->check(CLI::ExistingFile)
-                   ->needs("--force");
+  auto* word = command.add_option("machines", machines->file, "after -f: the same as --file");
   for (auto* local : file->get_excludes()) word->excludes(local);
   command.get_subcommand("phase")->excludes(file)->excludes(word);
   command.get_option("--yes")->description("with --file: do not prompt");
-  runs(command, session, [&session, options, machines] {
+  runs(command, session, [&session, &command, options, machines, word] {
+    if (word->count() > 0 && (command.count("--force") == 0 || machines->file.empty()))
+      throw Error("kcluster reset has no argument " + shell_quoted(word->as<std::string>()),
+                  "to reset one node, run `kcluster reset` on that node; to reset all machines of "
+                  "a file, run `kcluster reset --file FILE`",
+                  Exit::usage);
     if (machines->file.empty()) return run_reset(session.globals, *options, "");
     reset_all_machines(session.globals, *machines, options->choices, machines->yes);
   });

@@ -3,7 +3,10 @@
 #include <CLI/App.hpp>
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/text.h"
+#include "kubernetes/versions.h"
 
 namespace kcluster {
 namespace {
@@ -48,12 +51,14 @@ struct Habit {
   std::string_view typed, command;
 };
 constexpr Habit kHabits[] = {
-    {"etcd snapshot restore", "etcd restore"},
-    {"etcd snapshot status", "etcd verify"},
+    {"snapshot restore", "etcd restore"},
+    {"snapshot status", "etcd verify"},
+    {"snapshot save", "etcd backup"},
     {"etcd snapshot", "etcd backup"},
     {"etcd member remove", "etcd remove-member"},
     {"etcd member", "etcd members"},
     {"etcd endpoint", "etcd status"},
+    {"create cluster", "apply"},
     {"config init", "config generate"},
     {"config create", "config generate"},
 };
@@ -97,6 +102,19 @@ std::optional<std::string> with_missing_flag(const CLI::App& command, const std:
   return meant.empty() ? std::nullopt : std::optional(join(meant, " or "));
 }
 
+/// For a version that was given to `upgrade` itself: the subcommands that take one.
+std::optional<std::string> with_missing_command(const CLI::App& command, const std::string& word) {
+  if (command.get_name() != "upgrade" || !Version::parse(word)) return std::nullopt;
+  return fmt::format("`{0} plan {1}` or `{0} apply {1}`", full_name(command), word);
+}
+
+/// The one name that begins with that word, or else the one that is spelled most like it.
+std::optional<std::string> name_meant(const std::string& word, std::span<const std::string> names) {
+  const auto completes = [&](const std::string& name) { return name.starts_with(word); };
+  if (std::ranges::count_if(names, completes) == 1) return *std::ranges::find_if(names, completes);
+  return did_you_mean(word, names);
+}
+
 }  // namespace
 
 Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const std::string> typed,
@@ -107,8 +125,9 @@ Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const
   if (!word) return Error(fault.what(), remedy, Exit::usage);
   if (auto misplaced = misplaced_command(app, typed, program)) return *misplaced;
   const bool flag = word->rfind("-", 0) == 0;
-  auto near = did_you_mean(*word, flag ? flags(&command) : commands(command));
+  auto near = name_meant(*word, flag ? flags(&command) : commands(command));
   if (!near && !flag) near = with_missing_flag(command, *word);
+  if (!near) near = with_missing_command(command, *word);
   if (near) remedy = fmt::format("did you mean {}?", *near);
   return Error(fmt::format("{} has no {} {}", full_name(command),
                            flag                        ? "flag"

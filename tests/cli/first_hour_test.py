@@ -127,12 +127,28 @@ class CommandLine(RootTest):
             ("backup", "etcd backup"),
             ("etcd snapshot save a.db", "etcd backup"),
             ("etcd snapshot restore a.db --data-dir /a", "etcd restore"),
+            ("snapshot save a.db", "etcd backup"),
+            ("create cluster", "apply"),
+            ("upgrade v1.37.3", "upgrade plan v1.37.3` or `kcluster upgrade apply v1.37.3"),
             ("etcd member list", "etcd members"),
             ("rollback", "upgrade rollback` or `kcluster reconfigure rollback"),
         ):
             with self.subTest(typed):
                 done = self.run_here(*typed.split())
                 self.assertIn(f"did you mean `kcluster {meant}`?", done.stderr)
+                self.assertEqual(done.returncode, 3)
+
+    def test_the_beginning_of_a_name_gets_that_name(self):
+        for typed, meant in (("certs check", "check-expiration"), ("token create --print", "--print-join-command")):
+            self.assertIn(f"did you mean {meant}?", self.run_here(*typed.split()).stderr)
+
+    def test_a_machines_file_without_its_flag_gets_that_flag_and_never_force(self):
+        (self.root / "cluster.yaml").write_text(file_with())
+        for typed in ("reset", "etcd restore", "etcd restore a.tar", "etcd backup"):
+            with self.subTest(typed):
+                done = self.run_here(*typed.split(), "/cluster.yaml")
+                self.assertIn("--file", done.stderr)
+                self.assertNotRegex(done.stderr, r"--force|-f\b")
                 self.assertEqual(done.returncode, 3)
 
     def test_a_machines_file_for_the_upgrade_of_one_node_gets_apply(self):
@@ -177,7 +193,7 @@ class CommandLine(RootTest):
         self.assertEqual([name for name in (*changing, "exec") if "--yes" not in flags[name]], [])
 
     def test_no_message_says_f_where_that_can_mean_force(self):
-        short = re.compile(r"\b(reset|etcd restore)( --[a-z-]+)* -f\b")
+        short = re.compile(r"\b(reset|etcd restore)( --[a-z-]+)* \[?-f\b")
         sources = [path for top in ("src", "phases", "preflight") for path in (ROOT / top).rglob("*.cpp")]
         lines = [text for path in sources for text in re.findall('".*"', path.read_text())]
         self.assertEqual([line for line in lines if short.search(line) and "--force" not in line], [])

@@ -35,6 +35,8 @@ class Machines(RootTest):
         before = self.snapshot()
         for words in (
             ["-f", ""],
+            ["cka-worker1"],
+            ["--force", "cka-worker1"],
             ["--force", "--file", ""],
             ["-f", file, "--dry-run"],
             ["--file", file, "phase", "cleanup-node"],

@@ -2,6 +2,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/shell.h"
 #include "cli/confirm.h"
 #include "cli/dry_run_text.h"
 #include "cli/etcd/seal_source.h"
@@ -48,19 +49,22 @@ void find_machines_file(RestoreFlags& options, MachinesOptions& machines, const 
   const auto has_machines_in = [&](const std::string& name) {
     const auto seen =
         attempt([&] { return !name.empty() && is_machines_file(name, RealFiles(globals.rootfs)); });
-    return options.force && machines.file.empty() && seen && *seen;
+    return machines.file.empty() && seen && *seen;
   };
   if (has_machines_in(second)) std::swap(first, second);
   if (has_machines_in(first)) {
+    if (!options.force)
+      throw Error(first + " is not a backup",
+                  "if it is your Machines file, write: --file " + shell_word(first), Exit::usage);
     machines.file = std::exchange(first, std::exchange(second, ""));
     options.force = false;
   }
   if (!options.after_file.empty())
-    throw Error("more than one backup specified", "kcluster etcd restore [-f MACHINES_FILE] BACKUP",
+    throw Error("more than one backup specified", "kcluster etcd restore [--file FILE] BACKUP",
                 Exit::usage);
   if (machines.file.empty() ? options.prune || options.skip_check : options.pki)
     throw Error(options.pki ? "--pki is for one machine; with a file, new machines need no flag"
-                            : "--prune and --skip-check need -f MACHINES_FILE",
+                            : "--prune and --skip-check need --file FILE",
                 "remove it", Exit::usage);
 }
 
