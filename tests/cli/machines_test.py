@@ -1,5 +1,6 @@
 """The command line of `kcluster apply` and `--file`, without machines."""
 
+import lzma
 import os
 import pwd
 import re
@@ -43,6 +44,17 @@ class Machines(RootTest):
         ):
             with self.subTest(words):
                 self.assertEqual((self.run_here("reset", *words).returncode, self.snapshot()), (3, before))
+
+    def test_a_restore_does_not_consume_a_redirected_backup_while_it_looks_for_a_machines_file(self):
+        backup = self.root / "backup.tar.xz"
+        backup.write_bytes(lzma.compress(b"a backup"))
+        for directory in ("dev", "var/tmp"):
+            (self.root / directory).mkdir()
+        (self.root / "dev/stdin").symlink_to("/backup.tar.xz")
+        for flags in (["--force"], []):
+            with self.subTest(flags), backup.open() as redirected:
+                done = self.run_here("etcd", "restore", "/dev/stdin", "--pki", *flags, stdin=redirected)
+                self.assertIn("compressed with xz", done.stderr)
 
     def test_without_home_the_users_kubeconfig_is_where_the_user_database_says(self):
         kubeconfig = f"{pwd.getpwuid(os.getuid()).pw_dir}/.kube/config"

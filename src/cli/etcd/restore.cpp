@@ -37,9 +37,11 @@ void check_source(const RestoreFlags& options) {
 
 bool is_machines_file(const std::string& name, const Files& files) {
   if (name.ends_with(".yaml") || name.ends_with(".yml")) return true;  // also one with mistakes
-  const auto stat = files.look(files.resolved(absolute(name)));
+  // Under the name /dev/stdin, reading it would consume the beginning of a backup.
+  const auto path = files.resolved(absolute(name));
+  const auto stat = files.look(path);
   return stat && stat->kind == Stat::Kind::file &&
-         has_machines(read_configuration(name, files), name);
+         has_machines(read_configuration(path.string(), files), name);
 }
 
 /// -f alone is --force, as in every release. With a Machines file it is --file, and skips no
