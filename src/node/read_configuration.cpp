@@ -16,8 +16,7 @@ namespace {
 constexpr std::size_t kMaxBytes = 3u << 20;  // as much as the YAML reader takes
 
 [[noreturn]] void refuse(const std::string& what) {
-  throw Error(what, "specify the path of a kubeadm configuration file, or - for standard input",
-              Exit::usage);
+  throw Error(what, "specify the path of a YAML file, or - for standard input", Exit::usage);
 }
 
 /// What a shell hands over without a file, `--config <(make it)`: the number of an open pipe.
