@@ -56,6 +56,10 @@ class Machines(RootTest):
                 done = self.run_here("etcd", "restore", "/dev/stdin", "--pki", *flags, stdin=redirected)
                 self.assertIn("compressed with xz", done.stderr)
 
+    def test_a_backup_that_has_the_name_of_a_yaml_file_is_still_opened(self):
+        (self.root / "cluster.yaml").write_bytes(lzma.compress(b"a backup"))
+        self.assertIn("compressed with xz", self.run_here("etcd", "restore", "/cluster.yaml", "--pki").stderr)
+
     def test_without_home_the_users_kubeconfig_is_where_the_user_database_says(self):
         kubeconfig = f"{pwd.getpwuid(os.getuid()).pw_dir}/.kube/config"
         broken = self.root / kubeconfig.lstrip("/")

@@ -36,7 +36,6 @@ void check_source(const RestoreFlags& options) {
 }
 
 bool is_machines_file(const std::string& name, const Files& files) {
-  if (name.ends_with(".yaml") || name.ends_with(".yml")) return true;  // also one with mistakes
   // Under the name /dev/stdin, reading it would consume the beginning of a backup.
   const auto path = files.resolved(absolute(name));
   const auto stat = files.look(path);
@@ -49,15 +48,16 @@ bool is_machines_file(const std::string& name, const Files& files) {
 void find_machines_file(RestoreFlags& options, MachinesOptions& machines, const Globals& globals) {
   auto &first = options.backup.file, &second = options.after_file;
   const auto has_machines_in = [&](const std::string& name) {
-    const auto seen =
-        attempt([&] { return !name.empty() && is_machines_file(name, RealFiles(globals.rootfs)); });
-    return machines.file.empty() && seen && *seen;
+    if (name.empty() || !machines.file.empty()) return false;
+    // After -f, the name is enough, so that a file with mistakes is recognized too.
+    if (options.force && (name.ends_with(".yaml") || name.ends_with(".yml"))) return true;
+    return attempt([&] { return is_machines_file(name, RealFiles(globals.rootfs)); }).value == true;
   };
   if (has_machines_in(second)) std::swap(first, second);
   if (has_machines_in(first)) {
     if (!options.force)
-      throw Error(first + " is not a backup",
-                  "if it is your Machines file, write: --file " + shell_word(first), Exit::usage);
+      throw Error(first + " is a Machines file, not a backup",
+                  "did you mean `--file " + shell_word(first) + "`?", Exit::usage);
     machines.file = std::exchange(first, std::exchange(second, ""));
     options.force = false;
   }
