@@ -38,17 +38,14 @@ bool names_directory(const Path& path, const Files& files) {
   return !path.has_filename() || (stat && stat->kind == Stat::Kind::folder);
 }
 
-/// A backup may replace an earlier one, even a damaged one, but not a text file or a key. Archives
-/// and snapshots have zero bytes in their first block.
+/// A backup may replace an earlier one, even a damaged one, but not a text file or a small key.
+/// Archives and snapshots have zero bytes in their first block.
 void require_replaceable(const Path& path, const Files& files) {
   const auto stat = files.look(files.resolved(path));
   if (!stat || stat->kind != Stat::Kind::file || stat->size == 0) return;
   const auto bytes = files.open(path);
   if (!bytes || sealed_kind(*bytes)) return;
-  if (std::string first(tar::block, '\0'); bytes->size() >= first.size()) {
-    bytes->read(0, first);
-    if (first.find('\0') != std::string::npos) return;
-  }
+  if (bytes->size() >= tar::block && head_of(*bytes).find('\0') != std::string::npos) return;
   throw Error(path.string() + " exists, and is not a backup",
               "choose another name for the backup; a Machines file needs --file before it, and a "
               "key needs --key-file",

@@ -32,12 +32,6 @@ constexpr Packing kNotRead[] = {{"PK\3\4", "zip", "unzip"},
                                 {"\x28\xb5\x2f\xfd", "zstd", "unzstd"},
                                 {"BZh", "bzip2", "bunzip2 -k"}};
 
-std::string head_of(const FileBytes& bytes) {
-  std::string head(std::min<std::uint64_t>(bytes.size(), tar::block), '\0');
-  bytes.read(0, head);
-  return head;
-}
-
 bool has_at(std::string_view head, std::size_t at, std::string_view magic) {
   return head.size() > at && head.substr(at).starts_with(magic);
 }
@@ -124,6 +118,12 @@ void extract_backup(const FileBytes& tar, const std::string& path, const TakeByt
 }
 
 }  // namespace
+
+std::string head_of(const FileBytes& bytes) {
+  std::string head(std::min<std::uint64_t>(bytes.size(), tar::block), '\0');
+  bytes.read(0, head);
+  return head;
+}
 
 std::unique_ptr<FileBytes> open_backup(const std::string& path, const Ports& ports,
                                        const std::stop_token& stop) {

@@ -17,6 +17,9 @@ std::unique_ptr<FileBytes> open_backup(const std::string& path, const Ports& por
 std::unique_ptr<FileBytes> unpack_backup(std::unique_ptr<FileBytes> file, const std::string& path,
                                          const Ports& ports, const std::stop_token& stop);
 
+/// The first 512 bytes, which show the format, or all of a shorter file.
+std::string head_of(const FileBytes& bytes);
+
 /// The path that stands for "-".
 inline constexpr const char* kStandardInput = "/dev/stdin";
 
