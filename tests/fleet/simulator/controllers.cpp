@@ -163,6 +163,18 @@ void sign(Json& request, const Computer& server) {
               .pem());
 }
 
+/// Most requests are for one node's pods. If each reconciled all nodes, a large fleet would take
+/// quadratic time.
+bool selects_settled_node(const ApiPath& path, Datastore& store, Site& site) {
+  constexpr std::string_view kByNode = "spec.nodeName=";
+  const auto selector = path.query.find("fieldSelector");
+  if (selector == path.query.end() || !selector->second.starts_with(kByNode)) return false;
+  const auto node = selector->second.substr(kByNode.size());
+  return std::ranges::any_of(site.computers, [&](auto& entry) {
+    return entry.second.name == node && daemon_pods_are_settled(entry.second, store);
+  });
+}
+
 }  // namespace
 
 bool reports_to(Computer& computer, const Datastore& store) {
@@ -172,8 +184,10 @@ bool reports_to(Computer& computer, const Datastore& store) {
 }
 
 void catch_up(const ApiPath& path, Datastore& store, Site& site) {
-  if (path.resource == "pods" || path.resource == "daemonsets") run_daemon_sets(store, site);
-  if (path.resource == "pods") {
+  if (path.resource == "daemonsets") {
+    run_daemon_sets(store, site);
+  } else if (path.resource == "pods") {
+    if (!selects_settled_node(path, store, site)) run_daemon_sets(store, site);
     for (auto* each : site.control_planes) report_static_pods(*each, store);
     run_pods(store, site);
   } else if (path.resource == "leases" && path.namespace_ == "kube-system") {

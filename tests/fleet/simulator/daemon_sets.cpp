@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "host/rfc3339.h"
@@ -60,16 +62,6 @@ class DaemonSet {
     store_.objects.put(fmt::format("/apis/apps/v1{}daemonsets/{}", kSystem, name_), object_);
   }
 
- private:
-  const Json& pod_on(const Computer& computer) const {
-    return store_.objects.find(path_of_pod(name_, computer));
-  }
-
-  bool is_current(const Json& pod) const {
-    return string_in(pod, "/metadata/labels/controller-revision-hash") == hash_;
-  }
-
-  /// Every request for pods reconciles every node, so a large fleet must skip those that are done.
   bool is_settled(Computer& computer) const {
     const auto& pod = pod_on(computer);
     return readiness(pod).ready && !pod.at("metadata").contains("deletionTimestamp") &&
@@ -77,6 +69,15 @@ class DaemonSet {
            string_in(pod, "/status/containerStatuses/0/containerID") ==
                container_of(name_, computer) &&
            reports_to(computer, store_);
+  }
+
+ private:
+  const Json& pod_on(const Computer& computer) const {
+    return store_.objects.find(path_of_pod(name_, computer));
+  }
+
+  bool is_current(const Json& pod) const {
+    return string_in(pod, "/metadata/labels/controller-revision-hash") == hash_;
   }
 
   Json owned_metadata() const {
@@ -141,11 +142,20 @@ class DaemonSet {
   Site& site_;
 };
 
+std::vector<Json> daemon_sets(const Datastore& store) {
+  return store.objects.list(fmt::format("/apis/apps/v1{}daemonsets", kSystem));
+}
+
 }  // namespace
 
 void run_daemon_sets(Datastore& store, Site& site) {
-  for (auto& each : store.objects.list(fmt::format("/apis/apps/v1{}daemonsets", kSystem)))
-    DaemonSet(std::move(each), store, site).reconcile();
+  for (auto& each : daemon_sets(store)) DaemonSet(std::move(each), store, site).reconcile();
+}
+
+bool daemon_pods_are_settled(Computer& computer, Datastore& store) {
+  return std::ranges::all_of(daemon_sets(store), [&](const Json& each) {
+    return DaemonSet(each, store, computer.site).is_settled(computer);
+  });
 }
 
 bool has_working_proxy(Computer& computer, const Datastore& store) {

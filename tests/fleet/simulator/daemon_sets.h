@@ -8,6 +8,9 @@ namespace kcluster::simulated {
 /// a kubelet takes a while to correct the status of its pods.
 void run_daemon_sets(Datastore& store, Site& site);
 
+/// Whether all of their pods on that machine are ready and current, so that none would change.
+bool daemon_pods_are_settled(Computer& computer, Datastore& store);
+
 /// Whether that machine's kube-proxy runs, and reaches the API server that its pod started with.
 bool has_working_proxy(Computer& computer, const Datastore& store);
 

@@ -146,7 +146,10 @@ class Simulator {
     }
     rusage usage{};
     ::getrusage(RUSAGE_SELF, &usage);
-    return {{"machines", machines}, {"peakKilobytes", usage.ru_maxrss}};
+    return {{"machines", machines},
+            {"peakKilobytes", usage.ru_maxrss},
+            {"apiRequests", site_.api_requests},
+            {"apiBytes", site_.api_bytes}};
   }
 
   Site site_;

@@ -131,7 +131,11 @@ class Peer : public Http {
       return {200, "{}"};
     const auto* server = site.api_server(url_, from_);
     if (server == nullptr) throw Silence(url_ + ": connection refused");
-    return request.method == "GET" ? get_from(request.path, *server) : send_to(request, *server);
+    auto response =
+        request.method == "GET" ? get_from(request.path, *server) : send_to(request, *server);
+    ++site.api_requests;
+    site.api_bytes += response.body.size();
+    return response;
   }
 
   Response proxy_metrics() const {

@@ -18,20 +18,31 @@ const Json& ObjectStore::find(const std::string& path) const {
   return found == by_key.end() ? none : *found->second;
 }
 
+ObjectStore::Page ObjectStore::page(ApiPath path) const {
+  const auto prefix = etcd_key(path);
+  const auto limit = std::stoul("0" + path.query["limit"]);
+  Page found;
+  for (auto each = by_key.lower_bound(prefix + path.query["continue"]);
+       each != by_key.end() && each->first.starts_with(prefix); ++each) {
+    if (limit > 0 && found.items.size() == limit) {
+      found.next = each->first.substr(prefix.size());
+      break;
+    }
+    if (selected(*each->second, path.query)) found.items.push_back(*each->second);
+  }
+  return found;
+}
+
 std::vector<Json> ObjectStore::list(const std::string& path) const {
-  const auto parsed = ApiPath::parse(path).value();
-  const auto prefix = etcd_key(parsed);
-  std::vector<Json> items;
-  for (auto each = by_key.lower_bound(prefix);
-       each != by_key.end() && each->first.starts_with(prefix); ++each)
-    if (selected(*each->second, parsed.query)) items.push_back(*each->second);
-  return items;
+  return page(ApiPath::parse(path).value()).items;
 }
 
 Response ObjectStore::get(const ApiPath& path) const {
   if (path.name.empty()) {
-    const Json metadata{{"resourceVersion", std::to_string(revision)}};
-    return {200, Json{{"metadata", metadata}, {"items", list(path.listing())}}.dump()};
+    auto [items, next] = page(path);
+    Json metadata{{"resourceVersion", std::to_string(revision)}};
+    if (!next.empty()) metadata["continue"] = next;
+    return {200, Json{{"metadata", metadata}, {"items", std::move(items)}}.dump()};
   }
   if (const auto& object = find(path.object()); !object.is_null()) return {200, object.dump()};
   return {404, R"({"kind": "Status", "reason": "NotFound", "message": "not found"})"};

@@ -25,6 +25,13 @@ class ObjectStore {
 
   std::map<std::string, std::shared_ptr<const Json>> by_key;  ///< as in etcd
   std::int64_t revision = 1;
+
+ private:
+  struct Page {
+    std::vector<Json> items;
+    std::string next;  ///< the continue token; "" on the last page
+  };
+  Page page(ApiPath path) const;
 };
 
 std::string etcd_key(const ApiPath& path);

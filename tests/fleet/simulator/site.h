@@ -50,6 +50,9 @@ struct Site {
 
   Words incidents;  ///< what must never happen
   Words programs;   ///< "MACHINE: COMMAND LINE" of those that are not kcluster
+
+  std::size_t api_requests = 0;
+  std::size_t api_bytes = 0;  ///< in the responses
 };
 
 }  // namespace kcluster::simulated
