@@ -38,11 +38,14 @@ bool names_directory(const Path& path, const Files& files) {
   return !path.has_filename() || (stat && stat->kind == Stat::Kind::folder);
 }
 
+bool is_nonempty_file(const Path& path, const Files& files) {
+  const auto stat = files.look(files.resolved(path));
+  return stat && stat->kind == Stat::Kind::file && stat->size > 0;
+}
+
 /// A backup may replace an earlier one, even a damaged one, but not a text file or a small key.
 /// Archives and snapshots have zero bytes in their first block.
 void require_replaceable(const Path& path, const Files& files) {
-  const auto stat = files.look(files.resolved(path));
-  if (!stat || stat->kind != Stat::Kind::file || stat->size == 0) return;
   const auto bytes = files.open(path);
   if (!bytes || sealed_kind(*bytes)) return;
   if (bytes->size() >= tar::block && head_of(*bytes).find('\0') != std::string::npos) return;
@@ -71,7 +74,10 @@ BackupDestination::BackupDestination(const BackupRequest& request, Runner& runne
     if (store_) store_->list();
   } else {
     file_ = name_ = store_ ? store_->location(backup_.name) : absolute(request.place);
+    if (!is_nonempty_file(file_, ports.files)) return;
     require_replaceable(file_, ports.files);
+    if (runner.dry_run())
+      tell(ports.tell, {Event::Kind::warning, name_, "the backup would replace this file"});
   }
 }
 

@@ -18,6 +18,13 @@ class ExistingFile(FleetTest):
                         self.assertEqual((run.exit, run.error), (3, f"{TARGET} exists, and is not a backup"))
                     self.assertEqual(self.fleet.read(machine, TARGET), text)
 
+    def test_a_dry_run_warns_only_if_it_would_replace_a_file(self):
+        for before, warnings in (("", 0), ("\0" * 1000, 1)):
+            self.fleet.write("c1", TARGET, before)
+            run = self.fleet.run("etcd", "backup", TARGET, "--dry-run", on="c1").check()
+            self.assertEqual(run.err.count("the backup would replace this file"), warnings)
+            self.assertEqual(self.fleet.read("c1", TARGET), before)
+
     def test_an_empty_file_and_every_form_of_a_backup_are_replaced(self):
         self.fleet.write("c1", KEY, "k" * 32, 0o600)
         for before in ("", "\0" * 1000):
