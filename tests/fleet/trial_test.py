@@ -82,9 +82,10 @@ class Trial(Restarts):
         self.assertRegex(run.error, f"(?s)w2: .*{REMOVED_GATE} was removed")
         self.fleet.run("upgrade", "plan", "--ignore-preflight-errors=FeatureGates").check()
 
-    def test_bad_input_is_one_error(self):
+    def test_bad_input_is_refused_before_any_login(self):
         for words in (("upgrade", "plan", "soon"), (*DIFF, "--config=a.yaml"), (*ETCD, "--endpoints=https://c1:2379")):
-            self.assertEqual(self.fleet.run(*words).exit, 3, words)
+            run = self.fleet.run(*words)
+            self.assertEqual((run.exit, run.logins), (3, []), words)
 
 
 class Leaving(FleetTest):

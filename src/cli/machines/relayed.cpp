@@ -94,6 +94,7 @@ void etcd_status_from_file(const Globals& globals, const MachinesOptions& option
 
 void upgrade_plan_from_file(const Globals& globals, const MachinesOptions& options,
                             const UpgradeFlags& flags) {
+  merge_upgrade_flags({}, flags, UpgradeCommand::plan);  // refuses bad flags before any login
   Driver driver(globals, options);
   const auto survey = gather_facts(driver.file, driver.fleet);
   const auto is_behind_file = [&](const SeenMachine& each) {
