@@ -6,6 +6,7 @@
 #include "archive/unpack.h"
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/file_names.h"
 #include "base/text.h"
 #include "host/memory_stream.h"
 #include "phases/network/read_manifests.h"
@@ -30,9 +31,7 @@ std::string path_in_chart(const std::string& path) {
 }
 
 bool is_definitions_file(const std::string& path) {
-  const auto name = lower(path);
-  return path_in_chart(path).starts_with("crds/") &&
-         (name.ends_with(".yaml") || name.ends_with(".yml") || name.ends_with(".json"));
+  return path_in_chart(path).starts_with("crds/") && has_manifest_extension(lower(path));
 }
 
 bool is_packaged_subchart(const std::string& path) {

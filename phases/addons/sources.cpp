@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/file_names.h"
 #include "base/text.h"
 #include "diagnosis/mask.h"
 #include "host/scratch_folder.h"
@@ -44,8 +45,7 @@ void add_directory(const ManifestSource& source, const Ports& here,
     throw Error(source.location + " is a chart", "name it under `chart`", Exit::usage);
   const auto before = manifests.size();
   for (const auto& name : names)
-    if (!name.starts_with('.') &&
-        (name.ends_with(".yaml") || name.ends_with(".yml") || name.ends_with(".json")))
+    if (!name.starts_with('.') && has_manifest_extension(name))
       manifests.push_back(read_manifest({Path(source.location) / name, ""}, here));
   if (manifests.size() == before)
     throw Error(source.location + " has no .yaml, .yml or .json file",

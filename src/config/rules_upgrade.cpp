@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "base/file_names.h"
 #include "config/rules.h"
 #include "kubernetes/versions.h"
 
@@ -9,7 +10,7 @@ namespace {
 void target(const VersionSetting& version, const std::string& path, Found& found) {
   if (version.empty() || version.value()) return;
   found.error(path, fmt::format("invalid version \"{}\"", version.text()),
-              version.text().ends_with(".yaml") || version.text().ends_with(".yml")
+              has_yaml_extension(version.text())
                   ? "to upgrade from a Machines file, raise its kubernetesVersion and run: kcluster apply --file FILE"
                   : exact_version_remedy(version));
 }

@@ -7,6 +7,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/file_names.h"
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/yaml.h"
@@ -17,7 +18,6 @@
 namespace kcluster {
 namespace {
 
-constexpr std::string_view kEndings[] = {".yaml", ".yml", ".json"};
 constexpr const char* kAway = "/root/";
 
 /// As a shell takes it, in quotes only where it needs them.
@@ -36,11 +36,6 @@ bool is_component(std::string_view name) {
 
 bool is_own_file(const std::string& name) {
   return name.ends_with(".yaml") && is_component(std::string_view(name).substr(0, name.size() - 5));
-}
-
-bool has_usual_ending(const std::string& name) {
-  return std::any_of(std::begin(kEndings), std::end(kEndings),
-                     [&](std::string_view ending) { return name.ends_with(ending); });
 }
 
 /// Links are followed, as the kubelet follows them.
@@ -91,7 +86,7 @@ std::string original_of(const std::string& pod, const std::vector<Found>& all) {
   std::string first;
   for (const auto& each : all) {
     if (each.pod != pod) continue;
-    if (has_usual_ending(each.name)) return each.name;
+    if (has_manifest_extension(each.name)) return each.name;
     if (first.empty()) first = each.name;
   }
   return first;

@@ -2,6 +2,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/file_names.h"
 #include "base/shell.h"
 #include "cli/confirm.h"
 #include "cli/dry_run_text.h"
@@ -50,7 +51,7 @@ void find_machines_file(RestoreFlags& options, MachinesOptions& machines, const 
   const auto has_machines_in = [&](const std::string& name) {
     if (name.empty() || !machines.file.empty()) return false;
     // After -f, the name is enough, so that a file with mistakes is recognized too.
-    if (options.force && (name.ends_with(".yaml") || name.ends_with(".yml"))) return true;
+    if (options.force && has_yaml_extension(name)) return true;
     return attempt([&] { return is_machines_file(name, RealFiles(globals.rootfs)); }).value == true;
   };
   if (has_machines_in(second)) std::swap(first, second);

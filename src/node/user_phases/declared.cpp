@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/file_names.h"
 #include "base/text.h"
 #include "node/user_phases/program.h"
 
@@ -14,7 +15,7 @@ namespace kcluster {
 std::vector<UserPhase> read_declarations(const Files& files) {
   std::vector<UserPhase> all;
   for (const auto& name : files.list(kUserPhasesDirectory).value_or(std::vector<std::string>{})) {
-    if (name.starts_with('.') || !(name.ends_with(".yaml") || name.ends_with(".yml"))) continue;
+    if (name.starts_with('.') || !has_yaml_extension(name)) continue;
     const auto path = Path(kUserPhasesDirectory) / name;
     require_only_root_changes(path, files);
     std::ranges::move(load_user_phases(files.read(path).value_or(""), path),
