@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/file_names.h"
 #include "base/text.h"
 #include "kubernetes/versions.h"
 
@@ -90,7 +91,7 @@ std::optional<Error> misplaced_command(const CLI::App& app, std::span<const std:
 
 /// For a YAML file that was given without a flag: the flags that the command could take it with.
 std::optional<std::string> with_missing_flag(const CLI::App& command, const std::string& word) {
-  if (!word.ends_with(".yaml") && !word.ends_with(".yml")) return std::nullopt;
+  if (!has_yaml_extension(word)) return std::nullopt;
   std::vector<std::string> meant;
   const CLI::Option* previous = nullptr;  // both names may belong to one option
   for (const auto* name : {"--file", "--config"}) {
@@ -115,6 +116,18 @@ std::optional<std::string> name_meant(const std::string& word, std::span<const s
   return did_you_mean(word, names);
 }
 
+/// For a command line whose words are all known. It rewords what CLI11 says of a missing one.
+Error parse_error(const CLI::App& command, const CLI::ParseError& fault, std::string remedy) {
+  std::string text = fault.what();
+  if (fault.get_name() == "RequiredError" && command.get_require_subcommand_min() > 0) {
+    text = full_name(command) + " needs a subcommand";
+    if (command.get_parent()) remedy = "add one of these: " + join(commands(command), ", ");
+  } else if (fault.get_name() == "ArgumentMismatch" && text.ends_with(" missing")) {
+    text = text.substr(0, text.find(':')) + " needs a value";
+  }
+  return Error(text, remedy, Exit::usage);
+}
+
 }  // namespace
 
 Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const std::string> typed,
@@ -122,7 +135,7 @@ Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const
   const auto& command = named(app);
   std::string remedy = fmt::format("see `{} --help`", full_name(command));
   const auto word = stray(app);
-  if (!word) return Error(fault.what(), remedy, Exit::usage);
+  if (!word) return parse_error(command, fault, remedy);
   if (auto misplaced = misplaced_command(app, typed, program)) return *misplaced;
   const bool flag = word->rfind("-", 0) == 0;
   auto near = name_meant(*word, flag ? flags(&command) : commands(command));

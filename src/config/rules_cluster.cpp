@@ -45,6 +45,9 @@ void version(const VersionSetting& given, Found& found) {
   if (!find_minor(*parsed))
     found.error("kubernetesVersion", fmt::format("{} is not supported", parsed->text()),
                 fmt::format("use a version from {}", range));
+  else if (const auto release = release_in_package(*parsed))
+    found.warning("kubernetesVersion", given.text() + " looks like the version of a package",
+                  "unless your own images have that tag, use " + *release);
 }
 
 void volumes(const std::vector<HostPathMount>& list, const std::string& path, Found& found) {

@@ -124,4 +124,10 @@ std::string suggested_version(std::string_view given) {
   return Version{1, minor->minor, minor->patch}.text();
 }
 
+std::optional<std::string> release_in_package(const Version& version) {
+  if (version.pre.empty() || version.pre.find_first_not_of("0123456789.") != std::string::npos)
+    return std::nullopt;
+  return Version{version.major, version.minor, version.patch}.text();
+}
+
 }  // namespace kcluster

@@ -43,4 +43,7 @@ const MinorVersions* find_minor(const Version& version);
 /// "stable-1.36", that is the newest known release of v1.36; for any other text, the newest of all.
 std::string suggested_version(std::string_view given);
 
+/// For a version with a package's revision, such as apt's 1.36.8-1.1: the release, "v1.36.8".
+std::optional<std::string> release_in_package(const Version& version);
+
 }  // namespace kcluster

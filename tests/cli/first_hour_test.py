@@ -78,6 +78,19 @@ class Validate(RootTest):
             with self.subTest(text):
                 self.assert_refused(text, r"such as v1\.35\.\d+")
 
+    def test_a_version_as_apt_writes_it_gets_a_warning_with_the_release(self):
+        for version in ("1.36.8-1.1", "v1.36.8-00"):
+            for text in (file_with(version=version), f"{CLUSTER}kubernetesVersion: {version}\n"):
+                with self.subTest(text):
+                    done = self.validate(text)
+                    self.assertRegex(done.stderr, r"(?s)version of a package.*use v1\.36\.8\n")
+                    self.assertEqual(done.returncode, 0)
+
+    def test_a_pre_release_and_a_vendors_build_get_no_such_warning(self):
+        for version in ("v1.36.8", "v1.37.0-rc.1", "v1.36.8-eks-1-36-4"):
+            done = self.validate(f"{CLUSTER}kubernetesVersion: {version}\n")
+            self.assertEqual((done.returncode, done.stderr), (0, ""))
+
     def test_a_missing_separator_is_named(self):
         self.assert_refused(file_with().replace("---\n", ""), "cluster.yaml:5: .*a line with --- before it")
 
@@ -137,6 +150,12 @@ class CommandLine(RootTest):
                 done = self.run_here(*typed.split())
                 self.assertIn(f"did you mean `kcluster {meant}`?", done.stderr)
                 self.assertEqual(done.returncode, 3)
+
+    def test_a_missing_subcommand_gets_the_list_of_them(self):
+        for typed, choices in (("token", "create, list, delete, generate"), ("config images", "list, pull")):
+            done = self.run_here(*typed.split())
+            self.assertIn(f"kcluster {typed} needs a subcommand\n  try: add one of these: {choices}\n", done.stderr)
+            self.assertEqual(done.returncode, 3)
 
     def test_the_beginning_of_a_name_gets_that_name(self):
         for typed, meant in (("certs check", "check-expiration"), ("token create --print", "--print-join-command")):

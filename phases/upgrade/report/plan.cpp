@@ -54,10 +54,16 @@ PreflightReport report_of(const UpgradeOffer& offer) {
   return {"upgrade apply " + offer.upgrade.version.text(), offer.checks};
 }
 
-std::string pre_release_flag(const Version& version) {
-  if (version.pre.empty()) return "";
-  return version.pre.starts_with("rc") ? " --allow-release-candidate-upgrades"
-                                       : " --allow-experimental-upgrades";
+std::string first_command(const Version& version) {
+  auto command = "kcluster upgrade apply " + version.text();
+  if (version.pre.empty()) return command;
+  if (const auto release = release_in_package(version))
+    return fmt::format(
+        "kcluster upgrade plan {}\n\nOr, if your own images have the tag {}:\n\n\t{} "
+        "--allow-experimental-upgrades",
+        *release, version.text(), command);
+  return command + (version.pre.starts_with("rc") ? " --allow-release-candidate-upgrades"
+                                                  : " --allow-experimental-upgrades");
 }
 
 /// CRI-O's minor versions follow those of Kubernetes.
@@ -115,8 +121,7 @@ std::string offer_words(const UpgradeOffer& offer, const SeenUpgrade& seen) {
     out += "\nManual changes on this node:\n\n" + change_lines(offer.manual_changes);
   if (!offer.path.empty()) return out + path_words(offer.path, running_etcd_tag(seen.versions));
   out += "\nThe order:\n\n" + turns_table(offer.turns);
-  return out + fmt::format("\nStart with:\n\n\tkcluster upgrade apply {}{}\n", version,
-                           pre_release_flag(offer.upgrade.version));
+  return out + fmt::format("\nStart with:\n\n\t{}\n", first_command(offer.upgrade.version));
 }
 
 std::string cluster_words(const SeenUpgrade& seen) {

@@ -85,6 +85,10 @@ void judge_servers(const std::vector<Placed>& servers, const Version& target, Fa
 
 void judge_pre_release(const Version& target, AllowedPreReleases allowed, Faults& out) {
   if (allows(allowed, target)) return;
+  if (const auto release = release_in_package(target))
+    return out.push_back(fault(Kind::forcible, kSkew,
+                               target.text() + " looks like the version of a package",
+                               "use " + *release + "; if your own images have that tag, add --allow-experimental-upgrades"));
   const bool candidate = target.pre.starts_with("rc");
   out.push_back(fault(Kind::forcible, kSkew, fmt::format("{} is a pre-release", target.text()),
                       candidate ? "allow it with --allow-release-candidate-upgrades"

@@ -71,6 +71,13 @@ TEST_CASE("pre-releases need their flags, and force for what is not known") {
   CHECK(to(seen, "v1.38.0-alpha.1", {.all = true}) == Names{"forcible VersionSkew"});
 }
 
+TEST_CASE("a version as apt writes it gets the release, but can still be allowed") {
+  const auto faults = version_faults(running("v1.35.4"), at("1.36.8-1.1"), {});
+  REQUIRE(kinds(faults) == Names{"forcible VersionSkew"});
+  CHECK_THAT(faults[0].finding.remedy, Catch::StartsWith("use v1.36.8;"));
+  CHECK(to(running("v1.35.4"), "1.36.8-1.1", {.all = true}).empty());
+}
+
 TEST_CASE("kubelets may lag three minors and never lead") {
   auto seen = running("v1.35.4");
   seen.kubelets = {{"old", "v1.33.0"}, {"older", "v1.32.9"}};

@@ -80,6 +80,11 @@ TEST_CASE("the words show the tables and the command to begin with") {
   CHECK_THAT(text, Catch::Contains("ready for `kcluster upgrade apply v1.36.3`"));
 }
 
+TEST_CASE("for a version as apt writes it, the next step is a plan for the release") {
+  CHECK_THAT(words(upgrade_plan_results(cluster(), {offer("v1.36.4-1.1")}, "")),
+             Catch::Contains("Start with:\n\n\tkcluster upgrade plan v1.36.4\n"));
+}
+
 TEST_CASE("pre-releases are begun with their flags, and without an offer it says so") {
   CHECK_THAT(words(upgrade_plan_results(cluster(), {offer("v1.36.4-rc.0")}, "")),
              Catch::Contains("apply v1.36.4-rc.0 --allow-release-candidate-upgrades"));
