@@ -4,8 +4,8 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
-#include "kube/pod_command.h"
 #include "kube/rollout.h"
+#include "kubernetes/image_name.h"
 #include "phases/network/read_manifests.h"
 
 namespace kcluster {

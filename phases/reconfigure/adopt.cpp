@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "base/json_in.h"
+#include "kubernetes/image_name.h"
 #include "manifest/pod_items.h"
 #include "manifest/static_pod.h"
 #include "node/certs/authority.h"
@@ -80,8 +81,7 @@ void adopt_extras(const std::string& component, const Json& generated, const Con
 }
 
 std::string image_of(const std::string& component, const Files& files) {
-  const auto image = pod_image(read_pod(files, component), component);
-  return image.substr(0, image.find('@'));
+  return without_digest(pod_image(read_pod(files, component), component));
 }
 
 /// "" unless the image is named after its component, as imageRepository assumes.

@@ -5,8 +5,8 @@
 #include "base/error.h"
 #include "base/yaml.h"
 #include "kube/kubelet_flag.h"
-#include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "manifest/merge.h"
 #include "manifest/merge_pod.h"
@@ -32,19 +32,14 @@ namespace {
 using Items = std::vector<PodItem>;
 using ItemKind = ManualChange::Kind;
 
-std::string repository_of(const std::string& image) {
-  const auto name = image.substr(0, image.find('@'));
-  return image_tag(name).empty() ? name : name.substr(0, name.rfind(':'));
-}
-
 /// Only etcd's tag is a setting. It moves within a minor version, and never down.
 std::string changed_image(const std::string& before, const std::string& after,
                           const std::string& here) {
   const auto repository =
-      repository_of(repository_of(before) == repository_of(after) ? here : after);
-  const auto kept = here.substr(repository_of(here).size());
+      image_repository(image_repository(before) == image_repository(after) ? here : after);
+  const auto kept = here.substr(image_repository(here).size());
   if (image_tag(before) == image_tag(after)) return repository + kept;
-  const auto running = Version::parse(image_tag(here.substr(0, here.find('@'))));
+  const auto running = Version::parse(image_tag(here));
   const auto wanted = Version::parse(image_tag(after));
   if (running && wanted && *wanted <= *running) return repository + kept;
   if (!running || !wanted || wanted->minor != running->minor)
@@ -153,7 +148,7 @@ void configure_control_plane(const Config& before, const Config& after, const Su
 }
 
 void raise_etcd_patch(const std::string& tag, Files& files) {
-  const auto wanted = Version::parse(tag);
+  const auto wanted = Version::parse(without_digest(tag));
   if (!wanted)
     throw Error("invalid version \"" + tag + "\" in --etcd-image-tag", "use a tag such as 3.6.11-0",
                 Exit::usage);
@@ -168,7 +163,7 @@ void raise_etcd_patch(const std::string& tag, Files& files) {
                   "choose a tag of the running minor version; `kcluster upgrade` changes the minor",
                   Exit::usage);
     if (wanted->patch > running->patch)
-      put_item(pod, "etcd", {ItemKind::image, "image", repository_of(here) + ":" + tag});
+      put_item(pod, "etcd", {ItemKind::image, "image", image_repository(here) + ":" + tag});
   });
 }
 

@@ -11,7 +11,7 @@
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_access.h"
 #include "kube/kubelet_flag.h"
-#include "kube/pod_command.h"
+#include "kubernetes/image_name.h"
 #include "manifest/addons.h"
 #include "manifest/kubelet_files.h"
 #include "manifest/merge_pod.h"

@@ -12,6 +12,7 @@
 #include "kube/renamed_host.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/control_plane.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
 #include "node/etcd/identity.h"

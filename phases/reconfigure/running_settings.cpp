@@ -8,7 +8,7 @@
 #include "base/yaml.h"
 #include "diagnosis/mask.h"
 #include "kube/kubelet_flag.h"
-#include "kube/pod_command.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/versions.h"
 #include "manifest/static_pod.h"
 #include "node/api.h"
@@ -30,10 +30,8 @@ namespace {
 
 constexpr Millis kNodeResponse{5000};
 
-std::string tag_of(const std::string& image) { return image_tag(image.substr(0, image.find('@'))); }
-
 std::string tag_here(const std::string& component, const Files& files) {
-  return tag_of(pod_image(read_pod(files, component), component));
+  return image_tag(pod_image(read_pod(files, component), component));
 }
 
 /// Further names of the certificate are this node's own.
@@ -105,7 +103,7 @@ void take_addons(const Client& api, Json& settings) {
   const auto dns = api.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns");
   if (!dns) settings["dns"]["disabled"] = true;
   if (!dns || value_in(settings, "/dns/disabled") == true) return;
-  const auto tag = tag_of(string_in(*dns, "/spec/template/spec/containers/0/image"));
+  const auto tag = image_tag(string_in(*dns, "/spec/template/spec/containers/0/image"));
   if (!string_in(settings, "/dns/imageTag").empty() && !tag.empty())
     settings["dns"]["imageTag"] = tag;
 }

@@ -9,7 +9,7 @@
 #include "config/print.h"
 #include "kube/client.h"
 #include "kube/kubeconfig.h"
-#include "kube/pod_command.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "node/advance.h"

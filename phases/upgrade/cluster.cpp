@@ -4,7 +4,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "etcd/health.h"
-#include "kube/pod_command.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "node/reach.h"
 #include "phases/backup/archive.h"

@@ -8,7 +8,7 @@
 #include "base/yaml.h"
 #include "host/environment.h"
 #include "kube/kubelet_flag.h"
-#include "kube/pod_command.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "node/kubelet.h"
 #include "node/reach.h"

@@ -4,7 +4,7 @@
 
 #include "base/json_in.h"
 #include "http/memory_http.h"
-#include "kube/pod_command.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/names.h"
 #include "manifest/addons.h"
 #include "manifest/merge_object.h"

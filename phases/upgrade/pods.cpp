@@ -6,7 +6,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
-#include "kube/pod_command.h"
+#include "kubernetes/image_name.h"
 #include "manifest/merge_kubelet.h"
 #include "manifest/merge_pod.h"
 #include "plan/images.h"

@@ -16,6 +16,7 @@
 #include "kube/node_network.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "kubernetes/systems.h"
@@ -80,7 +81,7 @@ void observe_member(const Files& files, MachineFacts& facts) {
   const auto server = manifest_pod(files, "kube-apiserver");
   if (server.is_null()) return;
   const auto image = string_in(pod_container(server, "kube-apiserver"), "/image");
-  const auto version = Version::parse(image_tag(image.substr(0, image.find('@'))));
+  const auto version = Version::parse(image_tag(image));
   facts.control_plane = version ? version->text() : image;
   facts.server = read_kubeconfig(paths::admin_conf, files).server;
   const auto command = pod_command(server, "kube-apiserver").value_or(std::vector<std::string>{});

@@ -21,7 +21,4 @@ std::vector<Flag> flags_of(const std::vector<std::string>& command);
 std::optional<std::string> flag_value(const std::vector<std::string>& command,
                                       const std::string& name);
 
-/// "3.6.16-0" of "registry.k8s.io/etcd:3.6.16-0"; with or without a digest; "": it has no tag.
-std::string image_tag(const std::string& reference);
-
 }  // namespace kcluster

@@ -17,6 +17,19 @@ std::string stored_image_name(const std::string& image) {
   return colon < digest ? name.erase(colon, digest - colon) : name;
 }
 
+std::string without_digest(const std::string& image) { return image.substr(0, image.find('@')); }
+
+std::string image_tag(const std::string& image) {
+  const auto name = without_digest(image);
+  const auto colon = name.rfind(':');
+  return colon == name.npos || name.find('/', colon) != name.npos ? "" : name.substr(colon + 1);
+}
+
+std::string image_repository(const std::string& image) {
+  const auto name = without_digest(image);
+  return image_tag(name).empty() ? name : name.substr(0, name.rfind(':'));
+}
+
 bool is_pause_image(const std::string& image) { return image.find("/pause:") != std::string::npos; }
 
 }  // namespace kcluster

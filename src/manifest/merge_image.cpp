@@ -1,5 +1,6 @@
 #include "manifest/merge_image.h"
 
+#include "kubernetes/image_name.h"
 #include "kubernetes/versions.h"
 
 namespace kcluster {
@@ -10,12 +11,7 @@ struct Image {
 };
 
 /// A digest belongs to one version; it goes with the tag.
-Image image_of(const std::string& text) {
-  const auto name = text.substr(0, text.find('@'));
-  const auto colon = name.rfind(':');
-  if (colon == name.npos || name.find('/', colon) != name.npos) return {name, ""};
-  return {name.substr(0, colon), name.substr(colon + 1)};
-}
+Image image_of(const std::string& text) { return {image_repository(text), image_tag(text)}; }
 
 /// Kubernetes' registry has etcd as 3.6.8-0 and CoreDNS as v1.14.2. The projects' own have v3.6.8
 /// and 1.14.2, and a mirror has the tags of the one that it copies.

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "kubernetes/control_plane.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/versions.h"
 #include "manifest/merge.h"
 #include "manifest/merge_image.h"
@@ -258,7 +259,7 @@ class Merge {
 
 bool is_downgrade(const PodsHere& here, const std::string& version) {
   const auto& image = here.configured.at("kube-apiserver").image;
-  return Version::parse(version) < Version::parse(image.substr(image.rfind(':') + 1));
+  return Version::parse(version) < Version::parse(image_tag(image));
 }
 
 }  // namespace
@@ -276,8 +277,7 @@ MergedPod merged_pod(const StaticPodPlan& next, std::span<const PatchFile> patch
   const auto pod =
       text == here.manifests.end() ? std::nullopt : first_mapping(text->second, next.name);
   if (!pod || configured == here.configured.end() || plain == here.plain.end()) return {made, {}};
-  const auto target =
-      Version::parse(next.name == "etcd" ? next.image.substr(next.image.rfind(':') + 1) : version);
+  const auto target = Version::parse(next.name == "etcd" ? image_tag(next.image) : version);
   const PodVersions pods{pod_form(static_pod(configured->second)),
                          pod_form(static_pod(plain->second)), pod_form(*pod), std::move(made),
                          pod_form(static_pod(next))};

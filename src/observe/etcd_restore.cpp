@@ -4,6 +4,7 @@
 #include "base/json_in.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
 #include "observe/node.h"

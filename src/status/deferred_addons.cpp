@@ -3,7 +3,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/objects.h"
-#include "kube/pod_command.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/names.h"
 #include "workloads/redundancy.h"
 

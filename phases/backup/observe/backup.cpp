@@ -12,6 +12,7 @@
 #include "host/mounts.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "plan/pods/mounts.h"
 #include "plan/pods/static_pod.h"

@@ -6,9 +6,9 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
-#include "kube/pod_command.h"
 #include "kube/webhooks.h"
 #include "kubernetes/control_plane.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/versions.h"
@@ -35,13 +35,9 @@ class Looks {
   std::vector<std::string>& unseen_;
 };
 
-std::string tag_of(const std::string& image) {
-  return image_tag(image.substr(0, image.find('@')));  // a digest may follow
-}
-
 /// A release's version, whose "+" a tag cannot have.
 std::string version_of(const std::string& image) {
-  const auto tag = tag_of(image);
+  const auto tag = image_tag(image);
   const auto version = Version::parse(tag);
   return version && !version->build.empty() ? version->text() : tag;
 }
@@ -68,13 +64,13 @@ void take_addons(const Client& api, SeenVersions& versions) {
   const auto dns =
       api.get(apps + "deployments?labelSelector=k8s-app%3Dkube-dns").value_or(Json::object());
   const auto& found = list_in(dns, "/items");
-  if (!found.empty()) versions.coredns = tag_of(string_in(found.front(), image));
+  if (!found.empty()) versions.coredns = image_tag(string_in(found.front(), image));
   const auto proxy = api.get(apps + "daemonsets/kube-proxy");
   if (proxy) versions.kube_proxy = version_of(string_in(*proxy, image));
   const auto calico = api.get("/apis/apps/v1/daemonsets?fieldSelector=metadata.name%3Dcalico-node");
   if (const auto calico_image = string_in(calico.value_or(Json()), std::string("/items/0") + image);
       calico_image.find("calico/node") != std::string::npos)
-    versions.calico = tag_of(calico_image);
+    versions.calico = image_tag(calico_image);
 }
 
 /// Whether the data are as kubeadm or kcluster wrote them: over the values in the order of keys.

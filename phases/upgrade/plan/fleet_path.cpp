@@ -6,6 +6,7 @@
 
 #include "base/json_in.h"
 #include "base/text.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/readiness.h"
 #include "kubernetes/traits.h"
@@ -27,17 +28,8 @@ Finding fault(const std::string& subject, const std::string& what, const std::st
   return {Finding::Weight::error, subject, "", what, remedy};
 }
 
-/// Without its digest, up to and including the colon before its tag.
-std::string before_tag(const std::string& image) {
-  return image.substr(0, image.rfind(':', image.find('@')) + 1);
-}
-
-std::string tag_of(const std::string& image) {
-  return image.substr(0, image.find('@')).substr(before_tag(image).size());
-}
-
 std::optional<Version> etcd_version(const SeenMachine& machine) {
-  return tag_version(tag_of(machine.facts->etcd_image));
+  return tag_version(image_tag(machine.facts->etcd_image));
 }
 
 bool has_node(const Survey& survey, const SeenMachine& machine) {
@@ -177,12 +169,12 @@ std::string FleetUpgrade::etcd_image_before_patch(const SeenMachine& machine) co
 
 std::string FleetUpgrade::etcd_patch_tag(const SeenMachine& machine,
                                          const UpgradeStep& step) const {
-  return etcd_tag(step.etcd_patch.value(), tag_of(etcd_image_before_patch(machine)));
+  return etcd_tag(step.etcd_patch.value(), image_tag(etcd_image_before_patch(machine)));
 }
 
 std::string FleetUpgrade::etcd_patch_image(const SeenMachine& machine,
                                            const UpgradeStep& step) const {
-  return before_tag(etcd_image_before_patch(machine)) + etcd_patch_tag(machine, step);
+  return image_repository(etcd_image_before_patch(machine)) + ":" + etcd_patch_tag(machine, step);
 }
 
 std::vector<std::string> FleetUpgrade::images_of(const SeenMachine& machine) const {

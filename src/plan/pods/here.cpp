@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/versions.h"
 #include "plan/pods/control_plane.h"
 #include "plan/pods/etcd.h"
@@ -28,10 +29,7 @@ Json pod_of(const Manifests& manifests, const std::string& component) {
 
 /// Without a digest, which may follow the tag.
 std::string tag_of(const Json& pod) {
-  const auto image = pod_image(pod, string_in(pod, "/metadata/name"));
-  const auto name = image.substr(0, image.find('@'));
-  const auto colon = name.rfind(':');
-  return colon == name.npos || name.find('/', colon) != name.npos ? "" : name.substr(colon + 1);
+  return image_tag(pod_image(pod, string_in(pod, "/metadata/name")));
 }
 
 /// A folder of trusted roots that was made since the manifest was is no change to it.

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "kubernetes/image_name.h"
+
 namespace kcluster {
 namespace {
 
@@ -57,7 +59,7 @@ bool kubelets_due(const std::vector<NodeVersion>& kubelets, const std::string& t
 }  // namespace
 
 std::optional<Version> tag_version(const std::string& tag) {
-  auto version = Version::parse(tag);
+  auto version = Version::parse(without_digest(tag));
   const auto digits = [](const std::string& text) {
     return text.find_first_not_of("0123456789") == text.npos;
   };
@@ -74,14 +76,15 @@ std::optional<Version> cluster_version(const SeenVersions& seen) {
 }
 
 std::string target_etcd(const ClusterConfiguration& configuration, const Version& target) {
-  if (!configuration.local_etcd.image_tag.empty()) return configuration.local_etcd.image_tag;
+  if (!configuration.local_etcd.image_tag.empty())
+    return without_digest(configuration.local_etcd.image_tag);
   const auto* known = find_minor(target);
   return known ? std::string(known->etcd) : std::string();
 }
 
 std::string target_coredns(const ClusterConfiguration& configuration, const Version& target) {
   if (configuration.dns.disabled) return {};
-  if (!configuration.dns.image_tag.empty()) return configuration.dns.image_tag;
+  if (!configuration.dns.image_tag.empty()) return without_digest(configuration.dns.image_tag);
   const auto* known = find_minor(target);
   return known ? std::string(known->coredns) : std::string();
 }

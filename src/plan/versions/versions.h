@@ -33,7 +33,8 @@ struct VersionFault {
 /// version.
 std::optional<Version> cluster_version(const SeenVersions& seen);
 
-/// The etcd that a version is deployed with: the configured tag, or the known one. Empty: unknown.
+/// The etcd that a version is deployed with: the configured tag without its digest, or the known
+/// one. Empty: unknown.
 std::string target_etcd(const ClusterConfiguration& configuration, const Version& target);
 /// Likewise of CoreDNS; empty too where it is disabled.
 std::string target_coredns(const ClusterConfiguration& configuration, const Version& target);

@@ -1,4 +1,5 @@
 #include "tests/fleet/simulator/datastore.h"
+#include "kubernetes/image_name.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +9,6 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/join_command.h"
-#include "kube/pod_command.h"
 #include "snapshot/verify.h"
 #include "tests/fleet/simulator/site.h"
 #include "tests/support/snapshot_maker.h"

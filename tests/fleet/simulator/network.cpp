@@ -1,4 +1,5 @@
 #include "tests/fleet/simulator/network.h"
+#include "kubernetes/image_name.h"
 
 #include <fmt/format.h>
 #include <algorithm>
@@ -9,7 +10,6 @@
 #include "base/yaml.h"
 #include "host/rfc3339.h"
 #include "http/memory_http.h"
-#include "kube/pod_command.h"
 #include "manifest/encryption.h"
 #include "phases/encryption/change.h"
 #include "tests/fleet/simulator/controllers.h"

@@ -1,11 +1,11 @@
 #include "tests/fleet/simulator/site.h"
+#include "kubernetes/image_name.h"
 
 #include <fmt/format.h>
 
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
-#include "kube/pod_command.h"
 #include "kubernetes/api_balancer.h"
 #include "status/api_balancer.h"
 

@@ -274,6 +274,15 @@ TEST_CASE("only the version that brings etcd's next minor has an intermediate im
   }
 }
 
+TEST_CASE("etcd's intermediate image does not get the digest of the final one") {
+  ClusterConfiguration cluster;
+  cluster.kubernetes_version = std::string("v1.37.3");
+  cluster.local_etcd.image_tag = "3.7.0-0@sha256:ab";
+  CHECK(intermediate_etcd_image(cluster) == "registry.k8s.io/etcd:3.6.11-0");
+  cluster.local_etcd.image_tag = "v3.7.0@sha256:ab";
+  CHECK(intermediate_etcd_image(cluster) == "registry.k8s.io/etcd:v3.6.11");
+}
+
 TEST_CASE("a file that the cluster cannot follow is refused") {
   Site site(1, 1);
   const auto fault = [&] { return apply_faults(site.file, site.survey, {}).at(0).what; };

@@ -22,6 +22,17 @@ TEST_CASE("an image has the name under which a runtime stores it") {
   CHECK(stored_image_name(written) == stored);
 }
 
+TEST_CASE("neither a digest nor a registry's port is an image's tag") {
+  const auto [image, repository, tag] = GENERATE(table<std::string, std::string, std::string>({
+      {"registry.k8s.io/etcd:3.6.8-0", "registry.k8s.io/etcd", "3.6.8-0"},
+      {"harbor:5000/etcd:v3.6.8@sha256:ab", "harbor:5000/etcd", "v3.6.8"},
+      {"harbor:5000/etcd@sha256:ab", "harbor:5000/etcd", ""},
+      {"harbor:5000/etcd", "harbor:5000/etcd", ""},
+  }));
+  CHECK(image_repository(image) == repository);
+  CHECK(image_tag(image) == tag);
+}
+
 TEST_CASE("a system is named after its os-release, however that is quoted") {
   CHECK(system_name("ID_LIKE=debian\nVERSION_ID=\"24.04\"\r\nID=ubuntu\n", "arm64") ==
         "ubuntu-24.04/arm64");

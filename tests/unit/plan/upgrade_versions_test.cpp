@@ -111,6 +111,11 @@ TEST_CASE("etcd goes one minor at a time and not back") {
   CHECK(etcd_faults(seen, {}, "mine").empty());
 }
 
+TEST_CASE("an etcd that is pinned to a digest is judged by its tag") {
+  const std::string tag = GENERATE("3.5.21-0@sha256:ab", "v3.5.21@sha256:ab");
+  CHECK(kinds(etcd_faults(running("v1.35.4"), {}, tag)) == Names{"final EtcdVersionSkew"});
+}
+
 TEST_CASE(
     "possible upgrades are the wanted one, or the newest at hand of this minor and the next") {
   const auto seen = running("v1.35.4");

@@ -183,6 +183,13 @@ TEST_CASE("etcd's tag moves up within its minor version only") {
                     Catch::Contains("not a patch release"));
 }
 
+TEST_CASE("one node's etcd can go to a patch release that is pinned to a digest") {
+  ReconfigureWorld world;
+  raise_etcd_patch("3.6.99-0@sha256:ab", world.files);
+  CHECK_THAT(world.files.read(manifest_path("etcd")).value_or(""),
+             Catch::Contains("registry.k8s.io/etcd:3.6.99-0@sha256:ab"));
+}
+
 TEST_CASE("one node's etcd goes to a newer patch release, and to nothing else") {
   ReconfigureWorld world;
   const auto manifest = manifest_path("etcd");

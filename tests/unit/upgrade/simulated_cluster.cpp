@@ -1,4 +1,5 @@
 #include "tests/unit/upgrade/simulated_cluster.h"
+#include "kubernetes/image_name.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +10,6 @@
 #include "base/yaml.h"
 #include "host/memory_time.h"
 #include "kube/kubeconfig.h"
-#include "kube/pod_command.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
 #include "phases/encryption/change.h"
