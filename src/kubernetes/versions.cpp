@@ -41,7 +41,9 @@ bool number(std::string_view text, unsigned& out) {
   return !text.empty() && fault == std::errc{} && end == text.data() + text.size() && !padded;
 }
 
-bool is_build(std::string_view text) {
+/// What SemVer allows in a pre-release and in build data. Versions end up in image names, paths and
+/// commands to paste, and some of them come from other machines.
+bool is_suffix(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), [](unsigned char c) {
     return std::isalnum(c) || c == '-' || c == '.';
   });
@@ -73,12 +75,12 @@ std::optional<Version> Version::parse(std::string_view text) {
   if (const auto plus = text.find_first_of("+_"); plus != text.npos) {
     version.build = text.substr(plus + 1);
     text = text.substr(0, plus);
-    if (!is_build(version.build)) return std::nullopt;
+    if (!is_suffix(version.build)) return std::nullopt;
   }
   if (const auto dash = text.find('-'); dash != text.npos) {
     version.pre = text.substr(dash + 1);
     text = text.substr(0, dash);
-    if (version.pre.empty()) return std::nullopt;
+    if (!is_suffix(version.pre)) return std::nullopt;
   }
   const auto parts = split(text, '.');
   if (parts.size() != 3 || !number(parts[0], version.major) || !number(parts[1], version.minor) ||

@@ -86,6 +86,10 @@ class Validate(RootTest):
                     self.assertRegex(done.stderr, r"(?s)version of a package.*use v1\.36\.8\n")
                     self.assertEqual(done.returncode, 0)
 
+    def test_a_pattern_for_apt_is_refused_with_a_release(self):
+        for text in (file_with(version="1.36.8-*"), f"{CLUSTER}kubernetesVersion: 1.36.8-*\n"):
+            self.assert_refused(text, r"such as v1\.36\.\d+")
+
     def test_a_pre_release_and_a_vendors_build_get_no_such_warning(self):
         for version in ("v1.36.8", "v1.37.0-rc.1", "v1.36.8-eks-1-36-4"):
             done = self.validate(f"{CLUSTER}kubernetesVersion: {version}\n")

@@ -12,6 +12,12 @@ TEST_CASE("versions are read strictly and written back") {
     CHECK_FALSE(Version::parse(bad));
 }
 
+TEST_CASE("a pre-release has nothing that a shell or a path would interpret") {
+  CHECK(Version::parse("v1.36.8-eks-1-36.4").value().pre == "eks-1-36.4");
+  for (const std::string suffix : {"*", "1.1 amd64", "$(id)", "a;b", "../x", "rc.1\n", "0@sha256:a"})
+    CHECK_FALSE(Version::parse("v1.36.8-" + suffix));
+}
+
 TEST_CASE("a vendor's build of a version is kept, and is neither older nor newer") {
   const auto vendors = *Version::parse("v1.36.3+vmware.1"), own = *Version::parse("v1.36.3");
   CHECK(vendors.text() == "v1.36.3+vmware.1");
