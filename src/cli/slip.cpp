@@ -116,12 +116,21 @@ std::optional<std::string> name_meant(const std::string& word, std::span<const s
   return did_you_mean(word, names);
 }
 
+const CLI::Option* missing_argument(const CLI::App& command) {
+  for (const auto* option : command.get_options())
+    if (!option->nonpositional() && option->get_required() && option->count() == 0) return option;
+  return nullptr;
+}
+
 /// For a command line whose words are all known. It rewords what CLI11 says of a missing one.
 Error parse_error(const CLI::App& command, const CLI::ParseError& fault, std::string remedy) {
   std::string text = fault.what();
   if (fault.get_name() == "RequiredError" && command.get_require_subcommand_min() > 0) {
     text = full_name(command) + " needs a subcommand";
     if (command.get_parent()) remedy = "add one of these: " + join(commands(command), ", ");
+  } else if (const auto* missing = missing_argument(command);
+             missing && fault.get_name() == "RequiredError") {
+    text = fmt::format("{} needs an argument: {}", full_name(command), missing->get_description());
   } else if (fault.get_name() == "ArgumentMismatch" && text.ends_with(" missing")) {
     text = text.substr(0, text.find(':')) + " needs a value";
   }

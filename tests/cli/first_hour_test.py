@@ -161,6 +161,12 @@ class CommandLine(RootTest):
             self.assertIn(f"kcluster {typed} needs a subcommand\n  try: add one of these: {choices}\n", done.stderr)
             self.assertEqual(done.returncode, 3)
 
+    def test_a_missing_argument_is_described(self):
+        for typed, meant in (("node remove", "node name"), ("etcd remove-member", "member name or ID")):
+            done = self.run_here(*typed.split())
+            self.assertIn(f"kcluster {typed} needs an argument: {meant}\n", done.stderr)
+            self.assertEqual(done.returncode, 3)
+
     def test_the_beginning_of_a_name_gets_that_name(self):
         for typed, meant in (("certs check", "check-expiration"), ("token create --print", "--print-join-command")):
             self.assertIn(f"did you mean {meant}?", self.run_here(*typed.split()).stderr)
