@@ -7,6 +7,7 @@
 
 #include "base/file_names.h"
 #include "base/text.h"
+#include "cli/help/value_names.h"
 #include "kubernetes/versions.h"
 
 namespace kcluster {
@@ -130,7 +131,8 @@ Error parse_error(const CLI::App& command, const CLI::ParseError& fault, std::st
     if (command.get_parent()) remedy = "add one of these: " + join(commands(command), ", ");
   } else if (const auto* missing = missing_argument(command);
              missing && fault.get_name() == "RequiredError") {
-    text = fmt::format("{} needs an argument: {}", full_name(command), missing->get_description());
+    text = fmt::format("{} needs the argument {} ({})", full_name(command),
+                       upper_case(missing->get_name(true)), missing->get_description());
   } else if (fault.get_name() == "ArgumentMismatch" && text.ends_with(" missing")) {
     text = text.substr(0, text.find(':')) + " needs a value";
   }

@@ -162,9 +162,9 @@ class CommandLine(RootTest):
             self.assertEqual(done.returncode, 3)
 
     def test_a_missing_argument_is_described(self):
-        for typed, meant in (("node remove", "node name"), ("etcd remove-member", "member name or ID")):
+        for typed, meant in (("node remove", "NAME (node name)"), ("etcd remove-member", "MEMBER (member name or ID)")):
             done = self.run_here(*typed.split())
-            self.assertIn(f"kcluster {typed} needs an argument: {meant}\n", done.stderr)
+            self.assertIn(f"kcluster {typed} needs the argument {meant}\n", done.stderr)
             self.assertEqual(done.returncode, 3)
 
     def test_the_beginning_of_a_name_gets_that_name(self):
