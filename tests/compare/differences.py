@@ -76,6 +76,8 @@ ROWS = [
     Difference("init", "Existing certificates are refused if they have expired, were signed by another CA, do not match "
                "their key, or lack a name or usage; kubeadm warns about some of these and continues."),
     Difference("init", "etcd's data directory gets mode 0700 even if it existed, and may contain a lost+found."),
+    Difference("init, join", "If etcd's imageTag has a digest, etcd gets the flags of the version in that tag. kubeadm "
+               "1.34 then writes the flags of etcd 3.5."),
     Difference("init", "Objects that are already correct are left alone, with the labels, annotations and fields that "
                "users have added to them; kubeadm's update removes those additions."),
     Difference("init", "Phases of kcluster's own: controller-accounts (creates the controllers' service accounts, for "

@@ -91,6 +91,20 @@ TEST_CASE(
   CHECK(node.upgraded("etcd", "v1.37.3").changes.at(0).kept);
 }
 
+TEST_CASE("an etcd that is pinned to a digest loses the flags that its version lacks") {
+  Node node(config("v1.36.8"));
+  node.replace("etcd", "    - etcd\n", "    - etcd\n    - --experimental-memory-mlock=true\n");
+  node.stored.cluster.local_etcd.image_tag = "3.7.0-0@sha256:ab";
+  const auto next = node.upgraded("etcd", "v1.37.3");
+  CHECK(item(next.pod, "etcd", Kind::flag, "experimental-memory-mlock").is_null());
+}
+
+TEST_CASE("an etcd that is pinned to a digest gets the flags of its version") {
+  auto pinned = config("v1.34.3");
+  pinned.cluster.local_etcd.image_tag = GENERATE("3.6.5-0@sha256:ab", "v3.6.5@sha256:ab");
+  CHECK_THAT(Node(pinned).manifests.at("etcd"), Catch::Contains("InitialCorruptCheck=true"));
+}
+
 TEST_CASE("how flags are written is no change") {
   Node node;
   auto pod = node.pod("kube-apiserver");
