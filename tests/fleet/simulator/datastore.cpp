@@ -1,5 +1,4 @@
 #include "tests/fleet/simulator/datastore.h"
-#include "kubernetes/image_name.h"
 
 #include <fmt/format.h>
 
@@ -9,6 +8,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/join_command.h"
+#include "kubernetes/image_name.h"
 #include "snapshot/verify.h"
 #include "tests/fleet/simulator/site.h"
 #include "tests/support/snapshot_maker.h"

@@ -1,5 +1,4 @@
 #include "tests/fleet/simulator/network.h"
-#include "kubernetes/image_name.h"
 
 #include <fmt/format.h>
 #include <algorithm>
@@ -10,6 +9,7 @@
 #include "base/yaml.h"
 #include "host/rfc3339.h"
 #include "http/memory_http.h"
+#include "kubernetes/image_name.h"
 #include "manifest/encryption.h"
 #include "phases/encryption/change.h"
 #include "tests/fleet/simulator/controllers.h"

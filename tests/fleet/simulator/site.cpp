@@ -1,5 +1,4 @@
 #include "tests/fleet/simulator/site.h"
-#include "kubernetes/image_name.h"
 
 #include <fmt/format.h>
 
@@ -7,6 +6,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
+#include "kubernetes/image_name.h"
 #include "status/api_balancer.h"
 
 namespace kcluster::simulated {

@@ -1,5 +1,4 @@
 #include "tests/unit/upgrade/simulated_cluster.h"
-#include "kubernetes/image_name.h"
 
 #include <fmt/format.h>
 
@@ -10,6 +9,7 @@
 #include "base/yaml.h"
 #include "host/memory_time.h"
 #include "kube/kubeconfig.h"
+#include "kubernetes/image_name.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
 #include "phases/encryption/change.h"

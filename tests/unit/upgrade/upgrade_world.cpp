@@ -1,9 +1,9 @@
-#include "kubernetes/image_name.h"
 #include "tests/unit/upgrade/upgrade_world.h"
 
 #include <algorithm>
 
 #include "base/yaml.h"
+#include "kubernetes/image_name.h"
 #include "manifest/addons.h"
 #include "manifest/static_pod.h"
 #include "node/certs/generate.h"
