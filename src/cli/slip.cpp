@@ -27,6 +27,7 @@ std::string full_name(const CLI::App& app) {
 /// Flags of the command and of those around it.
 std::vector<std::string> flags(const CLI::App* app) {
   std::vector<std::string> known;
+  if (!app->get_parent()) known.emplace_back("--version");  // handled before the parser runs
   for (; app; app = app->get_parent())
     for (const auto* option : app->get_options())
       for (const auto& name : option->get_lnames()) known.push_back("--" + name);
@@ -150,6 +151,7 @@ Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const
   if (auto misplaced = misplaced_command(app, typed, program)) return *misplaced;
   const bool flag = word->rfind("-", 0) == 0;
   auto near = name_meant(*word, flag ? flags(&command) : commands(command));
+  if (*word == "-V" && !command.get_parent()) near = "--version";
   if (!near && !flag) near = with_missing_flag(command, *word);
   if (!near) near = with_missing_command(command, *word);
   if (near) remedy = fmt::format("did you mean {}?", *near);

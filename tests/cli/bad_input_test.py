@@ -181,6 +181,8 @@ UPGRADE_LINES = [
 LINES = [
     (["ini"], ["no command ini", "did you mean init?"]),
     (["init", "--podnetwork", "bridge"], ["no flag --podnetwork", "did you mean --pod-network?"]),
+    (["-V"], ["no flag -V", "did you mean --version?"]),
+    (["--verison"], ["no flag --verison", "did you mean --version?"]),
     (["init", "now"], ["no command now"]),
     (["init", "kubeadm.yaml"], ["did you mean `--config kubeadm.yaml`?"]),
     (["apply", "cluster.yaml"], ["no argument cluster.yaml", "did you mean `--file cluster.yaml`?"]),
