@@ -325,10 +325,13 @@ void take_kubeadm_documents(std::string_view source_text, const YamlDocument& ma
 }
 
 void check_endpoint(const YamlDocument& yaml, const MachinesFile& file, Faults& faults) {
-  const auto control_planes = std::ranges::count(file.machines, true, &MachineSpec::control_plane);
+  // An unknown role has its own error, and may have been meant for a control plane.
+  const bool only_workers =
+      std::ranges::all_of(value_in(yaml.root, "/machines"),
+                          [](const Json& each) { return string_in(each, "/role") == "worker"; });
   const auto named = parse_host_port(
       string_in(file.documents.at("ClusterConfiguration"), "/controlPlaneEndpoint"));
-  if (control_planes == 0 && (!file.machines.empty() || !faults.broken()))
+  if (only_workers && (!file.machines.empty() || !faults.broken()))
     faults.error(yaml, "/machines", "has no control plane",
                  "give a machine the role control-plane");
   if (named && !file.virtual_ip.empty() && named->host != file.virtual_ip)

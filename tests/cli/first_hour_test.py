@@ -59,6 +59,13 @@ class Validate(RootTest):
             said = self.assert_refused(file_with().replace("machines:", f"{key}:"), r"did you mean machines\?")
             self.assertNotIn("no control plane", said)
 
+    def test_an_unknown_role_is_the_only_error(self):
+        said = self.assert_refused(file_with().replace("control-plane", "master"), "use control-plane or worker")
+        self.assertNotIn("no control plane", said)
+
+    def test_a_file_with_only_workers_is_refused(self):
+        self.assert_refused(file_with().replace("control-plane", "worker"), "has no control plane")
+
     def test_a_version_without_its_patch_gets_a_release_of_that_minor_at_its_own_line(self):
         for version in ("v1.36", "1.36", "stable-1.36"):
             self.assert_refused(file_with(version=version), r"cluster.yaml:8\b.*not an exact version.*v1\.36\.\d+")
