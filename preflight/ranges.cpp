@@ -7,25 +7,23 @@
 namespace kcluster {
 namespace {
 
-/// A range and where the user writes it.
+/// A range, and what follows if it overlaps the host's network.
 struct Range {
   const Cidr& cidr;
-  std::string_view name, key;
+  std::string_view name;
+  std::string remedy;
+  Finding::Weight weight = Finding::Weight::warning;
 };
-
-std::string another(const Range& range) {
-  return fmt::format("choose another range for networking.{} in the configuration", range.key);
-}
 
 bool judge_addresses(const Range& range, const Facts& facts, Findings& out) {
   for (const auto& address : facts.addresses) {
     const auto ip = parse_ip(address.ip);
     if (!ip || !range.cidr.contains(*ip) || address.loopback || is_pod_interface(address.interface))
       continue;
-    out.push_back(error("NetworkRanges",
-                        fmt::format("the {} range {} contains this node's own address {} ({})",
-                                    range.name, range.cidr.text(), address.ip, address.interface),
-                        another(range)));
+    out.push_back(finding(range.weight, "NetworkRanges",
+                          fmt::format("the {} range {} contains this node's own address {} ({})",
+                                      range.name, range.cidr.text(), address.ip, address.interface),
+                          range.remedy));
     return false;
   }
   return true;
@@ -38,18 +36,28 @@ void judge_routes(const Range& range, const std::vector<Route>& routes, Findings
     if (!route.destination.overlaps(range.cidr) || route.is_blackhole()) continue;
     const bool on_link = route.gateway.unspecified();
     out.push_back(
-        finding(on_link ? Finding::Weight::error : Finding::Weight::warning, "NetworkRanges",
+        finding(on_link ? range.weight : Finding::Weight::warning, "NetworkRanges",
                 fmt::format("the {} range {} overlaps this host's route to {} at {}", range.name,
                             range.cidr.text(), route.destination.text(), route.interface),
-                another(range)));
+                range.remedy));
     return;
   }
 }
 
 std::vector<Range> ranges(const CheckPlan& plan) {
+  const auto remedy = [&](const char* key) {
+    return plan.ranges_in_use
+               ? kRangeInUseRemedy
+               : fmt::format("choose another range for networking.{} in the configuration", key);
+  };
+  // The built-in network hands out the whole range, and does not masquerade what goes to it.
+  const bool is_fatal = !plan.ranges_in_use && plan.cni_file == cni::bridge_file;
   std::vector<Range> out;
-  for (const auto& cidr : plan.pod_ranges) out.push_back({cidr, "pod", "podSubnet"});
-  for (const auto& cidr : plan.service_ranges) out.push_back({cidr, "service", "serviceSubnet"});
+  for (const auto& cidr : plan.pod_ranges)
+    out.push_back({cidr, "pod", remedy("podSubnet"),
+                   is_fatal ? Finding::Weight::error : Finding::Weight::warning});
+  for (const auto& cidr : plan.service_ranges)
+    out.push_back({cidr, "service", remedy("serviceSubnet")});
   return out;
 }
 

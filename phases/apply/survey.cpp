@@ -48,6 +48,7 @@
 #include "plan/network_release.h"
 #include "plan/pods/args.h"
 #include "plan/pods/shutdown.h"
+#include "plan/preflight.h"
 #include "status/deferred_addons.h"
 #include "status/leftovers.h"
 #include "workloads/kube_proxy.h"
@@ -300,8 +301,8 @@ bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
           (check == "NumCPU" || check == "Mem" || check == "Port" || check == "NetworkRanges"));
 }
 
-void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote& remote,
-                   const Fleet& fleet) {
+void run_preflight(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
+                   Remote& remote, const Fleet& fleet) {
   auto missing = missing_packages(file, machine);
   for (const auto* helper : {"keepalived", "haproxy", "skopeo"}) std::erase(missing, helper);
   const auto assumed = with_files_written(with_runtime_set_up(file, machine), machine);
@@ -319,9 +320,12 @@ void run_preflight(const MachinesFile& file, const SeenMachine& machine, Remote&
   for (const auto& check : list_in(report, "/checks"))
     for (const auto& finding : list_in(check, "/findings")) {
       if (!missing.empty() && !is_about_hardware(check.at("name"), machine.spec)) continue;
-      const auto name = string_in(finding, "/name"), remedy = string_in(finding, "/remedy");
+      const auto name = string_in(finding, "/name");
+      // These are the checks of init, which cannot know that the machine will join.
+      const bool is_in_use = survey.exists && name == "NetworkRanges";
+      const auto remedy = is_in_use ? kRangeInUseRemedy : string_in(finding, "/remedy");
       const auto text = string_in(finding, "/what") + (remedy.empty() ? "" : "; " + remedy);
-      if (finding.at("weight") == "error")
+      if (finding.at("weight") == "error" && !is_in_use)
         faults += fmt::format("\n  {}: {}", name, text);
       else
         warn(name, text);
@@ -368,7 +372,7 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
     throw Error(machine.unsupported_system,
                 "install its packages yourself, and set `install: nothing`");
   if (!machine.is_member() && machine.facts->unfinished.empty())
-    run_preflight(file, machine, remote, fleet);
+    run_preflight(file, survey, machine, remote, fleet);
   check_ports(file, survey, machine, remote);
   if (machine.spec.control_plane && !file.virtual_ip.empty())
     agent::check_virtual_ip(remote, file.virtual_ip, machine.spec.address,

@@ -5,6 +5,8 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "config/faults.h"
+#include "config/validate.h"
 #include "kube/client.h"
 #include "kubernetes/readiness.h"
 #include "machines/access/user_kubeconfig.h"
@@ -27,6 +29,7 @@
 #include "phases/setup/bundle_source.h"
 #include "phases/setup/inputs.h"
 #include "phases/upgrade/package_check.h"
+#include "plan/cluster.h"
 #include "plan/images.h"
 #include "plan/machines/few_names.h"
 #include "plan/machines/survey.h"
@@ -138,6 +141,15 @@ Millis check_timeout(const Round& round) {
   return round.applied || ends_restore(round) ? kCheckAfterChanges : kCheckUnchanged;
 }
 
+/// While a machine is still in a cluster, the checks of identity have more to say.
+void require_fit_for_new_cluster(const MachinesFile& file, const Survey& survey) {
+  if (std::ranges::any_of(survey.machines, &SeenMachine::is_member)) return;
+  require_version_for_new_cluster(file.config.cluster.kubernetes_version);
+  if (auto faults = faults_of_new_cluster(file.config.cluster); !faults.empty())
+    throw_faults(file.source, std::move(faults));
+  if (file.has_bridge()) require_node_ranges(file.config.cluster);
+}
+
 /// Completes the machines' facts. If the checks fail because machines were lost, the error names
 /// the way back. `before_cluster` runs when their API has not been asked yet.
 Survey checked_survey(
@@ -149,7 +161,7 @@ Survey checked_survey(
   try {
     choose_leader(file, fleet, survey);
     before_cluster(survey);
-    if (!survey.exists) require_version_for_new_cluster(file.config.cluster.kubernetes_version);
+    if (!survey.exists) require_fit_for_new_cluster(file, survey);
     survey.network = request.network;
     if (const auto recovery = last_recovery(survey)) adapt_to_rehearsal(recovery->rehearsal, file);
     if (!file.holds_workloads) survey.addons = request.addons;

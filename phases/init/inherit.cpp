@@ -32,16 +32,6 @@ namespace {
 constexpr std::chrono::seconds kPatience{3};  // it is often run because the control plane is down
 constexpr std::size_t kLargestObject = 1 << 20;
 
-bool has_run_as_control_plane(const Files& files) {
-  const auto pods = files.list(Path(paths::kubelet) / "pods");
-  const auto has_manifest = [&](const char* pod) {
-    return files.look(manifest_path(pod)).has_value();
-  };
-  return pods && !pods->empty() &&
-         (std::ranges::any_of(kControlPlanePods, has_manifest) ||
-          files.look(paths::scheduler_conf));
-}
-
 /// The documents in the ConfigMaps of kube-system.
 class Stored {
  public:
@@ -163,6 +153,16 @@ void drop_previous_address(const Ports& ports, Config& config) {
 }
 
 }  // namespace
+
+bool has_run_as_control_plane(const Files& files) {
+  const auto pods = files.list(Path(paths::kubelet) / "pods");
+  const auto has_manifest = [&](const char* pod) {
+    return files.look(manifest_path(pod)).has_value();
+  };
+  return pods && !pods->empty() &&
+         (std::ranges::any_of(kControlPlanePods, has_manifest) ||
+          files.look(paths::scheduler_conf));
+}
 
 std::optional<Config> inherited_configuration(const std::string& phase, const Ports& ports) {
   if (phase.empty() || phase == "preflight" || phase == "kubelet-start" || called_as_kubeadm() ||

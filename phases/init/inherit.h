@@ -13,4 +13,6 @@ namespace kcluster {
 /// etcd, or else rebuilt from this node's files. nullopt: the phase uses defaults, as kubeadm's do.
 std::optional<Config> inherited_configuration(const std::string& phase, const Ports& ports);
 
+bool has_run_as_control_plane(const Files& files);
+
 }  // namespace kcluster

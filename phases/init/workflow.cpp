@@ -8,6 +8,7 @@
 #include "node/endpoint/api_balancer.h"
 #include "node/preflight.h"
 #include "node/user_phases/steps.h"
+#include "phases/init/inherit.h"
 #include "phases/init/table.h"
 #include "phases/network/virtual_ip_commands.h"
 #include "plan/settle.h"
@@ -63,7 +64,10 @@ void require_preflight_passed(const PreflightReport& report) {
 
 Prepared begin_init(const InitOptions& options, const std::string& phase, Runner& runner) {
   const auto scope = phase.empty() ? Scope::whole : Scope::part;
-  const auto input = read_init_input(options, runner.observed(), phase);
+  auto judged = options;
+  if (scope == Scope::whole || !has_run_as_control_plane(runner.observed().files))
+    judged.flags.cluster_is = ClusterIs::planned;
+  const auto input = read_init_input(judged, runner.observed(), phase);
   auto prepared = prepare_init(input, options, scope, runner.observed(), phase);
   if (scope == Scope::whole)
     require_version_for_new_cluster(prepared.settled.cluster.kubernetes_version);

@@ -131,7 +131,8 @@ std::string why_unfit_for_file(const SettingChange& change, const Json& before, 
   if (change.to.is_null()) return {};
   const Json named{{change.key.substr(change.key.rfind('.') + 1), change.to}};
   if (mask_tree(named) != named) return "it may be a secret";
-  if (!attempt([&] { check_settings(after); }) && attempt([&] { check_settings(before); }))
+  if (!attempt([&] { check_settings(after, before); }) &&
+      attempt([&] { check_settings(before, before); }))
     return "a configuration file cannot have that value";
   if (count_refused_later(after, member) > count_refused_later(before, member))
     return "a later version does not start with it, and the upgrade removes it";

@@ -253,7 +253,7 @@ void adopt_settings(const SettingsOptions& options, const Approve& approve, Runn
     throw Error("this node is behind the cluster's settings",
                 "first run: kcluster reconfigure node", Exit::usage);
   const auto config = adopted(view.config(view.stored), view.around, ports.files);
-  check_settings(settings_of(config));
+  check_settings(settings_of(config), settings_of(config));  // all of it runs already
   auto change = new_change(options, view.control_planes(), runner);
   plan_cluster(view, settings_of(config), change, ports.report);
   ports.report.results.push_back(

@@ -111,7 +111,7 @@ Config merge_flags(Config config, const InitFlags& flags) {
   lay_cluster(flags, config.cluster);
   lay_token(flags, config.init, faults);
   if (flags.feature_gates) lay_gates(*flags.feature_gates, config.cluster.feature_gates, faults);
-  for (auto& finding : validate(config)) {
+  for (auto& finding : validate(config, flags.cluster_is)) {
     if (finding.weight != Finding::Weight::error) continue;
     finding.place = flag_of<InitFlags>(finding.name, kRows);
     faults.push_back(std::move(finding));

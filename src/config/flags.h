@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "config/types.h"
+#include "config/validate.h"
 
 namespace kcluster {
 
@@ -33,6 +34,7 @@ struct InitFlags {
   bool upload_certs = false;  ///< says nothing about the configuration, like the next two
   bool skip_certificate_key_print = false;
   bool skip_token_print = false;
+  ClusterIs cluster_is = ClusterIs::existing;  ///< no flag: the command says which rules apply
 };
 
 /// The configuration with the flags laid over it. Throws Error (exit usage): when --config is mixed

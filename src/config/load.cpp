@@ -37,9 +37,10 @@ void decode_all(std::vector<Document>& documents, Config& config, Faults& faults
 }
 
 /// Findings about values get the line of their key, in the document whose kind has that key.
-void place_findings(std::vector<Document>& documents, const Config& config, Faults& faults) {
+void place_findings(std::vector<Document>& documents, const Config& config, ClusterIs state,
+                    Faults& faults) {
   const YamlDocument nowhere;
-  for (auto& finding : validate(config)) {
+  for (auto& finding : validate(config, state)) {
     const auto* owner = &nowhere;
     const auto top = finding.name.substr(0, finding.name.find_first_of(".["));
     for (const auto role : {Role::cluster, Role::init})
@@ -55,7 +56,7 @@ void note_ignored(const std::vector<Document>& documents, Faults& faults) {
       faults.warning(yaml, "/kind", fmt::format("{} is not for init, ignored", kind->name));
 }
 
-Loaded load(std::string_view text, std::string_view source, Wanted wanted) {
+Loaded load(std::string_view text, std::string_view source, Wanted wanted, ClusterIs state) {
   Faults faults(source);
   const auto others = wanted == Wanted::init ? Others::passed_over : Others::refused;
   auto documents = read_documents(text, source, faults, others);
@@ -64,7 +65,7 @@ Loaded load(std::string_view text, std::string_view source, Wanted wanted) {
   migrate(documents, faults);
   Loaded loaded;
   decode_all(documents, loaded.config, faults);
-  place_findings(documents, loaded.config, faults);
+  place_findings(documents, loaded.config, state, faults);
   JoinConfiguration join;
   if (wanted == Wanted::any) judge_join(documents, join, faults);
   ResetConfiguration reset;
@@ -81,12 +82,13 @@ Loaded load(std::string_view text, std::string_view source, Wanted wanted) {
 
 }  // namespace
 
-Loaded load_init(std::string_view text, std::string_view source) {
-  return load(text, source, Wanted::init);
+Loaded load_init(std::string_view text, std::string_view source, ClusterIs state) {
+  return load(text, source, Wanted::init, state);
 }
 
-std::vector<Finding> check_configuration(std::string_view text, std::string_view source) {
-  return load(text, source, Wanted::any).warnings;
+std::vector<Finding> check_configuration(std::string_view text, std::string_view source,
+                                         ClusterIs state) {
+  return load(text, source, Wanted::any, state).warnings;
 }
 
 }  // namespace kcluster

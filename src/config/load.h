@@ -4,6 +4,7 @@
 
 #include "base/finding.h"
 #include "config/types.h"
+#include "config/validate.h"
 
 namespace kcluster {
 
@@ -18,9 +19,11 @@ struct Loaded {
 /// left aside with a warning; v1beta3 is read as the v1beta4 it would be migrated to. source names
 /// the file. Throws one Error (exit usage) with all faults as findings, each with its key path and
 /// "source:line".
-Loaded load_init(std::string_view text, std::string_view source);
+Loaded load_init(std::string_view text, std::string_view source,
+                 ClusterIs state = ClusterIs::existing);
 
 /// The same checks for a file of any of kubeadm's kinds ("config validate"); the warnings.
-std::vector<Finding> check_configuration(std::string_view text, std::string_view source);
+std::vector<Finding> check_configuration(std::string_view text, std::string_view source,
+                                         ClusterIs state = ClusterIs::existing);
 
 }  // namespace kcluster

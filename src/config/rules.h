@@ -9,6 +9,7 @@
 #include "config/reset.h"
 #include "config/types.h"
 #include "config/upgrade.h"
+#include "config/validate.h"
 
 /// The rules behind validate(), one function a part of the configuration.
 namespace kcluster::rules {
@@ -16,6 +17,8 @@ namespace kcluster::rules {
 /// Collects findings by key path.
 class Found {
  public:
+  explicit Found(ClusterIs state = ClusterIs::planned) : state_(state) {}
+
   void error(std::string path, std::string what, std::string remedy = {}) {
     list_.push_back(
         {Finding::Weight::error, std::move(path), "", std::move(what), std::move(remedy)});
@@ -24,9 +27,12 @@ class Found {
     list_.push_back(
         {Finding::Weight::warning, std::move(path), "", std::move(what), std::move(remedy)});
   }
+  /// A warning for an existing cluster. `remedy` is for a new one.
+  void error_if_new(std::string path, std::string what, const std::string& remedy);
   std::vector<Finding> take() { return std::move(list_); }
 
  private:
+  ClusterIs state_;
   std::vector<Finding> list_;
 };
 

@@ -79,20 +79,30 @@ void components(const ClusterConfiguration& cluster, Found& found) {
   component(cluster.scheduler, "scheduler", found);
 }
 
+/// An old cluster may still store a gate from before the oldest supported version.
+void unknown_gate(const std::string& name, const VersionSetting& version, Found& found) {
+  const auto gates = known_gates(version);
+  const auto path = "featureGates." + name, remedy = guess(gates, name);
+  if (did_you_mean(name, std::vector<std::string>(gates.begin(), gates.end())))
+    found.error(path, "unknown feature gate", remedy);
+  else
+    found.error_if_new(path, "unknown feature gate", remedy);
+}
+
 void gates(const ClusterConfiguration& cluster, Found& found) {
   const auto& version = cluster.kubernetes_version;
   for (const auto& [name, value] : cluster.feature_gates) {
     const auto path = "featureGates." + name;
     if (!knows_gate(version, name) && knows_gate({}, name))
-      found.error(path, fmt::format("{} no longer has this feature gate", version.text()),
-                  name == kEcdsaGate
-                      ? "remove it; for ECDSA keys set encryptionAlgorithm: ECDSA-P256"
-                      : "remove it");
+      found.error_if_new(path, fmt::format("{} no longer has this feature gate", version.text()),
+                         name == kEcdsaGate
+                             ? "remove it; for ECDSA keys set encryptionAlgorithm: ECDSA-P256"
+                             : "remove it");
     else if (!knows_gate(version, name))
-      found.error(path, "unknown feature gate", guess(known_gates(version), name));
+      unknown_gate(name, version, found);
     else if (name == kRootlessGate && value)
-      found.error(path, "kcluster does not support a rootless control plane",
-                  "remove it; kubeadm is replacing it with the kubelet's user namespaces");
+      found.error_if_new(path, "kcluster does not support a rootless control plane",
+                         "remove it; kubeadm is replacing it with the kubelet's user namespaces");
   }
 }
 

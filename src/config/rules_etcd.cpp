@@ -28,8 +28,8 @@ void endpoints(const std::vector<std::string>& list, const std::string& path, Sc
       found.error(indexed(path, i), fmt::format("invalid endpoint \"{}\"", list[i]),
                   "use https://HOST:PORT");
     else if (schemes == Schemes::https && scheme != "https")
-      found.error(indexed(path, i), fmt::format("\"{}\" is not an https URL", list[i]),
-                  "with certificates, endpoints must be https://HOST:PORT");
+      found.error_if_new(indexed(path, i), fmt::format("\"{}\" is not an https URL", list[i]),
+                         "use https://HOST:PORT, or remove the certificates");
   }
 }
 
@@ -42,8 +42,8 @@ void files(const ExternalEtcd& etcd, Found& found) {
     found.error(etcd.cert_file.empty() ? "etcd.external.certFile" : "etcd.external.keyFile",
                 "certFile and keyFile belong together", "set both or neither");
   if (!etcd.cert_file.empty() && !etcd.key_file.empty() && etcd.ca_file.empty())
-    found.error("etcd.external.caFile", "is missing, but certFile and keyFile are set",
-                "set it to the CA certificate that signed etcd's certificates");
+    found.error_if_new("etcd.external.caFile", "is missing, but certFile and keyFile are set",
+                       "set it to the CA certificate that signed etcd's certificates");
 }
 
 void external(const ExternalEtcd& etcd, const VersionSetting& version, Found& found) {

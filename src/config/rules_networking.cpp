@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "base/net.h"
+#include "base/text.h"
 #include "config/node_range.h"
 #include "config/rules.h"
 #include "config/syntax.h"
@@ -30,16 +31,17 @@ std::optional<std::vector<Cidr>> ranges(const Subnets& subnets, const std::strin
                 "use one subnet, or one for IPv4 and one for IPv6");
   for (const auto& cidr : *cidrs)
     if (cidr.host_bits() < 32 && (1ull << cidr.host_bits()) < least)
-      found.error(path, fmt::format("{} is too small", cidr.text()),
-                  fmt::format("use a subnet with at least {} addresses", least));
+      found.error_if_new(path, fmt::format("{} is too small", cidr.text()),
+                         fmt::format("use a subnet with at least {} addresses", least));
   return cidrs;
 }
 
 void services(const std::vector<Cidr>& cidrs, Found& found) {
   for (const auto& cidr : cidrs)
     if (cidr.host_bits() > kServiceBits)
-      found.error("networking.serviceSubnet", fmt::format("{} is too large", cidr.text()),
-                  fmt::format("use a mask of /{} or longer", cidr.network.bits() - kServiceBits));
+      found.error_if_new(
+          "networking.serviceSubnet", fmt::format("{} is too large", cidr.text()),
+          fmt::format("use a mask of /{} or longer", cidr.network.bits() - kServiceBits));
 }
 
 void pods(const ClusterConfiguration& cluster, const std::vector<Cidr>& cidrs, Found& found) {
@@ -49,15 +51,28 @@ void pods(const ClusterConfiguration& cluster, const std::vector<Cidr>& cidrs, F
     if (!mask)
       found.error("controllerManager.extraArgs", "the node CIDR mask size is not a number");
     else if (cidr.prefix > *mask)
-      found.error("networking.podSubnet",
-                  fmt::format("{} is smaller than one node's subnet, a /{}", cidr.text(), *mask),
-                  fmt::format("use /{} or shorter, or a longer node-cidr-mask-size", *mask));
+      found.error_if_new(
+          "networking.podSubnet",
+          fmt::format("{} is smaller than one node's subnet, a /{}", cidr.text(), *mask),
+          fmt::format("use /{} or shorter, or a longer node-cidr-mask-size", *mask));
     else if (*mask - cidr.prefix > kNodeMaskBits)
-      found.error("networking.podSubnet",
-                  fmt::format("{} is too large for node subnets of /{}", cidr.text(), *mask),
-                  fmt::format("use /{} or longer, or a shorter node-cidr-mask-size",
-                              *mask - kNodeMaskBits));
+      found.error_if_new(
+          "networking.podSubnet",
+          fmt::format("{} is too large for node subnets of /{}", cidr.text(), *mask),
+          fmt::format("use /{} or longer, or a shorter node-cidr-mask-size",
+                      *mask - kNodeMaskBits));
   }
+}
+
+/// DNS itself takes capitals and a final dot.
+void domain(const std::string& name, Found& found) {
+  if (is_dns_subdomain(name)) return;
+  const auto what = fmt::format("invalid DNS name \"{}\"", name);
+  constexpr const char* kRemedy = "use labels of a-z, 0-9 and '-', such as cluster.local";
+  if (is_dns_subdomain(lower(name.ends_with('.') ? name.substr(0, name.size() - 1) : name)))
+    found.error_if_new("networking.dnsDomain", what, kRemedy);
+  else
+    found.error("networking.dnsDomain", what, kRemedy);
 }
 
 }  // namespace
@@ -71,10 +86,7 @@ std::optional<std::string> last(const std::vector<Arg>& args, std::string_view n
 
 void networking(const ClusterConfiguration& cluster, Found& found) {
   const auto& networking = cluster.networking;
-  if (!is_dns_subdomain(networking.dns_domain))
-    found.error("networking.dnsDomain",
-                fmt::format("invalid DNS name \"{}\"", networking.dns_domain),
-                "use labels of a-z, 0-9 and '-', such as cluster.local");
+  domain(networking.dns_domain, found);
   const auto service_ranges =
       ranges(networking.service_subnet, "networking.serviceSubnet", kServiceAddresses, found);
   const auto pod_ranges =
@@ -85,9 +97,10 @@ void networking(const ClusterConfiguration& cluster, Found& found) {
   for (const auto& pod : *pod_ranges)
     for (const auto& service : *service_ranges)
       if (pod.overlaps(service))
-        found.error("networking.podSubnet",
-                    fmt::format("{} overlaps the service subnet {}", pod.text(), service.text()),
-                    "choose subnets that do not overlap, such as 10.244.0.0/16");
+        found.warning("networking.podSubnet",
+                      fmt::format("{} overlaps the service subnet {}", pod.text(), service.text()),
+                      "make sure that the pod network gives no pod an address in " +
+                          service.text());
 }
 
 }  // namespace kcluster::rules

@@ -9,11 +9,17 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "config/faults.h"
+#include "config/join.h"
 #include "config/load.h"
 #include "config/schema.h"
 
 namespace kcluster {
 namespace {
+
+constexpr const char* kNewConfiguration = "the new configuration";
+
+std::string without_index(const std::string& path) { return path.substr(0, path.find('[')); }
 
 bool is_named_list(std::string_view key) {
   return key == "extraArgs" || key == "extraEnvs" || key == "extraVolumes";
@@ -149,16 +155,27 @@ Json cluster_document(Json settings) {
   return settings;
 }
 
-void check_settings(const Json& settings) {
+void check_settings(const Json& settings, const Json& before) {
   auto text = write_yaml(cluster_document(settings));
   for (const auto* part : {kKubeletSettings, kProxySettings})
     if (settings.contains(part)) text += "---\n" + write_yaml(settings[part]);
   try {
-    check_configuration(text, "the new configuration");
+    check_configuration(text, kNewConfiguration);
   } catch (Error& error) {
     for (auto& finding : error.findings) finding.place.clear();  // nobody has seen these lines
     throw;
   }
+  const auto faults_of = [](const Json& each) {
+    return faults_of_new_cluster(
+        load_stored_cluster(write_yaml(cluster_document(each)), kNewConfiguration));
+  };
+  auto faults = faults_of(settings);
+  if (faults.empty()) return;
+  for (const auto& old : faults_of(before))
+    std::erase_if(faults, [&](const Finding& each) {
+      return each.what == old.what && without_index(each.name) == without_index(old.name);
+    });
+  if (!faults.empty()) throw_faults(kNewConfiguration, std::move(faults));
 }
 
 }  // namespace kcluster

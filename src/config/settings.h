@@ -22,7 +22,8 @@ std::map<std::string, Json> flat_settings(const Json& settings);
 /// The ClusterConfiguration alone.
 Json cluster_document(Json settings);
 
-/// Throws Error (exit usage) with every fault that a configuration file of them would have.
-void check_settings(const Json& settings);
+/// Throws Error (exit usage) with every fault that a configuration file of them would have. The
+/// rules for new clusters only judge what they would not find in `before` too.
+void check_settings(const Json& settings, const Json& before);
 
 }  // namespace kcluster

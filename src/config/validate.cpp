@@ -7,8 +7,8 @@
 
 namespace kcluster {
 
-std::vector<Finding> validate(const Config& config) {
-  rules::Found found;
+std::vector<Finding> validate(const Config& config, ClusterIs state) {
+  rules::Found found(state);
   rules::init(config.init, found);
   rules::cluster(config.cluster, found);
   rules::etcd(config.cluster, found);
@@ -16,7 +16,19 @@ std::vector<Finding> validate(const Config& config) {
   return found.take();
 }
 
+std::vector<Finding> faults_of_new_cluster(const ClusterConfiguration& cluster) {
+  auto faults = validate({.cluster = cluster}, ClusterIs::planned);
+  std::erase_if(faults, [](const Finding& each) { return each.weight != Finding::Weight::error; });
+  return faults;
+}
+
 namespace rules {
+
+void Found::error_if_new(std::string path, std::string what, const std::string& remedy) {
+  if (state_ == ClusterIs::planned) return error(std::move(path), std::move(what), remedy);
+  warning(std::move(path), std::move(what),
+          fmt::format("{}; for a new one, {}", kMayKeepIt, remedy));
+}
 
 std::string indexed(const std::string& path, std::size_t index) {
   return fmt::format("{}[{}]", path, index);
@@ -43,9 +55,9 @@ void alternative_names(const std::vector<std::string>& names, const std::string&
                        Found& found) {
   for (std::size_t i = 0; i < names.size(); ++i)
     if (!is_alternative_name(names[i]))
-      found.error(indexed(path, i),
-                  fmt::format("\"{}\" is neither an IP address nor a DNS name", names[i]),
-                  "use an IP address, a DNS name or a wildcard such as *.example.com");
+      found.error_if_new(indexed(path, i),
+                         fmt::format("\"{}\" is neither an IP address nor a DNS name", names[i]),
+                         "use an IP address, a DNS name or a wildcard such as *.example.com");
 }
 
 void absolute(const std::string& value, const std::string& path, Found& found) {

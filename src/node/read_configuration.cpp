@@ -73,7 +73,8 @@ Config with_flags(Config config, const InitFlags& flags) {
 Config read_wishes(const InitFlags& flags, const Ports& ports) {
   Loaded loaded;
   if (flags.config)
-    loaded = load_init(read_configuration(*flags.config, ports.files), *flags.config);
+    loaded = load_init(read_configuration(*flags.config, ports.files), *flags.config,
+                       flags.cluster_is);
   tell_warnings(ports.tell, loaded.warnings);
   return with_flags(std::move(loaded.config), flags);
 }

@@ -26,6 +26,8 @@ std::vector<SharedFile> etcd_files(const ClusterConfiguration& cluster) {
           {"external-etcd.key", etcd.key_file}};
 }
 
+}  // namespace
+
 void require_node_ranges(const ClusterConfiguration& cluster) {
   if (cluster.networking.pod_subnet.empty())
     throw Error(
@@ -37,9 +39,16 @@ void require_node_ranges(const ClusterConfiguration& cluster) {
         "the built-in pod network needs a pod subnet for each node, but the controller manager is "
         "configured not to assign any",
         "remove allocate-node-cidrs from controllerManager.extraArgs", Exit::usage);
+  // The controller manager gives no node a part of the service subnet.
+  const auto& networking = cluster.networking;
+  for (const auto& pods : networking.pod_subnet.value().value_or(std::vector<Cidr>{}))
+    for (const auto& services : networking.service_subnet.value().value_or(std::vector<Cidr>{}))
+      if (services.prefix <= pods.prefix && services.contains(pods.network))
+        throw Error("the built-in pod network has no addresses: the pod subnet " + pods.text() +
+                        " lies within the service subnet " + services.text(),
+                    "choose subnets that do not overlap, such as 10.244.0.0/16 and 10.96.0.0/12",
+                    Exit::usage);
 }
-
-}  // namespace
 
 ApiPlan plan_api(const Config& settled) {
   const auto& local = settled.init.local_api;

@@ -78,4 +78,7 @@ WaitPlan plan_wait_control_plane(const Config& settled);
 PodNetworkPlan plan_pod_network(const Config& settled, const PodNetwork& wanted,
                                 const std::string& program);
 
+/// Throws Error (exit usage) unless nodes get the pod ranges that the built-in network needs.
+void require_node_ranges(const ClusterConfiguration& cluster);
+
 }  // namespace kcluster

@@ -21,6 +21,11 @@ enum class Beginning { fresh, resumed };
 /// Disks are counted in units of 10⁹ bytes.
 inline constexpr std::uint64_t gigabyte = 1'000'000'000;
 
+/// The remedy for a range of an existing cluster that overlaps the machine's network.
+inline constexpr const char* kRangeInUseRemedy =
+    "the cluster keeps its ranges; make sure that no pod or Service gets an address that a host "
+    "uses";
+
 /// What one folder needs of its file system.
 struct DiskNeed {
   std::string path, purpose;          ///< "/var/lib/etcd", "etcd's data"
@@ -76,6 +81,7 @@ struct CheckPlan {
   std::vector<std::string> shared_files;  ///< that must be here already: no key to fetch them with
   std::string proxy_mode;                 ///< kube-proxy's: "", "iptables", "ipvs", "nftables"
   UpgradeNeeds upgrade;                   ///< of an upgrade alone
+  bool ranges_in_use = false;             ///< the cluster exists, and cannot get other ranges
 };
 
 /// The phase preflight: what is checked, and whose failures are taken for warnings.

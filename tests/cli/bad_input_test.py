@@ -59,8 +59,6 @@ CONFIGS = [
     Bad("an old map of arguments", CLUSTER + "apiServer: {extraArgs: {v: '4'}}\n",
         ["/config.yaml:3: apiServer.extraArgs", "expected a list"]),
     # addresses
-    Bad("overlapping ranges", CLUSTER + "networking: {podSubnet: 10.100.0.0/16, serviceSubnet: 10.96.0.0/12}\n",
-        ["/config.yaml:3: networking.podSubnet", "overlaps"]),
     Bad("a tiny service range", CLUSTER + "networking: {serviceSubnet: 10.96.0.0/30}\n",
         ["networking.serviceSubnet", "too small"]),
     Bad("a tiny pod range", CLUSTER + "networking: {podSubnet: 10.244.0.0/28}\n", ["networking.podSubnet", "smaller"]),

@@ -66,9 +66,11 @@ ROWS = [
                "NO_PROXY of the control plane and kube-proxy. Add nodes in other networks yourself."),
     Difference("init, join", "--node-name is converted to lower case, as the kubelet does; kubeadm creates certificates "
                "for a name that the node then does not have."),
-    Difference("init, join", "Preflight also checks disk, clock, kernel modules, the advertise address, overlapping "
-               "ranges, the runtime's sandbox image, the cgroup drivers of kubelet and runtime, ports 10248 and 2381, and "
+    Difference("init, join", "Preflight also checks disk, clock, kernel modules, the advertise address, the runtime's "
+               "sandbox image, the cgroup drivers of kubelet and runtime, ports 10248 and 2381, and "
                "that an external CA has signed everything."),
+    Difference("init, join", "Pod and Service ranges that overlap each other or the machine's network get a warning. "
+               "init refuses only a pod range that the built-in pod network cannot work with."),
     Difference("init, join", "cgroup v1 is a warning where failCgroupV1 is false; kubeadm 1.35 and later refuse it."),
     Difference("init, join", "Swap is an error if the kubelet would not start with it (failSwapOn); kubeadm warns."),
     Difference("init, join", "Preflight pulls images over CRI and shows their progress. They are pulled side by side "

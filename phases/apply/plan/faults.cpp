@@ -26,6 +26,20 @@ bool is_on_segment_of(const SeenMachine& machine, const std::string& address) {
   });
 }
 
+/// init would refuse this too, but only once the machines are set up.
+void check_builtin_range(const MachinesFile& file, const SeenMachine& machine,
+                         std::vector<Finding>& faults) {
+  const auto& pods = file.config.cluster.networking.pod_subnet.value();
+  for (const auto& range : pods.value_or(std::vector<Cidr>{}))
+    for (const auto& text : machine.facts->networks)
+      if (const auto network = parse_cidr(text); network && network->overlaps(range))
+        return faults.push_back(
+            machine_fault(machine.spec.name,
+                          fmt::format("the built-in pod network's range {} overlaps its network {}",
+                                      range.text(), text),
+                          "choose another range for networking.podSubnet"));
+}
+
 void check_machine(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
                    std::vector<Finding>& faults) {
   const auto& name = machine.spec.name;
@@ -49,6 +63,9 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
                                   "but it is not on that of {} ({})",
                                   leader.name, leader.address),
                       "move it there, or set `podNetwork: vxlan`, which works across routers"));
+  if (!survey.exists && file.has_bridge() && machine.spec.control_plane &&
+      !file.ignores("NetworkRanges"))
+    check_builtin_range(file, machine, faults);
   if (file.install_packages) return;
   auto missing = missing_packages(file, machine);
   std::ranges::replace(missing, std::string("kubelet"), "kubelet " + file.version());

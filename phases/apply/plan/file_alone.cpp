@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "config/validate.h"
 #include "plan/network_release.h"
 
 namespace kcluster {
@@ -25,10 +26,8 @@ void warn_of_overlap(const char* key, const Subnets& subnets, const MachinesFile
     });
     if (inside != file.machines.end() && !file.ignores("NetworkRanges"))
       warnings.push_back({Finding::Weight::warning, key, "",
-                          fmt::format("{} contains the address of {}, so apply refuses to add that "
-                                      "machine to a cluster",
-                                      range.text(), inside->name),
-                          "choose another range"});
+                          fmt::format("{} contains the address of {}", range.text(), inside->name),
+                          fmt::format("{}; for a new one, choose another range", kMayKeepIt)});
   }
 }
 

@@ -32,7 +32,7 @@ void validate_file(const Globals& globals, const ValidateOptions& options) {
   if (has_user_phases(text, path))
     check_user_phase_places(load_user_phases(text, path));
   else if (!has_machines(text, path))
-    tell_warnings(runner.ports().tell, check_configuration(text, path));
+    tell_warnings(runner.ports().tell, check_configuration(text, path, ClusterIs::planned));
   else if (options.syntax_only)
     tell_warnings(runner.ports().tell, load_machines(text, path).warnings);
   else

@@ -55,6 +55,7 @@ CheckPlan plan_joined_checks(const Config& joined, const JoinConfiguration& sett
   CheckPlan plan = plan_checks(joined, seen, beginning);
   const CheckPlan own = node_part(settled, seen, beginning);
   plan.role = own.role;
+  plan.ranges_in_use = true;
   plan.advertise_address = own.advertise_address;
   plan.addresses = own.addresses;
   plan.clock_ahead = cluster.clock_ahead;

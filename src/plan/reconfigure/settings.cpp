@@ -90,12 +90,14 @@ ClusterConfiguration cluster_of(const Json& settings) {
   return load_stored_cluster(write_yaml(cluster_document(settings)), "the configuration");
 }
 
-/// A pod range may grow: nodes keep the parts they were given.
-void check_pod_ranges(const Subnets& before, const Subnets& after,
+/// A pod range may grow: nodes keep the parts they were given. It may not take in addresses that
+/// have another use, but it keeps those that it has.
+void check_pod_ranges(const Subnets& before, const Subnets& after, const Subnets& services,
                       std::span<const std::string> addresses, std::vector<Finding>& refused) {
   constexpr const char* kKey = "networking.podSubnet";
   const auto ranges = after.value().value_or(std::vector<Cidr>{});
-  for (const auto& old : before.value().value_or(std::vector<Cidr>{})) {
+  const auto old_ranges = before.value().value_or(std::vector<Cidr>{});
+  for (const auto& old : old_ranges) {
     const auto covers = [&](const Cidr& range) {
       return range.prefix <= old.prefix && range.contains(old.network);
     };
@@ -103,11 +105,21 @@ void check_pod_ranges(const Subnets& before, const Subnets& after,
       refused.push_back(refusal(kKey, "nodes keep their parts of " + old.text(),
                                 "choose a larger range that contains it"));
   }
-  for (const auto& range : ranges)
+  for (const auto& range : ranges) {
+    const auto takes_in = [&](const Cidr& other) {
+      const auto had_it = [&](const Cidr& old) { return old.overlaps(other); };
+      return range.overlaps(other) && std::ranges::none_of(old_ranges, had_it);
+    };
     for (const auto& address : addresses)
-      if (const auto ip = parse_ip(address); ip && range.contains(*ip))
+      if (const auto ip = parse_ip(address); ip && takes_in({*ip, ip->bits()}))
         refused.push_back(refusal(kKey, range.text() + " overlaps the node address " + address,
                                   "choose a range outside the nodes' network"));
+    for (const auto& service : services.value().value_or(std::vector<Cidr>{}))
+      if (takes_in(service))
+        refused.push_back(refusal(kKey,
+                                  range.text() + " overlaps the service subnet " + service.text(),
+                                  "choose a range outside that subnet"));
+  }
 }
 
 void keep_managed(const ClusterConfiguration& stored, ClusterConfiguration& wanted) {
@@ -187,7 +199,7 @@ Json requested_settings(const Json& stored, const SettingsRequest& request,
   if (settings.contains(kProxySettings) && !config.proxy_given)
     throw Error("this cluster has no kube-proxy to configure", "remove the kubeProxy settings",
                 Exit::usage);
-  check_settings(settings);
+  check_settings(settings, stored);
   config = node_config(settings, member);
   config.proxy_given = stored.contains(kProxySettings);
   auto& sans = config.cluster.api_server.cert_sans;
@@ -196,7 +208,7 @@ Json requested_settings(const Json& stored, const SettingsRequest& request,
     if (std::ranges::count(sans, lower(name)) == 0) sans.push_back(lower(name));
   if (string_in(config.proxy, "/clusterCIDR") == pods_before) config.proxy.erase("clusterCIDR");
   settings = settings_of(config);
-  check_settings(settings);
+  check_settings(settings, stored);
   return setting_changes(stored, settings).empty() ? stored : settings;
 }
 
@@ -258,7 +270,8 @@ void refuse_fixed_settings(const Json& before, const Json& after,
         row && !(topology && change.key.starts_with("etcd.")))
       refused.push_back(refusal(change.key, row->why, row->instead));
   if (from.networking.pod_subnet != to.networking.pod_subnet)
-    check_pod_ranges(from.networking.pod_subnet, to.networking.pod_subnet, addresses, refused);
+    check_pod_ranges(from.networking.pod_subnet, to.networking.pod_subnet,
+                     to.networking.service_subnet, addresses, refused);
   if (refused.empty()) return;
   Error error("these settings cannot be changed in this way; nothing was changed", "", Exit::usage);
   error.findings = std::move(refused);

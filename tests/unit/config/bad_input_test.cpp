@@ -74,7 +74,6 @@ const Row kRows[] = {
     {kCluster + "networking: {podSubnet: 10.244.0.0/25}", "networking.podSubnet",
      "smaller than one"},
     {kCluster + "networking: {podSubnet: 12.0.0.0/7}", "networking.podSubnet", "too large"},
-    {kCluster + "networking: {podSubnet: 10.96.0.0/16}", "networking.podSubnet", "overlaps"},
     {kCluster + "networking: {dnsDomain: Cluster_Local}", "networking.dnsDomain",
      "invalid DNS name"},
     {kCluster + "kubernetesVersion: stable-1", "kubernetesVersion", "invalid version"},
@@ -140,11 +139,32 @@ const Row kRows[] = {
 
 }  // namespace
 
+TEST_CASE("what a cluster can run with is only a warning once it exists") {
+  const auto text =
+      kCluster +
+      GENERATE("networking: {serviceSubnet: 10.0.0.0/8}", "networking: {serviceSubnet: 'fd00::/64'}",
+               "networking: {serviceSubnet: 10.96.0.0/29}", "networking: {podSubnet: 'fd00::/112'}",
+               "networking: {podSubnet: 12.0.0.0/7}", "networking: {dnsDomain: Cluster.local.}",
+               "featureGates: {IPv6DualStack: true}", "etcd: {local: {peerCertSANs: [Node_1]}}",
+               "etcd: {external: {endpoints: ['https://a:1'], certFile: /c, keyFile: /k}}");
+  INFO(text);
+  CHECK_THROWS_AS(load_init(text, "f", ClusterIs::planned), Error);
+  const auto warnings = load_init(text, "f").warnings;
+  REQUIRE(warnings.size() == 1);
+  CHECK_THAT(warnings[0].remedy, Catch::StartsWith(kMayKeepIt));
+}
+
+TEST_CASE("a pod range that overlaps the Service range is a warning for a new cluster too") {
+  const auto text = kCluster + "networking: {podSubnet: 10.0.0.0/8}";
+  CHECK_THAT(load_init(text, "f", ClusterIs::planned).warnings.at(0).what,
+             Catch::Contains("overlaps the service subnet"));
+}
+
 TEST_CASE("bad input is refused with exit 3 and one clear fault") {
   for (const auto& row : kRows) {
     INFO(row.text.substr(0, 200));
     try {
-      load_init(row.text, "f");
+      load_init(row.text, "f", ClusterIs::planned);
       FAIL_CHECK("accepted");
     } catch (const Error& error) {
       CHECK(error.exit == Exit::usage);

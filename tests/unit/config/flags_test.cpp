@@ -51,6 +51,7 @@ TEST_CASE("beside --config only kubeadm's few flags may stand") {
 TEST_CASE("faults of flags name the flag, all at once") {
   InitFlags flags;
   flags.service_cidr = "10.96.0.0/30";
+  flags.cluster_is = ClusterIs::planned;
   flags.token = "nonsense-sekret";
   flags.token_ttl = "soon";
   flags.feature_gates = "PublicKeysECDSA";

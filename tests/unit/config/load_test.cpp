@@ -121,7 +121,7 @@ TEST_CASE("all faults of a file are told at once, in the order of lines") {
         "kind: InitConfiguration\n"
         "localAPIEndpoint:\n"
         "  advertiseAddress: nowhere\n",
-        "c.yaml");
+        "c.yaml", ClusterIs::planned);
     FAIL("accepted");
   } catch (const Error& error) {
     CHECK(error.exit == Exit::usage);

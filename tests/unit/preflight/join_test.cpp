@@ -132,3 +132,14 @@ TEST_CASE("a kubelet that is newer than the cluster does not join") {
   joiner.node.seen.kubelet_version = "v1.37.0";
   require_one(joiner.after(), kError, "KubeletVersion", "newer than the control plane");
 }
+
+TEST_CASE("a range that contains a joining control plane is a warning, and no other is advised") {
+  Joiner joiner;
+  joiner.wanted.control_plane.emplace().local_api = joiner.node.config.init.local_api;
+  joiner.node.config.cluster.networking.pod_subnet = "192.168.0.0/16";
+  joiner.cluster.bridge = GENERATE(false, true);
+  auto findings = joiner.after();
+  std::erase_if(findings, [](const Finding& each) { return each.name != "NetworkRanges"; });
+  require_one(findings, kWarning, "NetworkRanges", "own address 192.168.1.20");
+  CHECK_THAT(findings[0].remedy, !Catch::Contains("another range"));
+}

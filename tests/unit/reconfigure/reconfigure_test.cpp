@@ -51,6 +51,8 @@ TEST_CASE("what a running cluster cannot change is refused with what to do inste
        {"etcd={external: {endpoints: [http://a:2379]}}", "local and external"},
        {"networking.podSubnet=10.245.0.0/16", "nodes keep their parts"},
        {"networking.podSubnet=10.240.0.0/12", "overlaps the node address"},
+       {"networking.podSubnet=10.0.0.0/7", "too large"},
+       {"networking.podSubnet=10.0.0.0/8", "overlaps the service subnet"},
        {"kubelet.maxPods=many", "a whole number"}}));
   CHECK_THAT(refusal_of({.set = {assignment}}), Catch::Contains(says));
   CHECK_THAT(refusal_of({.unset = {"apiServer.extraArgs.encryption-provider-config"}}),
@@ -64,6 +66,16 @@ TEST_CASE("a pod range may grow, and kube-proxy follows it") {
   CHECK(wanted["kubeProxy"]["clusterCIDR"] == "10.244.0.0/15");
   CHECK(affects_node(stored(), wanted, NodeRole::control_plane));
   CHECK_FALSE(affects_node(stored(), wanted, NodeRole::worker));
+}
+
+TEST_CASE("ranges that a cluster has already stop no change, not even their own growth") {
+  auto before = stored();
+  before["networking"]["podSubnet"] = "10.0.0.0/9";
+  before["networking"]["serviceSubnet"] = "10.64.0.0/10";
+  const std::string assignment = GENERATE("kubelet.maxPods=9", "networking.podSubnet=10.0.0.0/8");
+  CHECK_NOTHROW(refuse_fixed_settings(before,
+                                      requested_settings(before, {.set = {assignment}}, {}, {}),
+                                      std::vector<std::string>{"10.0.0.5"}));
 }
 
 TEST_CASE("only whole addresses are replaced") {
