@@ -89,13 +89,15 @@ std::string trusting(const std::string& text, const Authority& authority,
 }
 
 Certificate made(const RenewalPlan& plan, const KubeletIdentity& kubelet,
-                 const Authority& authority, const Key& key, Time now) {
+                 const Authority& authority, const Key& key, const Files& files, Time now) {
   const auto today = std::chrono::floor<Seconds>(now);
+  const auto old = attempt([&] { return current_leaf(files); });
   const CertificateSpec spec{{std::string(kUser) + kubelet.node, {names::nodes}},
                              {},
                              {Usage::client_auth},
                              today - certificate_backdate,
-                             today + std::chrono::floor<Seconds>(plan.validity)};
+                             old ? successor_expiry(*old, plan.validity, now)
+                                 : today + std::chrono::floor<Seconds>(plan.validity)};
   return Certificate::leaf(spec, key, authority.certificates.front(), *authority.key);
 }
 
@@ -135,7 +137,7 @@ Renewal renew_kubelet(const RenewalPlan& plan, const KubeletIdentity& kubelet, F
   const auto authority = read_authority(files, row.certificate, row.key, now);
   if (!authority || !authority->key) return {name, Renewal::Outcome::external, {}};
   const Key key = Key::make(Algorithm::ecdsa_p256);
-  const auto leaf = made(plan, kubelet, *authority, key, now);
+  const auto leaf = made(plan, kubelet, *authority, key, files, now);
   put_kubelet_pair(kubelet.pki_folder, {leaf}, key, files, now);
   const auto text = trusting(*files.read(paths::kubelet_conf), *authority, kubelet);
   const Secret anew(with_rotated_certificate(text, kubelet.pki_folder + "/" + kCurrent));

@@ -18,7 +18,10 @@ std::string words_of(const Renewal& one) {
   switch (one.outcome) {
     case Ending::renewed:
     case Ending::fresh:
-      return fmt::format("renewed, valid until {}", date(one.until));
+      return fmt::format("renewed, valid until {}{}", date(one.until),
+                         one.keeps_expiry
+                             ? " as before; `certs renew --shorten` sets the configured lifetime"
+                             : "");
     case Ending::missing:
       return "MISSING!";
     case Ending::external:

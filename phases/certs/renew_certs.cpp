@@ -52,6 +52,10 @@ Ending judge(const RenewalPlan& plan, const RenewalRow& row, const std::optional
   return can_sign(plan.authority(row.authority), files) ? Ending::renewed : Ending::external;
 }
 
+Moment expiry_after(Duration lifetime, Time now) {
+  return std::chrono::floor<Seconds>(now) + std::chrono::floor<Seconds>(lifetime);
+}
+
 CertificateSpec spec_of(const RenewalPlan& plan, const Due& due, Time now) {
   auto subject = due.old.subject();
   std::erase_if(subject.organizations, [&](const std::string& one) {
@@ -60,7 +64,8 @@ CertificateSpec spec_of(const RenewalPlan& plan, const Due& due, Time now) {
   });
   const auto today = std::chrono::floor<Seconds>(now);
   return {std::move(subject), due.old.sans(), due.old.usages(), today - certificate_backdate,
-          today + std::chrono::floor<Seconds>(plan.validity)};
+          plan.may_shorten ? expiry_after(plan.validity, now)
+                           : successor_expiry(due.old, plan.validity, now)};
 }
 
 /// Empty: the kubeconfig trusts the authority already.
@@ -116,6 +121,11 @@ Moment put(const RenewalPlan& plan, const Due& due, const Authority& authority, 
 
 }  // namespace
 
+Moment successor_expiry(const Certificate& old, Duration lifetime, Time now) {
+  const auto usual = expiry_after(lifetime, now);
+  return period_fault(old, now) ? usual : std::max(usual, old.not_after());
+}
+
 std::vector<Renewal> renew_certificates(const RenewalPlan& plan, std::span<const std::string> names,
                                         Files& files, Time now) {
   finish_pair(files);
@@ -135,8 +145,11 @@ std::vector<Renewal> renew_certificates(const RenewalPlan& plan, std::span<const
   Signers signers(plan, files, now);
   for (const auto& each : due) {
     const auto until = put(plan, each, signers.of(*each.row), files, now);
-    for (auto& one : all)
-      if (one.name == each.row->name) one.until = until;
+    for (auto& one : all) {
+      if (one.name != each.row->name) continue;
+      one.until = until;
+      one.keeps_expiry = until > expiry_after(plan.validity, now);
+    }
   }
   return all;
 }

@@ -24,7 +24,12 @@ struct Renewal {
   Moment until{};  ///< end of the certificate that lies there now; of missing and elsewhere none
   /// It is for somebody else than its file needs, and is so still: a renewal keeps the subject.
   std::string fault = {}, remedy = {};
+  bool keeps_expiry = false;  ///< the old one was valid for longer than the configured lifetime
 };
+
+/// When the successor of a certificate expires: after `lifetime`, but never before the old one,
+/// unless that is not valid yet, as when a wrong clock has issued it.
+Moment successor_expiry(const Certificate& old, Duration lifetime, Time now);
 
 /// Renews certificates by name, in that order: subject, names and usages stay those of the one on
 /// disk, the key is new. A kubeconfig keeps all else; an authority that it does not trust yet takes

@@ -35,6 +35,10 @@ void renew_node(const RenewRequest& request, Runner& runner) {
   auto& ports = runner.ports();
   RenewPlan plan{renewal_plan(request.choice, runner)};
   plan.names = named(request, plan.certificates);
+  // Whoever configures a lifetime and then renews has asked for it. The timer sets within_days.
+  const bool has_own_lifetime =
+      plan.certificates.validity != ClusterConfiguration().certificate_validity;
+  plan.certificates.may_shorten = request.shorten || (has_own_lifetime && !request.within_days);
   runner.lock_node();
   if (request.within_days)
     plan.names = expiring(plan.certificates, plan.names, std::chrono::days(*request.within_days),

@@ -14,6 +14,7 @@ struct RenewRequest {
   std::optional<unsigned> within_days;
   bool no_restart = false;
   Selection phases;
+  bool shorten = false;
 };
 
 /// Renews this node's certificates, and restarts the components that use them.

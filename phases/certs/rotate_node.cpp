@@ -103,7 +103,7 @@ void sign_serving(const RenewalPlan& plan, const KubeletIdentity& kubelet, const
   const auto key = Key::make(Algorithm::ecdsa_p256);
   const auto today = std::chrono::floor<Seconds>(now);
   const CertificateSpec spec{old.subject(), old.sans(), old.usages(), today - certificate_backdate,
-                             today + std::chrono::floor<Seconds>(plan.validity)};
+                             successor_expiry(old, plan.validity, now)};
   const auto leaf = Certificate::leaf(spec, key, first_of(rotation.signer(kCluster)),
                                       Key::parse(ca_key.reveal(), "the CA key"));
   const auto path = kubelet.pki_folder + "/kubelet-server-" + time_stamp(now) + ".pem";
@@ -119,11 +119,8 @@ Rotation::Pair new_ca(const std::string& path, const Key& key, Duration lifetime
         path + " was issued by another CA, and a rotation would replace it with a self-signed one",
         "have " + old.issuer().common_name + " issue its successor", Exit::usage);
   const auto today = std::chrono::floor<Seconds>(now);
-  const CertificateSpec spec{old.subject(),
-                             {},
-                             {},
-                             today - certificate_backdate,
-                             today + std::chrono::floor<Seconds>(lifetime)};
+  const CertificateSpec spec{
+      old.subject(), {}, {}, today - certificate_backdate, successor_expiry(old, lifetime, now)};
   return {old.pem(), Certificate::authority(spec, key).pem()};
 }
 

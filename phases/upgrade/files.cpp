@@ -63,6 +63,9 @@ void renew_for_upgrade(const UpgradePlan& plan, Files& files, const Clock& clock
   for (const auto& made : renew_certificates(plan.renewal, names, files, clock.now())) {
     if (made.outcome == Renewal::Outcome::external)
       tell(sink, {Event::Kind::warning, made.name, "not renewed: the CA key is not on this node"});
+    if (made.keeps_expiry)
+      tell(sink, {Event::Kind::notice, made.name,
+                  "keeps its expiry date, which is later than the configured lifetime allows"});
     if (!made.fault.empty())
       tell(sink, {Event::Kind::warning, made.name, made.fault + "; " + made.remedy});
   }

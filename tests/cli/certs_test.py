@@ -49,6 +49,22 @@ class Certs(RootTest):
         self.assertEqual(said["certificates"][0]["outcome"], "external")
         self.assertEqual(self.files(), before)
 
+    def test_a_life_is_only_shortened_on_request(self):
+        def with_lifetime(lifetime: str, *flags: str) -> str:
+            text = (self.root / "sound.yaml").read_text()
+            kind = "kind: ClusterConfiguration\n"
+            (self.root / "own.yaml").write_text(text.replace(kind, f"{kind}certificateValidityPeriod: {lifetime}\n"))
+            said = self.ask("certs", "renew", "apiserver", "--config", "/own.yaml", "-o", "json", *flags)
+            return json.loads(said)["certificates"][0]["until"]
+
+        nine_years = with_lifetime("78840h")
+        self.assertEqual(self.renew("apiserver")["certificates"][0]["until"], nine_years)
+        self.assertIn("as before", self.ask("certs", "renew", "apiserver", "--config", "/sound.yaml"))
+        self.assertEqual(with_lifetime("17520h", "--within-days=9999"), nine_years)
+        two_years = with_lifetime("17520h")
+        self.assertLess(two_years, nine_years)
+        self.assertLess(self.renew("apiserver", "--shorten")["certificates"][0]["until"], two_years)
+
     def test_only_what_ends_soon(self):
         self.assertEqual(self.renew("all", "--within-days", "30")["certificates"], [])
         self.assertEqual(len(self.renew("all", "--within-days", "366")["certificates"]), 12)

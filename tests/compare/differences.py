@@ -120,6 +120,9 @@ ROWS = [
                "checks that each serves the new one; --no-restart leaves that to you, as kubeadm does."),
     Difference("certs", "`certs renew` takes several names and --within-days, and renews a certificate embedded in "
                "kubelet.conf; a kubeconfig without one is skipped, where kubeadm stops."),
+    Difference("certs", "A renewed certificate never expires earlier than the old one, unless `certs renew` has "
+               "--shorten or a certificateValidityPeriod other than the default; kubeadm always sets the configured "
+               "lifetime."),
     Difference("certs", "A kubeconfig that trusts additional CAs still trusts them after its renewal."),
     Difference("certs", "`certs check-expiration` also works if a CA certificate is missing."),
     Difference("certs", "`certs generate-csr` creates no requests for an external etcd, and names all existing files "

@@ -79,13 +79,16 @@ void add_certs_renew(CLI::App& certs, Session& session) {
       ->check(CLI::Range(0, 36500));
   c->add_flag("--no-restart", options->no_restart, "restart nothing, as kubeadm does");
   add_timer_options(*c, *options);
+  c->add_flag("--shorten", options->shorten,
+              "use the configured lifetime also where a certificate is valid for longer")
+      ->excludes("--install-timer");
   c->add_option("--skip-phases", options->phases.skip, "phases to skip, comma-separated")
       ->delimiter(',')
       ->excludes("--install-timer");
   c->footer(phase_list(renew_table()));
   add_dry_run(*c);
   add_output(*c, session.globals);
-  const auto machines = add_changed_machines(*c, {"name", "--within-days"});
+  const auto machines = add_changed_machines(*c, {"name", "--within-days", "--shorten"});
   runs(*c, session, [&session, options, machines] {
     if (machines->file.empty()) return renew(session.globals, *options);
     auto words = options->names;
@@ -93,6 +96,7 @@ void add_certs_renew(CLI::App& certs, Session& session) {
       throw Error("no certificate specified", "kcluster certs renew all -f FILE", Exit::usage);
     if (options->within_days)
       words.push_back(fmt::format("--within-days={}", *options->within_days));
+    if (options->shorten) words.emplace_back("--shorten");
     run_upkeep(session.globals, *machines, {.control_planes_only = true},
                std::bind_front(renew_cluster_certificates, words));
   });

@@ -39,6 +39,7 @@ struct RenewalPlan {
   std::vector<RenewalRow> rows;               ///< likewise
   /// Certificates that were made since then count as renewed: a command that was cut off goes on.
   std::optional<Moment> begun;
+  bool may_shorten = false;  ///< the user has asked for `validity`, even where one lasts longer
 
   /// Throw Error (exit usage) for a name that is not there, with the nearest one.
   const RenewalRow& row(std::string_view name) const;

@@ -293,3 +293,15 @@ TEST_CASE("a journal that says nothing of use is dropped") {
     CHECK_FALSE(node.files.look(paths::renewal));
   }
 }
+
+TEST_CASE("a renewed certificate never expires earlier than the old one") {
+  RenewCertsNode node;
+  const std::string name = GENERATE("apiserver", "admin.conf");
+  auto long_lived = node.plan;
+  long_lived.validity = 9 * 8760h;
+  const auto until = renew_certificate(long_lived, name, node.files, then).until;
+  const auto old = node.certificate_of(name);
+  CHECK(renew_certificate(node.plan, name, node.files, now).until == until);
+  CHECK(node.certificate_of(name).not_after() == until);
+  CHECK_FALSE(old.matches(node.key_of(name)));
+}
