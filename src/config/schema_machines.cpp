@@ -207,7 +207,8 @@ const Kind& machines_kind() {
       {"runtime",
        text,
        {},
-       "containerd or cri-o; default: the one that a machine has, else containerd"},
+       "containerd or cri-o; default: the one that a machine has, else the one that all nodes "
+       "have, else containerd"},
       {"containerdVersion",
        text,
        {},

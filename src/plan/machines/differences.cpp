@@ -67,14 +67,22 @@ bool names_own_server(const SeenMachine& worker, const Survey& survey,
   return host == endpoint_host(endpoint) || is_control_plane_host(host, survey);
 }
 
+/// A proxy on loopback counts as leading to the file's control planes, unless it is the API
+/// balancer and names other servers.
+bool has_proxy_to_own_server(const SeenMachine& worker, const Survey& survey) {
+  const auto& servers = worker.facts->balanced_servers;
+  return is_loopback_host(url_host(worker.facts->server)) &&
+         (servers.empty() || std::ranges::any_of(servers, [&](const std::string& server) {
+            return is_control_plane_host(endpoint_host(server), survey);
+          }));
+}
+
 /// For a worker that reaches its API on loopback, which leads to any cluster. Only the servers of
 /// its API balancer say to which.
 std::optional<Finding> loopback_worker_fault(const SeenMachine& worker, const Survey& survey) {
   const auto& servers = worker.facts->balanced_servers;
-  const auto is_own = [&](const std::string& server) {
-    return is_control_plane_host(endpoint_host(server), survey);
-  };
-  if (std::ranges::any_of(servers, is_own)) return identity_fault(worker, worker.facts->cas);
+  if (!servers.empty() && has_proxy_to_own_server(worker, survey))
+    return identity_fault(worker, worker.facts->cas);
   return machine_fault(
       worker.spec.name,
       fmt::format("its cluster cannot be verified: {} has none any more, and {}", survey.leader,
@@ -84,19 +92,22 @@ std::optional<Finding> loopback_worker_fault(const SeenMachine& worker, const Su
       "if it is the right machine, run `kcluster reset` there");
 }
 
+std::string restore_remedy(const Survey& survey) {
+  return "restore a backup: `kcluster etcd restore --file " + survey.file_name + " BACKUP`";
+}
+
 /// No control plane has a cluster, but a worker still belongs to one at their address.
 std::optional<Finding> reinstalled_control_plane(const Survey& survey,
                                                  const std::string& endpoint) {
   if (!survey.machine(survey.leader).facts->cas.empty()) return std::nullopt;
   for (const auto& worker : survey.machines)
-    if (worker.is_member() && names_own_server(worker, survey, endpoint))
+    if (worker.is_member() &&
+        (names_own_server(worker, survey, endpoint) || has_proxy_to_own_server(worker, survey)))
       return machine_fault(
           survey.leader,
           fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
                       worker.spec.name, worker.facts->server),
-          "restore a backup: `kcluster etcd restore --file " + survey.file_name +
-              " BACKUP`; without one, run "
-              "`kcluster reset` on each worker to start a new cluster");
+          restore_remedy(survey));
   return std::nullopt;
 }
 
@@ -123,7 +134,8 @@ std::string runtime_to_set_up(const MachinesFile& file, const SeenMachine& machi
   const auto& present = machine.facts->cri_sockets;
   if (machine.is_member()) return "";
   if (!socket.empty()) return runtime_of_socket(socket);
-  return present.empty() ? "containerd" : present.size() == 1 ? runtime_of_socket(present[0]) : "";
+  if (present.empty()) return machine.default_runtime;
+  return present.size() == 1 ? runtime_of_socket(present[0]) : "";
 }
 
 std::string runtime_socket(const MachinesFile& file, const SeenMachine& machine) {
@@ -328,8 +340,13 @@ std::vector<Finding> identity_faults(const Survey& survey, const std::string& en
     // It may have got further than the first. A different CA is noticed when it receives the CAs.
     const bool ahead =
         cas.empty() && !machine.facts->initial_control_planes.empty() && !machine.is_member();
-    if (const auto found = identity_fault(machine, ahead ? machine.facts->cas : cas))
-      faults.push_back(*found);
+    auto found = identity_fault(machine, ahead ? machine.facts->cas : cas);
+    if (!found) continue;
+    // The control plane may have come back at another address.
+    if (cas.empty() && machine.is_member())
+      found->remedy = fmt::format("if {} replaces that cluster's lost control plane, {}; else {}",
+                                  survey.leader, restore_remedy(survey), found->remedy);
+    faults.push_back(*found);
   }
   return faults;
 }

@@ -17,6 +17,17 @@ int claim_to_lead(const SeenMachine& machine) {
   return machine.is_member() ? 2 : machine.facts->unfinished == "init" ? 1 : 0;
 }
 
+/// containerd if there are no members, or if they differ.
+std::string runtime_of_members(const Survey& survey) {
+  bool has_crio = false;
+  for (const auto& each : survey.machines) {
+    if (!each.is_member() || each.facts->kubelet_socket.empty()) continue;
+    if (!each.facts->kubelet_socket.ends_with("/crio.sock")) return "containerd";
+    has_crio = true;
+  }
+  return has_crio ? "cri-o" : "containerd";
+}
+
 }  // namespace
 
 void elect_leader(const MachinesFile& file, Survey& survey) {
@@ -24,6 +35,8 @@ void elect_leader(const MachinesFile& file, Survey& survey) {
   survey.leader = leader.spec.name;
   survey.exists = leader.is_member();
   choose_initial_control_planes(file, survey);
+  const auto runtime = runtime_of_members(survey);
+  for (auto& machine : survey.machines) machine.default_runtime = runtime;
 }
 
 std::vector<Finding> membership_faults(const MachinesFile& file, const Survey& survey) {

@@ -87,6 +87,8 @@ struct SeenMachine {
   bool keeps_runtime = false;         ///< its CRI-O is of no package, so apply cannot upgrade it
   bool keeps_server = false;          ///< it reaches the API in a way of its own, which stays
   bool lacks_bundled_images = false;  ///< or has not pinned them
+  /// What it gets if it has no runtime and the file names none; elect_leader() sets it.
+  std::string default_runtime = "containerd";
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&

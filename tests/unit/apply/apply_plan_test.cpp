@@ -12,6 +12,7 @@
 #include "plan/images.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
+#include "plan/machines/membership.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/setup.h"
 #include "plan/machines/survey.h"
@@ -312,6 +313,44 @@ TEST_CASE("a new machine's runtime is set up, whether it is there or not") {
   CHECK(packages_to_set_up(site.file, machine).empty());
   site.file.config.init.node.cri_socket = socket_of_runtime("cri-o");
   CHECK(missing_packages(site.file, machine) == Words{"cri-o"});
+}
+
+TEST_CASE("a blank machine gets the runtime that the members have") {
+  Site site(1, 2);
+  auto& machines = site.survey.machines;
+  for (auto& each : machines) each.facts->kubelet_socket = "unix:///run/crio/crio.sock";
+  auto& blank = *machines[GENERATE(0, 2)].facts;
+  blank = {.same_program = true, .kubelet = "v1.36.8"};
+  const auto preparation = [&] {
+    elect_leader(site.file, site.survey);
+    return plan_preparation(site.file, site.survey).actions().at(0).summary;
+  };
+  CHECK(preparation() == "install cri-o");
+  SECTION("unless it has one") {
+    blank.cri_sockets = {socket_of_runtime("containerd")};
+    CHECK(preparation() == "set up containerd");
+  }
+  SECTION("unless the file names one") {
+    site.file.config.init.node.cri_socket = socket_of_runtime("containerd");
+    CHECK(preparation() == "install containerd");
+  }
+  SECTION("unless they disagree") {
+    machines[1].facts->kubelet_socket = "unix:///run/cri-dockerd.sock";
+    CHECK(preparation() == "install containerd");
+  }
+}
+
+TEST_CASE("a reinstalled control plane is blamed, however its workers reach the API") {
+  Site site(1, 1);
+  site.survey.machines[0].facts = MachineFacts{{"10.0.0.1"}};
+  auto& worker = *site.survey.machines[1].facts;
+  worker.server = GENERATE("https://10.0.0.1:6443", "https://localhost:6443", "https://[::1]:7443");
+  const auto faults = identity_faults(site.survey);
+  REQUIRE(faults.size() == 1);
+  CHECK(faults[0].name == "c0");
+  CHECK_THAT(faults[0].remedy, Catch::Contains("etcd restore") && !Catch::Contains("reset"));
+  worker.server = "https://api.example.com:6443";
+  CHECK_THAT(identity_faults(site.survey).at(0).remedy, Catch::Contains("etcd restore"));
 }
 
 TEST_CASE("the set-up scripts are told what the file asks for") {
