@@ -74,6 +74,29 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
                                    "install that, or set `install: packages`"));
 }
 
+/// An upgrade by hand that has stopped half way leaves the stored version behind.
+void check_half_upgraded(const Version& wanted, const Survey& survey,
+                         std::vector<Finding>& faults) {
+  auto newest = wanted;
+  std::string name;
+  for (const auto& machine : survey.machines) {
+    if (!machine.spec.control_plane || !machine.is_member()) continue;
+    if (const auto version = Version::parse(machine.facts->control_plane);
+        version && *version > newest) {
+      newest = *version;
+      name = machine.spec.name;
+    }
+  }
+  if (name.empty()) return;
+  faults.push_back(machine_fault(
+      "kubernetesVersion",
+      fmt::format("{} would be a downgrade: the API server of {} already runs {}", wanted.text(),
+                  name, newest.text()),
+      fmt::format("to finish that upgrade, set {}; if kcluster began it, you can also undo it: "
+                  "kcluster upgrade rollback --file {}",
+                  newest.text(), survey.file_name)));
+}
+
 void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<Finding>& faults) {
   const auto wanted = *Version::parse(file.version()),
              running = Version::parse(survey.version).value_or(wanted);
@@ -81,6 +104,8 @@ void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<F
     faults.push_back(machine_fault(
         "kubernetesVersion", "the cluster already runs " + survey.version,
         "set that version; to undo an upgrade, on each control plane: kcluster upgrade rollback"));
+  else
+    check_half_upgraded(wanted, survey, faults);
   if (!survey.endpoint.empty() && !file.endpoint().empty() &&
       (survey.endpoint != file.endpoint() ||
        (survey.virtual_ip != file.virtual_ip && !file.has_api_balancer())))

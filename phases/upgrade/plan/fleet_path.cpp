@@ -240,8 +240,15 @@ void FleetUpgrade::check_etcd_patches(const SeenMachine& machine, Findings& faul
 void FleetUpgrade::check_long_path(const SeenMachine& machine, Findings& faults) const {
   const auto& name = machine.spec.name;
   const auto& next = path_[1].version;
-  if (const auto installed = Version::parse(machine.facts->kubelet);
-      installed && installed->minor > next.minor)
+  const auto running = Version::parse(running_kubelet(survey_, machine)).value_or(Version());
+  // One that already runs ahead of the control plane stays, and each step narrows the gap.
+  if (running.minor > path_.back().version.minor)
+    faults.push_back(
+        fault(name, fmt::format("its kubelet {} is newer than {}", running.text(), file_.version()),
+              fmt::format("set kubernetesVersion to {}, or install the kubelet {} there",
+                          running.text(), path_.front().version.text())));
+  else if (const auto installed = Version::parse(machine.facts->kubelet);
+           installed && installed->minor > std::max(next.minor, running.minor))
     faults.push_back(fault(name,
                            fmt::format("its installed kubelet {} is newer than the next step, {}",
                                        installed->text(), next.text()),

@@ -37,7 +37,7 @@ UpgradeNeeds plan_upgrade_needs(SeenUpgrade seen, const Version& target,
   const auto aim = aimed(seen, target);
   UpgradeNeeds needs;
   needs.target = target;
-  needs.faults = version_faults(seen.versions, target, choices.allowed);
+  needs.faults = version_faults(seen.versions, target, choices.allowed, choices.final_version);
   if (!aim.external_etcd && choices.etcd == EtcdUpgrade::wanted)
     for (auto& each : etcd_faults(seen.versions, seen.etcd, target_etcd(aim, target)))
       needs.faults.push_back(std::move(each));

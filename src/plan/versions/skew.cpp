@@ -95,7 +95,8 @@ void judge_pre_release(const Version& target, AllowedPreReleases allowed, Faults
                                 : "allow it with --allow-experimental-upgrades"));
 }
 
-void judge_kubelets(const std::vector<NodeVersion>& kubelets, const Version& target, Faults& out) {
+void judge_kubelets(const std::vector<NodeVersion>& kubelets, const Version& target,
+                    const Version& last, Faults& out) {
   const auto old = those(kubelets, [&](const Placed& each) {
     return target.minor > each.version.minor + kKubeletLag;
   });
@@ -106,10 +107,10 @@ void judge_kubelets(const std::vector<NodeVersion>& kubelets, const Version& tar
                           kKubeletLag, target.text(), named(old)),
               "upgrade these nodes first: `kcluster upgrade node`"));
   const auto newer =
-      those(kubelets, [&](const Placed& each) { return each.version.minor > target.minor; });
+      those(kubelets, [&](const Placed& each) { return each.version.minor > last.minor; });
   if (!newer.empty())
     out.push_back(fault(Kind::forcible, kKubeletSkew,
-                        fmt::format("kubelets are newer than {}: {}", target.text(), named(newer)),
+                        fmt::format("kubelets are newer than {}: {}", last.text(), named(newer)),
                         "install the kubelet of the control plane's version on them"));
 }
 
@@ -158,7 +159,8 @@ bool allows(AllowedPreReleases allowed, const Version& target) {
 }
 
 std::vector<VersionFault> version_faults(const SeenVersions& seen, const Version& target,
-                                         AllowedPreReleases allowed) {
+                                         AllowedPreReleases allowed,
+                                         const std::optional<Version>& final_version) {
   Faults out;
   judge_known(target, out);
   const auto servers = placed(seen.apiservers);
@@ -168,7 +170,7 @@ std::vector<VersionFault> version_faults(const SeenVersions& seen, const Version
   else
     judge_servers(servers, target, out);
   judge_pre_release(target, allowed, out);
-  judge_kubelets(seen.kubelets, target, out);
+  judge_kubelets(seen.kubelets, target, std::max(target, final_version.value_or(target)), out);
   judge_followers("kube-controller-manager", seen.controller_managers, target, out);
   judge_followers("kube-scheduler", seen.schedulers, target, out);
   return out;

@@ -44,9 +44,11 @@ std::optional<Version> tag_version(const std::string& tag);
 
 /// Why the cluster may not go there: not known, a minor skipped, a downgrade, control planes too
 /// far apart, kubelets too old or newer than the target, a pre-release that was not allowed. The
-/// version that runs already is no fault: what an interrupted upgrade left can be finished.
+/// version that runs already is no fault: what an interrupted upgrade left can be finished. Nor is
+/// a kubelet that later upgrades will catch up with, if they end at `final_version`.
 std::vector<VersionFault> version_faults(const SeenVersions& seen, const Version& target,
-                                         AllowedPreReleases allowed);
+                                         AllowedPreReleases allowed,
+                                         const std::optional<Version>& final_version = {});
 
 /// Why etcd may not go there: more than one minor at a time, or back. `tag` as target_etcd() says
 /// it; `members` are asked first, their images' tags count where they do not answer.

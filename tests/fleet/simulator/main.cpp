@@ -111,6 +111,7 @@ class Simulator {
 
   Json set(const Json& request) {
     auto& computer = machine(request);
+    computer.kubelet_package = request.value("kubelet", computer.kubelet_package);
     computer.own_kubelet = request.value("own_kubelet", computer.own_kubelet);
     computer.broken_kubelet = request.value("broken_kubelet", computer.broken_kubelet);
     computer.etcd_free_bytes = request.value("etcd_free_bytes", computer.etcd_free_bytes);
