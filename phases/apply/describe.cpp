@@ -17,6 +17,7 @@
 #include "node/endpoint/virtual_ip.h"
 #include "observe/membership.h"
 #include "phases/apply/in_use.h"
+#include "phases/apply/undescribed.h"
 #include "phases/network/bridge.h"
 #include "phases/reconfigure/observe/settings.h"
 #include "phases/reconfigure/report/reconfigure.h"
@@ -94,11 +95,15 @@ void note_nodes(const std::vector<Json>& nodes, const std::string& own, const Js
                 Notes& notes) {
   const auto version = string_in(settings, "/kubernetesVersion");
   std::vector<std::string> others;
+  std::set<std::string> addresses;
   for (const auto& node : nodes) {
     const auto name = string_in(node, "/metadata/name");
     if (!is_control_plane_node(node) && (name == own || has_control_plane_role(node)))
       notes.push_back(name +
                       " lacks the label of a control plane; to add it: " + label_command(name));
+    if (const auto address = internal_address(node);
+        !addresses.insert(address).second || address.empty())
+      notes.push_back("the Node " + name + " has no address of its own; write one into this file");
     if (Version::parse(string_in(node, "/status/nodeInfo/kubeletVersion")) !=
         Version::parse(version))
       others.push_back(name);
@@ -106,6 +111,60 @@ void note_nodes(const std::vector<Json>& nodes, const std::string& own, const Js
   if (!others.empty())
     notes.push_back("the kubelet of " + few_names(others) + " is not at " + version +
                     ", so apply would install that version there");
+}
+
+/// As the key `runtime` has it; "": the Node does not say.
+std::string runtime_of(const Json& node) {
+  const auto version = string_in(node, "/status/nodeInfo/containerRuntimeVersion");
+  return version.substr(0, version.find("://"));
+}
+
+/// Sets `runtime` if all nodes have the same. Returns the socket that the file must name instead,
+/// because it is at another path or of another runtime; "": none.
+std::string take_runtime(const std::vector<Json>& nodes, const NodeRegistration& own,
+                         Json& machines, Notes& notes) {
+  const auto usual = [](const std::string& socket) {
+    const auto runtime = runtime_of_socket(socket);
+    return runtime.empty() ? socket : socket_of_runtime(runtime);
+  };
+  const auto own_socket = usual(own.cri_socket);
+  std::map<std::string, std::vector<std::string>> by_runtime;
+  for (const auto& node : nodes) {
+    const auto name = string_in(node, "/metadata/name");
+    auto runtime = runtime_of(node);
+    // Since v1.34 a Node no longer says where its socket is.
+    const auto socket =
+        usual(string_in(node, "/metadata/annotations/kubeadm.alpha.kubernetes.io~1cri-socket"));
+    if (runtime.empty()) continue;
+    if (name != own.name && !socket.empty() && socket != own_socket &&
+        (socket != socket_of_runtime(runtime) || runtime_of_socket(own_socket).empty()))
+      runtime += " at " + socket;
+    by_runtime[runtime].push_back(name);
+  }
+  if (by_runtime.size() > 1) {
+    std::vector<std::string> groups;
+    for (const auto& [runtime, names] : by_runtime)
+      groups.push_back(runtime + " on " + few_names(names));
+    notes.push_back("the nodes have different runtimes (" + join(groups, "; ") +
+                    "), so a blank machine gets containerd unless you set `runtime`");
+    return {};
+  }
+  if (by_runtime.empty() || own_socket.empty()) return {};
+  if (runtime_of_socket(own_socket).empty()) {
+    notes.push_back("kcluster does not install the runtime at " + own_socket +
+                    "; a new machine must have it already");
+    return own_socket;
+  }
+  const auto& runtime = by_runtime.begin()->first;
+  if (!socket_of_runtime(runtime).empty()) machines["runtime"] = runtime;
+  if (runtime == "cri-o") machines.erase("containerdVersion");
+  return {};
+}
+
+std::set<std::string> managed_paths(const Json& machines) {
+  std::set<std::string> all;
+  for (const auto& file : list_in(machines, "/files")) all.insert(string_in(file, "/path"));
+  return all;
 }
 
 std::string as_comments(const Notes& notes) {
@@ -151,14 +210,21 @@ std::string describe_own_cluster(Ports& ports) {
   if (!machines.contains("endpoint")) take_endpoint(member, nodes, ports, settings, notes);
   note_settings(running, member.node.name, notes);
   note_nodes(nodes, member.node.name, settings, notes);
+  const bool is_stale = !notes.empty();
+  const auto socket = take_runtime(nodes, member.node, machines, notes);
+  std::ranges::move(
+      undescribed(node_config(settings, member), running.stale, managed_paths(machines), ports),
+      std::back_inserter(notes));
   if (machines.contains("files")) settings = without_file_volumes(settings);
+  const auto text = describe_cluster(machines, nodes, read_json_entries(kMachineRecords, api),
+                                     settings, stored, member, socket);
   if (!notes.empty())
-    tell(ports.tell, {Event::Kind::warning, "",
-                      "the cluster is not quite as its stored configuration says; see the "
-                      "comments at the top of the file"});
-  return as_comments(notes) + describe_cluster(machines, nodes,
-                                               read_json_entries(kMachineRecords, api), settings,
-                                               stored, member);
+    tell(ports.tell,
+         {Event::Kind::warning, "",
+          std::string(is_stale ? "the cluster is not quite as its stored configuration says"
+                               : "the file cannot describe all that runs") +
+              "; see the comments at the top of the file"});
+  return as_comments(notes) + text;
 }
 
 }  // namespace kcluster

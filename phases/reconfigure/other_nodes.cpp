@@ -1,5 +1,6 @@
 #include "phases/reconfigure/other_nodes.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/attempt.h"
@@ -34,6 +35,14 @@ PodItem item_of(const std::string& key) {
 bool is_of_kubelet(const SettingChange& change) { return change.key.starts_with("kubelet."); }
 
 }  // namespace
+
+bool decides(const std::string& key, const ManualChange& part) {
+  return std::ranges::any_of(kComponentKeys, [&](const auto& row) {
+    if (!key.starts_with(row.first) || part.component != row.second) return false;
+    const auto item = item_of(key.substr(row.first.size()));
+    return item.kind == part.kind && item.name == part.name;
+  });
+}
 
 OtherNodes::OtherNodes(std::string own, std::vector<Json> nodes, Client api, const Files& files)
     : own_(std::move(own)), nodes_(std::move(nodes)), api_(std::move(api)), files_(files) {}

@@ -41,4 +41,7 @@ class OtherNodes {
   std::map<std::string, Flat> kubelets_;
 };
 
+/// Whether the setting of that key decides that part of a static pod.
+bool decides(const std::string& key, const ManualChange& part);
+
 }  // namespace kcluster

@@ -139,6 +139,13 @@ std::string why_unfit_for_file(const SettingChange& change, const Json& before, 
   return {};
 }
 
+/// An issuer at this node's own address is no setting of the cluster, and a control plane that
+/// joined with the other OIDC flags alone would not start.
+bool lacks_oidc_issuer(const SettingChange& change, const Json& here) {
+  return change.key.starts_with("apiServer.extraArgs.oidc-") && !change.to.is_null() &&
+         !flat_settings(here).contains("apiServer.extraArgs.oidc-issuer-url");
+}
+
 }  // namespace
 
 RunningSettings observe_running_settings(const Json& stored, const JoinConfiguration& member,
@@ -154,6 +161,8 @@ RunningSettings observe_running_settings(const Json& stored, const JoinConfigura
     auto next = running.settings;
     copy_setting(change.key, here, next);
     auto why = others.disagreement(change);
+    if (why.empty() && lacks_oidc_issuer(change, here))
+      why = "it needs --oidc-issuer-url, which the file lacks";
     if (why.empty()) why = why_unfit_for_file(change, running.settings, next, member);
     if (why.empty()) running.settings = next;
     running.stale.push_back({change, why});

@@ -71,10 +71,14 @@ void mask_variables(const Json& pod, std::string& diff) {
 
 }  // namespace
 
+std::string change_subject(const ManualChange& change) {
+  return change.component + " " + subject(change);
+}
+
 std::string change_words(const ManualChange& change) {
   const auto here = shown(change, change.here), configured = shown(change, change.configured);
   const char* sign = change.kind == Kind::flag || change.kind == Kind::environment ? "=" : " ";
-  return fmt::format("{} {}{} (configuration: {})", change.component, subject(change),
+  return fmt::format("{}{} (configuration: {})", change_subject(change),
                      here ? sign + *here : " not set", configured ? *configured : "not set");
 }
 

@@ -11,6 +11,9 @@
 /// that may be secret are masked.
 namespace kcluster {
 
+/// "kube-apiserver --audit-log-maxage": without any value.
+std::string change_subject(const ManualChange& change);
+
 /// "kube-apiserver --audit-log-maxage=30 (configuration: not set)".
 std::string change_words(const ManualChange& change);
 

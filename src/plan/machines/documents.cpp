@@ -97,7 +97,8 @@ std::string settings_documents(const MachinesFile& file) {
 
 std::string describe_cluster(Json machines, const std::vector<Json>& nodes,
                              const MachineRecords& records, const Json& settings,
-                             const Json& stored, const JoinConfiguration& member) {
+                             const Json& stored, const JoinConfiguration& member,
+                             const std::string& cri_socket) {
   machines.update({{"apiVersion", kMachinesApi}, {"kind", "Machines"}});
   for (const auto& node : nodes) {
     const auto name = string_in(node, "/metadata/name");
@@ -111,11 +112,12 @@ std::string describe_cluster(Json machines, const std::vector<Json>& nodes,
     machines["machines"].push_back(machine);
   }
   auto text = write_yaml(machines) + "---\n";
+  const Json empty{{"apiVersion", kCurrentApi}, {"kind", "InitConfiguration"}};
+  auto init = empty;
   if (const auto port = member.control_plane->local_api.bind_port; port != ApiEndpoint().bind_port)
-    text += write_yaml({{"apiVersion", kCurrentApi},
-                        {"kind", "InitConfiguration"},
-                        {"localAPIEndpoint", {{"bindPort", port}}}}) +
-            "---\n";
+    init["localAPIEndpoint"]["bindPort"] = port;
+  if (!cri_socket.empty()) init["nodeRegistration"]["criSocket"] = cri_socket;
+  if (init != empty) text += write_yaml(init) + "---\n";
   text += write_yaml(without_defaults(cluster_document(settings), cluster_configuration_json({})));
   const auto plain = node_config(cluster_document(settings), member);
   for (const auto& [part, defaults] : {std::pair{kKubeletSettings, complete_kubelet(plain)},

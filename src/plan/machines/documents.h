@@ -24,6 +24,7 @@ std::string settings_documents(const MachinesFile& file);
 /// those to print, and `stored` those that a document which the file lacks would stand for.
 std::string describe_cluster(Json machines, const std::vector<Json>& nodes,
                              const MachineRecords& records, const Json& settings,
-                             const Json& stored, const JoinConfiguration& member);
+                             const Json& stored, const JoinConfiguration& member,
+                             const std::string& cri_socket = {});
 
 }  // namespace kcluster
