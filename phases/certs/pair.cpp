@@ -8,7 +8,12 @@
 namespace kcluster {
 namespace {
 
-constexpr Mode kOpen{0644, Secrecy::open}, kSecret{0600, Secrecy::secret};
+constexpr Mode kSecret{0600, Secrecy::secret};
+
+void write_certificate(const Path& path, const std::string& pem, Files& files) {
+  const auto old = files.look(files.resolved(path));
+  files.write(path, pem, {old ? old->mode & 0644 : 0644, Secrecy::open});
+}
 
 void note(const Path& key_path, const Secret& key, const Path& certificate_path,
           const std::string& certificate, Files& files) {
@@ -28,7 +33,7 @@ void replace_pair(const Path& key_path, const Key& key, const Path& certificate_
   const auto pem = certificate.pem();
   note(key_path, key.pem(), certificate_path, pem, files);
   write_key(files, key_path, key);
-  files.write(certificate_path, pem, kOpen);
+  write_certificate(certificate_path, pem, files);
   files.remove(paths::renewal);
 }
 
@@ -41,7 +46,7 @@ bool finish_pair(Files& files) {
   const auto there = key_path.empty() ? std::nullopt : files.read(key_path);
   const bool begun = there && *there == string_in(root, "/key");
   if (begun)
-    files.write(string_in(root, "/certificatePath"), string_in(root, "/certificate"), kOpen);
+    write_certificate(string_in(root, "/certificatePath"), string_in(root, "/certificate"), files);
   files.remove(paths::renewal);
   return begun;
 }
