@@ -51,6 +51,12 @@ std::vector<Step> steps_left(const ChangeJournal& journal, Runner& runner) {
   return steps;
 }
 
+/// A chmod since the change is not part of what its rollback undoes.
+void keep_later_mode(FileEdit& undo, const Files& files) {
+  const auto now = file_state(files, undo.path);
+  if (now == undo.before && now.mode != undo.before.mode) undo.after.mode = now.mode;
+}
+
 }  // namespace
 
 ChangeJournal rollback_of(const ChangeJournal& journal, const Files& files) {
@@ -61,6 +67,7 @@ ChangeJournal rollback_of(const ChangeJournal& journal, const Files& files) {
                       "`; a rollback would lose that",
                   "set the previous values instead: kcluster reconfigure apply", Exit::usage);
   ChangeJournal back{reversed(journal.change), journal.finished ? "" : "swap"};
+  for (auto& file : back.change.files) keep_later_mode(file, files);
   if (journal.phase != "cluster") back.change.objects.clear();
   return back;
 }

@@ -15,6 +15,7 @@
 #include "manifest/pod_items.h"
 #include "phases/upgrade/notes.h"
 #include "phases/upgrade/pods.h"
+#include "plan/pods/mounts.h"
 
 namespace kcluster {
 namespace {
@@ -60,15 +61,18 @@ RolledBack merge_manifest(const BeforeImage& image, const std::string& upgraded,
   auto pod = pod_form(mapping_of(image.bytes));
   const auto before = pod_items(pod, component);
   std::vector<std::string> kept;
+  std::string lost;
   for (const auto& item : changed_items(pod_items(pod_form(mapping_of(upgraded)), component),
                                         pod_items(pod_form(mapping_of(now)), component))) {
+    if (item.kind == Kind::image)
+      lost = "; its image becomes " + pod_image(pod, component) + " again";
     if (item.kind == Kind::image || item.value == item_value(before, item.kind, item.name))
       continue;
     put_item(pod, component, item);
     kept.push_back(item.kind == Kind::flag ? "--" + item.name : item.name);
   }
-  if (kept.empty()) return {image.bytes, "it is rolled back"};
-  return {write_yaml(pod_form(pod)), "these later changes stay: " + join(kept, ", ")};
+  if (kept.empty()) return {image.bytes, "it is rolled back" + lost};
+  return {write_yaml(pod_form(pod)), "these later changes stay: " + join(kept, ", ") + lost};
 }
 
 RolledBack merge_settings(const BeforeImage& image, const std::string& upgraded,
@@ -112,6 +116,15 @@ bool is_upgrades_own(const BeforeImage& image, const Files& files) {
   return note && file && file->modified < note->modified + std::chrono::seconds(10);
 }
 
+/// An upgrade does not restrict the modes of these files, so a stricter one is the user's.
+void keep_stricter_mode(BeforeImage& image, const Files& files) {
+  const bool is_public = image.path.extension() == ".crt" || image.path == paths::kubelet_flags ||
+                         image.path == kubelet_config_file(files);
+  const auto now = files.look(image.path);
+  if (is_public && image.stat && now && now->kind == Stat::Kind::file)
+    image.stat->mode &= now->mode;
+}
+
 bool is_same_pair(const Path& a, const Path& b) {
   const auto is_half = [](const Path& path) {
     return path.extension() == ".crt" || path.extension() == ".key";
@@ -133,6 +146,7 @@ std::vector<BeforeImage> with_later_changes(std::vector<BeforeImage> images,
   const auto folder = Path(paths::upgrade) / "changed" / plan.spec.id;
   std::vector<Path> staying;
   for (auto& image : images) {
+    keep_stricter_mode(image, files);
     if (is_upgrades_own(image, files)) continue;
     const auto copies = keep_changed({image}, files, folder);
     if (copies.empty()) continue;
