@@ -7,6 +7,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "manifest/pod_items.h"
 #include "pki/digest.h"
 
 namespace kcluster {
@@ -14,6 +15,7 @@ namespace {
 
 constexpr const char* kVersion = "apiserver.config.k8s.io/v1";
 constexpr const char* kKind = "EncryptionConfiguration";
+constexpr const char* kServerName = "kube-apiserver";
 constexpr const char* kIdentity = "identity";
 constexpr std::size_t kKeyBytes[] = {16, 24, 32};
 
@@ -72,14 +74,24 @@ void read_provider(const Json& provider, const std::string& source, EncryptionPr
   for (const auto& key : keys) out.push_back(read_key(kind, key, source));
 }
 
-/// A flag as a pod's command has it.
-std::string word(const Arg& arg) { return "--" + arg.name + "=" + arg.value; }
+/// The words of its `command` and of its `args`.
+std::vector<std::string> command_words(const Json& container) {
+  std::vector<std::string> words;
+  for (const char* list : {"/command", "/args"})
+    for (const auto& word : list_in(container, list))
+      if (word.is_string()) words.push_back(word);
+  return words;
+}
+
+void set_flag(Json& pod, const std::string& name, const Json& values) {
+  put_item(pod, kServerName, {ManualChange::Kind::flag, name, values});
+}
 
 Json& api_server_container(Json& pod) {
   static const auto path = "/spec/containers"_json_pointer;
   if (pod.contains(path) && pod[path].is_array())
     for (auto& container : pod[path])
-      if (string_in(container, "/name") == "kube-apiserver") return container;
+      if (string_in(container, "/name") == kServerName) return container;
   throw Error("the API server's manifest has no container kube-apiserver",
               "recreate it: kcluster init phase control-plane apiserver");
 }
@@ -151,11 +163,9 @@ std::string encryption_digest(std::string_view text) { return "sha256:" + hex(sh
 
 Json encrypting_pod(Json pod) {
   auto& container = api_server_container(pod);
-  for (const auto& arg : encryption_args()) {
-    auto& command = container["command"];
-    if (std::find(command.begin(), command.end(), word(arg)) == command.end())
-      command.push_back(word(arg));
-  }
+  for (const auto& arg : encryption_args())
+    if (std::ranges::count(command_words(container), "--" + arg.name + "=" + arg.value) == 0)
+      set_flag(pod, arg.name, Json::array({arg.value}));
   const auto volume = encryption_volume();
   insert_named(
       container, "volumeMounts",
@@ -168,12 +178,9 @@ Json encrypting_pod(Json pod) {
 
 Json plain_pod(Json pod) {
   auto& container = api_server_container(pod);
-  Json command = Json::array();
-  const auto args = encryption_args();
-  for (auto& each : container["command"])
-    if (std::none_of(args.begin(), args.end(), [&](auto& arg) { return each == word(arg); }))
-      command.push_back(std::move(each));
-  container["command"] = std::move(command);
+  for (const auto& arg : encryption_args())
+    for (const auto& word : command_words(container))
+      if (split(word, '=').front() == "--" + arg.name) set_flag(pod, arg.name, nullptr);
   drop_named(container, "volumeMounts", encryption_volume().name);
   drop_named(pod["spec"], "volumes", encryption_volume().name);
   return pod;
