@@ -9,6 +9,7 @@
 #include "base/attempt.h"
 #include "base/net.h"
 #include "base/text.h"
+#include "config/syntax.h"
 #include "host/memory_files.h"
 #include "host/system.h"
 #include "kube/client.h"
@@ -107,12 +108,21 @@ void draft_worker(const AddressOptions& options, const Ports& ports, Files& draf
       require_own(address, ports.system);
 }
 
+/// By its address, or over loopback as Kubespray has it.
+bool is_own_server(const std::string& server, const SeenEndpointNode& node) {
+  constexpr std::string_view kScheme = "https://";
+  if (!node.control_plane || !server.starts_with(kScheme)) return false;
+  const auto named = parse_host_port(server.substr(kScheme.size()));
+  return server == node.local_url ||
+         (named && is_loopback_host(named->host) && node.local_url.ends_with(":" + named->port));
+}
+
 /// A control plane's own components keep using its own API server.
 void draft_endpoint(const std::string& endpoint, const Ports& ports, Files& draft) {
   const auto plan = plan_endpoint(endpoint, observe_endpoint_node(draft));
   for (const auto* path : kControlPlaneKubeconfigs)
     edit_file(draft, path, [&](const std::string& text) {
-      return read_kubeconfig(path, draft).server == plan.node.local_url
+      return is_own_server(read_kubeconfig(path, draft).server, plan.node)
                  ? text
                  : with_server(text, path, plan.url);
     });
