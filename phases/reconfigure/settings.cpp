@@ -33,6 +33,7 @@
 #include "phases/reconfigure/report/reconfigure.h"
 #include "phases/reconfigure/running_settings.h"
 #include "phases/reconfigure/transaction.h"
+#include "phases/reconfigure/unapplied.h"
 #include "plan/pods/static_pod.h"
 #include "plan/preflight.h"
 #include "ports/ports.h"
@@ -161,13 +162,19 @@ NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions
   change.kubelet = configure_kubelet(before, after, view.around, draft, unapplied) ||
                    kubelet_reads_edit(change.files, draft);
   if (change.kubelet) refuse_pushed_out_pods(view, ports.files, draft);
+  std::vector<ManualChange> edits;
   if (change.control_plane) {
     configure_control_plane(before, after, view.around, draft, ports.clock.now(), unapplied);
     refuse_removal_of_named_files(change.files, draft);
     check_draft(draft, ports.files, view.config(view.stored).cluster,
                 in_containers(change.restarts.cri_socket, runner), ports.tell);
-    ports.report.results.push_back(manual_changes_result(manual_edits(after, view.around, draft)));
+    edits = manual_edits(after, view.around, draft);
   }
+  if (unapplied == Unapplied::applied)
+    std::ranges::move(unapplied_settings(before, after, view.around, ports.files, draft),
+                      std::back_inserter(edits));
+  if (change.control_plane || !edits.empty())
+    ports.report.results.push_back(manual_changes_result(edits));
   if (!options.etcd_tag.empty()) raise_etcd_patch(options.etcd_tag, draft);
   take_draft(draft, ports.files, change);
   plan_edit(view.node_path(), kBehindPointer, nullptr, view.api, change);
