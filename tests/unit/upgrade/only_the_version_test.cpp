@@ -2,8 +2,6 @@
 #include <fmt/format.h>
 
 #include <catch2/catch.hpp>
-#include <cstdlib>
-#include <random>
 
 #include "base/json_in.h"
 #include "base/text.h"
@@ -25,6 +23,8 @@
 #include "phases/upgrade/inspect.h"
 #include "phases/upgrade/pods.h"
 #include "tests/support/memory_runner.h"
+#include "tests/unit/upgrade/leaves.h"
+#include "tests/unit/upgrade/random_edits.h"
 #include "tests/unit/upgrade/upgrade_world.h"
 
 using namespace kcluster;
@@ -32,7 +32,6 @@ using namespace kcluster;
 namespace {
 
 using Pointer = Json::json_pointer;
-using Leaves = std::map<std::string, Json>;
 
 constexpr const char* kNodeKubelet = "/var/lib/kubelet/config.yaml";
 const std::string kStoredKubelet = system_config_map("kubelet-config");
@@ -71,8 +70,8 @@ class Inherited {
   }
 
   /// What the upgrade may write, and what it must not; null: it is absent.
-  std::map<std::string, Json> documents() const {
-    std::map<std::string, Json> all;
+  Documents documents() const {
+    Documents all;
     for (const auto& component : origin_.pods) all[manifest_path(component)] = nullptr;
     all[kNodeKubelet] = nullptr;
     for (const auto& sent : world.api->sent())
@@ -141,123 +140,22 @@ class Inherited {
   Client api_;
 };
 
-std::string list_item_name(const Json& item, std::size_t index) {
-  if (item.is_string()) return split(item.get<std::string>(), '=').front();
-  const auto name = string_in(item, "/name");
-  return name.empty() ? std::to_string(index) : name;
+void edit_anything(Inherited& cluster, RandomEditor& editor) {
+  std::vector<std::string> paths;
+  for (const auto& [path, document] : cluster.documents())  // more often what a version changes
+    if (!document.is_null() && !path.ends_with("kubelet-client"))  // see its own test
+      paths.insert(paths.end(), path.find("rbac") == path.npos ? 4 : 1, path);
+  const auto path = editor.one_of(paths);
+  if (path == kStoredCluster)
+    return cluster.edit(path, [&](Json& root) { editor.make_stale(root); });
+  if (path.starts_with("/api") && editor.one_in(5)) {
+    editor.log += "deleted " + path + "\n";
+    return cluster.remove(path);
+  }
+  cluster.edit(path, [&](Json& document) { editor.edit_field(path, document); });
+  if (path == kNodeKubelet && editor.one_in(2) && !cluster.read(kStoredKubelet).is_null())
+    cluster.edit(kStoredKubelet, [&](Json& map) { map["data"]["kubelet"] = cluster.read(path); });
 }
-
-/// Independent of the product's merge: every value by a name that does not depend on its position.
-void collect_leaves(const Json& value, const std::string& place, Leaves& all) {
-  if (value.is_object()) {
-    for (const auto& [key, child] : value.items()) collect_leaves(child, place + "/" + key, all);
-  } else if (value.is_array()) {
-    for (std::size_t i = 0; i < value.size(); ++i)
-      collect_leaves(value[i], place + "/" + list_item_name(value[i], i), all);
-  } else if (place.ends_with("/image")) {
-    const auto image = value.get<std::string>();
-    all[place + "/repository"] = image.substr(0, image.rfind(':'));
-    all[place + "/tag"] = image.substr(image.rfind(':') + 1);
-  } else if (!value.is_null()) {
-    all[place] = value;
-  }
-}
-
-Leaves leaves_of(const Json& document) {
-  Leaves all;
-  collect_leaves(document, "", all);
-  return all;
-}
-
-/// The places that can be edited without making it another object, or none that Kubernetes reads.
-void collect_places(const Json& value, const Pointer& place, std::vector<Pointer>& all) {
-  const std::set<std::string> fixed{
-      "name",      "namespace", "kind",      "apiVersion",
-      "mountPath", "status",    "command/0", "containerRuntimeEndpoint"};
-  const std::set<std::string> frame{"spec",    "template", "metadata",    "containers",     "data",
-                                    "command", "kubelet",  "config.conf", "kubeconfig.conf"};
-  const auto key = place.empty() ? "" : place.back();
-  const auto parent =
-      place.empty() || place.parent_pointer().empty() ? "" : place.parent_pointer().back();
-  if (fixed.contains(key) || fixed.contains(parent + "/" + key)) return;
-  if (!place.empty() && !frame.contains(key) && parent != "containers") all.push_back(place);
-  if (value.is_structured())
-    for (const auto& entry : value.items()) collect_places(entry.value(), place / entry.key(), all);
-}
-
-class RandomEditor {
- public:
-  explicit RandomEditor(unsigned seed) : random_(seed) {}
-
-  template <class List>
-  auto one_of(const List& list) {
-    return *std::next(std::begin(list), static_cast<long>(random_() % std::size(list)));
-  }
-
-  void edit(Inherited& cluster) {
-    std::vector<std::string> paths;
-    for (const auto& [path, document] : cluster.documents())  // more often what a version changes
-      if (!document.is_null() && !path.ends_with("kubelet-client"))  // see its own test
-        paths.insert(paths.end(), path.find("rbac") == path.npos ? 4 : 1, path);
-    const auto path = one_of(paths);
-    if (path == kStoredCluster) return make_stale(cluster);
-    if (path.starts_with("/api") && random_() % 5 == 0) {
-      log += "deleted " + path + "\n";
-      return cluster.remove(path);
-    }
-    cluster.edit(path, [&](Json& document) { edit_field(path, document); });
-    if (path == kNodeKubelet && random_() % 2 == 0 && !cluster.read(kStoredKubelet).is_null())
-      cluster.edit(kStoredKubelet, [&](Json& map) { map["data"]["kubelet"] = cluster.read(path); });
-  }
-
-  std::string log;
-
- private:
-  void make_stale(Inherited& cluster) {
-    const std::pair<const char*, const char*> settings[] = {
-        {"/imageRepository", R"("gone.example/k8s")"},
-        {"/controlPlaneEndpoint", R"("gone.example:8443")"},
-        {"/clusterName", R"("other")"},
-        {"/networking",
-         R"({"dnsDomain": "a.b", "serviceSubnet": "10.9.0.0/16", "podSubnet": "10.8.0.0/16"})"},
-        {"/etcd/local/dataDir", R"("/gone")"},
-        {"/apiServer/extraArgs",
-         R"([{"name": "v", "value": "9"}, {"name": "allow-privileged", "value": "false"}])"},
-        {"/scheduler/extraArgs", R"([{"name": "bind-address", "value": "10.0.0.9"}])"},
-        {"/scheduler/extraVolumes", R"([{"name": "a", "hostPath": "/a", "mountPath": "/a"}])"}};
-    const auto setting = one_of(settings);
-    log += fmt::format("stored {}: {}\n", setting.first, setting.second);
-    cluster.edit(kStoredCluster,
-                 [&](Json& root) { root[Pointer(setting.first)] = Json::parse(setting.second); });
-  }
-
-  void edit_field(const std::string& path, Json& document) {
-    std::vector<Pointer> places;
-    collect_places(document, Pointer(), places);
-    if (places.empty()) return;
-    const auto place = one_of(places);
-    auto& value = document[place];
-    const bool is_image = place.back() == "image";
-    if (!is_image && (value.is_array() || value.is_null() || random_() % 3 == 0)) {
-      log += fmt::format("removed {} {}\n", path, place.to_string());
-      document = document.patch({{{"op", "remove"}, {"path", place.to_string()}}});
-      return;
-    }
-    if (value.is_object()) value["added"] = "1";
-    if (value.is_boolean()) value = !value.get<bool>();
-    if (value.is_number()) value = value.get<int>() + 1;
-    if (value.is_string())
-      value =
-          is_image ? "mirror.example/" + value.get<std::string>() : value.get<std::string>() + "1";
-    log += fmt::format("set {} {} to {}\n", path, place.to_string(), value.dump());
-  }
-
-  std::mt19937 random_;
-};
-
-struct BeforeAndAfter {
-  std::map<std::string, Json> before, after;
-};
 
 const BeforeAndAfter& unedited_upgrade(unsigned minor) {
   static std::map<unsigned, BeforeAndAfter> known;
@@ -267,11 +165,6 @@ const BeforeAndAfter& unedited_upgrade(unsigned minor) {
   // The last v1.29 has a newer etcd than the last v1.30, and that stays.
   CHECK(cluster.upgrade(version_of_minor(minor + 1)).size() == (minor == 29 ? 1 : 0));
   return known[minor] = {before, cluster.documents()};
-}
-
-Json leaf(const Leaves& leaves, const std::string& name) {
-  const auto found = leaves.find(name);
-  return found == leaves.end() ? Json() : found->second;
 }
 
 bool is_in_plan(const std::string& path, const std::vector<ManualChange>& plan) {
@@ -325,7 +218,7 @@ void check_random_upgrade(unsigned seed) {
   const auto minor = editor.one_of(std::array{29U, 30U, 31U, 33U, 33U, 35U, 36U});
   const auto& usual = unedited_upgrade(minor);
   Inherited cluster(minor);
-  for (int i = 0; i < 8; ++i) editor.edit(cluster);
+  for (int i = 0; i < 8; ++i) edit_anything(cluster, editor);
   INFO("seed " << seed << ", from v1." << minor << ":\n" << editor.log);
   BeforeAndAfter edited{cluster.documents(), {}};
   const auto plan = cluster.upgrade(version_of_minor(minor + 1));
@@ -352,8 +245,7 @@ TEST_CASE("every difference that an upgrade makes is the version's, or stood in 
 }
 
 TEST_CASE("so it is for edits that are drawn with the commit's seed", "[faults]") {
-  const char* chosen = std::getenv("KCLUSTER_SEED");
-  const auto first = chosen == nullptr ? 100U : static_cast<unsigned>(std::stoul(chosen));
+  const auto first = chosen_seed();
   for (unsigned seed = first; seed != first + 30; ++seed) check_random_upgrade(seed);
 }
 
