@@ -14,6 +14,21 @@ config print init-defaults, config print join-defaults, config images list, conf
 bundle verify, completion bash, completion zsh, completion fish, history, man, etcd decrypt,
 version""".replace("\n", " ").split(", ")
 
+# Any other command must show in tests/unit/upgrade/rewriting_commands.cpp that it keeps what people have edited on a
+# control plane, unless one of these reasons holds.
+NOT_TRIED_ON_EDITS = {
+    "it changes only etcd or API objects": """etcd compact, etcd defrag, etcd alarm disarm, etcd move-leader,
+        etcd remove-member, node remove, token create, token delete, join-command, certs approve-serving""",
+    "it writes only files of its own": """etcd backup, bundle create, bundle load, status, pod-network install,
+        pod-network remove, pod-network sync, virtual-ip sync, api-balancer install, api-balancer sync""",
+    "it is asked to create or remove the node's files": "init, join, reset",
+    "it drives other machines, whose control planes it changes by commands that are tried": "apply, agent",
+    "it only runs the user's program, or restarts the machine": "exec, reboot",
+    "it moves whole manifests back": "recover",
+    "it is a part of `etcd restore` for several members, and the simulated cluster has one": """etcd restore stop,
+        etcd restore build, etcd restore start""",
+}
+
 # A control plane that `apply` made goes through these. The lines with a file are typed on another machine.
 FROM_A_FILE = (
     "apply --yes --file machines.yaml",

@@ -1,9 +1,12 @@
-"""No command can be added without joining the laws of tests/live/laws_test.py."""
+"""No command can be added without joining the laws of tests/live/laws_test.py and of
+tests/unit/upgrade/edits_stay_test.cpp."""
 
+import re
 import unittest
+from pathlib import Path
 
 from cli.help_pages import commands, flags_in
-from command_effects import FROM_A_FILE, ONLY_READ, RESTORE_STEPS, ROLLBACKS, SEQUENCE
+from command_effects import FROM_A_FILE, NOT_TRIED_ON_EDITS, ONLY_READ, RESTORE_STEPS, ROLLBACKS, SEQUENCE
 
 
 def is_run(command):
@@ -19,6 +22,15 @@ class EveryCommand(unittest.TestCase):
     def test_it_only_reads_or_runs_under_the_laws(self):
         leaves = self.help.keys() - self.groups - {""}
         self.assertEqual({name for name in leaves if not is_run(name)}, set(ONLY_READ))
+
+    def test_it_only_reads_or_is_tried_on_an_edited_control_plane_or_has_a_reason(self):
+        table = Path(__file__).parents[1] / "unit/upgrade/rewriting_commands.cpp"
+        tried = set(re.findall(r'(?m)^ *\{\.name = "([^"]+)"', table.read_text()))
+        exempt = {name.strip() for names in NOT_TRIED_ON_EDITS.values() for name in names.split(",")}
+        # `etcd restore` is a group and a command.
+        changing = {name for name in self.help if name and is_run(name)} - self.groups | {"etcd restore"}
+        self.assertEqual(changing - tried, exempt)
+        self.assertLessEqual(set(ROLLBACKS), tried)
 
     def test_every_way_back_runs_as_a_rollback(self):
         found = {name for name in self.help if name.endswith(("rollback", "undo"))}

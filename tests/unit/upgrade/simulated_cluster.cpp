@@ -8,6 +8,7 @@
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "host/memory_time.h"
+#include "host/rfc3339.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/image_name.h"
 #include "manifest/encryption.h"
@@ -45,10 +46,11 @@ std::map<std::string, Json> first_objects() {
       {"annotations",
        {{"kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint", "192.168.1.20:6443"}}}};
   const Json node{{"name", "node-1"}, {"labels", {{"kubernetes.io/hostname", "node-1"}}}};
+  const Json ready{{"conditions", Json::array({{{"type", "Ready"}, {"status", "True"}}})}};
   return {{"/api/v1/namespaces/kube-system", {{"metadata", {{"uid", "this-one"}}}}},
           {"/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication",
            {{"metadata", {{"name", "extension-apiserver-authentication"}}}}},
-          {"/api/v1/nodes/node-1", {{"kind", "Node"}, {"metadata", node}}},
+          {"/api/v1/nodes/node-1", {{"kind", "Node"}, {"metadata", node}, {"status", ready}}},
           {"/api/v1/namespaces/kube-system/pods/kube-apiserver-node-1",
            {{"metadata", pod}, {"spec", {{"nodeName", "node-1"}}}}}};
 }
@@ -73,6 +75,8 @@ class SimulatedCluster::ApiServer : public Http {
     if (path == "/metrics") return {200, metrics(), {}};
     if (path == "/version")
       return json_response({{"gitVersion", image_tag(pod_image(pod(), "kube-apiserver"))}});
+    if (path.ends_with("kube-node-lease/leases/node-1"))
+      return json_response({{"spec", {{"renewTime", rfc3339(cluster_.clock.now())}}}});
     if (path.find("kube-node-lease/leases") != path.npos) return json_response(node_leases());
     if (path == "/readyz" || path.find("/secrets") != path.npos)
       for (const auto& [secret, form] : cluster_.data_.secrets)
@@ -167,6 +171,7 @@ SimulatedCluster::SimulatedCluster()
       etcd_(std::make_shared<EtcdServer>(*this)),
       runtime_(std::make_shared<Runtime>(*this)) {
   furnish(files);
+  system.machine.facts.addresses.push_back({"eth1", kSpareAddress, 24, true, false});
   files.write("/root/cluster.yaml", kSimulatedConfig, {0644});
   etcd_->cluster.members.front().name = "node-1";
   serve({first_objects()});
@@ -196,17 +201,18 @@ Report SimulatedCluster::run(const std::string& name, const Command& command,
   runtime_->containers();  // they run already
   clock.advance(Seconds(1));
   Report report;
+  warnings.clear();
+  const auto keep_warning = [this](const Event& event) {
+    if (event.kind != Event::Kind::warning) return;
+    const std::lock_guard guard(mutex_);
+    warnings.push_back(event);
+  };
   MortalFiles disk(files, life);
   MortalSystem machine(system, life);
   auto server = std::make_shared<MortalHttp>(api(), life);
-  auto runner = runner_over({disk,
-                             machine,
-                             clock,
-                             report,
-                             [&](const Endpoint&) { return server; },
+  auto runner = runner_over({disk, machine, clock, report, [&](const Endpoint&) { return server; },
                              [this](const std::string&) { return runtime_; },
-                             [](const std::string&) { return std::nullopt; },
-                             {},
+                             [](const std::string&) { return std::nullopt; }, keep_warning,
                              [this](const EtcdAccess&) { return etcd_; }},
                             name);
   command(runner);

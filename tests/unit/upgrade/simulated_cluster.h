@@ -23,6 +23,9 @@ class SimulatedCluster {
  public:
   using Command = std::function<void(Runner&)>;
 
+  /// The machine has it too, so the node can move there.
+  static constexpr const char* kSpareAddress = "192.168.2.30";
+
   /// As `kcluster init` leaves it.
   SimulatedCluster();
   /// Goes on from where `parent` is, which has to outlive it and stay as it is.
@@ -36,6 +39,7 @@ class SimulatedCluster {
   MemoryFiles files;
   MemorySystem system;
   MemoryClock clock;
+  std::vector<Event> warnings;  ///< of the last command
 
  private:
   struct Data {
