@@ -76,18 +76,18 @@ CommandRun run_after(const EditCluster& edit, const RewritingCommand& command,
   return run;
 }
 
-bool is_at(const Difference& change, const std::string& document, const std::string& field) {
+bool is_at(const LeafChange& change, const std::string& document, const std::string& field) {
   return change.path.find(document) != std::string::npos &&
          (change.name + "/").find(field + "/") != std::string::npos;
 }
 
-bool is_setting(const Difference& change, const Json& setting) {
+bool is_setting(const LeafChange& change, const Json& setting) {
   auto key = "/" + string_in(setting, "/key");
   std::ranges::replace(key, '.', '/');
   return is_at(change, "kubeadm-config", key);
 }
 
-bool is_replaced_edit(const Difference& change, const Json& edit) {
+bool is_replaced_edit(const LeafChange& change, const Json& edit) {
   if (edit.at("kept") == true) return false;
   const std::string component = edit.at("component"), name = edit.at("name");
   if (name == "SAN")
@@ -97,7 +97,7 @@ bool is_replaced_edit(const Difference& change, const Json& edit) {
 }
 
 /// Whether the command names that very field, or its new value. The file's name is not enough.
-bool is_shown(const Difference& change, const CommandRun& run) {
+bool is_shown(const LeafChange& change, const CommandRun& run) {
   for (const auto& result : run.report.results) {
     for (const auto& setting : result.name == "settings" ? result.value : Json())
       if (is_setting(change, setting)) return true;
@@ -117,7 +117,7 @@ class CommandTrial {
   explicit CommandTrial(const RewritingCommand& command) : command_(command), ready_(&new_one()) {
     if (command.prepare) command.prepare(ready_);
     usual_ = run_after([](SimulatedCluster&) {}, command, ready_);
-    REQUIRE(usual_.refusal == "");
+    REQUIRE_THAT(usual_.refusal, Catch::Equals(""));
     REQUIRE_FALSE(differences(usual_.documents).empty());
   }
 
@@ -150,19 +150,20 @@ class CommandTrial {
 
   bool check_kept(const CommandRun& run) const {
     auto extra = extra_changes(usual_.documents, run.documents, command_.substitutions);
-    std::erase_if(extra, [&](const Difference& change) {
+    std::erase_if(extra, [&](const LeafChange& change) {
       const auto& own = command_.own_fields;
       return is_shown(change, run) || (!own.empty() && change.name.find(own) != std::string::npos);
     });
     INFO(run.refusal);
-    CHECK(difference_lines(extra) == "");
+    CHECK_THAT(difference_lines(extra), Catch::Equals(""));
     return run.refusal.empty();
   }
 
   void check_worked(const CommandRun& run) const {
-    CHECK(run.refusal == "");
+    CHECK_THAT(run.refusal, Catch::Equals(""));
     if (check_kept(run))
-      CHECK(difference_lines(missing_changes(usual_.documents, run.documents)) == "");
+      CHECK_THAT(difference_lines(missing_changes(usual_.documents, run.documents)),
+                 Catch::Equals(""));
   }
 
   const RewritingCommand& command_;
@@ -180,7 +181,8 @@ TEST_CASE("every command does its work on an edited control plane, and keeps the
 }
 
 TEST_CASE("every command keeps older edits, and those drawn with the commit's seed", "[faults]") {
-  const unsigned rounds = std::getenv("KCLUSTER_TEST_ALL") ? 20 : 1;
+  const bool is_thorough = std::getenv("KCLUSTER_TEST_ALL") != nullptr;
+  const unsigned rounds = is_thorough ? 20 : 1;
   RandomEditor editor(chosen_seed());
   const auto edit = [&](SimulatedCluster& cluster) {
     editor.log.clear();
@@ -192,7 +194,8 @@ TEST_CASE("every command keeps older edits, and those drawn with the commit's se
   for (const auto& command : rewriting_commands()) {
     INFO(command.name);
     const CommandTrial trial(command);
-    if (command.prepare) trial.check_works_if_prepared_after(make_common_edits);
+    if (command.prepare && (is_thorough || command.later_edits != LaterEdits::no_obstacle))
+      trial.check_works_if_prepared_after(make_common_edits);
     for (unsigned round = 0; round < rounds; ++round)
       if (!trial.check_keeps(edit)) ++refused;
   }

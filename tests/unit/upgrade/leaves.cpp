@@ -119,11 +119,11 @@ Leaves leaves_at(const Documents& documents, const std::string& path) {
   return found == documents.end() ? Leaves() : leaves_of(found->second);
 }
 
-Json leaf_at(const Documents& documents, const Difference& place) {
+Json leaf_at(const Documents& documents, const LeafChange& place) {
   return leaf(leaves_at(documents, place.path), place.name);
 }
 
-Documents substituted(Documents documents, const std::vector<Substitution>& substitutions) {
+Documents substituted(Documents documents, const std::vector<AllowedSubstitution>& substitutions) {
   for (const auto& [from, to] : substitutions)
     for (auto& [path, document] : documents) {
       auto text = document.dump();
@@ -171,20 +171,20 @@ Documents node_documents(const Files& files) {
   return all;
 }
 
-std::string difference_lines(const std::vector<Difference>& differences) {
+std::string difference_lines(const std::vector<LeafChange>& differences) {
   std::string lines;
   for (const auto& [path, name, was, is] : differences)
     lines += fmt::format("{} {} was {} and is {}\n", path, name, was.dump(), is.dump());
   return lines;
 }
 
-std::vector<Difference> differences(const BeforeAndAfter& run) {
+std::vector<LeafChange> differences(const BeforeAndAfter& run) {
   std::set<std::string> changed;
   for (const auto& [path, document] : run.before)
     if (!run.after.contains(path) || run.after.at(path) != document) changed.insert(path);
   for (const auto& entry : run.after)
     if (!run.before.contains(entry.first)) changed.insert(entry.first);
-  std::vector<Difference> all;
+  std::vector<LeafChange> all;
   for (const auto& path : changed) {
     const auto before = leaves_at(run.before, path), after = leaves_at(run.after, path);
     for (const auto& [name, was] : before)
@@ -195,14 +195,14 @@ std::vector<Difference> differences(const BeforeAndAfter& run) {
   return all;
 }
 
-std::vector<Difference> extra_changes(const BeforeAndAfter& usual, const BeforeAndAfter& edited,
-                                      const std::vector<Substitution>& substitutions) {
+std::vector<LeafChange> extra_changes(const BeforeAndAfter& usual, const BeforeAndAfter& edited,
+                                      const std::vector<AllowedSubstitution>& substitutions) {
   const auto moved = substituted(edited.before, substitutions);
   // Where the usual change is only a substitution, it must not overwrite an edit.
   const auto own = differences({substituted(usual.before, substitutions), usual.after});
   auto extra = differences(edited);
-  std::erase_if(extra, [&](const Difference& change) {
-    const auto is_same = [&](const Difference& other) {
+  std::erase_if(extra, [&](const LeafChange& change) {
+    const auto is_same = [&](const LeafChange& other) {
       return other.path == change.path && other.name == change.name &&
              is_same_value(other.is, change.is) && other.is != leaf_at(usual.before, other);
     };
@@ -211,8 +211,8 @@ std::vector<Difference> extra_changes(const BeforeAndAfter& usual, const BeforeA
   return extra;
 }
 
-std::vector<Difference> missing_changes(const BeforeAndAfter& usual, const BeforeAndAfter& edited) {
-  std::vector<Difference> missing;
+std::vector<LeafChange> missing_changes(const BeforeAndAfter& usual, const BeforeAndAfter& edited) {
+  std::vector<LeafChange> missing;
   for (const auto& change : differences(usual)) {
     const auto was = leaf_at(edited.before, change), is = leaf_at(edited.after, change);
     if (is_same_value(was, change.was) && is == was)

@@ -33,28 +33,28 @@ struct BeforeAndAfter {
 };
 
 /// A text that a command may replace wherever it stands whole, such as the node's address.
-struct Substitution {
+struct AllowedSubstitution {
   std::string from, to;
 };
 
-struct Difference {
+struct LeafChange {
   std::string path, name;  ///< of the document, and of the leaf
   Json was, is;
 };
 
 /// One line for each.
-std::string difference_lines(const std::vector<Difference>& differences);
+std::string difference_lines(const std::vector<LeafChange>& differences);
 
 /// All leaves that have changed.
-std::vector<Difference> differences(const BeforeAndAfter& run);
+std::vector<LeafChange> differences(const BeforeAndAfter& run);
 
 /// What a command changed on an edited node, except for the substitutions and for what it changed
 /// in the same way in its `usual` run, on an unedited node.
-std::vector<Difference> extra_changes(const BeforeAndAfter& usual, const BeforeAndAfter& edited,
-                                      const std::vector<Substitution>& substitutions = {});
+std::vector<LeafChange> extra_changes(const BeforeAndAfter& usual, const BeforeAndAfter& edited,
+                                      const std::vector<AllowedSubstitution>& substitutions = {});
 
 /// The changes of the `usual` run that are missing on the edited node, in fields that nobody
 /// edited.
-std::vector<Difference> missing_changes(const BeforeAndAfter& usual, const BeforeAndAfter& edited);
+std::vector<LeafChange> missing_changes(const BeforeAndAfter& usual, const BeforeAndAfter& edited);
 
 }  // namespace kcluster

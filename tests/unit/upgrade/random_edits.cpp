@@ -236,7 +236,7 @@ constexpr CommonEdit kCommonEdits[] = {
     {"files that only root can read", restrict_modes},
 };
 
-constexpr StaleSetting kStaleSettings[] = {
+constexpr StaleValue kStaleSettings[] = {
     {"/apiServer/certSANs", R"(["gone.example"])"},
     {"/imageRepository", R"("gone.example/k8s")"},
     {"/controlPlaneEndpoint", R"("gone.example:8443")"},
@@ -254,9 +254,9 @@ constexpr StaleSetting kStaleSettings[] = {
 
 std::span<const CommonEdit> common_edits() { return kCommonEdits; }
 
-std::span<const StaleSetting> stale_settings() { return kStaleSettings; }
+std::span<const StaleValue> stale_settings() { return kStaleSettings; }
 
-void StaleSetting::put_into(Json& cluster_configuration) const {
+void StaleValue::put_into(Json& cluster_configuration) const {
   const auto value = Json::parse(json);
   auto& place = cluster_configuration[Pointer(pointer)];
   if (place.is_array())

@@ -21,12 +21,12 @@ struct CommonEdit {
 std::span<const CommonEdit> common_edits();
 
 /// A value in kubeadm-config that no node runs with.
-struct StaleSetting {
+struct StaleValue {
   const char *pointer, *json;
 
   void put_into(Json& cluster_configuration) const;
 };
-std::span<const StaleSetting> stale_settings();
+std::span<const StaleValue> stale_settings();
 
 /// KCLUSTER_SEED, which CI takes from the commit.
 unsigned chosen_seed();

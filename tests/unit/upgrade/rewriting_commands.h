@@ -21,7 +21,7 @@ struct RewritingCommand {
   /// Gives the command something to do, such as a change to roll back.
   std::function<void(SimulatedCluster&)> prepare = {};
   SimulatedCluster::Command run = {};  ///< empty: the life_operation() of that name
-  std::vector<Substitution> substitutions = {};
+  std::vector<AllowedSubstitution> substitutions = {};
   /// Fields with this in their name belong to the command: it may correct them. "": none do.
   std::string own_fields = {};
   LaterEdits later_edits = LaterEdits::no_obstacle;
