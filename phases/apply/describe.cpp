@@ -146,7 +146,7 @@ std::string take_runtime(const std::vector<Json>& nodes, const NodeRegistration&
     for (const auto& [runtime, names] : by_runtime)
       groups.push_back(runtime + " on " + few_names(names));
     notes.push_back("the nodes have different runtimes (" + join(groups, "; ") +
-                    "), so a blank machine gets containerd unless you set `runtime`");
+                    "), so this file names none; set `runtime` before you add a machine");
     return {};
   }
   if (by_runtime.empty() || own_socket.empty()) return {};

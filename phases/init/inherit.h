@@ -13,6 +13,7 @@ namespace kcluster {
 /// etcd, or else rebuilt from this node's files. nullopt: the phase uses defaults, as kubeadm's do.
 std::optional<Config> inherited_configuration(const std::string& phase, const Ports& ports);
 
+/// Whether this node has run pods, and has a control plane's manifest or kubeconfig.
 bool has_run_as_control_plane(const Files& files);
 
 }  // namespace kcluster
