@@ -127,7 +127,7 @@ std::string take_runtime(const std::vector<Json>& nodes, const NodeRegistration&
     const auto runtime = runtime_of_socket(socket);
     return runtime.empty() ? socket : socket_of_runtime(runtime);
   };
-  const auto own_socket = usual(own.cri_socket);
+  auto own_socket = usual(own.cri_socket);
   std::map<std::string, std::vector<std::string>> by_runtime;
   for (const auto& node : nodes) {
     const auto name = string_in(node, "/metadata/name");

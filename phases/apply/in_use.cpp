@@ -21,10 +21,12 @@
 namespace kcluster {
 namespace {
 
-/// A node that joins gets the stored configuration, and a restore has brought back an older one.
+/// A node that joins gets the stored configuration, and an in-place restore brings back an older
+/// one. A restore onto a new machine puts back the manifests too, so it needs nothing stored.
 bool needs_stored_configuration(const Survey& survey) {
   const auto recovery = last_recovery(survey);
-  return (recovery && recovery->stage == ClusterRecovery::Stage::join) ||
+  return (recovery && recovery->stage == ClusterRecovery::Stage::join &&
+          !recovery->onto_new_machine) ||
          std::ranges::any_of(survey.machines, [](const SeenMachine& each) {
            return each.facts && !each.is_member();
          });

@@ -14,10 +14,9 @@ constexpr std::uint64_t kFiles = 64 << 20;  // bytes that the node's files may t
 void add_files(const ArchivePlan& plan, const Files& files, ArchiveWriter& writer) {
   for (const auto& path : plan.files) {
     const auto bytes = files.read(path);
-    const auto seen = files.look(path);
+    const auto seen = files.look(files.resolved(path));
     if (!bytes || !seen) continue;  // it went since it was listed
-    const auto mode = seen->kind == Stat::Kind::link ? 0600 : seen->mode & 0777;
-    writer.add(archive::files_folder + path.string(), mode, *bytes);
+    writer.add(archive::files_folder + path.string(), seen->mode & 0777, *bytes);
   }
   if (!plan.configuration.empty())
     writer.add(archive::configuration_name, 0600, plan.configuration);

@@ -9,9 +9,9 @@
 #include "base/text.h"
 #include "host/rfc3339.h"
 #include "phases/backup/archive.h"
-#include "phases/backup/archived_files.h"
 #include "phases/backup/backup_store.h"
 #include "phases/backup/open_backup.h"
+#include "phases/backup/restore_gaps.h"
 #include "report/template.h"
 
 namespace kcluster {
@@ -26,6 +26,13 @@ void require_small_files(const ArchiveSeen& archive) {
     throw Error(fmt::format("beside its snapshot, the archive has more than {} MiB of files",
                             archive::largest_files >> 20),
                 "use another backup, or extract snapshot.db with tar and specify that");
+}
+
+/// "the backup lacks PATH: …" is known whatever reason was given for that path.
+bool is_known_gap(const std::string& gap, const std::vector<std::string>& known) {
+  const auto subject =
+      gap.starts_with("the backup lacks /") ? gap.substr(0, gap.find(": ") + 1) : gap;
+  return std::ranges::any_of(known, [&](const auto& each) { return each.starts_with(subject); });
 }
 
 /// Whoever empties a prefix can put an object in its place, which the user then has not named.
@@ -118,20 +125,47 @@ std::string BackupFile::protection() const {
                      kind == SealSource::Kind::passphrase ? "passphrase" : "key file");
 }
 
-RestoreSource BackupFile::source(const Advance& pace) const {
-  return {snapshot(), digest_, pace, archive_ ? archived_files(*archive_, bytes()) : nullptr};
+const ArchivedNode* BackupFile::node() const {
+  if (archive_ && !node_) node_ = std::make_shared<const ArchivedNode>(*archive_, bytes());
+  return node_.get();
 }
 
-void BackupFile::warn_of_gaps(const Tell& sink) const {
+RestoreSource BackupFile::source(const Advance& pace) const {
+  return {snapshot(), digest_, pace, archive_ ? node()->files() : nullptr};
+}
+
+/// Earlier releases took the value of --tls-sni-cert-key, "CRT,KEY", for one file that is missing.
+std::vector<std::string> BackupFile::stored_warnings() const {
+  std::vector<std::string> warnings;
+  for (const auto& warning : list_in(archive_->manifest, "/warnings"))
+    if (node()->has_record() || json_text(warning).find("--tls-sni-cert-key") == std::string::npos)
+      warnings.push_back(json_text(warning));
+  return warnings;
+}
+
+std::vector<std::string> BackupFile::gaps(Time now) const {
+  if (!archive_) return {};
+  auto all = stored_warnings();
+  if (archive_->files.size() == 1) return all;
+  for (const auto& gap : restore_gaps(*node(), now))
+    if (!is_known_gap(gap, all)) all.push_back(gap);
+  return all;
+}
+
+void BackupFile::warn_of_gaps(const std::vector<std::string>& found, const Tell& sink) const {
   if (!archive_) return;
   if (archive_->files.size() == 1) tell(sink, {Event::Kind::warning, name_, only_snapshot_reason});
-  for (const auto& warning : list_in(archive_->manifest, "/warnings"))
-    tell(sink, {Event::Kind::warning, name_, "when it was taken: " + json_text(warning)});
+  const auto stored = stored_warnings();
+  for (const auto& warning : stored)
+    tell(sink, {Event::Kind::warning, name_, "when it was taken: " + warning});
+  for (const auto& gap : found)
+    if (!is_known_gap(gap, stored)) tell(sink, {Event::Kind::warning, name_, gap});
 }
 
 void BackupFile::open(std::unique_ptr<FileBytes> file, const BackupChoice& choice, Runner& runner,
                       const Advance& pace) {
   archive_.reset();
+  node_.reset();
   unsealed_.reset();
   file_ = std::move(file);
   if (const auto kind = sealed_kind(*file_)) {

@@ -6,6 +6,7 @@
 #include "archive/archive.h"
 #include "archive/sealed_file.h"
 #include "base/s3_location.h"
+#include "phases/backup/archived_node.h"
 #include "phases/backup/backup_names.h"
 #include "phases/backup/restore_source.h"
 #include "snapshot/verify.h"
@@ -48,20 +49,26 @@ class BackupFile {
   std::string protection() const;
   /// For a restore; this object must outlive it.
   RestoreSource source(const Advance& pace) const;
-  /// Tells what an archive says that it lacks.
-  void warn_of_gaps(const Tell& tell) const;
+  /// The control plane that an archive was taken on; nullptr: it is a plain snapshot.
+  const ArchivedNode* node() const;
+  /// What an archive lacks, and what a restore of it would not bring back, as sentences.
+  std::vector<std::string> gaps(Time now) const;
+  /// Tells what an archive says that it lacks, and then those of `found` that it does not say.
+  void warn_of_gaps(const std::vector<std::string>& found, const Tell& tell) const;
 
  private:
   void open(std::unique_ptr<FileBytes> file, const BackupChoice& choice, Runner& runner,
             const Advance& pace);
   bool open_newest(const BackupChoice& choice, Runner& runner, const Advance& pace);
   void open_archive(const Advance& pace);
+  std::vector<std::string> stored_warnings() const;
   void warn_if_renamed(const StoredBackup& stored, const Tell& sink) const;
 
   std::string name_;
   std::optional<SealSource> key_;  ///< a passphrase can be read only once
   std::unique_ptr<FileBytes> file_, unsealed_, section_;
   std::optional<ArchiveSeen> archive_;
+  mutable std::shared_ptr<const ArchivedNode> node_;  ///< read when it is first needed
   const FileBytes* snapshot_ = nullptr;
   Digest digest_ = Digest::required;
 };

@@ -57,7 +57,14 @@ DrillSeen drill_opened(const DrillOptions& options, const BackupFile& backup,
 DrilledBackup drill_backup(const DrillOptions& options, Runner& runner) {
   const BackupFile backup(options.backup, runner,
                           told_advance("drill", runner.ports().tell, runner.stop()));
-  return {backup.name(), drill_opened(options, backup, backup.name(), runner)};
+  auto gaps = backup.gaps(runner.ports().clock.now());
+  backup.warn_of_gaps(gaps, runner.ports().tell);
+  return {backup.name(), drill_opened(options, backup, backup.name(), runner), std::move(gaps)};
+}
+
+std::string drill_verdict(bool has_gaps) {
+  return has_gaps ? "etcd's data can be restored; the warnings name what would not come back"
+                  : "the backup can be restored";
 }
 
 void require_drill_passed(const DrillSeen& seen, const std::string& name) {

@@ -1,7 +1,9 @@
 #include "phases/backup/remote_backup.h"
+#include "phases/backup/drill_backup.h"
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "host/memory_stream.h"
 #include "host/stream.h"
@@ -198,6 +200,8 @@ void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Exec
     for (const auto& skipped : fleet.failures()) fleet.warn(skipped.name, skipped.what);
     if (!request.snapshot_only && !request.encrypt)
       fleet.warn(machine.name, "the backup contains the cluster's private keys: store it safely");
+    const auto& gaps = list_in(taken, "/gaps");
+    for (const auto& gap : gaps) fleet.warn(machine.name, string_in(gap, ""));
     auto snapshot = taken.at("snapshot");
     const auto revision = std::max(snapshot.at("revision"), snapshot.at("compactRevision"));
     destination.deliver({short_cluster_id(taken.at("cluster")), revision,
@@ -210,7 +214,8 @@ void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Exec
          columns({{"MACHINE", "REVISION", "FILE"},
                   {machine.name, snapshot["revision"].dump(), destination.name()}})});
     if (request.drill)
-      runner.ports().report.results.push_back({"drilled", true, "the backup can be restored\n"});
+      runner.ports().report.results.push_back(
+          {"drilled", true, drill_verdict(!gaps.empty()) + "\n"});
     return destination.prune(&backup.seal);
   }
   fleet.require_no_failure();

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "archive/archive.h"
 #include "base/attempt.h"
 #include "base/error.h"
@@ -15,8 +17,8 @@
 #include "phases/backup/archive.h"
 #include "phases/backup/backup_destination.h"
 #include "phases/backup/drill_backup.h"
-#include "phases/backup/observe/backup.h"
 #include "phases/backup/report/snapshot.h"
+#include "phases/backup/restore_gaps.h"
 #include "phases/backup/stored_data.h"
 #include "report/etcd.h"
 #include "snapshot/stored_object.h"
@@ -51,7 +53,8 @@ std::string configuration_if_told(Ports& ports) {
 }
 
 ArchivePlan plan_archive(const Path& file, const EtcdHealth& health, Ports& ports) {
-  auto seen = observe_backup(ports.files);
+  const auto configuration = configuration_if_told(ports);
+  auto seen = observe_and_try_backup(ports.files, configuration, ports.clock.now());
   for (const auto& warning : seen.warnings) tell(ports.tell, {Event::Kind::warning, "", warning});
   std::vector<EtcdMember> members;
   std::string version;
@@ -64,7 +67,8 @@ ArchivePlan plan_archive(const Path& file, const EtcdHealth& health, Ports& port
   plan.files = std::move(seen.files);
   plan.about = seen.about();
   plan.about.update({{"etcdVersion", version}, {"members", members_result(members).value}});
-  plan.configuration = configuration_if_told(ports);
+  plan.configuration = configuration;
+  ports.report.results.push_back({"gaps", seen.warnings, ""});
   return plan;
 }
 
@@ -140,12 +144,18 @@ class Backup {
     if (request_.drill) {
       const auto seen = drill_opened({}, written(seal), destination_.name(), runner_);
       require_drill_passed(seen, destination_.name());
-      ports.report.results.push_back({"drilled", true, "the backup can be restored\n"});
+      ports.report.results.push_back({"drilled", true, drill_verdict(has_gaps()) + "\n"});
     }
     destination_.prune(seal);
   }
 
  private:
+  bool has_gaps() const {
+    return std::ranges::any_of(runner_.ports().report.results, [](const Result& each) {
+      return each.name == "gaps" && !each.value.empty();
+    });
+  }
+
   BackupFile written(const SealSource* seal) const {
     return {destination_.file(), seal, destination_.files()};
   }

@@ -52,7 +52,7 @@ void verify_backup(const BackupChoice& choice, Runner& runner,
   auto& ports = runner.ports();
   const auto pace = told_advance("verify", ports.tell, runner.stop());
   const BackupFile backup(choice, runner, pace);
-  backup.warn_of_gaps(ports.tell);
+  backup.warn_of_gaps(backup.gaps(ports.clock.now()), ports.tell);
   if (const auto& seen = backup.archive())
     ports.report.results.push_back(archive_result(*seen, age_of(*seen, ports.clock)));
   const auto seen = examine_snapshot(backup.snapshot(), backup.digest(), pace);

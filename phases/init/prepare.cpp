@@ -121,9 +121,6 @@ void apply_options(const InitOptions& options, const std::string& phase, const S
     prepared.plan.etcd =
         plan_etcd(prepared.settled, around, initial_members(together, prepared.settled),
                   InitialState::created);
-  if (!options.etcd_members.empty())
-    prepared.plan.etcd =
-        plan_etcd(prepared.settled, around, options.etcd_members, InitialState::existing);
   redirect(options.phase, prepared.settled, observed, prepared.plan);
 }
 

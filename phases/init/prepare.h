@@ -29,7 +29,6 @@ struct InitOptions {
   BundleChoice bundle;
   std::string virtual_ip;
   InitialControlPlanes initial_control_planes = {};
-  std::vector<InitialMember> etcd_members = {};  ///< of restored data that are already in place
   bool api_balancer = false;
   std::string tunnel_offload = {};  ///< "true", "false", or "" if it was not given
 };

@@ -19,9 +19,8 @@ Prepared begin_init(const InitOptions& options, const std::string& phase, Runner
 /// Runs one phase, without the journal.
 void run_init_phase(const Prepared& prepared, const std::string& phase, Runner& runner);
 
-/// Runs all phases with the journal (workflow/journalled.h). A restore has `adjust` add its own.
+/// Runs all phases with the journal (workflow/journalled.h).
 void run_whole_init(const Prepared& prepared, const InitOptions& options, Runner& runner,
-                    const std::function<void()>& show_result,
-                    const std::function<void(std::vector<Step>&)>& adjust = {});
+                    const std::function<void()>& show_result);
 
 }  // namespace kcluster

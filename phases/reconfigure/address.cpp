@@ -34,15 +34,6 @@ void move_control_plane(const std::string& from, const std::string& to, Files& f
   edit_file(files, kubelet_config_file(files), moved);
 }
 
-void add_kubelet_flag(const std::string& flag, Files& files) {
-  edit_file(files, paths::kubelet_flags, [&](std::string text) {
-    constexpr std::string_view kVariable = "KUBELET_KUBEADM_ARGS=\"";
-    const auto at = text.find(kVariable);
-    if (at != text.npos) text.insert(at + kVariable.size(), flag + " ");
-    return text;
-  });
-}
-
 void move_kubelet(const std::string& from, const std::string& to, Files& files) {
   const auto flag = kubelet_flag(files, "--node-ip");
   for (const auto& old : split(flag.value, ',')) {

@@ -11,9 +11,6 @@ namespace kcluster {
 /// Replaces a control plane's address in its certificates, manifests and kubeconfigs.
 void move_control_plane(const std::string& from, const std::string& to, Files& files, Time now);
 
-/// To those in kubeadm-flags.env.
-void add_kubelet_flag(const std::string& flag, Files& files);
-
 /// Replaces the address of the same family in the kubelet's --node-ip, if it has that flag.
 /// `from`: only that one; empty: whichever it is.
 void move_kubelet(const std::string& from, const std::string& to, Files& files);

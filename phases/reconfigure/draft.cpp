@@ -10,7 +10,6 @@
 #include "base/yaml.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
-#include "manifest/pod_form.h"
 #include "manifest/static_pod.h"
 #include "node/certs/authority.h"
 #include "node/rest.h"
@@ -113,35 +112,6 @@ void take_draft(const MemoryFiles& draft, const Files& node, NodeChange& change)
     if (image != pod_image(read_pod(node, component), component)) change.images.push_back(image);
   }
   if (draft.look(manifest_path("kube-apiserver"))) restart_server_with_etcd(change.restarts.pods);
-}
-
-void edit_file(Files& files, const std::string& path,
-               const std::function<std::string(const std::string&)>& edit) {
-  const auto text = files.read(path);
-  if (!text) return;
-  const Secret edited(edit(*text));
-  if (edited.reveal() != *text)
-    files.write(path, edited.reveal(), {files.look(files.resolved(path))->mode, Secrecy::secret});
-}
-
-Json read_pod(const Files& files, const std::string& component) {
-  const auto path = manifest_path(component);
-  const auto text = files.read(path);
-  if (!text) return nullptr;
-  const auto pod = first_mapping(*text, path);
-  if (!pod || pod_fault(*pod))
-    throw Error(path + " is not a valid static pod manifest",
-                "correct it first; `kcluster doctor` shows the fault");
-  return pod_form(*pod);
-}
-
-void edit_pod(Files& files, const std::string& component, const std::function<void(Json&)>& edit) {
-  edit_file(files, manifest_path(component), [&](const std::string& text) {
-    const auto before = read_pod(files, component);
-    auto pod = before;
-    edit(pod);
-    return pod == before ? text : write_yaml(pod_form(pod));
-  });
 }
 
 std::vector<std::string> san_list(const Sans& sans) {

@@ -6,6 +6,7 @@
 #include "host/clock.h"
 #include "host/memory_files.h"
 #include "kubernetes/paths.h"
+#include "node/edit_files.h"
 #include "phases/reconfigure/plan/change.h"
 #include "pki/subject.h"
 
@@ -30,15 +31,6 @@ bool reads_changed_file(const std::string& component, const std::vector<FileEdit
 /// Adds to the change every file in which the draft differs from the node, the static pods that
 /// read one of them when they start, and their new images.
 void take_draft(const MemoryFiles& draft, const Files& node, NodeChange& change);
-
-/// Rewrites a file that exists, keeping its mode.
-void edit_file(Files& files, const std::string& path,
-               const std::function<std::string(const std::string&)>& edit);
-
-/// The component's static pod; null if this node has none.
-Json read_pod(const Files& files, const std::string& component);
-/// Leaves the manifest's text alone unless the pod changes.
-void edit_pod(Files& files, const std::string& component, const std::function<void(Json&)>& edit);
 
 struct SignedFiles {
   std::string certificate, key, ca_certificate;

@@ -5,6 +5,8 @@
 #include "archive/unpack.h"
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/replace_address.h"
+#include "base/text.h"
 #include "config/machines.h"
 #include "host/memory_stream.h"
 #include "host/temporary_file.h"
@@ -21,6 +23,7 @@
 #include "node/cluster_objects.h"
 #include "node/reach.h"
 #include "observe/stored_configuration.h"
+#include "phases/backup/observe/node_record.h"
 #include "phases/recovery/plan/fleet.h"
 #include "phases/reset/remove_node.h"
 #include "phases/restore/agent_calls.h"
@@ -110,6 +113,19 @@ void copy_cluster_files(const ClusterRecovery& recovery, Members& members) {
   }
 }
 
+std::string with_endpoint_line(std::string text, const ResolveEndpoint& wanted) {
+  const auto& [name, address, lost_address] = wanted.entry;
+  const auto hosts = parse_hosts(text);
+  const auto present = hosts.find(name);
+  if (present == hosts.end())
+    return wanted.is_member ? text : fmt::format("{}\n{} {}\n", trim(text), address, name);
+  if (present->second != lost_address) return text;
+  auto lines = split(text, '\n');
+  for (auto& line : lines)
+    if (parse_hosts(line).contains(name)) line = replace_address(line, lost_address, address);
+  return join(lines, "\n");
+}
+
 bool has_started(const ClusterRecovery& recovery, Remote& remote) {
   const auto facts = remote.facts();
   const bool has_it = facts.restore == recovery.spec.id;  // an undo forgets it at its end
@@ -185,6 +201,17 @@ NotYet RemoveLostNodes::missing(ActionRun& run) const {
         is_lost_node(name, node, recovery, run.survey, prune))
       return "the cluster still has the node " + name;
   return std::nullopt;
+}
+
+void ResolveEndpoint::run(ActionRun& run) const {
+  const auto text = run.remote().read(kHostsFile);
+  if (const auto edited = with_endpoint_line(text, *this); edited != text)
+    require_success(run.remote().run_program({"cp", "--", "input", kHostsFile}, edited));
+}
+
+NotYet ResolveEndpoint::missing(ActionRun& run) const {
+  const auto text = run.remote().read(kHostsFile);
+  return unless(with_endpoint_line(text, *this) == text, "its /etc/hosts lacks the endpoint");
 }
 
 void ReconnectNode::run(ActionRun& run) const {

@@ -10,6 +10,7 @@
 #include "base/yaml.h"
 #include "config/join.h"
 #include "kubernetes/names.h"
+#include "phases/apply/in_use.h"
 #include "phases/apply/plan/faults.h"
 #include "phases/apply/plan/planner.h"
 #include "phases/apply/survey.h"
@@ -18,7 +19,9 @@
 #include "phases/backup/remote_backup.h"
 #include "phases/network/plan/fleet.h"
 #include "phases/network/pod_network.h"
+#include "phases/reconfigure/configure.h"
 #include "phases/reconfigure/plan/fleet.h"
+#include "phases/restore/archived_cluster.h"
 #include "phases/setup/send_file_sets.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
@@ -31,10 +34,11 @@ namespace {
 
 class Forecaster {
  public:
-  Forecaster(const ClusterRecovery& recovery, const StoredData& stored, const ApplyRequest& request,
-             Members& members)
+  Forecaster(const ClusterRecovery& recovery, const StoredData& stored,
+             const ArchivedNode* archived, const ApplyRequest& request, Members& members)
       : recovery_(recovery),
         stored_(stored),
+        archived_(archived),
         request_(request),
         members_(members),
         file_(members.file),
@@ -86,6 +90,10 @@ class Forecaster {
           note(name + " is not in the file, and stays a node; --prune would remove it");
       } else if (is_listed(name)) {
         if (!marks.empty()) survey_.inheritances[name] = inheritance;
+      } else if (name == recovery_.archived_node) {
+        note(name + " is not in the file, so its node is removed" +
+             (marks.empty() ? ""
+                            : "; " + survey_.leader + " gets what it had: " + few_names(marks)));
       } else {
         note(name + " is not in the file, so its node is removed" +
              (marks.empty() ? "" : "; no other node gets what it had: " + few_names(marks)));
@@ -154,8 +162,35 @@ class Forecaster {
     return member;
   }
 
+  /// A new machine runs the archived files, which a printed file describes better than the stored
+  /// configuration does.
+  Json running_settings(const Config& stored) const {
+    if (archived_ == nullptr || !recovery_.onto_new_machine) return settings_of(stored);
+    const auto running = attempt([&] {
+      auto config = stored;
+      config.init = archived_->configuration().init;
+      Surroundings around;
+      around.trust_folders.assign(trust_folder_candidates().begin(),
+                                  trust_folder_candidates().end());
+      config = adopted(config, around, *archived_->files());
+      const auto& command = archived_->record().kubelet_command;
+      config.kubelet = with_running_flags(config, *archived_->files(), command).kubelet;
+      return settings_of(config);
+    });
+    return running.value.value_or(settings_of(stored));
+  }
+
+  bool has_stale_endpoint(const Config& stored) const {
+    if (archived_ == nullptr) return false;
+    const auto& in_use = archived_->configuration().cluster.control_plane_endpoint;
+    return !in_use.empty() && in_use == file_.endpoint() &&
+           in_use !=
+               with_port(stored.cluster.control_plane_endpoint, stored.init.local_api.bind_port);
+  }
+
   void compare_settings() {
-    const auto config = stored_config();
+    auto config = stored_config();
+    if (recovery_.onto_new_machine) config.cluster.kubernetes_version = file_.version();
     survey_.version = config.cluster.kubernetes_version.text();
     if (const auto& running = survey_.machine(survey_.leader).facts->control_plane;
         running != survey_.version)
@@ -170,12 +205,23 @@ class Forecaster {
     const auto before = settings_of(config);
     const auto after = requested_settings(
         before, {settings_documents(file_), "the file", {}, {}, {}}, leader(), {});
-    for (const auto& change : setting_changes(before, after))
-      survey_.settings.push_back({{"key", change.key}, {"from", change.from}, {"to", change.to}});
+    auto after_restore = before;
+    const auto not_running = setting_changes(running_settings(config), after);
+    // `apply` stores what already runs as soon as it changes a setting or adds a machine.
+    const bool adds_machine = std::ranges::any_of(
+        survey_.machines, [](const SeenMachine& each) { return each.facts && !each.is_member(); });
+    const auto changes = setting_changes(before, after);
+    for (const auto& change : changes)
+      if (std::ranges::count(not_running, change.key, &SettingChange::key) == 0)
+        copy_setting(change.key, after, after_restore);
+    if (adds_machine || !setting_changes(after_restore, after).empty())
+      for (const auto& change : changes)
+        survey_.settings.push_back({{"key", change.key}, {"from", change.from}, {"to", change.to}});
+    survey_.stores_endpoint = adds_machine && has_stale_endpoint(config);
     if (!survey_.settings.empty()) survey_.reconfigured[survey_.leader] = {};
     for (const auto& machine : survey_.machines) {
       const auto role = machine.spec.control_plane ? NodeRole::control_plane : NodeRole::worker;
-      if (machine.is_member() && affects_node(before, after, role))
+      if (machine.is_member() && affects_node(after_restore, after, role))
         survey_.reconfigured[machine.spec.name] = {
             machine.spec.control_plane ? "the components whose settings change" : "kubelet"};
     }
@@ -190,6 +236,7 @@ class Forecaster {
 
   const ClusterRecovery& recovery_;
   const StoredData& stored_;
+  const ArchivedNode* archived_;
   const ApplyRequest& request_;
   Members& members_;
   MachinesFile file_;
@@ -223,8 +270,9 @@ bool RestoreForecast::covers(const Survey& found, const FleetPlan& real) const {
 }
 
 RestoreForecast forecast_restore(const ClusterRecovery& recovery, const StoredData& stored,
-                                 const ApplyRequest& request, Members& members, Runner& runner) {
-  return Forecaster(recovery, stored, request, members).run(runner);
+                                 const ApplyRequest& request, Members& members, Runner& runner,
+                                 const ArchivedNode* archived) {
+  return Forecaster(recovery, stored, archived, request, members).run(runner);
 }
 
 }  // namespace kcluster

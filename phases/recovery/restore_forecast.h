@@ -4,6 +4,7 @@
 
 #include "machines/executor/members.h"
 #include "phases/apply/workflow.h"
+#include "phases/backup/archived_node.h"
 #include "phases/backup/stored_data.h"
 #include "plan/machines/recovery.h"
 
@@ -20,7 +21,9 @@ struct RestoreForecast {
   bool covers(const Survey& found, const FleetPlan& real) const;
 };
 
+/// `archived`: nullptr for a backup without files.
 RestoreForecast forecast_restore(const ClusterRecovery& recovery, const StoredData& stored,
-                                 const ApplyRequest& request, Members& members, Runner& runner);
+                                 const ApplyRequest& request, Members& members, Runner& runner,
+                                 const ArchivedNode* archived = nullptr);
 
 }  // namespace kcluster

@@ -31,9 +31,11 @@
 #include "phases/backup/backup_file.h"
 #include "phases/backup/backup_names.h"
 #include "phases/backup/backup_store.h"
+#include "phases/backup/replacement/plan.h"
 #include "phases/backup/stored_data.h"
 #include "phases/recovery/original_cluster.h"
 #include "phases/recovery/plan/fleet.h"
+#include "phases/recovery/replacements.h"
 #include "phases/recovery/restore_run.h"
 #include "phases/restore/agent_calls.h"
 #include "phases/restore/archived_cluster.h"
@@ -98,6 +100,9 @@ class RecoveryStart {
     require_sound(seen, name_);
     stored_ = read_stored_data(backup_->snapshot());
     const auto recovery = plan(seen);
+    if (recovery.onto_new_machine)
+      replacements_ = plan_replacements(archived_control_plane(*backup_), recovery, members_);
+    backup_->warn_of_gaps(replacements_.gaps, members_.here.tell);
     members_.fleet.refuse_if_unfit(recovery.onto_new_machine || rehearses()
                                        ? new_machine_faults(seen)
                                        : survivor_faults(recovery));
@@ -113,9 +118,15 @@ class RecoveryStart {
   bool rehearses() const { return options_.restore.choices.rehearsal != Rehearsal::none; }
 
   void look_at_etcd() {
-    if (file_.config.cluster.external_etcd)
-      throw Error("this cluster's etcd is external", "restore it on its own machines", Exit::usage);
     if (survivors_.empty()) return;
+    if (file_.config.cluster.external_etcd)
+      throw Error(
+          fmt::format("this cluster's etcd is external, and {} still has its control plane",
+                      survivors_.front()),
+          "restore etcd on its own machines with `etcdutl snapshot restore`, and restart the "
+          "API servers; to replace a lost machine: " +
+              file_.command("apply") + " --replace NAME",
+          Exit::usage);
     members_.fleet.refuse_if_unfit(identity_faults(members_.survey));
     for (const auto& name : survivors_)
       if (auto known = attempt([&] {
@@ -129,7 +140,6 @@ class RecoveryStart {
 
   void open_named() {
     backup_.emplace(options_.restore.backup, runner_, pace_);
-    backup_->warn_of_gaps(members_.here.tell);
     name_ = backup_->name();
     archived_ = backup_->source({}).archived;
   }
@@ -182,6 +192,8 @@ class RecoveryStart {
     recovery.suspends_webhooks =
         recovery.onto_new_machine || !recovery.left_out.empty() || options_.apply.choices.prune ||
         !std::ranges::all_of(members_.survey.machines, &SeenMachine::is_member);
+    if (recovery.onto_new_machine)
+      fit_recovery_to(archived_control_plane(*backup_), members_, recovery);
     return recovery;
   }
 
@@ -240,8 +252,8 @@ class RecoveryStart {
   std::vector<Finding> isolation_faults(const Config& archived,
                                         const std::vector<std::string>& originals) const {
     auto faults = rehearsal_faults(originals, stored_, members_);
-    for (const auto* cluster : {&archived.cluster, &file_.config.cluster})
-      if (const auto why = foreign_etcd_fault(*cluster); faults.empty() && !why.empty())
+    for (const auto& why : {replacements_.foreign_etcd, foreign_etcd_fault(file_.config.cluster)})
+      if (faults.empty() && !why.empty())
         faults.push_back(
             fault("backup", "the copy would write to the original's etcd: " + why, kDrillInstead));
     if (const auto why = hold_fault(archived.cluster, options_.restore.choices.rehearsal);
@@ -251,7 +263,10 @@ class RecoveryStart {
   }
 
   std::vector<Finding> new_machine_faults(const SnapshotReport& seen) const {
-    const auto config = archived_configuration(*backup_, archived_.get(), members_.here);
+    const auto& archived = archived_control_plane(*backup_);
+    auto config = archived.configuration();
+    if (auto& endpoint = config.cluster.control_plane_endpoint; endpoint.empty())
+      endpoint = archived.stored_configuration().value_or(config.cluster).control_plane_endpoint;
     const auto originals = original_urls(config, seen.contents);
     auto faults = rehearses() ? isolation_faults(config, originals) : std::vector<Finding>{};
     if (!faults.empty()) return faults;
@@ -360,7 +375,11 @@ class RecoveryStart {
   }
 
   void report_differences(const ClusterRecovery& recovery, const RestoreForecast& forecast) {
-    auto lines = forecast.differences;
+    auto lines = replacements_.differences;
+    std::ranges::copy(forecast.differences, std::back_inserter(lines));
+    if (const auto* archived = backup_->node())
+      if (const auto line = difference_of_joining(*archived, recovery, members_); !line.empty())
+        lines.push_back(line);
     if (!recovery.onto_new_machine && !shares_ca(members_.facts(survivors_.front()).cas))
       lines.emplace_back("the backup has another CA than the machines, which keep theirs");
     if (rehearses())
@@ -400,9 +419,12 @@ class RecoveryStart {
 
   std::optional<ApprovedRecovery> show_and_restore(const ClusterRecovery& recovery,
                                                    const SnapshotReport& seen, Time start) {
+    if (replacements_.needs_trial) try_on_new_machines(recovery);
+    if (recovery.onto_new_machine) use_backups_runtime();
     const auto completed = with_backups_balancer();
     Members unprepared(completed, members_.fleet, runner_, members_.survey);
-    auto forecast = forecast_restore(recovery, stored_, options_.apply, unprepared, runner_);
+    auto forecast =
+        forecast_restore(recovery, stored_, options_.apply, unprepared, runner_, backup_->node());
     const auto preparation = recovery.onto_new_machine ? prepare(unprepared) : FleetPlan();
     check_bundle(preparation, forecast, unprepared);
     report_loss(recovery, seen);
@@ -417,6 +439,14 @@ class RecoveryStart {
     const auto restored = run_recovery(plan, recovery, executor_, members_, start);
     if (!restored) return std::nullopt;
     return ApprovedRecovery{*restored, std::move(forecast)};
+  }
+
+  /// For blank machines, if no member is left to show which one the cluster has.
+  void use_backups_runtime() {
+    auto& machines = members_.survey.machines;
+    const auto runtime = runtime_of_socket(archived_socket(*backup_->node()));
+    if (runtime.empty() || std::ranges::any_of(machines, &SeenMachine::is_member)) return;
+    for (auto& machine : machines) machine.default_runtime = runtime;
   }
 
   /// A file with one control plane need not name the API balancer that its cluster has.
@@ -463,6 +493,17 @@ class RecoveryStart {
     members_.fleet.refuse_if_unfit();
   }
 
+  void try_on_new_machines(const ClusterRecovery& recovery) {
+    members_.fleet.each([&](const MachineSpec& spec, Remote& remote) {
+      if (!recovery.restores(spec.name)) return;
+      const auto path = remote.spool() / "backup";
+      remote.upload(LockedBytes(backup_->bytes(), reading_), path);
+      remote.run(node_command::try_restore_onto_new_machine(file_, spec, path));
+      remote.remove({path});
+    });
+    members_.fleet.refuse_if_unfit();
+  }
+
   const ClusterRestoreOptions& options_;
   Executor& executor_;
   Members& members_;
@@ -476,6 +517,7 @@ class RecoveryStart {
   std::shared_ptr<const Files> archived_;
   std::string name_;
   StoredData stored_;
+  Replacements replacements_;
   std::mutex reading_;
 };
 

@@ -4,22 +4,35 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
-#include "config/join.h"
-#include "kubernetes/control_plane.h"
+#include "base/yaml.h"
+#include "kube/pod_command.h"
 #include "kubernetes/paths.h"
-#include "manifest/static_pod.h"
-#include "observe/surroundings.h"
-#include "phases/backup/archive.h"
-#include "phases/backup/archived_files.h"
+#include "manifest/kubelet_files.h"
+#include "observe/etcd.h"
+#include "observe/static_pods.h"
 #include "phases/reconfigure/configure.h"
-#include "phases/reconfigure/draft.h"
-#include "phases/reconfigure/rebuild.h"
 #include "plan/pods/static_pod.h"
 
 namespace kcluster {
 namespace {
 
-void require_node_files(const BackupFile& backup) {
+std::vector<Arg> as_args(const std::vector<std::string>& command) {
+  std::vector<Arg> args;
+  for (const auto& flag : flags_of(command)) args.push_back({flag.name, flag.value});
+  return args;
+}
+
+/// Those that kubeadm gives every kubelet.
+bool is_usual_kubelet_flag(const std::string& name) {
+  constexpr const char* kUsual[] = {"bootstrap-kubeconfig",       "config",     "hostname-override",
+                                    "container-runtime-endpoint", "kubeconfig", "node-ip",
+                                    "pod-infra-container-image"};
+  return std::ranges::count(kUsual, name) > 0;
+}
+
+}  // namespace
+
+const ArchivedNode& archived_control_plane(const BackupFile& backup) {
   if (!backup.archive())
     throw Error(backup.name() + " is a plain snapshot, which contains no keys",
                 "--pki needs an archive created by `kcluster etcd backup`", Exit::usage);
@@ -28,43 +41,57 @@ void require_node_files(const BackupFile& backup) {
                 "restore it without --pki on a control plane of its cluster, or use an archive "
                 "created there by `kcluster etcd backup`",
                 Exit::usage);
+  return *backup.node();
 }
 
-/// The kubelet would run them only if they suit the new machine, which kcluster cannot know.
-void name_other_static_pods(const Files& archived, const Tell& sink) {
-  for (const auto& name : archived.list(paths::manifests).value_or(std::vector<std::string>{})) {
-    const auto path = Path(paths::manifests) / name;
-    const auto is_it = [&](const char* pod) { return path == manifest_path(pod); };
-    if (name.starts_with('.') || archived.list(path) ||
-        std::ranges::any_of(kControlPlanePods, is_it))
-      continue;
-    tell(sink, {Event::Kind::warning, path.string(),
-                "this static pod is not restored; the archive has it below files/"});
-  }
-}
-
-}  // namespace
-
-Config archived_configuration(const BackupFile& backup, const Files* archived, const Ports& ports) {
-  require_node_files(backup);
-  const auto stored = archived_text(*backup.archive(), backup.bytes(), archive::configuration_name);
-  if (stored.empty() && !archived->look(manifest_path("kube-apiserver")))
-    throw Error("the archive has neither a ClusterConfiguration nor an API server manifest",
-                "restore its files by hand and run kcluster init on them", Exit::usage);
-  Config config;
-  if (!stored.empty()) config.cluster = load_stored_cluster(stored, archive::configuration_name);
-  read_node_settings(*archived, config);
-  if (stored.empty()) read_cluster_settings(*archived, config);
-  name_other_static_pods(*archived, ports.tell);
-  const auto whole = attempt([&] {
-    auto around = observe_surroundings(config, *archived, ports.system, {});
-    around.trust_folders.assign(trust_folder_candidates().begin(), trust_folder_candidates().end());
-    return adopted(config, around, *archived);
-  });
-  if (whole) return *whole;
-  tell(ports.tell, {Event::Kind::warning, "",
-                    "manual changes to the archived manifests are not restored: " + whole.why});
+Config with_running_flags(Config config, const Files& files,
+                          const std::vector<std::string>& kubelet_command) {
+  const auto args_of = [&](const char* component) {
+    const auto command =
+        attempt([&] { return pod_command(manifest_pod(files, component), component); });
+    return command && *command ? as_args(**command) : std::vector<Arg>{};
+  };
+  auto& cluster = config.cluster;
+  cluster.api_server.extra_args = args_of("kube-apiserver");
+  cluster.controller_manager.extra_args = args_of("kube-controller-manager");
+  cluster.scheduler.extra_args = args_of("kube-scheduler");
+  cluster.local_etcd.extra_args = args_of("etcd");
+  config.init.node.kubelet_extra_args = as_args(kubelet_command);
+  auto path = running_kubelet_flag(files, kubelet_command, "config");
+  if (!path.starts_with('/')) path = paths::kubelet_config;
+  const auto settings = attempt([&] { return first_mapping(files.read(path).value_or(""), path); });
+  if (settings && *settings) config.kubelet = **settings;
   return config;
+}
+
+std::vector<Arg> kubelet_extra_args_in(const Files& files) {
+  auto args = as_args(parse_kubelet_flags(files.read(paths::kubelet_flags).value_or("")));
+  std::erase_if(args, [](const Arg& each) {
+    return each.name == "container-runtime-endpoint" || each.name == "pod-infra-container-image";
+  });
+  return args;
+}
+
+std::vector<std::string> lacking_after_join(const ArchivedNode& archived,
+                                            const ClusterConfiguration& cluster) {
+  const auto& files = *archived.files();
+  auto config = archived.configuration();
+  const auto version = config.cluster.kubernetes_version;
+  config.cluster = cluster;
+  config.cluster.kubernetes_version = version;
+  Surroundings around;
+  around.trust_folders.assign(trust_folder_candidates().begin(), trust_folder_candidates().end());
+  std::vector<std::string> lacking;
+  const auto edits = attempt([&] { return manual_edits(config, around, files); });
+  for (const auto& edit : edits.value.value_or(std::vector<ManualChange>{}))
+    if (edit.rule != ChangeRule::identity && edit.rule != ChangeRule::made)
+      lacking.push_back(edit.component + (edit.kind == ManualChange::Kind::flag ? " --" : " ") +
+                        edit.name);
+  for (const auto& file : static_pod_files(files))
+    if (!file.is_control_plane()) lacking.push_back("the static pod " + file.name());
+  for (const auto& flag : flags_of(archived.record().kubelet_command))
+    if (!is_usual_kubelet_flag(flag.name)) lacking.push_back("kubelet --" + flag.name);
+  return lacking;
 }
 
 }  // namespace kcluster

@@ -63,14 +63,15 @@ std::set<std::string> original_nodes(const IsolationPlan& plan, const Client& ap
 
 }  // namespace
 
-std::string foreign_etcd_fault(const ClusterConfiguration& cluster) {
+std::string foreign_etcd_fault(const ClusterConfiguration& cluster, const std::string& own) {
   if (cluster.external_etcd) return "its etcd is external";
   for (auto [flag, value] : cluster.api_server.extra_args) {
     if (!flag.starts_with("etcd-servers")) continue;
     std::ranges::replace_if(
         value, [](char c) { return c == ';' || c == '#'; }, ',');
     for (const auto& url : split(value, ','))
-      if (url.find("://") != std::string::npos && !is_loopback_host(url_host(url)))
+      if (url.find("://") != std::string::npos && !is_loopback_host(url_host(url)) &&
+          url_host(url) != own)
         return fmt::format("its API server's --{} names {}", flag, url);
   }
   return {};

@@ -18,8 +18,8 @@ struct IsolationPlan {
 };
 
 /// Why an API server with that configuration would use an etcd on another machine, which is the
-/// original's; "" if it would not.
-std::string foreign_etcd_fault(const ClusterConfiguration& cluster);
+/// original's; "" if it would not. `own` is the address of its own machine.
+std::string foreign_etcd_fault(const ClusterConfiguration& cluster, const std::string& own = {});
 
 /// Why that cluster could not hold its workloads in that rehearsal; "" if it can, or need not.
 std::string hold_fault(const ClusterConfiguration& cluster, Rehearsal rehearsal);

@@ -46,7 +46,9 @@ void keep_earlier(const std::string& id, Files& files) {
   for (const char* name : kNotes) replace(earlier(name), place(name), files);
 }
 
-/// `restore --pki` has no last step of its own: it is complete when the init that it runs is.
+/// Until version 0.3.0, `restore --pki` ran an init with this file, and was complete when that was.
+constexpr const char* kRestoredConfiguration = "/var/lib/kcluster/etcd-restore/cluster.yaml";
+
 bool init_completed_it(const Files& files) {
   const auto init = files.look(Path(paths::state) / "init.json");
   if (!init || !files.look(kRestoredConfiguration)) return false;
@@ -102,6 +104,30 @@ void write_before(const std::string& id, const BeforeNote& note, Files& files) {
        files);
 }
 
+std::optional<NewMachineNote> read_new_machine(const std::string& id, const Files& files) {
+  const auto root = of("machine", id, files);
+  const auto &port = value_in(root, "/port"), &placed = value_in(root, "/groupsPlaced");
+  if (!placed.is_number_unsigned()) return std::nullopt;
+  return NewMachineNote{string_in(root, "/name"),
+                        string_in(root, "/address"),
+                        port.is_number_unsigned() ? std::optional(port.get<unsigned>()) : std::nullopt,
+                        string_in(root, "/criSocket"),
+                        string_in(root, "/endpoint"),
+                        placed.get<unsigned>()};
+}
+
+void write_new_machine(const std::string& id, const NewMachineNote& note, Files& files) {
+  save("machine",
+       {{"id", id},
+        {"name", note.name},
+        {"address", note.address},
+        {"port", note.port ? Json(*note.port) : Json()},
+        {"criSocket", note.cri_socket},
+        {"endpoint", note.endpoint},
+        {"groupsPlaced", note.groups_placed}},
+       files);
+}
+
 std::optional<BegunRestore> read_begun_restore(const Files& files) {
   const auto text = files.read(place("restore"));
   if (!text) return std::nullopt;
@@ -114,7 +140,9 @@ std::optional<BegunRestore> read_begun_restore(const Files& files) {
     throw Error(place("restore").string() + " has the unknown state \"" + state + "\"",
                 "use the kcluster that began the restore, or remove that file to give the restore up");
   begun.state = static_cast<BegunRestore::State>(known - kStates);
-  if (begun.state == BegunRestore::State::open && init_completed_it(files))
+  const auto& onto = value_in(root, "/ontoNewMachine");
+  begun.is_onto_new_machine = onto.is_null() ? files.look(kRestoredConfiguration).has_value() : onto == true;
+  if (begun.state == BegunRestore::State::open && onto.is_null() && init_completed_it(files))
     begun.state = BegunRestore::State::finished;
   return begun;
 }
@@ -122,6 +150,11 @@ std::optional<BegunRestore> read_begun_restore(const Files& files) {
 void refuse_open_restore(const Files& files) {
   const auto begun = read_begun_restore(files);
   if (!begun || begun->state == BegunRestore::State::finished) return;
+  if (begun->is_onto_new_machine)
+    throw Error("a restore of " + begun->file + " onto this machine was started and is not complete",
+                "to complete it, run the same command again: kcluster etcd restore " + begun->file +
+                    " --pki; to give it up: kcluster reset",
+                Exit::usage);
   if (begun->file.empty() || member_names(begun->spec.members).size() > 1)
     throw Error(
         "a restore of several members was started on this node and is not complete",
@@ -152,6 +185,7 @@ void write_begun_restore(const BegunRestore& begun, Files& files) {
   save("restore",
        {{"spec", to_json(begun.spec)},
         {"file", begun.file},
+        {"ontoNewMachine", begun.is_onto_new_machine},
         {"state", kStates[static_cast<std::size_t>(begun.state)]}},
        files);
 }

@@ -11,9 +11,6 @@
 /// What the phases of a restore leave for each other, below paths::etcd_restore; nothing secret.
 namespace kcluster {
 
-/// The configuration that `restore --pki` gives to init.
-inline constexpr const char* kRestoredConfiguration = "/var/lib/kcluster/etcd-restore/cluster.yaml";
-
 /// Of the data that were built.
 struct BuiltNote {
   std::int64_t revision = 0;
@@ -33,6 +30,20 @@ struct BeforeNote {
 };
 std::optional<BeforeNote> read_before(const std::string& id, const Files& files);
 void write_before(const std::string& id, const BeforeNote& note, Files& files);
+
+/// What a restore onto a new machine began with, and how far it has got.
+struct NewMachineNote {
+  static constexpr unsigned kAllGroups = 3;
+
+  std::string name, address;
+  std::optional<unsigned> port;
+  std::string cri_socket, endpoint;  ///< the endpoint as the user gave it; "": the archived one
+  unsigned groups_placed = 0;        ///< of RestoredFile::Group, in their order
+
+  bool has_placed_all() const { return groups_placed >= kAllGroups; }
+};
+std::optional<NewMachineNote> read_new_machine(const std::string& id, const Files& files);
+void write_new_machine(const std::string& id, const NewMachineNote& note, Files& files);
 
 /// All that was noted, and that a restore was begun. One that was finished before it is the last
 /// one again, so that --undo can still take it back.

@@ -23,6 +23,7 @@ struct BegunRestore {
   RestoreSpec spec;
   std::string file;
   enum class State { open, finished, undoing } state = State::open;
+  bool is_onto_new_machine = false;  ///< with --pki
 };
 std::optional<BegunRestore> read_begun_restore(const Files& files);
 void write_begun_restore(const BegunRestore& begun, Files& files);
@@ -68,6 +69,9 @@ void require_unused(const EtcdRestorePlan& plan, const Files& files, System& sys
 void swap_data(const EtcdRestorePlan& plan, Files& files);
 /// The other way round; nothing to do when the old data are in use.
 void swap_data_back(const EtcdRestorePlan& plan, Files& files);
+
+/// Throws Error if this node lacks the files with which the restored etcd will be checked.
+void require_etcd_client(const EtcdRestorePlan& plan, const Files& files);
 
 /// Lets etcd start from the data in place and waits until it has a leader.
 void start_etcd(const EtcdRestorePlan& plan, Files& files, const OpenEtcd& open,

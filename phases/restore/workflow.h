@@ -57,8 +57,8 @@ void restore_here(const RestoreOptions& options, const Confirm& confirm, Runner&
 /// Brings back the data that the last restore set aside.
 void undo_restore(const RestoreOptions& options, Runner& runner);
 
-/// --pki: the CAs, data and configuration come from the archive, and init generates everything that
-/// is this node's own.
+/// --pki: a machine without a cluster gets the archived files and data, and starts the control plane
+/// that ran (phases/backup/replacement/plan.h).
 void restore_with_pki(const RestoreOptions& options, Runner& runner,
                       const std::function<void()>& show_result);
 

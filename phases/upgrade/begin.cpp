@@ -14,7 +14,7 @@
 #include "observe/surroundings.h"
 #include "observe/upgrade_node.h"
 #include "phases/backup/archive.h"
-#include "phases/backup/observe/backup.h"
+#include "phases/backup/restore_gaps.h"
 #include "phases/upgrade/inspect.h"
 #include "plan/pods/shutdown.h"
 #include "workflow/steps.h"
@@ -79,12 +79,13 @@ bool has_all_of(const BegunUpgrade& fresh, const BegunUpgrade& left, const Ports
 
 void add_node_to_backup(const BegunUpgrade& begun, const Ports& observed, BackupPlan& backup) {
   if (observed.files.look(backup.file)) return;
-  const auto seen = observe_backup(observed.files);
+  backup.configuration = write_yaml(cluster_configuration_json(begun.saved.seen.cluster));
+  const auto seen =
+      observe_and_try_backup(observed.files, backup.configuration, observed.clock.now());
   for (const auto& warning : seen.warnings)
     tell(observed.tell, {Event::Kind::warning, "", warning});
   backup.files.assign(seen.files.begin(), seen.files.end());
   backup.about = seen.about();
-  backup.configuration = write_yaml(cluster_configuration_json(begun.saved.seen.cluster));
 }
 
 void check_request(const UpgradeRequest& wanted, const Ports& observed) {

@@ -57,8 +57,20 @@ void add_environment_files(const std::string& unit, std::vector<std::string>& pa
   }
 }
 
-/// As systemd reads them: a file hides those of its name in earlier directories.
-std::vector<std::string> unit_and_drop_ins(const Files& files) {
+std::string file_of_flag(const Files& files, std::string_view flag, const char* usual) {
+  // The process comes first: a script, or a variable that nothing uses, makes the unit misleading.
+  auto path = last_value_in(join(kubelet_process_command(files), " "), flag);
+  if (path.empty()) path = kubelet_flag(files, flag).value;
+  if (!path.starts_with('/') || path.find_first_of("$%") != std::string::npos || path == usual)
+    return usual;
+  const auto is_usual = attempt([&] { return files.resolved(path) == files.resolved(usual); });
+  return is_usual.value == true ? usual : path;
+}
+
+}  // namespace
+
+// As systemd reads them: a file hides those of its name in earlier directories.
+std::vector<std::string> kubelet_unit_files(const Files& files) {
   std::map<std::string, std::string> by_name;  // the unit itself is "", and so comes first
   for (const std::string unit : kUnits) {
     if (attempt([&] { return files.look(unit).has_value(); }).value == true) by_name[""] = unit;
@@ -73,28 +85,17 @@ std::vector<std::string> unit_and_drop_ins(const Files& files) {
   return paths;
 }
 
-std::string flag_of_process(const Files& files, std::string_view flag) {
+std::vector<std::string> kubelet_process_command(const Files& files) {
   for (const auto* list : kProcessLists)
     for (const auto& id : split(trim(text_or_nothing(list, files)), '\n')) {
       if (id.empty()) continue;
-      const auto words = split(text_or_nothing("/proc/" + id + "/cmdline", files), '\0');
+      auto words = split(text_or_nothing("/proc/" + id + "/cmdline", files), '\0');
+      std::erase(words, "");
       if (!words.empty() && Path(words.front()).filename().string().starts_with("kubelet"))
-        return last_value_in(join(words, " "), flag);
+        return words;
     }
-  return "";
+  return {};
 }
-
-std::string file_of_flag(const Files& files, std::string_view flag, const char* usual) {
-  // The process comes first: a script, or a variable that nothing uses, makes the unit misleading.
-  auto path = flag_of_process(files, flag);
-  if (path.empty()) path = kubelet_flag(files, flag).value;
-  if (!path.starts_with('/') || path.find_first_of("$%") != std::string::npos || path == usual)
-    return usual;
-  const auto is_usual = attempt([&] { return files.resolved(path) == files.resolved(usual); });
-  return is_usual.value == true ? usual : path;
-}
-
-}  // namespace
 
 std::vector<std::pair<std::string, std::string>> kubelet_flag_files(const Files& files) {
   std::vector<std::pair<std::string, std::string>> all;
@@ -104,7 +105,7 @@ std::vector<std::pair<std::string, std::string>> kubelet_flag_files(const Files&
     return all.back().second;
   };
   std::vector<std::string> named;
-  for (const auto& path : unit_and_drop_ins(files)) add_environment_files(read(path), named);
+  for (const auto& path : kubelet_unit_files(files)) add_environment_files(read(path), named);
   for (const auto* path : kFlagFiles) read(path);
   for (const auto& path : named) read(path);  // of one variable, systemd takes the last
   return all;

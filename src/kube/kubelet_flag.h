@@ -12,6 +12,12 @@ struct KubeletFlag {
   std::string value, path;  ///< both empty if it is not set
 };
 
+/// The paths of the kubelet's unit and of its drop-ins, in the order in which systemd reads them.
+std::vector<std::string> kubelet_unit_files(const Files& files);
+
+/// The command line of the kubelet that systemd runs now; empty: none runs.
+std::vector<std::string> kubelet_process_command(const Files& files);
+
 /// Path and text of the kubelet's unit, its drop-ins and its environment files; the last one wins.
 std::vector<std::pair<std::string, std::string>> kubelet_flag_files(const Files& files);
 

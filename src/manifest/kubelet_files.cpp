@@ -85,6 +85,14 @@ std::string upgraded_kubelet_flags(std::string text, const KubeletPlan& plan) {
   return text;
 }
 
+std::vector<std::string> parse_kubelet_flags(const std::string& text) {
+  const auto from = text.find('"'), to = text.rfind('"');
+  if (from == std::string::npos || to <= from) return {};
+  auto flags = split(std::string_view(text).substr(from + 1, to - from - 1), ' ');
+  std::erase(flags, "");
+  return flags;
+}
+
 std::string with_rotated_certificate(const std::string& kubeconfig, const std::string& pem_path) {
   auto documents = read_yaml(kubeconfig, paths::kubelet_conf);
   if (documents.size() != 1) throw no_kubeconfig("is not a kubeconfig");

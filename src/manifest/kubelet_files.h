@@ -1,5 +1,6 @@
 #pragma once
 #include <string>
+#include <vector>
 
 #include "plan/kubelet.h"
 
@@ -18,6 +19,9 @@ KubeletFiles kubelet_files(const KubeletPlan& plan);
 /// The text of kubeadm-flags.env without the flags that older kubeadms wrote and this version's
 /// does not.
 std::string upgraded_kubelet_flags(std::string text, const KubeletPlan& plan);
+
+/// The words of kubeadm-flags.env: KUBELET_KUBEADM_ARGS="--a=b --c=d".
+std::vector<std::string> parse_kubelet_flags(const std::string& text);
 
 /// The kubelet.conf with its current user pointing at a certificate file that the kubelet rotates.
 /// Throws Error when the text is no kubeconfig with a current user.

@@ -3,93 +3,28 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
-#include <set>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/text.h"
 #include "base/yaml.h"
 #include "host/mounts.h"
+#include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
+#include "kube/renamed_host.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
+#include "node/certs/authority.h"
+#include "phases/backup/observe/file_collector.h"
+#include "plan/machines/file_sets.h"
 #include "plan/pods/mounts.h"
 #include "plan/pods/static_pod.h"
 
 namespace kcluster {
 namespace {
 
-constexpr std::uint64_t kLargest = 16 << 20;  // bytes of one file; configurations are far smaller
-constexpr std::uint64_t kLargestTotal = 500 << 20;  // a restore takes a little more (archive/archive.h)
-constexpr std::size_t kMostEntries = 2000;    // of one directory tree, likewise
-
-class Collect {
- public:
-  explicit Collect(const Files& files) : files_(files) {}
-
-  /// What lies at the path, links followed; nullopt: nothing that can be read.
-  std::optional<Stat::Kind> kind(const Path& path) const {
-    const auto seen = look(path);
-    return seen ? std::optional(seen->kind) : std::nullopt;
-  }
-
-  void file(const Path& path) {
-    if (kind(path) == Stat::Kind::file) found_.insert(path.lexically_normal());
-  }
-
-  void tree(const Path& folder) {
-    std::vector<Path> entries;
-    if (!walk(folder, {}, entries))
-      return lacks(fmt::format("{}: it has more than {} entries", folder.string(), kMostEntries));
-    for (const auto& path : entries) file(path);
-  }
-
-  void leave_out(const Path& path) { left_out_.push_back(path); }
-  void lacks(const std::string& what) { warnings_.insert("the backup lacks " + what); }
-
-  void finish(BackupSeen& seen) {
-    std::multimap<std::uint64_t, Path> by_size;  // keys and manifests are among the smallest
-    for (const auto& path : found_)
-      if (!is_left_out(path)) by_size.emplace(look(path).value_or(Stat{}).size, path);
-    for (std::uint64_t total = 0; const auto& [size, path] : by_size)
-      if (size > kLargest)
-        lacks(fmt::format("{}: it is larger than {} MiB", path.string(), kLargest >> 20));
-      else if ((total += size) > kLargestTotal)
-        lacks(fmt::format("{}: the files would be larger than {} MiB in all", path.string(), kLargestTotal >> 20));
-      else
-        seen.files.push_back(path);
-    std::sort(seen.files.begin(), seen.files.end());
-    seen.warnings.assign(warnings_.begin(), warnings_.end());
-  }
-
- private:
-  std::optional<Stat> look(const Path& path) const {
-    const auto seen = attempt([&] { return files_.look(files_.resolved(path)); });
-    return seen && *seen && (*seen)->kind != Stat::Kind::link ? *seen : std::nullopt;
-  }
-
-  bool is_left_out(const Path& path) const {
-    return std::ranges::any_of(left_out_, [&](const Path& each) { return lies_in(path, each); });
-  }
-
-  /// False when the tree is too large. `above`: the directories on the way, to end loops of links.
-  bool walk(const Path& folder, std::set<Path> above, std::vector<Path>& entries) const {
-    if (is_left_out(folder) || !above.insert(files_.resolved(folder)).second) return true;
-    for (const auto& name : files_.list(folder).value_or(std::vector<std::string>{})) {
-      entries.push_back(folder / name);
-      if (entries.size() > kMostEntries) return false;
-      if (kind(folder / name) == Stat::Kind::folder && !walk(folder / name, above, entries))
-        return false;
-    }
-    return true;
-  }
-
-  const Files& files_;
-  std::set<Path> found_;
-  std::vector<Path> left_out_;
-  std::set<std::string> warnings_;
-};
+using Words = std::vector<std::string>;
 
 bool is_component(const std::string& name) {
   return std::ranges::count(kControlPlanePods, name) > 0;
@@ -103,99 +38,332 @@ bool is_trust_store(const Path& folder, const std::string& volume) {
   return folder == "/etc/ssl/certs" || std::ranges::count(trust_folder_candidates(), folder) > 0;
 }
 
-void take_flags(const Json& pod, const std::string& container, Collect& collect) {
-  for (const auto& [name, value] :
-       flags_of(pod_command(pod, container).value_or(std::vector<std::string>{}))) {
-    if (!value.starts_with('/')) continue;
-    const auto mounted = host_path(pod, container, value);
-    const auto& path = mounted.empty() ? value : mounted;
-    if (is_log(name))
-      collect.leave_out(path);
-    else if (collect.kind(path))
-      collect.file(path);
-    else if (!mounted.empty() && is_component(container) && !name.ends_with("-dir"))
-      collect.lacks(
-          fmt::format("{}: {} names it with --{}, but it does not exist", path, container, name));
-  }
-}
+/// One container of a static pod.
+class ContainerFiles {
+ public:
+  ContainerFiles(const Json& pod, const Json& container, FileCollector& collect)
+      : container_(container),
+        name_(string_in(container, "/name")),
+        alone_({{"spec",
+                 {{"containers", Json::array({container})},
+                  {"volumes", list_in(pod, "/spec/volumes")}}}}),
+        command_(pod_command(alone_, name_).value_or(Words{})),
+        collect_(collect) {}
 
-/// They hold what no flag names, such as the key of a CA or the kubeconfig of a webhook.
-void take_directories(const Json& pod, const Json& container, Collect& collect) {
-  const auto name = string_in(container, "/name");
-  for (const auto& mount : list_in(container, "/volumeMounts")) {
-    const Path folder = host_path(pod, name, string_in(mount, "/mountPath"));
-    if (value_in(mount, "/readOnly") == true && !folder.empty() &&
-        !is_trust_store(folder, string_in(mount, "/name")) &&
-        collect.kind(folder) == Stat::Kind::folder)
-      collect.tree(folder);
-  }
-}
-
-void take_pod(const Json& pod, Collect& collect, BackupSeen& seen) {
-  for (const auto& container : list_in(pod, "/spec/containers")) {
-    const auto name = string_in(container, "/name"), image = string_in(container, "/image");
-    if (!image.empty()) seen.images.push_back(image);
-    take_flags(pod, name, collect);
-    if (is_component(name)) take_directories(pod, container, collect);
-  }
-  for (const auto& volume : list_in(pod, "/spec/volumes"))
-    if (const auto path = string_in(volume, "/hostPath/path"); !path.empty()) collect.file(path);
-}
-
-/// As the kubelet reads them: no directories, no hidden files, and the first document of each.
-void take_manifests(const Files& files, Collect& collect, BackupSeen& seen) {
-  for (const auto& name : files.list(paths::manifests).value_or(std::vector<std::string>{})) {
-    const auto path = Path(paths::manifests) / name;
-    if (name.starts_with('.') || collect.kind(path) != Stat::Kind::file) continue;
-    const auto pod = attempt([&] {
-      return first_mapping(files.read(path).value_or(""), path.string()).value_or(Json());
-    });
-    if (!pod) {
-      collect.lacks("the files that a manifest names, because it cannot be read: " + pod.why);
-      continue;
+  /// Before anything is collected, since another pod may mount the same directory.
+  void leave_out_logs_and_data() {
+    for (const auto& [flag, value] : flags_of(command_)) {
+      if (!value.starts_with('/')) continue;
+      if (is_log(flag)) collect_.leave_out_log(on_host_or_as_given(value));
+      if (name_ == "etcd" && is_data_flag(flag)) collect_.leave_out(on_host_or_as_given(value));
     }
-    take_pod(*pod, collect, seen);
-    if (name == "kube-apiserver.yaml")
-      seen.kubernetes_version = image_tag(pod_image(*pod, "kube-apiserver"));
   }
-}
 
-// the keys of such a provider are elsewhere
-void warn_of_kms(const Files& files, BackupSeen& seen) {
-  for (const auto& path : seen.files) {
-    const auto text = files.read(path).value_or("");
-    if (text.find("kind: EncryptionConfiguration") != text.npos && text.find("kms:") != text.npos)
-      seen.warnings.push_back(
-          path.string() +
-          " uses a KMS plugin: without its keys the Secrets in the backup cannot be decrypted");
+  void take() {
+    const FileCollector::Reader reader{
+        FileRole::cluster, [this](const std::string& path) { return on_host(path); },
+        is_component(name_)};
+    take_flags(reader);
+    collect_.follow_text(join(command_, "\n"), reader);
+    for (const auto& variable : list_in(container_, "/env"))
+      collect_.follow_text(string_in(variable, "/value"), reader);
+    for (const auto& mount : list_in(container_, "/volumeMounts")) take_mount(mount, reader);
   }
-}
+
+ private:
+  static bool is_data_flag(const std::string& flag) {
+    return flag == flag_names::data_dir || flag == "wal-dir";
+  }
+
+  std::string on_host(const std::string& path) const { return host_path(alone_, name_, path); }
+
+  std::string on_host_or_as_given(const std::string& path) const {
+    const auto mounted = on_host(path);
+    return mounted.empty() ? path : mounted;
+  }
+
+  /// A value may have several paths, as in --tls-sni-cert-key=CRT,KEY:DOMAIN.
+  void take_flags(const FileCollector::Reader& reader) {
+    for (const auto& [flag, value] : flags_of(command_)) {
+      if (!value.starts_with('/') || is_log(flag)) continue;
+      const bool is_one = collect_.kind(on_host_or_as_given(value)).has_value();
+      for (const auto& path : is_one ? Words{value} : words_in(value)) {
+        if (!path.starts_with('/')) continue;
+        if (collect_.kind(on_host_or_as_given(path)))
+          collect_.follow(on_host_or_as_given(path), reader);
+        else if (!on_host(path).empty() && is_component(name_) && !flag.ends_with("-dir") &&
+                 !is_system_path(on_host(path)))
+          collect_.lacks(fmt::format("{}: {} names it with --{}, but it does not exist",
+                                     on_host(path), name_, flag));
+      }
+    }
+  }
+
+  bool holds_etcds_data(const Path& directory) const {
+    return name_ == "etcd" && std::ranges::any_of(flags_of(command_), [&](const Flag& flag) {
+             return is_data_flag(flag.name) && lies_in(on_host_or_as_given(flag.value), directory);
+           });
+  }
+
+  /// A directory holds what no flag names, such as the key of a CA.
+  void take_mount(const Json& mount, const FileCollector::Reader& reader) {
+    const Path path = on_host(string_in(mount, "/mountPath"));
+    if (path.empty() || is_trust_store(path, string_in(mount, "/name")) || holds_etcds_data(path))
+      return;
+    if (collect_.kind(path) != Stat::Kind::folder)
+      collect_.follow(path, reader);
+    else if (value_in(mount, "/readOnly") == true)
+      collect_.add_tree(path, FileRole::cluster);
+    else
+      collect_.add_tree_if_small(path, name_);
+  }
+
+  const Json& container_;
+  std::string name_;
+  Json alone_;  ///< a pod with only this container, which may be an init container
+  Words command_;
+  FileCollector& collect_;
+};
+
+class NodeFiles {
+ public:
+  NodeFiles(const Files& files, const Words& kubelet_command)
+      : files_(files), command_(kubelet_command), collect_(files) {}
+
+  BackupSeen observe() && {
+    collect_.leave_out(Path(paths::kubernetes) / "tmp");
+    collect_.add(paths::bootstrap_kubelet_conf, FileRole::reference);
+    read_manifests();
+    for_each_container([](ContainerFiles container) { container.leave_out_logs_and_data(); });
+    take_kubelet();
+    take_runtime();
+    for (const auto& store : kTrustStores) collect_.add_tree(store.directory, FileRole::trust);
+    take_kubernetes_directory();
+    for_each_container([](ContainerFiles container) { container.take(); });
+    for (const auto& pod : pods_) take_pod(pod);
+    take_static_network();
+    take_etcd_service();
+    collect_.finish(seen_);
+    seen_.record.kubelet_command = command_;
+    warn_of_kms();
+    return std::move(seen_);
+  }
+
+ private:
+  std::string flag(const std::string& name, const char* usual = "") const {
+    const auto value = running_kubelet_flag(files_, command_, name);
+    return value.starts_with('/') ? value : usual;
+  }
+
+  Words names_in(const Path& directory) const {
+    return collect_.kind(directory) == Stat::Kind::folder ? files_.list(directory).value_or(Words{})
+                                                          : Words{};
+  }
+
+  Json first_mapping_in(const Path& path) const {
+    return first_mapping(files_.read(path).value_or(""), path.string()).value_or(Json());
+  }
+
+  /// As the kubelet reads them: no directories, no hidden files, and the first document of each.
+  void read_manifests() {
+    const auto config =
+        attempt([&] { return first_mapping_in(flag("config", paths::kubelet_config)); });
+    const auto configured = string_in(config.value.value_or(Json()), "/staticPodPath");
+    for (const auto& directory :
+         std::set<Path>{paths::manifests, flag("pod-manifest-path", configured.c_str())})
+      for (const auto& name : directory.is_absolute() ? names_in(directory) : Words{})
+        if (!name.starts_with('.') && collect_.kind(directory / name) == Stat::Kind::file)
+          read_manifest(directory / name);
+  }
+
+  void read_manifest(const Path& path) {
+    collect_.add(path, FileRole::static_pod);
+    const auto pod = attempt([&] { return first_mapping_in(path); });
+    if (!pod)
+      return collect_.lacks("the files that a manifest names, because it cannot be read: " +
+                            pod.why);
+    pods_.push_back(*pod);
+    if (path.filename() == "kube-apiserver.yaml")
+      seen_.kubernetes_version = image_tag(pod_image(*pod, "kube-apiserver"));
+  }
+
+  void for_each_container(const std::function<void(ContainerFiles)>& visit) {
+    for (const auto& pod : pods_)
+      for (const char* list : {"/spec/initContainers", "/spec/containers"})
+        for (const auto& container : list_in(pod, list)) visit({pod, container, collect_});
+  }
+
+  void take_pod(const Json& pod) {
+    for (const char* list : {"/spec/initContainers", "/spec/containers"})
+      for (const auto& container : list_in(pod, list))
+        if (const auto image = string_in(container, "/image"); !image.empty()) {
+          seen_.images.push_back(image);
+          collect_.use_host(image.substr(0, image.find_first_of(":/")));
+        }
+    for (const auto& volume : list_in(pod, "/spec/volumes"))
+      if (const auto path = string_in(volume, "/hostPath/path"); path.starts_with('/'))
+        collect_.add(path, FileRole::cluster);
+    const auto command = pod_command(pod, "kube-apiserver").value_or(Words{});
+    if (const auto certificate = flag_value(command, flag_names::tls_cert_file))
+      use_served_names(host_path(pod, "kube-apiserver", *certificate));
+  }
+
+  /// kube-proxy may reach the API by a name that no file on this node uses.
+  void use_served_names(const std::string& certificate) {
+    const auto chain = attempt([&] { return read_certificates(files_, certificate); });
+    if (!chain || !*chain) return;
+    for (const auto& name : (*chain)->front().sans().dns)
+      if (name != registered_name(files_)) collect_.use_host(name);
+  }
+
+  /// The program itself comes with its package; a script in its place is followed.
+  bool is_kubelet_program(const std::string& path) const {
+    constexpr std::uint64_t kLargestScript = 1U << 20U;
+    return Path(path).filename() == "kubelet" && collect_.kind(path) == Stat::Kind::file &&
+           files_.look(files_.resolved(path)).value_or(Stat{}).size > kLargestScript;
+  }
+
+  void take_kubelet() {
+    const FileCollector::Reader reader{FileRole::kubelet, [this](const std::string& path) {
+                                         return is_kubelet_program(path) ? "" : path;
+                                       }};
+    for (const auto& unit : kubelet_unit_files(files_)) collect_.add(unit, FileRole::unit);
+    for (const auto& [path, text] : kubelet_flag_files(files_)) {
+      collect_.add(path, FileRole::kubelet);
+      collect_.follow_text(text, reader);
+    }
+    collect_.follow_text(join(command_, "\n"), reader);
+    const Path root = flag("root-dir", paths::kubelet);
+    collect_.add_directory(paths::kubelet);
+    for (const Path& path : {Path(paths::kubelet_config), Path(paths::kubelet_instance_config),
+                             Path(paths::kubelet_conf), Path(paths::kubelet_overrides)})
+      collect_.follow(path, reader);
+    collect_.add(root / "config.json", FileRole::kubelet);  // logins for registries
+    const Path certificates = flag("cert-dir", paths::kubelet_pki);
+    for (const char* name : {"kubelet-client-current.pem", "kubelet-server-current.pem",
+                             "kubelet.crt", "kubelet.key"})
+      collect_.follow(certificates / name, reader);
+    for (const char* name :
+         {"config-dir", "image-credential-provider-config", "image-credential-provider-bin-dir"})
+      if (const auto directory = flag(name); !directory.empty())
+        collect_.follow_tree(directory, reader);
+  }
+
+  /// Of the runtime's main configuration, a restore takes only the registries.
+  void take_runtime() {
+    const FileCollector::Reader reader{FileRole::runtime};
+    collect_.add(kContainerdConfig, FileRole::reference);
+    for (const auto& line : split(files_.read(kContainerdConfig).value_or(""), '\n'))
+      if (line.find("config_path") != line.npos)
+        for (const auto& word : words_in(line)) {
+          if (word.starts_with('/')) collect_.follow_tree(word, reader);
+        }
+      else if (line.find("_file") != line.npos || line.find("://") != line.npos)
+        collect_.follow_text(line, reader);
+    collect_.follow("/etc/containers/registries.conf", reader);
+    for (const char* directory : {kContainerdHosts, "/etc/docker/certs.d", "/etc/containers/certs.d",
+                                  "/etc/containers/registries.conf.d"})
+      collect_.follow_tree(directory, reader);
+    for (const Path directory : {"/etc/containerd/conf.d", "/etc/crio/crio.conf.d"})
+      for (const auto& name : names_in(directory))
+        if (has_registry_settings(directory / name)) collect_.follow(directory / name, reader);
+    for (const char* drop_ins : {"containerd.service.d", "crio.service.d"}) {
+      const auto directory = Path(paths::systemd_units) / drop_ins;
+      for (const auto& name : names_in(directory))
+        if (name.ends_with(".conf") && sets_environment(directory / name))
+          collect_.follow(directory / name, reader);
+    }
+  }
+
+  /// That is where a runtime gets its proxy from. Other drop-ins belong to the machine.
+  bool sets_environment(const Path& path) const {
+    if (collect_.kind(path) != Stat::Kind::file) return false;
+    const auto lines = split(files_.read(path).value_or(""), '\n');
+    const auto has = [&](const char* key) {
+      return std::ranges::any_of(lines, [&](auto& line) { return trim(line).starts_with(key); });
+    };
+    return has("Environment") && !has("Exec");
+  }
+
+  bool has_registry_settings(const Path& path) const {
+    if (collect_.kind(path) != Stat::Kind::file) return false;
+    return std::ranges::any_of(words_in(files_.read(path).value_or("")), [](const auto& word) {
+      return word == "global_auth_file" || word == "insecure_registries" ||
+             word.starts_with(".registry");
+    });
+  }
+
+  void take_kubernetes_directory() {
+    const Path kubernetes(paths::kubernetes);
+    for (const auto& name : names_in(kubernetes))
+      if (name != "tmp" && collect_.kind(kubernetes / name) == Stat::Kind::folder)
+        collect_.add_tree(kubernetes / name, FileRole::cluster);
+      else
+        collect_.add(kubernetes / name, FileRole::cluster);
+    for (const char* kubeconfig : kControlPlaneKubeconfigs) collect_.follow(kubeconfig, {});
+  }
+
+  /// A pod network writes its own file again, but nobody does that for one written by hand.
+  void take_static_network() {
+    const auto directory = Path(paths::cni_config).parent_path();
+    for (const auto& name : names_in(directory)) {
+      if (collect_.kind(directory / name) != Stat::Kind::file) continue;
+      const auto root = parse_json(files_.read(directory / name).value_or(""));
+      const auto& first = root.contains("plugins") ? value_in(root, "/plugins/0") : root;
+      const auto type = string_in(first, "/type");
+      if ((type == "bridge" || type == "ptp") && directory / name != paths::cni_config)
+        collect_.add(directory / name, FileRole::network);
+    }
+  }
+
+  /// An etcd that runs beside the kubelet, as kubespray installs it. Its administrator restores it.
+  void take_etcd_service() {
+    collect_.follow(Path(paths::systemd_units) / "etcd.service",
+                    {FileRole::reference, [](const std::string& path) {
+                       return Path(path).parent_path().filename() == "bin" ? "" : path;
+                     }});
+  }
+
+  // the keys of such a provider are elsewhere
+  void warn_of_kms() {
+    for (const auto& path : seen_.files) {
+      const auto text = files_.read(path).value_or("");
+      if (text.find("kind: EncryptionConfiguration") != text.npos && text.find("kms:") != text.npos)
+        seen_.warnings.push_back(
+            path.string() +
+            " uses a KMS plugin: without its keys the Secrets in the backup cannot be decrypted");
+    }
+  }
+
+  const Files& files_;
+  const Words& command_;
+  FileCollector collect_;
+  std::vector<Json> pods_;
+  BackupSeen seen_;
+};
 
 }  // namespace
 
 Json BackupSeen::about() const {
-  Json made{{"kubernetesVersion", kubernetes_version}, {"images", images}};
+  Json made{{"kubernetesVersion", kubernetes_version},
+            {"images", images},
+            {"node", node_record_json(record)}};
   if (!warnings.empty()) made["warnings"] = warnings;
   return made;
 }
 
+std::string running_kubelet_flag(const Files& files, const Words& command,
+                                 const std::string& name) {
+  return command.empty() ? kubelet_flag(files, "--" + name).value
+                         : flag_value(command, name).value_or("");
+}
+
+BackupSeen observe_backup(const Files& files, const Words& kubelet_command) {
+  return NodeFiles(files, kubelet_command).observe();
+}
+
 BackupSeen observe_backup(const Files& files) {
-  BackupSeen seen;
-  Collect collect(files);
-  const Path kubernetes(paths::kubernetes);
-  collect.leave_out(kubernetes / "tmp");
-  for (const auto& name : files.list(kubernetes).value_or(std::vector<std::string>{}))
-    if (collect.kind(kubernetes / name) == Stat::Kind::folder)
-      collect.tree(kubernetes / name);
-    else
-      collect.file(kubernetes / name);
-  for (const char* path :
-       {paths::kubelet_config, paths::kubelet_instance_config, paths::kubelet_flags})
-    collect.file(path);
-  take_manifests(files, collect, seen);
-  collect.finish(seen);
-  warn_of_kms(files, seen);
-  return seen;
+  return observe_backup(files, kubelet_process_command(files));
 }
 
 }  // namespace kcluster

@@ -121,6 +121,7 @@ Result snapshot_result(const SnapshotReport& snapshot, const std::string& file) 
 
 Result archive_result(const ArchiveSeen& seen, std::optional<Seconds> age) {
   Json root = seen.manifest;
+  root.erase("node");  // the kubelet's command line may have a secret
   Json files = Json::array();
   std::uint64_t size = 0;
   for (const auto& entry : seen.files) {

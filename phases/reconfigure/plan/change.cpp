@@ -1,7 +1,6 @@
 #include "phases/reconfigure/plan/change.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -96,19 +95,6 @@ NodeChange parse_change(const Json& document) {
     change.objects.push_back(
         {object.at("path"), object.at("pointer"), object.at("before"), object.at("after")});
   return change;
-}
-
-std::string replace_address(std::string text, const std::string& from, const std::string& to) {
-  if (from.empty()) return text;
-  const char separator = from.find(':') == from.npos ? '.' : ':';
-  const auto continues = [&](std::size_t at) {
-    return at < text.size() &&
-           (std::isalnum(static_cast<unsigned char>(text[at])) || text[at] == separator);
-  };
-  for (auto at = text.find(from); at != text.npos; at = text.find(from, at + 1))
-    if (!(at > 0 && continues(at - 1)) && !continues(at + from.size()))
-      text.replace(at, from.size(), to);
-  return text;
 }
 
 }  // namespace kcluster

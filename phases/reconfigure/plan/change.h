@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "base/replace_address.h"
 #include "config/types.h"
 #include "plan/rest.h"
 
@@ -71,8 +72,5 @@ FileState parse_state(const Json& document);
 Json change_document(const NodeChange& change);
 /// Throws for what change_document() did not write.
 NodeChange parse_change(const Json& document);
-
-/// The text with that IP address replaced wherever it stands whole: 10.0.0.1, but not 10.0.0.10.
-std::string replace_address(std::string text, const std::string& from, const std::string& to);
 
 }  // namespace kcluster

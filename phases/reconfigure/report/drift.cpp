@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "kubernetes/paths.h"
+#include "manifest/kubelet_files.h"
 #include "report/diff.h"
 #include "report/manual_changes.h"
 
@@ -107,12 +108,8 @@ std::string lines_without(const std::string& path, std::span<const std::string> 
   return lines;
 }
 
-/// Of kubeadm-flags.env: KUBELET_KUBEADM_ARGS="--a=b --c=d".
 std::vector<std::string> flags_in(const std::string& text) {
-  const auto from = text.find('"'), to = text.rfind('"');
-  if (from == std::string::npos || to <= from) return {};
-  auto flags = split(std::string_view(text).substr(from + 1, to - from - 1), ' ');
-  std::erase(flags, "");
+  auto flags = parse_kubelet_flags(text);
   // what tainted a worker when it registered is the Node's business since
   std::erase_if(
       flags, [](const std::string& flag) { return flag_name(flag) == "--register-with-taints"; });

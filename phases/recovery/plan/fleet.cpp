@@ -26,6 +26,7 @@ class RecoveryPlanner {
       replace_data({Stage::stop, Stage::build, Stage::start}, false);
     if (reaches(Stage::nodes)) {
       on_leader("remove the nodes of lost machines", RemoveLostNodes{recovery_, choices_.prune});
+      resolve_endpoint();
       if (recovery_.rehearsal == Rehearsal::none) reconnect();  // a copy has no surviving nodes
       on_leader("check the restored nodes and their pods", CompleteRestore{recovery_});
     }
@@ -105,6 +106,20 @@ class RecoveryPlanner {
           {name, "share the virtual IP",
            ShareVirtualIp{{node_command::set_endpoint(file_, survey_.machine(name).spec)}}}));
     on_leader("start keepalived on all control planes", SyncVirtualIps{recovery_.machines});
+  }
+
+  void resolve_endpoint() {
+    const auto& entry = recovery_.endpoint_host;
+    const bool has_moved = !entry.lost_address.empty() && entry.address != entry.lost_address;
+    FleetStage stage;
+    for (const auto& machine : survey_.machines)
+      if (!entry.name.empty() && machine.facts && !recovery_.restores(machine.spec.name) &&
+          (!machine.is_member() || has_moved))
+        stage.lanes.push_back(
+            {{machine.spec.name,
+              fmt::format("resolve {} to {} in /etc/hosts", entry.name, entry.address),
+              ResolveEndpoint{entry, machine.is_member()}}});
+    plan_.add(stage);
   }
 
   void reconnect() {

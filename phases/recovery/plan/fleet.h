@@ -48,6 +48,15 @@ struct RemoveLostNodes {
   NotYet missing(ActionRun& run) const;
 };
 
+/// Gives a machine that is not restored the line of /etc/hosts that resolves the endpoint, unless
+/// it has one that does not lead to the lost machine.
+struct ResolveEndpoint {
+  HostsEntry entry;
+  bool is_member = false;  ///< then it resolves the name in some way already
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
 /// Restarts a worker's kubelet, or gives it the cluster's new address, and waits for its Node.
 struct ReconnectNode {
   ClusterRecovery recovery;

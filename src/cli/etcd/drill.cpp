@@ -35,7 +35,8 @@ std::string table(const DrillSeen& seen) {
   return columns(rows);
 }
 
-Result drill_result(const DrillSeen& seen, const std::string& file) {
+Result drill_result(const DrillSeen& seen, const std::string& file,
+                    const std::vector<std::string>& gaps) {
   Json kinds = Json::array();
   for (const auto& [prefix, count] : seen.file.by_prefix)
     kinds.push_back(
@@ -50,9 +51,10 @@ Result drill_result(const DrillSeen& seen, const std::string& file) {
              {"resources", std::move(kinds)},
              {"alarms", seen.alarms},
              {"faults", seen.faults},
-             {"warnings", seen.warnings}};
+             {"warnings", seen.warnings},
+             {"gaps", gaps}};
   const auto end =
-      seen.faults.empty() ? "the backup can be restored" : "the backup CANNOT be restored";
+      seen.faults.empty() ? drill_verdict(!gaps.empty()) : "the backup CANNOT be restored";
   auto words = fmt::format("{}\netcd {} ({}) at revision {}: {}\n", table(seen), seen.version,
                            seen.etcd, seen.snapshot.contents.revision, end);
   return {"drill", std::move(value), std::move(words)};
@@ -64,8 +66,8 @@ void run_etcd_drill(const Globals& globals, DrillOptions options, const ChosenBa
   LocalRunner runner(globals);
   auto& ports = runner.ports();
   options.backup = chosen(runner);
-  const auto [name, seen] = drill_backup(options, runner);
-  ports.report.results.push_back(drill_result(seen, name));
+  const auto [name, seen, gaps] = drill_backup(options, runner);
+  ports.report.results.push_back(drill_result(seen, name, gaps));
   print_results(ports.report, globals.output);
   require_drill_passed(seen, name);
 }

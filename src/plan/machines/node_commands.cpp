@@ -324,6 +324,20 @@ NodeCommand restore_onto_new_machine(const ClusterRecovery& recovery, const Mach
   return with_input(words, node_document(file, machine));
 }
 
+NodeCommand try_restore_onto_new_machine(const MachinesFile& file, const MachineSpec& machine,
+                                         const std::string& backup) {
+  const Words words{"etcd",
+                    "restore",
+                    backup,
+                    "--pki",
+                    "--config=-",
+                    "--bump-revision=0",
+                    "--ignore-preflight-errors=all"};
+  return dry_run(
+      with_input(appended(words, option_if_set("--control-plane-endpoint", file.endpoint())),
+                 node_document(file, machine)));
+}
+
 NodeCommand hook(const UserProgram& program, const std::string& action, const Json& facts) {
   const Json request{{"name", program.name},
                      {"run", program.run},

@@ -128,6 +128,9 @@ NodeCommand build_data(const ClusterRecovery& recovery, bool undo);
 NodeCommand start_restored(const ClusterRecovery& recovery, bool keep_tokens);
 NodeCommand restore_onto_new_machine(const ClusterRecovery& recovery, const MachinesFile& file,
                                      const MachineSpec& machine);
+/// Its dry run for a machine that may lack its packages, with the backup at that path.
+NodeCommand try_restore_onto_new_machine(const MachinesFile& file, const MachineSpec& machine,
+                                         const std::string& backup);
 
 /// `action` is run, undo or check; `facts` are those of a PhaseFacts.
 NodeCommand hook(const UserProgram& program, const std::string& action, const Json& facts);

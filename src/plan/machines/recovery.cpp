@@ -10,6 +10,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "config/machines.h"
+#include "config/syntax.h"
 #include "kubernetes/nodes.h"
 #include "plan/machines/together.h"
 #include "plan/pods/etcd.h"
@@ -35,6 +36,12 @@ std::vector<std::string> texts_in(const Json& root, const char* pointer) {
   return texts;
 }
 
+HostsEntry parse_hosts_entry(const Json& root) {
+  HostsEntry entry{string_in(root, "/name"), string_in(root, "/address"),
+                   string_in(root, "/lostAddress")};
+  return is_dns_subdomain(entry.name) && parse_ip(entry.address) ? entry : HostsEntry{};
+}
+
 std::optional<ClusterRecovery> parse_recovery(const std::string& text) {
   const auto root = parse_json(text);
   const auto* stage = std::ranges::find(kStages, string_in(root, "/stage"));
@@ -55,7 +62,9 @@ std::optional<ClusterRecovery> parse_recovery(const std::string& text) {
                          static_cast<ClusterRecovery::Stage>(stage - std::begin(kStages)),
                          value_in(root, "/suspendsWebhooks") == true,
                          rehearsal_in(root),
-                         began.is_number_integer() ? began.get<std::int64_t>() : 0};
+                         began.is_number_integer() ? began.get<std::int64_t>() : 0,
+                         string_in(root, "/archivedNode"),
+                         parse_hosts_entry(value_in(root, "/endpointHost"))};
 }
 
 Finding loss(const std::string& subject, const std::string& what, const std::string& remedy) {
@@ -119,7 +128,11 @@ std::string recovery_text(const ClusterRecovery& recovery) {
             {"undoable", recovery.undoable},  {"stage", recovery_stage_name(recovery.stage)}};
   root.update({{"suspendsWebhooks", recovery.suspends_webhooks},
                {"rehearsal", kRehearsals[static_cast<int>(recovery.rehearsal)]},
-               {"began", recovery.began}});
+               {"began", recovery.began},
+               {"archivedNode", recovery.archived_node}});
+  if (const auto& host = recovery.endpoint_host; !host.name.empty())
+    root["endpointHost"] = {
+        {"name", host.name}, {"address", host.address}, {"lostAddress", host.lost_address}};
   return root.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

@@ -11,6 +11,12 @@ namespace kcluster {
 
 inline constexpr const char* kRecoveryJournal = "/var/lib/kcluster/etcd-restore/recovery.json";
 
+/// A name that only /etc/hosts resolves.
+struct HostsEntry {
+  std::string name, address;
+  std::string lost_address;  ///< of the archived control plane, if the name stood for that
+};
+
 /// A restore of a file's machines. Every control plane that takes part keeps a copy, so that the
 /// same command goes on from any machine, and needs neither the backup nor its key again.
 struct ClusterRecovery {
@@ -38,7 +44,9 @@ struct ClusterRecovery {
   Stage stage = Stage::stop;
   bool suspends_webhooks = false;  ///< machines were lost, and with them perhaps the webhooks' pods
   Rehearsal rehearsal = Rehearsal::none;
-  std::int64_t began = 0;  ///< Unix time, not counting the wait for the user's answer
+  std::int64_t began = 0;          ///< Unix time, not counting the wait for the user's answer
+  std::string archived_node = {};  ///< whose labels and taints a new machine inherits; "": nobody's
+  HostsEntry endpoint_host = {};   ///< empty: the archived node had no such line
 
   /// While it is, other commands that change the cluster are refused.
   bool is_restoring() const { return stage != Stage::join && stage != Stage::done; }

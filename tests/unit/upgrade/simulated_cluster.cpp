@@ -10,6 +10,7 @@
 #include "host/memory_time.h"
 #include "host/rfc3339.h"
 #include "kube/kubeconfig.h"
+#include "kube/renamed_host.h"
 #include "kubernetes/image_name.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
@@ -118,7 +119,8 @@ class SimulatedCluster::ApiServer : public Http {
 
   Json node_leases() const {
     const auto now = std::to_string(cluster_.clock.now().time_since_epoch().count());
-    const Json lease{{"metadata", {{"name", "node-1"}}}, {"spec", {{"renewTime", now}}}};
+    const Json lease{{"metadata", {{"name", cluster_.node_name()}}},
+                     {"spec", {{"renewTime", now}}}};
     return {{"items", Json::array({lease})}};
   }
 
@@ -193,6 +195,23 @@ SimulatedCluster::SimulatedCluster(const SimulatedCluster* parent)
       runtime_(std::make_shared<Runtime>(*this)) {
   serve(parent->data_);
   etcd_->cluster = parent->etcd_->cluster;
+}
+
+SimulatedCluster::SimulatedCluster(const SimulatedCluster& lost, const std::string& backup,
+                                   const std::string& host, const std::string& address)
+    : system(sound_machine()),
+      clock(lost.clock.now() + std::chrono::minutes(1)),
+      saved_(lost.saved_),
+      etcd_running_(false),
+      etcd_(std::make_shared<EtcdServer>(*this)),
+      runtime_(std::make_shared<Runtime>(*this)) {
+  furnish(files);
+  files.write(backup, lost.files.read(backup).value(), {0600});
+  auto& facts = system.machine.facts;
+  facts.hostname = host;
+  for (auto& each : facts.addresses)
+    if (!each.loopback) each.ip = address;
+  serve({});
 }
 
 Report SimulatedCluster::run(const std::string& name, const Command& command,
@@ -275,9 +294,21 @@ void SimulatedCluster::load_database() {
   const auto contents = examine_database(*files.open(kSimulatedDatabase)).contents;
   auto& etcd = etcd_->cluster;
   hash_kv_[contents.revision] = contents.hash_kv;
+  register_node();
   etcd.revision = contents.revision;
   etcd.leader = etcd.members.front().id = contents.members.at(0).id;
   etcd.members.front().peer_urls = contents.members.at(0).peer_urls;
+}
+
+void SimulatedCluster::register_node() {
+  const auto name = node_name();
+  const Json metadata{{"name", name}, {"labels", {{"kubernetes.io/hostname", name}}}};
+  if (const auto path = "/api/v1/nodes/" + name; !store_->object(path))
+    store_->put(path, {{"kind", "Node"}, {"metadata", metadata}});
+}
+
+std::string SimulatedCluster::node_name() const {
+  return registered_name(files).value_or("node-1");
 }
 
 void SimulatedCluster::stop_etcd() {

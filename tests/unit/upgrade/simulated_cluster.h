@@ -30,6 +30,9 @@ class SimulatedCluster {
   SimulatedCluster();
   /// Goes on from where `parent` is, which has to outlive it and stay as it is.
   explicit SimulatedCluster(const SimulatedCluster* parent);
+  /// A machine without a cluster, which has nothing of `lost` but its file `backup`.
+  SimulatedCluster(const SimulatedCluster& lost, const std::string& backup, const std::string& host,
+                   const std::string& address);
 
   /// Runs a command in a process that dies with its Life. Returns its report.
   Report run(const std::string& name, const Command& command,
@@ -56,6 +59,9 @@ class SimulatedCluster {
   /// Stops or starts etcd, as its manifest says.
   bool etcd_runs();
   void stop_etcd();
+  /// As the kubelet does once the API answers.
+  void register_node();
+  std::string node_name() const;
   void require_api_server();
   /// The form in which the API server writes, then the others that it reads.
   std::vector<std::string> known_forms() const;

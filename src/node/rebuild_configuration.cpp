@@ -1,4 +1,4 @@
-#include "phases/reconfigure/rebuild.h"
+#include "node/rebuild_configuration.h"
 
 #include <charconv>
 
@@ -15,8 +15,8 @@
 #include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
+#include "node/edit_files.h"
 #include "node/etcd/identity.h"
-#include "phases/reconfigure/draft.h"
 #include "plan/pods/mounts.h"
 
 namespace kcluster {

@@ -1,0 +1,57 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "phases/backup/replacement/plan.h"
+
+/// The stages of plan_replacement(), in their order.
+namespace kcluster::replacement {
+
+/// What identified the archived node, and what takes its place.
+struct Substitution {
+  std::vector<std::string> old_addresses;  ///< those that the machine does not have
+  std::string address, old_name, name;
+
+  std::string addresses_in(std::string text) const;
+  /// Also the name, but only as the host of a URL: a node may be called "etcd" or "master".
+  std::string in_manifest(const std::string& text) const;
+  bool renames() const { return old_name != name; }
+};
+
+/// A copy of the archived files, on its way to the new machine.
+struct Draft {
+  const ArchivedNode& archived;
+  const NewMachine& machine;
+  const Files& machine_files;
+  Time now;
+  MemoryFiles& files;
+  Replacement& plan;
+  Config before = {};                  ///< as it ran
+  BackupSeen seen = {};                ///< of the archived files
+  Substitution own = {};               ///< to this machine
+  std::string new_endpoint_host = {};  ///< "": the endpoint stays
+
+  void change(std::string what) { plan.changes.push_back(std::move(what)); }
+  void gap(std::string what) { plan.gaps.push_back(std::move(what)); }
+  bool is_successor() const { return successor_address(archived, machine) == machine.address; }
+  /// The files in that role, by their real paths, unless they have left the draft.
+  std::vector<Path> paths_of(FileRole role) const;
+  /// As edit_file(), but it follows links and keeps the owner. Returns whether the file changed.
+  bool edit(const Path& path, const std::function<std::string(const std::string&)>& change);
+};
+
+/// Leaves out the static pods that must not start on this machine.
+void choose_static_pods(Draft& draft);
+/// Puts the machine's name and address, the API's port and the endpoint into all files.
+void substitute_identity(Draft& draft);
+void adapt_kubelet(Draft& draft);
+/// Generates what a control plane needs and the archive lacks.
+void add_missing_files(Draft& draft);
+void reissue_certificates(Draft& draft);
+/// Decides for each file of the draft whether and where the machine gets it.
+void place_on_machine(Draft& draft);
+
+/// Every occurrence.
+std::string replace_text(std::string text, const std::string& from, const std::string& to);
+
+}  // namespace kcluster::replacement

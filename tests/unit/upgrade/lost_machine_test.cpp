@@ -1,0 +1,217 @@
+// A control plane is backed up and lost. A new machine gets what ran, whatever people had edited:
+// every difference is the name or the address, or stood in the plan.
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <cstdlib>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "kube/kubeconfig.h"
+#include "kubernetes/names.h"
+#include "kubernetes/paths.h"
+#include "manifest/static_pod.h"
+#include "node/stored_configuration.h"
+#include "phases/backup/take_backup.h"
+#include "phases/restore/workflow.h"
+#include "tests/unit/upgrade/leaves.h"
+#include "tests/unit/upgrade/life_operations.h"
+#include "tests/unit/upgrade/random_edits.h"
+#include "tests/unit/upgrade/simulated_cluster.h"
+
+using namespace kcluster;
+
+namespace {
+
+using Catch::Contains;
+using EditLostCluster = std::function<void(SimulatedCluster&)>;
+
+struct Heir {
+  std::string name, address;
+};
+const Heir kSameMachine{"node-1", kEditedAddress}, kOtherMachine{"node-2", "192.168.1.30"};
+
+const SimulatedCluster& unedited_cluster() {
+  static const SimulatedCluster cluster;
+  return cluster;
+}
+
+void make_all_common_edits(SimulatedCluster& cluster) {
+  for (const auto& edit : common_edits()) edit.make(cluster.files);
+  Client api(cluster.api());
+  change_configuration(api, [](Json& root) {
+    for (const auto& setting : stale_settings()) setting.put_into(root);
+  });
+}
+
+class LostCluster {
+ public:
+  explicit LostCluster(const EditLostCluster& edit) : cluster(&unedited_cluster()) {
+    edit(cluster);
+    cluster.run("etcd backup",
+                [](Runner& runner) { take_backup({.place = kLifeBackup}, {}, runner); });
+  }
+
+  /// It has the second address at which one of the edits lets etcd listen.
+  std::unique_ptr<SimulatedCluster> blank(const Heir& heir) const {
+    auto machine =
+        std::make_unique<SimulatedCluster>(cluster, kLifeBackup, heir.name, heir.address);
+    machine->system.machine.facts.addresses.push_back({"eth1", "10.7.0.1", 24, true, false});
+    return machine;
+  }
+
+  SimulatedCluster cluster;
+};
+
+Json restore_onto(SimulatedCluster& machine, RestoreOptions options = {},
+                  const std::shared_ptr<Life>& life = std::make_shared<Life>(~0U)) {
+  options.backup.file = kLifeBackup;
+  options.pki = true;
+  options.ignore_preflight_errors = {"all"};
+  const auto restore = [&](Runner& runner) { restore_with_pki(options, runner, [] {}); };
+  return machine.run("etcd restore", restore, life).results.at(0).value;
+}
+
+/// A certificate that the plan names may have another serial number; a flag must be named itself.
+bool is_in_plan(const LeafChange& change, const std::string& plan) {
+  const auto field = change.name.substr(change.name.rfind('/') + 1);
+  if (field == "serial") {
+    const auto reissued = plan.find("issued again");
+    return reissued != std::string::npos &&
+           plan.find(Path(change.path).filename().string(), reissued) != std::string::npos;
+  }
+  return field.starts_with("--") && plan.find(split(field, ' ').front()) != std::string::npos;
+}
+
+/// The order of a certificate's names means nothing, and a list's items go by their values.
+Documents comparable(Documents documents, const Heir& heir) {
+  for (auto& [path, document] : documents) {
+    auto text = document.dump();
+    for (const auto& [from, to] :
+         {std::pair{heir.name, kSameMachine.name}, std::pair{heir.address, kSameMachine.address}})
+      for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + 1))
+        text.replace(at, from.size(), to);
+    document = Json::parse(text);
+  }
+  return documents;
+}
+
+void check_comes_back(const LostCluster& lost, const SimulatedCluster& machine, const Heir& heir,
+                      const Json& result) {
+  const auto plan = list_in(result, "/changes").dump();
+  const auto after = node_documents(machine.files);
+  auto unplanned = differences({node_documents(lost.cluster.files), comparable(after, heir)});
+  std::erase_if(unplanned, [&](const LeafChange& change) { return is_in_plan(change, plan); });
+  INFO("onto " << heir.name << ", with the plan " << plan);
+  CHECK_THAT(difference_lines(unplanned), Catch::Equals(""));
+  if (heir.address == kEditedAddress) return;
+  for (const auto& [path, document] : after)
+    for (const auto& [name, value] : leaves_of(document))
+      if (value.dump().find(kEditedAddress + std::string(":")) != std::string::npos ||
+          value == kEditedAddress)
+        CHECK_THAT(path + " " + name, Contains("--service-account-issuer again"));
+}
+
+Json node_of(SimulatedCluster& machine, const std::string& name) {
+  return Client(machine.api()).get("/api/v1/nodes/" + name).value();
+}
+
+}  // namespace
+
+TEST_CASE("an edited control plane comes back on a new machine as it ran") {
+  const LostCluster lost(make_all_common_edits);
+  for (const auto& heir : {kSameMachine, kOtherMachine}) {
+    const auto machine = lost.blank(heir);
+    const auto result = restore_onto(*machine);
+    check_comes_back(lost, *machine, heir, result);
+    CHECK(list_in(result, "/changes").empty() == (heir.name == kSameMachine.name));
+  }
+}
+
+TEST_CASE("a control plane with any fields edited comes back as it ran", "[faults]") {
+  const unsigned rounds = std::getenv("KCLUSTER_TEST_ALL") == nullptr ? 6 : 100;
+  RandomEditor editor(chosen_seed());
+  unsigned restored = 0;
+  for (unsigned round = 0; round < rounds; ++round) {
+    editor.log.clear();
+    std::optional<LostCluster> lost;
+    // Some edits break the way to etcd, and with it the backup.
+    if (!attempt([&] { lost.emplace([&](auto& cluster) { editor.edit_node(cluster.files, 8); }); }))
+      continue;
+    const auto& heir = round % 2 == 0 ? kOtherMachine : kSameMachine;
+    const auto machine = lost->blank(heir);
+    const auto result = attempt([&] { return restore_onto(*machine); });
+    INFO("KCLUSTER_SEED=" << chosen_seed() << ", after these edits:\n" << editor.log << result.why);
+    if (!result) continue;
+    ++restored;
+    check_comes_back(*lost, *machine, heir, *result);
+  }
+  CHECK(restored >= rounds / 3);
+}
+
+TEST_CASE("a restore onto a new machine that is killed at any change is completed", "[faults]") {
+  const LostCluster lost(make_all_common_edits);
+  const unsigned stride = std::getenv("KCLUSTER_TEST_ALL") == nullptr ? 13 : 1;
+  for (unsigned changes = chosen_seed() % stride;; changes += stride) {
+    INFO("killed after " << changes << " changes");
+    const auto machine = lost.blank(kOtherMachine);
+    try {
+      restore_onto(*machine, {}, std::make_shared<Life>(changes));
+      break;
+    } catch (const Crash&) {
+      check_comes_back(lost, *machine, kOtherMachine, restore_onto(*machine));
+    }
+  }
+}
+
+TEST_CASE("a second run keeps what the user has repaired or removed") {
+  const LostCluster lost(make_all_common_edits);
+  const auto machine = lost.blank(kOtherMachine);
+  restore_onto(*machine);
+  auto& files = machine->files;
+  const auto server = manifest_path("kube-apiserver");
+  files.write(server, files.read(server).value() + "# repaired\n", {0600});
+  files.write(paths::kubelet_defaults, "KUBELET_EXTRA_ARGS=\n", {0644});
+  files.remove(manifest_path("kube-vip"));
+  const auto repaired = node_documents(files);
+  restore_onto(*machine);
+  CHECK_THAT(files.read(server).value(), Catch::EndsWith("# repaired\n"));
+  CHECK(node_documents(files) == repaired);
+  CHECK_THROWS_WITH(restore_onto(*machine, {.node_name = "third"}),
+                    Contains("begun with the node name node-2"));
+}
+
+TEST_CASE("a second run can give the cluster another endpoint") {
+  const LostCluster lost([](SimulatedCluster&) {});
+  const auto machine = lost.blank(kSameMachine);
+  restore_onto(*machine, {.endpoint = "192.168.1.77"});
+  restore_onto(*machine, {.endpoint = "api.example:443"});
+  CHECK(read_kubeconfig(paths::admin_conf, machine->files).server == "https://api.example:443");
+  CHECK(read_kubeconfig(paths::scheduler_conf, machine->files).server ==
+        "https://192.168.1.20:6443");
+  CHECK_THAT(node_documents(machine->files).at("/etc/kubernetes/pki/apiserver.crt").dump(),
+             Contains("api.example"));
+}
+
+TEST_CASE("a node keeps being without the label that excludes it from load balancers") {
+  const LostCluster lost([](SimulatedCluster& cluster) {
+    Client(cluster.api()).change("/api/v1/nodes/node-1", [](Json& node) {
+      node["metadata"]["labels"].erase(names::exclude_balancers_label);
+      node["spec"].erase("taints");
+    });
+  });
+  const auto machine = lost.blank(kSameMachine);
+  restore_onto(*machine);
+  const auto node = node_of(*machine, "node-1");
+  CHECK_FALSE(node.at("metadata").at("labels").contains(names::exclude_balancers_label));
+  CHECK(list_in(node, "/spec/taints").empty());
+}
+
+TEST_CASE("with an external etcd that lacks the cluster, nothing is restored") {
+  const LostCluster lost(
+      [](SimulatedCluster& cluster) { cluster.files.remove(manifest_path("etcd")); });
+  const auto machine = lost.blank(kSameMachine);
+  CHECK_THROWS_WITH(restore_onto(*machine), Contains("external etcd at https://127.0.0.1:2379"));
+  CHECK_FALSE(machine->files.look(paths::kubernetes));
+  CHECK_FALSE(machine->files.look("/member"));
+}
