@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/net.h"
@@ -78,6 +79,17 @@ EtcdSeen of_own(const Flags& flags) {
   return seen;
 }
 
+std::optional<EtcdSeen> of_api_server(const Files& files) {
+  const auto server = manifest_flags(files, "kube-apiserver");
+  if (!server) return std::nullopt;
+  return EtcdSeen{urls(*server, flag_names::etcd_servers), value(*server, "etcd-cafile"),
+                  value(*server, "etcd-certfile"), value(*server, "etcd-keyfile")};
+}
+
+bool is_there(const std::string& path, const Files& files) {
+  return path.starts_with('/') && files.look(path).has_value();
+}
+
 std::string needed(const Files& files, const std::string& path, const char* flag) {
   if (auto text = files.read(path)) return *text;
   throw Error("an etcd client needs " + path + ", which does not exist",
@@ -105,11 +117,17 @@ Json manifest_pod(const Files& files, const std::string& component) {
 }
 
 std::optional<EtcdSeen> observe_etcd(const Files& files) {
-  if (const auto own = manifest_flags(files, "etcd")) return of_own(*own);
-  const auto server = manifest_flags(files, "kube-apiserver");
-  if (!server) return std::nullopt;
-  return EtcdSeen{urls(*server, flag_names::etcd_servers), value(*server, "etcd-cafile"),
-                  value(*server, "etcd-certfile"), value(*server, "etcd-keyfile")};
+  const auto own = manifest_flags(files, "etcd");
+  if (!own) return of_api_server(files);
+  auto seen = of_own(*own);
+  if (seen.certificate_file.empty() || is_there(seen.certificate_file, files)) return seen;
+  // Nothing else needs kubeadm's health check certificate, and etcd's CA may be in another place.
+  const auto server = attempt([&] { return of_api_server(files); }).value.value_or(std::nullopt);
+  if (server && is_there(server->certificate_file, files)) {
+    seen.certificate_file = server->certificate_file;
+    seen.key_file = server->key_file;
+  }
+  return seen;
 }
 
 EtcdAccess etcd_access(const EtcdSeen& seen, const Files& files) {

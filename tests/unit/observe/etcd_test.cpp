@@ -90,6 +90,18 @@ TEST_CASE("the files of the access are read, and a missing one is named with its
   CHECK(etcd_access({{"http://127.0.0.1:2379"}, "", "", ""}, MemoryFiles()).authorities.empty());
 }
 
+TEST_CASE("without the health check's certificate, etcd is asked with the API server's") {
+  MemoryFiles files;
+  put_control_plane(files);
+  put(files, "kube-apiserver",
+      {"etcd-certfile=/srv/pki/apiserver-etcd-client.crt",
+       "etcd-keyfile=/srv/pki/apiserver-etcd-client.key"});
+  files.write("/srv/pki/apiserver-etcd-client.crt", "CERT", {});
+  CHECK(observe_etcd(files)->key_file == "/srv/pki/apiserver-etcd-client.key");
+  files.write("/srv/pki/etcd/healthcheck-client.crt", "CERT", {});
+  CHECK(observe_etcd(files)->key_file == "/srv/pki/etcd/healthcheck-client.key");
+}
+
 TEST_CASE("what is not named is taken from the cluster's usual place") {
   MemoryFiles files;
   for (const char* name : {"ca.crt", "healthcheck-client.crt", "healthcheck-client.key"})

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "cri/memory_cri.h"
 #include "etcd/memory_etcd.h"
+#include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
 #include "kubernetes/paths.h"
@@ -282,6 +283,19 @@ TEST_CASE("another snapshot than the chosen one is refused, and nothing of it is
   CHECK_THROWS_WITH(build_data(n.plan, n.files),
                     Catch::Contains("not the snapshot that the plan was made for"));
   CHECK_FALSE(n.files.look("/var/lib/etcd/.kcluster-restore"));
+  CHECK(n.has_old());
+}
+
+TEST_CASE("a node that could not check the restored etcd refuses before it stops anything") {
+  EtcdRestoreNode n;
+  n.plan.client = {{"https://127.0.0.1:2379"}, "/pki/ca.crt", "/pki/gone.crt", "/pki/gone.key"};
+  MemoryClock clock;
+  Report report;
+  Ports ports{n.files, n.system, clock, report, {}, [&](auto&) { return n.cri; }, {}, {}, {}};
+  const auto run_all = [&] {
+    for (const auto& phase : restore_table().subspan(1)) phase.run(n.plan, ports, {});
+  };
+  CHECK_THROWS_WITH(run_all(), Catch::Contains("is missing: /pki/gone.crt"));
   CHECK(n.has_old());
 }
 
