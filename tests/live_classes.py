@@ -28,7 +28,7 @@ PARTS = {
     "client": _TENANTS,
     "e2e": _KUBEADM_SUITE,
     "path": _OLD_CLUSTERS,
-    "inherited": ["Inherited"],
+    "inherited": ["Inherited", "InheritedRestored"],
     "metrics-server": ["MetricsServer"],
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],

@@ -35,10 +35,15 @@ class OldSite(ProtectedSite):
     def add(self, name):
         return self.enlist(booted(self.lab, name, self.version, OLD_SYSTEM))
 
+    def endpoint(self):
+        return f"{self.nodes[0].address}:{API_PORT}" if len(self.named("control-plane")) > 1 else ""
+
+    def configuration(self, version):
+        return configured(self.nodes[0], version, endpoint=self.endpoint()).decode()
+
     def create(self, version):
         first, *others = self.nodes
-        endpoint = f"{first.address}:{API_PORT}" if len(self.named("control-plane")) > 1 else ""
-        text = configured(first, version, endpoint=endpoint).decode()
+        text = self.configuration(version)
         options = []
         if version < "v1.31":  # its preflight needs crictl, which the lab lacks
             options = ["--skip-phases=preflight"]
@@ -46,7 +51,7 @@ class OldSite(ProtectedSite):
             text = re.sub(r"encryptionAlgorithm:.*\n", "", text).replace("v1beta4", "v1beta3")
         config = self.lab.folder / "kubeadm.yaml"
         config.write_text(text)
-        self.cluster = Cluster(self.lab, first, "kubeadm", endpoint)
+        self.cluster = Cluster(self.lab, first, "kubeadm", self.endpoint())
         assert self.cluster.init(version, config) == 0
         for node in others:
             self.cluster.join(node, None, *options, *(self.cluster.share() if "control" in node.name else ()))
