@@ -145,7 +145,7 @@ class InheritedRestored(LostControlPlane):
         wait("the worker's report", 120, lambda: self.kubectl(*lease) != first, 1)
 
     def keeps_issuers(self, *old):
-        """Each address that the control plane has had, the newest first."""
+        """The first issuer signs new tokens. Those at the earlier addresses follow it."""
 
         def adjust(expected):
             pod = expected["pods"][f"kube-apiserver-{self.name}"]
@@ -201,6 +201,6 @@ class InheritedRestored(LostControlPlane):
         ):
             self.assertIn(line, planned)
         self.site.drive(*WITH_FILE)
-        self.assert_runs_as_before("cka-control3", self.keeps_issuers("192.168.1.30", ADDRESS))
+        self.assert_runs_as_before("cka-control3", self.keeps_issuers(ADDRESS, "192.168.1.30"))
         self.assert_cluster_works()
         self.assertEqual(self.site.apply("--dry-run"), [])
