@@ -207,8 +207,7 @@ const Kind& machines_kind() {
       {"runtime",
        text,
        {},
-       "containerd or cri-o; default: the one that a machine has, else the one that all nodes "
-       "have, else containerd"},
+       "containerd or cri-o; default: the machine's own, else that of all nodes, else containerd"},
       {"containerdVersion",
        text,
        {},
