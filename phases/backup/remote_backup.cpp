@@ -1,5 +1,4 @@
 #include "phases/backup/remote_backup.h"
-#include "phases/backup/drill_backup.h"
 
 #include "base/attempt.h"
 #include "base/error.h"
@@ -10,6 +9,7 @@
 #include "machines/executor/action_run.h"
 #include "manifest/units.h"
 #include "phases/backup/backup_file.h"
+#include "phases/backup/drill_backup.h"
 #include "pki/age.h"
 #include "pki/digest.h"
 #include "plan/machines/recovery.h"

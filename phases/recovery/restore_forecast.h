@@ -24,6 +24,6 @@ struct RestoreForecast {
 /// `archived`: nullptr for a backup without files.
 RestoreForecast forecast_restore(const ClusterRecovery& recovery, const StoredData& stored,
                                  const ApplyRequest& request, Members& members, Runner& runner,
-                                 const ArchivedNode* archived = nullptr);
+                                 const ArchivedNode* archived);
 
 }  // namespace kcluster

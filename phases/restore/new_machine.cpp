@@ -275,7 +275,7 @@ void publish(const Plan& plan, Ports& ports) {
   publish_control_plane(plan.api, plan.begun.spec.id, ports.files, api, ports.clock, ports.tell);
 }
 
-/// The burnt down nodes are still listed.
+/// The Nodes of lost machines are still in the cluster, so the result names them.
 void report_result(const Plan& plan, Ports& ports) {
   const auto problems = verify_restored_node(plan, ports);
   Words restored{plan.machine.name};

@@ -74,7 +74,9 @@ void disarm_old(Etcd& etcd, const Tell& sink) {
 
 }  // namespace
 
-void require_etcd_client(const EtcdRestorePlan& plan, const Files& files) { own_access(plan, files); }
+void require_etcd_client(const EtcdRestorePlan& plan, const Files& files) {
+  own_access(plan, files);
+}
 
 void start_etcd(const EtcdRestorePlan& plan, Files& files, const OpenEtcd& open,
                 const ReadPorts& ports) {

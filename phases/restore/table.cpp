@@ -89,8 +89,9 @@ constexpr Part kNote{"note", "record the cluster's current state",
                      [](auto& p, auto& w) { note_before(p, w.files, w.http, w.tell); }};
 constexpr Part kBuild{"build", "verify the snapshot and build the new data",
                       [](auto& p, auto& w) {
-  require_etcd_client(p, w.files);
-  build_data(p, w.files); }};
+                        require_etcd_client(p, w.files);
+                        build_data(p, w.files);
+                      }};
 constexpr Part kMembers{"members", "check that no other member keeps running",
                         [](auto& p, auto& w) { account_for_members(p, w.files); }};
 constexpr Part kKeys{"keys", "check that the data can be decrypted", [](auto& p, auto& w) {
