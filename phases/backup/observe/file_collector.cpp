@@ -189,8 +189,10 @@ void FileCollector::add_tree(const Path& directory, FileRole role) {
 }
 
 void FileCollector::follow_tree(const Path& directory, const Reader& reader) {
-  add_tree(directory, reader.role);
-  for (const auto& path : entries_of(directory).value_or(std::vector<Path>{})) follow(path, reader);
+  for (const auto& path : entries_of(directory).value_or(std::vector<Path>{})) {
+    if (!is_left_out(path)) add_directory(path);
+    follow(path, reader);
+  }
 }
 
 void FileCollector::add_tree_if_small(const Path& directory, const std::string& container) {
