@@ -102,12 +102,15 @@ class Reissuer {
     return named.starts_with('/') ? named : paths::kubelet_pki;
   }
 
-  /// Not those that people only keep here: a user's expired certificate must stay expired.
+  /// With kubeadm's own that name the node, since reverting an edit brings them into use again. Not
+  /// those that people only keep here: a user's expired certificate must stay expired.
   std::set<Path> certificates_in_use(const BackupSeen& seen) const {
     std::set<Path> all;
     for (const auto& path : seen.named)
       if (seen.roles.at(path) != FileRole::runtime && seen.roles.at(path) != FileRole::reference)
         all.insert(draft_.files.resolved(path));
+    for (const char* name : {"apiserver.crt", "etcd/server.crt", "etcd/peer.crt"})
+      all.insert(draft_.files.resolved(Path(draft_.before.cluster.certificates_dir) / name));
     const Path etcd_ca = component_file(draft_.files, "etcd", "trusted-ca-file");
     if (!etcd_ca.empty())
       all.insert(draft_.files.resolved(etcd_ca.parent_path() / "healthcheck-client.crt"));
