@@ -88,10 +88,25 @@ bool is_leaving(const std::string& host, const MachinesFile& file, const Survey&
   });
 }
 
+bool reaches_api(const SeenMachine& machine, Fleet& fleet) {
+  return static_cast<bool>(
+      attempt([&] { return fleet.at(machine.spec).api(Seconds(5))->get("/livez"); }));
+}
+
+/// Without an endpoint, a restore at another address moves the API, also for a worker that is off.
+void find_lost_servers(Fleet& fleet, Survey& survey) {
+  const auto& server = survey.machine(survey.leader).facts->server;
+  for (auto& machine : survey.machines)
+    machine.has_lost_server = machine.is_member() && !machine.spec.control_plane &&
+                              machine.facts->server != server && !has_own_proxy(machine) &&
+                              !is_loopback_host(url_host(server)) && !reaches_api(machine, fleet);
+}
+
 /// `is_moving`: kcluster has changed the endpoint, or is about to.
 void find_own_servers(const MachinesFile& file, bool is_moving, Fleet& fleet, Survey& survey) {
   const auto wanted = file.endpoint();
-  if (wanted.empty() || file.has_api_balancer()) return;
+  if (wanted.empty()) return find_lost_servers(fleet, survey);
+  if (file.has_api_balancer()) return;
   const bool is_stored = !survey.endpoint.empty() && !survey.stores_endpoint;
   for (auto& machine : survey.machines) {
     if (!machine.is_member() || machine.facts->server == "https://" + wanted) continue;
@@ -100,9 +115,9 @@ void find_own_servers(const MachinesFile& file, bool is_moving, Fleet& fleet, Su
       machine.keeps_server = is_stored || !machine.spec.control_plane;
       continue;
     }
-    machine.keeps_server =
-        !is_moving && server != api_balancer::url && !is_leaving(url_host(server), file, survey) &&
-        attempt([&] { return fleet.at(machine.spec).api(Seconds(5))->get("/livez"); });
+    machine.keeps_server = !is_moving && server != api_balancer::url &&
+                           !is_leaving(url_host(server), file, survey) &&
+                           reaches_api(machine, fleet);
     if (machine.keeps_server)
       fleet.warn(machine.spec.name,
                  fmt::format("it reaches the API at {0} instead of the endpoint {1}, and stays so; "

@@ -6,6 +6,7 @@
 #include "node/endpoint/api_balancer.h"
 #include "phases/reconfigure/plan/fleet.h"
 #include "phases/reconfigure/send_files.h"
+#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
 #include "workloads/kube_proxy.h"
@@ -64,6 +65,15 @@ void SetEndpoint::run(ActionRun& run) const {
 NotYet SetEndpoint::missing(ActionRun& run) const {
   const auto server = run.remote().facts().server;
   return unless(server == "https://" + run.file.endpoint(), "it still uses " + server);
+}
+
+void FollowControlPlane::run(ActionRun& run) const {
+  run.step(node_command::follow_cluster(std::string(url_endpoint(server))));
+}
+
+NotYet FollowControlPlane::missing(ActionRun& run) const {
+  const auto present = run.remote().facts().server;
+  return unless(present == server, "it still uses " + present);
 }
 
 void PointKubeProxy::run(ActionRun& run) const {

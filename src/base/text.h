@@ -12,6 +12,8 @@ std::string join(std::span<const std::string> parts, std::string_view separator)
 std::string_view trim(std::string_view text);          ///< without blanks at both ends
 std::string lower(std::string_view text);              ///< ASCII only
 std::string hex(std::string_view bytes);               ///< lower case
+/// Every occurrence.
+std::string replace_text(std::string text, const std::string& from, const std::string& to);
 
 /// Length of the UTF-8 sequence at the front, 0 when it is none (overlong, surrogate, cut off).
 std::size_t utf8_length(std::string_view text);

@@ -51,7 +51,4 @@ void reissue_certificates(Draft& draft);
 /// Decides for each file of the draft whether and where the machine gets it.
 void place_on_machine(Draft& draft);
 
-/// Every occurrence.
-std::string replace_text(std::string text, const std::string& from, const std::string& to);
-
 }  // namespace kcluster::replacement

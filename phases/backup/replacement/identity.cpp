@@ -263,13 +263,6 @@ void set_endpoint(const Substitution& shared, Draft& draft) {
 
 }  // namespace
 
-std::string replace_text(std::string text, const std::string& from, const std::string& to) {
-  if (from.empty()) return text;
-  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
-    text.replace(at, from.size(), to);
-  return text;
-}
-
 std::string Substitution::addresses_in(std::string text) const {
   for (const auto& old : old_addresses) text = replace_address(std::move(text), old, address);
   return text;

@@ -42,6 +42,11 @@ FleetLane settings_lane(const MachinesFile&, const Survey& survey, const SeenMac
 
 FleetLane endpoint_lane(const MachinesFile& file, const Survey& survey,
                         const SeenMachine& machine) {
+  if (machine.has_lost_server) {
+    const auto& server = survey.machine(survey.leader).facts->server;
+    return {{machine.spec.name, "use the API server at " + server, FollowControlPlane{server},
+             "kubelet"}};
+  }
   const auto wanted = file.endpoint();
   const bool stores =
       survey.endpoint.empty() || (survey.stores_endpoint && machine.spec.name == survey.leader);

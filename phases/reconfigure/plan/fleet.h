@@ -25,6 +25,14 @@ struct SetEndpoint {
   NotYet missing(ActionRun& run) const;
 };
 
+/// For a worker of a cluster without an endpoint, whose control plane has another address now.
+struct FollowControlPlane {
+  std::string server;  ///< its URL
+
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
 /// Once every node that runs has its API balancer.
 struct PointKubeProxy {
   void run(ActionRun& run) const;

@@ -138,6 +138,14 @@ class RecoveryPlanner {
   FleetPlan plan_;
 };
 
+std::string remark_on_unreachable(const ClusterRecovery& recovery) {
+  const std::string remark = "nothing: it cannot be reached";
+  const auto& entry = recovery.endpoint_host;
+  if (entry.lost_address.empty() || entry.address == entry.lost_address) return remark;
+  return fmt::format("{}; once it is back, resolve {} to {} in its /etc/hosts", remark, entry.name,
+                     entry.address);
+}
+
 }  // namespace
 
 FleetPlan plan_recovery_run(const MachinesFile& file, const Survey& survey,
@@ -168,7 +176,7 @@ FleetPlan plan_new_recovery(const MachinesFile& file, const Survey& survey, cons
   }
   for (const auto& machine : survey.machines)
     if (!machine.facts)
-      plan.remarks.emplace_back(machine.spec.name, "nothing: it cannot be reached");
+      plan.remarks.emplace_back(machine.spec.name, remark_on_unreachable(recovery));
   for (const auto& name : recovery.left_out)
     if (recovery.rehearsal == Rehearsal::none &&
         std::ranges::count(file.machines, name, &MachineSpec::name) == 0)

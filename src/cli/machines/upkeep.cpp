@@ -8,6 +8,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/text.h"
 #include "cli/cli11.h"
 #include "cli/confirm.h"
 #include "cli/drain_help.h"
@@ -97,17 +98,34 @@ void skip_backup_timers_if_unusable(Driver& driver) {
   file.backup.reset();
 }
 
+struct RestoreOutcome {
+  bool has_restored_data = false;
+  std::optional<Error> failed_check;
+};
+
+/// The same command would begin a new restore, and discard what was written since this one.
+void advise_apply_instead(const MachinesFile& file, Error& error) {
+  const auto apply = "`" + file.command("apply") + "`";
+  const auto correct = [&](std::string& remedy) {
+    remedy = replace_text(replace_text(remedy, "the same command again", apply), "the same command",
+                          apply);
+  };
+  correct(error.remedy);
+  for (auto& finding : error.findings) correct(finding.remedy);
+}
+
 void restore_and_apply(const ClusterRestoreOptions& options, Driver& driver,
-                       std::optional<Error>& failed_check) {
+                       RestoreOutcome& outcome) {
   auto& ports = driver.runner.observed();
   auto members = driver.executor.members();
   const auto approved = restore_machines(options, driver.executor, members);
   if (!approved) return;
+  outcome.has_restored_data = true;
   skip_backup_timers_if_unusable(driver);
   auto results = std::exchange(ports.report.results, {});
   const ApplyHooks hooks{[&] { driver.board.close(); },
                          std::bind_front(&RestoreForecast::covers, &approved->forecast)};
-  failed_check = plan_and_apply(options.apply, hooks, driver.file, driver.executor);
+  outcome.failed_check = plan_and_apply(options.apply, hooks, driver.file, driver.executor);
   ports.report.results.push_back(failures_result(driver.fleet));
   Result applied{"apply", object_of(ports.report), ""};
   for (const auto& result : ports.report.results) applied.words += result.words;
@@ -199,20 +217,22 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
     adapt_to_rehearsal(restore.restore.choices.rehearsal, driver.file);
     read_local_files(restore.apply, driver.file, ports);
   }
-  std::optional<Error> failed_check;
+  RestoreOutcome outcome;
   try {
-    driver.locked([&] { restore_and_apply(restore, driver, failed_check); });
+    driver.locked([&] { restore_and_apply(restore, driver, outcome); });
+    print_results(ports.report, globals.output);
+    std::fflush(stdout);
+    if (outcome.failed_check) throw Error(*outcome.failed_check);
+    driver.fleet.require_no_failure();
   } catch (Error& error) {
-    if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
+    if (outcome.has_restored_data)
+      advise_apply_instead(driver.file, error);
+    else if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
       error.remedy =
           "every control plane of the file takes part; name those that are gone for good with "
           "--destroyed";
     throw;
   }
-  print_results(ports.report, globals.output);
-  std::fflush(stdout);
-  if (failed_check) throw Error(*failed_check);
-  driver.fleet.require_no_failure();
 }
 
 void add_reboot(CLI::App& command, Session& session) {

@@ -86,6 +86,7 @@ struct SeenMachine {
   bool settings_need_drain = false;   ///< its kubelet's new ones do not apply to running pods
   bool keeps_runtime = false;         ///< its CRI-O is of no package, so apply cannot upgrade it
   bool keeps_server = false;          ///< it reaches the API in a way of its own, which stays
+  bool has_lost_server = false;       ///< a worker that missed the move of the only control plane
   bool lacks_bundled_images = false;  ///< or has not pinned them
   /// What it gets if it has no runtime and the file names none; elect_leader() sets it.
   std::string default_runtime = "containerd";
