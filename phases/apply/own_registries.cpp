@@ -4,7 +4,9 @@
 
 #include "base/text.h"
 #include "kubernetes/paths.h"
-#include "phases/setup/containerd_config.h"
+#include "manifest/containerd_toml.h"
+#include "phases/backup/observe/backup.h"
+#include "plan/machines/file_sets.h"
 
 namespace kcluster {
 namespace {
@@ -36,7 +38,8 @@ std::vector<TomlLine> toml_lines(const std::string& text) {
   bool is_ours = false;
   for (const auto& raw : split(text, '\n')) {
     const std::string line(trim(raw));
-    if (line.ends_with("logins written by kcluster apply")) is_ours = line.starts_with("# BEGIN");
+    if (line == trim(kLoginsBegin) || line == trim(kLoginsEnd))
+      is_ours = line == trim(kLoginsBegin);
     if (is_ours || line.empty() || line.starts_with('#')) continue;
     if (line.starts_with('['))
       current = {line, "", {}};

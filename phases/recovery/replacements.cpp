@@ -28,6 +28,7 @@ NewMachine as_new_machine(const SeenMachine& seen, const ClusterRecovery& recove
   machine.is_copy = recovery.rehearsal != Rehearsal::none;
   machine.cri_socket = file.config.init.node.cri_socket;
   machine.kubelet_args = file.config.init.node.kubelet_extra_args;
+  machine.has_managed_registries = !file.setup.registries.empty();
   machine.is_managed = [](const Path&) { return true; };
   return machine;
 }

@@ -169,9 +169,7 @@ class Forecaster {
     const auto running = attempt([&] {
       auto config = stored;
       config.init = archived_->configuration().init;
-      Surroundings around;
-      around.trust_folders.assign(trust_folder_candidates().begin(),
-                                  trust_folder_candidates().end());
+      const auto around = usual_surroundings();
       config = adopted(config, around, *archived_->files());
       const auto& command = archived_->record().kubelet_command;
       config.kubelet = with_running_flags(config, *archived_->files(), command).kubelet;

@@ -79,8 +79,7 @@ std::vector<std::string> lacking_after_join(const ArchivedNode& archived,
   const auto version = config.cluster.kubernetes_version;
   config.cluster = cluster;
   config.cluster.kubernetes_version = version;
-  Surroundings around;
-  around.trust_folders.assign(trust_folder_candidates().begin(), trust_folder_candidates().end());
+  const auto around = usual_surroundings();
   std::vector<std::string> lacking;
   const auto edits = attempt([&] { return manual_edits(config, around, files); });
   for (const auto& edit : edits.value.value_or(std::vector<ManualChange>{}))

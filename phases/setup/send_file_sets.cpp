@@ -1,4 +1,5 @@
 #include "phases/setup/send_file_sets.h"
+#include "manifest/containerd_toml.h"
 
 #include <fmt/format.h>
 

@@ -5,13 +5,16 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "config/machines.h"
 #include "host/mounts.h"
 #include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
+#include "manifest/containerd_toml.h"
 #include "observe/static_pods.h"
 #include "phases/backup/observe/file_collector.h"
 #include "phases/backup/replacement/draft.h"
 #include "plan/machines/few_names.h"
+#include "plan/machines/file_sets.h"
 
 namespace kcluster {
 namespace replacement {
@@ -37,6 +40,10 @@ Words settings_in_unit(const std::string& text) {
     if (const auto bare = trim(line); !bare.empty() && !bare.starts_with('#'))
       lines.emplace_back(bare);
   return lines;
+}
+
+bool is_containerd_socket(const std::string& socket) {
+  return socket.find("containerd") != std::string::npos;
 }
 
 /// A file outside of both runtimes' directories, such as one with logins, may serve either.
@@ -69,6 +76,8 @@ class Placement {
     place_units();
     place_mounted_paths();
     place_hosts();
+    place_containerd_config();
+    plan_runtime_restart();
     note_extras();
     auto result = std::make_shared<MemoryFiles>(&machine_);
     for (const auto group : {Group::machine, Group::node, Group::static_pods})
@@ -85,11 +94,13 @@ class Placement {
     if (!machine_.look(path)) add({path, Stat::Kind::folder, nullptr, attributes});
   }
 
-  bool has_containerd() const {
+  std::string machine_socket() const {
     const auto& socket = draft_.machine.cri_socket;
-    return (socket.empty() ? archived_socket(draft_.archived) : socket).find("containerd") !=
-           std::string::npos;
+    return socket.empty() ? archived_socket(draft_.archived) : socket;
   }
+
+  bool has_containerd() const { return is_containerd_socket(machine_socket()); }
+  bool had_containerd() const { return is_containerd_socket(archived_socket(draft_.archived)); }
 
   bool is_restored(const Path& path, FileRole role) const {
     if (role == FileRole::runtime) return serves_runtime(path, has_containerd());
@@ -249,6 +260,51 @@ class Placement {
     draft_.change(fmt::format("{} gets the line \"{}\"", kHostsFile, join(added, "\" and \"")));
   }
 
+  /// Settings that the user or the Machines file has given this machine outweigh the archived ones.
+  void place_containerd_config() {
+    if (!has_containerd() || !had_containerd() || !draft_.archived.has_record() ||
+        draft_.machine.has_managed_registries)
+      return;
+    const auto archived = draft_.files.read(kContainerdConfig).value_or("");
+    const bool has_hosts = std::ranges::any_of(draft_.plan.files, [](const RestoredFile& each) {
+      return each.path.filename() == "hosts.toml";
+    });
+    if (!has_hosts && !has_inline_registries(archived)) return;
+    const auto path = machine_.resolved(kContainerdConfig);
+    const auto own = machine_.read(path).value_or("");
+    const auto text = secret(with_registry_settings(own, archived));
+    const bool is_edited = text->reveal() != own;
+    if (is_edited && has_inline_registries(own))
+      return draft_.gap(fmt::format(
+          "the archived registry settings are not restored, because this machine's {} has its own",
+          kContainerdConfig));
+    if (!is_edited && !draft_.machine.has_begun) return;
+    const unsigned mode =
+        has_inline_registries(text->reveal()) ? 0600 : 0644;  // It may have logins.
+    add({path, Stat::Kind::file, text, {mode}, Group::machine, is_edited});
+    draft_.change(fmt::format("{} gets the archived registry settings", kContainerdConfig));
+  }
+
+  /// An interrupted run may have written the files without restarting what reads them.
+  void plan_runtime_restart() {
+    std::vector<Path> written;
+    for (const auto& file : draft_.plan.files)
+      if (is_read_at_runtime_start(file) &&
+          (draft_.machine.has_begun || machine_.read(file.path) != file.content->reveal()))
+        written.push_back(file.path);
+    for (const auto& store : kTrustStores)
+      if (std::ranges::any_of(written,
+                              [&](const Path& it) { return lies_in(it, store.directory); })) {
+        draft_.plan.trust_updates.emplace_back(store.update);
+        draft_.change(fmt::format("the system trusts the archived CAs in {}", store.directory));
+      }
+    const auto unit = runtime_unit(machine_socket());
+    if (written.empty() || unit.empty()) return;
+    draft_.plan.restarted_runtime = unit;
+    draft_.change(fmt::format("{} restarts, to read {}", runtime_of_socket(machine_socket()),
+                              few_names(Words(written.begin(), written.end()))));
+  }
+
   void note_extras() {
     if (!replaced_.empty())
       draft_.change(fmt::format("this machine's {} {} replaced, with a copy below {}",
@@ -260,16 +316,12 @@ class Placement {
                    " is not restored: a node with another name gets another pod range");
     Words others;
     const auto runtime = draft_.paths_of(FileRole::runtime);
-    const bool had_containerd =
-        archived_socket(draft_.archived).find("containerd") != std::string::npos;
     for (const auto& path : runtime)
-      if (serves_runtime(path, had_containerd) && !is_restored(path, FileRole::runtime))
+      if (serves_runtime(path, had_containerd()) && !is_restored(path, FileRole::runtime))
         others.push_back(path);
     if (!others.empty())
       draft_.gap("this machine has another runtime, so these registry settings are not restored: " +
                  few_names(others));
-    if (has_containerd() && had_containerd && draft_.archived.has_record())
-      draft_.plan.containerd_config = draft_.files.read(kContainerdConfig).value_or("");
   }
 
   Draft& draft_;
@@ -293,6 +345,12 @@ void keep_copy(const Path& path, Files& files) {
 void place_on_machine(Draft& draft) { Placement(draft).run(); }
 
 }  // namespace replacement
+
+// containerd reads its hosts files at each pull.
+bool is_read_at_runtime_start(const RestoredFile& file) {
+  return file.group == RestoredFile::Group::machine && file.kind == Stat::Kind::file &&
+         file.path.filename() != "hosts" && !lies_in(file.path, kContainerdHosts);
+}
 
 void write_restored(const std::vector<RestoredFile>& all, RestoredFile::Group group, Files& files) {
   for (const auto& [path, kind, content, attributes, its_group, keeps_copy] : all) {

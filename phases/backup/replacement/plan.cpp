@@ -7,6 +7,7 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/text.h"
 #include "base/yaml.h"
 #include "kubernetes/control_plane.h"
 #include "manifest/static_pod.h"
@@ -53,8 +54,7 @@ void add_missing_manifests(const Config& config, Draft& draft) {
   for (const std::string component : kControlPlanePods) {
     const auto pod = attempt([&] { return read_pod(draft.files, component); });
     if ((pod && !pod->is_null()) || (component == "etcd" && config.cluster.external_etcd)) continue;
-    Surroundings around;
-    around.trust_folders.assign(trust_folder_candidates().begin(), trust_folder_candidates().end());
+    auto around = usual_surroundings();
     around.external_ca = !draft.files.look(Path(config.cluster.certificates_dir) / "ca.key");
     const auto pods = plan_control_plane(config, around);
     for (const auto& each : {pods.apiserver, pods.controller_manager, pods.scheduler,

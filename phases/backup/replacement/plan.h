@@ -30,6 +30,7 @@ struct NewMachine {
 
   /// Whether the Machines file has put that file on the machine; it then outweighs the archive.
   std::function<bool(const Path&)> is_managed = [](const Path&) { return false; };
+  bool has_managed_registries = false;  ///< the Machines file configures its registries
   bool has_begun = false;  ///< an interrupted run may have left files, which are overwritten
 };
 
@@ -53,8 +54,10 @@ struct Replacement {
   std::shared_ptr<const Files> result;
   /// The archived kubelet's command line, with the changes; empty: it is not known.
   std::vector<std::string> kubelet_command;
-  /// containerd's archived configuration, if the machine is to get its registry settings.
-  std::optional<std::string> containerd_config;
+  /// The commands that make the system trust the restored CAs.
+  std::vector<std::string> trust_updates;
+  /// The runtime's unit, if it must restart to read the restored files; else "".
+  std::string restarted_runtime;
   /// Whether the archive has the keys to sign for another name and address.
   bool can_move = true;
 
@@ -65,6 +68,8 @@ struct Replacement {
 /// Throws Error if the archive cannot bring a control plane up on that machine.
 Replacement plan_replacement(const ArchivedNode& archived, const NewMachine& machine,
                              const Files& machine_files, Time now);
+
+bool is_read_at_runtime_start(const RestoredFile& file);
 
 void write_restored(const std::vector<RestoredFile>& all, RestoredFile::Group group, Files& files);
 

@@ -22,6 +22,12 @@ constexpr const char* kTrustFolders[] = {
 
 std::span<const char* const> trust_folder_candidates() { return kTrustFolders; }
 
+Surroundings usual_surroundings() {
+  Surroundings around;
+  around.trust_folders.assign(std::begin(kTrustFolders), std::end(kTrustFolders));
+  return around;
+}
+
 bool mounts_trust_folder(const VersionSetting& version, std::string_view folder) {
   return !folder.starts_with("/etc/pki") ||
          (folder == "/etc/pki") == does(version, Trait::mounts_all_of_etc_pki);

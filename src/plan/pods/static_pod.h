@@ -30,6 +30,8 @@ struct Surroundings {
 
 /// Folders that /etc/ssl/certs may link into.
 std::span<const char* const> trust_folder_candidates();
+/// Those of a machine that cannot be observed, which is taken to have all these folders.
+Surroundings usual_surroundings();
 /// Whether the kubeadm of that version mounts such a folder, if it exists.
 bool mounts_trust_folder(const VersionSetting& version, std::string_view folder);
 

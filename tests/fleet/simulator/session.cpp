@@ -12,6 +12,10 @@ namespace {
 Ending launch_on(Computer& computer, const Launch& launch) {
   if (launch.argv == Words{"systemctl", "start", api_balancer::sync_unit})
     return Process(computer, {}).run({"api-balancer", "sync"});
+  if (launch.argv.size() == 4 && launch.argv[0] == "cp" && launch.argv[2] == "input") {
+    computer.files->write(launch.argv.back(), launch.input.reveal(), {0644});
+    return {};
+  }
   if (!launch.is_kcluster) return ending_of(computer.execute(launch.argv), "");
   Words words(launch.argv.begin() + 1, launch.argv.end());
   for (auto& word : words)

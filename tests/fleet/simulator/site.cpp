@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/image_name.h"
+#include "phases/backup/observe/backup.h"
 #include "status/api_balancer.h"
 
 namespace kcluster::simulated {
@@ -19,7 +20,8 @@ Computer& Site::named(const std::string& name) {
 
 Computer* Site::addressed(const std::string& url, Computer& from) {
   const auto start = url.find("//") + 2;
-  const auto host = url.substr(start, url.rfind(':') - start);
+  auto host = url.substr(start, url.rfind(':') - start);
+  if (host.ends_with(".corp")) host = parse_hosts(from.files->read(kHostsFile).value_or(""))[host];
   if (host == "127.0.0.1") return &from;
   const auto found = computers.find(host);
   return found == computers.end() ? nullptr : &found->second;

@@ -179,6 +179,12 @@ TEST_CASE_METHOD(LostNode,
   files.remove("/etc/kubernetes/pki/ca.key");
   CHECK_THAT(warnings(),
              Contains("cannot be restored onto a new machine: the archive has neither"));
+  const auto signed_by_owner = restored(kKubeletPair);
+  for (const auto* directory : {paths::kubernetes, paths::kubelet}) machine.remove_tree(directory);
+  machine.write(kKubeletPair, signed_by_owner, {0600});  // as the remedy says
+  restore(kSame);
+  CHECK(restored(kKubeletPair) == signed_by_owner);
+  CHECK(machine.look(kKubeletPair)->kind == Stat::Kind::link);
 }
 
 TEST_CASE_METHOD(LostNode, "another cluster's key is never overwritten") {
@@ -244,6 +250,30 @@ TEST_CASE_METHOD(LostNode,
   CHECK(machine.look(drop_ins / "proxy.conf"));
   CHECK(restored("/opt/site/proxy.env") == "HTTPS_PROXY=http://proxy:3128\n");
   CHECK_FALSE(machine.look(drop_ins / "path.conf"));
+}
+
+TEST_CASE_METHOD(LostNode, "the plan shows every change to containerd and to the trusted CAs") {
+  put(paths::kubelet_instance_config,
+      "containerRuntimeEndpoint: unix:///run/containerd/containerd.sock\n");
+  put("/etc/containerd/certs.d/docker.io/hosts.toml", "[host.\"https://mirror.example\"]\n");
+  put("/usr/local/share/ca-certificates/site.crt", *files.read("/etc/kubernetes/pki/ca.crt"));
+  machine.write("/etc/containerd/config.toml", "version = 2\n", {0644});
+  auto onto = kSame;
+  SECTION("on a blank machine") {
+    CHECK_THAT(restore(onto),
+               Contains("/etc/containerd/config.toml gets the archived registry settings") &&
+                   Contains("the system trusts the archived CAs in /usr/local/share/") &&
+                   Contains("containerd restarts, to read "));
+    CHECK_THAT(restored("/etc/containerd/config.toml"), Contains("config_path"));
+    CHECK_THAT(restore(onto), !Contains("restarts"));
+    onto.has_begun = true;  // That run may have been killed before the restart.
+    CHECK_THAT(restore(onto), Contains("containerd restarts"));
+  }
+  SECTION("where the Machines file has the registries") {
+    onto.has_managed_registries = true;
+    CHECK_THAT(restore(onto), !Contains("config.toml"));
+    CHECK(restored("/etc/containerd/config.toml") == "version = 2\n");
+  }
 }
 
 TEST_CASE_METHOD(LostNode, "a rehearsal gets nothing that leads to the original") {

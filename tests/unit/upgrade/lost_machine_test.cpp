@@ -8,9 +8,11 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/kubeconfig.h"
+#include "kube/pod_command.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
+#include "node/edit_files.h"
 #include "node/stored_configuration.h"
 #include "phases/backup/take_backup.h"
 #include "phases/restore/workflow.h"
@@ -63,13 +65,22 @@ class LostCluster {
   SimulatedCluster cluster;
 };
 
-Json restore_onto(SimulatedCluster& machine, RestoreOptions options = {},
-                  const std::shared_ptr<Life>& life = std::make_shared<Life>(~0U)) {
+SimulatedCluster::Command restore_command(RestoreOptions options) {
   options.backup.file = kLifeBackup;
   options.pki = true;
   options.ignore_preflight_errors = {"all"};
-  const auto restore = [&](Runner& runner) { restore_with_pki(options, runner, [] {}); };
-  return machine.run("etcd restore", restore, life).results.at(0).value;
+  return [options](Runner& runner) { restore_with_pki(options, runner, [] {}); };
+}
+
+Json restore_onto(SimulatedCluster& machine, const RestoreOptions& options = {},
+                  const std::shared_ptr<Life>& life = std::make_shared<Life>(~0U)) {
+  return machine.run("etcd restore", restore_command(options), life).results.at(0).value;
+}
+
+void run_kubelet(const std::string& max_pods, Files& files) {
+  files.write("/sys/fs/cgroup/system.slice/kubelet.service/cgroup.procs", "7\n", {0444});
+  files.write("/proc/7/cmdline", std::string("/usr/bin/kubelet") + '\0' + "--max-pods=" + max_pods,
+              {0444});
 }
 
 /// A certificate that the plan names may have another serial number; a flag must be named itself.
@@ -86,12 +97,8 @@ bool is_in_plan(const LeafChange& change, const std::string& plan) {
 /// The order of a certificate's names means nothing, and a list's items go by their values.
 Documents comparable(Documents documents, const Heir& heir) {
   for (auto& [path, document] : documents) {
-    auto text = document.dump();
-    for (const auto& [from, to] :
-         {std::pair{heir.name, kSameMachine.name}, std::pair{heir.address, kSameMachine.address}})
-      for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + 1))
-        text.replace(at, from.size(), to);
-    document = Json::parse(text);
+    const auto renamed = replace_text(document.dump(), heir.name, kSameMachine.name);
+    document = Json::parse(replace_text(renamed, heir.address, kSameMachine.address));
   }
   return documents;
 }
@@ -211,7 +218,81 @@ TEST_CASE("with an external etcd that lacks the cluster, nothing is restored") {
   const LostCluster lost(
       [](SimulatedCluster& cluster) { cluster.files.remove(manifest_path("etcd")); });
   const auto machine = lost.blank(kSameMachine);
-  CHECK_THROWS_WITH(restore_onto(*machine), Contains("external etcd at https://127.0.0.1:2379"));
+  const auto [identity, fault] = GENERATE(table<std::string, std::string>(
+      {{"", "is empty"}, {"another", "has the data of another cluster"}}));
+  machine->stored_identity = identity;
+  CHECK_THROWS_WITH(restore_onto(*machine),
+                    Contains("external etcd at https://127.0.0.1:2379 " + fault));
   CHECK_FALSE(machine->files.look(paths::kubernetes));
   CHECK_FALSE(machine->files.look("/member"));
+}
+
+TEST_CASE("a restore fails while a component runs with other flags than its manifest has") {
+  const LostCluster lost([](SimulatedCluster&) {});
+  const auto machine = lost.blank(kSameMachine);
+  auto& process = machine->processes["kube-scheduler"];
+  process = pod_command(read_pod(lost.cluster.files, "kube-scheduler"), "kube-scheduler").value();
+  process.emplace_back("--profiling=false");
+  CHECK_THROWS_WITH(restore_onto(*machine),
+                    Contains("kube-scheduler differs from its manifest in --profiling"));
+  process.pop_back();
+  CHECK(list_in(restore_onto(*machine), "/problems").empty());
+}
+
+TEST_CASE("a restore names the flags in which the kubelet differs from the archived one") {
+  const LostCluster lost([](SimulatedCluster& cluster) { run_kubelet("200", cluster.files); });
+  const auto machine = lost.blank(kSameMachine);
+  run_kubelet("110", machine->files);
+  CHECK_THAT(list_in(restore_onto(*machine), "/problems").dump(),
+             Contains("the kubelet differs from the archived one in --max-pods;"));
+  run_kubelet("200", machine->files);
+  CHECK(list_in(restore_onto(*machine), "/problems").empty());
+}
+
+TEST_CASE("a restore fails if the API server serves another cluster than the backup's") {
+  const LostCluster lost([](SimulatedCluster& cluster) { cluster.stored_identity = "another"; });
+  CHECK_THROWS_WITH(restore_onto(*lost.blank(kSameMachine)),
+                    Contains("the API server does not serve the backup's data"));
+}
+
+TEST_CASE("a restore says how a control plane that joins will differ") {
+  const LostCluster lost(make_all_common_edits);
+  const auto report = lost.blank(kSameMachine)->run("etcd restore", restore_command({}));
+  CHECK_THAT(report.results.at(0).words,
+             Contains("A control plane that joins will differ from this one in: ") &&
+                 Contains("the static pod kube-system/kube-vip"));
+}
+
+TEST_CASE("the plan shows that the runtime restarts, and one that fails keeps its own settings") {
+  const std::string proxy = "/etc/systemd/system/containerd.service.d/proxy.conf";
+  const LostCluster lost([&](SimulatedCluster& cluster) {
+    cluster.files.write(proxy, "[Service]\nEnvironment=NO_PROXY=.corp\n", {0644});
+    cluster.files.write(paths::kubelet_instance_config,
+                        "containerRuntimeEndpoint: unix:///run/containerd/containerd.sock\n",
+                        {0644});
+  });
+  const auto machine = lost.blank(kSameMachine);
+  machine->files.write("/run/containerd/containerd.sock", "", {0600});
+  const bool breaks = GENERATE(false, true);
+  if (breaks) machine->breaks_runtime = proxy;
+  CHECK_THAT(list_in(restore_onto(*machine), "/changes").dump(),
+             Contains("containerd restarts, to read " + proxy));
+  const auto restarts = std::ranges::count_if(machine->system.changes(), [](const auto& each) {
+    return each.subject == "containerd" && each.action == UnitAction::restart;
+  });
+  CHECK(restarts == (breaks ? 2 : 1));
+  CHECK(machine->files.look(proxy).has_value() == !breaks);
+  CHECK(std::ranges::any_of(machine->warnings, [](const Event& each) {
+          return each.text.starts_with("it does not start with the archived registry settings");
+        }) == breaks);
+}
+
+TEST_CASE("kubeadm's certificates get the new address even if an edit has put them out of use") {
+  const LostCluster lost([](SimulatedCluster& cluster) {
+    edit_pod(cluster.files, "etcd", [](Json& pod) {
+      pod["spec"]["volumes"][0]["hostPath"]["path"] = "/etc/kubernetes/pki/other";
+    });
+  });
+  const auto machine = lost.blank(kOtherMachine);
+  check_comes_back(lost, *machine, kOtherMachine, restore_onto(*machine));
 }

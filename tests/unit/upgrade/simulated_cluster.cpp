@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/json_in.h"
+#include "base/text.h"
 #include "base/yaml.h"
 #include "host/memory_time.h"
 #include "host/rfc3339.h"
@@ -17,6 +18,7 @@
 #include "phases/encryption/change.h"
 #include "phases/init/workflow.h"
 #include "plan/pods/mounts.h"
+#include "snapshot/message.h"
 #include "snapshot/verify.h"
 #include "tests/support/living_cri.h"
 #include "tests/support/memory_runner.h"
@@ -162,6 +164,27 @@ class SimulatedCluster::Runtime : public LivingCri {
     LivingCri::remove_pod(id);
   }
 
+  RuntimeVersion version() const override {
+    if (const auto& file = cluster_.breaks_runtime; !file.empty() && cluster_.files.look(file))
+      throw Silence("invalid " + file);
+    return LivingCri::version();
+  }
+
+  std::vector<Container> containers() const override {
+    auto all = LivingCri::containers();
+    for (auto& each : all) each.pod_name = each.name + "-" + cluster_.node_name();
+    return all;
+  }
+
+  std::optional<unsigned> process(const std::string& container) const override {
+    const auto found = cluster_.processes.find(container.substr(container.find('-') + 1));
+    if (found == cluster_.processes.end()) return std::nullopt;
+    const auto id = 100 + static_cast<unsigned>(std::distance(cluster_.processes.begin(), found));
+    cluster_.files.write(fmt::format("/proc/{}/cmdline", id),
+                         join(found->second, std::string(1, '\0')), {0444});
+    return id;
+  }
+
  private:
   SimulatedCluster& cluster_;
 };
@@ -221,6 +244,7 @@ Report SimulatedCluster::run(const std::string& name, const Command& command,
   clock.advance(Seconds(1));
   Report report;
   warnings.clear();
+  if (!stored_identity.empty()) store_identity();
   const auto keep_warning = [this](const Event& event) {
     if (event.kind != Event::Kind::warning) return;
     const std::lock_guard guard(mutex_);
@@ -250,6 +274,14 @@ void SimulatedCluster::serve(const Data& data) {
     etcd_->cluster.keys.insert(etcd_key(path));
     etcd_->cluster.values[etcd_key(path)] = form + "data";
   }
+}
+
+void SimulatedCluster::store_identity() {
+  const std::string key = "/registry/namespaces/kube-system";
+  const auto object = MessageWriter().bytes(1, MessageWriter().bytes(5, stored_identity).text());
+  etcd_->cluster.keys.insert(key);
+  etcd_->cluster.values[key] =
+      std::string("k8s\0", 4) + MessageWriter().bytes(2, object.text()).text();
 }
 
 void SimulatedCluster::remember(const std::string& path, const std::string& form) {

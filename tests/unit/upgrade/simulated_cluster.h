@@ -43,6 +43,12 @@ class SimulatedCluster {
   MemorySystem system;
   MemoryClock clock;
   std::vector<Event> warnings;  ///< of the last command
+  /// The UID of kube-system as etcd stores it, which tells one cluster from another; "": none.
+  std::string stored_identity = "this-one";
+  /// The command lines of the containers' processes, by component; other processes are not known.
+  std::map<std::string, std::vector<std::string>> processes;
+  /// The runtime does not answer while this file exists.
+  std::string breaks_runtime;
 
  private:
   struct Data {
@@ -56,6 +62,7 @@ class SimulatedCluster {
   std::string save_database();
   void load_database();
   void serve(const Data& data);
+  void store_identity();
   /// Stops or starts etcd, as its manifest says.
   bool etcd_runs();
   void stop_etcd();

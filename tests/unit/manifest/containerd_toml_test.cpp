@@ -1,7 +1,7 @@
 // A new machine's containerd may be of another version, so only the registries' tables move over.
 #include <catch2/catch.hpp>
 
-#include "phases/setup/containerd_config.h"
+#include "manifest/containerd_toml.h"
 
 namespace kcluster {
 namespace {
