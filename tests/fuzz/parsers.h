@@ -17,6 +17,7 @@
 #include "host/memory_system.h"
 #include "host/netlink.h"
 #include "machines/executor/members.h"
+#include "manifest/containerd_toml.h"
 #include "manifest/static_pod.h"
 #include "node/user_phases/named_programs.h"
 #include "phases/backup/backup_histories.h"
@@ -53,8 +54,8 @@ inline void age_files(const std::string& text) {
 inline void machines_file(const std::string& text) { load_machines(text, "fuzz"); }
 
 inline void phase_declarations(const std::string& text) {
-  named_programs({"sh", "-c", text});
-  for (const auto& phase : load_user_phases(text, "fuzz")) named_programs(phase.run);
+  named_paths({"sh", "-c", text});
+  for (const auto& phase : load_user_phases(text, "fuzz")) named_paths(phase.run);
 }
 
 /// Before a NUL: etcd's manifest. After it: the start of its log.

@@ -139,7 +139,7 @@ class RecoveryPlanner {
 };
 
 std::string remark_on_unreachable(const ClusterRecovery& recovery) {
-  const std::string remark = "nothing: it cannot be reached";
+  std::string remark = "nothing: it cannot be reached";
   const auto& entry = recovery.endpoint_host;
   if (entry.lost_address.empty() || entry.address == entry.lost_address) return remark;
   return fmt::format("{}; once it is back, resolve {} to {} in its /etc/hosts", remark, entry.name,
