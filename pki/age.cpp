@@ -54,7 +54,8 @@ std::string with_mac(std::string_view text, const Secret& file_key) {
 }
 
 Error damaged_header() {
-  return Error("the header of the age file is damaged", "use another backup");
+  return Error("the header of the age file is damaged, or larger than 64 KiB",
+               "use another backup");
 }
 
 }  // namespace

@@ -62,7 +62,10 @@ Secret decode_key(std::string_view line, const std::string& prefix) {
 }
 
 /// Views, so that no copy of a private key is left behind.
+/// Any file can be a key of random bytes, but a large one is no list of age's keys.
 std::vector<std::string_view> trimmed_lines(std::string_view text) {
+  constexpr std::size_t kLargestList = 1 << 20;
+  if (text.size() > kLargestList) return {};
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   std::vector<std::string_view> lines;
   while (!text.empty()) {

@@ -41,7 +41,7 @@ bool is_packaged_subchart(const std::string& path) {
 /// `budget` is what may still be unpacked, in bytes. It also ends an archive that contains itself.
 std::vector<ChartFile> unpack_chart(const ChartFile& archive, std::size_t& budget) {
   const auto counted = [&](std::string_view piece) {
-    if (piece.size() > budget) throw Error("it is too large once it is unpacked");
+    if (piece.size() > budget) throw Error("it has more than 100 MiB once it is unpacked");
     budget -= piece.size();
     return piece;
   };

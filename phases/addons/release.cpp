@@ -37,7 +37,8 @@ Json stored_release(const Json& secret) {
     std::string text;
     gunzip(packed, name, [&](std::string_view piece) {
       text += piece;
-      if (text.size() > kLargestManifest) throw Error("it is too large");
+      if (text.size() > kLargestManifest)
+        throw Error("it is larger than " + size_limit_text(kLargestManifest));
     });
     return require_json(text, "the release");
   });

@@ -20,7 +20,8 @@ constexpr std::uint64_t kLargestSignature = 64 << 10;
 
 std::string text_of(const FileBytes& bytes, const tar::Entry& entry, std::uint64_t most,
                     const Kind& kind) {
-  if (entry.size > most) throw Error(entry.name + " is too large", kind.remedy);
+  if (entry.size > most)
+    throw Error(entry.name + " is larger than " + size_limit_text(most), kind.remedy);
   std::string made(entry.size, '\0');
   bytes.read(entry.offset, made);
   return made;

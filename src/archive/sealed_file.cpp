@@ -41,7 +41,9 @@ ScryptCost cost_of(std::string_view header) {
   const ScryptCost cost{byte_at(header, 19), byte_at(header, 20), byte_at(header, 21)};
   if (cost.log_cost < 10 || cost.log_cost > 16 || cost.block != 8 || cost.parallel < 1 ||
       cost.parallel > 8)
-    throw Error("the encrypted file uses unsupported key derivation parameters");
+    throw Error(
+        "the encrypted file uses unsupported key derivation parameters; scrypt may need at most "
+        "64 MiB");
   return cost;
 }
 

@@ -117,8 +117,9 @@ std::vector<Entry> list(const FileBytes& bytes, std::size_t most) {
   const std::string zeros(block, '\0');
   for (auto head = read(bytes, at, block); head != zeros; head = read(bytes, at, block)) {
     auto entry = entry_of(head, at);
-    if (made.size() == most || !names.insert(entry.name).second)
-      throw damaged(at, "it has too many files");
+    if (made.size() == most)
+      throw Error(fmt::format("the archive has more than {} files", most), "create a smaller one");
+    if (!names.insert(entry.name).second) throw damaged(at, "it has two files of one name");
     if (entry.size > bytes.size()) throw damaged(at, "a file extends beyond the end");
     const auto behind = entry.offset + entry.size;
     if (read(bytes, behind, padding(entry.size)) != zeros.substr(0, padding(entry.size)))

@@ -155,4 +155,11 @@ std::string replace_text(std::string text, const std::string& from, const std::s
   return text;
 }
 
+std::string size_limit_text(std::uint64_t bytes) {
+  constexpr std::uint64_t kKibibyte = 1 << 10, kMebibyte = 1 << 20;
+  if (bytes % kMebibyte == 0) return std::to_string(bytes / kMebibyte) + " MiB";
+  if (bytes % kKibibyte == 0) return std::to_string(bytes / kKibibyte) + " KiB";
+  return std::to_string(bytes) + " bytes";
+}
+
 }  // namespace kcluster

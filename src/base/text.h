@@ -1,4 +1,5 @@
 #pragma once
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -12,6 +13,8 @@ std::string join(std::span<const std::string> parts, std::string_view separator)
 std::string_view trim(std::string_view text);          ///< without blanks at both ends
 std::string lower(std::string_view text);              ///< ASCII only
 std::string hex(std::string_view bytes);               ///< lower case
+/// "64 KiB" or "3 MiB", or else in bytes.
+std::string size_limit_text(std::uint64_t bytes);
 /// Every occurrence.
 std::string replace_text(std::string text, const std::string& from, const std::string& to);
 

@@ -7,8 +7,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <istream>
 #include <optional>
-#include <sstream>
+#include <streambuf>
 #include <utility>
 
 #include "base/error.h"
@@ -24,6 +25,7 @@ constexpr std::size_t kMaxDepth = 250;        // half of what yaml-cpp's own sta
 constexpr std::size_t kMaxAliased = 200'000;  // nodes made by aliases, in all documents
 constexpr std::size_t kMaxCopiedBytes = 64u << 20;  // for anchors and aliases, likewise
 constexpr std::size_t kMaxPieces = 4'000'000;  // lines, commas and brackets; yaml-cpp may queue them all
+constexpr std::size_t kMaxValues = 4'000'000;  // scalars, lists and mappings, in all documents
 constexpr std::size_t kMaxPointerBytes = 64u << 20;  // beyond it lines are known for parents only
 constexpr std::string_view kCore = "tag:yaml.org,2002:";
 
@@ -64,6 +66,7 @@ class Builder : public YAML::EventHandler {
  public:
   Builder(std::string_view source, RepeatedKey repeated) : source_(source), repeated_(repeated) {}
   std::vector<YamlDocument> documents;
+  std::size_t values() const { return values_; }
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     // yaml-cpp never passes a stray ',' or '}': it would give empty documents without end
@@ -111,6 +114,7 @@ class Builder : public YAML::EventHandler {
            !levels_.back().merging;
   }
   Extent count_copy(const YAML::Mark& mark, const Json& value);
+  void require_depth(const YAML::Mark& mark, std::size_t further) const;
   void keep_anchor(const YAML::Mark& mark, const Json& value, YAML::anchor_t anchor);
   void take_key(const YAML::Mark& mark, const Json& key);
   void open(const YAML::Mark& mark, Json empty, YAML::anchor_t anchor);
@@ -132,7 +136,7 @@ class Builder : public YAML::EventHandler {
   std::vector<Level> levels_;
   std::map<YAML::anchor_t, Json> anchors_;
   std::string path_;  // the JSON pointer of the node being read
-  std::size_t pointer_bytes_ = 0, aliased_ = 0, copied_bytes_ = 0;
+  std::size_t pointer_bytes_ = 0, values_ = 0, aliased_ = 0, copied_bytes_ = 0;
 };
 
 void Builder::OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
@@ -181,8 +185,9 @@ void Builder::OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) {
   if (found == anchors_.end()) fail_at(mark, "an alias inside the value it refers to");
   const auto extent = count_copy(mark, found->second);
   aliased_ += extent.nodes;
-  if (aliased_ > kMaxAliased) fail_at(mark, "aliases expand to too many values");
-  if (levels_.size() + extent.depth > kMaxDepth) fail_at(mark, "nested too deeply");
+  if (aliased_ > kMaxAliased)
+    fail_at(mark, fmt::format("aliases expand to more than {} values", kMaxAliased));
+  require_depth(mark, extent.depth);
   add(mark, found->second, 0);
 }
 
@@ -192,6 +197,11 @@ Extent Builder::count_copy(const YAML::Mark& mark, const Json& value) {
   if (copied_bytes_ > kMaxCopiedBytes)
     fail_at(mark, fmt::format("anchors and aliases expand to more than {} MiB", kMaxCopiedBytes >> 20));
   return extent;
+}
+
+void Builder::require_depth(const YAML::Mark& mark, std::size_t further) const {
+  if (levels_.size() + further > kMaxDepth)
+    fail_at(mark, fmt::format("nested too deeply: more than {} levels", kMaxDepth));
 }
 
 void Builder::keep_anchor(const YAML::Mark& mark, const Json& value, YAML::anchor_t anchor) {
@@ -223,19 +233,21 @@ void Builder::take_key(const YAML::Mark& mark, const Json& key) {
 
 /// An element of a sequence gets its number as path; a mapping's value has its key there already.
 void Builder::enter(const YAML::Mark& mark) {
+  if (++values_ > kMaxValues) fail_at(mark, fmt::format("more than {} values", kMaxValues));
   if (levels_.empty() || !levels_.back().value.is_array()) return;
   path_ += '/' + std::to_string(levels_.back().value.size());
   note_line(mark);
 }
 
 void Builder::note_line(const YAML::Mark& mark) {
-  pointer_bytes_ += path_.size();
+  constexpr std::size_t kEntryBytes = 100;  // of a std::map
+  pointer_bytes_ += path_.size() + kEntryBytes;
   if (pointer_bytes_ <= kMaxPointerBytes) document_.lines.emplace(path_, mark.line + 1);
 }
 
 void Builder::open(const YAML::Mark& mark, Json empty, YAML::anchor_t anchor) {
   if (expects_key()) fail_at(mark, "a key must be a string");
-  if (levels_.size() >= kMaxDepth) fail_at(mark, "nested too deeply");
+  require_depth(mark, 1);
   enter(mark);
   levels_.push_back({std::move(empty), anchor, mark, {}, {}, false, path_.size()});
 }
@@ -296,6 +308,43 @@ void check_text(std::string_view text, std::string_view source, std::size_t larg
   }
 }
 
+/// Feeds the parser. Within brackets, yaml-cpp queues all tokens, of 100 bytes each, before it hands
+/// the first one to the builder.
+class MeteredText : public std::streambuf {
+ public:
+  MeteredText(std::string& text, std::string_view source, const Builder& builder)
+      : text_(text), source_(source), builder_(builder) {}
+
+ protected:
+  int_type underflow() override {
+    constexpr std::size_t kPiece = 64 << 10, kMaxQueued = 12'000'000;
+    if (at_ == text_.size()) return traits_type::eof();
+    if (std::exchange(values_, builder_.values()) != builder_.values()) half_tokens_ = 0;
+    const auto end = std::min(at_ + kPiece, text_.size());
+    setg(text_.data(), text_.data() + at_, text_.data() + end);
+    for (; at_ < end; ++at_) half_tokens_ += half_tokens_of(text_[at_]);
+    if (half_tokens_ / 2 > kMaxQueued)
+      throw Error(fmt::format("{}: more than {} tokens within one pair of brackets", source_, kMaxQueued),
+                  "split it into several documents", Exit::usage);
+    return traits_type::to_int_type(*gptr());
+  }
+
+ private:
+  /// With the key before it, and the plain value behind it. A quote is half of a token.
+  static std::size_t half_tokens_of(char sign) {
+    const auto is_any = [sign](std::string_view signs) { return signs.find(sign) != signs.npos; };
+    if (sign == ' ' || (sign >= 'a' && sign <= 'z')) return 0;
+    if (is_any(":,[{?")) return 4;
+    if (is_any("]}!&*#-")) return 2;
+    return is_any("\"'") ? 1 : 0;
+  }
+
+  std::string& text_;
+  std::string_view source_;
+  const Builder& builder_;
+  std::size_t at_ = 0, values_ = 0, half_tokens_ = 0;
+};
+
 [[noreturn]] void fail_syntax(std::string_view text, std::string_view source, int line) {
   const auto cause = yaml_cause(text, line);
   const auto column = cause.column > 0 ? fmt::format(":{}", cause.column) : "";
@@ -310,8 +359,9 @@ std::vector<YamlDocument> read_stream(std::string_view given, std::string_view s
   // YAML allows CR alone as a line break; yaml-cpp does not know it
   if (text.find('\n') == text.npos) std::ranges::replace(text, '\r', '\n');
   check_text(text, source, largest);
-  std::istringstream stream{text};
   Builder builder(source, repeated);
+  MeteredText metered(text, source, builder);
+  std::istream stream(&metered);
   try {
     YAML::Parser parser(stream);
     while (parser.HandleNextDocument(builder)) continue;

@@ -87,7 +87,8 @@ Manifest parse_manifest(std::string_view text, const std::string& where) {
   made.config = blob_in(value_in(root, "/config"), where);
   const auto& layers = list_in(root, "/layers");
   if (layers.empty() || layers.size() > kMostLayers)
-    throw Error(fmt::format("{} has {} layers", where, layers.size()));
+    throw Error(fmt::format("{} has {} layers, but must have 1 to {}", where, layers.size(),
+                            kMostLayers));
   for (const auto& layer : layers) made.layers.push_back(blob_in(layer, where));
   return made;
 }

@@ -20,7 +20,8 @@ using Pace = std::function<void(std::uint64_t, std::uint64_t)>;
 constexpr std::size_t kMostImages = 1000;
 
 std::string text_of(const FileBytes& bytes, const tar::Entry& entry) {
-  if (entry.size > oci::largest_text) throw Error(entry.name + " is too large");
+  if (entry.size > oci::largest_text)
+    throw Error(fmt::format("{} is larger than {} MiB", entry.name, oci::largest_text >> 20));
   std::string made(entry.size, '\0');
   bytes.read(entry.offset, made);
   return made;
@@ -42,7 +43,8 @@ std::vector<std::pair<std::string, Blob>> names_in(const std::string& index) {
   const auto root = oci::parse_object(index, index_name);
   const auto& list = list_in(root, "/manifests");
   if (list.empty() || list.size() > kMostImages)
-    throw Error(fmt::format("the archive lists {} images", list.size()));
+    throw Error(fmt::format("the archive lists {} images, but must have 1 to {}", list.size(),
+                            kMostImages));
   std::vector<std::pair<std::string, Blob>> made;
   std::set<std::string> seen;
   for (const auto& each : list) {

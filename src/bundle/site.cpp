@@ -1,5 +1,7 @@
 #include "bundle/site.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
@@ -12,6 +14,14 @@
 
 namespace kcluster {
 namespace {
+
+// Images can share their manifests and layers, so the number of files does not bound these.
+constexpr std::size_t kMostSiteImages = 10'000, kMostLayersInAll = 500'000;
+constexpr std::uint64_t kMostManifestBytes = 256 << 20, kLargestDownload = 256 << 20;
+
+void require_within_limit(bool is_within, const std::string& what) {
+  if (!is_within) throw Error("the bundle has " + what, "create a smaller one");
+}
 
 Error damaged_site(const std::string& what) {
   return Error("the bundle is damaged: " + what, archive::bundle.remedy);
@@ -40,11 +50,16 @@ class SiteReader {
 
   SiteContents read(const Json& manifest) && {
     contents_.upgrades_from = string_in(manifest, "/upgradesFrom");
+    require_within_limit(list_in(manifest, "/images").size() <= kMostSiteImages,
+                         fmt::format("more than {} images", kMostSiteImages));
     for (const auto& each : list_in(manifest, "/images")) add_image(each);
     for (const auto& each : list_in(manifest, "/systems")) add_system(each);
     for (const auto& each : list_in(manifest, "/downloads"))
       contents_.downloads[string_in(each, "/key")] = {string_in(each, "/name"),
                                                       oci::blob_in(each, "a download")};
+    for (const auto& [key, download] : contents_.downloads)
+      require_within_limit(download.file.size <= kLargestDownload,
+                           "a manifest or chart of more than " + size_limit_text(kLargestDownload));
     const auto needed = contents_.blobs();
     for (const auto& blob : needed) entry_of(blob);
     if (needed.size() != blobs_.size()) throw damaged_site("it has files that nothing needs");
@@ -63,12 +78,18 @@ class SiteReader {
     const auto name = string_in(row, "/name"), platform = string_in(row, "/architecture");
     if (!oci::is_image_name(name)) throw damaged_site("it has an image without a valid name");
     const auto text_of = [this](const Blob& blob) {
+      require_within_limit(
+          (manifest_bytes_ += blob.size) <= kMostManifestBytes,
+          "images whose manifests add up to more than " + size_limit_text(kMostManifestBytes));
       std::string text(blob.size, '\0');
       bytes_.read(entry_of(blob).offset, text);
       return text;
     };
     contents_.images[platform].push_back(
         follow_image(name, oci::blob_in(row, name), platform, text_of));
+    require_within_limit(
+        (layers_ += contents_.images[platform].back().blobs.size()) <= kMostLayersInAll,
+        fmt::format("images with more than {} layers and manifests in all", kMostLayersInAll));
     if (const auto version = string_in(row, "/kubernetesVersion"); !version.empty())
       contents_.versions[name] = version;
   }
@@ -84,6 +105,7 @@ class SiteReader {
   const std::map<std::string, tar::Entry>& blobs_;
   const FileBytes& bytes_;
   SiteContents contents_;
+  std::uint64_t layers_ = 0, manifest_bytes_ = 0;
 };
 
 }  // namespace

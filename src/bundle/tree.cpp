@@ -10,7 +10,8 @@ namespace {
 
 std::string checked_text(const Blob& blob, const std::string& where, const ReadText& read) {
   if (blob.size > oci::largest_text)
-    throw Error(fmt::format("{}: {} is too large", where, blob.digest));
+    throw Error(fmt::format("{}: {} is larger than {} MiB", where, blob.digest,
+                            oci::largest_text >> 20));
   auto text = read(blob);
   if (text.size() != blob.size || oci::digest_of(text) != blob.digest)
     throw Error(fmt::format("{}: {} does not match its digest", where, blob.digest));

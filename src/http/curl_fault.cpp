@@ -32,7 +32,8 @@ std::string certificate_remedy(const TransferFault& fault) {
   return "check the address, the CA certificate and both clocks";
 }
 
-[[noreturn]] void throw_error(const TransferFault& fault, const char* what, std::string remedy) {
+[[noreturn]] void throw_error(const TransferFault& fault, const std::string& what,
+                              std::string remedy) {
   throw Error(fmt::format("{}: {}: {}", fault.url, what, fault.text), std::move(remedy));
 }
 
@@ -65,7 +66,8 @@ void throw_fault(const TransferFault& fault) {
     case Kind::tls:
       throw_error(fault, "no TLS connection", "check that this port supports TLS 1.2 or newer");
     case Kind::too_large:
-      throw_error(fault, "the response is too large", "check that this is the right address");
+      throw_error(fault, "the response is larger than " + size_limit_text(fault.largest_body),
+                  "check that this is the right address");
     case Kind::stopped:
       throw Interrupted();
     case Kind::other:

@@ -111,7 +111,9 @@ std::optional<std::string> Client::for_each(const std::string& path,
     list.query["continue"] = string_in(*page, "/metadata/continue");
     if (list.query["continue"].empty()) return string_in(*page, "/metadata/resourceVersion");
   }
-  throw Error("the list " + path + " is too large", "check what created so many objects");
+  throw Error("the list " + path + " is too large: it has more than " + std::to_string(kMostPages) +
+                  " pages",
+              "check what created so many objects");
 }
 
 Presence Client::look(const std::string& path) const {

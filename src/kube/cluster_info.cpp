@@ -53,7 +53,7 @@ void read_cluster(ClusterInfo& info) {
 }  // namespace
 
 ClusterInfo read_cluster_info(std::string_view body) {
-  if (body.size() > largest_cluster_info) throw odd("it is too large");
+  if (body.size() > largest_cluster_info) throw odd("it is larger than 1 MiB");
   const auto root = parse_json(body);
   if (!root.is_object() || root.value("kind", Json()) != "ConfigMap" || !root.contains("data") ||
       !root["data"].is_object())

@@ -49,7 +49,9 @@ class Paged : public Http {
       response.body = page.dump();
       return response;
     }
-    throw Error("the list " + list.collection() + " is too large",
+    throw Error("the list " + list.collection() + " is too large: it has more than " +
+                    std::to_string(kLargestList >> 20) + " MiB or " + std::to_string(kMostPages) +
+                    " pages",
                 "check what created so many objects");
   }
 

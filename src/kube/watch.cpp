@@ -1,6 +1,7 @@
 #include "kube/watch.h"
 
 #include "base/json_in.h"
+#include "base/text.h"
 #include "http/api_path.h"
 #include "kube/refusal.h"
 
@@ -40,7 +41,8 @@ std::string watch_collection(Http& api, const std::string& path, std::string ver
       dispatch(event, path, handlers);
       version = string_in(event, "/object/metadata/resourceVersion");
     }
-    if (unread.size() > kLargestEvent) throw Error("an event of " + path + " is too large");
+    if (unread.size() > kLargestEvent)
+      throw Error("an event of " + path + " is larger than " + size_limit_text(kLargestEvent));
     handlers.caught_up();
   };
   if (const auto response = api.send(request); !response.ok()) refuse(response, "watch " + path);

@@ -2,12 +2,17 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 
 #include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
 #include "base/warnings.h"
+#include "base/yaml.h"
 #include "config/load.h"
 #include "config/migrate_file.h"
+#include "host/output_file.h"
 #include "node/reach.h"
 
 namespace kcluster {
@@ -41,6 +46,23 @@ std::string read_pipe(int number, const std::string& path) {
   }
 }
 
+/// A Machines file has kubeadm's documents too, but is only replaced by its own conversion.
+OutputKind configuration_output(const std::string& converted) {
+  const auto is_kubeadms = [](const YamlDocument& document) {
+    const auto group = split(string_in(document.root, "/apiVersion"), '/').front();
+    return group == "kubeadm.k8s.io" || group == "kubelet.config.k8s.io" ||
+           group == "kubeproxy.config.k8s.io";
+  };
+  const auto recognizes = [=](const FileBytes& bytes) {
+    const auto text = first_bytes(bytes, kMaxBytes + 1);
+    const auto documents = attempt([&] { return read_yaml(text, ""); });
+    return text == converted ||
+           (documents && !documents->empty() && std::ranges::all_of(*documents, is_kubeadms));
+  };
+  return {"a kubeadm configuration", recognizes, {0600},
+          "choose another name; without --new-config, the result goes to standard output"};
+}
+
 }  // namespace
 
 std::string read_configuration(const std::string& named, const Files& files) {
@@ -57,10 +79,11 @@ std::string read_configuration(const std::string& named, const Files& files) {
 
 std::string migrate_configuration(const std::string& path, const std::string& new_path,
                                   Ports& ports) {
-  const auto migrated = migrate_file(read_configuration(path, ports.files), path);
+  const auto text = read_configuration(path, ports.files);
+  const auto migrated = migrate_file(text, path);
   tell_warnings(ports.tell, migrated.warnings);
   if (new_path.empty()) return migrated.text;
-  ports.files.write(absolute(new_path), migrated.text, {0600});
+  write_output(new_path, configuration_output(text), migrated.text, ports.files);
   return "";
 }
 

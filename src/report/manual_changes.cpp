@@ -20,7 +20,7 @@ constexpr std::string_view kRules[] = {"data", "identity", "stays", "moves", "re
 
 Value shown(const ManualChange& change, const Value& value) {
   if (!value) return value;
-  if (is_secret_name(change.name) && is_secret_value(*value)) return masked;
+  if (is_secret_name(change.name) && is_secret_value(change.name, *value)) return masked;
   return mask_text(*value);
 }
 
@@ -64,7 +64,8 @@ void mask_variables(const Json& pod, std::string& diff) {
     for (const auto& container : list_in(pod, list))
       for (const auto& variable : list_in(container, "/env")) {
         const auto value = string_in(variable, "/value");
-        if (is_secret_name(string_in(variable, "/name")) && is_secret_value(value))
+        if (const auto name = string_in(variable, "/name");
+            is_secret_name(name) && is_secret_value(name, value))
           replace_all(diff, value, masked);
       }
 }

@@ -24,7 +24,7 @@ std::string json_text(const Json& value, int indent) {
 
 TemplateReader::TemplateReader(std::string_view text) : rest_(text) {
   if (std::ranges::count(text, '{') + std::ranges::count(text, '(') > kMostBrackets)
-    template_fault("it is too long");
+    template_fault("it has more than " + std::to_string(kMostBrackets) + " opening brackets");
 }
 
 char TemplateReader::next() {

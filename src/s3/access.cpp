@@ -27,6 +27,8 @@ std::size_t comment_start(std::string_view line) {
 /// are left out.
 Profile read_section(const std::string& path, const std::string& name, const Files& files) {
   const Secret text(path.empty() ? "" : files.read(path).value_or(""));
+  if (text.size() > 1U << 20)
+    throw Error(path + " is larger than 1 MiB", "check that this is the right file", Exit::usage);
   Profile own, of_s3;
   bool inside = false;
   std::string service;

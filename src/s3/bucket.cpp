@@ -26,6 +26,7 @@ namespace {
 
 constexpr std::uint64_t kPart = 8 << 20;  // bytes; S3 takes 10,000 parts, so 80 GB
 constexpr std::size_t kPartsAtOnce = 4, kMostObjects = 1'000'000, kLongestMessage = 300;
+constexpr std::uint64_t kLargestListing = 512 << 20;
 constexpr int kAttempts = 3, kPartialContent = 206;
 
 /// RFC 3986, as signatures need it.
@@ -188,11 +189,17 @@ std::vector<S3Object> Bucket::list(const std::string& prefix) const {
   const auto doing = "list " + url_of(prefix);
   std::vector<S3Object> objects;
   std::set<std::string> tokens;
-  for (std::string token; tokens.insert(token).second && objects.size() < kMostObjects;) {
+  std::uint64_t bytes = 0;
+  for (std::string token; tokens.insert(token).second;) {
+    if (objects.size() >= kMostObjects || bytes > kLargestListing)
+      throw StoreError(fmt::format("cannot {}: it has more than {} objects, or a listing of {} MiB",
+                                   doing, kMostObjects, kLargestListing >> 20),
+                       "use a prefix that holds only backups");
     const auto after = token.empty() ? "" : "continuation-token=" + uri_encoded(token) + "&";
     const auto response =
         call(doing, {"GET", fmt::format("{}/?{}delimiter=%2F&list-type=2&prefix={}", root_, after,
                                         uri_encoded(prefix))});
+    bytes += response.body.size();
     const auto document = parse_xml(response.body);
     const auto& page = value_in(document, "/ListBucketResult/0");
     if (page.is_null()) refuse(doing, response);

@@ -6,6 +6,7 @@ import json
 import subprocess
 
 from cli.root import INIT, RootTest
+from cli.ssh_login_test import CLUSTER, MACHINES
 from extent import native_only
 
 CAP = ("prlimit", f"--as={2 << 30}", "--cpu=10")
@@ -68,7 +69,7 @@ class Limits(Inputs):
 
     def test_depth_by_aliases(self):
         lines = [f"a{i}: &a{i} {'[' * 200}{f'*a{i - 1}' if i else 1}{']' * 200}" for i in range(40)]
-        self.assert_configuration_refused("nested too deeply", "\n".join(lines))
+        self.assert_configuration_refused("more than 250 levels", "\n".join(lines))
 
     def test_a_huge_file_also_behind_a_link(self):
         self.write_sparse("huge", 3 << 30)
@@ -81,6 +82,26 @@ class Limits(Inputs):
     def test_a_manifest_of_millions_of_values(self):
         (self.root / "manifest.yaml").write_text(f"[{'0,' * 30_000_000}]")
         self.assert_manifest_refused("lines, commas and brackets")
+
+    def test_a_manifest_of_millions_of_nested_lists(self):
+        (self.root / "manifest.yaml").write_text(f"{'- ' * 200}0\n" * 150_000)
+        self.assert_manifest_refused("more than 4000000 values")
+
+    def test_a_manifest_of_millions_of_tokens_that_are_no_values(self):
+        (self.root / "manifest.yaml").write_text(f"[{'? ' * 30_000_000}]")
+        self.assert_manifest_refused("more than 12000000 tokens")
+
+    def test_a_password_file_of_many_lines(self):
+        (self.root / "password").write_text("a\n" * (50 << 20))
+        proxy = {"http": "http://proxy:3128", "credentials": {"username": "ana", "passwordFile": "/password"}}
+        (self.root / "cluster.yaml").write_text(
+            f"{json.dumps(MACHINES | {'proxy': proxy})}\n---\n{json.dumps(CLUSTER)}"
+        )
+        self.assert_refused("larger than 64 KiB", "config", "validate", "--file=/cluster.yaml")
+
+    def test_an_archive_of_too_many_files(self):
+        (self.root / "bundle").write_bytes(b"".join(entry(str(name), b"") for name in range(10001)) + bytes(2 * BLOCK))
+        self.assert_refused("more than 10000 files", "bundle", "verify", "/bundle")
 
     def test_a_backup_whose_manifest_is_too_deep_or_has_too_many_values(self):
         for value in (b"[" * 200000 + b"]" * 200000, b"[" + b"[]," * 11_000_000 + b"0]"):
@@ -101,6 +122,11 @@ class Limits(Inputs):
             out.truncate(100 << 30)
         subprocess.run(["tar", "--sparse", "-cf", "backup", "snapshot.db"], cwd=self.root, check=True)
         self.assert_refused("unpacks to more than 64 GiB", "etcd", "verify", "/backup")
+
+    def test_a_log_of_many_urls_is_masked_within_the_cap(self):
+        (self.root / "etc/hosts").write_text("http://a " * 110_000)
+        (self.root / "etc/resolv.conf").write_text("http://a" * 120_000)
+        self.assertIn("secrets masked", self.run_here("doctor", "--bundle=/support.tar", inside=CAP).stdout)
 
 
 class Text(Inputs):

@@ -20,9 +20,10 @@ std::string fetch_file(const std::string& url, const ReadPorts& ports) {
 }
 
 std::string read_file(const std::string& path, const Files& files) {
-  const auto stat = files.look(path);
+  const auto stat = files.look(files.resolved(path));
   if (stat && stat->size > kLargestFile)
-    throw Error(path + " is too large for a discovery file", "check --discovery-file", Exit::usage);
+    throw Error(path + " is too large for a discovery file: it has more than 1 MiB",
+                "check --discovery-file", Exit::usage);
   if (auto text = files.read(path)) return *text;
   throw Error("there is no discovery file " + path, "check --discovery-file", Exit::usage);
 }

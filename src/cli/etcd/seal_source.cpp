@@ -25,7 +25,8 @@ Secret checked_passphrase(std::string text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
   Secret made(std::move(text));
   if (made.empty()) throw Error("the passphrase is empty", "enter one", Exit::usage);
-  if (made.size() > kLongest) throw Error("the passphrase is too long", "", Exit::usage);
+  if (made.size() > kLongest)
+    throw Error("the passphrase is longer than 4 KiB", "for a key, use --key-file", Exit::usage);
   return made;
 }
 

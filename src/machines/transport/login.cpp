@@ -17,6 +17,7 @@
 namespace kcluster {
 namespace {
 
+constexpr std::size_t kLongestSaid = 4096;  // bytes of a line
 constexpr const char *kConnected = "kcluster: connected", *kPassword = "kcluster: password",
                      *kSend = "kcluster: send";
 constexpr std::string_view kMachine = "kcluster: machine ";
@@ -250,7 +251,8 @@ Login::Session Login::log_in(const SshTarget& target, bool prompt,
   });
   auto line = dialog.receive();
   for (; line && !line->ends_with(kConnected); line = dialog.receive())
-    if (!line->empty() && session.said.size() < kLinesKept) session.said.push_back(*line);
+    if (!line->empty() && session.said.size() < kLinesKept)
+      session.said.push_back(line->substr(0, kLongestSaid));
   dialog.filter_errors(is_debug_output);
   session.connected = line.has_value();
   std::ranges::copy(dialog.errors(), std::back_inserter(session.said));

@@ -33,6 +33,21 @@ Json step_request(const std::string& summary, const NodeCommand& command) {
   return request;
 }
 
+/// A machine decides how long they are, but they are split into lines, masked and printed here.
+/// The agent itself keeps no more of a program's output.
+void cut_messages(Json& response) {
+  static constexpr std::size_t kLongestMessage = 4 << 20;
+  const auto cut = [](Json& object) {
+    for (const char* key : {"err", "error", "remedy"})
+      if (object.contains(key) && object[key].is_string()) {
+        auto& text = object[key].get_ref<std::string&>();
+        text.resize(std::min(text.size(), kLongestMessage));
+      }
+  };
+  cut(response);
+  if (response.contains("result")) cut(response["result"]);
+}
+
 }  // namespace
 
 class Remote::Api : public Http {
@@ -73,6 +88,7 @@ Json Remote::exchange(const std::string& operation, Json request, std::string& b
   if (!packages_.empty() && request.contains("argv")) request["packages"] = packages_;
   if (!bytes.empty()) request["bytes"] = bytes.size();
   auto response = connection_->exchange(request, bytes, events_);
+  cut_messages(response);
   if (response.contains("result")) return std::move(response["result"]);
   if (value_in(response, "/silence") == true)
     throw Silence(string_in(response, "/error"), string_in(response, "/remedy"));

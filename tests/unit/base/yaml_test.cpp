@@ -133,7 +133,7 @@ TEST_CASE("depth and aliases cannot exhaust the process") {
     for (int j = 0; j < 8; ++j) bomb += ", " + from;
     bomb += "]\n";
   }
-  CHECK_THAT(fault(bomb), Catch::Contains("aliases expand to too many values"));
+  CHECK_THAT(fault(bomb), Catch::Contains("aliases expand to more than 200000 values"));
 }
 
 TEST_CASE("trees are written as sigs.k8s.io/yaml writes them") {

@@ -85,7 +85,7 @@ TEST_CASE("a signature is the key's, or the bundle is refused") {
   CHECK_THROWS_WITH(opened(bytes, &other.check), Catch::Contains("not signed with this key"));
   CHECK_THROWS_WITH(opened(parts.made(), &own.check), Catch::Contains("is not signed"));
   const auto huge = parts.made([](std::string_view) { return std::string(100000, 's'); });
-  CHECK_THROWS_WITH(opened(huge), Catch::Contains("too large"));
+  CHECK_THROWS_WITH(opened(huge), Catch::Contains("larger than 64 KiB"));
 }
 
 TEST_CASE("a signature is of this very manifest") {

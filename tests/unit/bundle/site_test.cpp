@@ -72,4 +72,16 @@ TEST_CASE("a bundle for a file has just the blobs that its manifest names") {
   refuses("a damaged blob", [](Json&, auto&) {});
 }
 
+TEST_CASE("a bundle whose images share one manifest beyond all need is refused", "[faults]") {
+  const auto [layers, names, says] = GENERATE(table<std::size_t, int, const char*>(
+      {{1, 10001, "more than 10000 images"}, {1000, 501, "more than 500000 layers"}}));
+  SiteWorld world;
+  put_image(world.store, {.layers = std::vector<std::string>(layers, "a layer")});
+  world.contents.images["amd64"] = {tree_in(world.store, MadeImage().name)};
+  const auto repeat = [count = names](Json& manifest, ArchiveWriter&) {
+    manifest["images"] = Json::array_t(static_cast<std::size_t>(count), manifest["images"][0]);
+  };
+  CHECK_THROWS_WITH(world.reopened(repeat), Catch::Contains(says));
+}
+
 }  // namespace kcluster

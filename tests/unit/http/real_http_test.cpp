@@ -140,7 +140,7 @@ TEST_CASE("what is no HTTP, or does not end, is an Error and no Silence") {
     const std::string block(1 << 20, 'x');
     for (int i = 0; i < 70; ++i) talk.say(block);
   });
-  CHECK_THROWS_WITH(client(flood)->get("/"), Catch::Contains("too large"));
+  CHECK_THROWS_WITH(client(flood)->get("/"), Catch::Contains("larger than 64 MiB"));
 }
 
 TEST_CASE("a stop ends a waiting request, and every later one at once") {
