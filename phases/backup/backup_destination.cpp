@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "archive/sealed_file.h"
-#include "archive/tar.h"
 #include "base/attempt.h"
 #include "base/error.h"
 #include "host/files.h"
@@ -43,18 +42,6 @@ bool is_nonempty_file(const Path& path, const Files& files) {
   return stat && stat->kind == Stat::Kind::file && stat->size > 0;
 }
 
-/// A backup may replace an earlier one, even a damaged one, but not a text file or a small key.
-/// Archives and snapshots have zero bytes in their first block.
-void require_replaceable(const Path& path, const Files& files) {
-  const auto bytes = files.open(path);
-  if (!bytes || sealed_kind(*bytes)) return;
-  if (bytes->size() >= tar::block && head_of(*bytes).find('\0') != std::string::npos) return;
-  throw Error(path.string() + " exists, and is not a backup",
-              "choose another name for the backup; a Machines file needs --file before it, and a "
-              "key needs --key-file",
-              Exit::usage);
-}
-
 }  // namespace
 
 BackupDestination::BackupDestination(const BackupRequest& request, Runner& runner)
@@ -74,14 +61,14 @@ BackupDestination::BackupDestination(const BackupRequest& request, Runner& runne
     if (store_) store_->list();
   } else {
     file_ = name_ = store_ ? store_->location(backup_.name) : absolute(request.place);
-    if (!is_nonempty_file(file_, ports.files)) return;
-    require_replaceable(file_, ports.files);
-    if (runner.dry_run())
+    file_ = output_path(file_, backup_output(), ports.files);
+    if (runner.dry_run() && is_nonempty_file(file_, ports.files))
       tell(ports.tell, {Event::Kind::warning, name_, "the backup would replace this file"});
   }
 }
 
-void BackupDestination::clear_leftovers() {
+void BackupDestination::prepare() {
+  if (!request_.leaves_machine()) file_ = prepare_output(file_, backup_output(), files());
   if (store_ && !store_->is_remote()) clear_left_backups(file_.parent_path(), files());
 }
 

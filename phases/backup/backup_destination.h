@@ -45,8 +45,9 @@ class BackupDestination {
   /// As the user knows it; an object's name is known only after deliver().
   const std::string& name() const { return name_; }
 
-  /// Removes the temporary files of interrupted backups.
-  void clear_leftovers();
+  /// Right before the file is written. It makes its directory, and removes the temporary files of
+  /// interrupted backups.
+  void prepare();
 
   /// The newest verified backup of that history in the bucket, if `is_recent` accepts its time. It
   /// then takes the place of a new one.

@@ -119,10 +119,18 @@ void extract_backup(const FileBytes& tar, const std::string& path, const TakeByt
 
 }  // namespace
 
-std::string head_of(const FileBytes& bytes) {
-  std::string head(std::min<std::uint64_t>(bytes.size(), tar::block), '\0');
-  bytes.read(0, head);
-  return head;
+std::string head_of(const FileBytes& bytes) { return first_bytes(bytes, tar::block); }
+
+OutputKind backup_output() {
+  const auto recognizes = [](const FileBytes& bytes) {
+    const auto head = head_of(bytes);
+    return is_backup(head) && !is_armored_age(head);  // kcluster never writes that
+  };
+  return {"a backup",
+          recognizes,
+          {0600, Secrecy::secret},
+          "choose another name for the backup, or - for standard output; a Machines file needs "
+          "--file before it, and a key needs --key-file"};
 }
 
 std::unique_ptr<FileBytes> open_backup(const std::string& path, const Ports& ports,

@@ -4,6 +4,7 @@
 
 #include "base/event.h"
 #include "host/files.h"
+#include "host/output_file.h"
 #include "ports/ports.h"
 
 namespace kcluster {
@@ -19,6 +20,8 @@ std::unique_ptr<FileBytes> unpack_backup(std::unique_ptr<FileBytes> file, const 
 
 /// The first 512 bytes, which show the format, or all of a shorter file.
 std::string head_of(const FileBytes& bytes);
+
+OutputKind backup_output();
 
 /// The path that stands for "-".
 inline constexpr const char* kStandardInput = "/dev/stdin";

@@ -47,6 +47,7 @@ struct FetchBackup {
     if (request.snapshot_only) flags = {"--snapshot-only"};
     if (request.encrypt) flags = {"--encrypt", backup->key_flag};
     if (request.drill) flags.emplace_back("--drill");
+    destination->prepare();
     const auto saved = destination->files().create(destination->file(), {0600, Secrecy::secret});
     run.output = fetch_backup(run.remote(), flags, backup->input, *saved);
   }

@@ -127,7 +127,7 @@ class Backup {
 
   void take(const SealSource* seal) {
     auto& ports = runner_.ports();
-    destination_.clear_leftovers();
+    destination_.prepare();
     tell(ports.tell,
          {Event::Kind::began, "backup", "the database of " + member_label(member_.member)});
     const auto saved =

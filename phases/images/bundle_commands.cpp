@@ -39,6 +39,7 @@ OpenBundle open_with_progress(const BundleChoice& choice, Runner& runner) {
 
 void create_bundle(const BundleRequest& request, const Signer* signer, Runner& runner) {
   auto& ports = runner.ports();
+  if (!request.file.empty()) output_path(request.file, bundle_output(), ports.files);
   const Config wanted = settled_wishes(request.flags, ports);
   const auto& socket = wanted.init.node.cri_socket;
   const auto cri = ports.cri(socket);

@@ -75,7 +75,7 @@ class Saving {
         store_(store),
         program_(program_bytes(plan, files)),
         modified_(std::chrono::system_clock::to_time_t(now)),
-        file_(files.create(plan.file, {0644})),
+        file_(create_output(plan.file, bundle_output(), files)),
         writer_(*file_, modified_, archive::bundle) {}
 
   void program() {

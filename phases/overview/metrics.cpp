@@ -38,7 +38,17 @@ NodeUpkeep observe_upkeep(Runner& runner) {
           needs_reboot(files, runner.observed().system)};
 }
 
+OutputKind metrics_output() {
+  constexpr std::string_view kBeginning = "# HELP kcluster_";
+  return {
+      "a file of kcluster's metrics",
+      [=](const FileBytes& bytes) { return first_bytes(bytes, kBeginning.size()) == kBeginning; },
+      {0644},
+      "choose another name; without --textfile, the metrics go to standard output"};
+}
+
 void install_metrics_timer(const Path& textfile, Ports& ports) {
+  output_path(textfile, metrics_output(), ports.files);
   if (textfile.extension() != ".prom" || !ports.files.list(textfile.parent_path()))
     throw Error(textfile.string() + " is not a .prom file in an existing directory",
                 "install prometheus-node-exporter, or name a file in its textfile directory with "

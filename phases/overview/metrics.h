@@ -1,4 +1,5 @@
 #pragma once
+#include "host/output_file.h"
 #include "phases/overview/report/metrics.h"
 #include "workflow/runner.h"
 
@@ -13,5 +14,7 @@ NodeUpkeep observe_upkeep(Runner& runner);
 
 /// Installs the timer that writes `status -o prometheus` to that file once a minute.
 void install_metrics_timer(const Path& textfile, Ports& ports);
+
+OutputKind metrics_output();
 
 }  // namespace kcluster

@@ -1,5 +1,6 @@
 #include "phases/overview/support_bundle.h"
 
+#include <algorithm>
 #include <array>
 #include <fmt/format.h>
 
@@ -14,6 +15,7 @@ namespace kcluster {
 namespace {
 
 constexpr int kNoProgram = 127;
+constexpr const char* kDiagnosis = "diagnosis.json";
 constexpr std::size_t kLargest = 1u << 20;  // bytes of one file
 
 /// Folders whose files are taken, by their endings; those of keys are in no row.
@@ -128,8 +130,17 @@ std::vector<BundleFile> bundle_objects(const Client& api) {
   return all;
 }
 
+OutputKind support_bundle_output() {
+  const auto recognizes = [](const FileBytes& bytes) {
+    const auto entries = attempt([&] { return tar::list(bytes); });
+    return entries && std::ranges::count(*entries, kDiagnosis, &tar::Entry::name) > 0;
+  };
+  return {"a support bundle", recognizes, {0600, Secrecy::secret},
+          "choose another name: --bundle of this command is a file to write"};
+}
+
 void write_bundle(const Path& path, const std::vector<BundleFile>& all, Time now, Files& files) {
-  const auto out = files.create(path, {0600, Secrecy::secret});
+  const auto out = create_output(path, support_bundle_output(), files);
   for (const auto& file : all) append(file, std::chrono::system_clock::to_time_t(now), *out);
   out->append(tar::end());
   out->keep();
@@ -159,7 +170,7 @@ std::size_t save_support_bundle(const Path& path, const Examination& seen,
                                 const DoctorReport& report, Ports& ports) {
   auto all = bundle_files(seen, ports.files, ports.system);
   for (auto& each : reachable_objects(seen, ports)) all.push_back(std::move(each));
-  all.push_back({"diagnosis.json", to_json(report).dump(2) + "\n"});
+  all.push_back({kDiagnosis, to_json(report).dump(2) + "\n"});
   all.push_back({"versions/kcluster.txt", fmt::format("v{}\n", KCLUSTER_VERSION)});
   write_bundle(path, all, seen.now, ports.files);
   return all.size();

@@ -6,6 +6,7 @@
 #include "diagnosis/examination.h"
 #include "host/clock.h"
 #include "host/files.h"
+#include "host/output_file.h"
 #include "host/system.h"
 #include "kube/client.h"
 #include "phases/overview/report/doctor.h"
@@ -33,5 +34,7 @@ void write_bundle(const Path& path, const std::vector<BundleFile>& all, Time now
 /// Collects and writes all of it, with the diagnosis. Returns the number of files.
 std::size_t save_support_bundle(const Path& path, const Examination& seen,
                                 const DoctorReport& report, Ports& ports);
+
+OutputKind support_bundle_output();
 
 }  // namespace kcluster

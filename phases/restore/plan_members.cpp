@@ -6,8 +6,10 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "etcd/responding.h"
+#include "host/output_file.h"
 #include "node/advance.h"
 #include "node/reach.h"
 #include "phases/backup/archive.h"
@@ -122,10 +124,19 @@ std::string words(const RestorePlanOptions& options, const RestoreSpec& spec,
   return text;
 }
 
+OutputKind restore_file_output() {
+  const auto recognizes = [](const FileBytes& bytes) {
+    constexpr std::size_t kLargest = 64 << 10;
+    return string_in(parse_json(first_bytes(bytes, kLargest)), "/kind") == "kcluster-etcd-restore";
+  };
+  return {"a restore file", recognizes, {0600}};
+}
+
 }  // namespace
 
 void plan_member_restore(const RestorePlanOptions& options, Runner& runner) {
   auto& ports = runner.ports();
+  output_path(options.output, restore_file_output(), ports.files);
   const auto pace = told_advance("verify", ports.tell, runner.stop());
   const BackupFile backup(options.backup, runner, pace);
   const auto seen = examine_for_restore(backup.source(pace), backup.name(), ports.files);
@@ -136,7 +147,7 @@ void plan_member_restore(const RestorePlanOptions& options, Runner& runner) {
                          fresh_cluster_token(), bump_of(options.bump, seen, now)};
   const auto path = absolute(options.output);
   const auto unanswered = silent(options, members, ports);
-  ports.files.write(path, to_json(spec).dump(2) + "\n", {0600});
+  write_output(path, restore_file_output(), to_json(spec).dump(2) + "\n", ports.files);
   ports.report.results.push_back(
       {"restorePlan",
        {{"plan", path}, {"spec", to_json(spec)}, {"notResponding", unanswered}},

@@ -480,8 +480,8 @@ class NodeAgent : public Agent {
   Json write(const Json& request) {
     const auto path = string_in(request, "/path");
     const std::uint64_t offset = request.at("offset");
-    if (std::exchange(upload_path_, path) != path || !upload_ || offset == 0)
-      upload_ = ports_.files.create(path, {0600});
+    if (std::exchange(upload_path_, path) != path || offset == 0) upload_.reset();
+    if (!upload_) upload_ = ports_.files.create(path, {0600});
     auto file = std::exchange(upload_, nullptr);  // a failure must not leave it for the next file
     if (file->size() != offset)
       throw Error("a part of " + path + " did not arrive", "run the same command again");

@@ -98,6 +98,17 @@ Json bundle_manifest(const BundleAbout& about, std::span<const ImageTree> trees)
           {"images", images_json(trees)}};
 }
 
+/// A damaged bundle may be replaced too. A tar begins with the name of its first file.
+OutputKind bundle_output() {
+  const auto recognizes = [](const FileBytes& bytes) {
+    const auto head = first_bytes(bytes, tar::block);
+    const auto name = head.substr(0, head.find('\0'));
+    return is_archive(bytes) &&
+           (name == program || name == "kcluster-amd64" || name == "kcluster-arm64");
+  };
+  return {"a bundle", recognizes, {0644}};
+}
+
 Bundle open_bundle(const FileBytes& bytes, const SignatureCheck* key, const ArchivePace& pace) {
   const auto seen = open_archive(bytes, archive::site_bundle);
   Bundle made;

@@ -7,6 +7,7 @@
 #include "archive/archive.h"
 #include "bundle/layout.h"
 #include "bundle/site.h"
+#include "host/output_file.h"
 #include "pki/signature.h"
 
 /// A bundle: an archive (archive/archive.h) of kind "kcluster-bundle", whose signature is of the
@@ -54,6 +55,8 @@ struct Bundle {
   /// The Kubernetes version that the image is pinned for.
   const std::string& version_of(const std::string& image) const;
 };
+
+OutputKind bundle_output();
 
 /// Reads every byte. Throws Error for a signature that is not the key's, or is missing where there
 /// is a key, before anything else is looked at; then for whatever does not have its sum, leads out

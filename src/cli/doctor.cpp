@@ -40,6 +40,7 @@ void show(const DoctorReport& report, const std::string& output) {
 void run_doctor(const Globals& globals, const DoctorOptions& options) {
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
+  if (!options.bundle.empty()) output_path(options.bundle, support_bundle_output(), ports.files);
   const auto seen = examine(read_only(ports));
   auto report = doctor_report(seen);
   if (report.roots() > 0) quote_last_failure(ports.files, report);

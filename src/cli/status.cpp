@@ -89,13 +89,15 @@ void change_metrics_timer(const Globals& globals, const StatusOptions& options) 
 void write_metrics(const Globals& globals, const StatusOptions& options) {
   LocalRunner runner(globals);
   auto& ports = runner.observed();
+  RealFiles files(globals.rootfs);
+  if (!options.textfile.empty()) output_path(options.textfile, metrics_output(), files);
   const auto status = report_status(options.kubeconfig, parse_timeout(options.timeout),
                                     NodeRows::summarized, {}, ports);
   const auto text = metrics_text(status, observe_upkeep(runner), ports.clock.now());
   if (options.textfile.empty() || runner.dry_run())
     print_text(text);
   else
-    RealFiles(globals.rootfs).write(absolute(options.textfile), text, {0644});
+    write_output(options.textfile, metrics_output(), text, files);
   if (options.exit_code) exit_by_health(judge(status, ports.clock.now()));
 }
 

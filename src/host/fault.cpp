@@ -30,6 +30,9 @@ constexpr Remedy kRemedies[] = {
 }  // namespace
 
 void file_fault(std::string_view doing, const std::filesystem::path& path, int code) {
+  if (code == kOtherWriter)
+    throw Error(fmt::format("cannot {} {}: another process is writing it", doing, path.string()),
+                "wait until that has finished, or choose another name");
   std::string remedy;
   for (const auto& row : kRemedies)
     if (row.code == code) remedy = row.text;

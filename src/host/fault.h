@@ -7,6 +7,9 @@
 
 namespace kcluster {
 
+/// The cause when another process is writing the same file.
+inline constexpr int kOtherWriter = EALREADY;
+
 /// Throws std::system_error with a cause out of errno's table.
 [[noreturn]] inline void fail_with(int code) {
   throw std::system_error(code, std::generic_category());

@@ -51,6 +51,8 @@ class Files {
   virtual std::optional<Stat> look(const Path& path) const = 0;
   /// The path with every link in it followed; where nothing lies, as it was given.
   virtual Path resolved(const Path& path) const { return path; }
+  /// What the link at that path says, whether or not anything lies there; nullopt: it is no link.
+  virtual std::optional<Path> link_target(const Path& path) const = 0;
   /// Of the file system that holds the path or its nearest existing parent.
   virtual Space space(const Path& path) const = 0;
   /// A regular file to be read in pieces, links followed; nullptr when there is nothing.
@@ -61,7 +63,8 @@ class Files {
   /// changed.
   virtual bool write(const Path& path, std::string_view bytes, Mode mode) = 0;
   /// As durable as write, for what is too large for it: nothing lies there before keep(), which
-  /// replaces an older file. Parents are made (0755 unless they exist).
+  /// replaces an older file. Parents are made (0755 unless they exist). Throws Error while another
+  /// one of that name is being written. Neither function replaces a device, a pipe or a socket.
   virtual std::unique_ptr<NewFile> create(const Path& path, Mode mode) = 0;
   /// As create(), but for a download: the new file begins with what an earlier one of that name had
   /// when it was given up. Only the real files keep those bytes.

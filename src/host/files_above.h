@@ -14,6 +14,9 @@ class FilesAbove : public Files {
   }
   std::optional<Stat> look(const Path& path) const override { return below_.look(path); }
   Path resolved(const Path& path) const override { return below_.resolved(path); }
+  std::optional<Path> link_target(const Path& path) const override {
+    return below_.link_target(path);
+  }
   Space space(const Path& path) const override { return below_.space(path); }
   std::unique_ptr<FileBytes> open(const Path& path) const override { return below_.open(path); }
 

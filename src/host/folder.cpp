@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/openat2.h>
+#include <poll.h>
 #include <sys/file.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -27,29 +28,32 @@ void put_in_place(int folder, const std::string& temp, const std::string& name) 
   checked(::fsync(folder));
 }
 
-Fd open_fresh(int folder, const std::string& temp, unsigned mode) {
-  const int flags = O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC;
-  Fd file(checked(::openat(folder, temp.c_str(), flags, 0600)));
-  checked(::fchmod(file.get(), mode));
-  return file;
+bool is_file_at(int file, int folder, const std::string& name) {
+  struct stat held {};
+  struct stat there {};
+  return ::fstat(file, &held) == 0 &&
+         ::fstatat(folder, name.c_str(), &there, AT_SYMLINK_NOFOLLOW) == 0 &&
+         held.st_ino == there.st_ino && held.st_dev == there.st_dev;
 }
 
-void fill(int folder, const std::string& temp, std::string_view bytes, unsigned mode) {
-  const Fd file = open_fresh(folder, temp, mode);
-  write_all(file.get(), bytes);
-  checked(::fsync(file.get()));
+/// False: its writer is still at work. One that this user cannot open is removed, and its writer
+/// then fails in keep_temp().
+bool remove_abandoned(int folder, const std::string& temp) {
+  const Fd old(::openat(folder, temp.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  if (!old && errno == ENOENT) return true;
+  if (old && !take_temp(old.get())) return false;
+  if (!old || is_file_at(old.get(), folder, temp)) unlink_stale(folder, temp);
+  return true;
 }
 
-template <class Make>
-void replace(int folder, const std::string& name, Make make) {
-  const std::string temp = temp_name(name);
-  unlink_stale(folder, temp);
-  try {
-    make(temp);
-    put_in_place(folder, temp, name);
-  } catch (const std::system_error&) {
-    ::unlinkat(folder, temp.c_str(), 0);
-    throw;
+/// Empty: another writer has it.
+Fd try_open_temp(int folder, const std::string& temp) {
+  for (;;) {
+    const int flags = O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC;
+    Fd file(::openat(folder, temp.c_str(), flags, 0600));
+    if (file && take_temp(file.get()) && is_file_at(file.get(), folder, temp)) return file;
+    if (!file && errno != EEXIST) fail_with(errno);
+    if (!remove_abandoned(folder, temp)) return {};
   }
 }
 
@@ -102,36 +106,63 @@ std::optional<struct stat> stat_in(int folder, const std::string& name) {
   return std::nullopt;
 }
 
+/// Another writer of a whole file is done in a moment.
 void replace_file(int folder, const std::string& name, std::string_view bytes, unsigned mode) {
-  replace(folder, name, [&](const std::string& temp) { fill(folder, temp, bytes, mode); });
+  constexpr std::chrono::seconds kPatience{3};
+  const Fd file = open_temp(folder, name, mode, kPatience);
+  try {
+    write_all(file.get(), bytes);
+    checked(::fsync(file.get()));
+    keep_temp(file.get(), folder, name);
+  } catch (const std::system_error&) {
+    drop_temp(file.get(), folder, name);
+    throw;
+  }
 }
 
 void replace_link(int folder, const std::string& name, const Path& target) {
-  replace(folder, name, [&](const std::string& temp) {
-    checked(::symlinkat(target.c_str(), folder, temp.c_str()));
-  });
+  const auto temp = temp_name(name);
+  if (!remove_abandoned(folder, temp)) fail_with(kOtherWriter);
+  checked(::symlinkat(target.c_str(), folder, temp.c_str()));
+  try {
+    put_in_place(folder, temp, name);
+  } catch (const std::system_error&) {
+    ::unlinkat(folder, temp.c_str(), 0);
+    throw;
+  }
 }
 
-Fd open_temp(int folder, const std::string& name, unsigned mode) {
-  unlink_stale(folder, temp_name(name));
-  Fd file = open_fresh(folder, temp_name(name), mode);
-  take_temp(file.get());
-  return file;
+Fd open_temp(int folder, const std::string& name, unsigned mode,
+             std::chrono::milliseconds patience) {
+  constexpr std::chrono::milliseconds kPause{10};
+  Fd file = try_open_temp(folder, temp_name(name));
+  for (; !file; file = try_open_temp(folder, temp_name(name))) {
+    if ((patience -= kPause).count() < 0) fail_with(kOtherWriter);
+    ::poll(nullptr, 0, kPause.count());
+  }
+  if (::fchmod(file.get(), mode) == 0) return file;
+  const int code = errno;
+  drop_temp(file.get(), folder, name);
+  fail_with(code);
 }
 
 Fd reopen_temp(int folder, const std::string& name, unsigned mode) {
   const int flags = O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC;
   Fd file(checked(::openat(folder, temp_name(name).c_str(), flags, mode)));
-  if (!take_temp(file.get())) fail_with(EBUSY);
+  if (!take_temp(file.get())) fail_with(kOtherWriter);
   return file;
 }
 
-bool take_temp(int file) { return ::flock(file, LOCK_EX | LOCK_NB) == 0; }
+// Some network file systems have no locks.
+bool take_temp(int file) { return ::flock(file, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK; }
 
-void keep_temp(int folder, const std::string& name) { put_in_place(folder, temp_name(name), name); }
+void keep_temp(int file, int folder, const std::string& name) {
+  if (!is_file_at(file, folder, temp_name(name))) fail_with(kOtherWriter);
+  put_in_place(folder, temp_name(name), name);
+}
 
-void drop_temp(int folder, const std::string& name) {
-  ::unlinkat(folder, temp_name(name).c_str(), 0);
+void drop_temp(int file, int folder, const std::string& name) {
+  if (is_file_at(file, folder, temp_name(name))) ::unlinkat(folder, temp_name(name).c_str(), 0);
 }
 
 void remove_below(int folder, const std::string& name) {

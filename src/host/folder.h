@@ -1,6 +1,7 @@
 #pragma once
 #include <sys/stat.h>
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,12 +20,14 @@ void replace_file(int folder, const std::string& name, std::string_view bytes, u
 void replace_link(int folder, const std::string& name, const Path& target);
 
 /// The steps of a replacement whose bytes come in pieces: a fresh dot-temp file of that name, open
-/// for reading and writing, and the rename with fsync of the folder.
-Fd open_temp(int folder, const std::string& name, unsigned mode);
+/// for reading and writing, and the rename with fsync of the folder. While it is open, a second
+/// writer of that name waits for `patience`, and then fails with kOtherWriter.
+Fd open_temp(int folder, const std::string& name, unsigned mode,
+             std::chrono::milliseconds patience = {});
 /// The same, with the bytes that it has from before.
 Fd reopen_temp(int folder, const std::string& name, unsigned mode);
-void keep_temp(int folder, const std::string& name);
-void drop_temp(int folder, const std::string& name);  ///< absent is fine
+void keep_temp(int file, int folder, const std::string& name);
+void drop_temp(int file, int folder, const std::string& name);  ///< absent is fine
 /// While its maker has it open nobody else can take it; false: so it is.
 bool take_temp(int file);
 

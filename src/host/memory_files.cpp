@@ -49,6 +49,13 @@ Path MemoryFiles::resolved(const Path& path) const {
   return below_ ? below_->resolved(here) : here;
 }
 
+std::optional<Path> MemoryFiles::link_target(const Path& path) const {
+  const std::shared_lock hold(lock_);
+  const auto node = naming("stat", path, [&] { return tree_.find(path); });
+  if (!node || node->stat.kind != Stat::Kind::link) return std::nullopt;
+  return node->held ? Path(*node->held) : below_->link_target(*node->below);
+}
+
 Space MemoryFiles::space(const Path& path) const {
   constexpr std::uint64_t gib = std::uint64_t{1} << 30;
   return below_ ? below_->space(path) : Space{100 * gib, 80 * gib, 1};

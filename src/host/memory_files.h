@@ -17,6 +17,7 @@ class MemoryFiles : public Files {
   std::optional<std::vector<std::string>> list(const Path& folder) const override;
   std::optional<Stat> look(const Path& path) const override;
   Path resolved(const Path& path) const override;
+  std::optional<Path> link_target(const Path& path) const override;
   Space space(const Path& path) const override;  ///< of the files below, else a roomy disk's
   std::unique_ptr<FileBytes> open(const Path& path) const override;
 

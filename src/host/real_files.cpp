@@ -55,10 +55,19 @@ bool holds(int folder, const std::string& name, std::string_view bytes, unsigned
   return read_regular(file) == bytes;
 }
 
-bool points_to(int folder, const std::string& name, const Path& target) {
+std::optional<Path> link_in(int folder, const std::string& name) {
   std::string held(PATH_MAX, '\0');
   const auto size = ::readlinkat(folder, name.c_str(), held.data(), held.size());
-  return size >= 0 && held.compare(0, static_cast<std::size_t>(size), target.string()) == 0;
+  if (size < 0) return std::nullopt;
+  return held.substr(0, static_cast<std::size_t>(size));
+}
+
+void require_replaceable(int folder, const std::string& name, const Path& path) {
+  const auto old = stat_in(folder, name);
+  if (old && S_ISDIR(old->st_mode)) fail_with(EISDIR);
+  if (old && kind_of(old->st_mode) == Stat::Kind::other)
+    throw Error("cannot write " + path.string() + ": it is a device, a pipe or a socket",
+                "move it away: a regular file is expected there");
 }
 
 // /proc knows the true name of an open folder, whatever links led to it
@@ -122,6 +131,13 @@ Path RealFiles::resolved(const Path& path) const {
   });
 }
 
+std::optional<Path> RealFiles::link_target(const Path& path) const {
+  return naming("stat", path, [&]() -> std::optional<Path> {
+    const Fd link = rooted_.try_open(path, O_PATH | O_NOFOLLOW);
+    return link ? link_in(link.get(), "") : std::nullopt;
+  });
+}
+
 Space RealFiles::space(const Path& path) const {
   return naming("stat the file system of", path, [&] {
     Path nearest = plain_path(path);
@@ -144,8 +160,7 @@ std::unique_ptr<FileBytes> RealFiles::open(const Path& path) const {
 std::unique_ptr<NewFile> RealFiles::create(const Path& path, Mode mode) {
   return naming("write", path, [&] {
     auto [folder, name] = rooted_.made_place(path);
-    const auto old = stat_in(folder.get(), name);
-    if (old && S_ISDIR(old->st_mode)) fail_with(EISDIR);
+    require_replaceable(folder.get(), name, path);
     return std::make_unique<RealNewFile>(std::move(folder), name, mode, path);
   });
 }
@@ -162,6 +177,7 @@ bool RealFiles::write(const Path& path, std::string_view bytes, Mode mode) {
   return naming("write", path, [&] {
     const auto [folder, name] = rooted_.made_place(path);
     if (holds(folder.get(), name, bytes, mode.bits)) return false;
+    require_replaceable(folder.get(), name, path);
     replace_file(folder.get(), name, bytes, mode.bits);
     return true;
   });
@@ -190,7 +206,7 @@ void RealFiles::own(const Path& path, unsigned uid, unsigned gid) {
 void RealFiles::link(const Path& target, const Path& path) {
   naming("link", path, [&] {
     const auto [folder, name] = rooted_.made_place(path);
-    if (!points_to(folder.get(), name, target)) replace_link(folder.get(), name, target);
+    if (link_in(folder.get(), name) != target) replace_link(folder.get(), name, target);
   });
 }
 

@@ -47,8 +47,8 @@ RealNewFile::RealNewFile(Fd folder, std::string name, Mode mode, Path path, Unfi
     : folder_(std::move(folder)),
       name_(std::move(name)),
       path_(std::move(path)),
-      file_((unfinished == Unfinished::stays ? reopen_temp : open_temp)(folder_.get(), name_,
-                                                                        mode.bits)),
+      file_(unfinished == Unfinished::stays ? reopen_temp(folder_.get(), name_, mode.bits)
+                                            : open_temp(folder_.get(), name_, mode.bits)),
       stays_(unfinished == Unfinished::stays) {
   struct stat seen {};
   checked(::fstat(file_.get(), &seen));
@@ -56,7 +56,7 @@ RealNewFile::RealNewFile(Fd folder, std::string name, Mode mode, Path path, Unfi
 }
 
 RealNewFile::~RealNewFile() {
-  if (!stays_) drop_temp(folder_.get(), name_);
+  if (!stays_) drop_temp(file_.get(), folder_.get(), name_);
 }
 
 void RealNewFile::read(std::uint64_t offset, std::span<char> into) const {
@@ -110,7 +110,7 @@ void RealNewFile::sync() {
 
 void RealNewFile::keep() {
   sync();
-  naming("write", path_, [&] { keep_temp(folder_.get(), name_); });
+  naming("write", path_, [&] { keep_temp(file_.get(), folder_.get(), name_); });
   stays_ = true;
 }
 

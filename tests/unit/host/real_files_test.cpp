@@ -105,8 +105,6 @@ TEST_CASE("a pipe in the place of a file is refused, not waited for") {
   REQUIRE(::mkfifo((temp.path() / "pipe").c_str(), 0600) == 0);
   RealFiles files(temp.path());
   CHECK_THROWS_AS(files.read("/pipe"), Error);
-  CHECK(files.write("/pipe", "a", {}));
-  CHECK(files.read("/pipe") == "a");
 }
 
 TEST_CASE("files of /proc are read to their end") {
