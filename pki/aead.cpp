@@ -1,5 +1,8 @@
 #include "pki/aead.h"
 
+#include <cstring>
+
+#include "host/random.h"
 #include "pki/openssl.h"
 
 namespace kcluster {
@@ -99,6 +102,29 @@ std::string chacha_seal(std::string_view plain, const Secret& key, std::string_v
 std::optional<std::string> chacha_open(std::string_view sealed, const Secret& key,
                                        std::string_view nonce) {
   return open_with(chacha_for(key), sealed, key, nonce);
+}
+
+BlockTagger::BlockTagger() : key_(random_bytes(32)) {}
+
+std::vector<std::uint64_t> BlockTagger::tags(std::string_view bytes, std::size_t block_size,
+                                             std::uint64_t first) const {
+  std::string nonce(gcm_nonce_bytes, '\0');
+  const auto context = begin(chacha_for(key_), Direction::seal, key_, nonce);
+  std::vector<std::uint64_t> all;
+  for (std::size_t at = 0; at < bytes.size(); at += block_size, ++first) {
+    const auto block = bytes.substr(at, block_size);
+    std::memcpy(nonce.data(), &first, sizeof first);
+    unsigned char rest[gcm_tag_bytes];
+    int size = 0;
+    need(EVP_CipherInit_ex(context.get(), nullptr, nullptr, nullptr, raw(nonce), -1), kCipherFailed);
+    need(EVP_CipherUpdate(context.get(), nullptr, &size, raw(block), static_cast<int>(block.size())),
+         kCipherFailed);
+    need(EVP_CipherFinal_ex(context.get(), rest, &size), kCipherFailed);
+    need(EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_GET_TAG, sizeof(std::uint64_t),
+                             &all.emplace_back()),
+         kCipherFailed);
+  }
+  return all;
 }
 
 }  // namespace kcluster

@@ -1,7 +1,9 @@
 #pragma once
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/secret.h"
 
@@ -20,5 +22,20 @@ std::optional<std::string> gcm_open(std::string_view sealed, const Secret& key,
 std::string chacha_seal(std::string_view plain, const Secret& key, std::string_view nonce);
 std::optional<std::string> chacha_open(std::string_view sealed, const Secret& key,
                                        std::string_view nonce);
+
+/// Tags for the numbered blocks of a file, under a random key of its own: ChaCha20-Poly1305 with the
+/// block as associated data. It is several times faster than SHA-256, but the tags must stay in this
+/// process, since one block's number is its nonce whatever its content.
+class BlockTagger {
+ public:
+  BlockTagger();
+
+  /// For each `block_size` bytes, and for the rest. The first block has the number `first`.
+  std::vector<std::uint64_t> tags(std::string_view bytes, std::size_t block_size,
+                                  std::uint64_t first) const;
+
+ private:
+  Secret key_;
+};
 
 }  // namespace kcluster

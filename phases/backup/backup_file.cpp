@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "archive/pinned_bytes.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
@@ -170,7 +171,9 @@ void BackupFile::open(std::unique_ptr<FileBytes> file, const BackupChoice& choic
   file_ = std::move(file);
   if (const auto kind = sealed_kind(*file_)) {
     if (!key_) key_ = choice.read_key(name_, *kind, runner);
-    unsealed_ = std::make_unique<SealedBytes>(*file_, *key_);
+    unsealed_ = std::make_unique<SealedBytes>(*file_, *key_);  // It authenticates every read.
+  } else if (!choice.is_only_checked) {
+    file_ = std::make_unique<PinnedBytes>(std::move(file_), name_);
   }
   snapshot_ = &bytes();
   if (is_archive(bytes())) open_archive(pace);

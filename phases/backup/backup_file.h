@@ -27,6 +27,8 @@ struct BackupChoice {
   /// Whether a key was given, or encryption is configured. Anybody who can write to a bucket can
   /// put a plain backup there, so one is then opened only if `file` names it.
   std::function<bool()> expects_encryption = [] { return false; };
+  /// None of its bytes will take effect, so they need not stay as they were checked.
+  bool is_only_checked = false;
 };
 
 /// A backup, opened: unsealed if need be, an archive held against its sums. Throws Error (usage)
@@ -35,7 +37,7 @@ struct BackupChoice {
 class BackupFile {
  public:
   BackupFile(const BackupChoice& choice, Runner& runner, const Advance& pace);
-  /// One of those that `etcd backup` wrote, with the key that is at hand.
+  /// For checking one of those that `etcd backup` wrote, with the key that is at hand.
   BackupFile(const Path& path, const SealSource* seal, const Files& files,
              Digest digest = Digest::required);
 

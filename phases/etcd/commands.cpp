@@ -2,6 +2,7 @@
 
 #include "base/json_in.h"
 #include "etcd/health.h"
+#include "host/output_file.h"
 #include "host/rfc3339.h"
 #include "host/stream.h"
 #include "node/advance.h"
@@ -51,7 +52,9 @@ void verify_backup(const BackupChoice& choice, Runner& runner,
                    const std::function<void()>& show_result) {
   auto& ports = runner.ports();
   const auto pace = told_advance("verify", ports.tell, runner.stop());
-  const BackupFile backup(choice, runner, pace);
+  auto checked = choice;
+  checked.is_only_checked = true;
+  const BackupFile backup(checked, runner, pace);
   backup.warn_of_gaps(backup.gaps(ports.clock.now()), ports.tell);
   if (const auto& seen = backup.archive())
     ports.report.results.push_back(archive_result(*seen, age_of(*seen, ports.clock)));
@@ -65,15 +68,19 @@ void decrypt_backup(const BackupChoice& choice, const std::string& target,
                     const std::function<void(std::string_view)>& write_out, Runner& runner) {
   auto& ports = runner.observed();
   const auto path = absolute(target);
-  if (is_s3_url(target) || target.ends_with('/') || (target != "-" && ports.files.look(path)))
-    throw Error(target + " already exists, or is not a local file",
-                "specify a new file, or - for standard output", Exit::usage);
+  // The target could be the only copy of another backup, or this one itself.
+  const OutputKind kind{"empty",
+                        [](const FileBytes&) { return false; },
+                        {0600, Secrecy::secret},
+                        "specify a new file, or - for standard output"};
+  if (is_s3_url(target)) throw Error(target + " is not a local file", kind.remedy, Exit::usage);
+  if (target != "-") output_path(target, kind, ports.files);
   const auto pace = told_advance("decrypt", ports.tell, runner.stop());
   const BackupFile backup(choice, runner, pace);
   const auto& bytes = backup.bytes();
   if (!backup.archive())
     require_sound(examine_snapshot(bytes, backup.digest(), pace), backup.name());
-  const auto file = target == "-" ? nullptr : ports.files.create(path, {0600, Secrecy::secret});
+  const auto file = target == "-" ? nullptr : create_output(target, kind, ports.files);
   std::uint64_t done = 0;
   read_pieces(bytes, 0, bytes.size(), [&](std::string_view piece) {
     file ? file->append(piece) : write_out(piece);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "archive/pinned_bytes.h"
 #include "base/error.h"
 #include "base/platform.h"
 #include "phases/images/bundle.h"
@@ -30,7 +31,7 @@ void need_architecture(const Bundle& bundle) {
 
 SignatureCheck read_bundle_key(const std::string& path, const Files& files) {
   const auto bytes = need_file(path, files, "specify the public key of the bundle's signer");
-  if (bytes->size() > kLargestKey) throw Error(path + " is too large to be a key");
+  if (bytes->size() > kLargestKey) throw Error(path + " is larger than 1 MiB, so it is not a key");
   std::string pem(bytes->size(), '\0');
   bytes->read(0, pem);
   return SignatureCheck::parse(pem, path);
@@ -40,7 +41,8 @@ OpenBundle open_bundle_file(const BundleChoice& choice, const Files& files,
                             const ArchivePace& pace) {
   const auto key =
       choice.key.empty() ? std::nullopt : std::optional(read_bundle_key(choice.key, files));
-  OpenBundle made{need_file(choice.file, files, "specify a bundle"), {}};
+  auto file = need_file(choice.file, files, "specify a bundle");
+  OpenBundle made{std::make_unique<PinnedBytes>(std::move(file), choice.file), {}};
   made.bundle = open_bundle(*made.bytes, key ? &*key : nullptr, pace);
   made.bundle.prefer(architecture);
   return made;

@@ -3,7 +3,6 @@
 #include <future>
 
 #include "base/platform.h"
-#include "bundle/oci.h"
 #include "host/rfc3339.h"
 #include "kubernetes/systems.h"
 #include "machines/transport/login.h"
@@ -36,25 +35,12 @@ void require_fitting_signer(const Signer* signer, const MachinesFile& file, cons
                 "use that key's private half, or change bundle.publicKey", Exit::usage);
 }
 
-/// A damaged bundle may be replaced too, but no backup or other archive. A tar begins with the name
-/// of its first file.
-bool begins_as_bundle(const FileBytes& bytes) {
-  if (!is_archive(bytes)) return false;
-  std::string name(tar::block, '\0');
-  bytes.read(0, name);
-  name.resize(std::min(name.find('\0'), name.size()));
-  return name == bundle_names::program || name == "kcluster-amd64" || name == "kcluster-arm64";
-}
-
-Path output_path(const SiteBundleRequest& request, const MachinesFile& file, const Files& files) {
+Path bundle_path(const SiteBundleRequest& request, const MachinesFile& file, const Files& files) {
   if (request.output.empty() && file.bundle.empty())
     throw Error(file.source + " names no bundle", "add `install: bundle site.tar` to it",
                 Exit::usage);
   auto path = std::filesystem::absolute(request.output.empty() ? file.bundle : request.output);
-  if (const auto there = files.look(files.resolved(path));
-      there && (there->kind != Stat::Kind::file ||
-                (there->size > 0 && !begins_as_bundle(*files.open(path)))))
-    throw Error(path.string() + " exists, and is not a bundle", "choose another name", Exit::usage);
+  output_path(path, bundle_output(), files);
   return path;
 }
 
@@ -116,7 +102,6 @@ void add_contents(const SiteContents& contents, const DownloadCache& cache, File
   const auto copy = [&](const Blob& blob, const TakeBytes& take) {
     const auto file = files.open(cache.path_of(blob));
     if (!file) damaged(blob);
-    if (cache.is_fresh(blob)) writer.take_sum(oci::hex_part(blob.digest));
     read_pieces(*file, 0, blob.size, [&](std::string_view piece) {
       take(piece);
       pace(done += piece.size(), total);
@@ -141,13 +126,13 @@ void create_site_bundle(const SiteBundleRequest& request, MachinesFile file, Por
   const auto own_system =
       system_name(ports.files.read("/etc/os-release").value_or(""), architecture);
   const auto scope = plan_bundle_scope(file, request.extras, own_system);
-  const auto path = output_path(request, file, ports.files);
+  const auto path = bundle_path(request, file, ports.files);
   require_fitting_signer(request.signer, file, ports.files);
   for (const auto& system : scope.systems) distribution_keyring(system, file, ports.files);
   read_download_logins(file, ports);
 
   DownloadCache cache(cache_directory(ports), ports, told_advance("download", ports.tell, stop));
-  const auto output = ports.files.create(path, {0644});
+  const auto output = create_output(path, bundle_output(), ports.files);
   auto bundle = describe(fetch_contents(scope, file, ports, cache), scope, ports.clock);
   ArchiveWriter writer(*output, std::chrono::system_clock::to_time_t(ports.clock.now()),
                        archive::site_bundle);

@@ -125,7 +125,7 @@ void DownloadCache::download_from(const DownloadSource& source, const Blob& blob
   const bool is_right = hex(sum.finish()) == oci::hex_part(blob.digest);
   if (is_right) file->sync();
   held.lock();
-  if (is_right) return fresh_.insert(blob.digest), file->keep();
+  if (is_right) return file->keep();
   file.reset();
   ports_.files.create(path_of(blob),
                       {});  // which drops the bytes from before, and is dropped itself

@@ -2,7 +2,6 @@
 #include <functional>
 #include <map>
 #include <mutex>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -40,8 +39,6 @@ class DownloadCache {
   void expect(const Blob& blob);
   /// Unless it is there already. It continues where an earlier download stopped.
   void download(const Blob& blob, const DownloadSources& sources);
-  /// Whether this run has downloaded it, and so has seen that it has its digest.
-  bool is_fresh(const Blob& blob) const { return fresh_.contains(blob.digest); }
 
  private:
   bool has(const Blob& blob) const;
@@ -57,7 +54,6 @@ class DownloadCache {
   std::mutex lock_;                                ///< of the following, and of changes to files
   std::map<std::string, std::mutex> downloading_;  ///< by digest
   std::map<std::string, std::uint64_t> progress_;  ///< by digest, of those that are expected
-  std::set<std::string> fresh_;
   std::uint64_t done_ = 0, total_ = 0;
 };
 

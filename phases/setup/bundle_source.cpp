@@ -1,7 +1,6 @@
 #include "phases/setup/bundle_source.h"
 
 #include "base/error.h"
-#include "bundle/oci.h"
 #include "phases/images/bundle.h"
 #include "phases/setup/inputs.h"
 
@@ -59,8 +58,6 @@ std::optional<std::string> bundled_download(const std::string& source, const Mac
   const auto& [bytes, bundle] = *file.opened_bundle;
   std::string content(download->file.size, '\0');
   blob_bytes(bundle, *bytes, download->file.digest).read(0, content);
-  if (oci::digest_of(content) != download->file.digest)
-    throw Error(file.bundle + " has changed since it was checked", "run the same command again");
   return content;
 }
 

@@ -22,7 +22,6 @@ void ArchiveWriter::begin(const std::string& name, unsigned mode, std::uint64_t 
   left_ = size;
   begun_ = true;
   whole_ = Sha256();
-  known_sum_.clear();
   part_ = Sha256();
   in_mebibyte_ = 0;
   sums_ = Json::array();
@@ -32,7 +31,7 @@ void ArchiveWriter::append(std::string_view bytes) {
   if (bytes.size() > left_) throw Error(fmt::format("{} is longer than announced", entry_.name));
   left_ -= bytes.size();
   out_.append(bytes);
-  if (known_sum_.empty()) whole_.add(bytes);
+  whole_.add(bytes);
   while (kind_.has_mebibytes && !bytes.empty()) {
     const auto taken = bytes.substr(0, mebibyte - in_mebibyte_);
     part_.add(taken);
@@ -56,7 +55,7 @@ void ArchiveWriter::close() {
   files_.push_back({{"name", entry_.name},
                     {"size", entry_.size},
                     {"mode", fmt::format("{:04o}", entry_.mode)},
-                    {"sha256", known_sum_.empty() ? hex(whole_.finish()) : known_sum_},
+                    {"sha256", hex(whole_.finish())},
                     {"mebibytes", std::move(sums_)}});
   begun_ = false;
 }

@@ -48,8 +48,6 @@ class ArchiveWriter {
   void add(const std::string& name, unsigned mode, std::string_view bytes);
   /// A file whose bytes come in pieces, all of them before the next begin, add or finish.
   void begin(const std::string& name, unsigned mode, std::uint64_t size);
-  /// Between begin() and append(): the caller has just computed the file's SHA-256, in hex.
-  void take_sum(std::string sum) { known_sum_ = std::move(sum); }
   void append(std::string_view bytes);
   /// Ends the file that was begun, and returns its SHA-256 in hex.
   std::string end();
@@ -70,7 +68,6 @@ class ArchiveWriter {
   std::uint64_t left_ = 0, in_mebibyte_ = 0;
   bool begun_ = false;
   Sha256 whole_, part_;
-  std::string known_sum_;
   Json sums_ = Json::array(), files_ = Json::array();
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <cstdlib>
+#include <random>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -16,6 +17,7 @@
 #include "node/stored_configuration.h"
 #include "phases/backup/take_backup.h"
 #include "phases/restore/workflow.h"
+#include "tests/support/tampered_files.h"
 #include "tests/unit/upgrade/leaves.h"
 #include "tests/unit/upgrade/life_operations.h"
 #include "tests/unit/upgrade/random_edits.h"
@@ -295,4 +297,28 @@ TEST_CASE("kubeadm's certificates get the new address even if an edit has put th
   });
   const auto machine = lost.blank(kOtherMachine);
   check_comes_back(lost, *machine, kOtherMachine, restore_onto(*machine));
+}
+
+TEST_CASE("no byte is restored that was put into the backup at any moment of the run") {
+  const LostCluster lost([](SimulatedCluster&) {});
+  unsigned reads = 0, noticed = 0;
+  const auto restore_with_change_after = [&](unsigned count) {
+    const auto machine = lost.blank(kSameMachine);
+    TamperedFiles tampered(machine->files, {kLifeBackup, "leader-elect", "TAMPERED-BY!", count});
+    machine->disk = &tampered;
+    const auto result = attempt([&] { return restore_onto(*machine); });
+    if (result) reads = tampered.reads;
+    if (result.why.ends_with("has changed since it was checked")) ++noticed;
+    INFO("KCLUSTER_SEED=" << chosen_seed() << ", after " << count << " reads: " << result.why);
+    CHECK_THAT(machine->files.read(manifest_path("kube-scheduler")).value_or(""),
+               !Contains("TAMPER"));
+  };
+  restore_with_change_after(~0U);
+  REQUIRE(reads > 0);
+  // One moment in each sixteenth of the run.
+  constexpr unsigned kParts = 16;
+  std::mt19937 random(chosen_seed());
+  for (unsigned part = 0, all = reads; part < kParts; ++part)
+    restore_with_change_after((part * all + random() % all) / kParts);
+  CHECK(noticed > 0);
 }

@@ -250,14 +250,15 @@ Report SimulatedCluster::run(const std::string& name, const Command& command,
     const std::lock_guard guard(mutex_);
     warnings.push_back(event);
   };
-  MortalFiles disk(files, life);
+  MortalFiles mortal(*disk, life);
   MortalSystem machine(system, life);
   auto server = std::make_shared<MortalHttp>(api(), life);
-  auto runner = runner_over({disk, machine, clock, report, [&](const Endpoint&) { return server; },
-                             [this](const std::string&) { return runtime_; },
-                             [](const std::string&) { return std::nullopt; }, keep_warning,
-                             [this](const EtcdAccess&) { return etcd_; }},
-                            name);
+  auto runner =
+      runner_over({mortal, machine, clock, report, [&](const Endpoint&) { return server; },
+                   [this](const std::string&) { return runtime_; },
+                   [](const std::string&) { return std::nullopt; }, keep_warning,
+                   [this](const EtcdAccess&) { return etcd_; }},
+                  name);
   command(runner);
   return report;
 }

@@ -40,6 +40,7 @@ class SimulatedCluster {
   std::shared_ptr<Http> api();
 
   MemoryFiles files;
+  Files* disk = &files;  ///< as commands see them
   MemorySystem system;
   MemoryClock clock;
   std::vector<Event> warnings;  ///< of the last command
