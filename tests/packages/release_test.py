@@ -3,14 +3,11 @@
 import os
 import shutil
 import subprocess
-import tempfile
-import unittest
-from pathlib import Path
 
+from cli.release_script_test import ReleaseTest
 from packages.deb_test import fields, in_fresh_root
-from packages.made import ROOT, ask, only, packages
+from packages.made import only
 
-OURS, OTHER = "kcluster tests", "somebody else"
 # As in docs/install.md, with the directory in the place of a web server.
 SOURCE = """rm -f /etc/apt/sources.list /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/*proxy*
 install -D -m 0644 /given/kcluster-key.asc /etc/apt/keyrings/kcluster.asc
@@ -19,43 +16,12 @@ echo 'deb [signed-by=/etc/apt/keyrings/kcluster.asc] copy:/given/apt stable main
 INSTALL = "apt-get update >/tmp/log 2>&1 && apt-get install -y kcluster >>/tmp/log 2>&1"
 
 
-class Release(unittest.TestCase):
+class Release(ReleaseTest):
     @classmethod
     def setUpClass(cls):
-        cls.variables = os.environ | {"GNUPGHOME": cls.enterClassContext(tempfile.TemporaryDirectory())}
-        cls.addClassCleanup(ask, "gpgconf", "--kill", "gpg-agent", env=cls.variables)
-        for name in (OURS, OTHER):
-            ask("gpg", "--batch", "--passphrase=", "--quick-generate-key", name, "ed25519", env=cls.variables)
+        super().setUpClass()
         cls.build = fields(only("kcluster_*.deb"))["Version"]
         cls.version = cls.build.partition("-")[0]
-
-    def setUp(self):
-        self.scratch = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.site = self.scratch / "the site"
-
-    def release(self, key=OURS, source=None):
-        words = [ROOT / "scripts/release", "--key", key, "--packages", source or packages(), self.site]
-        return subprocess.run(words, capture_output=True, text=True, env=self.variables)
-
-    def released(self, **changes):
-        done = self.release(**changes)
-        self.assertEqual(done.returncode, 0, done.stderr)
-
-    def assert_refused(self, says, **changes):
-        before = sorted(self.site.rglob("*"))
-        done = self.release(**changes)
-        self.assertIn(says, done.stderr)
-        self.assertEqual((done.returncode, sorted(self.site.rglob("*"))), (3, before))
-
-    def packages_of(self, version):
-        """An empty package stands for another release."""
-        source = self.scratch / version
-        (source / "tree/DEBIAN").mkdir(parents=True)
-        control = f"Package: kcluster\nVersion: {version}-1\nArchitecture: amd64\nMaintainer: a\nDescription: a\n"
-        (source / "tree/DEBIAN/control").write_text(control)
-        ask("dpkg-deb", "--build", str(source / "tree"), str(source))
-        ask("sh", "-c", 'cd "$0" && sha256sum *.deb >SHA256SUMS', str(source))
-        return source
 
     def test_a_download_is_verified_with_the_published_key_alone(self):
         self.released()
@@ -80,14 +46,3 @@ class Release(unittest.TestCase):
         (other,) = self.packages_of("0.1.0").glob("*.deb")
         shutil.copy(other, self.site / "apt/pool" / only("kcluster_*.deb").name)
         self.assertIn("Hash Sum mismatch", in_fresh_root(self, f"{SOURCE}{INSTALL} || cat /tmp/log", self.site))
-
-    def test_a_release_is_never_replaced_and_keeps_its_key(self):
-        self.released(source=self.packages_of("0.1.0"))
-        self.assert_refused("has the release 0.1.0 already", source=self.scratch / "0.1.0")
-        self.assert_refused("signed with another key", key=OTHER)
-
-    def test_an_unknown_key_and_damaged_packages_are_refused(self):
-        self.assert_refused("does not name exactly one secret key", key="nobody at all")
-        source = self.packages_of("0.1.0")
-        next(source.glob("*.deb")).write_text("damaged")
-        self.assert_refused("do not match", source=source)
