@@ -68,7 +68,8 @@ struct Request {
 struct Response {
   int status = 0;
   std::string body;
-  std::map<std::string, std::string> headers;  ///< lower-case names
+  /// With lower-case names. After a redirect to another origin, it has no www-authenticate.
+  std::map<std::string, std::string> headers;
   bool ok() const { return status >= 200 && status < 300; }
 };
 

@@ -129,8 +129,18 @@ class CurlHttp : public Http {
     long status = 0;
     curl_easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
     transfer.response.status = static_cast<int>(status);
+    // A login answers a challenge, and must not go where a third party wants it.
+    if (has_left_origin(easy.get())) transfer.response.headers.erase("www-authenticate");
     give_back(std::move(easy));
     return std::move(transfer.response);
+  }
+
+  bool has_left_origin(CURL* easy) const {
+    long redirects = 0;
+    curl_easy_getinfo(easy, CURLINFO_REDIRECT_COUNT, &redirects);
+    const char* url = nullptr;
+    curl_easy_getinfo(easy, CURLINFO_EFFECTIVE_URL, &url);
+    return redirects > 0 && (url == nullptr || !lower(url).starts_with(lower(host_url()) + "/"));
   }
 
   static Lines header_lines(const Request& request) {
@@ -192,6 +202,7 @@ class CurlHttp : public Http {
     fault.kind = transfer.too_large ? TransferFault::Kind::too_large
                                     : curl_options::kind_of(code, transfer.text.data());
     fault.url = endpoint_.url;
+    fault.largest_body = endpoint_.largest_body;
     fault.text = transfer.text[0] ? transfer.text.data() : curl_easy_strerror(code);
     curl_easy_getinfo(easy, CURLINFO_SSL_VERIFYRESULT, &fault.verification);
     throw_fault(fault);

@@ -1,5 +1,6 @@
 """`bundle create --file` with the real apt, against stand-ins for the package servers and registries behind a proxy."""
 
+import fcntl
 import json
 import os
 import random
@@ -20,6 +21,7 @@ from servers import proxy, registry, repository, web_server
 OLD, NEW = "v1.33.4", "v1.34.3"
 HOSTS = ("deb.debian.org", "pkgs.k8s.io", "download.docker.com", "download.opensuse.org", GITHUB)
 REGISTRIES = ("registry.k8s.io", "registry-1.docker.io", "quay.io", "cdn.example", "mirror.example")
+STORAGE, THIRD_PARTY = "storage.example", "other.example"
 MANIFEST = f"https://{GITHUB}/shop/shop.yaml"
 SHOP = """{apiVersion: v1, kind: Pod, metadata: {name: shop},
  spec: {initContainers: [{name: a, image: busybox}], containers: [{name: b, image: "quay.io/shop/web:1@%s"}]}}"""
@@ -37,7 +39,7 @@ class BundleForAFile(unittest.TestCase):
         cls.servers = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         cls.served = served = cls.servers / "served"
         cls.key = key = repository.Key(cls.servers / "gnupg")
-        cls.certificate = web_server.certify(cls.servers, (*HOSTS, *REGISTRIES))
+        cls.certificate = web_server.certify(cls.servers, (*HOSTS, *REGISTRIES, STORAGE, THIRD_PARTY))
         port = web_server.start(cls.addClassCleanup, cls.servers, "127.0.0.1", 0)
         cls.proxy = cls.enterClassContext(proxy.tunnelling(port))
         debian = {"containerd": "runc", "runc": "libc6", "iptables": "libc6", "haproxy": "", "skopeo": ""}
@@ -61,6 +63,7 @@ class BundleForAFile(unittest.TestCase):
     def setUp(self):
         self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
         (self.home / "debian-archive-keyring.gpg").write_bytes(self.keyring)
+        (self.home / "tmp").mkdir()
         self.settings = {"systems": ["debian-12/amd64"], "aptMirrors": repository.DEBIAN_BY_HTTPS}
         self.document = {
             "apiVersion": "kcluster.dev/v1alpha1",
@@ -77,6 +80,7 @@ class BundleForAFile(unittest.TestCase):
         cluster = f"apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: {NEW}\n"
         (self.home / "site.yaml").write_text(f"{json.dumps(self.document)}\n---\n{cluster}")
         variables = {"PATH": os.environ["PATH"], "HOME": str(self.home), "SSL_CERT_FILE": str(self.certificate)}
+        variables["TMPDIR"] = str(self.home / "tmp")
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
         return subprocess.Popen([KCLUSTER, group, *words], cwd=self.home, env=variables, **pipes)
 
@@ -201,6 +205,44 @@ class BundleForAFile(unittest.TestCase):
         self.settings["excludeImages"] = ["docker.io/"]
         names = [each["name"] for each in self.create()["images"]]
         self.assertEqual([name for name in names if "k8s" not in name and "@" not in name], ["quay.io/shop/gone:1"])
+
+    def test_a_login_does_not_go_where_the_registrys_storage_wants_it(self):
+        _, layer = registry.publish_small_image(self.served, "quay.io/shop/stored:1", b"in the storage")
+        Path(f"{layer}.redirect").write_text(f"https://{STORAGE}/layer")
+        (self.served / STORAGE).mkdir()
+        (self.served / STORAGE / "challenge").write_text(f'Bearer realm="https://{THIRD_PARTY}/token"')
+        (self.home / "password").write_text("hunter2")
+        login = {"username": "ana", "passwordFile": "password"}
+        self.document["registries"] = [{"name": "quay.io", "credentials": login}]
+        self.assertIn("HTTP status 401", self.refused("--image", "quay.io/shop/stored:1"))
+        self.assertEqual({STORAGE, THIRD_PARTY} & set((self.servers / "logins").read_text().split()), set())
+
+    def test_it_goes_where_a_link_leads_with_the_umask_and_a_second_writer_is_refused(self):
+        (self.home / "disk").mkdir()
+        (self.home / "site.tar").symlink_to("disk/site.tar")
+        self.addCleanup(os.umask, os.umask(0o077))
+        with (self.home / "disk/.site.tar.kcluster").open("w") as others:
+            fcntl.flock(others, fcntl.LOCK_EX)
+            self.bundle("create", "-f", "site.yaml", code=1)
+            self.assertIn("another process is writing it", self.said)
+        self.create()
+        self.assertTrue((self.home / "site.tar").is_symlink())
+        self.assertEqual((self.home / "disk/site.tar").stat().st_mode & 0o777, 0o600)
+
+    def test_it_removes_the_private_directories_of_killed_runs_and_no_others(self):
+        left, used = (self.home / f"tmp/kcluster-helm-{digit * 16}" for digit in "01")
+        for directory in (left, used, self.home / "tmp/kcluster-helm-notes"):
+            directory.mkdir(parents=True)
+            (directory / "environment").write_text("https_proxy=http://ana:hunter2@proxy")
+        with (used / ".lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.create()
+        self.assertEqual(sorted(os.listdir(self.home / "tmp")), [used.name, "kcluster-helm-notes"])
+
+    def test_validate_with_config_downloads_nothing(self):
+        self.document |= {"podNetwork": MANIFEST, "install": "packages"}
+        out, said = self.start("validate", "--config", "site.yaml", group="config").communicate()
+        self.assertEqual((out, self.requests()), ("ok\n", {}), said)
 
     def test_packages_need_the_distributions_key_and_an_existing_version(self):
         self.assertRegex(self.refused("--from", "v1.33.9"), "apt cannot install kubelet=1.33.9")

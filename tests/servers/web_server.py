@@ -2,7 +2,8 @@
 
 A file NAME.redirect holds the URL that NAME has moved to, and NAME.stall the number of bytes after which a download of
 NAME hangs. FOLDER/requests gets a line for each file: the first byte that is sent, and the path. A host with a file
-`issued` is a registry that wants the token in it, and one named cdn.* refuses any login.
+`issued` is a registry that wants the token in it, and one named cdn.* refuses any login. A host with a file
+`challenge` refuses every request with that challenge. FOLDER/logins gets the host of each request that has a login.
 It prints its port once it listens.
 """
 
@@ -53,7 +54,12 @@ class Files(http.server.SimpleHTTPRequestHandler):
         self.directory = f"{sys.argv[3]}/served/{Path(self.headers['Host'].partition(':')[0]).name}"
         moved = Path(self.translate_path(self.path) + ".redirect")
         host, login = self.headers["Host"], self.headers.get("Authorization")
-        issued = Path(self.directory, "issued")
+        issued, challenge = Path(self.directory, "issued"), Path(self.directory, "challenge")
+        if login:
+            with Path(sys.argv[3], "logins").open("a") as log:
+                print(host, file=log)
+        if challenge.exists():
+            return self.send_empty(401, "WWW-Authenticate", challenge.read_text())
         if issued.exists() and "/v2/" in self.path and login != f"Bearer {json.loads(issued.read_text())['token']}":
             return self.send_empty(401, "WWW-Authenticate", f'Bearer realm="https://{host}/issued",service="{host}"')
         if host.startswith("cdn.") and login:
