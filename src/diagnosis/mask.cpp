@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/attempt.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
 #include "diagnosis/mask_words.h"
@@ -12,29 +13,52 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+/// Of a pod's volumes `secret` and `serviceAccountToken`.
+constexpr std::string_view kVolumeFields[] = {"secretName", "defaultMode", "expirationSeconds"};
 
 bool is_secret_object(const Json& object) {
   const auto kind = object.find("kind");
   return kind != object.end() && kind->is_string() && (*kind == "Secret" || *kind == "SecretList");
 }
 
-/// {"name": "DB_PASSWORD", "value": …}, and so are flags in kubeadm's configuration.
-bool tells_secret(const Json& object) {
-  const auto name = object.find("name");
-  return name != object.end() && name->is_string() && is_secret_name(name->get<std::string>()) &&
-         object.contains("value");
+/// All of a value that lies below that secret name.
+Json mask_secret(const std::string& name, const Json& value) {
+  if (value.is_string() || value.is_number())
+    return is_secret_value(name, value.is_string() ? value.get<std::string>() : value.dump())
+               ? Json(masked)
+               : value;
+  if (!value.is_structured()) return value;
+  Json out(value.type());
+  for (const auto& [key, item] : value.items())
+    if (value.is_array())
+      out.push_back(mask_secret(name, item));
+    else
+      out[key] = std::ranges::count(kVolumeFields, key) > 0 ? item : mask_secret("secret", item);
+  return out;
 }
 
 Json mask_object(const Json& object) {
   if (is_secret_object(object))
     return {{"kind", object["kind"]}, {"metadata", {{"name", masked}}}, {"data", masked}};
   Json out = Json::object();
-  const bool pair = tells_secret(object);
   for (const auto& [key, value] : object.items()) {
     if (key == kLastApplied) continue;
-    const bool secret = (is_secret_name(key) || (pair && key == "value")) && value.is_string() &&
-                        is_secret_value(value.get<std::string>());
-    out[key] = secret ? Json(masked) : mask_tree(value);
+    // As in {"name": "DB_PASSWORD", "value": …}, and in the flags of kubeadm's configuration.
+    const auto name = key == "value" ? string_in(object, "/name") : key;
+    const bool is_secret = value.is_object() ? hides_settings_below(name) : is_secret_name(name);
+    out[key] = mask_tree(is_secret ? mask_secret(name, value) : value);
+  }
+  return out;
+}
+
+Json mask_list(const Json& list) {
+  Json out = Json::array();
+  std::string previous;
+  for (const auto& item : list) {
+    const auto text = string_in(item, "");
+    const bool follows_flag = is_secret_flag(previous) && !text.starts_with("--");
+    out.push_back(mask_tree(follows_flag ? mask_secret(previous, item) : item));
+    previous = text;
   }
   return out;
 }
@@ -42,12 +66,9 @@ Json mask_object(const Json& object) {
 }  // namespace
 
 Json mask_tree(const Json& root) {
-  if (root.is_string()) return mask_text(root.get<std::string>());
+  if (root.is_string()) return root == masked ? root : Json(mask_text(root.get<std::string>()));
   if (root.is_object()) return mask_object(root);
-  if (!root.is_array()) return root;
-  Json out = Json::array();
-  for (const auto& item : root) out.push_back(mask_tree(item));
-  return out;
+  return root.is_array() ? mask_list(root) : root;
 }
 
 std::string mask_file(std::string_view text, std::string_view source) {

@@ -13,8 +13,8 @@ inline constexpr const char* masked = "(masked)";
 /// Text in any form, line by line.
 std::string mask_text(std::string_view text);
 
-/// A document: values by their keys, "value" beside a telling "name" (environments), and all texts
-/// in it. Of Secret objects only their names are left.
+/// A document: all that lies below a secret's name or follows its flag, "value" beside such a "name"
+/// (environments), and all texts in it. Of Secret objects only their names are left.
 Json mask_tree(const Json& root);
 
 /// A file of configuration: as a tree where it is YAML or JSON, else as text.

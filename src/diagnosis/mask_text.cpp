@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "base/text.h"
 #include "diagnosis/mask.h"
@@ -32,14 +33,19 @@ std::size_t value_begin(std::string_view line, std::size_t name_end, bool is_fla
   auto at = run_end(line, name_end, between);
   if (at < line.size() && (line[at] == ':' || line[at] == '='))
     return run_end(line, at + 1, between);
-  return is_flag && at > name_end ? at : std::string_view::npos;
+  if (is_flag && line.substr(at).starts_with(',')) at = run_end(line, at + 1, between);  // a list
+  return is_flag && at > name_end && !line.substr(at).starts_with("--") ? at : line.npos;
 }
 
 /// A secret value that goes on in the next lines.
 struct OpenValue {
   std::string quote;                  ///< that closes it; "": none
   std::optional<std::size_t> indent;  ///< of the key of a block in YAML
+  std::size_t brackets = 0;           ///< that are still to be closed
 };
+
+/// Where a line's content begins, behind the dashes of a list and the marks of a diff.
+std::size_t content_begin(std::string_view line) { return line.find_first_not_of(" \t\r+-"); }
 
 /// What opens a value: ", ', three of them as in TOML, or \" as in JSON that is itself in a string.
 /// "": it is not quoted.
@@ -63,6 +69,19 @@ std::size_t closing_quote(std::string_view line, std::size_t at, std::string_vie
   return std::string_view::npos;
 }
 
+/// Where the brackets that are open, or that open at `at`, have closed; else the line's end.
+std::size_t closing_bracket(std::string_view line, std::size_t at, std::size_t& brackets) {
+  for (; at < line.size(); ++at) {
+    const char each = line[at];
+    if (each == '\\') ++at;
+    if (each == '"' || each == '\'')
+      at = std::min(closing_quote(line, at + 1, line.substr(at, 1)), line.size());
+    if (each == '[' || each == '{') ++brackets;
+    if ((each == ']' || each == '}') && --brackets == 0) return at + 1;
+  }
+  return line.size();
+}
+
 /// "|", ">-" or "|2", perhaps with a comment.
 bool opens_block(std::string_view value) {
   const auto header = value.substr(0, value.find_first_of(" \t\r"));
@@ -77,29 +96,50 @@ bool is_key_of_line(std::string_view line, std::size_t name_begin) {
   auto before = trim(line.substr(0, name_begin));
   if (before.ends_with('.')) before = before.substr(0, before.find_last_of(" \t") + 1);  // db.password
   before = trim(before);
-  return (before.empty() || before == "-" || before == "#" || before == "export") &&
+  return (before.find_first_not_of("+-# \t") == before.npos || before == "export") &&
          !line.substr(name_begin).starts_with("--");
 }
 
-/// Where the value that begins there ends. `name` and `begin` are places in the line.
-std::size_t value_end(std::string_view line, std::size_t name, std::size_t begin, OpenValue& open) {
-  const auto before = line.substr(0, begin);
+/// Of "Authorization: Token x", the first word alone is no secret.
+std::size_t word_end(std::string_view line, std::size_t begin) {
+  const auto end_from = [&](std::size_t at) {
+    return run_end(line, at, [](char c) { return !ends_value(c); });
+  };
+  const auto end = end_from(begin);
+  const auto word = lower(line.substr(begin, end - begin));
+  const bool is_scheme = word == "token" || word == "bearer" || word == "basic";
+  return is_scheme && line.substr(end).starts_with(' ') ? end_from(end + 1) : end;
+}
+
+/// Where the value ends that begins there. `name` lies in the line.
+std::size_t value_end(std::string_view line, std::string_view name, std::size_t begin,
+                      OpenValue& open) {
+  const auto before = line.substr(0, begin), rest = line.substr(begin);
   // value_begin() has passed all blanks and quotes, also those within the value.
   const auto passed = trim(before.substr(before.find_last_not_of(" \t\"'\\") + 1));
-  const auto quote = opening_quote(passed);
-  const bool is_key = is_key_of_line(line, before.substr(0, name).ends_with('"') ? name - 1 : name);
-  if (!quote.empty()) {
+  const auto at = static_cast<std::size_t>(name.data() - line.data());
+  const bool is_quoted = before.substr(0, at).ends_with('"') || before.substr(0, at).ends_with('\'');
+  const bool is_key = is_key_of_line(line, is_quoted ? at - 1 : at);
+  if (const auto quote = opening_quote(passed); !quote.empty()) {
     if (passed.substr(quote.size()).starts_with(quote)) return begin;  // it is empty
     const auto end = closing_quote(line, begin, quote);
     if (end == line.npos && is_key) open.quote = quote;
     return std::min(end, line.size());
   }
-  if (is_key && opens_block(line.substr(begin))) {
-    open.indent = line.find_first_not_of(" \t-");
+  const bool has_more_lines = trim(rest).empty() || rest.starts_with("# ");
+  if (is_key && (opens_block(rest) || (has_more_lines && hides_settings_below(name)))) {
+    open.indent = content_begin(line);
     return begin;
   }
-  const auto word = run_end(line, begin, [](char c) { return !ends_value(c); });
-  if (!is_key || !is_secret_value(line.substr(begin, word - begin)) || line[begin] == '{') return word;
+  if (rest.starts_with('{') && !hides_settings_below(name)) return begin;
+  if (rest.starts_with('[') || rest.starts_with('{')) {
+    std::size_t brackets = 0;
+    const auto end = closing_bracket(line, begin, brackets);
+    if (is_key) open.brackets = brackets;
+    return end;
+  }
+  const auto word = word_end(line, begin);
+  if (!is_key || !is_secret_value(name, line.substr(begin, word - begin))) return word;
   return line.find_last_not_of(" \t\r,") + 1;
 }
 
@@ -113,22 +153,23 @@ std::string mask_named(std::string_view line, OpenValue& open) {
       continue;
     }
     const auto name = line.substr(at, end - at);
-    const auto begin = is_secret_name(name) ? value_begin(line, end, name.starts_with("--")) : line.npos;
-    const auto finish = begin == line.npos ? end : std::max(begin, value_end(line, at, begin, open));
+    const auto begin = is_secret_name(name) ? value_begin(line, end, name.starts_with('-')) : line.npos;
+    const auto finish = begin == line.npos ? end : std::max(begin, value_end(line, name, begin, open));
     out += name;
     at = finish;
     if (begin == line.npos) continue;
     const auto value = line.substr(begin, finish - begin);
     out += line.substr(end, begin - end);
-    out += is_secret_value(value) ? masked : std::string(value);
+    out += is_secret_value(name, value) ? masked : std::string(value);
   }
   return out;
 }
 
 /// Whether the line belongs to a value that began in an earlier one.
 bool continues_value(std::string_view line, OpenValue& open) {
-  const auto indent = line.find_first_not_of(" \t\r");
+  const auto indent = content_begin(line);
   if (indent == line.npos) return false;
+  if (open.brackets > 0) return closing_bracket(line, indent, open.brackets), true;
   if (open.indent && indent > *open.indent) return true;
   open.indent.reset();
   if (open.quote.empty()) return false;
@@ -163,14 +204,43 @@ std::string mask_words(std::string_view line) {
   return out;
 }
 
-/// https://user:password@host
-std::string mask_user(std::string line) {
-  for (auto at = line.find("://"); at != line.npos; at = line.find("://", at + 3)) {
-    const auto end = line.find_first_of(" \t\"'/,", at + 3);
-    const auto sign = line.rfind('@', end == line.npos ? line.size() : end);
-    if (sign != line.npos && sign > at + 3) line.replace(at + 3, sign - at - 3, masked);
+/// The part of a word that is a login: of "scheme://USER:PASSWORD@host/path" or "scheme://TOKEN@host"
+/// from behind the scheme, or of "NAME=USER:PASSWORD@host". A password may have any sign, also "/".
+std::string_view login_in(std::string_view word, bool follows_scheme) {
+  auto sign = word.rfind('@');
+  if (sign != word.npos && sign > 0 && word.substr(sign).starts_with("@sha256:"))
+    sign = word.rfind('@', sign - 1);
+  if (sign == word.npos) return {};
+  const auto colon = word.find(':');
+  if (follows_scheme) {
+    const auto slash = word.find('/');
+    const auto in_host = word.substr(0, slash).rfind('@');
+    if (colon < std::min(slash, sign) && !word.starts_with('[')) return word.substr(0, sign);
+    return word.substr(0, in_host == word.npos ? 0 : in_host);
   }
-  return line;
+  if (colon >= sign || sign + 1 == word.size()) return {};
+  const auto user = word.substr(0, colon).find_last_of("=,([{<") + 1;
+  const auto login = word.substr(user, sign - user);
+  // Kubernetes names its contexts "system:node:NAME@CLUSTER".
+  return login.starts_with("system:") ? std::string_view() : login;
+}
+
+std::string mask_logins(std::string_view line) {
+  constexpr std::string_view kAfterScheme = "://";
+  std::string out;
+  for (std::size_t at = 0; at < line.size();) {
+    auto end = at;
+    while (end < line.size() && !between(line[end]) && !line.substr(end).starts_with(kAfterScheme))
+      ++end;
+    const auto word = line.substr(at, end - at);
+    const auto login = login_in(word, line.substr(0, at).ends_with(kAfterScheme));
+    const auto before = login.empty() ? word.size() : static_cast<std::size_t>(login.data() - word.data());
+    const auto gap = line.substr(end, line.substr(end).starts_with(kAfterScheme) ? kAfterScheme.size() : 1);
+    out.append(word.substr(0, before)).append(login.empty() ? "" : masked);
+    out.append(word.substr(before + login.size())).append(gap);
+    at = end + gap.size();
+  }
+  return out;
 }
 
 /// "- name: DB_PASSWORD" makes the next line's value secret.
@@ -184,30 +254,76 @@ bool names_secret(std::string_view line) {
   return at != line.npos && is_secret_name(trim(line.substr(at + 5)));
 }
 
+/// The secret flag that the line ends with, as an item of a list or before a backslash; else "".
+std::string_view flag_at_end(std::string_view line) {
+  // A sentence may end with a flag too, as in "add --token".
+  if (const auto item = trim(line); !item.ends_with(',') && !item.ends_with('\\') &&
+                                    item.find(' ', content_begin(item)) != item.npos)
+    return {};
+  line = line.substr(0, line.find_last_not_of(" \t\r\"',\\") + 1);
+  const auto word = line.substr(line.find_last_of(" \t\"'[,") + 1);
+  return is_secret_flag(word) ? word : std::string_view();
+}
+
+/// For the header of a table in TOML or INI, whether all its settings are secret.
+std::optional<bool> is_secret_table(std::string_view line) {
+  line = trim(line.substr(std::min(content_begin(line), line.size())));
+  if (!line.starts_with('[') || !line.ends_with(']')) return std::nullopt;
+  line = line.substr(0, line.find_last_not_of("]\"'") + 1);
+  return hides_settings_below(line.substr(line.find_last_of("[.\"' ") + 1));
+}
+
+/// Remembers what a line says about those that follow it.
+class LineMasker {
+ public:
+  std::string mask(const std::string& line) {
+    const auto flag = std::exchange(flag_, "");
+    if (continues_value(line, open_) || is_argument(flag, line))
+      return line.substr(0, content_begin(line)) + masked;
+    in_secret_table_ = is_secret_table(line).value_or(in_secret_table_);
+    if (const auto equals = line.find('='); in_secret_table_ && equals != line.npos) {
+      value_end(line, std::string_view(line).substr(content_begin(line), 0),
+                run_end(line, equals + 1, between), open_);
+      return line.substr(0, equals + 1) + " " + masked;
+    }
+    auto clean = mask_words(mask_logins(mask_named(line, open_)));
+    if (const auto key = line.find("value:"); after_name_ && key != line.npos) {
+      value_end(line, std::string_view(line).substr(key, 5), value_begin(line, key + 5, false), open_);
+      clean = mask_value_line(clean);
+    }
+    after_name_ = names_secret(line);
+    flag_ = flag_at_end(line);
+    return clean;
+  }
+
+ private:
+  static bool is_argument(const std::string& flag, std::string_view line) {
+    const auto begin = content_begin(line);
+    if (flag.empty() || begin == line.npos || line.substr(0, begin).ends_with("--")) return false;
+    const auto value = line.substr(run_end(line, begin, between));
+    return !value.starts_with("--") && is_secret_value(flag, value);
+  }
+
+  OpenValue open_;
+  std::string flag_;
+  bool after_name_ = false, in_secret_table_ = false;
+};
+
 }  // namespace
 
 std::string mask_text(std::string_view text) {
   std::vector<std::string> lines;
-  bool in_key = false, after_name = false;
-  OpenValue open;
+  bool in_key = false;
+  LineMasker masker;
   for (const auto& line : split(text, '\n')) {
     const bool begins =
         line.find("PRIVATE KEY-----") != line.npos && line.find("-----BEGIN") != line.npos;
     if (begins) lines.emplace_back(masked);
     in_key = in_key || begins;
-    if (in_key) {
+    if (in_key)
       in_key = line.find("-----END") == line.npos;
-      continue;
-    }
-    if (continues_value(line, open)) {
-      lines.push_back(line.substr(0, line.find_first_not_of(" \t")) + masked);
-      continue;
-    }
-    auto clean = mask_user(mask_words(mask_named(line, open)));
-    if (const auto key = line.find("value:"); after_name && key != line.npos)
-      value_end(line, key, value_begin(line, line.find(':', key), false), open);
-    lines.push_back(after_name ? mask_value_line(clean) : clean);
-    after_name = names_secret(line);
+    else
+      lines.push_back(masker.mask(line));
   }
   return join(lines, "\n");
 }

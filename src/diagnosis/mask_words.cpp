@@ -1,21 +1,26 @@
 #include "diagnosis/mask_words.h"
 
 #include <algorithm>
+#include <cctype>
+#include <vector>
 
 #include "base/text.h"
 
 namespace kcluster {
 namespace {
 
-constexpr std::string_view kNames[] = {
-    "token",           "password",   "passwd",          "passphrase",
-    "secret",          "credential", "client-key-data", "certificatekey",
-    "certificate-key", "apikey",     "api-key",         "api_key",
-    "private",         "auth"};
-/// They sound alike and hold nothing.
-constexpr std::string_view kHarmless[] = {
-    "ttl",   "author",     "authorization-mode",        "usage",
-    "group", "secretname", "authentication-kubeconfig", "cert-hash"};
+/// Anywhere in a name, once its separators are left out.
+constexpr std::string_view kNames[] = {"token",      "password",      "passwd",         "passphrase",
+                                       "secret",     "credential",    "clientkeydata",  "apikey",
+                                       "private",    "certificatekey"};
+/// Of all words that contain "auth".
+constexpr std::string_view kUnrelatedWords[] = {"author", "authors", "authority", "authorities"};
+/// As its last word, these say that a name stands for something about a secret.
+constexpr std::string_view kHarmlessEndings[] = {"ttl",  "usage", "usages",     "group",  "groups",
+                                                 "mode", "ref",   "kubeconfig", "version"};
+constexpr std::string_view kHarmlessNames[] = {"secretname", "imagepullsecrets",
+                                               "discoverytokencacerthash"};
+constexpr std::string_view kCredentials[] = {"token", "password", "passwd", "passphrase", "secret"};
 constexpr std::string_view kPaths[] = {"/etc/", "/var/", "/run/", "/usr/", "/root/", "/opt/"};
 constexpr std::string_view kIdentities[] = {"sha256:", "containerd://", "cri-o://", "docker://"};
 constexpr std::size_t kTokenId = 6, kTokenSecret = 16, kHexKey = 64;
@@ -36,6 +41,26 @@ template <class Table>
 bool ends_with_any(std::string_view text, const Table& table) {
   return std::any_of(std::begin(table), std::end(table),
                      [&](std::string_view part) { return text.ends_with(part); });
+}
+
+template <class Table>
+bool is_any(std::string_view text, const Table& table) {
+  return std::find(std::begin(table), std::end(table), text) != std::end(table);
+}
+
+/// In lower case: "DB_PASSWORD" and "tokenTTL" have two.
+std::vector<std::string> words_of_name(std::string_view name) {
+  std::vector<std::string> words;
+  unsigned char last = ' ';
+  for (const unsigned char each : name) {
+    if (std::isalnum(each) != 0) {
+      if (std::isalnum(last) == 0 || (std::isupper(each) != 0 && std::isupper(last) == 0))
+        words.emplace_back();
+      words.back() += static_cast<char>(std::tolower(each));
+    }
+    last = each;
+  }
+  return words;
 }
 
 bool all_of(std::string_view text, bool (*fits)(char)) {
@@ -66,17 +91,32 @@ bool is_web_token(std::string_view word) {
 }  // namespace
 
 bool is_secret_name(std::string_view name) {
-  const auto plain = lower(name);
-  return holds_any(plain, kNames) && !holds_any(plain, kHarmless);
+  const auto words = words_of_name(name);
+  const auto whole = join(words, "");
+  if (words.empty() || is_any(words.back(), kHarmlessEndings) || is_any(whole, kHarmlessNames))
+    return false;
+  return holds_any(whole, kNames) || std::ranges::any_of(words, [](const std::string& word) {
+           return word.find("auth") != word.npos && !is_any(word, kUnrelatedWords);
+         });
 }
 
-bool is_secret_value(std::string_view value) {
+bool hides_settings_below(std::string_view name) {
+  return is_secret_name(name) && name != "authentication" && name != "authorization";
+}
+
+bool is_secret_flag(std::string_view argument) {
+  return argument.starts_with('-') && argument.find_first_of("= ") == argument.npos &&
+         is_secret_name(argument);
+}
+
+bool is_secret_value(std::string_view name, std::string_view value) {
   const auto text = trim(value);
   if (text.empty() || text == "true" || text == "false" || text == "null" || text == "{}" ||
       text == "[]")
     return false;
   if (starts_with_any(text, kPaths)) return false;
-  return !(all_of(text, is_digit) && text.size() < kTokenId);
+  return !all_of(text, is_digit) || text.size() >= kTokenId ||
+         ends_with_any(lower(name), kCredentials);
 }
 
 bool is_secret_word(std::string_view word, std::string_view before) {

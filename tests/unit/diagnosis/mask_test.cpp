@@ -47,6 +47,29 @@ const Planted planted[] = {
     {"AGE-SECRET-KEY-1QQPQZRFR7ZZ2WCV", "QQPQZRFR7ZZ2WCV"},
     {"- name: DB_PASSWORD\n  value: hunter2", "hunter2"},
     {"data LS0tLS1CRUdJTiBSU0EgUFJJVkFURSBLRVk= end", "LS0tLS1CRUdJTiBSU0EgUFJJVkFURSBLRVk="},
+    {"args: [--password, hunter2]", "hunter2"},
+    {R"("args": ["--db-password", "a hunter2", "--v=2"])", "hunter2"},
+    {R"(["-password","hunter2"])", "hunter2"},
+    {"args:\n- --password\n- hunter2\n", "hunter2"},
+    {"\"--token\",\n  \"hunter2\",", "hunter2"},
+    {"app --token \\\n  hunter2", "hunter2"},
+    {R"(x {"password": 77777710})", "77777710"},
+    {"password: 4711", "4711"},
+    {R"(x {"tokens": ["a]", "hunter2"]})", "hunter2"},
+    {R"(x {"credentials": {"a": {}, "key": "hunter2"}})", "hunter2"},
+    {"  \"credentials\": {\n\"key\": \"hunter2\"\n}", "hunter2"},
+    {"credentials:\n  user: ana\n  key: hunter2", "hunter2"},
+    {"+ tokens: # ours\n+ - hunter2", "hunter2"},
+    {"[registry.configs.\"a.example\".auth]\n  user = \"ana\"\n  key = \"hunter2\"", "hunter2"},
+    {R"(Authorization = ["Token hunter2"])", "hunter2"},
+    {"sent Proxy-Authorization: Token hunter2", "hunter2"},
+    {"GROUP_TOKEN=hunter2", "hunter2"},
+    {"SEATTLE_PASSWORD=hunter2", "hunter2"},
+    {"AUTHOR_API_KEY=hunter2", "hunter2"},
+    {"HTTP_PROXY=ana:hunter2@proxy:3128", "hunter2"},
+    {"https://ana:hunter2/x,y@proxy/", "hunter2"},
+    {"https://ana:x,y/@hunter2@proxy/", "hunter2"},
+    {"https://a:2379,https://hunter2@b/x", "hunter2"},
 };
 
 const std::string harmless[] = {
@@ -60,6 +83,14 @@ const std::string harmless[] = {
     "--authorization-mode=Node,RBAC",
     "password = \"\"\nuser = \"ana\"",
     "tokenFile: /var/run/token # or another",
+    "authorization:\n  mode: Webhook\n  webhook: {cacheAuthorizedTTL: 5m}",
+    "author: ana\ntokenTTL: 24h\nsecretName: tls",
+    "--concurrent-serviceaccount-token-syncs=5",
+    "- --enable-bootstrap-token-auth\n- --v=2",
+    "add --token\nor another flag",
+    "context system:node:w1@kubernetes",
+    "https://quay.io:443/a/b:1@sha256:" + kHex,
+    "https://example.com/users/ana@example.com",
 };
 
 }  // namespace
@@ -97,6 +128,27 @@ TEST_CASE("of documents the values of telling keys and names are taken") {
   for (const auto* secret : {"c2Vj", "abc", "hunter2"}) CHECK_FALSE(holds(text, secret));
   CHECK(holds(text, "24h"));
   CHECK(holds(text, "HOME"));
+}
+
+TEST_CASE("in a document, all is masked that lies below a secret's name or follows its flag") {
+  const auto masked_tree = [](const char* text) { return mask_tree(Json::parse(text)).dump(); };
+  for (const auto* text :
+       {R"({"args": ["--password", "777710"]})", R"({"args": ["-token", 777710]})",
+        R"({"password": 777710})", R"({"tokens": ["777710"]})",
+        R"({"credentials": {"a": [{"group": "777710"}]}})", R"({"name": "PASSWORD", "value": 7777})",
+        R"({"Authorization": ["Token 777710"]})"})
+    CHECK_THAT(masked_tree(text), !Catch::Contains("7777"));
+  for (const auto* text :
+       {R"({"authentication":{"webhook":{"cacheTTL":"0s"}},"authorization":{"mode":"Webhook"}})",
+        R"({"secret":{"defaultMode":420,"optional":true,"secretName":"tls"}})",
+        R"({"secretKeyRef":{"key":"a","name":"db"}})", R"(["--token-auth","--v=2","next"])"})
+    CHECK(masked_tree(text) == text);
+}
+
+TEST_CASE("what follows a secret's list, table or block stays") {
+  CHECK(mask_text("tokens: [a, b] # old\nport: 1") == "tokens: (masked) # old\nport: 1");
+  CHECK(mask_text("tokens:\n- a\nport: 1") == "tokens:\n- (masked)\nport: 1");
+  CHECK(mask_text("[auth]\na = 1\n[web]\nport = 1") == "[auth]\na = (masked)\n[web]\nport = 1");
 }
 
 TEST_CASE("of Secret objects nothing is left") {
