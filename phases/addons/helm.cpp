@@ -46,7 +46,7 @@ Helm::Helm(const ListedAddon& addon, const MachinesFile& file, Ports& here)
       archive_(*addon.archive),
       file_(file),
       here_(here),
-      scratch_(here.files, private_scratch_path("helm", here)) {
+      scratch_("helm", here) {
   auto direct = proxy_exceptions(file);
   for (const auto& machine : file.machines)
     if (machine.control_plane) direct.push_back(machine.address);

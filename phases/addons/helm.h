@@ -3,9 +3,9 @@
 #include <vector>
 
 #include "config/machines.h"
-#include "host/scratch_folder.h"
 #include "machines/transport/remote.h"
 #include "phases/addons/release.h"
+#include "phases/setup/tool_directory.h"
 #include "plan/machines/addons.h"
 #include "ports/ports.h"
 
@@ -46,7 +46,7 @@ class Helm {
   std::string& archive_;
   const MachinesFile& file_;
   Ports& here_;
-  ScratchFolder scratch_;
+  ToolDirectory scratch_;
   std::string chart_;            ///< the path of a copy of the archive
   std::string kubeconfig_;       ///< the flag
   std::pair<int, int> version_;  ///< major and minor

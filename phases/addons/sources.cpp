@@ -6,10 +6,10 @@
 #include "base/file_names.h"
 #include "base/text.h"
 #include "diagnosis/mask.h"
-#include "host/scratch_folder.h"
 #include "phases/network/read_manifests.h"
 #include "phases/setup/bundle_source.h"
 #include "phases/setup/inputs.h"
+#include "phases/setup/tool_directory.h"
 #include "pki/digest.h"
 
 namespace kcluster {
@@ -17,7 +17,7 @@ namespace {
 
 NetworkManifest build_kustomization(const std::string& directory, const Ports& here) {
   constexpr int kNoSuchProgram = 127;
-  const ScratchFolder scratch(here.files, private_scratch_path("kustomize", here));
+  const ToolDirectory scratch("kustomize", here);
   const auto output = scratch.path() / "output";  // run() keeps only the first megabytes
   const auto built =
       here.system.run({"sh", "-c", R"(exec kubectl kustomize "$0" >"$1")", directory, output});

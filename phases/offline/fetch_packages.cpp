@@ -7,11 +7,11 @@
 
 #include "base/text.h"
 #include "bundle/oci.h"
-#include "host/scratch_folder.h"
 #include "kubernetes/systems.h"
 #include "machines/transport/remote.h"
 #include "manifest/template.h"
 #include "phases/setup/inputs.h"
+#include "phases/setup/tool_directory.h"
 #include "plan/machines/file_sets.h"
 
 namespace kcluster {
@@ -25,7 +25,7 @@ struct ResolvedPackage {
 /// The proxy's password reaches apt in a file that only the user can read.
 void run_resolver(const std::vector<std::string>& arguments, const MachinesFile& file,
                   Ports& ports) {
-  const ScratchFolder scratch(ports.files, private_scratch_path("apt", ports));
+  const ToolDirectory scratch("apt", ports);
   const auto proxy = downloads_through_file_proxy(file, ports)
                          ? proxy_environment(*file.setup.proxy, proxy_exceptions(file))
                          : Secret();

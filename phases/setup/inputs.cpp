@@ -5,9 +5,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "base/utf16.h"
-#include "host/random.h"
 #include "node/home.h"
-#include "node/reach.h"
 #include "pki/certificate.h"
 #include "plan/machines/file_sets.h"
 
@@ -16,7 +14,9 @@ namespace {
 
 /// The content travels in one message, and stands twice in a change's journal.
 constexpr std::size_t kLargestSource = 8U << 20;
-constexpr std::size_t kLargestInput = 256U << 20;
+constexpr std::size_t kLargestInput = 256U << 20, kLargestPassword = 64U << 10,
+                      kLargestCa = 4U << 20;
+constexpr const char* kCheckFile = "check that this is the right file";
 
 std::string read_up_to(std::size_t largest, const std::string& remedy, const std::string& path,
                        const std::string& key, const Ports& ports) {
@@ -28,8 +28,8 @@ std::string read_up_to(std::size_t largest, const std::string& remedy, const std
                 "name a file on this machine; a relative path starts at the Machines file",
                 Exit::usage);
   if (stat->size > largest)
-    throw Error(fmt::format("the {} {} is larger than {} MiB", key, place, largest >> 20), remedy,
-                Exit::usage);
+    throw Error(fmt::format("the {} {} is larger than {}", key, place, size_limit_text(largest)),
+                remedy, Exit::usage);
   return ports.files.read(place).value_or("");
 }
 
@@ -47,7 +47,8 @@ std::string without_editors_marks(const std::string& saved) {
 void read_password(std::optional<Credentials>& credentials, const Ports& ports) {
   if (!credentials) return;
   const auto& variable = credentials->password_variable;
-  auto text = variable.empty() ? read_input(credentials->password_file, "passwordFile", ports)
+  auto text = variable.empty() ? read_up_to(kLargestPassword, kCheckFile,
+                                            credentials->password_file, "passwordFile", ports)
                                : ports.environment(variable).value_or("");
   text = without_editors_marks(text);
   if (text.empty())
@@ -63,9 +64,8 @@ void read_access(RegistryEndpoint& server, const Ports& ports) {
   read_password(server.credentials, ports);
   if (server.ca_file.empty()) return;
   server.ca.clear();
-  for (const auto& each :
-       Certificate::parse(read_input(server.ca_file, "caFile", ports), server.ca_file))
-    server.ca += each.pem();
+  const auto text = read_up_to(kLargestCa, kCheckFile, server.ca_file, "caFile", ports);
+  for (const auto& each : Certificate::parse(text, server.ca_file)) server.ca += each.pem();
 }
 
 }  // namespace
@@ -76,7 +76,7 @@ std::string with_home(std::string path, const Ports& ports) {
 }
 
 std::string read_input(const std::string& path, const std::string& key, const Ports& ports) {
-  return read_up_to(kLargestInput, "check that this is the right file", path, key, ports);
+  return read_up_to(kLargestInput, kCheckFile, path, key, ports);
 }
 
 void read_download_logins(MachinesFile& file, const Ports& ports) {
@@ -97,15 +97,6 @@ void read_setup_inputs(MachinesFile& file, const Ports& ports) {
                    spec.source, "source", ports));
   }
   add_file_volumes(file);
-}
-
-/// Preferably in memory, where it does not outlast a power failure.
-Path private_scratch_path(const std::string& tool, const Ports& ports) {
-  const Path runtime = ports.environment("XDG_RUNTIME_DIR").value_or("");
-  const auto stat = runtime.is_absolute() ? ports.files.look(runtime) : std::nullopt;
-  const bool is_own = stat && stat->uid == ports.system.facts().uid;
-  return (is_own ? runtime : temporary_directory(ports)) /
-         fmt::format("kcluster-{}-{}", tool, hex(random_bytes(8)));
 }
 
 bool downloads_through_file_proxy(const MachinesFile& file, const Ports& ports) {

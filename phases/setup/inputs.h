@@ -19,9 +19,6 @@ void read_download_logins(MachinesFile& file, const Ports& ports);
 /// The same, and the sources of `files`. It adds the volumes that the control plane needs for them.
 void read_setup_inputs(MachinesFile& file, const Ports& ports);
 
-/// A new name for a directory with a tool's input and output, which may be secret.
-Path private_scratch_path(const std::string& tool, const Ports& ports);
-
 /// Whether the file's proxy applies to this machine's downloads: the user's own comes first.
 bool downloads_through_file_proxy(const MachinesFile& file, const Ports& ports);
 /// Ports that download accordingly. They refer to the file.

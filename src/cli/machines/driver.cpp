@@ -17,6 +17,7 @@
 #include "node/api_shutdown.h"
 #include "node/read_configuration.h"
 #include "phases/setup/inputs.h"
+#include "phases/setup/tool_directory.h"
 #include "plan/machines/selection.h"
 
 namespace kcluster {
@@ -108,6 +109,7 @@ Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes,
       executor(file, fleet, runner, approval(yes, globals, *this),
                {options.skip_hooks, options.allow_downgrade, globals.verbosity > 0}) {
   raise_open_file_limit();
+  if (!runner.dry_run()) remove_abandoned_tool_directories(runner.ports_for_tools());
   runner.observed().tell = [show = progress_renderer(choose_progress(globals.progress), 0,
                                                      PhaseLines::brief)](const Event& event) {
     if (event.kind == Event::Kind::warning || event.kind == Event::Kind::notice) show(event);
