@@ -79,3 +79,12 @@ class PlainBesideEncrypted(FleetTest):
                 run = self.fleet.run("etcd", "restore", f"/root/{name}", f"--key-file={KEY}", on=on)
                 self.assertIn("aborted", run.error)
                 self.assertIn(says, run.out)
+
+    def test_a_backup_to_this_computer_is_encrypted_with_the_files_key(self):
+        self.fleet.file["backup"] = {"keyFile": KEY}
+        self.assertRegex(self.back_up(PLACE, on="laptop"), r"\.tar\.sealed$")
+        self.fleet.run("etcd", "restore", PLACE, "--dry-run").check()
+        self.assertRegex(self.back_up(PLACE, "--no-encrypt", on="laptop"), r"\.tar$")
+        self.assertRegex(self.back_up(PLACE, "--snapshot-only", on="laptop"), r"\.db$")
+        self.fleet.file["backup"] = {"keyFile": "/root/elsewhere.key"}
+        self.assertIn("add --no-encrypt", self.refused("etcd", "backup", PLACE))

@@ -42,6 +42,24 @@ void exec_on_machines(const Globals& globals, const MachinesOptions& options,
   show(exec_overview(std::move(argv), driver.file, driver.fleet), globals, driver);
 }
 
+/// Also for a directory of this computer, unless it is a plain snapshot, which has no CA keys.
+void use_key_of(const BackupSchedule& own, const Files& files, BackupOptions& backup) {
+  auto& key = backup.seal;
+  if (backup.no_encrypt || !key.key_file.empty() || !key.public_key.empty() ||
+      key.passphrase_fd >= 0 || (backup.snapshot_only && !backup.leaves_machine()))
+    return;
+  try {
+    check_backup_keys(own, files);
+  } catch (Error& error) {
+    error.remedy += "; for a backup that is not encrypted, add --no-encrypt";
+    throw;
+  }
+  key = own.public_key.empty() ? SealOptions{own.key_file}
+                               : SealOptions{.public_key = own.public_key};
+  backup.encrypt |= own.encrypts();
+  backup.no_encrypt = !backup.encrypt && backup.place == own.destination;
+}
+
 }  // namespace
 
 void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch,
@@ -89,17 +107,10 @@ void back_up_from_machines(const Globals& globals, const MachinesOptions& option
                            BackupOptions backup) {
   Driver driver(globals, options);
   auto& ports = driver.runner.observed();
-  auto& key = backup.seal;
+  const auto& key = backup.seal;
   use_store_of(driver.file, backup.place, backup.store);
   if (backup.place.empty()) backup.place = ".";
-  if (const auto& own = driver.file.backup; own && backup.leaves_machine() && !backup.no_encrypt &&
-                                            key.key_file.empty() && key.public_key.empty() &&
-                                            key.passphrase_fd < 0) {
-    check_backup_keys(*own, ports.files);
-    key = own->public_key.empty() ? SealOptions{own->key_file}
-                                  : SealOptions{.public_key = own->public_key};
-    backup.no_encrypt = !own->encrypts() && backup.place == own->destination && !backup.encrypt;
-  }
+  if (driver.file.backup) use_key_of(*driver.file.backup, ports.files, backup);
   backup.drill |= driver.file.backup && driver.file.backup->drill;
   settle_backup_options(backup, globals);
   if (driver.runner.dry_run()) {
