@@ -1,9 +1,11 @@
 #include "cli/local_runner.h"
 
+#include <poll.h>
 #include <unistd.h>
 
 #include <cstdlib>
 
+#include "base/attempt.h"
 #include "base/program.h"
 #include "cli/command_host.h"
 #include "cli/command_log.h"
@@ -13,6 +15,7 @@
 #include "cri/real_cri.h"
 #include "cri/shared_cri.h"
 #include "etcd/real_etcd.h"
+#include "host/fd.h"
 #include "host/interrupt.h"
 #include "host/real_clock.h"
 #include "host/real_files.h"
@@ -44,6 +47,16 @@ Tell renderer_for(const Globals& globals) {
                    globals.command.ends_with(" phase");
   return progress_renderer(choose_progress(globals.progress), globals.verbosity,
                            all ? PhaseLines::all : PhaseLines::brief);
+}
+
+/// Every command can be continued after a kill. Standard error may be what it is waiting for.
+void exit_at_once() {
+  constexpr std::string_view kMessage =
+      "\nerror: interrupted again, so nothing was cleaned up\n"
+      "  try: run the same command again to continue\n";
+  if (pollfd output{STDERR_FILENO, POLLOUT, 0}; ::poll(&output, 1, 0) > 0)
+    attempt([&] { write_all(STDERR_FILENO, kMessage); });
+  std::_Exit(static_cast<int>(Exit::interrupted));
 }
 
 }  // namespace
@@ -95,7 +108,7 @@ struct LocalMachine::Parts {
         [this](const std::string& socket) { return make_image_store(socket, interrupt.token()); }};
   }
 
-  Interrupt interrupt;
+  Interrupt interrupt{exit_at_once};
   std::shared_ptr<CommandLog> log;
   bool may_log;
   Tell tell;

@@ -32,8 +32,9 @@ std::pair<Fd, Fd> input_pipe() {
 bool LineReader::hangs_up() const { return is_ready(fd_, POLLRDHUP, Millis(0)); }
 
 bool LineReader::read_more(Millis limit) {
-  if (buffer_.size() > kLongestLine) throw Error("a line of input is too long");
-  if (ended_ || !is_ready(fd_, POLLIN, limit)) return false;
+  if (buffer_.size() > kLongestLine)
+    throw Error("a line of input is longer than " + size_limit_text(kLongestLine));
+  if (ended_ || (gives_up_ && gives_up_()) || !is_ready(fd_, POLLIN, limit)) return false;
   std::array<char, 65536> block;
   const auto count = ::read(fd_, block.data(), block.size());
   if (count > 0)
@@ -69,8 +70,8 @@ Dialog::Dialog(const std::vector<std::string>& argv, std::stop_token stop, std::
     : stop_(std::move(stop)),
       child_(argv, input.first.get()),
       input_(std::move(input.second)),
-      out_(child_.out()),
-      err_(child_.err()) {}
+      out_(child_.out(), [this] { return gives_up(); }),
+      err_(child_.err(), [this] { return gives_up(); }) {}
 
 void Dialog::send(std::string_view bytes) {
   const std::lock_guard held(sending_);
@@ -86,14 +87,22 @@ void Dialog::limit_time(std::optional<Millis> span) {
   deadline_ = span ? std::optional(std::chrono::steady_clock::now() + *span) : std::nullopt;
 }
 
+/// Only so many at a time, since the program may print them without end.
+void Dialog::read_errors() {
+  constexpr std::size_t kLinesAtOnce = 10000, kLongestKept = 4096;
+  for (std::size_t count = 0; count < kLinesAtOnce; ++count) {
+    const auto error = err_.next(out_.ended() ? kTick : Millis(0));
+    if (!error) return;
+    if (takes_ && takes_(*error)) continue;
+    if (errors_.size() == kErrorLines) errors_.erase(errors_.begin());
+    errors_.emplace_back(trim(*error).substr(0, kLongestKept));
+  }
+}
+
 std::optional<std::string> Dialog::receive(std::optional<std::size_t> size) {
   for (;;) {
     auto line = size ? out_.take(*size, kTick) : out_.next(kTick);
-    while (const auto error = err_.next(out_.ended() ? kTick : Millis(0))) {
-      if (takes_ && takes_(*error)) continue;
-      if (errors_.size() == kErrorLines) errors_.erase(errors_.begin());
-      errors_.emplace_back(trim(*error));
-    }
+    read_errors();
     if (stop_.stop_requested()) throw Interrupted();
     if (line || out_.ended() || timed_out()) return line;
   }

@@ -15,7 +15,9 @@ namespace kcluster {
 /// Splits what arrives on a descriptor into lines. Throws Error for one of more than 128 MiB.
 class LineReader {
  public:
-  explicit LineReader(int fd) : fd_(fd) {}
+  /// While `gives_up` says so, no call waits for more, however steadily bytes arrive.
+  explicit LineReader(int fd, std::function<bool()> gives_up = {})
+      : fd_(fd), gives_up_(std::move(gives_up)) {}
 
   /// The next line without its newline; nullopt if none is complete within `limit`, or at the end.
   std::optional<std::string> next(Millis limit);
@@ -29,6 +31,7 @@ class LineReader {
   bool read_more(Millis limit);
 
   int fd_;
+  std::function<bool()> gives_up_;
   std::string buffer_;
   std::size_t searched_ = 0;
   bool ended_ = false;
@@ -55,6 +58,8 @@ class Dialog {
 
  private:
   Dialog(const std::vector<std::string>& argv, std::stop_token stop, std::pair<Fd, Fd> input);
+  bool gives_up() const { return stop_.stop_requested() || timed_out(); }
+  void read_errors();
 
   std::stop_token stop_;
   Child child_;

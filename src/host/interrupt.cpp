@@ -16,7 +16,7 @@ sigset_t watched() {
 
 }  // namespace
 
-Interrupt::Interrupt() {
+Interrupt::Interrupt(std::function<void()> give_up) : give_up_(std::move(give_up)) {
   const sigset_t set = watched();
   pipe_before_ = std::signal(SIGPIPE, SIG_IGN);
   pthread_sigmask(SIG_BLOCK, &set, &before_);
@@ -33,8 +33,28 @@ Interrupt::~Interrupt() {
 
 void Interrupt::wait() {
   const sigset_t set = watched();
-  for (int number = 0; !ending_;)
-    if (sigwait(&set, &number) == 0 && !ending_) stop();
+  constexpr timespec kTick{0, 100'000'000};
+  while (!ending_) {
+    const int number = sigtimedwait(&set, nullptr, gives_up_at_ ? &kTick : nullptr);
+    if (ending_) return;
+    if (number > 0) on_signal(number);
+    if (!token().stop_requested()) gives_up_at_.reset();  // the rollback has begun
+    if (gives_up_at_ && std::chrono::steady_clock::now() >= *gives_up_at_) give_up_();
+  }
+}
+
+/// `timeout`, sudo and a closing terminal deliver one signal twice. So one that follows the first at
+/// once leaves the time to end the child processes.
+void Interrupt::on_signal(int number) {
+  constexpr std::chrono::seconds kAtOnce{1}, kGrace{7};
+  const auto now = std::chrono::steady_clock::now();
+  if (!token().stop_requested()) {
+    stopped_at_ = now;
+    gives_up_at_.reset();
+    stop();
+  } else if (give_up_ && number != SIGHUP) {
+    gives_up_at_ = now < stopped_at_ + kAtOnce ? stopped_at_ + kGrace : now;
+  }
 }
 
 std::stop_token Interrupt::token() const {

@@ -2,8 +2,11 @@
 #include <pthread.h>
 
 #include <atomic>
+#include <chrono>
 #include <csignal>
+#include <functional>
 #include <mutex>
+#include <optional>
 #include <stop_token>
 #include <thread>
 
@@ -14,7 +17,9 @@ namespace kcluster {
 /// stop. SIGPIPE is ignored: a peer that goes away is an error of the write, not the end.
 class Interrupt {
  public:
-  Interrupt();
+  /// `give_up` has to end the process. It is called if SIGINT or SIGTERM comes again, and the stop
+  /// has had no effect yet.
+  explicit Interrupt(std::function<void()> give_up = {});
   ~Interrupt();
   Interrupt(const Interrupt&) = delete;
   Interrupt& operator=(const Interrupt&) = delete;
@@ -29,12 +34,18 @@ class Interrupt {
   void stop();
 
  private:
+  using Moment = std::chrono::steady_clock::time_point;
+
   void wait();
+  void on_signal(int number);
 
   sigset_t before_{};
   void (*pipe_before_)(int) = SIG_DFL;
   mutable std::mutex lock_;
   std::stop_source source_;
+  std::function<void()> give_up_;
+  Moment stopped_at_;                  ///< only the waiting thread uses these two
+  std::optional<Moment> gives_up_at_;
   std::atomic<bool> ending_ = false;
   std::thread waiting_;
 };
