@@ -18,6 +18,8 @@ constexpr std::string_view kWrappers[] = {"env",   "exec",    "sudo", "nice", "n
                                           "while", "until",   "do",   "!",    "{"};
 constexpr std::string_view kShells[] = {"sh", "bash", "dash", "zsh", "ksh"};
 constexpr std::string_view kInterpreters[] = {".", "source", "perl", "ruby", "node", "php"};
+/// Like a shell, they run the line behind their -c.
+constexpr std::string_view kLineRunners[] = {"su", "runuser", "flock", "script"};
 constexpr int kDeepestShell = 8;
 
 /// The simple commands of a shell line, without their quotes.
@@ -64,25 +66,74 @@ bool is_interpreter(const std::string& name) {
          name.starts_with("python");
 }
 
-void add_programs(std::span<const std::string> words, int depth, Words& found) {
-  bool is_shell = false, is_script = false;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const auto& word = words[i];
-    const bool takes_line =
-        is_shell && word.starts_with('-') && !word.starts_with("--") && word.ends_with('c');
-    if (takes_line && i + 1 < words.size() && depth < kDeepestShell) {
-      for (const auto& each : commands_in(words[i + 1])) add_programs(each, depth + 1, found);
-      return;
-    }
-    if (precedes_program(word)) continue;
-    if (word.starts_with('/')) found.push_back(word);
-    if (is_script) return;
-    const auto name = word.substr(word.rfind('/') + 1);
-    is_shell = std::ranges::count(kShells, name) > 0;
-    is_script = is_interpreter(name);
-    if (!is_script && std::ranges::count(kWrappers, name) == 0) return;
+std::string name_of(const std::string& program) { return program.substr(program.rfind('/') + 1); }
+
+/// The script among an interpreter's arguments; "": it has none, or runs a line or a module.
+std::string script_in(const std::string& interpreter, std::span<const std::string> arguments) {
+  const bool is_shell = std::ranges::count(kShells, interpreter) > 0;
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const auto& word = arguments[i];
+    if (word == "<") continue;
+    if (!word.starts_with('-') && !word.starts_with('+'))
+      return word.substr(word.starts_with('<') ? 1 : 0);
+    if (word.starts_with("--")) continue;
+    if (word.ends_with('c') || (!is_shell && (word == "-m" || word.ends_with('e')))) break;
+    if (is_shell ? lower(word).ends_with('o') : (word == "-W" || word == "-X" || word == "-I")) ++i;
   }
+  return "";
 }
+
+/// Wrappers are too many, and their options too varied, to say which word is their program.
+class CommandReader {
+ public:
+  void read(std::span<const std::string> words, int depth) {
+    bool expects_program = true, takes_line = false;
+    for (std::size_t i = 0; i < words.size(); ++i) {
+      const auto& word = words[i];
+      const auto name = name_of(word);
+      const bool is_line = takes_line && i > 0 && is_line_option(words[i - 1]);
+      if (is_line || word.find("$(") != word.npos || word.find('`') != word.npos) {
+        read_line(word, is_line, depth);
+        continue;
+      }
+      const bool is_program = expects_program && !precedes_program(word);
+      if (is_program) expects_program = std::ranges::count(kWrappers, name) > 0;
+      if (const auto path = word.substr(word.starts_with('/') ? 0 : word.find('=') + 1);
+          path.starts_with('/'))
+        add(path, is_program);
+      // "." and "node" are also what many commands take as an argument.
+      if (is_interpreter(name) &&
+          (is_program || (name != "." && name != "source" && name != "node")))
+        if (const auto script = script_in(name, words.subspan(i + 1)); script.starts_with('/'))
+          add(script, true);
+      takes_line |= std::ranges::count(kShells, name) + std::ranges::count(kLineRunners, name) > 0;
+    }
+  }
+
+  std::vector<NamedPath> found;
+
+ private:
+  static bool is_line_option(const std::string& word) {
+    return word == "--command" ||
+           (word.starts_with('-') && !word.starts_with("--") && word.ends_with('c'));
+  }
+
+  /// What is no line is an argument with a substitution in it.
+  void read_line(const std::string& text, bool is_line, int depth) {
+    if (depth == kDeepestShell) return;
+    auto commands = commands_in(text);
+    if (!is_line) commands.front().insert(commands.front().begin(), "echo");
+    for (const auto& each : commands) read(each, depth + 1);
+  }
+
+  void add(const std::string& path, bool is_run) {
+    const auto known = std::ranges::find(found, path, &NamedPath::path);
+    if (known == found.end())
+      found.push_back({path, is_run});
+    else
+      known->is_run |= is_run;
+  }
+};
 
 /// The first command after a script's comments and `set` lines, without its assignments.
 Words first_command(std::string_view line) {
@@ -124,10 +175,10 @@ std::vector<FirstProgram> first_programs(const std::vector<std::string>& command
   return found;
 }
 
-std::vector<std::string> named_programs(const std::vector<std::string>& command) {
-  Words found;
-  add_programs(command, 0, found);
-  return found;
+std::vector<NamedPath> named_paths(const std::vector<std::string>& command) {
+  CommandReader reader;
+  reader.read(command, 0);
+  return std::move(reader.found);
 }
 
 }  // namespace kcluster

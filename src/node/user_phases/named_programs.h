@@ -4,9 +4,15 @@
 
 namespace kcluster {
 
-/// The absolute paths of what a command runs, as far as its words show: the program of each part of
-/// a shell line, also behind `env` or `sudo`, and the script that an interpreter gets.
-std::vector<std::string> named_programs(const std::vector<std::string>& command);
+struct NamedPath {
+  std::string path;
+  /// The words show that it is run: it is the program of a part of a shell line, or the script that
+  /// an interpreter gets. Any other may be run too, by a wrapper such as `flock` or `xargs`.
+  bool is_run = false;
+};
+
+/// Every absolute path in a command, once.
+std::vector<NamedPath> named_paths(const std::vector<std::string>& command);
 
 struct FirstProgram {
   std::string name;        ///< as it is written: a path, or a name for the shell to look up

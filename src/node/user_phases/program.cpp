@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -97,6 +98,16 @@ void require_only_root_writes(const Path& place, const Path& path, const Files& 
       Exit::usage);
 }
 
+/// On a shared folder or a FAT disk, every file is executable.
+bool may_be_program(const Path& path, const Files& files) {
+  constexpr const char* kDataEndings[] = {".yaml", ".yml", ".json", ".toml",
+                                          ".conf", ".log", ".txt"};
+  const auto stat =
+      attempt([&] { return files.look(files.resolved(path)); }).value.value_or(std::nullopt);
+  return stat && stat->kind == Stat::Kind::file && (stat->mode & 0111U) != 0 &&
+         std::ranges::count(kDataEndings, path.extension().string()) == 0;
+}
+
 }  // namespace
 
 void require_only_root_changes(const Path& path, const Files& files) {
@@ -110,7 +121,8 @@ void require_only_root_changes(const Path& path, const Files& files) {
 }
 
 void require_trusted_program(const std::vector<std::string>& command, const Files& files) {
-  for (const auto& path : named_programs(command)) require_only_root_changes(path, files);
+  for (const auto& [path, is_run] : named_paths(command))
+    if (is_run || may_be_program(path, files)) require_only_root_changes(path, files);
 }
 
 void run_user_program(const UserProgram& program, ProgramAction action, const PhaseFacts& facts,
