@@ -2,6 +2,7 @@
 
 #include <CLI/App.hpp>
 
+#include "base/error.h"
 #include "base/warnings.h"
 #include "cli/local_runner.h"
 #include "cli/machines/commands.h"
@@ -21,13 +22,15 @@ namespace kcluster {
 namespace {
 
 struct ValidateOptions {
-  std::string path;
+  std::string file, config;
   bool syntax_only = false;
 };
 
 void validate_file(const Globals& globals, const ValidateOptions& options) {
   LocalRunner runner(globals);
-  const auto& path = options.path;
+  const auto path = options.file + options.config;
+  if (path.empty())
+    throw Error("--file or --config is required", "kcluster config validate --file FILE", Exit::usage);
   const auto text = read_configuration(path, runner.ports().files);
   if (has_user_phases(text, path))
     check_user_phase_places(load_user_phases(text, path));
@@ -35,6 +38,8 @@ void validate_file(const Globals& globals, const ValidateOptions& options) {
     tell_warnings(runner.ports().tell, check_configuration(text, path, ClusterIs::planned));
   else if (options.syntax_only)
     tell_warnings(runner.ports().tell, load_machines(text, path).warnings);
+  else if (options.file.empty())
+    validate_machines_file_offline(globals, text, path);
   else
     validate_machines_file(globals, text, path);
   print_text("ok\n");
@@ -62,8 +67,12 @@ void add_validate(CLI::App& config, Session& session) {
   auto* command = config.add_subcommand(
       "validate", "check a kubeadm configuration, a Machines file or your own phases");
   auto options = std::make_shared<ValidateOptions>();
-  command->add_option("-f,--config,--file", options->path, "file to check, - for standard input")
-      ->required();
+  command->add_option("-f,--file", options->file, "file to check, - for standard input");
+  command
+      ->add_option("--config", options->config,
+                   "the same, but download nothing, and only warn of the files and passwords that "
+                   "a Machines file refers to")
+      ->excludes("--file");
   command->add_flag("--syntax-only", options->syntax_only,
                     "do not read the files, passwords and URLs that a Machines file refers to");
   // kubeadm's; old versions are always read here, with a warning, and there are no experimental

@@ -19,6 +19,7 @@
 #include "phases/addons/sources.h"
 #include "phases/apply/describe.h"
 #include "phases/apply/first_file.h"
+#include "phases/apply/local_inputs.h"
 #include "phases/apply/plan/file_alone.h"
 #include "phases/apply/survey.h"
 #include "phases/apply/workflow.h"
@@ -114,6 +115,16 @@ void validate_machines_file(const Globals& globals, std::string_view text,
   auto tools = runner.ports_for_tools();
   read_inputs(request, file, ports, tools);
   tell_warnings(ports.tell, check_file_alone(file, request.network));
+}
+
+void validate_machines_file_offline(const Globals& globals, std::string_view text,
+                                    const std::string& name) {
+  LocalRunner runner(globals);
+  auto& ports = runner.observed();
+  auto file = parse_machines_file(text, name, ports);
+  tell_warnings(ports.tell, file.warnings);
+  tell_warnings(ports.tell, check_file_alone(file, {file.pod_network, {}}));
+  tell_warnings(ports.tell, faults_in_local_inputs(file, ports));
 }
 
 void add_apply(CLI::App& command, Session& session) {

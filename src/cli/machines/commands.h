@@ -58,6 +58,10 @@ void add_print_machines(CLI::App& print, Session& session);
 
 /// Throws Error for all that `apply` refuses before it asks a machine.
 void validate_machines_file(const Globals& globals, std::string_view text, const std::string& name);
+/// The same for a computer that may have none of what the file refers to: faults in that are only
+/// warnings, nothing is downloaded, and no tool is run.
+void validate_machines_file_offline(const Globals& globals, std::string_view text,
+                                    const std::string& name);
 
 /// If there is a `judge`, it alone decides how the command ends.
 void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch,
