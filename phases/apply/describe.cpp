@@ -113,6 +113,24 @@ void note_nodes(const std::vector<Json>& nodes, const std::string& own, const Js
                     ", so apply would install that version there");
 }
 
+/// `apply` logs in at the file's address, so a worker's kubelet must not choose it.
+void take_recorded_addresses(const MachineRecords& records, std::vector<Json>& nodes,
+                             Notes& notes) {
+  for (auto& node : nodes) {
+    const auto name = string_in(node, "/metadata/name");
+    if (!records.contains(name) || has_control_plane_role(node)) continue;
+    const auto recorded = parse_ip(string_in(records.at(name), "/address"));
+    const auto reported = internal_address(node);
+    if (!recorded || recorded->text() == reported) continue;
+    notes.push_back(fmt::format(
+        "the kubelet of {} reports {}, but the last apply reached it at {}, which this file has; "
+        "correct that only if you have moved the machine",
+        name, reported.empty() ? "no address" : reported, recorded->text()));
+    node["status"]["addresses"] =
+        Json::array({{{"type", "InternalIP"}, {"address", recorded->text()}}});
+  }
+}
+
 /// As the key `runtime` has it; "": the Node does not say.
 std::string runtime_of(const Json& node) {
   const auto version = string_in(node, "/status/nodeInfo/containerRuntimeVersion");
@@ -187,6 +205,11 @@ void save_setup_keys(const MachinesFile& file, Client& api) {
     api.remove(setup_keys_path());
 }
 
+Secret setup_checksum_key(const Client& api) {
+  return Secret("kcluster-setup " +
+                string_in(api.get(setup_keys_path()).value_or(Json()), "/metadata/uid"));
+}
+
 std::string describe_own_cluster(Ports& ports) {
   const auto member = observe_membership(ports.files);
   if (!member.control_plane)
@@ -201,7 +224,8 @@ std::string describe_own_cluster(Ports& ports) {
   const auto saved = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");
   const auto keys = parse_json(unbase64(saved).value_or(""));
   if (keys.is_object()) machines.update(keys);
-  const auto nodes = cluster_nodes(api);
+  auto nodes = cluster_nodes(api);
+  const auto records = read_json_entries(kMachineRecords, api);
   const auto stored = observe_settings(api, member);
   const auto running = observe_running_settings(stored, member, ports);
   auto settings = running.settings;
@@ -211,13 +235,13 @@ std::string describe_own_cluster(Ports& ports) {
   note_settings(running, member.node.name, notes);
   note_nodes(nodes, member.node.name, settings, notes);
   const bool is_stale = !notes.empty();
+  take_recorded_addresses(records, nodes, notes);
   const auto socket = take_runtime(nodes, member.node, machines, notes);
   std::ranges::move(
       undescribed(node_config(settings, member), running.stale, managed_paths(machines), ports),
       std::back_inserter(notes));
   if (machines.contains("files")) settings = without_file_volumes(settings);
-  const auto text = describe_cluster(machines, nodes, read_json_entries(kMachineRecords, api),
-                                     settings, stored, member, socket);
+  const auto text = describe_cluster(machines, nodes, records, settings, stored, member, socket);
   if (!notes.empty())
     tell(ports.tell,
          {Event::Kind::warning, "",

@@ -13,5 +13,7 @@ std::string describe_own_cluster(Ports& ports);
 
 /// Stores the keys of the file that the cluster itself does not show, as the user wrote them.
 void save_setup_keys(const MachinesFile& file, Client& api);
+/// What only those know who may read the Secret with these keys: its random UID.
+Secret setup_checksum_key(const Client& api);
 
 }  // namespace kcluster

@@ -1,12 +1,16 @@
 #include "phases/apply/ending.h"
 
+#include <algorithm>
+
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/objects.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/names.h"
+#include "machines/records/machine_records.h"
 #include "node/cluster_objects.h"
+#include "phases/apply/describe.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/old_nodes.h"
 #include "status/absent_machines.h"
@@ -14,9 +18,9 @@
 namespace kcluster {
 namespace {
 
-/// As far as its Node can tell.
+/// As far as its Node and its record can tell. Without a key, its file sets are not compared.
 std::vector<std::string> needs_of(const SeenMachine& machine, const MachinesFile& file,
-                                  const Survey& survey) {
+                                  const Survey& survey, const std::optional<Secret>& key) {
   const auto& name = machine.spec.name;
   if (!survey.nodes.contains(name)) return {"join the cluster"};
   const auto& node = survey.nodes.at(name);
@@ -29,6 +33,9 @@ std::vector<std::string> needs_of(const SeenMachine& machine, const MachinesFile
     needs.push_back("upgrade the kubelet to " + file.version());
   if (marked_node(node, machine.spec, applied_marks(survey.records, name, node)) != node)
     needs.emplace_back("get its labels and taints");
+  if (key && survey.records.contains(name))
+    for (const auto& set : changed_file_sets(survey.records.at(name), file, machine.spec, *key))
+      needs.push_back("get the changes to `" + set + "`");
   return needs;
 }
 
@@ -36,9 +43,12 @@ std::vector<std::string> needs_of(const SeenMachine& machine, const MachinesFile
 
 void record_absent_machines(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
   std::map<std::string, std::string> entries;
+  std::optional<Secret> key;
+  if (std::ranges::any_of(survey.machines, [](const SeenMachine& each) { return !each.facts; }))
+    key = attempt([&] { return setup_checksum_key(Client(fleet.at(survey.leader).api())); }).value;
   for (const auto& machine : survey.machines)
     if (const auto needs =
-            machine.facts ? std::vector<std::string>() : needs_of(machine, file, survey);
+            machine.facts ? std::vector<std::string>() : needs_of(machine, file, survey, key);
         !needs.empty())
       entries[machine.spec.name] = join(needs, ", ");
   for (const auto& [name, needs] : entries)

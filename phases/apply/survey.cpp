@@ -192,6 +192,8 @@ void read_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
   for (const auto& node : cluster_nodes(api))
     survey.nodes[string_in(node, "/metadata/name")] = node;
   survey.records = read_json_entries(kMachineRecords, api);
+  for (const auto& entry : read_json_entries(kBegunJoins, api))
+    survey.begun_joins.insert(entry.first);
   read_etcd_members(file, choices, leader, survey);
   find_unresponsive_members(file, leader, survey);
   find_inheritances(api, survey);

@@ -253,8 +253,8 @@ void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
     if (machine.facts && !fleet.failure(machine.spec.name)) done.push_back(machine.spec);
   const auto saved = attempt([&] {
     Client api(fleet.at(survey.leader).api());
-    record_machines(done, file, api);
     save_setup_keys(file, api);
+    record_machines(done, file, setup_checksum_key(api), api);
   });
   if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
 }

@@ -9,7 +9,7 @@ void JoinCluster::run(ActionRun& run) const {
   if (const auto old = run.survey.inheritances.find(spec.name);
       old != run.survey.inheritances.end())
     spec = with_inherited_taints(spec, old->second, applied_marks_of(run.machine(), run.survey));
-  run.step(node_command::join(run.file, spec, run.members.invitation(shares_keys)));
+  run.step(node_command::join(run.file, spec, run.members.invitation_to_join(shares_keys)));
 }
 
 NotYet JoinCluster::missing(ActionRun& run) const {

@@ -38,6 +38,23 @@ class AWorkerIsOff(FleetTest):
         self.assertEqual(versions(self.fleet), {NEW})
         self.assertNotIn("missed", self.fleet.run("status").out)
 
+    def test_status_says_that_it_still_has_a_file_which_has_left_the_machines_file(self):
+        self.fleet.power("w1", "on")
+        self.fleet.file["files"] = [{"path": "/etc/shop/password", "content": "hunter2"}]
+        self.fleet.run(*APPLY).check()
+        self.fleet.power("w1", "off")
+        self.assertNotIn("missed", self.fleet.run(*APPLY, "--except=w1").check().said())
+        for files in ([{"path": "/etc/shop/password", "content": "changed"}], []):
+            self.fleet.file["files"] = files
+            self.fleet.run(*APPLY, "--except=w1").check()
+            self.assertIn(
+                "w1: it has missed changes, and has yet to get the changes to `files`",
+                " ".join(self.fleet.run("status", on="c2").out.split()),
+            )
+        self.fleet.power("w1", "on")
+        self.fleet.run(*APPLY).check()
+        self.assertNotIn("missed", self.fleet.run("status").out)
+
     def test_a_rollout_that_an_interrupted_run_has_left_stuck_is_in_the_next_plan(self):
         self.fleet.cluster["kubernetesVersion"] = NEW
         self.fleet.run(*APPLY, fault=kill_driver(["c3", f"step upgrade the control plane to {NEW}", 1]))

@@ -143,6 +143,30 @@ class Facts(BadWorkerTest):
         self.assertEqual(run.actions(), [])
         self.assertIn("--replace w1", run.error)
 
+    def test_nor_does_one_of_which_apply_has_no_record(self):
+        self.fleet.api("/api/v1/namespaces/kube-system/configmaps/kcluster-machines", "DELETE")
+        run = self.fleet.run(*APPLY, lies={"machine": "w1", "facts": {"unfinished": "join"}})
+        self.assertEqual(run.actions(), [])
+        self.assertRegex(run.error, "(?s)no record of that join.*--replace w1")
+
+    def test_a_join_is_on_record_until_it_has_finished(self):
+        joins = "/api/v1/namespaces/kube-system/configmaps/kcluster-joins"
+        self.fleet.add("w3", "worker")
+        self.fleet.run(*APPLY, fault=kill_driver(["w3", "step join as a worker", 1]))
+        self.assertEqual(list(self.fleet.api(joins)["data"]), ["w3"])
+        run = self.fleet.run(*APPLY, lies={"machine": "w3", "facts": {"unfinished": "join"}})
+        self.assertIn("w3: join as a worker", run.actions())
+        self.fleet.run(*APPLY).check()
+        self.assertIsNone(self.fleet.api(joins))
+
+    def test_a_printed_file_has_the_recorded_address_and_not_the_kubelets(self):
+        self.fleet.report("w1", {"status": {"addresses": [{"type": "InternalIP", "address": "10.9.9.9"}]}})
+        printed = self.fleet.run("config", "print", "machines", on="c1").check()
+        self.assertIn("address: 10.0.1.4", printed.out)
+        self.assertNotIn("address: 10.9.9.9", printed.out)
+        self.assertIn("the kubelet of w1 reports 10.9.9.9", printed.out)
+        self.assertIn("see the comments", printed.err)
+
 
 class NewCluster(FleetTest):
     start = staticmethod(blank_fleet)

@@ -172,6 +172,19 @@ void check_unlisted_nodes(const MachinesFile& file, const Survey& survey,
   }
 }
 
+Finding predecessor_fault(const MachinesFile& file, const SeenMachine& machine) {
+  const auto& name = machine.spec.name;
+  const auto replace = file.command("apply") + " --replace " + name;
+  if (machine.facts->unfinished.empty())
+    return machine_fault(name,
+                         "the cluster has a node of this name, but this machine is in no cluster",
+                         "if it was reinstalled or replaced: " + replace);
+  return machine_fault(
+      name, "it says that its join is unfinished, but the cluster has no record of that join",
+      "if you began it by hand, run that command there again; or, if you trust the machine: " +
+          replace);
+}
+
 }  // namespace
 
 std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey,
@@ -189,9 +202,7 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
       check_absent_kubelet(file, survey, machine, faults);
     if (has_predecessor(survey, machine) && machine.facts->other_kubeconfig.empty() &&
         std::ranges::count(choices.replace, name) == 0)
-      faults.push_back(machine_fault(
-          name, "the cluster has a node of this name, but this machine is in no cluster",
-          "if it was reinstalled or replaced: " + file.command("apply") + " --replace " + name));
+      faults.push_back(predecessor_fault(file, machine));
   }
   check_kube_proxy(file, survey, choices, faults);
   std::ranges::move(abandoned_member_faults(file, survey, choices), std::back_inserter(faults));

@@ -7,6 +7,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "kube/settled.h"
+#include "machines/records/machine_records.h"
 #include "node/cluster_objects.h"
 #include "node/reach.h"
 #include "plan/machines/differences.h"
@@ -67,6 +68,19 @@ Json Members::invitation(bool for_control_planes) {
   if (invitation_.is_null())
     invitation_ = control_plane().query(node_command::invite(for_control_planes));
   return invitation_;
+}
+
+Json Members::invitation_to_join(bool for_control_planes) {
+  if (const std::lock_guard held(inviting_); !has_recorded_joins_) {
+    std::vector<std::string> workers;
+    for (const auto& machine : survey.machines)
+      if (machine.facts && !machine.is_member() && !machine.spec.control_plane)
+        workers.push_back(machine.spec.name);
+    Client client(control_plane().api());
+    record_joins(workers, client);
+    has_recorded_joins_ = true;
+  }
+  return invitation(for_control_planes);
 }
 
 void Members::withdraw_invitations() {

@@ -43,6 +43,8 @@ class Members {
 
   /// What `join-command -o json` prints. One serves the whole run, and any thread may ask for it.
   Json invitation(bool for_control_planes);
+  /// The same, once the cluster has the joins of this run's workers on record.
+  Json invitation_to_join(bool for_control_planes);
   bool has_invited() const { return !invitation_.is_null(); }
   /// Deletes the tokens of this run and of earlier ones. If that fails, they expire by themselves.
   void withdraw_invitations();
@@ -58,6 +60,7 @@ class Members {
  private:
   std::mutex inviting_;
   Json invitation_;
+  bool has_recorded_joins_ = false;
 };
 
 }  // namespace kcluster

@@ -223,10 +223,12 @@ bool has_predecessor(const Survey& survey, const SeenMachine& machine) {
   const auto& name = machine.spec.name;
   // A token lets its holder register under any name, so a worker cannot simply ask for another.
   const bool has_joined =
-      !machine.spec.control_plane && survey.nodes.contains(name) && survey.records.contains(name) &&
+      survey.nodes.contains(name) && survey.records.contains(name) &&
       value_in(survey.records.at(name), "/uid") == value_in(survey.nodes.at(name), "/metadata/uid");
+  const bool may_continue =
+      machine.spec.control_plane || (survey.begun_joins.contains(name) && !has_joined);
   return machine.facts && !machine.is_member() &&
-         (machine.facts->unfinished.empty() || has_joined) &&
+         (machine.facts->unfinished.empty() || !may_continue) &&
          (survey.nodes.contains(name) || survey.unresponsive_members.contains(name));
 }
 

@@ -12,6 +12,8 @@ namespace kcluster {
 
 /// In kube-system, where no kubelet can write. It has a record for each machine.
 inline constexpr const char* kMachineRecords = "kcluster-machines";
+/// A ConfigMap with a key for each worker that has got a token, until its join has finished.
+inline constexpr const char* kBegunJoins = "kcluster-joins";
 /// Where earlier releases kept the labels and taints. A kubelet can write it.
 inline constexpr const char* kAppliedAnnotation = "kcluster/applied";
 

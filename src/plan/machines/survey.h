@@ -142,6 +142,7 @@ struct Survey {
   std::vector<PerformedAction> performed = {};  ///< by this run so far
   bool has_stale_hold = false;  ///< a real restore has brought back the policy of a rehearsal
   MachineRecords records = {};
+  std::set<std::string> begun_joins = {};         ///< as the cluster has them on record
   std::vector<ListedMember> listed_members = {};  ///< of etcd; only read if a node may be removed
   Json node_settings = Json::object();  ///< by node, like `settings`: those that change there
   StaleSettings stale_settings = StaleSettings::kept;
