@@ -123,6 +123,8 @@ std::string head_of(const FileBytes& bytes) { return first_bytes(bytes, tar::blo
 
 OutputKind backup_output() {
   const auto recognizes = [](const FileBytes& bytes) {
+    // A crash can leave a file of zeros. Disk images begin with fewer of them.
+    if (first_bytes(bytes, 1 << 20).find_first_not_of('\0') == std::string::npos) return true;
     const auto head = head_of(bytes);
     return is_backup(head) && !is_armored_age(head);  // kcluster never writes that
   };
