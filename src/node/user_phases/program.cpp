@@ -11,6 +11,7 @@
 #include "diagnosis/mask.h"
 #include "host/await.h"
 #include "node/user_phases/named_programs.h"
+#include "node/user_phases/unusable_program.h"
 
 namespace kcluster {
 namespace {
@@ -146,6 +147,13 @@ void run_user_program(const UserProgram& program, ProgramAction action, const Ph
     timed_out = has_timed_out(next, deadline, ports.clock);
     if (!timed_out) outcome = std::move(next);  // an attempt that was cut short says less
   }
+  if (outcome.exit == kNotFound || outcome.exit == kNotExecutable)
+    for (const auto& each : first_programs(command))
+      if (const auto script = (directory / each.name).lexically_normal();
+          has_windows_line_ends(script, ports.files))
+        throw Error(fmt::format("{} cannot run {}, which has Windows line ends (CRLF)", title,
+                                script.string()),
+                    convert_line_ends(script));
   if (outcome.exit != 0)
     throw Error(title + " " + (timed_out ? timeout_text(outcome, timeout) : failure_text(outcome)),
                 "fix that, and run the same command again");

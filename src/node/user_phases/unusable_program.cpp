@@ -4,6 +4,7 @@
 
 #include "base/attempt.h"
 #include "base/shell.h"
+#include "host/output_file.h"
 #include "node/user_phases/named_programs.h"
 
 namespace kcluster {
@@ -35,6 +36,8 @@ std::optional<ProgramFault> fault_of(const FirstProgram& program, const Path& di
   if (!*stat || (*stat)->kind == Stat::Kind::link)
     return ProgramFault{shown + ", which does not exist", "correct its path"};
   if (program.is_script) return std::nullopt;
+  if (has_windows_line_ends(path, ports.files))
+    return ProgramFault{shown + ", which has Windows line ends (CRLF)", convert_line_ends(shown)};
   if ((*stat)->kind == Stat::Kind::folder)
     return ProgramFault{shown + ", which is a directory", "correct its path"};
   if (((*stat)->mode & kAnybodyRuns) != 0) return std::nullopt;
@@ -42,6 +45,19 @@ std::optional<ProgramFault> fault_of(const FirstProgram& program, const Path& di
 }
 
 }  // namespace
+
+bool has_windows_line_ends(const Path& script, const Files& files) {
+  constexpr std::size_t kLongestFirstLine = 256;
+  const auto head = attempt([&] {
+    const auto bytes = files.open(script);
+    return bytes ? first_bytes(*bytes, kLongestFirstLine) : "";
+  });
+  return head && head->starts_with("#!") && head->substr(0, head->find('\n')).ends_with('\r');
+}
+
+std::string convert_line_ends(const Path& script) {
+  return "`sed -i 's/\\r$//' " + shell_word(script.string()) + "`";
+}
 
 std::optional<Finding> unusable_program(const UserProgram& program, const Path& directory,
                                         const Ports& ports) {

@@ -11,4 +11,9 @@ namespace kcluster {
 std::optional<Finding> unusable_program(const UserProgram& program, const Path& directory,
                                         const Ports& ports);
 
+/// The system then looks for an interpreter whose name ends with a carriage return.
+bool has_windows_line_ends(const Path& script, const Files& files);
+/// The remedy for that.
+std::string convert_line_ends(const Path& script);
+
 }  // namespace kcluster

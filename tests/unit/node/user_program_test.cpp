@@ -77,6 +77,15 @@ TEST_CASE_METHOD(RealHook, "a program that cannot start is reported in the shell
                     Contains("exit code 127") && Contains("kcluster-no-such-program"));
 }
 
+TEST_CASE_METHOD(RealHook,
+                 "a script with Windows line ends is named for that, before and in a run") {
+  files.write(directory.path() / "balancer", "#!/bin/sh\r\nexit 0\r\n", {0755});
+  CHECK_THAT(fault_of("./balancer off"), Contains("has Windows line ends"));
+  CHECK_THAT(run("./balancer off"), Contains("has Windows line ends"));
+  CHECK(run(split(convert_line_ends(directory.path() / "balancer"), '`').at(1)).empty());
+  CHECK(run("./balancer off").empty());
+}
+
 TEST_CASE_METHOD(RealHook, "the reason at the end of a progress bar is shown") {
   CHECK_THAT(run("seq -s '%\r' 500 | tr -d '\n'; echo ' no space'; false"),
              Catch::EndsWith("500 no space"));
