@@ -6,6 +6,7 @@
 #include "kube/kubelet_access.h"
 #include "kube/manifest_folder.h"
 #include "kube/pod_command.h"
+#include "kube/wrong_node.h"
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
@@ -38,6 +39,7 @@ std::string sealing_key(const Files& files) {
 }
 
 ApiPlan api_here(const Files& files) {
+  refuse_on_worker(files, Exit::usage);
   if (!files.look(manifest_path(kApiServer)))
     throw Error("this node is not a control plane: it has no API server manifest",
                 "run it on a control plane", Exit::usage);

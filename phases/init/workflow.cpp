@@ -5,6 +5,7 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "config/node_range.h"
+#include "kube/wrong_node.h"
 #include "node/endpoint/api_balancer.h"
 #include "node/preflight.h"
 #include "node/user_phases/steps.h"
@@ -64,6 +65,15 @@ void require_preflight_passed(const PreflightReport& report) {
 
 Prepared begin_init(const InitOptions& options, const std::string& phase, Runner& runner) {
   const auto scope = phase.empty() ? Scope::whole : Scope::part;
+  // On a worker, both would end with the advice to remove what makes it a member.
+  if ((phase.empty() && options.flags.ignore_preflight_errors.empty()) ||
+      (phase.starts_with("kubeconfig") && options.phase.kubeconfig_dir.empty() &&
+       !options.flags.config))
+    refuse_on_worker(runner.observed().files, Exit::preflight,
+                     phase.empty()
+                         ? "; to leave that cluster and create a new one here, begin with "
+                           "`kcluster reset`"
+                         : "");
   auto judged = options;
   if (scope == Scope::whole || !has_run_as_control_plane(runner.observed().files))
     judged.flags.cluster_is = ClusterIs::planned;

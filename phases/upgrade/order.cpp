@@ -2,8 +2,8 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "kube/wrong_node.h"
 #include "kubernetes/paths.h"
-#include "manifest/static_pod.h"
 #include "node/reach.h"
 #include "observe/membership.h"
 #include "phases/upgrade/inspect.h"
@@ -19,10 +19,8 @@ Kubeconfig admin_kubeconfig(const std::string& given, const Ports& here) {
   if (!given.empty())
     throw Error("--kubeconfig: there is no " + path.string(),
                 "remove the flag on a control plane, which has its own", Exit::usage);
-  const bool worker =
-      here.files.look(paths::kubelet_conf) && !here.files.look(manifest_path("kube-apiserver"));
-  throw Error(worker ? "this node is a worker: it has no administrator's kubeconfig"
-                     : std::string("there is no ") + paths::admin_conf,
+  refuse_on_worker(here.files, Exit::usage);
+  throw Error(std::string("there is no ") + paths::admin_conf,
               "run the command on a control plane, or specify a kubeconfig: kcluster upgrade "
               "--kubeconfig FILE",
               Exit::usage);

@@ -5,6 +5,8 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "kube/wrong_node.h"
+#include "kubernetes/paths.h"
 
 namespace kcluster {
 namespace {
@@ -16,7 +18,7 @@ std::string text_at(const Json& object, const char* key) {
 
 Error broken(const Path& path, const std::string& what) {
   return Error(path.string() + " is not a valid kubeconfig: " + what,
-               "recreate it (kcluster init phase kubeconfig) or use another one with --kubeconfig");
+               "correct it, or use another one with --kubeconfig");
 }
 
 /// The named element of clusters, contexts or users, or null.
@@ -140,9 +142,12 @@ Kubeconfig parse_discovery_file(const Json& document, const Path& path, const Fi
 
 Kubeconfig read_kubeconfig(const Path& path, const Files& files) {
   const auto text = files.read(path);
+  if (!text && (path == paths::admin_conf || path.string().ends_with("/.kube/config")))
+    refuse_on_worker(files);
   if (!text)
     throw Error(path.string() + " does not exist",
-                "create it (kcluster init phase kubeconfig) or use another one with --kubeconfig");
+                "use another one with --kubeconfig; on a control plane, `kcluster init phase "
+                "kubeconfig all` creates those in /etc/kubernetes");
   const auto documents = read_yaml(*text, path.string());
   if (documents.size() != 1) throw broken(path, "it must contain exactly one document");
   return parse_kubeconfig(documents.front().root, path, files);

@@ -7,6 +7,7 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "kube/find_kubeconfig.h"
+#include "kube/wrong_node.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
 
@@ -17,6 +18,7 @@ namespace kcluster {
 EtcdSeen reach_etcd(const EtcdSeen& named, const Files& files) {
   EtcdSeen made = named;
   const auto found = observe_etcd(files);
+  if (!found && named.endpoints.empty()) refuse_on_worker(files, Exit::usage);
   if (!found && named.endpoints.empty())
     throw Error("this node has neither an etcd nor an API server manifest",
                 "run the command on a control plane, or set --endpoints", Exit::usage);

@@ -14,7 +14,8 @@ namespace kcluster {
 namespace {
 
 std::string remedy(const KubeconfigPlan& row) {
-  return "remove " + row.path + " to have it recreated, or provide a matching one";
+  return "provide a matching one; on a node that has the CA's key, move " + row.path +
+         " away to have it recreated";
 }
 
 Authority authority_of(const KubeconfigsPlan& plan, const Files& files, Time now) {
