@@ -56,6 +56,10 @@ inline constexpr const char* upgrade = "/var/lib/kcluster/upgrade";
 inline constexpr const char* retired_keys = "/var/lib/kcluster/retired-keys";
 /// The CA certificates that this node's cluster had before `certs rotate-ca`.
 inline constexpr const char* previous_ca = "/var/lib/kcluster/previous-ca.crt";
+/// The node's files as they were when it was last seen healthy (workflow/healthy_record.h).
+inline constexpr const char* healthy_record = "/var/lib/kcluster/last-healthy.json";
+/// The versions of files that `config revert` has replaced.
+inline constexpr const char* reverted = "/var/lib/kcluster/reverted";
 inline constexpr const char* last_backup = "/var/lib/kcluster/last-backup.json";
 /// While it exists, no earlier backup stands in for the timer's next one.
 inline constexpr const char* backup_due = "/var/lib/kcluster/backup-due";

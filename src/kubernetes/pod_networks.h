@@ -12,6 +12,7 @@ namespace kcluster {
 
 namespace cni {
 inline constexpr const char* directory = "/etc/cni/net.d";
+inline constexpr const char* results = "/var/lib/cni/results";  ///< libcni's, for every runtime
 inline constexpr const char* bridge_file = "10-kcluster.conflist";
 inline constexpr const char* calico_file = "10-calico.conflist";
 inline constexpr const char* flannel_file = "10-flannel.conflist";

@@ -56,6 +56,8 @@ constexpr StateFile kFiles[] = {
     {"rest.json", "recover"},
     {"rest.lock", "recover"},
     {"user-phases", "the rollback of a user's phase"},
+    {"last-healthy.json", "doctor"},
+    {"reverted", "no command: it holds copies for the user"},
     {"history", "history"},
     {"undo", "no command of this release"},
     {"reset.json", "reset"},  // last, because a reset that is interrupted needs it

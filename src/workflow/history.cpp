@@ -132,4 +132,11 @@ void record_fleet_run(const HistoryEntry& entry, Files& files) {
   if (!entry.ended) append_history(entry, files);
 }
 
+bool was_set_up_from_file(const Files& files) {
+  const auto history = attempt([&] { return read_history(files); });
+  return history && std::ranges::any_of(*history, [](const HistoryEntry& each) {
+           return each.part_of.find("kcluster apply") != std::string::npos;
+         });
+}
+
 }  // namespace kcluster

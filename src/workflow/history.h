@@ -55,4 +55,7 @@ void update_history(const Path& file, const HistoryEntry& entry, Files& files);
 /// not ended gets a new entry, so that `reset` leaves none.
 void record_fleet_run(const HistoryEntry& entry, Files& files);
 
+/// Whether `apply` has ever worked on this node, so that its cluster has a Machines file.
+bool was_set_up_from_file(const Files& files);
+
 }  // namespace kcluster

@@ -11,6 +11,7 @@
 #include "kubernetes/paths.h"
 #include "status/leftovers.h"
 #include "workflow/dry_run.h"
+#include "workflow/healthy_record.h"
 #include "workflow/history_recorder.h"
 #include "workflow/node_lock.h"
 #include "workflow/node_lock_policy.h"
@@ -28,6 +29,7 @@ struct Runner::State {
         below(platform.ports),
         policy(node_lock_policy(invocation.command)),
         history(first_entry(), below.files, below.clock),
+        healthy_record(invocation.command, below.files, below.clock),
         locked_files(below.files, node_folders(), [this] { before_file_change(); }),
         told_files(locked_files, [this](const Event& event) { on_event(event); }),
         real{told_files,
@@ -100,6 +102,7 @@ struct Runner::State {
     if (node_lock || dry) return;
     respect_fleet_run();
     node_lock = hold_node(real, policy.patience);
+    if (invocation.keeps_history) healthy_record.begin();
     remove_leftovers(real.files, real.system, real.clock.now(), real.tell);
   }
 
@@ -134,6 +137,7 @@ struct Runner::State {
   Ports& below;
   NodeLockPolicy policy;
   HistoryRecorder history;
+  HealthyRecordKeeper healthy_record;
   HeldFiles locked_files;
   ToldFiles told_files;
   Ports real;
@@ -156,6 +160,7 @@ Runner::Runner(Platform platform, Invocation invocation)
 
 Runner::~Runner() {
   try {
+    state_->healthy_record.end(state_->outcome());
     state_->history.end(state_->outcome());
   } catch (...) {
     return;  // the entry then shows as interrupted
