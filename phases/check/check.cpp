@@ -11,6 +11,7 @@
 #include "kube/pause_pod.h"
 #include "kube/renamed_host.h"
 #include "kube/webhooks.h"
+#include "kube/wrong_node.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/readiness.h"
 #include "node/endpoint/virtual_ip.h"
@@ -22,7 +23,9 @@
 #include "phases/network/bridge.h"
 #include "plan/images.h"
 #include "status/cluster_faults.h"
+#include "status/core_objects.h"
 #include "status/nodes.h"
+#include "status/pending_pods.h"
 #include "status/pod_network.h"
 
 namespace kcluster {
@@ -90,7 +93,10 @@ class ClusterCheck {
     repeat("the test pods to start", pod_timeout(), [&] { return start_pods(); });
     explain_pending_pods();
     plan_probes();
-    if (!passes()) diagnose();
+    const bool has_passed = passes();
+    if (!has_passed) diagnose();
+    // After `apply`, an add-on that its user has removed only explains what has failed.
+    if (!has_passed || access_.only.empty()) add_object_faults();
     excuse_what_could_not_work();
     if (!unread_network_.empty())
       seen_.not_checked.push_back(
@@ -108,9 +114,15 @@ class ClusterCheck {
   Millis pod_timeout() const { return std::max(timeout_, kShortestPodStart); }
   Millis proxy_timeout() const { return std::min(2 * timeout_, kProxyReconnect); }
 
+  bool has_broken_addon() const {
+    return access_.only.empty() && std::ranges::any_of(object_faults_, [](const Finding& each) {
+             return each.name == kDnsFinding || each.name == kProxyFinding;
+           });
+  }
+
   bool passes() {
     const auto missing = [&] { return try_all(); };
-    if (policy_)
+    if (policy_ || has_broken_addon())
       return repeat("the cluster to pass the checks", std::min(timeout_, kIsolated), missing);
     return repeat("the cluster to pass the checks", timeout_, missing) ||
            (!has_network_findings(Finding::Weight::error) &&
@@ -135,6 +147,13 @@ class ClusterCheck {
       if (in_step) throw;
       return false;
     }
+  }
+
+  void add_object_faults() {
+    std::ranges::copy(object_faults_, std::back_inserter(seen_.cluster_faults));
+    if (!access_.only.empty()) return;
+    if (const auto full = attempt([&] { return no_schedulable_node(api_); }); full && *full)
+      seen_.cluster_faults.push_back(**full);
   }
 
   /// A user may not be allowed to see it.
@@ -178,6 +197,7 @@ class ClusterCheck {
                     return isolating_policy(objects_.pod_labels(role), api_);
                   }).value.value_or(std::nullopt);
     const auto stored = stored_configuration(api_);
+    attempt([&] { object_faults_ = core_object_faults(api_); });
     const auto image = pause_image(stored);
     seen_.pod_subnet = stored.networking.pod_subnet.text();
     seen_.bridge = bridge_wanted(api_);
@@ -436,7 +456,6 @@ class ClusterCheck {
     const auto tunnel = seen_.bridge ? shared_tunnel(api_) : SharedTunnel();
     seen_.vxlan_port = tunnel.port;
     seen_.tunnel_offload = tunnel.port != 0 && tunnel.offload == true;
-    seen_.dns_scaled_to_zero = value_in(dns, "/spec/replicas") == 0;
     seen_.dns_has_pods = dns.is_null() || value_in(dns, "/status/readyReplicas").is_number();
   }
 
@@ -452,7 +471,7 @@ class ClusterCheck {
   std::map<std::string, Json> pods_;
   std::string service_, api_service_;
   std::vector<BlockingWebhook> at_urls_;
-  std::vector<Finding> shared_, virtual_ip_, extensions_, pod_addresses_;
+  std::vector<Finding> shared_, virtual_ip_, extensions_, pod_addresses_, object_faults_;
   SeenPodNetwork network_;
   std::string unread_network_;     ///< why it could not be read
   std::optional<Finding> policy_;  ///< that isolates the test pods
@@ -461,11 +480,19 @@ class ClusterCheck {
 
 Endpoint administrator(const std::string& kubeconfig, const Ports& ports) {
   const auto path = kubeconfig_path(kubeconfig, ports);
-  if (kubeconfig.empty() && !ports.files.look(path))
+  if (kubeconfig.empty() && !ports.files.look(path)) {
+    refuse_on_worker(ports.files, Exit::usage, ", or add --kubeconfig FILE");
     throw Error("this machine has no administrator's kubeconfig",
                 "run it as root on a control plane, or add --kubeconfig FILE or -f FILE",
                 Exit::usage);
-  return endpoint(read_kubeconfig(path, ports.files));
+  }
+  const auto user = read_kubeconfig(path, ports.files);
+  auto quick = endpoint(user);
+  quick.timeout = kQuickTimeout;
+  const auto refusal =
+      attempt([&] { return forbidden_administrator(user, Client(ports.http(quick))); });
+  if (refusal && *refusal) throw Error((*refusal)->what, (*refusal)->remedy);
+  return endpoint(user);
 }
 
 }  // namespace

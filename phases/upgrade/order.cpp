@@ -19,7 +19,7 @@ Kubeconfig admin_kubeconfig(const std::string& given, const Ports& here) {
   if (!given.empty())
     throw Error("--kubeconfig: there is no " + path.string(),
                 "remove the flag on a control plane, which has its own", Exit::usage);
-  refuse_on_worker(here.files, Exit::usage);
+  refuse_on_worker(here.files, Exit::usage, ", or add --kubeconfig FILE");
   throw Error(std::string("there is no ") + paths::admin_conf,
               "run the command on a control plane, or specify a kubeconfig: kcluster upgrade "
               "--kubeconfig FILE",

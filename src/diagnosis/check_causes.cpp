@@ -92,6 +92,11 @@ class Explainer {
   }
 
  private:
+  /// Whether a fault of that add-on's objects was found before anything was tried.
+  bool is_known(const char* addon) const {
+    return std::ranges::count(seen_.cluster_faults, addon, &Finding::name) > 0;
+  }
+
   void add(const Cause& one) {
     const auto same = [&](const Finding& each) {
       return each.place == one->place && each.what == one->what;
@@ -175,6 +180,7 @@ class Explainer {
     const auto family = family_of(probe.address);
     for (const auto& own : {does_not_forward(node, family), drops_by_policy(node, family)})
       if (own) return own;
+    if (is_known("kube-proxy")) return std::nullopt;
     if (probe.kind == Kind::service) return explain_service(node);
     if (node.failed(Kind::service)) return std::nullopt;
     return probe.kind == Kind::api ? explain_api(node, probe) : explain_dns(node, probe);
@@ -332,15 +338,25 @@ class Explainer {
               blocked_input(server, "requests of pods to the API server", source, seen_.api_port))
         return *blocked;
     }
+    // The kubelet's own requests arrive, or the pod would not have started.
+    if (node.control_plane) {
+      const auto range = pod_range(seen_.pod_subnet, family_of(probe.address));
+      return cause(
+          "firewall", node.name,
+          fmt::format("its pods cannot reach the API server at {}, although the node does, "
+                      "as when a firewall does not admit the pods' range {}",
+                      probe.address, range),
+          fmt::format("allow TCP port {} from {} in this node's firewall; `nft list "
+                      "ruleset` shows its rules",
+                      seen_.api_port, range));
+    }
     return cause("API", node.name, "its pods cannot reach the API server at " + probe.address,
                  "check that it reaches the addresses of `kubectl get endpointslice kubernetes`");
   }
 
   Cause explain_dns(const CheckedNode& node, const Probe& probe) const {
     constexpr const char* kRestart = "`kubectl -n kube-system rollout restart deployment coredns`";
-    if (seen_.dns_scaled_to_zero)
-      return cause("DNS", "", "CoreDNS is scaled to zero",
-                   "`kubectl -n kube-system scale deployment coredns --replicas=2`");
+    if (is_known("DNS")) return std::nullopt;
     if (std::ranges::any_of(seen_.nodes, [](const auto& each) { return each.failed(Kind::pod); }))
       return std::nullopt;
     if (!seen_.dns_has_pods)

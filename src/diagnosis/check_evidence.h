@@ -93,7 +93,6 @@ struct CheckEvidence {
   unsigned api_port = 0;
   std::string dns_service;   ///< its address; "": the cluster has none
   bool dns_has_pods = true;  ///< that are ready
-  bool dns_scaled_to_zero = false;
   /// Findings that need no further explanation: shared addresses, the virtual IP, webhooks, APIs,
   /// and the pod network's own pods.
   std::vector<Finding> cluster_faults;

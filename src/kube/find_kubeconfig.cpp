@@ -31,7 +31,10 @@ bool is_stale_admin_copy(const Path& path, const Files& files, Time now) {
   const auto stale = attempt([&] {
     if (files.resolved(path) == files.resolved(paths::admin_conf)) return false;
     const auto copy = read_kubeconfig(path, files), admin = read_kubeconfig(paths::admin_conf, files);
-    if (copy.server != admin.server || copy.certificate == admin.certificate) return false;
+    if (copy.server != admin.server) return false;
+    if (copy.certificate == admin.certificate)
+      return admin.authorities.find(copy.authorities) == std::string::npos &&
+             copy.authorities.find(admin.authorities) == std::string::npos;
     const auto chain = Certificate::parse(copy.certificate, path.string());
     const auto current = Certificate::parse(admin.certificate, paths::admin_conf).front();
     const auto has_signed = [&](const Certificate& ca) { return !signature_fault(chain, ca); };

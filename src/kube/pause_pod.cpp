@@ -34,7 +34,8 @@ Json pause_pod(const std::string& name, const std::string& node, const std::stri
 }
 
 std::optional<std::string> last_warning(const Json& pod, const Client& api) {
-  const auto path = std::string("/api/v1/namespaces/") + names::kube_system +
+  const auto space = string_in(pod, "/metadata/namespace");
+  const auto path = "/api/v1/namespaces/" + (space.empty() ? names::kube_system : space) +
                     "/events?fieldSelector=type%3DWarning,involvedObject.uid%3D" +
                     string_in(pod, "/metadata/uid");
   std::string newest;

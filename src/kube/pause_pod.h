@@ -11,7 +11,7 @@ namespace kcluster {
 Json pause_pod(const std::string& name, const std::string& node, const std::string& image,
                Seconds deadline);
 
-/// The newest warning event of a pod in kube-system.
+/// The newest warning event of a pod.
 std::optional<std::string> last_warning(const Json& pod, const Client& api);
 
 /// Runs `/pause -v` in that pod as `kubectl exec` would. Returns why no stream reached its

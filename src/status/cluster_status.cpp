@@ -9,6 +9,7 @@
 #include "kube/webhooks.h"
 #include "kubernetes/paths.h"
 #include "status/absent_machines.h"
+#include "status/core_objects.h"
 #include "status/deferred_addons.h"
 #include "status/api_status.h"
 #include "status/certificates.h"
@@ -16,6 +17,7 @@
 #include "status/components.h"
 #include "status/kube_proxy.h"
 #include "status/leftovers.h"
+#include "status/pending_pods.h"
 #include "status/pod_network.h"
 #include "status/time_left.h"
 #include "workloads/redundancy.h"
@@ -172,9 +174,32 @@ void add_proxy_server(const SeenProxyServer& proxy, RequestSide& side) {
   lost.emplace(lost.begin(), "Service updates (kube-proxy knows no other API server)");
 }
 
+std::vector<Finding> workload_findings(const Client& api) {
+  auto found = attempt([&] { return core_object_faults(api); }).value.value_or(std::vector<Finding>{});
+  attempt([&] { std::ranges::move(failing_addon_pods(api), std::back_inserter(found)); });
+  if (const auto full = attempt([&] { return no_schedulable_node(api); }); full && *full)
+    found.push_back(**full);
+  return found;
+}
+
+RequestSide refusal_of_administrator(const StatusQuery& query, const ApiStatus& seen,
+                                     const TimeLeft& time) {
+  RequestSide side;
+  if (!query.cluster || seen.endpoint.empty()) return side;
+  auto server = endpoint(*query.cluster);
+  server.url = seen.endpoint;
+  server.timeout = time.left();
+  attempt([&] {
+    if (const auto refusal = forbidden_administrator(*query.cluster, Client(query.http(server))))
+      side.faults.push_back(refusal->what + "; " + refusal->remedy);
+  });
+  return side;
+}
+
 /// What the user may not read is left out.
 RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const TimeLeft& time) {
-  if (!query.try_requests || !seen.all_nodes) return {};
+  if (!query.try_requests) return {};
+  if (!seen.all_nodes) return refusal_of_administrator(query, seen, time);
   auto server = endpoint(*query.cluster);
   server.url = seen.endpoint;
   server.timeout = time.left();
@@ -189,6 +214,7 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   auto proxy = std::async(std::launch::async, [&] {
     return attempt([&] { return look_at_proxy_server(api, server, query); });
   });
+  auto workloads = std::async(std::launch::async, [&] { return workload_findings(api); });
   const auto apis = attempt([&] { return unavailable_apis(api, query.clock.now()); });
   RequestSide side;
   try_pod_network(api, *http, query.clock.now(), side);
@@ -204,8 +230,9 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   for (const auto& hook : hooks.get().value.value_or(std::vector<BlockingWebhook>{}))
     if (hook.concerns_cluster) side.faults.push_back(hook.what());
   side.add(apis.value.value_or(std::vector<Finding>{}));
-  for (const auto& each : leftovers.get().value.value_or(std::vector<Finding>{}))
-    (each.weight == Finding::Weight::error ? side.faults : side.warnings).push_back(each.what + "; " + each.remedy);
+  for (const auto& findings : {leftovers.get().value.value_or(std::vector<Finding>{}), workloads.get()})
+    for (const auto& each : findings)
+      (each.weight == Finding::Weight::error ? side.faults : side.warnings).push_back(each.what + "; " + each.remedy);
   return side;
 }
 

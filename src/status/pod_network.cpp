@@ -67,15 +67,6 @@ std::string telling_lines(const std::string& log) {
   return gravest == lines.rbegin() ? last : gravest->substr(0, kLongestWords) + " ... " + last;
 }
 
-std::string last_words(const Json& pod, const Json& container, const LogTail& logs) {
-  if (!value_in(container, "/state/waiting").is_null() &&
-      value_in(container, "/lastState/terminated").is_null())
-    return {};
-  auto text = attempt([&] { return logs(pod, container); }).value.value_or("");
-  if (text.empty()) text = string_in(container, "/lastState/terminated/message");
-  return trim(text).empty() ? "" : telling_lines(mask_text(trim(text)));
-}
-
 std::string state_of(const Json& pod, const Json* container) {
   if (container && !value_in(*container, "/state/terminated").is_null())
     return "it has exited with code " + value_in(*container, "/state/terminated/exitCode").dump();
@@ -97,6 +88,15 @@ void add_findings(const Json& workload, const Client& api, const LogTail& logs, 
 }
 
 }  // namespace
+
+std::string last_words_of(const Json& pod, const Json& container, const LogTail& logs) {
+  if (!value_in(container, "/state/waiting").is_null() &&
+      value_in(container, "/lastState/terminated").is_null())
+    return {};
+  auto text = attempt([&] { return logs(pod, container); }).value.value_or("");
+  if (text.empty()) text = string_in(container, "/lastState/terminated/message");
+  return trim(text).empty() ? "" : telling_lines(mask_text(trim(text)));
+}
 
 bool is_network_agent(const Json& pod) {
   return string_in(pod, "/metadata/ownerReferences/0/kind") == "DaemonSet" &&
@@ -164,7 +164,7 @@ std::optional<Finding> network_pod_finding(const Json& pod, const LogTail& logs,
   if (is_starting(pod, now))
     return Finding{Finding::Weight::warning, "network pod", node, title + " is still starting",
                    "wait until it is ready"};
-  const auto words = container ? last_words(pod, *container, logs) : "";
+  const auto words = container ? last_words_of(pod, *container, logs) : "";
   return Finding{Finding::Weight::error, "network pod", node,
                  fmt::format("{} fails: {}{}", title, state_of(pod, container),
                              words.empty() ? "" : "; its last words: " + words),

@@ -88,3 +88,15 @@ TEST_CASE_METHOD(TwoNodes, "every failed probe leads to a finding, also without 
   a().network = b().network = std::nullopt;
   CHECK_FALSE(only_cause().remedy.empty());
 }
+
+TEST_CASE_METHOD(TwoNodes, "pods that cannot reach their own node's API server name the firewall") {
+  seen.api_port = 6443;
+  probe(Probe::Kind::api).result = ProbeResult::timed_out;
+  CHECK_THAT(only_cause().remedy, Contains("allow TCP port 6443 from 10.244.0.0/16"));
+}
+
+TEST_CASE_METHOD(TwoNodes, "a missing kube-proxy is the one cause of all that needs a Service") {
+  seen.cluster_faults = {{Finding::Weight::error, "kube-proxy", "", "it is missing", "`fix`"}};
+  for (auto& each : std::span(a().tried.probes).subspan(1)) each.result = ProbeResult::timed_out;
+  CHECK(only_cause().what == "it is missing");
+}

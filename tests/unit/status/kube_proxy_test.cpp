@@ -90,9 +90,12 @@ TEST_CASE_METHOD(ProxiedCluster, "kube-proxy may use any address that serves the
   CHECK(faults_with("10.0.0.50:6443", "balancer:6443").empty());
 }
 
-TEST_CASE_METHOD(ProxiedCluster, "the ConfigMap of a kube-proxy that was deleted does not count") {
+TEST_CASE_METHOD(ProxiedCluster,
+                 "a kube-proxy that was deleted is missed, whatever its server was") {
   api.send({"DELETE", kProxyDaemons});
-  CHECK(faults_with("10.0.0.9:6443", "balancer:6443").empty());
+  CHECK_THAT(faults_with("10.0.0.9:6443", "balancer:6443"),
+             Catch::Contains("DaemonSet kube-system/kube-proxy is missing") &&
+                 !Catch::Contains("points to"));
 }
 
 TEST_CASE_METHOD(ProxiedCluster,
