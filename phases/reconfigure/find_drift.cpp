@@ -241,7 +241,9 @@ void compare_proxy(const Wanted& wanted, const Surroundings& around, const Ports
 std::vector<EnvVar> proxies_here(const Files& files) {
   std::vector<EnvVar> out;
   const auto place = manifest_path("kube-apiserver");
-  const auto pod = first_mapping(files.read(place).value_or(""), place).value_or(Json::object());
+  const auto pod = attempt([&] {
+                     return first_mapping(files.read(place).value_or(""), place).value_or(Json());
+                   }).value.value_or(Json());
   for (const auto& variable : list_in(pod_container(pod, "kube-apiserver"), "/env"))
     if (const auto name = string_in(variable, "/name"); lower(name).ends_with("_proxy"))
       out.push_back({name, variable});
@@ -304,7 +306,56 @@ std::optional<Config> compare_rest(const DriftOptions& options, Ports& ports, No
   return std::nullopt;
 }
 
+/// How its member joined is no setting, so those flags stay as they are.
+Json with_own_membership(Json etcd, const Files& files) {
+  const auto own = attempt([&] { return manifest_pod(files, "etcd"); }).value.value_or(Json());
+  const auto is_membership = [](const Json& flag) {
+    return string_in(flag, "").starts_with("--initial-cluster");
+  };
+  if (own.is_null()) return etcd;
+  auto& command = etcd["spec"]["containers"][0]["command"];
+  command.erase(std::remove_if(command.begin(), command.end(), is_membership), command.end());
+  for (const auto& flag : list_in(own, "/spec/containers/0/command"))
+    if (is_membership(flag)) command.push_back(flag);
+  return etcd;
+}
+
+void add_configured_pods(const Wanted& wanted, const Surroundings& around, const Files& files,
+                         std::map<std::string, std::string>& texts) {
+  const auto plan = plan_control_plane(wanted.config, around);
+  std::vector<StaticPodPlan> pods{plan.apiserver, plan.controller_manager, plan.scheduler};
+  if (const auto etcd = plan_etcd(with_running_etcd(wanted.config, files), around); etcd.local)
+    pods.push_back(etcd.pod);
+  for (const auto& each : pods) {
+    const auto path = manifest_path(each.name);
+    const auto pod = patched_pod(each, around.patches);
+    if (attempt([&] { return pod_drift(path, pod, files.read(path)).has_value(); }).value != false)
+      texts[path] = write_yaml(each.name == "etcd" ? with_own_membership(pod, files) : pod);
+  }
+}
+
 }  // namespace
+
+std::map<std::string, std::string> configured_files(const std::optional<Config>& control_plane,
+                                                    const Ports& ports) {
+  auto wanted = control_plane ? Wanted{*control_plane, true, "", std::nullopt, false}
+                              : stored_for_worker(ports);
+  const auto& files = ports.files;
+  take_notes(files, wanted);
+  const auto around = surroundings_here(wanted, ports);
+  std::map<std::string, std::string> texts;
+  if (control_plane) add_configured_pods(wanted, around, files, texts);
+  const auto kubelet = kubelet_files(plan_kubelet(wanted.config, around));
+  const std::string path = paths::kubelet_config;
+  const auto differs = attempt([&] {
+    return document_drift("kubelet", path, required(one_mapping(kubelet.config, path), ""),
+                          files.read(path)).has_value();
+  });
+  if (differs.value != false && kubelet_config_file(files) == path) texts[path] = kubelet.config;
+  // No configuration of the cluster has a node's own flags.
+  if (!files.look(paths::kubelet_flags)) texts[paths::kubelet_flags] = kubelet.flags;
+  return texts;
+}
 
 NodeDrift find_drift(const DriftOptions& options, Ports& ports) {
   NodeDrift found{found_changes(ports.files, ports.system.facts().hostname)};

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,5 +23,10 @@ struct NodeDrift {
 
 /// Reports where this node differs from its configuration.
 NodeDrift find_drift(const DriftOptions& options, Ports& ports);
+
+/// By path, the configured texts of the manifests and kubelet's files that differ or cannot be
+/// read. A worker passes no configuration: its kubelet's credentials read the cluster's.
+std::map<std::string, std::string> configured_files(const std::optional<Config>& control_plane,
+                                                    const Ports& ports);
 
 }  // namespace kcluster

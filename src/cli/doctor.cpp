@@ -9,11 +9,15 @@
 #include "cli/machines/commands.h"
 #include "cli/output.h"
 #include "cli/terminal.h"
+#include "diagnosis/suspects.h"
 #include "kubernetes/paths.h"
+#include "machines/transport/protocol.h"
 #include "node/reach.h"
-#include "observe/examine.h"
+#include "observe/user_kubeconfig.h"
 #include "phases/overview/report/doctor.h"
 #include "phases/overview/support_bundle.h"
+#include "phases/repair/compare.h"
+#include "workflow/healthy_record.h"
 
 namespace kcluster {
 namespace {
@@ -22,11 +26,26 @@ struct DoctorOptions {
   std::string bundle;
 };
 
+/// Only a recent failure can be related, and none from before the node was last seen healthy.
 void quote_last_failure(const Files& files, DoctorReport& report) {
-  const auto found = attempt([&] { return last_failure(paths::logs, files); });
-  if (!found || !*found) return;
-  report.failed_log = (*found)->log;
-  report.failed_with = (*found)->error;
+  if (report.ailments.front().name == kChangedFileCause) return;
+  attempt([&] {
+    const auto found = last_failure(paths::logs, files);
+    const auto stat = found ? files.look(found->log) : std::nullopt;
+    const auto record = read_healthy_record(files);
+    if (!stat || stat->modified < report.when - std::chrono::hours(1) ||
+        (record && stat->modified < record->time))
+      return;
+    report.failed_log = found->log;
+    report.failed_with = found->error;
+  });
+}
+
+/// The users of a Machines file have their kubeconfig on their own computer.
+void examine_user(const Ports& ports, Examination& seen) {
+  const bool is_over_ssh = ports.environment(kErrorFileVariable).has_value();
+  if (!seen.api.server.empty() && !is_over_ssh && !was_set_up_from_file(ports.files))
+    seen.user_kubeconfig = user_kubeconfig_fault(read_only(ports));
 }
 
 void show(const DoctorReport& report, const std::string& output) {
@@ -41,7 +60,10 @@ void run_doctor(const Globals& globals, const DoctorOptions& options) {
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
   if (!options.bundle.empty()) output_path(options.bundle, support_bundle_output(), ports.files);
-  const auto seen = examine(read_only(ports));
+  auto seen = examine_and_compare(ports);
+  // Its own record is no change of the node, so the runner is not told of it.
+  if (auto own = runner.ports_for_tools(); globals.rootfs == "/") record_if_healthy(seen, own);
+  examine_user(ports, seen);
   auto report = doctor_report(seen);
   if (report.roots() > 0) quote_last_failure(ports.files, report);
   show(report, globals.output);

@@ -1,14 +1,16 @@
 #include "diagnosis/proofs.h"
+#include "diagnosis/suspects.h"
 
 namespace kcluster {
 namespace {
 
 constexpr auto kRisk = AilmentRow::Weight::risk;
 
-// Roots first: the machine, its runtime and kubelet, what the kubelet starts, certificates, etcd,
+// Roots first: an edit, the machine, its runtime and kubelet, what the kubelet starts, certificates, etcd,
 // the API, and what the cluster says of the node. Rows without a test are told by lines
 // (known_causes.cpp).
 const AilmentRow kAilments[] = {
+    {kChangedFileCause, "an edit has broken what reads it", prove_changed_file},
     {"disk-full",
      "a disk is full",
      prove_disk_full,
@@ -79,6 +81,10 @@ const AilmentRow kAilments[] = {
     {"runtime-silent", "", nullptr, {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
     {"network-pod", "a pod of the pod network fails", prove_network_pods,
      {"cni-plugin", "cni-unconfigured", "not-ready", "dns", "pods", "aggregated-api"}},
+    {"cni-shadowed",
+     "the CNI configuration of another network comes first",
+     prove_cni_shadowed,
+     {"cni-plugin", "cni-unreadable", "cni-unloaded", "not-ready", "dns", "pods"}},
     {"cni-plugin", "a CNI plugin is missing", prove_cni_plugin, {"not-ready", "dns", "pods"}},
     {"cni-unreadable",
      "the CNI configuration cannot be read",
@@ -106,7 +112,7 @@ const AilmentRow kAilments[] = {
      "the kubelet has no configuration",
      prove_kubelet_unconfigured,
      {"kubelet-configuration", "kubelet-down", "not-ready"}},
-    {"kubelet-flag", "", nullptr, {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
+    {"kubelet-flag", "", prove_kubelet_flag, {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
     {"kubelet-configuration", "", nullptr, {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
     {"token-expired",
      "the bootstrap token is no longer valid",
@@ -117,6 +123,7 @@ const AilmentRow kAilments[] = {
      prove_kubeconfig_missing,
      {"kubelet-down", "unregistered", "not-ready"}},
     {"kubelet-disabled", "the kubelet is not started at boot", prove_kubelet_disabled, {}, kRisk},
+    {"kubelet-outdated", "the running kubelet is not the installed one", prove_kubelet_outdated, {}, kRisk},
 
     {"host-renamed",
      "the host name no longer matches the registered node name",
@@ -298,6 +305,10 @@ const AilmentRow kAilments[] = {
      "",
      nullptr,
      {"starting", "api-down", "api-unready", "managers", "not-ready", "proxy", "dns", "pods"}},
+    {"probe-failing",
+     "a component runs, but the kubelet's probe of it fails",
+     prove_failing_probe,
+     {"etcd-down", "api-down", "api-unreachable", "managers", "not-ready", "proxy-server"}},
     {"starting",
      "the control plane is starting",
      prove_starting,
@@ -338,6 +349,11 @@ const AilmentRow kAilments[] = {
      "the API server refuses this node's credentials",
      prove_api_refuses,
      {"unregistered"}},
+    {"admin-forbidden",
+     "the administrator has lost its permissions",
+     prove_forbidden_administrator,
+     {"object-missing", "managers", "not-scheduled", "proxy", "dns", "pods", "kubelet-access"}},
+    {"object-missing", "an object that init created is missing", prove_missing_objects},
     {"api-unready", "the API server is not ready", prove_api_unready, {"managers"}},
     {"webhook", "an admission webhook fails requests", prove_webhooks, {"unregistered", "pods"}},
     {"suspended-webhooks", "a restore has left webhooks suspended", prove_suspended_webhooks},
@@ -347,7 +363,7 @@ const AilmentRow kAilments[] = {
      prove_shared_address,
      {"kubelet-access"}},
     {"shared-pod-address", "several pods have the same address", prove_shared_pod_address},
-    {"managers", "a control-plane component is unhealthy", prove_managers},
+    {"managers", "a control-plane component is unhealthy", prove_managers, {"not-scheduled"}},
     {"unregistered",
      "this node is not registered in the cluster",
      prove_unregistered,
@@ -357,6 +373,13 @@ const AilmentRow kAilments[] = {
      prove_pressure,
      {"not-ready", "dns", "pods"}},
     {"not-ready", "the node is not ready", prove_not_ready, {"dns", "proxy", "pods"}},
+    {"pod-sandbox", "no pod starts on a node", prove_pod_sandbox, {"proxy", "dns", "pods"}},
+    {"not-scheduled", "the scheduler does not place pods", prove_unscheduled_pods, {"dns", "pods"}},
+    {"no-schedulable-node", "pods wait, and no node takes them", prove_no_schedulable_node, {"pods"}},
+    {"all-cordoned", "no node takes pods", prove_all_cordoned, {}, kRisk},
+    {"dns-scaled-to-zero", "the cluster has no DNS", prove_dns_scaled_to_zero},
+    {"addon-broken", "CoreDNS or kube-proxy cannot do its job", prove_broken_addons, {"dns"}},
+    {"cluster-dns", "this node's pods ask a name server that does not exist", prove_cluster_dns},
     {"proxy-server",
      "kube-proxy cannot reach the API server",
      prove_proxy_server,
@@ -367,6 +390,8 @@ const AilmentRow kAilments[] = {
     {"kubelet-access", "the API server cannot reach a kubelet", prove_kubelet_access},
     {"aggregated-api", "an aggregated API is not available", prove_unavailable_apis},
     {"policies-ignored", "NetworkPolicies are not enforced", prove_unenforced_policies, {}, kRisk},
+    {"pods-pending", "a pod does not start", prove_pending_pods, {}, kRisk},
+    {"user-kubeconfig", "kubectl does not work for you", prove_user_kubeconfig},
     {"backup-failing", "scheduled backups are failing", prove_backup_failing},
 };
 

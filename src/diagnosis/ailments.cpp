@@ -53,8 +53,22 @@ Evidence that_counts(const Examination& seen) {
 
 bool explains(const Ailment& cause, std::string_view effect) {
   const auto row = std::ranges::find(ailment_table(), cause.name, &AilmentRow::name);
-  return std::ranges::count(row->explains, effect) > 0 ||
-         std::ranges::count(cause.proof.also_explains, effect) > 0;
+  const auto lists = [&](std::string_view name) {
+    return std::ranges::count(row->explains, name) > 0 ||
+           std::ranges::count(cause.proof.also_explains, name) > 0;
+  };
+  // Whatever stops a component also keeps it starting, and whatever stops pods also leaves some
+  // without a sandbox or a node.
+  if (effect == "starting" && (lists("etcd-down") || lists("api-down") || lists("managers")))
+    return true;
+  if (effect == "pod-sandbox" && (lists("pods") || lists("not-ready"))) return true;
+  return lists(effect) || (effect == "not-scheduled" && lists("managers"));
+}
+
+/// kubectl has no kubeconfig on a worker.
+std::string fitted_remedy(const std::string& remedy, const Examination& seen) {
+  const bool needs_admin = seen.role == Examination::Role::worker && remedy.starts_with("`kubectl");
+  return (needs_admin ? "on a control plane: " : "") + for_runtime(remedy, seen.runtime.socket);
 }
 
 }  // namespace
@@ -73,12 +87,13 @@ std::optional<Proof> shown_in_lines(std::string_view name, const Examination& se
   return Proof{cause->subject, cause->what, {cause->shown_by}, cause->remedy};
 }
 
-std::vector<Ailment> find_ailments(const Examination& seen) {
+std::vector<Ailment> find_ailments(const Examination& seen, std::span<const AilmentRow> rows) {
   std::vector<Ailment> found;
-  for (const auto& row : ailment_table()) {
+  for (const auto& row : rows) {
     auto proof = row.test ? row.test(seen) : shown_in_lines(row.name, seen);
     if (!proof) continue;
     for (auto& line : proof->shown_by) line = mask_text(line);
+    proof->remedy = fitted_remedy(proof->remedy, seen);
     Ailment ailment{std::string(row.name), summary_of(row), row.weight, std::move(*proof), {}};
     for (const auto& before : found)
       if (explains(before, row.name)) ailment.follows_from.push_back(before.name);

@@ -46,7 +46,8 @@ struct Ailment {
 };
 
 /// What the examination proves, in the table's order.
-std::vector<Ailment> find_ailments(const Examination& seen);
+std::vector<Ailment> find_ailments(const Examination& seen,
+                                   std::span<const AilmentRow> rows = ailment_table());
 
 /// What a text row shows: its marks in the journal of a kubelet that is not well, or in lines about
 /// components that are not.

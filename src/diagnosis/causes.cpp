@@ -111,6 +111,14 @@ std::optional<Cause> exits(const Evidence& evidence) {
 
 }  // namespace
 
+std::string for_runtime(std::string remedy, const std::string& socket) {
+  for (const std::string unit : {"containerd", "crio"})
+    if (socket.ends_with("/" + unit + ".sock"))
+      return replace_text(replace_text(std::move(remedy), "containerd (or crio)", unit),
+                          "crio -n 50` (or -u containerd)", unit + " -n 50`");
+  return remedy;
+}
+
 std::optional<Cause> recognise(const CauseRow& row, const Evidence& evidence) {
   using Where = CauseRow::Where;
   if (row.where == Where::kubelet || row.where == Where::anywhere)

@@ -38,6 +38,9 @@ struct CauseRow {
 };
 std::span<const CauseRow> known_causes();
 
+/// A remedy that names both runtimes, with only the one behind that socket if it is known.
+std::string for_runtime(std::string remedy, const std::string& socket);
+
 /// What shows that row; containers count that have exited.
 std::optional<Cause> recognise(const CauseRow& row, const Evidence& evidence);
 

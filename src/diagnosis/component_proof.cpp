@@ -17,6 +17,12 @@ std::optional<Seconds> age_within(Time began, Time now, Seconds limit) {
   return age >= Seconds(0) && age <= limit ? std::optional(age) : std::nullopt;
 }
 
+constexpr Seconds kTakingUp{45};   // from the edit of a manifest to its new container
+
+Time time_of(std::int64_t nanoseconds) {
+  return Time(std::chrono::duration_cast<Time::duration>(std::chrono::nanoseconds(nanoseconds)));
+}
+
 /// etcd is known by its members, which answer once they have found each other.
 bool is_healthy(const Examination& seen, const std::string& component) {
   if (component != kEtcd) {
@@ -46,22 +52,28 @@ std::string component_remedy(const std::string& component) {
 std::optional<Seconds> starting_since(const Examination& seen, const std::string& component) {
   const auto* manifest = seen.manifest(component);
   if (!manifest || !manifest->there || !seen.told.runtime_silence.empty()) return std::nullopt;
+  if (!manifest->kubelet_says.empty() || !manifest->probe_fault.empty()) return std::nullopt;
   const auto* found = seen.told.find(component);
+  const bool runs = found && found->container.state == Container::State::running;
+  if (runs && is_healthy(seen, component)) return std::nullopt;
+  if (seen.kubelet_well() && manifest->fault.empty() &&
+      (!found || time_of(found->container.created) < manifest->modified))
+    if (const auto age = age_within(manifest->modified, seen.now, kTakingUp)) return age;
   if (!found)
     return seen.kubelet.since && seen.kubelet_well()
                ? age_within(*seen.kubelet.since, seen.now, kFirstPods)
                : std::nullopt;
-  if (found->container.state != Container::State::running || is_healthy(seen, component))
-    return std::nullopt;
-  const auto began = std::chrono::duration_cast<Time::duration>(
-      std::chrono::nanoseconds(found->container.started));
-  return age_within(Time(began), seen.now, kStartup);
+  if (!runs) return std::nullopt;
+  return age_within(time_of(found->container.started), seen.now, kStartup);
 }
 
 std::optional<Proof> container_down(const Examination& seen, const std::string& component) {
   if (starting_since(seen, component)) return std::nullopt;
   if (!seen.told.runtime_silence.empty() || !seen.manifest(component)) return std::nullopt;
   const auto* found = seen.told.find(component);
+  if (const auto& error = seen.manifest(component)->kubelet_says; !error.empty())
+    return Proof{component, "the kubelet does not start it", {error},
+                 "correct what that error names, in " + seen.manifest(component)->path};
   if (!found)
     return Proof{
         component, "it has no container", {}, "see `journalctl -u kubelet -n 50` for the reason"};

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -6,6 +7,7 @@
 #include <vector>
 
 #include "base/finding.h"
+#include "diagnosis/changed_file.h"
 #include "diagnosis/evidence.h"
 #include "etcd/health.h"
 #include "host/clock.h"
@@ -32,6 +34,12 @@ struct Examination {
     std::string bootstrap_refused;  ///< what the API server says to the bootstrap credentials
     bool fail_swap_on = true;
     std::string cgroup_driver;  ///< of its configuration
+    std::string cluster_dns;    ///< likewise, the first
+    bool was_stopped = false;   ///< on purpose, and did not fail
+    bool has_usual_config = true;                   ///< also if its unit names another
+    std::map<std::string, std::string> flag_files;  ///< its unit, drop-ins and their texts
+    std::string config_named_by;                    ///< the one of those that has --config
+    std::string installed_version;                  ///< "": not known
   };
   struct Runtime {
     std::string socket;   ///< "": none was found
@@ -39,6 +47,9 @@ struct Examination {
     bool network_ready = true;
     std::string reason, cgroup_driver;
     std::vector<std::string> plugin_directories = {};  ///< of CNI; empty: it does not say
+    std::optional<Time> since = {};                    ///< its process runs
+    bool was_stopped = false;                          ///< on purpose, and did not fail
+    std::vector<std::string> journal = {};             ///< its end, if it does not respond
   };
   struct Cni {
     std::string configuration;  ///< the file that counts; "": none
@@ -48,6 +59,8 @@ struct Examination {
     std::vector<std::string> missing_plugins;  ///< programs that it names
     bool bridges = false;                      ///< it connects pods by a Linux bridge
     std::string plugins_elsewhere = {};        ///< a directory that has the missing ones
+    std::vector<std::string> file_names = {};  ///< of all configurations, in the runtime's order
+    Time last_pod_start{};                     ///< of those that still have their network
   };
   struct Kernel {
     std::vector<std::string> swaps;
@@ -66,6 +79,10 @@ struct Examination {
     std::string elsewhere;                   ///< a file that looks as if it had been renamed away
     std::string address;                     ///< that it advertises
     std::vector<std::string> missing_files;  ///< that its flags name
+    std::map<std::string, std::string> renamed_files = {};  ///< where some of those are now
+    Time modified{};
+    std::string kubelet_says = {};  ///< its newest error about this version, which does not run
+    std::string probe_fault = {};   ///< the component responds, but not to the kubelet's probe
   };
   /// A file among the static pod manifests that does not belong there (kube/manifest_folder.h).
   struct StrayManifest {
@@ -93,6 +110,7 @@ struct Examination {
   struct Component {
     std::string name, why;
     bool well() const { return why.empty(); }
+    bool refuses_anonymous() const { return why.ends_with(" answers 401"); }
   };
   struct EtcdSide {
     std::optional<EtcdHealth> health;
@@ -108,14 +126,26 @@ struct Examination {
     std::string why;
     std::set<std::string> pressures;  ///< "DiskPressure" …
     std::vector<std::string> addresses;
+    std::string kubelet_version;
   };
   /// A pod in kube-system that is not ready.
   struct Pod {
     std::string name, app, why;
+    std::string node = {};
   };
   struct Webhook {
     std::string name, service;  ///< "namespace/name"
     std::string what, remedy;   ///< as kube/webhooks.h says it
+  };
+  /// As status/core_objects.h and status/pending_pods.h find them. A worker sees only its own pods.
+  struct Workloads {
+    std::vector<Finding> missing_objects, broken_addons;
+    std::optional<Finding> dns_scaled_to_zero, no_schedulable_node;
+    std::vector<Finding> pods_without_sandbox, unscheduled_pods, pending_pods;
+    std::map<std::string, std::string> objects;  ///< observe/tracked_objects.h
+    std::string dns_address;                     ///< of the Service kube-dns
+    std::vector<std::string> system_service_addresses;
+    std::optional<std::vector<std::string>> network_agents;  ///< the pods on this node
   };
   struct Api {
     std::string server;                ///< that answered; "": none did
@@ -134,6 +164,9 @@ struct Examination {
     std::vector<Finding> leftovers = {};  ///< status/leftovers.h
     std::string pod_subnet = {};                                        ///< "": not seen
     std::optional<Finding> proxy_server = {};                           ///< status/kube_proxy.h
+    std::string service_subnet = {};
+    std::optional<Finding> forbidden = {};  ///< the administrator has lost its binding
+    Workloads workloads = {};
   };
 
   Time now{};
@@ -161,6 +194,9 @@ struct Examination {
   NodeServices services = {};
   std::vector<Finding> refused_static_pods = {};  ///< each is named after its manifest
   std::vector<Finding> leftovers = {};  ///< status/leftovers.h
+  std::string sandbox_error = {};  ///< the kubelet keeps failing to start pods, with this error
+  std::vector<ChangedFile> changed = {};        ///< phases/repair/compare.h fills this in
+  std::optional<Finding> user_kubeconfig = {};  ///< observe/user_kubeconfig.h
   std::vector<std::string> unseen;  ///< what could not be looked at, and why
 
   const Manifest* manifest(std::string_view component) const;

@@ -7,6 +7,13 @@ namespace kcluster {
 
 using MaybeProof = std::optional<Proof>;
 
+/// The first finding, with the others as further evidence.
+MaybeProof proof_of(const std::vector<Finding>& findings);
+/// "containerd" or "crio"
+std::string runtime_unit_of(const Examination& seen);
+
+// suspects.cpp
+MaybeProof prove_changed_file(const Examination& seen);
 // prove_machine.cpp
 MaybeProof prove_disk_full(const Examination& seen);
 MaybeProof prove_inodes(const Examination& seen);
@@ -38,6 +45,11 @@ MaybeProof prove_kubelet_unconfigured(const Examination& seen);
 MaybeProof prove_kubeconfig_missing(const Examination& seen);
 MaybeProof prove_kubelet_masked(const Examination& seen);
 MaybeProof prove_kubelet_disabled(const Examination& seen);
+MaybeProof prove_kubelet_flag(const Examination& seen);
+MaybeProof prove_kubelet_outdated(const Examination& seen);
+/// The remedy for a worker whose kubelet.conf is lost or of no use.
+std::string new_worker_kubeconfig(const Examination& seen);
+bool is_kubelet_starting(const Examination& seen);
 MaybeProof prove_kubelet_down(const Examination& seen);
 MaybeProof prove_host_renamed(const Examination& seen);
 // prove_services.cpp
@@ -52,6 +64,7 @@ MaybeProof prove_manifest_unreadable(const Examination& seen);
 MaybeProof prove_manifest_files(const Examination& seen);
 MaybeProof prove_manifest_copy(const Examination& seen);
 MaybeProof prove_manifest_stray(const Examination& seen);
+MaybeProof prove_failing_probe(const Examination& seen);
 // prove_certificates.cpp
 MaybeProof prove_authority_expired(const Examination& seen);
 MaybeProof prove_certificate_expired(const Examination& seen);
@@ -104,5 +117,18 @@ MaybeProof prove_proxy_server(const Examination& seen);
 MaybeProof prove_proxy(const Examination& seen);
 MaybeProof prove_dns(const Examination& seen);
 MaybeProof prove_other_pods(const Examination& seen);
+// prove_workloads.cpp
+MaybeProof prove_forbidden_administrator(const Examination& seen);
+MaybeProof prove_missing_objects(const Examination& seen);
+MaybeProof prove_dns_scaled_to_zero(const Examination& seen);
+MaybeProof prove_broken_addons(const Examination& seen);
+MaybeProof prove_cluster_dns(const Examination& seen);
+MaybeProof prove_cni_shadowed(const Examination& seen);
+MaybeProof prove_pod_sandbox(const Examination& seen);
+MaybeProof prove_unscheduled_pods(const Examination& seen);
+MaybeProof prove_no_schedulable_node(const Examination& seen);
+MaybeProof prove_all_cordoned(const Examination& seen);
+MaybeProof prove_pending_pods(const Examination& seen);
+MaybeProof prove_user_kubeconfig(const Examination& seen);
 
 }  // namespace kcluster

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "base/shell.h"
 #include "base/text.h"
 #include "diagnosis/proofs.h"
 
@@ -48,6 +49,28 @@ constexpr const char* kMakeAgain =
     "if the CA on disk is the cluster's own (the other control planes have the same): move the "
     "wrong file and its key away, then `kcluster init phase certs all` (kubeconfigs: `kcluster "
     "init phase kubeconfig all`) and restart what uses it; otherwise restore the CA from a backup";
+
+/// A command takes the place of the advice where one or two of this node's own certificates are at
+/// fault. If there are more, it may be the CA that was replaced.
+MaybeProof with_reissue(MaybeProof proof, const Examination& seen) {
+  if (!proof || proof->shown_by.size() > 2 || seen.role != Examination::Role::control_plane)
+    return proof;
+  std::vector<std::string> commands;
+  for (const auto& each : seen.certificates)
+    for (const auto& line : proof->shown_by) {
+      if (!line.starts_with(each.file + ": ")) continue;
+      Path file(each.file);
+      if (each.is_authority || each.kubelets || file.extension() != ".crt") return proof;
+      const auto name = (file.parent_path().filename() == "etcd" ? "etcd-" : "") + file.stem().string();
+      // The renewal restarts what uses the certificate.
+      commands.push_back(fmt::format(
+          "mv --backup=numbered {0} {1} /root/ && kcluster init phase certs {2} && kcluster certs "
+          "renew {2}",
+          shell_word(each.file), shell_word(file.replace_extension(".key").string()), shell_word(name)));
+    }
+  proof->remedy = "`" + join(commands, " && ") + "`";
+  return proof;
+}
 
 }  // namespace
 
@@ -98,41 +121,46 @@ MaybeProof prove_not_yet_valid(const Examination& seen) {
 }
 
 MaybeProof prove_unreadable(const Examination& seen) {
-  return all_with(seen, "its users cannot read it",
+  auto proof = all_with(seen, "its users cannot read it",
                   "restore it from a backup; certificates signed on this node are recreated by "
                   "`kcluster init phase certs all` once the broken file is moved away",
                   [](const Certificate& each) { return each.fault; });
+  return with_reissue(std::move(proof), seen);
 }
 
 MaybeProof prove_wrong_authority(const Examination& seen) {
-  return all_with(seen, "it was not signed by the CA on this node", kMakeAgain,
+  auto proof = all_with(seen, "it was not signed by the CA on this node", kMakeAgain,
                   [](const Certificate& each) {
                     return is_etcd_client(each) ? std::string() : each.signature_fault;
                   });
+  return with_reissue(std::move(proof), seen);
 }
 
 MaybeProof prove_etcd_client(const Examination& seen) {
-  return all_with(
+  auto proof = all_with(
       seen, "it was not signed by the etcd CA, so etcd rejects the API server",
       "move it and its key away, then `kcluster init phase certs apiserver-etcd-client` "
       "and restart the API server (`crictl stop $(crictl ps -q --name kube-apiserver)`)",
       [](const Certificate& each) {
         return is_etcd_client(each) ? each.signature_fault : std::string();
       });
+  return with_reissue(std::move(proof), seen);
 }
 
 MaybeProof prove_wrong_key(const Examination& seen) {
-  return all_with(seen, "its key does not match it",
+  auto proof = all_with(seen, "its key does not match it",
                   "restore certificate and key together from a backup, or move both away and run "
                   "`kcluster init phase certs all`",
                   [](const Certificate& each) { return each.key_fault; });
+  return with_reissue(std::move(proof), seen);
 }
 
 MaybeProof prove_wrong_trust(const Examination& seen) {
   return all_with(
       seen, "it does not trust this cluster's API server",
-      "move it away, then `kcluster init phase kubeconfig all`; a worker's: reset it and "
-      "join it again",
+      seen.role == Examination::Role::worker
+          ? new_worker_kubeconfig(seen)
+          : "move it away, then `kcluster init phase kubeconfig all`",
       [](const Certificate& each) { return each.trust_fault; });
 }
 

@@ -44,19 +44,19 @@ MaybeProof exited_here(const Examination& seen, const std::string& name) {
   return proof;
 }
 
+MaybeProof proof_of(std::vector<Finding> findings, Finding::Weight weight) {
+  std::erase_if(findings, [&](const Finding& each) { return each.weight != weight; });
+  return kcluster::proof_of(findings);
+}
+
+}  // namespace
+
 MaybeProof proof_of(const std::vector<Finding>& findings) {
   if (findings.empty()) return std::nullopt;
   Proof proof{findings.front().name, findings.front().what, {}, findings.front().remedy};
   for (const auto& further : std::span(findings).subspan(1)) proof.shown_by.push_back(further.what);
   return proof;
 }
-
-MaybeProof proof_of(std::vector<Finding> findings, Finding::Weight weight) {
-  std::erase_if(findings, [&](const Finding& each) { return each.weight != weight; });
-  return proof_of(findings);
-}
-
-}  // namespace
 
 MaybeProof prove_left_rules(const Examination& seen) { return proof_of(seen.leftovers, Finding::Weight::error); }
 
@@ -103,7 +103,7 @@ MaybeProof prove_api_down(const Examination& seen) {
   if (!seen.api.server.empty() || seen.api.silence.empty()) return std::nullopt;
   return Proof{kServer,
                "this node cannot reach it",
-               {seen.api.silence},
+               {seen.api.silence, std::string("its address comes from ") + paths::kubelet_conf},
                "check that the control plane is running (`kcluster doctor` there), and the path to "
                "it: route, firewall, load balancer, DNS name; if it has a new address: `kcluster "
                "reconfigure address --endpoint HOST:PORT`"};
@@ -119,6 +119,11 @@ MaybeProof prove_api_unready(const Examination& seen) {
 
 MaybeProof prove_api_refuses(const Examination& seen) {
   if (seen.api.refusal.empty()) return std::nullopt;
+  if (seen.role == Examination::Role::worker)
+    return Proof{seen.api.server,
+                 "it rejects the credentials in this node's kubeconfig",
+                 {seen.api.refusal},
+                 "check the clock; if it is correct, " + new_worker_kubeconfig(seen)};
   return Proof{seen.api.server,
                "it rejects the credentials in this node's kubeconfig",
                {seen.api.refusal},

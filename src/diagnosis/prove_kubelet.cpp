@@ -12,12 +12,22 @@ namespace {
 constexpr std::size_t kShown = 4;
 constexpr Seconds kStartup{30};
 
-std::string config_again(const Examination& seen) {
-  return "restore the cluster's: `kubectl -n kube-system get cm kubelet-config -o "
-         "jsonpath='{.data.kubelet}' > " + shell_word(seen.kubelet.config_file) +
-         " && systemctl restart kubelet` (on a control plane also: `kcluster init phase "
-         "kubelet-start --config FILE`)";
+/// `doctor` names this command itself whenever it has a version to go back to.
+std::string no_earlier_config(const Examination& seen) {
+  return "once this node reaches the API server, `kcluster config revert " +
+         shell_word(seen.kubelet.config_file) + "` writes the cluster's version";
 }
+
+/// "--name" in the kubelet's complaint; "": it names none that would be safe in a pattern.
+std::string rejected_flag(const std::string& line) {
+  constexpr std::string_view kBefore = "unknown flag: ";
+  const auto at = line.find(kBefore);
+  if (at == line.npos) return "";
+  const auto begin = at + kBefore.size();
+  return line.substr(begin, line.find_first_not_of("-_abcdefghijklmnopqrstuvwxyz0123456789", begin) - begin);
+}
+
+constexpr const char* kRestartKubelet = "systemctl daemon-reload && systemctl restart kubelet";
 
 bool in_no_cluster(const Examination& seen) { return seen.role == Examination::Role::none; }
 
@@ -29,6 +39,7 @@ bool is_routine(const std::string& line) {
 }
 
 std::vector<std::string> last_words(const Examination& seen) {
+  if (seen.kubelet.was_stopped) return {"it was stopped, and has not failed"};
   auto lines = telling(recent(seen.told.kubelet));
   std::erase_if(lines, is_routine);
   if (lines.size() > kShown) lines.erase(lines.begin(), lines.end() - kShown);
@@ -62,12 +73,55 @@ MaybeProof prove_kubelet_unreadable(const Examination& seen) {
   return Proof{seen.kubelet.config_file,
                "it is not a valid configuration",
                {seen.kubelet.config_fault},
-               config_again(seen)};
+               "correct that line, then `systemctl restart kubelet`; or " + no_earlier_config(seen)};
 }
 
 MaybeProof prove_kubelet_unconfigured(const Examination& seen) {
   if (in_no_cluster(seen) || seen.kubelet.has_config) return std::nullopt;
-  return Proof{seen.kubelet.config_file, "there is no such file", {}, config_again(seen)};
+  const auto& kubelet = seen.kubelet;
+  if (!kubelet.has_usual_config || kubelet.config_named_by.empty() ||
+      kubelet.config_file.find_first_of("#*[\\") != std::string::npos)
+    return Proof{kubelet.config_file, "there is no such file", {}, no_earlier_config(seen)};
+  return Proof{kubelet.config_named_by,
+               fmt::format("its --config names {}, which does not exist, while {} does",
+                           kubelet.config_file, paths::kubelet_config),
+               {},
+               fmt::format("`sed -i.bak {} {} && {}`",
+                           shell_quoted("s#" + kubelet.config_file + "#" + paths::kubelet_config + "#"),
+                           shell_word(kubelet.config_named_by), kRestartKubelet)};
+}
+
+MaybeProof prove_kubelet_flag(const Examination& seen) {
+  auto proof = shown_in_lines("kubelet-flag", seen);
+  const auto flag = proof ? rejected_flag(proof->shown_by.front()) : "";
+  if (flag.size() <= 2) return proof;
+  for (const auto& [path, text] : seen.kubelet.flag_files) {
+    if (text.find(flag + "=") == text.npos) continue;  // else its value may be the next word
+    proof->shown_by.push_back(path + " has " + flag);
+    proof->remedy = fmt::format(
+        "correct its name there, or remove it: `sed -i.bak 's/{}=[^ \"]*//' {} && {}`", flag,
+        shell_word(path), kRestartKubelet);
+  }
+  return proof;
+}
+
+MaybeProof prove_kubelet_outdated(const Examination& seen) {
+  const auto &running = seen.api.node.kubelet_version, &installed = seen.kubelet.installed_version;
+  if (!seen.kubelet_well() || running.empty() || installed.empty() || running == installed)
+    return std::nullopt;
+  return Proof{"kubelet",
+               fmt::format("{} is running, but {} is installed and starts at the next reboot",
+                           running, installed),
+               {},
+               "if you are upgrading: `kcluster upgrade node --drain`; otherwise install " + running +
+                   " again"};
+}
+
+std::string new_worker_kubeconfig(const Examination& seen) {
+  return fmt::format(
+      "on a control plane, print a new kubeconfig with `kcluster kubeconfig user --client-name {} "
+      "--org system:nodes`, save it as {} on this node, then `systemctl restart kubelet`",
+      shell_word("system:node:" + seen.node), paths::kubelet_conf);
 }
 
 MaybeProof prove_kubeconfig_missing(const Examination& seen) {
@@ -78,8 +132,7 @@ MaybeProof prove_kubeconfig_missing(const Examination& seen) {
       {},
       seen.role == Examination::Role::control_plane
           ? "`kcluster init phase kubeconfig kubelet && systemctl restart kubelet`"
-          : "run `kcluster join-command` on a control plane, then on this node `kcluster reset "
-            "--force` and the printed command"};
+          : new_worker_kubeconfig(seen)};
 }
 
 MaybeProof prove_kubelet_masked(const Examination& seen) {
@@ -95,11 +148,15 @@ MaybeProof prove_kubelet_disabled(const Examination& seen) {
   return Proof{"kubelet", "its unit is not enabled", {}, "`systemctl enable kubelet`"};
 }
 
+bool is_kubelet_starting(const Examination& seen) {
+  return seen.kubelet.active && seen.kubelet.since && seen.now - *seen.kubelet.since < kStartup;
+}
+
 MaybeProof prove_kubelet_down(const Examination& seen) {
   if (in_no_cluster(seen) || seen.kubelet_well()) return std::nullopt;
   if (auto proof = prove_unstartable(seen, Service::Kind::kubelet)) return proof;
   const auto& kubelet = seen.kubelet;
-  if (kubelet.active && kubelet.since && seen.now - *kubelet.since < kStartup)
+  if (is_kubelet_starting(seen))
     return Proof{"kubelet",
                  fmt::format("starting for {} s",
                              std::chrono::floor<Seconds>(seen.now - *kubelet.since).count()),

@@ -54,7 +54,7 @@ MaybeProof setting_off(const std::optional<bool>& on, const std::string& key,
                what,
                {key + " = 0"},
                fmt::format("`echo '{0} = 1' > /etc/sysctl.d/99-kubernetes-{0}.conf && sysctl "
-                           "--system`",
+                           "-w {0}=1`",
                            key)};
 }
 

@@ -1,5 +1,9 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <set>
+
+#include "base/shell.h"
 #include "base/text.h"
 #include "diagnosis/proofs.h"
 
@@ -8,14 +12,17 @@ namespace {
 
 std::string make_again(const std::string& component) {
   const std::string kube = "kube-";
-  if (!component.starts_with(kube)) return "`kcluster init phase etcd local`";
-  return fmt::format("`kcluster init phase control-plane {}`", component.substr(kube.size()));
+  if (!component.starts_with(kube)) return "kcluster init phase etcd local";
+  return fmt::format("kcluster init phase control-plane {}", component.substr(kube.size()));
 }
 
-std::string with_configuration(const std::string& component) {
-  return make_again(component) +
-         " with the cluster's configuration (--config; `kubectl -n kube-system get cm "
-         "kubeadm-config -o yaml` while an API server answers)";
+/// The earlier version has the user's own edits, which the configuration may lack.
+std::string restore_command(const Examination::Manifest& manifest, const Examination& seen) {
+  if (!manifest.elsewhere.empty())
+    return fmt::format("mv {} {}", shell_word(manifest.elsewhere), manifest.path);
+  const auto earlier = std::ranges::find(seen.changed, manifest.path, &ChangedFile::path);
+  return earlier == seen.changed.end() ? make_again(manifest.component)
+                                       : "kcluster config revert " + manifest.path;
 }
 
 /// One finding for all files that the kubelet runs, or for all that it cannot run.
@@ -44,15 +51,34 @@ MaybeProof prove_manifest_stray(const Examination& seen) {
 
 MaybeProof prove_manifest_missing(const Examination& seen) {
   if (seen.role != Examination::Role::control_plane) return std::nullopt;
+  Proof proof;
+  std::vector<std::string> components, paths, commands, reverted;
   for (const auto& each : seen.manifests) {
     if (each.there) continue;
-    Proof proof{each.component, "there is no " + each.path, {}, with_configuration(each.component)};
-    if (!each.elsewhere.empty()) {
-      proof.shown_by.push_back("there is " + each.elsewhere);
-      proof.remedy = fmt::format("`mv {} {}`", each.elsewhere, each.path);
-    }
-    return proof;
+    components.push_back(each.component);
+    paths.push_back(each.path);
+    if (!each.elsewhere.empty()) proof.shown_by.push_back("there is " + each.elsewhere);
+    // A revert waits for the whole node, so there is one for all, and it comes last.
+    if (const auto command = restore_command(each, seen); command.starts_with("kcluster config"))
+      reverted.push_back(each.path);
+    else
+      commands.push_back(command);
   }
+  if (paths.empty()) return std::nullopt;
+  if (!reverted.empty()) commands.push_back("kcluster config revert " + join(reverted, " "));
+  proof.subject = join(components, ", ");
+  proof.what = "there is no " + join(paths, ", ");
+  proof.remedy = "`" + join(commands, " && ") + "`";
+  return proof;
+}
+
+MaybeProof prove_failing_probe(const Examination& seen) {
+  for (const auto& each : seen.manifests)
+    if (!each.probe_fault.empty())
+      return Proof{each.component,
+                   "it runs, but the kubelet takes it for unhealthy, and may keep restarting it",
+                   {each.probe_fault},
+                   "make the probe and the flags in " + each.path + " agree"};
   return std::nullopt;
 }
 
@@ -62,22 +88,33 @@ MaybeProof prove_manifest_unreadable(const Examination& seen) {
       return Proof{each.component,
                    each.path + " is not a manifest for it",
                    {each.fault},
-                   "correct the file, or recreate it: " + with_configuration(each.component)};
+                   fmt::format("correct the file, or recreate it: `mv --backup=numbered {} /root/ && {}`",
+                               each.path, make_again(each.component))};
   return std::nullopt;
 }
 
 MaybeProof prove_manifest_files(const Examination& seen) {
   Proof proof;
+  std::set<std::string> moves;
+  bool are_all_found = true;
   for (const auto& each : seen.manifests)
     for (const auto& file : each.missing_files) {
-      if (proof.subject.empty()) proof.subject = each.component;
+      if (proof.subject.find(each.component) == std::string::npos)
+        proof.subject += (proof.subject.empty() ? "" : ", ") + each.component;
       proof.shown_by.push_back(each.path + " names " + file);
+      const auto renamed = each.renamed_files.find(file);
+      are_all_found &= renamed != each.renamed_files.end();
+      if (are_all_found) moves.insert("cp -a " + shell_word(renamed->second) + " " + shell_word(file));
     }
   if (proof.shown_by.empty()) return std::nullopt;
   proof.what = "files named in its flags do not exist";
+  // The kubelet's restart ends the back-off of what has crashed.
   proof.remedy =
-      "restore them from a backup; for certificates of this node: `kcluster init phase certs all` "
-      "(creates only what is missing); or remove the flag from the manifest";
+      are_all_found
+          ? fmt::format("`{} && systemctl restart kubelet`", fmt::join(moves, " && "))
+          : "correct the path in the manifest, or restore the file from a backup; this creates "
+            "missing certificates and kubeconfigs: `kcluster init phase certs all && kcluster init "
+            "phase kubeconfig all && systemctl restart kubelet`";
   return proof;
 }
 

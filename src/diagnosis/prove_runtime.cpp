@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/text.h"
 #include "diagnosis/proofs.h"
 
@@ -12,31 +14,32 @@ bool lacks_cri(const std::string& why) {
   return words.find("unimplemented") != words.npos || words.find("unknown service") != words.npos;
 }
 
-std::string unit_of(const std::string& socket) {
-  return socket.find("crio") != socket.npos ? "crio" : "containerd";
-}
-
 }  // namespace
+
+std::string runtime_unit_of(const Examination& seen) {
+  return seen.runtime.socket.find("crio") != std::string::npos ? "crio" : "containerd";
+}
 
 MaybeProof prove_cri_disabled(const Examination& seen) {
   if (!lacks_cri(seen.runtime.silence)) return std::nullopt;
   return Proof{seen.runtime.socket,
                "it responds, but does not support CRI v1",
                {seen.runtime.silence},
-               "remove \"cri\" from disabled_plugins in /etc/containerd/config.toml (or reset the "
-               "file: `containerd config default > /etc/containerd/config.toml`), then `systemctl "
+               "`sed -i.bak '/^ *disabled_plugins.*cri/d' /etc/containerd/config.toml && systemctl "
                "restart containerd`"};
 }
 
 MaybeProof prove_runtime_down(const Examination& seen) {
   if (auto proof = prove_unstartable(seen, Service::Kind::runtime)) return proof;
+  const bool has_crio = std::ranges::count(seen.services.units, "crio.service", &SeenUnit::name) > 0;
   if (seen.runtime.socket.empty())
     return Proof{"runtime",
                  "there is no container runtime socket",
                  {},
-                 "install containerd or CRI-O, or start it: `systemctl enable --now containerd`"};
+                 fmt::format("install containerd or CRI-O, or start it: `systemctl enable --now {}`",
+                             has_crio ? "crio" : "containerd")};
   if (seen.runtime.silence.empty()) return std::nullopt;
-  const auto unit = unit_of(seen.runtime.socket);
+  const auto unit = runtime_unit_of(seen);
   return Proof{
       seen.runtime.socket,
       "nothing responds there",
@@ -49,7 +52,7 @@ MaybeProof prove_runtime_down(const Examination& seen) {
 // CRI-O goes on reporting NetworkReady once it has had a configuration.
 bool lacks_pod_network(const Examination& seen) {
   return seen.role != Examination::Role::none && seen.cni.configuration.empty() &&
-         (!seen.runtime.network_ready || unit_of(seen.runtime.socket) == "crio") &&
+         (!seen.runtime.network_ready || runtime_unit_of(seen) == "crio") &&
          seen.runtime.silence.empty();
 }
 
@@ -72,7 +75,7 @@ MaybeProof prove_cni_unloaded(const Examination& seen) {
   return Proof{seen.cni.configuration,
                "it exists, but the runtime has not loaded it",
                {"the runtime reports: " + seen.runtime.reason},
-               fmt::format("`systemctl restart {}`", unit_of(seen.runtime.socket))};
+               fmt::format("`systemctl restart {}`", runtime_unit_of(seen))};
 }
 
 MaybeProof prove_cni_unreadable(const Examination& seen) {

@@ -135,7 +135,8 @@ Error Doctor::explain(const std::string& why, const std::vector<std::string>& un
     cause = last_;
   if (cause && is_beside_the_point(*cause, unhealthy)) cause.reset();
   Error error(cause ? cause->subject + ": " + cause->what + " (" + why + ")" : why,
-              cause ? cause->remedy : "see journalctl -u kubelet and crictl ps -a");
+              cause ? for_runtime(cause->remedy, ports_.cri_socket)
+                    : "see journalctl -u kubelet and crictl ps -a");
   if (containers.late)
     error.findings.push_back({Finding::Weight::warning, "runtime", "",
                               "its containers could not be checked: " + containers.why, ""});

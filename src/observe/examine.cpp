@@ -97,6 +97,9 @@ Examination examine(const ReadPorts& ports) {
   auto etcd = std::async(in_thread, [&] { return examine_etcd(ports); });
   auto api = std::async(in_thread, [&] { return examine_api(ports, seen.role, seen.node); });
   auto own = std::async(in_thread, [&] { return components(ports, seen.node); });
+  auto version = std::async(in_thread, [&] {
+    return attempt([&] { return installed_kubelet(ports.files, ports.system); }).value.value_or("");
+  });
   seen.kubelet = examine_kubelet(ports, seen.unseen);
   look_at_machine(ports, seen);
   auto runtime_side = runtime.get();
@@ -113,6 +116,8 @@ Examination examine(const ReadPorts& ports) {
   seen.kubelet.active = seen.told.kubelet_active;
   seen.etcd = std::move(etcd_side.etcd);
   seen.api = std::move(api_side.api);
+  seen.kubelet.installed_version = version.get();
+  if (seen.role != Examination::Role::none) examine_starts(ports, seen);
   if (seen.role == Examination::Role::none)
     seen.unseen.push_back(
         seen.kubelet.unit_file.empty()

@@ -13,6 +13,7 @@
 #include "observe/examine_parts.h"
 #include "plan/pods/static_pod.h"
 #include "status/cluster_faults.h"
+#include "status/core_objects.h"
 #include "status/failing_checks.h"
 #include "status/health_probes.h"
 #include "status/kube_proxy.h"
@@ -137,6 +138,32 @@ NodeFaults find_node_faults(const std::shared_ptr<Http>& http, const ReadPorts& 
           pods.get(), returned.get()};
 }
 
+/// A refused administrator sees nothing, so super-admin.conf asks from then on, if it is here. With
+/// the binding in place, it is the API server that does not apply it.
+void check_permissions(const Kubeconfig& asker, const ReadPorts& ports, Endpoint& server,
+                       Examination::Api& api) {
+  attempt([&] {
+    api.forbidden = forbidden_administrator(asker, Client(ports.http(server)));
+    if (!api.forbidden) return;
+    const auto stronger = endpoint(read_kubeconfig(paths::super_admin_conf, ports.files));
+    server.client_certificate = stronger.client_certificate;
+    server.client_key = stronger.client_key;
+    if (!Client(ports.http(server)).get(std::string("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/") + names::cluster_admins))
+      return;
+    api.forbidden.reset();
+    api.refusal = std::string("403 Forbidden, although the ClusterRoleBinding ") + names::cluster_admins + " exists";
+  });
+}
+
+void take_node_faults(const NodeFaults& faults, Millis patience, ApiFindings& found) {
+  found.api.shared_addresses = faults.shared_addresses;
+  found.api.shared_pod_addresses = faults.shared_pod_addresses;
+  found.api.returned_control_planes = faults.returned_control_planes;
+  found.api.unreachable_kubelets = faults.kubelets.faults;
+  for (const auto& name : faults.kubelets.late)
+    found.late.push_back({"the kubelet of " + name, not_answered_in(patience)});
+}
+
 }  // namespace
 
 ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& node) {
@@ -148,8 +175,12 @@ ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& no
   if (!server || !found.api.refusal.empty()) return found;
   auto limited = *server;
   limited.timeout = ports.patience;
+  check_permissions(*config, ports, limited, found.api);
   const auto http = ports.http(limited);
   Client api(http);
+  auto workloads = std::async(std::launch::async, [&] {
+    return examine_workloads(Client(http), role, node, ports.clock.now());
+  });
   auto node_faults = std::async(std::launch::async, [&] {
     return role == Role::control_plane ? find_node_faults(http, ports) : NodeFaults{};
   });
@@ -163,19 +194,14 @@ ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& no
   if (role == Role::control_plane)
     if (const auto others = attempt([&] { return other_servers(api, node); }))
       compare_clocks(ports, *server, *others, found.api);
-  examine_objects(api, role, node, ports.clock.now(), found);
+  examine_objects(api, logs_through(*http), role, node, ports.clock.now(), found);
   if (const auto seen = proxy.get()) found.api.proxy_server = seen->fault;
   network_seen.get();
   found.api.network_pods = network.api.network_pods;
   found.api.unenforced_policies = network.api.unenforced_policies;
   found.unseen.insert(found.unseen.end(), network.unseen.begin(), network.unseen.end());
-  const auto faults = node_faults.get();
-  found.api.shared_addresses = faults.shared_addresses;
-  found.api.shared_pod_addresses = faults.shared_pod_addresses;
-  found.api.returned_control_planes = faults.returned_control_planes;
-  found.api.unreachable_kubelets = faults.kubelets.faults;
-  for (const auto& name : faults.kubelets.late)
-    found.late.push_back({"the kubelet of " + name, not_answered_in(ports.patience)});
+  found.api.workloads = workloads.get();
+  take_node_faults(node_faults.get(), ports.patience, found);
   return found;
 }
 

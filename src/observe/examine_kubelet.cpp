@@ -1,4 +1,5 @@
 #include "base/attempt.h"
+#include "base/json_in.h"
 #include "base/yaml.h"
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_flag.h"
@@ -21,6 +22,7 @@ void read_configuration(const Files& files, Examination::Kubelet& kubelet) {
     kubelet.config_fault = root ? "it is not a YAML object" : root.why;
     return;
   }
+  kubelet.cluster_dns = string_in(**root, "/clusterDNS/0");
   const auto swap = (*root)->find("failSwapOn");
   kubelet.fail_swap_on = swap == (*root)->end() || !swap->is_boolean() || swap->get<bool>();
   const auto driver = (*root)->find("cgroupDriver");
@@ -50,7 +52,11 @@ Examination::Kubelet examine_kubelet(const ReadPorts& ports, Unseen& unseen) {
     unseen.push_back("the kubelet's unit: " + state.why);
   kubelet.since =
       attempt([&] { return ports.system.running_since("kubelet"); }).value.value_or(std::nullopt);
+  kubelet.was_stopped = !kubelet.since && was_stopped("kubelet", ports.system);
   read_configuration(ports.files, kubelet);
+  kubelet.has_usual_config = ports.files.look(paths::kubelet_config).has_value();
+  kubelet.config_named_by = kubelet_flag(ports.files, "--config").path;
+  for (auto& [path, text] : kubelet_flag_files(ports.files)) kubelet.flag_files[path] = text;
   kubelet.has_kubeconfig = ports.files.look(paths::kubelet_conf).has_value();
   kubelet.has_bootstrap = ports.files.look(paths::bootstrap_kubelet_conf).has_value();
   if (!kubelet.has_kubeconfig && kubelet.has_bootstrap)

@@ -26,7 +26,6 @@ constexpr const char* kFolders[] = {"/",
                                     "/tmp"};
 /// Where the runtimes and distributions keep plugins.
 const std::vector<std::string> kPluginFolders{"/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"};
-constexpr const char* kCniResults = "/var/lib/cni/results";  // libcni's notes, for every runtime
 
 /// Folders of one file system share its inodes; the first stands for them.
 bool is_first(const std::vector<Examination::Disk>& disks, const Examination::Disk& disk) {
@@ -120,9 +119,10 @@ std::vector<Examination::Disk> examine_disks(const Files& files, const System& s
 
 Examination::Cni examine_cni(const Files& files, const std::vector<std::string>& directories) {
   Examination::Cni cni;
-  if (const auto names = cni_configurations(files); !names.empty())
-    cni.configuration = Path(cni::directory) / names.front();
-  cni.used = files.look(kCniResults).has_value();
+  cni.file_names = cni_configurations(files);
+  if (!cni.file_names.empty()) cni.configuration = Path(cni::directory) / cni.file_names.front();
+  cni.last_pod_start = last_pod_start(files);
+  cni.used = files.look(cni::results).has_value();
   if (cni.configuration.empty()) return cni;
   const auto text = attempt([&] { return files.read(cni.configuration).value_or(""); });
   const auto parsed = parse_json(text.value.value_or(""));

@@ -72,6 +72,19 @@ std::vector<std::string> missing_files(const Command& command, const Files& file
   return missing;
 }
 
+/// Beside it under a longer name, as "ca.crt.bak", or in one of the usual places; "": neither.
+std::string find_renamed(const Path& path, const Files& files) {
+  const auto name = path.filename().string();
+  const auto beside = attempt([&] { return files.list(path.parent_path()); });
+  for (const auto& each : beside.value.value_or(std::nullopt).value_or(Command{}))
+    if (each.starts_with(name) && each != name) return path.parent_path() / each;
+  // Only root can have put it there. Several directories have a ca.crt.
+  const auto at_home = Path("/root") / name;
+  return !name.starts_with("ca.") && attempt([&] { return files.look(at_home).has_value(); }).value == true
+             ? at_home
+             : "";
+}
+
 /// An address that this node is told to have; "": none is named.
 std::string address_in(const std::string& component, const Command& command) {
   if (component == kServer) {
@@ -97,6 +110,9 @@ Manifest look_at(const std::string& component, const Files& files) {
   }
   seen.address = address_in(component, **command);
   seen.missing_files = missing_files(**command, files);
+  for (const auto& file : seen.missing_files)
+    if (const auto renamed = find_renamed(file, files); !renamed.empty())
+      seen.renamed_files[file] = renamed;
   return seen;
 }
 

@@ -5,6 +5,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "host/rfc3339.h"
+#include "kube/pause_pod.h"
 #include "kube/webhooks.h"
 #include "kubernetes/readiness.h"
 #include "observe/examine_parts.h"
@@ -36,6 +37,7 @@ Looked<Examination::NodeObject> look_at_node(const Client& api, const std::strin
   }
   seen.part.registered = node->has_value();
   if (!*node) return seen;
+  seen.part.kubelet_version = string_in(**node, "/status/nodeInfo/kubeletVersion");
   for (const auto& condition : list_in(**node, "/status/conditions")) {
     const auto type = string_in(condition, "/type"), status = string_in(condition, "/status");
     if (type.ends_with("Pressure") && status == "True") seen.part.pressures.insert(type);
@@ -57,13 +59,32 @@ std::string why_not_ready(const Json& pod, const Json& ready) {
   return string_in(ready, "/message");
 }
 
+/// One that has crashed or cannot be created need not be waited for.
 bool has_settled(const Json& pod, Time now) {
+  for (const auto& container : list_in(pod, "/status/containerStatuses"))
+    if (!string_in(container, "/state/waiting/message").empty()) return true;
   const auto made = parse_time(string_in(pod, "/metadata/creationTimestamp"));
   return made && now - *made > kSettling;
 }
 
+/// What its container, the scheduler or the kubelet has said last; "": nothing, or it may not be read.
+std::string newest_error(const Json& pod, const Client& api, const LogTail& logs) {
+  const auto& container = value_in(pod, "/status/containerStatuses/0");
+  const auto* scheduled = of_type(list_in(pod, "/status/conditions"), "PodScheduled");
+  if (scheduled && string_in(*scheduled, "/status") == "False")
+    return string_in(*scheduled, "/message");
+  if (!value_in(container, "/lastState/terminated").is_null())
+    return last_words_of(pod, container, logs);
+  if (!string_in(container, "/state/waiting/message").empty()) return "";
+  return attempt([&] { return last_warning(pod, api).value_or(""); }).value.value_or("");
+}
+
+using ErrorOfPod = std::function<std::string(const Json& pod)>;
+
 /// Static pods are told by the node itself.
-void add_pod(const Json& pod, Time now, std::vector<Examination::Pod>& pods) {
+void add_pod(const Json& pod, const ErrorOfPod& error_of, Time now,
+             std::vector<Examination::Pod>& pods) {
+  constexpr std::size_t kMostAsked = 5;
   if (string_in(pod, "/metadata/labels/tier") == "control-plane" || is_network_agent(pod) || !has_settled(pod, now)) return;
   const auto phase = string_in(pod, "/status/phase");
   if (phase == "Succeeded" || pod.contains(Json::json_pointer("/metadata/deletionTimestamp")))
@@ -72,8 +93,10 @@ void add_pod(const Json& pod, Time now, std::vector<Examination::Pod>& pods) {
   if (ready && string_in(*ready, "/status") == "True") return;
   const auto why = ready ? why_not_ready(pod, *ready) : "";
   const auto state = phase == "Running" ? "it runs, but is not ready" : "it is " + phase;
+  const auto error = pods.size() < kMostAsked ? error_of(pod) : "";
   pods.push_back({string_in(pod, "/metadata/name"), string_in(pod, "/metadata/labels/k8s-app"),
-                  why.empty() ? state : why});
+                  (why.empty() ? state : why) + (error.empty() ? "" : "; " + error),
+                  string_in(pod, "/spec/nodeName")});
 }
 
 /// Their pods count as not ready, whatever runs there.
@@ -91,8 +114,8 @@ std::set<std::string> other_silent_nodes(const Client& api, const std::string& o
 bool is_dns_pod(const Json& pod) { return string_in(pod, "/metadata/labels/k8s-app") == "kube-dns"; }
 
 /// A kubelet may list those of its own node alone.
-Looked<std::vector<Examination::Pod>> look_at_pods(const Client& api, Role role,
-                                                   const std::string& node, Time now) {
+Looked<std::vector<Examination::Pod>> look_at_pods(const Client& api, const LogTail& logs,
+                                                   Role role, const std::string& node, Time now) {
   Looked<std::vector<Examination::Pod>> seen;
   const auto path = role == Role::control_plane
                         ? std::string("/api/v1/namespaces/kube-system/pods")
@@ -112,7 +135,7 @@ Looked<std::vector<Examination::Pod>> look_at_pods(const Client& api, Role role,
     if (string_in(pod, "/metadata/namespace") != "kube-system") continue;
     const auto where = string_in(pod, "/spec/nodeName");
     if (!silent.contains(where))
-      add_pod(pod, now, seen.part);
+      add_pod(pod, [&](auto& each) { return newest_error(each, api, logs); }, now, seen.part);
     else if (is_dns_pod(pod) && !has_dns)
       seen.part.push_back({string_in(pod, "/metadata/name"), "kube-dns",
                            "its node " + where + " has stopped reporting"});
@@ -148,13 +171,13 @@ Part taken(Looked<Part>&& seen, Unseen& unseen) {
 }  // namespace
 
 // Each asked at once: with an ill etcd every answer takes as long as patience allows.
-void examine_objects(Client& api, Role role, const std::string& node, Time now,
+void examine_objects(Client& api, const LogTail& logs, Role role, const std::string& node, Time now,
                      ApiFindings& found) {
   const auto in_thread = std::launch::async;
   auto object = std::async(in_thread, [&] { return look_at_node(api, node); });
-  auto pods = std::async(in_thread, [&] { return look_at_pods(api, role, node, now); });
+  auto pods = std::async(in_thread, [&] { return look_at_pods(api, logs, role, node, now); });
   auto stored = std::async(in_thread, [&] {
-    return attempt([&] { return stored_configuration(api).networking.pod_subnet.text(); });
+    return attempt([&] { return stored_configuration(api).networking; });
   });
   if (role == Role::control_plane) {
     auto apis =
@@ -164,7 +187,10 @@ void examine_objects(Client& api, Role role, const std::string& node, Time now,
     sort_out(apis.get().value.value_or(std::vector<Finding>{}), found.api.unavailable_apis, found.unseen);
     found.api.leftovers = leftovers.get().value.value_or(std::vector<Finding>{});
   }
-  found.api.pod_subnet = stored.get().value.value_or("");
+  if (const auto networks = stored.get()) {
+    found.api.pod_subnet = networks->pod_subnet.text();
+    found.api.service_subnet = networks->service_subnet.text();
+  }
   found.api.node = taken(object.get(), found.unseen);
   found.api.pods = taken(pods.get(), found.unseen);
 }

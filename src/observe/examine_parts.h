@@ -4,6 +4,7 @@
 
 #include "kube/client.h"
 #include "observe/examine.h"
+#include "status/pod_network.h"
 
 /// The parts of an examination, by the file they live in. What they could not look at they add to
 /// `unseen`; each may run in a thread of its own.
@@ -46,6 +47,14 @@ std::vector<Examination::Manifest> examine_manifests(const Files& files);
 /// Files beside them that the kubelet reads too; of a node that is to go on running what it runs.
 std::vector<Examination::StrayManifest> examine_strays(const Files& files, Examination::Role role,
                                                        Unseen& unseen);
+// examine_starts.cpp
+Time last_pod_start(const Files& files);
+bool was_stopped(const std::string& unit, const System& system);
+/// After all other parts: why static pods and sandboxes do not start, and whether probes fail.
+void examine_starts(const ReadPorts& ports, Examination& seen);
+// examine_workloads.cpp
+Examination::Workloads examine_workloads(const Client& api, Examination::Role role,
+                                         const std::string& node, Time now);
 // examine_certificates.cpp
 std::vector<Examination::Certificate> examine_certificates(const Files& files,
                                                            Examination::Role role);
@@ -67,7 +76,7 @@ ApiFindings examine_api(const ReadPorts& ports, Examination::Role role, const st
 void examine_pod_network(const std::shared_ptr<Http>& http, Examination::Role role,
                          const std::string& node, const ReadPorts& ports, ApiFindings& found);
 /// The node's own object, pods, webhooks, as far as whoever asks may see them.
-void examine_objects(Client& api, Examination::Role role, const std::string& node, Time now,
-                     ApiFindings& found);
+void examine_objects(Client& api, const LogTail& logs, Examination::Role role,
+                     const std::string& node, Time now, ApiFindings& found);
 
 }  // namespace kcluster

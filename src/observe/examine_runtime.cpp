@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/timed_out.h"
+#include "config/machines.h"
 #include "cri/runtime_facts.h"
 #include "diagnosis/causes.h"
 #include "observe/examine_parts.h"
@@ -49,6 +50,17 @@ std::vector<ContainerEvidence> crashes_of(const std::vector<Container>& all, std
   return crashes;
 }
 
+void look_at_unit(const System& system, Examination::Runtime& runtime) {
+  constexpr unsigned kLines = 20;
+  const auto unit = runtime_unit(runtime.socket);
+  attempt([&] {
+    runtime.since = system.running_since(unit);
+    if (runtime.since) return;
+    runtime.was_stopped = was_stopped(unit, system);
+    runtime.journal = system.journal(unit, kLines);
+  });
+}
+
 }  // namespace
 
 void tell_crashes(const std::vector<ContainerEvidence>& crashes, Examination& seen) {
@@ -63,7 +75,11 @@ void tell_crashes(const std::vector<ContainerEvidence>& crashes, Examination& se
 RuntimeSide examine_runtime(const ReadPorts& ports) {
   RuntimeSide side;
   const auto socket = attempt([&] { return kubelet_socket(ports.files); });
-  side.runtime.socket = socket.value.value_or("");
+  side.runtime.socket = socket ? *socket : "";
+  // A typo in the file that names the socket must not hide the runtime.
+  if (const auto found = cri_sockets(ports.files); !socket && !found.empty())
+    side.runtime.socket = found.front();
+  look_at_unit(ports.system, side.runtime);
   if (side.runtime.socket.empty()) {
     side.told = gather({{}, "no socket was found"}, ports.system, ports.files);
     return side;

@@ -61,7 +61,44 @@ void pod_is_down(Examination& seen, const char* app) {
       {std::string(app) + "-x7k2p", app, "CrashLoopBackOff: back-off 5m0s restarting"}};
 }
 
+Finding finding(Finding::Weight weight = Finding::Weight::error) {
+  return {weight, "name", "node-2", "it is wrong", "`fix`"};
+}
+
 const Recorded recorded[] = {
+    {"file-changed",
+     [](auto& s) {
+       let_exit(s, "kube-scheduler", "Error: unknown flag: --nonsense");
+       s.changed = {{s.manifests[3].path, "kube-scheduler", "- --nonsense\n", ""}};
+     }},
+    {"cni-shadowed",
+     [](auto& s) {
+       s.cni.file_names = {"10-calico.conflist", "10-kcluster.conflist"};
+       s.api.workloads.network_agents.emplace();
+     }},
+    {"kubelet-outdated",
+     [](auto& s) {
+       s.api.node.kubelet_version = "v1.36.3";
+       s.kubelet.installed_version = "v1.37.0";
+     }},
+    {"probe-failing", [](auto& s) { s.manifests[1].probe_fault = "it answers 401"; }},
+    {"admin-forbidden", [](auto& s) { s.api.forbidden = finding(); }},
+    {"object-missing", [](auto& s) { s.api.workloads.missing_objects = {finding()}; }},
+    {"pod-sandbox", [](auto& s) { s.sandbox_error = "failed to setup network for sandbox"; }},
+    {"not-scheduled", [](auto& s) { s.api.workloads.unscheduled_pods = {finding()}; }},
+    {"no-schedulable-node", [](auto& s) { s.api.workloads.no_schedulable_node = finding(); }},
+    {"all-cordoned",
+     [](auto& s) { s.api.workloads.no_schedulable_node = finding(Finding::Weight::warning); }},
+    {"dns-scaled-to-zero", [](auto& s) { s.api.workloads.dns_scaled_to_zero = finding(); }},
+    {"addon-broken", [](auto& s) { s.api.workloads.broken_addons = {finding()}; }},
+    {"cluster-dns",
+     [](auto& s) {
+       s.kubelet.cluster_dns = "10.96.0.100";
+       s.api.service_subnet = "10.96.0.0/12";
+       s.api.workloads.dns_address = "10.96.0.10";
+     }},
+    {"pods-pending", [](auto& s) { s.api.workloads.pending_pods = {finding()}; }},
+    {"user-kubeconfig", [](auto& s) { s.user_kubeconfig = finding(); }},
     {"disk-full", [](auto& s) { s.disks[0].space.free = 4096; }},
     {"no-inodes", [](auto& s) { s.disks[0].free_inodes = 0; }},
     {"no-space",

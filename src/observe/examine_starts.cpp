@@ -1,0 +1,167 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/attempt.h"
+#include "base/json_in.h"
+#include "base/text.h"
+#include "base/timed_out.h"
+#include "base/yaml.h"
+#include "kubernetes/pod_networks.h"
+#include "observe/examine_parts.h"
+#include "plan/pods/static_pod.h"
+#include "status/components.h"
+
+namespace kcluster {
+namespace {
+
+bool has_any_of(const std::string& line, std::initializer_list<const char*> words) {
+  return std::ranges::any_of(words, [&](const char* word) { return line.find(word) != line.npos; });
+}
+
+/// Without an API server the kubelet logs ten lines a second, which bury the one that matters.
+std::vector<std::string> kubelet_lines_since(Time since, const System& system) {
+  const auto seconds = std::chrono::ceil<Millis>(since.time_since_epoch()).count();
+  const auto journal = attempt([&] {
+    return system.ask({"journalctl", "--unit=kubelet", "--output=cat", "--lines=2000",
+                       fmt::format("--since=@{}.{:03}", seconds / 1000, seconds % 1000)});
+  });
+  return journal && journal->exit == 0 ? split(journal->out, '\n') : std::vector<std::string>();
+}
+
+std::string last_error_about(const Examination::Manifest& manifest,
+                             const std::vector<std::string>& lines) {
+  const auto is_telling = [&](const std::string& line) {
+    return (line.find("kube-system/" + manifest.component + "-") != line.npos ||
+            line.find(manifest.path) != line.npos) &&
+           (line.starts_with('E') || has_any_of(line, {"denied", "to admit"})) &&
+           !has_any_of(line, {"mirror pod", "status for pod", "write event", "CrashLoopBackOff"});
+  };
+  const auto last = std::find_if(lines.rbegin(), lines.rend(), is_telling);
+  return last == lines.rend() ? "" : *last;
+}
+
+unsigned probe_port(const Json& port, const Json& container) {
+  if (port.is_number_integer()) return port.get<unsigned>();
+  for (const auto& each : list_in(container, "/ports"))
+    if (value_in(each, "/name") == port && value_in(each, "/containerPort").is_number_integer())
+      return each["containerPort"];
+  return 0;
+}
+
+/// Sends the probe as the kubelet does. A 5xx or a slow answer says that the component is
+/// unhealthy, and not that its probe is wrong.
+std::string fault_of_probe(const char* name, const Json& container, const ReadPorts& ports) {
+  constexpr int kBadRequest = 400, kServerError = 500;
+  const auto& probe = value_in(container, fmt::format("/{}/httpGet", name));
+  const auto host = string_in(probe, "/host"), path = string_in(probe, "/path");
+  if (host.empty()) return "";
+  const auto port = probe_port(value_in(probe, "/port"), container);
+  if (port == 0)
+    return fmt::format("its {} has the unknown port {}", name, value_in(probe, "/port").dump());
+  Endpoint peer;
+  peer.url =
+      (string_in(probe, "/scheme") == "HTTPS" ? "https://" : "http://") + host_port(host, port);
+  peer.verify = Endpoint::Verify::no;
+  peer.timeout = std::min<Millis>(ports.patience, Seconds(2));
+  const auto answer = attempt_in_time([&] { return ports.http(peer)->get(path); });
+  if (answer.late || (answer && (answer->status < kBadRequest || answer->status >= kServerError)))
+    return "";
+  return fmt::format("its {} of {}{} fails: {}", name, peer.url, path,
+                     answer ? fmt::format("it answers {}", answer->status) : answer.why);
+}
+
+std::string fault_of_probes(const Examination::Manifest& manifest, const ReadPorts& ports) {
+  const auto pod = attempt([&] {
+    return first_mapping(ports.files.read(manifest.path).value_or(""), manifest.path)
+        .value_or(Json());
+  });
+  const auto root = pod.value.value_or(Json());
+  for (const auto& container : list_in(root, "/spec/containers"))
+    for (const auto* name : {"startupProbe", "livenessProbe", "readinessProbe"})
+      if (string_in(container, "/name") == manifest.component)
+        if (auto fault = fault_of_probe(name, container, ports); !fault.empty()) return fault;
+  return "";
+}
+
+bool responds(const std::string& component, const Examination& seen) {
+  if (const auto* own = seen.component(component)) return own->well() || own->refuses_anonymous();
+  return seen.etcd.health && std::ranges::any_of(seen.etcd.health->members, [&](const auto& each) {
+           return each.member.name == seen.etcd.own_name && each.status;
+         });
+}
+
+/// A component may have stopped between its own answer and the probe.
+void forget_faults_of_stopped(const ReadPorts& ports, Examination& seen) {
+  if (std::ranges::all_of(seen.manifests, [](auto& each) { return each.probe_fault.empty(); }))
+    return;
+  for (const auto& now : own_components({ports}, seen.node))
+    for (auto& manifest : seen.manifests)
+      if (manifest.component == now.name && !now.well &&
+          !Examination::Component{now.name, now.why}.refuses_anonymous())
+        manifest.probe_fault.clear();
+}
+
+Time modified_at(const Path& path, const Files& files) {
+  const auto stat = attempt([&] { return files.look(path); }).value.value_or(std::nullopt);
+  return stat ? stat->modified : Time();
+}
+
+/// A single failure may be that of a pod which was deleted meanwhile.
+std::string repeated_sandbox_error(const Examination& seen, const ReadPorts& ports) {
+  constexpr std::ptrdiff_t kRepeated = 3;
+  constexpr std::chrono::minutes kRecent{5};
+  const auto is_failure = [](const std::string& line) {
+    return line.find("\"CreatePodSandbox for pod failed\"") != line.npos &&
+           line.find("RuntimeHandler") == line.npos && line.find("no runtime for") == line.npos;
+  };
+  if (std::ranges::none_of(seen.told.kubelet, is_failure)) return "";
+  const auto since =
+      std::max({seen.now - kRecent, seen.cni.last_pod_start, seen.kubelet.since.value_or(Time()),
+                seen.runtime.since.value_or(Time()), modified_at(cni::directory, ports.files)});
+  auto lines = kubelet_lines_since(since, ports.system);
+  std::erase_if(lines, std::not_fn(is_failure));
+  return std::ssize(lines) < kRepeated ? "" : lines.back();
+}
+
+}  // namespace
+
+Time last_pod_start(const Files& files) {
+  const auto names = attempt([&] { return files.list(cni::results); }).value.value_or(std::nullopt);
+  Time newest;
+  for (const auto& name : names.value_or(std::vector<std::string>{}))
+    if (!name.starts_with("cni-loopback"))
+      newest = std::max(newest, modified_at(Path(cni::results) / name, files));
+  return newest;
+}
+
+bool was_stopped(const std::string& unit, const System& system) {
+  const auto shown = attempt([&] {
+    return system.ask({"systemctl", "show", "--property=ActiveState,LoadState,Result", unit}).out;
+  });
+  const auto lines = split(shown.value.value_or(""), '\n');
+  return std::ranges::count(lines, "ActiveState=inactive") > 0 &&
+         std::ranges::count(lines, "LoadState=loaded") > 0 &&
+         std::ranges::count(lines, "Result=success") > 0;
+}
+
+void examine_starts(const ReadPorts& ports, Examination& seen) {
+  for (auto& manifest : seen.manifests) {
+    if (!manifest.there) continue;
+    manifest.modified = modified_at(manifest.path, ports.files);
+    const auto* found = seen.told.find(manifest.component);
+    const bool runs = found && found->container.state == Container::State::running;
+    // A container that is older than its manifest is about to be replaced.
+    if (runs && responds(manifest.component, seen) &&
+        std::chrono::nanoseconds(found->container.created) >= manifest.modified.time_since_epoch())
+      manifest.probe_fault = fault_of_probes(manifest, ports);
+    if (!runs && seen.kubelet.since)
+      manifest.kubelet_says = last_error_about(
+          manifest,
+          kubelet_lines_since(std::max(manifest.modified, *seen.kubelet.since), ports.system));
+  }
+  forget_faults_of_stopped(ports, seen);
+  seen.sandbox_error = repeated_sandbox_error(seen, ports);
+}
+
+}  // namespace kcluster
