@@ -25,6 +25,7 @@ NOT_TRIED_ON_EDITS = {
     "it drives other machines, whose control planes it changes by commands that are tried": "apply, agent",
     "it only runs the user's program, or restarts the machine": "exec, reboot",
     "it moves whole manifests back": "recover",
+    "it is asked to undo an edit": "config revert",
     "it is a part of `etcd restore` for several members, and the simulated cluster has one": """etcd restore stop,
         etcd restore build, etcd restore start""",
 }
@@ -85,6 +86,7 @@ SEQUENCE = (
     f"bundle create --kubernetes-version {CURRENT} --output /root/bundle.tar",
     "bundle load /root/bundle.tar",
     "recover",
+    "config revert --missing-objects",
     "reconfigure rollback --yes",
     "upgrade rollback --yes",
     "encryption disable",

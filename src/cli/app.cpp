@@ -69,7 +69,7 @@ constexpr Command kCommands[] = {
     {"kubeconfig", "create kubeconfigs for users", add_kubeconfig_files, kSecure},
     {"encryption", "encrypt Secrets at rest, on all control planes", add_encryption, kSecure},
     {"audit", "check this node and its cluster against the CIS benchmark", add_audit, kSecure},
-    {"config", "generate, print and check configuration files", add_config, kOther},
+    {"config", "generate, print, check and revert configuration files", add_config, kOther},
     {"bundle", "create, verify and load bundles for machines without internet access", add_bundle, kOther},
     {"completion", "print a shell completion script", add_completion, kOther},
     {"version", "print the version of kcluster", add_version, kOther},

@@ -52,6 +52,7 @@ MODES = {
     "reconfigure adopt": ["--yes"],
     "reconfigure address": ["--yes --endpoint cka-control:6443"],
     "reconfigure endpoint": ["cka-control:6443", "!--virtual-ip 192.168.1.99"],
+    "config revert": ["", "--missing-objects", "!/etc/passwd"],
     "certs renew": ["all", "--install-timer", "--remove-timer"],
     "certs recover": [""],
     "certs rotate-ca": ["all --yes", "all --compromised --yes"],

@@ -134,9 +134,11 @@ void add_config(CLI::App& command, Session& session) {
   add_print(command, session);
   add_images(command, session);
   add_config_diff(command, session);
+  add_config_revert(command, session);
   // kubeadm takes it everywhere below config, and uses it nowhere; diff has its own
   auto* unused = command.add_option("--kubeconfig")->description("has no effect, as in kubeadm");
   command.get_subcommand("diff")->excludes(unused);
+  command.get_subcommand("revert")->excludes(unused);
 }
 
 }  // namespace kcluster

@@ -7,5 +7,6 @@ namespace kcluster {
 void add_images(CLI::App& config, Session& session);
 /// `config diff`.
 void add_config_diff(CLI::App& config, Session& session);
+void add_config_revert(CLI::App& config, Session& session);
 
 }  // namespace kcluster

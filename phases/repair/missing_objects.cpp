@@ -1,0 +1,85 @@
+#include "phases/repair/missing_objects.h"
+
+#include <set>
+
+#include "base/json_in.h"
+#include "host/rfc3339.h"
+#include "kube/rollout.h"
+#include "kubernetes/names.h"
+#include "kubernetes/paths.h"
+#include "manifest/addons.h"
+#include "node/api.h"
+#include "observe/node.h"
+#include "observe/tracked_objects.h"
+#include "phases/init/bootstrap_token.h"
+#include "phases/init/upload_config.h"
+#include "phases/repair/configured_state.h"
+#include "phases/repair/restart_readers.h"
+#include "status/core_objects.h"
+
+namespace kcluster {
+namespace {
+
+constexpr Millis kRollout = std::chrono::minutes(2);
+
+/// Pods have tokens for the ServiceAccount that is gone.
+void recreate_addon(const std::string& addon, const std::vector<Json>& objects, Client& api,
+                    std::vector<std::string>& to_restart) {
+  bool has_new_account = false;
+  for (const auto& object : objects)
+    has_new_account |= api.create_or_keep(object) && object.at("kind") == "ServiceAccount";
+  if (has_new_account) to_restart.push_back(addon);
+}
+
+}  // namespace
+
+std::vector<std::string> missing_object_titles(const Ports& ports) {
+  auto asker = own_endpoint(ports.files);
+  std::vector<std::string> titles;
+  if (forbidden_administrator(read_kubeconfig(paths::admin_conf, ports.files),
+                              Client(ports.http(asker)))) {
+    titles.push_back(std::string("ClusterRoleBinding ") + names::cluster_admins);
+    if (!ports.files.look(paths::super_admin_conf)) return titles;
+    const auto url = asker.url;
+    asker = endpoint(read_kubeconfig(paths::super_admin_conf, ports.files));
+    asker.url = url;
+  }
+  for (const auto& each : missing_objects(Client(ports.http(asker)))) titles.push_back(each.title);
+  return titles;
+}
+
+void recreate_missing_objects(Ports& ports) {
+  const auto plan = plan_of_running_cluster(ports);
+  auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+  std::set<ObjectOwner> owners;
+  for (const auto& each : missing_objects(api)) owners.insert(each.owner);
+  std::vector<std::string> to_restart;
+  if (owners.contains(ObjectOwner::kube_proxy))
+    recreate_addon("kube-proxy", proxy_objects(plan.proxy), api, to_restart);
+  if (owners.contains(ObjectOwner::coredns))
+    recreate_addon("coredns", coredns_objects(plan.coredns), api, to_restart);
+  if (owners.contains(ObjectOwner::kubeadm_config)) upload_kubeadm_config(plan.upload_config, api);
+  if (owners.contains(ObjectOwner::kubelet_config)) upload_kubelet_config(plan.upload_config, api);
+  if (owners.contains(ObjectOwner::join))
+    bootstrap_token({}, plan.api.admin_conf, ports.files, api, ports.clock);
+  // It creates Kubernetes' own roles and bindings whenever it starts.
+  if (owners.contains(ObjectOwner::api_server)) restart_static_pods({"kube-apiserver"}, ports);
+  for (const auto& addon : to_restart) restart_addon(addon, kRollout, ports);
+}
+
+void restart_addon(const std::string& addon, Millis timeout, const Ports& ports) {
+  auto api = own_client(ports);
+  const auto path =
+      path_of_object(addon == "coredns" ? "deployment/coredns" : "daemonset/kube-proxy");
+  const auto now = rfc3339(ports.clock.now());
+  api.change(path, [&](Json& live) {
+    live["spec"]["template"]["metadata"]["annotations"]["kubectl.kubernetes.io/restartedAt"] = now;
+  });
+  const auto workload = api.get(path).value_or(Json());
+  ports.clock.await("the new pods of " + addon, timeout, [&] {
+    const auto unfinished = unfinished_rollout(workload, api);
+    return unfinished && is_within_max_unavailable(workload, api) ? std::nullopt : unfinished;
+  });
+}
+
+}  // namespace kcluster

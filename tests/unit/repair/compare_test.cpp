@@ -1,0 +1,114 @@
+#include "phases/repair/compare.h"
+
+#include <catch2/catch.hpp>
+
+#include "base/text.h"
+#include "phases/repair/reversion.h"
+#include "tests/unit/observe/examine_world.h"
+#include "workflow/healthy_record.h"
+
+namespace kcluster {
+namespace {
+
+constexpr const char* kEtcdManifest = "/etc/kubernetes/manifests/etcd.yaml";
+constexpr const char* kEtcdText = R"(spec:
+  containers:
+  - name: etcd
+    command:
+    - etcd
+    - --data-dir=/data
+    - --snapshot-count=10000
+    volumeMounts:
+    - mountPath: /data
+      name: etcd-data
+  volumes:
+  - name: etcd-data
+    hostPath:
+      path: /var/lib/etcd
+)";
+constexpr const char* kSchedulerConf = "server: https://a:6443\nuser:\n  client-key-data: b2xk\n";
+
+struct ComparedNode : ExaminedWorld {
+  ComparedNode() {
+    files.write(kEtcdManifest, kEtcdText, {});
+    files.write(paths::scheduler_conf, kSchedulerConf, {});
+    files.write(paths::kubelet_config, "maxPods: 110\n", {0644});
+    write_healthy_record({clock.now(), tracked_files(files)}, files);
+  }
+
+  void edit(const std::string& path, const std::string& from, const std::string& to) {
+    files.write(path, replace_text(files.read(path).value_or(""), from, to), {});
+  }
+  std::vector<Reversion> revert(const std::string& target) {
+    return plan_reversions({target}, examine_and_compare(all_ports), files);
+  }
+
+  Report report;
+  Ports all_ports{files,
+                  system,
+                  clock,
+                  report,
+                  ports().http,
+                  [this](const std::string&) { return cri; },
+                  [](const std::string&) { return std::nullopt; },
+                  {},
+                  [](const EtcdAccess&) { return std::make_shared<MemoryEtcd>(); }};
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(ComparedNode,
+                 "the revert of a typo leaves etcd with the data that it was moved to") {
+  files.write("/var/lib/restored/member/snap/db", "data", {});
+  edit(kEtcdManifest, "/var/lib/etcd", "/var/lib/restored");
+  CHECK(revert(kEtcdManifest).at(0).text == kEtcdText);  // then the move itself is the edit
+  edit(kEtcdManifest, "count", "cuont");
+  CHECK(revert(kEtcdManifest).at(0).text ==
+        replace_text(kEtcdText, "/var/lib/etcd", "/var/lib/restored"));
+}
+
+TEST_CASE_METHOD(ComparedNode,
+                 "a kubeconfig gets its old settings, and keeps its renewed credentials") {
+  edit(paths::scheduler_conf, "b2xk", "bmV3");
+  CHECK(revert(paths::scheduler_conf).empty());
+  edit(paths::scheduler_conf, "6443", "6553");
+  const auto reversions = revert(paths::scheduler_conf);
+  CHECK(with_credentials(*reversions.at(0).text, *files.read(paths::scheduler_conf)) ==
+        replace_text(kSchedulerConf, "b2xk", "bmV3"));
+  CHECK_THAT(reversions_result(reversions).words,
+             Catch::Contains("6553") && !Catch::Contains("bmV3"));
+}
+
+TEST_CASE_METHOD(ComparedNode, "a file that a flag has begun to name is not taken for a new one") {
+  files.write("/srv/kubelet.yaml", "maxPods: 5\n", {});
+  files.write(paths::kubelet_defaults, "KUBELET_EXTRA_ARGS=--config=/srv/kubelet.yaml\n", {});
+  CHECK(revert("/srv/kubelet.yaml").empty());
+  CHECK_FALSE(revert(paths::kubelet_defaults).at(0).text);
+}
+
+TEST_CASE_METHOD(ComparedNode, "a file or a line that cannot be reverted is refused") {
+  edit(paths::kubelet_config, "110", "x");
+  CHECK_THROWS_WITH(revert("/etc/passwd"), "kcluster has no earlier version of /etc/passwd");
+  CHECK_THROWS_WITH(revert("/var/lib/kubelet/config.yaml:9"), Catch::Contains("at line 9"));
+  CHECK_THROWS_WITH(revert("/var/lib/kubelet/config.yaml:x"), Catch::Contains("invalid line"));
+}
+
+TEST_CASE_METHOD(ComparedNode, "an edit that its reader has not run with stays out of the record") {
+  edit(paths::kubelet_config, "110", "x");
+  Examination seen;
+  seen.role = Examination::Role::worker;
+  seen.runtime.socket = "unix:///run/containerd/containerd.sock";
+  seen.api.server = "https://a:6443";
+  const auto edited = files.look(paths::kubelet_config)->modified;
+  const auto recorded_if_started_at = [&](Time started) {
+    seen.kubelet.since = started;
+    seen.now = edited + Seconds(60);
+    record_if_healthy(seen, all_ports);
+    return read_healthy_record(files)->files.at(paths::kubelet_config).text;
+  };
+  CHECK(recorded_if_started_at(edited - Seconds(5)) == "maxPods: 110\n");
+  CHECK(recorded_if_started_at(edited + Seconds(55)) == "maxPods: 110\n");
+  CHECK(recorded_if_started_at(edited + Seconds(5)) == "maxPods: x\n");
+}
+
+}  // namespace kcluster
