@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "node/reach.h"
 #include "phases/overview/observe/audit.h"
+#include "workflow/history.h"
 
 namespace kcluster {
 
@@ -16,7 +17,15 @@ AuditReport audit_node(const std::string& kubeconfig, const Ports& ports) {
                 Exit::usage);
   const auto user = attempt([&] { return read_kubeconfig(path, ports.files); });
   const auto seen = observe_audit(read_only(ports), user);
-  return audit_report(seen, ports.clock.now());
+  auto report = audit_report(seen, ports.clock.now());
+  // The next `apply` would undo a `reconfigure`.
+  if (was_set_up_from_file(ports.files))
+    for (auto& point : report.points)
+      if (auto& verdict = point.verdict; !verdict.in_file.empty()) {
+        verdict.remedy = "change the Machines file as follows, then run `kcluster apply -f FILE`";
+        verdict.paste = verdict.in_file;
+      }
+  return report;
 }
 
 void require_audit_passed(const AuditReport& report, bool strict) {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/json_in.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "phases/overview/apply_remedy.h"
 #include "phases/reset/plan/fleet.h"
@@ -70,6 +71,14 @@ std::string with_file_name(std::string text, const MachinesFile& file) {
   if (const auto at = text.find(kApply); at != text.npos)
     text.replace(at, kApply.size(), file.command("apply"));
   return text;
+}
+
+/// So that it can be pasted where `doctor --file` was typed.
+std::string remedy_for_file(std::string remedy, const std::string& machine,
+                            const MachinesFile& file) {
+  if (remedy.starts_with("`kcluster config revert"))
+    remedy.insert(1, fmt::format("{} --only {} -- ", file.command("exec"), shell_word(machine)));
+  return with_file_name(remedy, file);
 }
 
 bool has_control_plane_found(const std::string& cause, const MachinesFile& file,
@@ -197,12 +206,21 @@ class SharedTexts {
   std::vector<Entry> entries_;
 };
 
-std::string audit_words(const Json& check) {
-  const auto result = string_in(check, "/result");
-  if (result != "fail" && result != "warning") return {};
-  return fmt::format("{} {}: {}\n", result == "fail" ? "FAIL" : result, string_in(check, "/id"),
-                     string_in(check, "/title")) +
-         wrapped("  remedy:", string_in(check, "/remedy"), 11);
+std::string audit_words(const Json& check, AuditShown shown, const MachinesFile& file) {
+  constexpr std::size_t kIndent = 11;
+  const auto result = string_in(check, "/result"), in_file = string_in(check, "/inFile");
+  const auto title = string_in(check, "/id") + ": " + string_in(check, "/title") + "\n";
+  if (result != "fail" && (result != "warning" || shown == AuditShown::failures))
+    return shown == AuditShown::all && result != "not-applicable" ? result + " " + title : "";
+  auto words = (result == "fail" ? "FAIL " : "warning ") + title +
+               wrapped("  remedy:",
+                       in_file.empty() ? string_in(check, "/remedy")
+                                       : fmt::format("change {} as follows, then run `{}`",
+                                                     file.source, file.command("apply")),
+                       kIndent);
+  for (const auto& line : split(in_file.empty() ? string_in(check, "/fix") : in_file, '\n'))
+    if (!line.empty()) words += std::string(kIndent, ' ') + line + "\n";
+  return words;
 }
 
 }  // namespace
@@ -260,7 +278,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
       const auto remedy =
           apply_repairs(string_in(cause, "/name"), survey.machine(machine.name), file, api_works)
               ? file.command("apply")
-              : with_file_name(string_in(cause, "/remedy"), file);
+              : remedy_for_file(string_in(cause, "/remedy"), machine.name, file);
       add_once({Finding::Weight::error, string_in(cause, "/subject"), machine.name,
                 string_in(cause, "/what"), remedy},
                found.findings);
@@ -307,16 +325,17 @@ Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFi
   return overview;
 }
 
-Overview audit_overview(bool only_failed, const std::string& fail_on, const MachinesFile& file,
+Overview audit_overview(AuditShown shown, const std::string& fail_on, const MachinesFile& file,
                         Fleet& fleet) {
   const auto answers = ask_all(file, fleet, [&](const MachineSpec&, Remote& remote) {
-    return remote.query(node_command::audit(only_failed));
+    return remote.query(node_command::audit(shown == AuditShown::failed));
   });
   SharedTexts findings;
   Cells failed;
   const auto rows_of = [&](const MachineSpec& machine, const Json& audit) {
     for (const auto& check : list_in(audit, "/checks"))
-      if (const auto words = audit_words(check); !words.empty()) findings.add(words, machine.name);
+      if (const auto words = audit_words(check, shown, file); !words.empty())
+        findings.add(words, machine.name);
     const auto count = [&](const std::string& result) {
       const auto& value = value_in(audit, "/summary/" + result);
       return value.is_number_unsigned() ? value.dump() : "-";
@@ -330,8 +349,9 @@ Overview audit_overview(bool only_failed, const std::string& fail_on, const Mach
       table_of(file, fleet, answers, {"PASSED", "FAILED", "WARNED", "NOT CHECKED"}, rows_of)};
   overview.report.results.front().words.insert(0, findings.text());
   if (!fail_on.empty() && !failed.empty())
-    overview.error = Error("the audit did not pass on " + few_names(failed),
-                           "for the evidence, and commands to paste, run there: kcluster audit");
+    overview.error =
+        Error("the audit did not pass on " + few_names(failed),
+              "see the remedies above; `kcluster audit` there also shows the evidence");
   return overview;
 }
 

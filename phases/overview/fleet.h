@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/report.h"
 #include "machines/executor/executor.h"
+#include "phases/overview/report/audit.h"
 #include "plan/reset/plan.h"
 #include "status/verdict.h"
 #include "workflow/runner.h"
@@ -26,7 +27,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
 Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFile& file,
                              Fleet& fleet);
 /// `fail_on` is "", "fail" or "warning", as for one node.
-Overview audit_overview(bool only_failed, const std::string& fail_on, const MachinesFile& file,
+Overview audit_overview(AuditShown shown, const std::string& fail_on, const MachinesFile& file,
                         Fleet& fleet);
 /// How each node differs from the cluster's stored configuration.
 Overview drift_overview(const MachinesFile& file, Fleet& fleet);

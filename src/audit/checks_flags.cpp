@@ -67,7 +67,7 @@ Verdict flag_absent(const AuditedProgram& program, const std::string& name) {
   if (!program.fault.empty()) return unknown(program.fault);
   const auto seen = flag_seen(program, name, "");
   if (seen.value.empty()) return met(seen.words);
-  return unmet_by_flag(program, seen.words, "--" + name);
+  return unmet_by_flag(program, seen.words, name);
 }
 
 Verdict number_at_least(const AuditedProgram& program, const Number& flag) {
@@ -92,7 +92,7 @@ Verdict list_lacks(const AuditedProgram& program, const char* name, const char* 
   auto items = program.flags.list(name);
   const auto shown = shown_list(program, name, items);
   if (!std::erase(items, item)) return met(shown);
-  return items.empty() ? unmet_by_flag(program, shown, std::string("--") + name)
+  return items.empty() ? unmet_by_flag(program, shown, name)
                        : unmet_flag(program, shown, name, join(items, ","));
 }
 

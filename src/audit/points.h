@@ -16,6 +16,8 @@ struct Verdict {
       seen;            ///< flags with their values, files with mode and owner, or why not
   std::string remedy;  ///< not met: a sentence, commands in backquotes
   std::string paste;   ///< not met: a command, or a part of a configuration
+  /// Where that command changes the cluster's settings: the same as a part of a Machines file.
+  std::string in_file = {};
 };
 
 /// A row of the table: one point of the benchmark.

@@ -21,23 +21,24 @@ std::string pki(const AuditEvidence& seen, const char* file) { return seen.pki +
 
 // ---- strangers
 
-std::string anonymous_file() {
-  return "# /etc/kubernetes/authentication.yaml; --anonymous-auth must not be set\napiVersion: "
-         "apiserver.config.k8s.io/v1beta1\nkind: AuthenticationConfiguration\nanonymous:\n  "
-         "enabled: true\n  conditions:\n  - path: /livez\n  - path: /readyz\n  - path: /healthz\n  "
-         "- path: /api/v1/namespaces/kube-public/configmaps/cluster-info\n---\n# "
-         "ClusterConfiguration\napiServer:\n  extraArgs:\n  - {name: authentication-config, value: "
-         "/etc/kubernetes/authentication.yaml}\n  extraVolumes:\n  - name: authentication\n    "
-         "hostPath: /etc/kubernetes/authentication.yaml\n    mountPath: "
-         "/etc/kubernetes/authentication.yaml\n    readOnly: true\n    pathType: File\n";
-}
+/// Probes and joining nodes need these.
+constexpr const char* kAnonymousPaths =
+    "anonymous:\n  enabled: true\n  conditions:\n  - path: /livez\n  - path: /readyz\n  - path: "
+    "/healthz\n  - path: /api/v1/namespaces/kube-public/configmaps/cluster-info\n";
 
-Verdict unmet_anonymous(std::vector<std::string> seen) {
-  return unmet(std::move(seen),
-               "allow anonymous requests only for health checks and cluster-info, which probes and "
-               "joining nodes need: create the file on each control plane and " +
-                   in_cluster_configuration("kube-apiserver"),
-               anonymous_file());
+Verdict unmet_anonymous(const AuditEvidence& seen, std::string words) {
+  if (seen.authentication)
+    return unmet({std::move(words)},
+                 "put this into " + seen.authentication->path +
+                     " on each control plane, remove --anonymous-auth if it is set, and restart "
+                     "the API servers",
+                 kAnonymousPaths);
+  const std::string path = "/etc/kubernetes/authentication.yaml";
+  WantedSettings wanted{"kube-apiserver", {{"authentication-config", path}}, {}, "authentication", path,
+                        std::string("apiVersion: apiserver.config.k8s.io/v1beta1\nkind: "
+                                    "AuthenticationConfiguration\n") + kAnonymousPaths};
+  if (seen.apiserver.flags.value("anonymous-auth")) wanted.removed_flags = {"anonymous-auth"};
+  return unmet_settings({std::move(words)}, wanted);
 }
 
 /// A structured configuration that says nothing of strangers leaves them to the flag.
@@ -51,17 +52,17 @@ Verdict strangers(const AuditEvidence& seen) {
   const auto& anonymous = value_in(document, "/anonymous");
   if (!anonymous.is_object()) {
     const auto flag = flag_seen(server, "anonymous-auth", "true");
-    return is_true(flag.value) ? unmet_anonymous({flag.words}) : met(flag.words);
+    return is_true(flag.value) ? unmet_anonymous(seen, flag.words) : met(flag.words);
   }
   const auto& path = seen.authentication->path;
   if (value_in(anonymous, "/enabled") != true) return met(path + ": anonymous.enabled: false");
   std::vector<std::string> open;
   for (const auto& condition : list_in(anonymous, "/conditions"))
     open.push_back(string_in(condition, "/path"));
-  if (open.empty()) return unmet_anonymous({path + ": anonymous.enabled: true for every path"});
+  if (open.empty()) return unmet_anonymous(seen, path + ": anonymous.enabled: true for every path");
   for (const auto& each : open)
     if (!std::count(std::begin(kOpenPaths), std::end(kOpenPaths), each))
-      return unmet_anonymous({path + ": anonymous requests are allowed for " + each});
+      return unmet_anonymous(seen, path + ": anonymous requests are allowed for " + each);
   return met(path + ": anonymous requests are allowed for " + join(open, ", ") + " alone");
 }
 

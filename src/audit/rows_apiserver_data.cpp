@@ -15,15 +15,10 @@ std::string pki(const AuditEvidence& seen, const char* file) { return seen.pki +
 Verdict log_written(const AuditEvidence& seen) {
   auto verdict =
       texts_given(seen.apiserver, {{"audit-log-path", "/var/log/kubernetes/audit/audit.log"}});
-  if (verdict.met == Verdict::Met::no)
-    verdict.paste +=
-        "  extraVolumes:\n"
-        "  - name: audit-log\n"
-        "    hostPath: /var/log/kubernetes/audit\n"
-        "    mountPath: /var/log/kubernetes/audit\n"
-        "    readOnly: false\n"
-        "    pathType: DirectoryOrCreate\n";
-  return verdict;
+  if (verdict.met != Verdict::Met::no) return verdict;
+  return unmet_settings(verdict.seen, {"kube-apiserver",
+                                       {{"audit-log-path", "/var/log/kubernetes/audit/audit.log"}},
+                                       {}, "audit-log", "/var/log/kubernetes/audit"});
 }
 
 /// "0s" is a time without end.

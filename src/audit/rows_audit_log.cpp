@@ -12,15 +12,8 @@ using Weight = AuditRow::Weight;
 constexpr const char* kPlace = "/etc/kubernetes/audit-policy.yaml";
 
 Verdict unmet_policy(std::vector<std::string> seen) {
-  const std::string place = kPlace;
-  return unmet(std::move(seen),
-               "create the file on each control plane and set the API server's --audit-policy-file "
-               "to it, with a volume: " +
-                   in_cluster_configuration("kube-apiserver"),
-               "# " + place + "\n" + model_policy() + "---\n# ClusterConfiguration\n" +
-                   extra_arg("kube-apiserver", "audit-policy-file", place) +
-                   "  extraVolumes:\n  - name: audit-policy\n    hostPath: " + place +
-                   "\n    mountPath: " + place + "\n    readOnly: true\n    pathType: File\n");
+  return unmet_settings(std::move(seen), {"kube-apiserver", {{"audit-policy-file", kPlace}}, {},
+                                          "audit-policy", kPlace, model_policy()});
 }
 
 Verdict has_policy(const AuditEvidence& seen) {

@@ -109,8 +109,8 @@ Verdict masters_rest(const AuditEvidence& seen) {
   }
   if (wrong.empty()) return met("no kubeconfig on this node and no other binding uses it");
   return unmet(std::move(wrong),
-               "keep the emergency kubeconfig off the node (`kcluster init phase kubeconfig "
-               "super-admin` recreates it), and use the group kubeadm:cluster-admins:",
+               "keep the emergency kubeconfig in a safe place off the node, and use the group "
+               "kubeadm:cluster-admins:",
                std::move(paste));
 }
 
@@ -141,11 +141,7 @@ Verdict proxy_keeps_to_itself(const AuditEvidence& seen) {
   const bool bracketed = host.starts_with("[") && host.ends_with("]");
   const auto ip = parse_ip(bracketed ? host.substr(1, host.size() - 2) : host);
   if (ip && ip->loopback()) return met(words);
-  return unmet(
-      {words},
-      "set it in the ConfigMap (`kubectl -n kube-system edit cm kube-proxy`, config.conf), "
-      "then `kubectl -n kube-system rollout restart daemonset kube-proxy`",
-      "metricsBindAddress: 127.0.0.1:10249\n");
+  return unmet_proxy_setting(words, {{"metricsBindAddress", "127.0.0.1:10249"}});
 }
 
 Verdict tokens_end(const AuditEvidence& seen) {

@@ -28,7 +28,9 @@ Verdict rotates_serving(const AuditEvidence& seen) {
   if (!manager.fault.empty()) return unknown(manager.fault);
   for (const auto& gate : manager.flags.list("feature-gates"))
     if (gate.starts_with("RotateKubeletServerCertificate=") && !is_true(split(gate, '=').back()))
-      return unmet_by_flag(manager, "--feature-gates has " + gate, gate + " of --feature-gates");
+      return unmet_flag(manager, "--feature-gates has " + gate, "feature-gates",
+                        replace_text(join(manager.flags.list("feature-gates"), ","), gate,
+                                     "RotateKubeletServerCertificate=true"));
   return met("RotateKubeletServerCertificate is enabled (the default)");
 }
 

@@ -15,7 +15,11 @@ namespace {
 
 struct AuditOptions {
   std::string kubeconfig, fail_on;
-  bool failed = false;
+  bool failed = false, all = false;
+
+  AuditShown in_text() const {
+    return all ? AuditShown::all : failed ? AuditShown::failed : AuditShown::failures;
+  }
 };
 
 void show(const AuditReport& report, const AuditOptions& options, const std::string& output) {
@@ -23,7 +27,7 @@ void show(const AuditReport& report, const AuditOptions& options, const std::str
   if (output == "json" || output == "yaml")
     print_value(to_json(report, shown), output);
   else
-    print_text(table(report, shown));
+    print_text(table(report, options.in_text()));
   std::fflush(stdout);
 }
 
@@ -38,19 +42,20 @@ void run_audit(const Globals& globals, const AuditOptions& options) {
 
 void add_audit(CLI::App& command, Session& session) {
   auto options = std::make_shared<AuditOptions>();
-  command.add_flag("--failed", options->failed, "show only failures and warnings");
+  command.add_flag("--failed", options->failed, "show failures and warnings; default: failures");
+  command.add_flag("--all", options->all, "show every check, as JSON and YAML do")->excludes("--failed");
   command
       .add_option(
           "--fail-on", options->fail_on,
           "exit 1 on failed checks; \"warning\": also on warnings and checks that could not run")
       ->check(CLI::IsMember({"fail", "warning"}));
   add_kubeconfig(command, options->kubeconfig);
-  const auto machines = add_machines_file(command, {"--failed", "--fail-on"});
+  const auto machines = add_machines_file(command, {"--failed", "--all", "--fail-on"});
   command.add_option("-o,--output", session.globals.output, "table (default), json or yaml")
       ->check(CLI::IsMember({"table", "text", "json", "yaml"}));
   runs(command, session, [&session, options, machines] {
     if (machines->file.empty()) return run_audit(session.globals, *options);
-    audit_machines(session.globals, *machines, options->failed, options->fail_on);
+    audit_machines(session.globals, *machines, options->in_text(), options->fail_on);
   });
 }
 

@@ -73,7 +73,8 @@ class Audit(RootTest):
 
     def test_the_table_fits_a_terminal(self) -> None:
         self.control_plane()
-        text = self.audit()
+        self.assertNotIn("1.4.1", self.audit())
+        text = self.audit("--all")
         self.assertIn("\n  pass      1.4.1   ", text)
         self.assertIn("\nFAIL 4.1.9: ", text)
         prose = [line for line in text.splitlines() if "`" not in line and not line.startswith(" " * 11)]

@@ -71,7 +71,11 @@ class Trial(Restarts):
     def test_audit_names_the_machines_of_each_finding_and_fails_on_request(self):
         text = self.fleet.read("w2", KUBELET_CONFIG)
         self.fleet.write("w2", KUBELET_CONFIG, text.replace("mode: Webhook", "mode: AlwaysAllow"))
-        self.assertRegex(self.fleet.run(*AUDIT).check().out, "on w2:\nFAIL 4.2.2")
+        said = self.fleet.run(*AUDIT).check().out
+        self.assertRegex(said, "(?s)on w2:\nFAIL 4.2.2.*kcluster apply.*KubeletConfiguration.*mode: Webhook")
+        self.assertRegex(said, "\n +chmod 600 /")
+        self.assertNotIn("\nwarning ", said)
+        self.assertIn("\nwarning ", self.fleet.run(*AUDIT, "--failed").check().out)
         self.assertEqual(self.fleet.run(*AUDIT, "--fail-on=fail", "--failed").exit, 1)
 
     def test_upgrade_plan_takes_the_files_version_and_checks_the_workers(self):

@@ -81,15 +81,13 @@ class Audit(unittest.TestCase):
         self.cluster.kubectl("delete", "clusterrolebinding", "ops").check()
         self.assertEqual(self.audit(self.control)["5.1.1"]["result"], "pass")
 
-    def test_4_a_flag_is_given_by_the_configuration_as_the_remedy_says(self) -> None:
-        point = self.audit(self.control)["1.4.1"]
-        stored = self.cluster.kubectl("-n", "kube-system", "get", "cm", "kubeadm-config", "-o",
-                                      "jsonpath={.data.ClusterConfiguration}").check().out
-        plain = "".join(line + "\n" for line in stored.splitlines() if line != "scheduler: {}")
-        self.control.push((plain + point["paste"]).encode(), "/root/cluster.yaml.new")
-        for words in (["control-plane", "scheduler"], ["upload-config", "kubeadm"]):
-            self.control.exec(["kcluster", "init", "phase", *words, "--config", "/root/cluster.yaml.new"]).check()
-        self.assertEqual(self.audit(self.control)["1.4.1"]["seen"], ["--profiling=false"])
+    def test_4_the_commands_for_settings_work_when_pasted(self) -> None:
+        for number in ("1.4.1", "1.2.1", "1.2.16", "3.2.1", "4.2.14"):
+            with self.subTest(number):
+                command = self.audit(self.control)[number]["fix"]
+                self.assertIn("kcluster reconfigure apply", command)
+                self.control.exec(["bash", "-ec", command.rstrip() + " --yes"], timeout=600).check()
+                self.assertEqual(self.audit(self.control)[number]["result"], "pass")
 
     def test_5_an_audit_can_stop_a_script(self) -> None:
         self.assertEqual(self.control.exec(["kcluster", "audit", "--failed"]).code, 0)
@@ -98,7 +96,7 @@ class Audit(unittest.TestCase):
         self.assertIn("FAIL 1.2.15: ", stopped.out)
 
     def test_5b_its_results_have_colors_on_a_terminal(self) -> None:
-        _, written = on_terminal(self.control.command(["kcluster", "audit"]))
+        _, written = on_terminal(self.control.command(["kcluster", "audit", "--all"]))
         self.assertRegex(written, r"\x1b\[31m +FAIL +\x1b\[0m1\.2\.15")
 
     def test_6_without_its_api_server_the_node_still_tells_of_itself(self) -> None:

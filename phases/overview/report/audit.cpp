@@ -42,11 +42,12 @@ bool is_bad(const AuditPoint& point) {
 }
 
 bool is_shown(const AuditPoint& point, AuditShown shown) {
-  return shown == AuditShown::all || is_bad(point);
+  return shown == AuditShown::all || point.result == Mark::fail ||
+         (shown == AuditShown::failed && is_bad(point));
 }
 
 Json point_json(const AuditPoint& point) {
-  return {{"id", point.id},
+  Json root{{"id", point.id},
           {"section", point.section},
           {"title", point.title},
           {"result", word(point.result).name},
@@ -56,6 +57,8 @@ Json point_json(const AuditPoint& point) {
           {"remedy", point.verdict.remedy},
           {"fix", point.verdict.paste},
           {"paste", point.verdict.paste}};
+  if (!point.verdict.in_file.empty()) root["inFile"] = point.verdict.in_file;
+  return root;
 }
 
 std::string line(const AuditPoint& point) {
@@ -101,11 +104,11 @@ std::string pasted(const std::string& paste) {
 }
 
 /// A remedy that was told in full once is then named by the point that has it.
-std::string details(const AuditReport& report) {
+std::string details(const AuditReport& report, AuditShown shown) {
   std::string text;
   std::map<std::string, std::string> told;
   for (const auto& point : report.points) {
-    if (!is_bad(point)) continue;
+    if (!is_bad(point) || !is_shown(point, shown)) continue;
     const auto& verdict = point.verdict;
     text += fmt::format("\n{} {}: {}\n", word(point.result).shown, point.id, point.title);
     text += labelled("  seen:", verdict.seen) + wrapped("  why:", point.why, kIndent);
@@ -178,9 +181,11 @@ std::string table(const AuditReport& report, AuditShown shown) {
   if (shown == AuditShown::all)
     for (const auto& [title, points] : sections(report, shown))
       text += section_lines(title, points);
-  text += details(report);
+  text += details(report, shown);
   if (text.starts_with("\n")) text.erase(0, 1);
-  return text + unseen(report) + closing(report);
+  if (shown != AuditShown::failures) return text + unseen(report) + closing(report);
+  return text + closing(report).substr(text.empty() ? 1 : 0) +
+         "--failed also shows the warnings, and --all shows every check\n";
 }
 
 }  // namespace kcluster

@@ -19,12 +19,12 @@ struct AuditReport {
 };
 AuditReport audit_report(const AuditEvidence& seen, Time now);
 
-/// Which points are shown: all of them, or those that fail or warn.
-enum class AuditShown { all, failed };
+/// Which points are shown: all of them, those that fail or warn, or only those that fail.
+enum class AuditShown { all, failed, failures };
 
 /// {"apiVersion": "kcluster/v1", "kind": "Audit", "time", "node", "role", "benchmark", "summary":
 /// {"pass", "fail", "warning", "notApplicable", "unseen"}, "points": [{"id", "section", "title",
-/// "result", "seen", "why", "remedy", "paste"}]}; the summary counts all points, also those that
+/// "result", "seen", "why", "remedy", "paste", "inFile"}]}; the summary counts all points, also those that
 /// are not shown.
 Json to_json(const AuditReport& report, AuditShown shown);
 /// A line for each point, then what fails or warns with evidence, reason and remedy, then what

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cli/session.h"
+#include "phases/overview/report/audit.h"
 
 /// The commands that work on the machines of a file, over ssh.
 namespace kcluster {
@@ -66,7 +67,7 @@ void validate_machines_file_offline(const Globals& globals, std::string_view tex
 /// If there is a `judge`, it alone decides how the command ends.
 void status_of_machines(const Globals& globals, const MachinesOptions& options, bool watch,
                         void (*judge)(const ClusterVerdict&));
-void audit_machines(const Globals& globals, const MachinesOptions& options, bool only_failed,
+void audit_machines(const Globals& globals, const MachinesOptions& options, AuditShown shown,
                     const std::string& fail_on);
 void config_diff_of_machines(const Globals& globals, const MachinesOptions& options);
 /// Both print what the first control plane prints that can answer.

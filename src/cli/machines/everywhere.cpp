@@ -76,10 +76,10 @@ void status_of_machines(const Globals& globals, const MachinesOptions& options, 
   judge(overview.verdict.value());
 }
 
-void audit_machines(const Globals& globals, const MachinesOptions& options, bool only_failed,
+void audit_machines(const Globals& globals, const MachinesOptions& options, AuditShown shown,
                     const std::string& fail_on) {
   Driver driver(globals, options);
-  show(audit_overview(only_failed, fail_on, driver.file, driver.fleet), globals, driver);
+  show(audit_overview(shown, fail_on, driver.file, driver.fleet), globals, driver);
 }
 
 void config_diff_of_machines(const Globals& globals, const MachinesOptions& options) {

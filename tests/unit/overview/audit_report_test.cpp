@@ -72,6 +72,12 @@ TEST_CASE("on demand only what fails or warns is shown, and all is counted") {
   CHECK(root["summary"]["notApplicable"] == 2);
 }
 
+TEST_CASE("by default only the failures and a count are shown") {
+  const auto text = table(report(), AuditShown::failures);
+  CHECK(text.starts_with("FAIL 1.1.1: "));
+  CHECK_THAT(text, Catch::Contains("1 failed, 1 warned") && !Catch::Contains("1.1.9"));
+}
+
 TEST_CASE("as JSON every point has its evidence, reason and remedy") {
   const auto root = to_json(report(), AuditShown::all);
   CHECK(root["kind"] == "Audit");
