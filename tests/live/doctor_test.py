@@ -8,6 +8,7 @@ from typing import Any
 
 from kclab.shell import wait
 from live.clusters import made
+from live.remedies import paste
 
 MANIFESTS = "/etc/kubernetes/manifests"
 PKI = "/etc/kubernetes/pki"
@@ -37,56 +38,50 @@ webhooks:
   rules: [{apiGroups: [example.com], apiVersions: [v1], operations: [CREATE], resources: [things]}]
 E"""
 
-# Break, the one root that is to be found, mend. What is a file's or a setting's fault shows at once.
+PASTED = ""
+# The one root that is to be found, break, mend: by its remedy as printed, unless that is only advice.
+# What is a file's or a setting's fault shows at once.
 # umount --lazy: within ten seconds the kubelet has the runtime reopen its logs on the new mount, which is busy then.
 AT_ONCE = (
-    ("ip-forward", "sysctl -w net.ipv4.ip_forward=0", "sysctl -w net.ipv4.ip_forward=1"),
+    ("ip-forward", "sysctl -w net.ipv4.ip_forward=0", PASTED),
     ("disk-full", "mount -t tmpfs -o size=1m small /var/log/pods; dd if=/dev/zero of=/var/log/pods/x bs=64k || true",
      "umount --lazy /var/log/pods"),
     ("no-inodes", "mount -t tmpfs -o size=64m,nr_inodes=8 small /var/log/pods", "umount --lazy /var/log/pods"),
     ("cni-plugin", "mv /opt/cni/bin/bridge /root/", "mv /root/bridge /opt/cni/bin/"),
-    ("certificate-expired", EXPIRED, f"cp -a /root/apiserver.crt {PKI}/"),
-    ("wrong-key", f"cp -a {PKI}/front-proxy-client.key /root/; cp {PKI}/apiserver.key {PKI}/front-proxy-client.key",
-     f"cp -a /root/front-proxy-client.key {PKI}/"),
-    ("wrong-authority", f"cp -a {PKI}/etcd/peer.crt {PKI}/etcd/peer.key /root/; "
-     f"cp {PKI}/apiserver-kubelet-client.crt {PKI}/etcd/peer.crt; "
-     f"cp {PKI}/apiserver-kubelet-client.key {PKI}/etcd/peer.key", f"cp -a /root/peer.crt /root/peer.key {PKI}/etcd/"),
-    ("certificate-unreadable", f"cp -a {PKI}/front-proxy-client.crt /root/; echo no > {PKI}/front-proxy-client.crt",
-     f"cp -a /root/front-proxy-client.crt {PKI}/"),
-    ("manifest-files", f"mv {PKI}/sa.pub /root/", f"mv /root/sa.pub {PKI}/"),
-    ("kubeconfig-missing", "mv /etc/kubernetes/kubelet.conf /root/", "mv /root/kubelet.conf /etc/kubernetes/"),
-    ("kubelet-unreadable", "cp -a /var/lib/kubelet/config.yaml /root/; echo 'a: [' > /var/lib/kubelet/config.yaml",
-     "cp -a /root/config.yaml /var/lib/kubelet/"),
+    ("certificate-expired", EXPIRED, PASTED),
+    ("wrong-key", f"cp {PKI}/apiserver.key {PKI}/front-proxy-client.key", PASTED),
+    ("wrong-authority", f"cp {PKI}/apiserver-kubelet-client.crt {PKI}/etcd/peer.crt; "
+     f"cp {PKI}/apiserver-kubelet-client.key {PKI}/etcd/peer.key", PASTED),
+    ("certificate-unreadable", f"echo no > {PKI}/front-proxy-client.crt", PASTED),
+    ("manifest-files", f"mv {PKI}/sa.pub /root/", PASTED),
+    ("file-changed", "mv /etc/kubernetes/kubelet.conf /root/", PASTED),
+    ("file-changed", "echo 'a: [' > /var/lib/kubelet/config.yaml", PASTED),
     ("webhook", WEBHOOK, "kubectl --kubeconfig /etc/kubernetes/admin.conf delete validatingwebhookconfiguration guard"),
 )
 # These need something to stop, or to start in vain.
 IN_TIME = (
-    ("manifest-missing", f"mv {SCHEDULER} /root/", f"mv /root/kube-scheduler.yaml {MANIFESTS}/"),
-    ("unknown-flag", f"sed 's/    - --leader-elect=true/&\\n    - --nonsense/' {SCHEDULER} > /root/s.yaml; "
-     f"cp {SCHEDULER} /root/; mv /root/s.yaml {SCHEDULER}", f"cp /root/kube-scheduler.yaml {SCHEDULER}"),
-    ("image-missing", f"cp {SCHEDULER} /root/; sed -i 's#image: .*#image: registry.k8s.io/none:v0#' {SCHEDULER}",
-     f"cp /root/kube-scheduler.yaml {SCHEDULER}"),
-    ("manifest-unreadable", f"cp {SCHEDULER} /root/; echo 'spec: [' > {SCHEDULER}",
-     f"cp /root/kube-scheduler.yaml {SCHEDULER}"),
+    ("manifest-missing", f"mv {SCHEDULER} /root/", PASTED),
+    ("manifest-missing", f"rm {MANIFESTS}/*.yaml", PASTED),
+    ("file-changed", f"sed -i 's/    - --leader-elect=true/&\\n    - --nonsense/' {SCHEDULER}", PASTED),
+    ("file-changed", f"sed -i 's#image: .*#image: registry.k8s.io/none:v0#' {SCHEDULER}", PASTED),
+    ("file-changed", f"echo 'spec: [' > {SCHEDULER}", PASTED),
     # The remedy for the root alone brings the file back.
     ("service-broken", "systemctl stop kcluster-pod-network.service; "
-     "rm /etc/cni/net.d/10-kcluster.conflist; systemctl restart containerd",
-     "systemctl enable --now kcluster-pod-network.service"),
-    ("cni-unconfigured", "systemctl kill --signal=STOP kcluster-pod-network.service; "
+     "rm /etc/cni/net.d/10-kcluster.conflist; systemctl restart containerd", PASTED),
+    ("file-changed", "systemctl kill --signal=STOP kcluster-pod-network.service; "
      "mv /etc/cni/net.d/10-kcluster.conflist /root/; systemctl restart containerd",
      "mv /root/10-kcluster.conflist /etc/cni/net.d/; systemctl restart containerd kcluster-pod-network.service"),
-    ("kubelet-down", "systemctl stop kubelet", "systemctl start kubelet"),
-    ("kubelet-masked", "systemctl mask --now kubelet", "systemctl unmask kubelet; systemctl start kubelet"),
-    ("kubelet-flag", "cp /var/lib/kubelet/kubeadm-flags.env /root/; "
-     "sed -i 's/ARGS=\"/&--nonsense=1 /' /var/lib/kubelet/kubeadm-flags.env; systemctl restart kubelet",
-     "cp /root/kubeadm-flags.env /var/lib/kubelet/; systemctl restart kubelet"),
-    ("runtime-down", "systemctl stop containerd", "systemctl start containerd"),
-    ("cri-disabled", f"cp {CONFIG} /root/; sed -i \"1i disabled_plugins = ['io.containerd.grpc.v1.cri']\" {CONFIG}; "
-     "systemctl restart containerd", f"cp /root/config.toml {CONFIG}; systemctl restart containerd"),
-    ("cgroup-driver", f"cp {CONFIG} /root/; sed -i \"s#SystemdCgroup = true#SystemdCgroup = false\\n"
+    ("kubelet-down", "systemctl stop kubelet", PASTED),
+    ("kubelet-masked", "systemctl mask --now kubelet", PASTED),
+    ("file-changed", "sed -i 's/ARGS=\"/&--nonsense=1 /' /var/lib/kubelet/kubeadm-flags.env; systemctl restart kubelet",
+     PASTED),
+    ("runtime-down", "systemctl stop containerd", PASTED),
+    ("file-changed", f"sed -i /^disabled_plugins/d {CONFIG}; "
+     f"sed -i \"1i disabled_plugins = ['io.containerd.grpc.v1.cri']\" {CONFIG}; "
+     "systemctl restart containerd", PASTED),
+    ("file-changed", f"sed -i \"s#SystemdCgroup = true#SystemdCgroup = false\\n"
      f"  BinaryName = '/usr/local/sbin/runc-systemd'#\" {CONFIG}; systemctl restart containerd kubelet; "
-     f"cp {SCHEDULER} /root/; sed -i 's/^  labels:/&\\n    again: please/' {SCHEDULER}",
-     f"cp /root/config.toml {CONFIG}; systemctl restart containerd kubelet; cp /root/kube-scheduler.yaml {SCHEDULER}"),
+     "pkill -x kube-scheduler", PASTED),
     ("etcd-no-space", f"cp {MANIFESTS}/etcd.yaml /root/; "
      f"sed -i 's/    - --name=.*/&\\n    - --quota-backend-bytes=4096/' {MANIFESTS}/etcd.yaml",
      f"cp /root/etcd.yaml {MANIFESTS}/; for i in $(seq 60); do pgrep -f '[q]uota-backend' || "
@@ -127,9 +122,12 @@ class Doctor(unittest.TestCase):
             wait(f"{name} as the only root", limit, lambda: self.roots() == [name], 0.5)
             cause = self.last["causes"][0]
         except Exception:
-            self.fail(f"{name}: {json.dumps(self.last, indent=1)}")
-        finally:
+            type(self).broken = mending == PASTED
             self.node.exec(["sh", "-c", mending])
+            self.fail(f"{name}: {json.dumps(self.last, indent=1)}")
+        try:
+            paste(self.node, cause["remedy"]) if mending == PASTED else self.node.exec(["sh", "-c", mending])
+        finally:
             self.healthy()
         self.assertTrue(cause["remedy"] and cause["what"] and cause["subject"], cause)
 
@@ -149,12 +147,12 @@ class Doctor(unittest.TestCase):
 
     def test_2_what_is_a_files_or_a_settings_fault(self) -> None:
         for name, breaking, mending in AT_ONCE:
-            with self.subTest(name):
+            with self.subTest(name, breaking=breaking):
                 self.break_and_mend(name, breaking, mending, 30)
 
     def test_3_what_stops_or_starts_in_vain(self) -> None:
         for name, breaking, mending in IN_TIME:
-            with self.subTest(name):
+            with self.subTest(name, breaking=breaking):
                 self.break_and_mend(name, breaking, mending, 60)
 
     def test_4_a_bundle_holds_no_key_and_no_token(self) -> None:
