@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <cctype>
 #include <map>
 #include <set>
 
@@ -73,10 +74,16 @@ std::string with_file_name(std::string text, const MachinesFile& file) {
   return text;
 }
 
-/// So that it can be pasted where `doctor --file` was typed.
+/// So that it can be pasted where `doctor --file` was typed, unless the machine has put anything
+/// into it that a shell would interpret there.
 std::string remedy_for_file(std::string remedy, const std::string& machine,
                             const MachinesFile& file) {
-  if (remedy.starts_with("`kcluster config revert"))
+  const auto is_plain = [](unsigned char each) {
+    return std::isalnum(each) != 0 ||
+           std::string_view(" /.:_-").find(static_cast<char>(each)) != std::string_view::npos;
+  };
+  if (remedy.starts_with("`kcluster config revert ") &&
+      std::ranges::all_of(split(remedy, '`').at(1), is_plain))
     remedy.insert(1, fmt::format("{} --only {} -- ", file.command("exec"), shell_word(machine)));
   return with_file_name(remedy, file);
 }

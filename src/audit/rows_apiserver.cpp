@@ -34,9 +34,14 @@ Verdict unmet_anonymous(const AuditEvidence& seen, std::string words) {
                      "the API servers",
                  kAnonymousPaths);
   const std::string path = "/etc/kubernetes/authentication.yaml";
-  WantedSettings wanted{"kube-apiserver", {{"authentication-config", path}}, {}, "authentication", path,
+  WantedSettings wanted{"kube-apiserver",
+                        {{"authentication-config", path}},
+                        {},
+                        "authentication",
+                        path,
                         std::string("apiVersion: apiserver.config.k8s.io/v1beta1\nkind: "
-                                    "AuthenticationConfiguration\n") + kAnonymousPaths};
+                                    "AuthenticationConfiguration\n") +
+                            kAnonymousPaths};
   if (seen.apiserver.flags.value("anonymous-auth")) wanted.removed_flags = {"anonymous-auth"};
   return unmet_settings({std::move(words)}, wanted);
 }

@@ -52,7 +52,8 @@ std::string part_of_file(const WantedSettings& wanted) {
   auto text = "# in its ClusterConfiguration\n" + (part.empty() ? "" : write_yaml(root));
   for (const auto& name : wanted.removed_flags)
     text += fmt::format("# remove {} from {}.extraArgs\n", name, field);
-  if (!wanted.text.empty()) text += "# and among its `files`, for " + wanted.path + "\n" + wanted.text;
+  if (!wanted.text.empty())
+    text += "# and among its `files`, for " + wanted.path + "\n" + wanted.text;
   return text;
 }
 
@@ -79,7 +80,8 @@ Verdict unmet(std::vector<std::string> seen, std::string remedy, std::string pas
 
 Verdict unmet_settings(std::vector<std::string> seen, const WantedSettings& wanted) {
   const auto field = field_of(wanted.program);
-  auto command = (wanted.text.empty() ? "" : command_that_writes(wanted.path, wanted.text)) + kReconfigure;
+  auto command =
+      (wanted.text.empty() ? "" : command_that_writes(wanted.path, wanted.text)) + kReconfigure;
   for (const auto& [name, value] : wanted.flags)
     command += set_flag(fmt::format("{}.extraArgs.{}", field, name), value);
   for (const auto& name : wanted.removed_flags)
@@ -89,7 +91,8 @@ Verdict unmet_settings(std::vector<std::string> seen, const WantedSettings& want
   auto remedy = std::string(kOnControlPlane);
   if (!wanted.text.empty()) remedy += ", and each further control plane needs the same file";
   if (!wanted.removed_flags.empty())
-    remedy += "; if the flag was added to the manifest by hand, begin with `kcluster reconfigure adopt`";
+    remedy +=
+        "; if the flag was added to the manifest by hand, begin with `kcluster reconfigure adopt`";
   return {Verdict::Met::no, std::move(seen), remedy, command + "\n", part_of_file(wanted)};
 }
 

@@ -43,7 +43,8 @@ void run_audit(const Globals& globals, const AuditOptions& options) {
 void add_audit(CLI::App& command, Session& session) {
   auto options = std::make_shared<AuditOptions>();
   command.add_flag("--failed", options->failed, "show failures and warnings; default: failures");
-  command.add_flag("--all", options->all, "show every check, as JSON and YAML do")->excludes("--failed");
+  command.add_flag("--all", options->all, "show every check, as JSON and YAML do")
+      ->excludes("--failed");
   command
       .add_option(
           "--fail-on", options->fail_on,

@@ -6,9 +6,9 @@ namespace {
 
 constexpr auto kRisk = AilmentRow::Weight::risk;
 
-// Roots first: an edit, the machine, its runtime and kubelet, what the kubelet starts, certificates, etcd,
-// the API, and what the cluster says of the node. Rows without a test are told by lines
-// (known_causes.cpp).
+// Roots first: an edit, the machine, its runtime and kubelet, what the kubelet starts,
+// certificates, etcd, the API, and what the cluster says of the node. Rows without a test are told
+// by lines (known_causes.cpp).
 const AilmentRow kAilments[] = {
     {kChangedFileCause, "an edit has broken what reads it", prove_changed_file},
     {"disk-full",
@@ -50,7 +50,10 @@ const AilmentRow kAilments[] = {
     {"ip-forward", "IP forwarding is disabled", prove_ip_forward, {"dns", "proxy"}},
     {"bridge-filter", "bridged traffic bypasses kube-proxy's rules", prove_bridge_filter, {"dns"}},
     {"forward-policy", "the firewall drops the traffic of pods", prove_forward_policy, {"dns"}},
-    {"left-firewall-rule", "a temporary firewall rule was not removed", prove_left_rules, {"api-unreachable"}},
+    {"left-firewall-rule",
+     "a temporary firewall rule was not removed",
+     prove_left_rules,
+     {"api-unreachable"}},
     {"left-secrets", "an interrupted command has left secret files", prove_left_secrets, {}, kRisk},
     {"replaced-control-plane",
      "a control plane that a restore replaced runs again",
@@ -67,8 +70,11 @@ const AilmentRow kAilments[] = {
      {"api-down", "api-unreachable", "not-ready", "proxy"}},
     {"service-broken", "a service of this node is stopped or has lost its program",
      prove_service_broken},
-    {"service-disabled", "a service does not start at boot, or a timer is off",
-     prove_service_disabled, {}, kRisk},
+    {"service-disabled",
+     "a service does not start at boot, or a timer is off",
+     prove_service_disabled,
+     {},
+     kRisk},
 
     {"cri-disabled",
      "the container runtime's CRI plugin is disabled",
@@ -79,7 +85,9 @@ const AilmentRow kAilments[] = {
      prove_runtime_down,
      {"runtime-silent", "kubelet-down", "not-ready", "etcd-down", "api-down", "managers"}},
     {"runtime-silent", "", nullptr, {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
-    {"network-pod", "a pod of the pod network fails", prove_network_pods,
+    {"network-pod",
+     "a pod of the pod network fails",
+     prove_network_pods,
      {"cni-plugin", "cni-unconfigured", "not-ready", "dns", "pods", "aggregated-api"}},
     {"cni-shadowed",
      "the CNI configuration of another network comes first",
@@ -112,7 +120,10 @@ const AilmentRow kAilments[] = {
      "the kubelet has no configuration",
      prove_kubelet_unconfigured,
      {"kubelet-configuration", "kubelet-down", "not-ready"}},
-    {"kubelet-flag", "", prove_kubelet_flag, {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
+    {"kubelet-flag",
+     "",
+     prove_kubelet_flag,
+     {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
     {"kubelet-configuration", "", nullptr, {"kubelet-down", "not-ready", "etcd-down", "api-down"}},
     {"token-expired",
      "the bootstrap token is no longer valid",
@@ -123,7 +134,11 @@ const AilmentRow kAilments[] = {
      prove_kubeconfig_missing,
      {"kubelet-down", "unregistered", "not-ready"}},
     {"kubelet-disabled", "the kubelet is not started at boot", prove_kubelet_disabled, {}, kRisk},
-    {"kubelet-outdated", "the running kubelet is not the installed one", prove_kubelet_outdated, {}, kRisk},
+    {"kubelet-outdated",
+     "the running kubelet is not the installed one",
+     prove_kubelet_outdated,
+     {},
+     kRisk},
 
     {"host-renamed",
      "the host name no longer matches the registered node name",
@@ -375,7 +390,10 @@ const AilmentRow kAilments[] = {
     {"not-ready", "the node is not ready", prove_not_ready, {"dns", "proxy", "pods"}},
     {"pod-sandbox", "no pod starts on a node", prove_pod_sandbox, {"proxy", "dns", "pods"}},
     {"not-scheduled", "the scheduler does not place pods", prove_unscheduled_pods, {"dns", "pods"}},
-    {"no-schedulable-node", "pods wait, and no node takes them", prove_no_schedulable_node, {"pods"}},
+    {"no-schedulable-node",
+     "pods wait, and no node takes them",
+     prove_no_schedulable_node,
+     {"pods"}},
     {"all-cordoned", "no node takes pods", prove_all_cordoned, {}, kRisk},
     {"dns-scaled-to-zero", "the cluster has no DNS", prove_dns_scaled_to_zero},
     {"addon-broken", "CoreDNS or kube-proxy cannot do its job", prove_broken_addons, {"dns"}},

@@ -61,12 +61,14 @@ MaybeProof with_reissue(MaybeProof proof, const Examination& seen) {
       if (!line.starts_with(each.file + ": ")) continue;
       Path file(each.file);
       if (each.is_authority || each.kubelets || file.extension() != ".crt") return proof;
-      const auto name = (file.parent_path().filename() == "etcd" ? "etcd-" : "") + file.stem().string();
+      const auto name =
+          (file.parent_path().filename() == "etcd" ? "etcd-" : "") + file.stem().string();
       // The renewal restarts what uses the certificate.
       commands.push_back(fmt::format(
           "mv --backup=numbered {0} {1} /root/ && kcluster init phase certs {2} && kcluster certs "
           "renew {2}",
-          shell_word(each.file), shell_word(file.replace_extension(".key").string()), shell_word(name)));
+          shell_word(each.file), shell_word(file.replace_extension(".key").string()),
+          shell_word(name)));
     }
   proof->remedy = "`" + join(commands, " && ") + "`";
   return proof;

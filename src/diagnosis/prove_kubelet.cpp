@@ -24,7 +24,8 @@ std::string rejected_flag(const std::string& line) {
   const auto at = line.find(kBefore);
   if (at == line.npos) return "";
   const auto begin = at + kBefore.size();
-  return line.substr(begin, line.find_first_not_of("-_abcdefghijklmnopqrstuvwxyz0123456789", begin) - begin);
+  return line.substr(
+      begin, line.find_first_not_of("-_abcdefghijklmnopqrstuvwxyz0123456789", begin) - begin);
 }
 
 constexpr const char* kRestartKubelet = "systemctl daemon-reload && systemctl restart kubelet";
@@ -70,10 +71,11 @@ MaybeProof prove_token_expired(const Examination& seen) {
 
 MaybeProof prove_kubelet_unreadable(const Examination& seen) {
   if (in_no_cluster(seen) || seen.kubelet.config_fault.empty()) return std::nullopt;
-  return Proof{seen.kubelet.config_file,
-               "it is not a valid configuration",
-               {seen.kubelet.config_fault},
-               "correct that line, then `systemctl restart kubelet`; or " + no_earlier_config(seen)};
+  return Proof{
+      seen.kubelet.config_file,
+      "it is not a valid configuration",
+      {seen.kubelet.config_fault},
+      "correct that line, then `systemctl restart kubelet`; or " + no_earlier_config(seen)};
 }
 
 MaybeProof prove_kubelet_unconfigured(const Examination& seen) {
@@ -82,13 +84,14 @@ MaybeProof prove_kubelet_unconfigured(const Examination& seen) {
   if (!kubelet.has_usual_config || kubelet.config_named_by.empty() ||
       kubelet.config_file.find_first_of("#*[\\") != std::string::npos)
     return Proof{kubelet.config_file, "there is no such file", {}, no_earlier_config(seen)};
-  return Proof{kubelet.config_named_by,
-               fmt::format("its --config names {}, which does not exist, while {} does",
-                           kubelet.config_file, paths::kubelet_config),
-               {},
-               fmt::format("`sed -i.bak {} {} && {}`",
-                           shell_quoted("s#" + kubelet.config_file + "#" + paths::kubelet_config + "#"),
-                           shell_word(kubelet.config_named_by), kRestartKubelet)};
+  return Proof{
+      kubelet.config_named_by,
+      fmt::format("its --config names {}, which does not exist, while {} does", kubelet.config_file,
+                  paths::kubelet_config),
+      {},
+      fmt::format("`sed -i.bak {} {} && {}`",
+                  shell_quoted("s#" + kubelet.config_file + "#" + paths::kubelet_config + "#"),
+                  shell_word(kubelet.config_named_by), kRestartKubelet)};
 }
 
 MaybeProof prove_kubelet_flag(const Examination& seen) {
@@ -113,8 +116,8 @@ MaybeProof prove_kubelet_outdated(const Examination& seen) {
                fmt::format("{} is running, but {} is installed and starts at the next reboot",
                            running, installed),
                {},
-               "if you are upgrading: `kcluster upgrade node --drain`; otherwise install " + running +
-                   " again"};
+               "if you are upgrading: `kcluster upgrade node --drain`; otherwise install " +
+                   running + " again"};
 }
 
 std::string new_worker_kubeconfig(const Examination& seen) {

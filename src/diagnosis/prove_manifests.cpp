@@ -85,11 +85,12 @@ MaybeProof prove_failing_probe(const Examination& seen) {
 MaybeProof prove_manifest_unreadable(const Examination& seen) {
   for (const auto& each : seen.manifests)
     if (!each.fault.empty())
-      return Proof{each.component,
-                   each.path + " is not a manifest for it",
-                   {each.fault},
-                   fmt::format("correct the file, or recreate it: `mv --backup=numbered {} /root/ && {}`",
-                               each.path, make_again(each.component))};
+      return Proof{
+          each.component,
+          each.path + " is not a manifest for it",
+          {each.fault},
+          fmt::format("correct the file, or recreate it: `mv --backup=numbered {} /root/ && {}`",
+                      each.path, make_again(each.component))};
   return std::nullopt;
 }
 
@@ -104,7 +105,8 @@ MaybeProof prove_manifest_files(const Examination& seen) {
       proof.shown_by.push_back(each.path + " names " + file);
       const auto renamed = each.renamed_files.find(file);
       are_all_found &= renamed != each.renamed_files.end();
-      if (are_all_found) moves.insert("cp -a " + shell_word(renamed->second) + " " + shell_word(file));
+      if (are_all_found)
+        moves.insert("cp -a " + shell_word(renamed->second) + " " + shell_word(file));
     }
   if (proof.shown_by.empty()) return std::nullopt;
   proof.what = "files named in its flags do not exist";

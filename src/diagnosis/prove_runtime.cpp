@@ -31,13 +31,15 @@ MaybeProof prove_cri_disabled(const Examination& seen) {
 
 MaybeProof prove_runtime_down(const Examination& seen) {
   if (auto proof = prove_unstartable(seen, Service::Kind::runtime)) return proof;
-  const bool has_crio = std::ranges::count(seen.services.units, "crio.service", &SeenUnit::name) > 0;
+  const bool has_crio =
+      std::ranges::count(seen.services.units, "crio.service", &SeenUnit::name) > 0;
   if (seen.runtime.socket.empty())
-    return Proof{"runtime",
-                 "there is no container runtime socket",
-                 {},
-                 fmt::format("install containerd or CRI-O, or start it: `systemctl enable --now {}`",
-                             has_crio ? "crio" : "containerd")};
+    return Proof{
+        "runtime",
+        "there is no container runtime socket",
+        {},
+        fmt::format("install containerd or CRI-O, or start it: `systemctl enable --now {}`",
+                    has_crio ? "crio" : "containerd")};
   if (seen.runtime.silence.empty()) return std::nullopt;
   const auto unit = runtime_unit_of(seen);
   return Proof{

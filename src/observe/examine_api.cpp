@@ -148,10 +148,13 @@ void check_permissions(const Kubeconfig& asker, const ReadPorts& ports, Endpoint
     const auto stronger = endpoint(read_kubeconfig(paths::super_admin_conf, ports.files));
     server.client_certificate = stronger.client_certificate;
     server.client_key = stronger.client_key;
-    if (!Client(ports.http(server)).get(std::string("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/") + names::cluster_admins))
+    if (!Client(ports.http(server))
+             .get(std::string("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/") +
+                  names::cluster_admins))
       return;
     api.forbidden.reset();
-    api.refusal = std::string("403 Forbidden, although the ClusterRoleBinding ") + names::cluster_admins + " exists";
+    api.refusal = std::string("403 Forbidden, although the ClusterRoleBinding ") +
+                  names::cluster_admins + " exists";
   });
 }
 

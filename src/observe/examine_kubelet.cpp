@@ -54,7 +54,7 @@ Examination::Kubelet examine_kubelet(const ReadPorts& ports, Unseen& unseen) {
       attempt([&] { return ports.system.running_since("kubelet"); }).value.value_or(std::nullopt);
   kubelet.was_stopped = !kubelet.since && was_stopped("kubelet", ports.system);
   read_configuration(ports.files, kubelet);
-  kubelet.has_usual_config = ports.files.look(paths::kubelet_config).has_value();
+  attempt([&] { kubelet.has_usual_config = ports.files.look(paths::kubelet_config).has_value(); });
   kubelet.config_named_by = kubelet_flag(ports.files, "--config").path;
   for (auto& [path, text] : kubelet_flag_files(ports.files)) kubelet.flag_files[path] = text;
   kubelet.has_kubeconfig = ports.files.look(paths::kubelet_conf).has_value();

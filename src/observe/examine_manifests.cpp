@@ -80,7 +80,8 @@ std::string find_renamed(const Path& path, const Files& files) {
     if (each.starts_with(name) && each != name) return path.parent_path() / each;
   // Only root can have put it there. Several directories have a ca.crt.
   const auto at_home = Path("/root") / name;
-  return !name.starts_with("ca.") && attempt([&] { return files.look(at_home).has_value(); }).value == true
+  return !name.starts_with("ca.") &&
+                 attempt([&] { return files.look(at_home).has_value(); }).value == true
              ? at_home
              : "";
 }

@@ -67,7 +67,8 @@ bool has_settled(const Json& pod, Time now) {
   return made && now - *made > kSettling;
 }
 
-/// What its container, the scheduler or the kubelet has said last; "": nothing, or it may not be read.
+/// What its container, the scheduler or the kubelet has said last; "": nothing, or it may not be
+/// read.
 std::string newest_error(const Json& pod, const Client& api, const LogTail& logs) {
   const auto& container = value_in(pod, "/status/containerStatuses/0");
   const auto* scheduled = of_type(list_in(pod, "/status/conditions"), "PodScheduled");

@@ -77,8 +77,11 @@ RuntimeSide examine_runtime(const ReadPorts& ports) {
   const auto socket = attempt([&] { return kubelet_socket(ports.files); });
   side.runtime.socket = socket ? *socket : "";
   // A typo in the file that names the socket must not hide the runtime.
-  if (const auto found = cri_sockets(ports.files); !socket && !found.empty())
-    side.runtime.socket = found.front();
+  if (!socket)
+    attempt([&] {
+      if (const auto found = cri_sockets(ports.files); !found.empty())
+        side.runtime.socket = found[0];
+    });
   look_at_unit(ports.system, side.runtime);
   if (side.runtime.socket.empty()) {
     side.told = gather({{}, "no socket was found"}, ports.system, ports.files);

@@ -175,7 +175,8 @@ void add_proxy_server(const SeenProxyServer& proxy, RequestSide& side) {
 }
 
 std::vector<Finding> workload_findings(const Client& api) {
-  auto found = attempt([&] { return core_object_faults(api); }).value.value_or(std::vector<Finding>{});
+  auto found =
+      attempt([&] { return core_object_faults(api); }).value.value_or(std::vector<Finding>{});
   attempt([&] { std::ranges::move(failing_addon_pods(api), std::back_inserter(found)); });
   if (const auto full = attempt([&] { return no_schedulable_node(api); }); full && *full)
     found.push_back(**full);
@@ -230,9 +231,11 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   for (const auto& hook : hooks.get().value.value_or(std::vector<BlockingWebhook>{}))
     if (hook.concerns_cluster) side.faults.push_back(hook.what());
   side.add(apis.value.value_or(std::vector<Finding>{}));
-  for (const auto& findings : {leftovers.get().value.value_or(std::vector<Finding>{}), workloads.get()})
+  for (const auto& findings :
+       {leftovers.get().value.value_or(std::vector<Finding>{}), workloads.get()})
     for (const auto& each : findings)
-      (each.weight == Finding::Weight::error ? side.faults : side.warnings).push_back(each.what + "; " + each.remedy);
+      (each.weight == Finding::Weight::error ? side.faults : side.warnings)
+          .push_back(each.what + "; " + each.remedy);
   return side;
 }
 

@@ -95,8 +95,9 @@ std::vector<ComponentStatus> own_components(const StatusQuery& query, const std:
   // With --anonymous-auth=false it works as long as the kubelet's own probes need no answer.
   for (auto& each : all)
     if (each.name == kApiServer && each.why.ends_with(" answers 401") &&
-        query.files.read(Path(paths::manifests) / "kube-apiserver.yaml").value_or("").find("httpGet") ==
-            std::string::npos)
+        query.files.read(Path(paths::manifests) / "kube-apiserver.yaml")
+                .value_or("")
+                .find("httpGet") == std::string::npos)
       each.well = true, each.why.clear();
   all.insert(all.end(), unasked.begin(), unasked.end());
   return all;

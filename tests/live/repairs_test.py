@@ -84,6 +84,13 @@ class Repairs(Repairing):
         sh(self.worker, f"systemctl disable --now {NETWORK}; rm /etc/systemd/system/{NETWORK}.service")
         self.assert_repaired(self.worker, NETWORK, "reinstall the pod network's service")
 
+    def test_4b_a_typo_is_reverted_from_where_the_file_is(self):
+        sh(self.worker, "echo ' maxPods: 7' >> /var/lib/kubelet/config.yaml; systemctl restart kubelet")
+        remedy = self.site.run("doctor", *FROM_FILE).err.split("try: `kcluster ")[1].split("`")[0]
+        self.assertIn("that has helped", self.site.run(*remedy.split()).check().out)
+        self.site.run("doctor", *FROM_FILE).check()
+        self.assertIn("change the Machines file", kcluster(self.control, "audit").out)
+
     def test_5_drawn_units_are_stopped_or_disabled(self):
         """Each breakage is one that no timer of kcluster's undoes by itself."""
         owned = [(node, unit) for node in self.site.nodes for unit in ("kubelet", NETWORK, f"{BALANCER}-sync.timer")]

@@ -24,8 +24,8 @@ enum class AuditShown { all, failed, failures };
 
 /// {"apiVersion": "kcluster/v1", "kind": "Audit", "time", "node", "role", "benchmark", "summary":
 /// {"pass", "fail", "warning", "notApplicable", "unseen"}, "points": [{"id", "section", "title",
-/// "result", "seen", "why", "remedy", "paste", "inFile"}]}; the summary counts all points, also those that
-/// are not shown.
+/// "result", "seen", "why", "remedy", "paste", "inFile"}]}; the summary counts all points, also
+/// those that are not shown.
 Json to_json(const AuditReport& report, AuditShown shown);
 /// A line for each point, then what fails or warns with evidence, reason and remedy, then what
 /// could not be seen; 80 columns wide, but what is to be pasted is not broken. Ends with a newline.
