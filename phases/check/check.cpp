@@ -89,6 +89,7 @@ class ClusterCheck {
         objects_(run) {}
 
   CheckEvidence run() && {
+    attempt([&] { object_faults_ = core_object_faults(api_); });
     read_cluster();
     repeat("the test pods to start", pod_timeout(), [&] { return start_pods(); });
     explain_pending_pods();
@@ -197,7 +198,6 @@ class ClusterCheck {
                     return isolating_policy(objects_.pod_labels(role), api_);
                   }).value.value_or(std::nullopt);
     const auto stored = stored_configuration(api_);
-    attempt([&] { object_faults_ = core_object_faults(api_); });
     const auto image = pause_image(stored);
     seen_.pod_subnet = stored.networking.pod_subnet.text();
     seen_.bridge = bridge_wanted(api_);

@@ -93,11 +93,9 @@ void refuse_loss_of_quorum(const std::vector<Reversion>& reversions, const Exami
               "repair the other members first: `kcluster etcd status`", Exit::preflight);
 }
 
-/// One that an error names; nullopt: there is none.
-std::optional<std::string> further_edit(const Examination& seen) {
+bool has_named_edit(const Examination& seen) {
   const auto suspects = find_suspects(seen);
-  if (suspects.empty() || !suspects.front().differences.front().is_named()) return std::nullopt;
-  return suspects.front().target();
+  return !suspects.empty() && suspects.front().differences.front().is_named();
 }
 
 /// They may fail for reasons that no file of this node has a part in.
@@ -111,20 +109,21 @@ void await_health(const std::set<std::string>& others, Millis timeout, Ports& po
   constexpr Seconds kRestarted{20};  // until then, errors may be from before
   const auto began = ports.clock.now();
   std::vector<Ailment> left;
-  std::optional<std::string> further;
+  bool has_further_edit = false;
   const auto waited = attempt([&] {
     ports.clock.await("the node to become healthy", timeout, [&]() -> std::optional<std::string> {
       auto seen = examine_and_compare(ports, Render::never);
       forget_pods_of_other_nodes(seen);
       left = root_causes(seen);
-      if (seen.now - began > kRestarted && (further = further_edit(seen))) return std::nullopt;
+      has_further_edit = seen.now - began > kRestarted && has_named_edit(seen);
+      if (has_further_edit) return std::nullopt;
       const auto due =
           std::ranges::find_if(left, [&](auto& each) { return !others.contains(each.name); });
       if (due != left.end()) return due->proof.subject + ": " + due->proof.what;
       return seen.late.empty() ? std::nullopt : std::optional(seen.late.front().why);
     });
   });
-  if (further)
+  if (has_further_edit)
     throw Error(fmt::format("the revert is done, but another edit is at fault too: {}: {}",
                             left.front().proof.subject, left.front().proof.what),
                 left.front().proof.remedy);

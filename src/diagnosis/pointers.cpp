@@ -52,12 +52,14 @@ bool is_valid_yaml(const std::string& text) {
 class Pointers {
  public:
   Pointers(const ChangedFile& file, const std::vector<std::string>& errors)
-      : file_(file), errors_(join(errors, "\n")), said_(terms_of(errors)) {
+      : file_(file),
+        errors_(join(errors, "\n")),
+        said_(terms_of(errors)),
+        is_broken_(file.present && file.reference && is_valid_yaml(*file.reference) &&
+                   !is_valid_yaml(*file.present)) {
     add_terms(file.reference.value_or(""), usual_);
     for (const auto& line : errors)
       if (line.find(file.path) != line.npos) add_terms(line, said_of_file_);
-    is_broken_ = file.present && file.reference && is_valid_yaml(*file.reference) &&
-                 !is_valid_yaml(*file.present);
   }
 
   unsigned score(const Difference& difference) const {
@@ -95,7 +97,7 @@ class Pointers {
   const ChangedFile& file_;
   std::string errors_;
   Terms said_, said_of_file_, usual_;
-  bool is_broken_ = false;
+  bool is_broken_;
 };
 
 }  // namespace
