@@ -79,7 +79,7 @@ IN_TIME = (
     ("file-changed", f"sed -i /^disabled_plugins/d {CONFIG}; "
      f"sed -i \"1i disabled_plugins = ['io.containerd.grpc.v1.cri']\" {CONFIG}; "
      "systemctl restart containerd", PASTED),
-    ("file-changed", f"sed -i \"s#SystemdCgroup = true#SystemdCgroup = false\\n"
+    ("file-changed", f"sed -i \"/BinaryName/d; s#SystemdCgroup = true#SystemdCgroup = false\\n"
      f"  BinaryName = '/usr/local/sbin/runc-systemd'#\" {CONFIG}; systemctl restart containerd kubelet; "
      "pkill -x kube-scheduler", PASTED),
     ("etcd-no-space", f"cp {MANIFESTS}/etcd.yaml /root/; "
