@@ -103,6 +103,10 @@ void HealthyRecordKeeper::begin() {
   if (!rewrites_files(command_)) return;
   before_ = attempt([&] { return tracked_files(files_); }).value;
   record_ = read_healthy_record(files_);
+  attempt([&] {
+    for (const auto& each : read_history(files_))
+      if (each.command == command_) resumes_ = each.state != HistoryEntry::State::succeeded;
+  });
 }
 
 void HealthyRecordKeeper::end(HistoryEntry::State outcome) {
@@ -120,7 +124,8 @@ void HealthyRecordKeeper::update(bool has_succeeded) {
       if (text_in(now, each.first) != text_in(*before_, each.first)) changed.push_back(each.first);
   if (!has_succeeded) return changed.empty() ? void() : files_.remove(paths::healthy_record);
   const bool ends_healthy = std::ranges::count(kEndHealthy, without_program(command_)) > 0;
-  if (!record_ && ends_healthy && !changed.empty() && now.contains(paths::kubelet_conf))
+  if (!record_ && ends_healthy && (resumes_ || !changed.empty()) &&
+      now.contains(paths::kubelet_conf))
     return write_healthy_record({clock_.now(), now}, files_);
   if (!record_) return changed.empty() ? void() : files_.remove(paths::healthy_record);
   // These may also have changed the add-ons, which are then compared with the configuration.

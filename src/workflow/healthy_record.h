@@ -39,6 +39,7 @@ class HealthyRecordKeeper {
   const Clock& clock_;
   std::optional<TrackedFiles> before_;
   std::optional<HealthyRecord> record_;
+  bool resumes_ = false;  ///< an earlier run may have written all the files
 };
 
 }  // namespace kcluster

@@ -30,7 +30,8 @@ const Json kNode = {
 
 void collect(const Files& files, const Path& path, Lies& lies) {
   const auto stat = files.look(path);
-  if (!stat || path == kHistoryDirectory) return;  // that has an entry for each run
+  // The history has an entry for each run, and the record has its time and the new CA.
+  if (!stat || path == kHistoryDirectory || path == paths::healthy_record) return;
   const bool folder = stat->kind == Stat::Kind::folder;
   lies[path.string()] = {stat->mode, folder ? "" : files.read(path).value()};
   if (!folder) return;

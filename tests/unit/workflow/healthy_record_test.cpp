@@ -75,6 +75,17 @@ TEST_CASE_METHOD(RecordedNode, "a failed command ends the record, unless it has 
   CHECK(recorded(kSchedulerFile) == "no record");
 }
 
+TEST_CASE_METHOD(RecordedNode,
+                 "an init that finds all files written begins a record only if it resumes") {
+  files.remove(paths::healthy_record);
+  run("init", [] {});
+  CHECK(recorded(kSchedulerFile) == "no record");
+  append_history({.command = "kcluster init", .pid = 1, .started = clock.now() - Seconds(9)},
+                 files);
+  run("init", [] {});
+  CHECK(recorded(kSchedulerFile) == "image: v1\n");
+}
+
 TEST_CASE_METHOD(RecordedNode, "no record leads back across an upgrade that it has not followed") {
   SECTION("by kubeadm") { use_version("v2"); }
   SECTION("that was killed") {
