@@ -122,6 +122,19 @@ std::optional<Finding> loss_or_blank(const MachinesFile& file, const Survey& sur
   return loss ? loss : blank_machines_fault(file, survey);
 }
 
+/// The file that a diagnosis blames may also keep the machine from giving its facts. Returns
+/// whether that is so for a control plane, whose facts a verdict on the whole cluster needs.
+bool prefer_diagnoses(const MachinesFile& file, const Answers& diagnoses, Fleet& fleet) {
+  bool lacks_facts = false;
+  for (const auto& machine : file.machines) {
+    if (!fleet.failure(machine.name) || list_in(diagnoses.at(machine.name), "/causes").empty())
+      continue;
+    fleet.forget_failure(machine.name);
+    lacks_facts |= machine.control_plane;
+  }
+  return lacks_facts;
+}
+
 bool has_api_trouble(const Json& diagnosis) {
   const auto& causes = list_in(diagnosis, "/causes");
   return std::any_of(causes.begin(), causes.end(), [](const Json& cause) {
@@ -272,7 +285,8 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
   });
   const auto survey = gather_facts(file, fleet);
   const bool api_works = do_control_planes_reach_api(file, answers);
-  const auto loss = loss_or_blank(file, survey, fleet, runner);
+  auto loss = loss_or_blank(file, survey, fleet, runner);
+  if (prefer_diagnoses(file, answers, fleet)) loss.reset();
   Error found("root causes were found");
   bool has_cause = false;
   const auto rows_of = [&](const MachineSpec& machine, const Json& answer) {

@@ -232,6 +232,8 @@ Remote& Fleet::reconnect(const std::string& name) {
   return remote;
 }
 
+void Fleet::forget_failure(const std::string& machine) { failures_.erase(machine); }
+
 void Fleet::retry() {
   for (const auto& entry : std::exchange(failures_, {})) remotes_.erase(entry.first);
   unreachable_.clear();

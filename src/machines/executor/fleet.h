@@ -75,6 +75,8 @@ class Fleet {
   /// old one.
   Remote& reconnect(const std::string& name);
 
+  /// For a failure that the caller reports in a better way.
+  void forget_failure(const std::string& machine);
   /// Forgets the failures and their connections, to try again.
   void retry();
 
