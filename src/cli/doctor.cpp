@@ -2,6 +2,7 @@
 
 #include <CLI/App.hpp>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "base/attempt.h"
 #include "cli/command_log.h"
@@ -46,6 +47,9 @@ void examine_user(const Ports& ports, Examination& seen) {
   const bool is_over_ssh = ports.environment(kErrorFileVariable).has_value();
   if (!seen.api.server.empty() && !is_over_ssh && !was_set_up_from_file(ports.files))
     seen.user_kubeconfig = user_kubeconfig_fault(read_only(ports));
+  // A person needs a kubeconfig, but a script that watches the exit code may never have had one.
+  if (seen.user_kubeconfig && ::isatty(STDOUT_FILENO) != 0)
+    seen.user_kubeconfig->weight = Finding::Weight::error;
 }
 
 void show(const DoctorReport& report, const std::string& output) {

@@ -410,6 +410,7 @@ const AilmentRow kAilments[] = {
     {"policies-ignored", "NetworkPolicies are not enforced", prove_unenforced_policies, {}, kRisk},
     {"pods-pending", "a pod does not start", prove_pending_pods, {}, kRisk},
     {"user-kubeconfig", "kubectl does not work for you", prove_user_kubeconfig},
+    {"no-user-kubeconfig", "kubectl is not set up for you", prove_no_user_kubeconfig, {}, kRisk},
     {"backup-failing", "scheduled backups are failing", prove_backup_failing},
 };
 

@@ -130,5 +130,6 @@ MaybeProof prove_no_schedulable_node(const Examination& seen);
 MaybeProof prove_all_cordoned(const Examination& seen);
 MaybeProof prove_pending_pods(const Examination& seen);
 MaybeProof prove_user_kubeconfig(const Examination& seen);
+MaybeProof prove_no_user_kubeconfig(const Examination& seen);
 
 }  // namespace kcluster

@@ -153,4 +153,8 @@ MaybeProof prove_user_kubeconfig(const Examination& seen) {
   return proof_if(seen.user_kubeconfig, Finding::Weight::error);
 }
 
+MaybeProof prove_no_user_kubeconfig(const Examination& seen) {
+  return proof_if(seen.user_kubeconfig, Finding::Weight::warning);
+}
+
 }  // namespace kcluster

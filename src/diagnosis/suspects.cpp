@@ -76,6 +76,15 @@ bool has_not_failed(const Ailment& cause, const Examination& seen) {
          (cause.name == "runtime-down" && seen.runtime.was_stopped);
 }
 
+/// Without a record, the kubelet's unit and flags have no reference, and may be at fault instead.
+bool may_lie_elsewhere(const Ailment& cause, const ChangedFile& file) {
+  if (file.reader != readers::kubelet || !file.present) return false;
+  if (cause.name == "kubelet-flag") return file.path.ends_with(".yaml");
+  return file.source == ChangedFile::Source::configuration &&
+         (cause.name == "kubelet-down" || cause.name == "unregistered" ||
+          cause.name == "not-ready");
+}
+
 /// Such a kubeconfig needs other credentials, which no earlier version has.
 bool belongs_to_another_user(const ChangedFile& file, const Examination& seen) {
   return std::ranges::any_of(seen.certificates, [&](const Examination::Certificate& each) {
@@ -139,7 +148,8 @@ std::optional<Candidate> candidate(const ChangedFile& file, const Symptoms& symp
         if (name == names->end() || (table == &kOfSubject && !is_about(cause, file, seen)))
           continue;
         add_symptom(*name, cause, made.suspect);
-        made.has_own_root |= names == &table->own && cause.root() && !has_not_failed(cause, seen);
+        made.has_own_root |= names == &table->own && cause.root() && !has_not_failed(cause, seen) &&
+                             !may_lie_elsewhere(cause, file);
       }
   if (made.suspect.symptoms.empty() && file.fault.empty()) return std::nullopt;
   if (!file.fault.empty()) made.suspect.errors.push_back(file.fault);

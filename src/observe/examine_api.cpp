@@ -143,18 +143,21 @@ NodeFaults find_node_faults(const std::shared_ptr<Http>& http, const ReadPorts& 
 void check_permissions(const Kubeconfig& asker, const ReadPorts& ports, Endpoint& server,
                        Examination::Api& api) {
   attempt([&] {
-    api.forbidden = forbidden_administrator(asker, Client(ports.http(server)));
+    const Client administrator(ports.http(server));
+    api.forbidden = forbidden_administrator(asker, administrator);
     if (!api.forbidden) return;
     const auto stronger = endpoint(read_kubeconfig(paths::super_admin_conf, ports.files));
     server.client_certificate = stronger.client_certificate;
     server.client_key = stronger.client_key;
-    if (!Client(ports.http(server))
-             .get(std::string("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/") +
-                  names::cluster_admins))
+    const auto http = ports.http(server);
+    const std::string binding = names::cluster_admins;
+    if (!Client(http).get("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/" + binding))
       return;
     api.forbidden.reset();
-    api.refusal = std::string("403 Forbidden, although the ClusterRoleBinding ") +
-                  names::cluster_admins + " exists";
+    // A server that has just started has not read the bindings yet.
+    api.unready = failing_checks(http->get("/readyz?verbose").body);
+    if (api.unready.empty() && forbidden_administrator(asker, administrator))
+      api.refusal = "403 Forbidden, although the ClusterRoleBinding " + binding + " exists";
   });
 }
 

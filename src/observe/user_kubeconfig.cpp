@@ -88,7 +88,7 @@ std::optional<Finding> look_at_user_kubeconfig(const ReadPorts& ports) {
   // People set up kubectl where they ran init, and seldom on further control planes.
   if (!exists && listed.empty() && !ports.files.look(paths::super_admin_conf)) return std::nullopt;
   if (!exists)
-    return Finding{Finding::Weight::error, path, "",
+    return Finding{listed.empty() ? Finding::Weight::warning : Finding::Weight::error, path, "",
                    "there is no such file, so kubectl tries localhost:8080", remedy};
   const auto fault = fault_of(path, ports);
   if (fault.empty()) return std::nullopt;

@@ -227,7 +227,7 @@ class DayOne(Checking):
         self.assertEqual(self.leftovers(), "")
         for node in (self.control, self.worker):
             self.assertEqual((self.causes(node), kcluster(node, "config", "diff").code), ([], 0))
-        self.assertIn("run it as root on a control plane", kcluster(self.worker, "check").err)
+        self.assertIn("this node is a worker", kcluster(self.worker, "check").err)
 
     def test_3b_nothing_is_left_where_deleting_pods_is_slow(self):
         slow = webhook_at("https://127.0.0.1:9443/hook")

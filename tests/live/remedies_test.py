@@ -13,7 +13,8 @@ from kclab.shell import wait
 from live.changes import kcluster, sh
 from live.clusters import booted, made
 from live.consoles import recipes
-from live.remedies import await_causes, await_health, paste, root_causes
+from live.remedies import await_causes, await_health, diagnosis, paste, root_causes
+from terminal import on_terminal
 
 SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
 ROUNDS = int(os.environ.get("KCLUSTER_ROUNDS", "5"))
@@ -115,7 +116,9 @@ class CkaFaults(Broken):
         self.assertIn("cluster health: healthy", kcluster(self.control, "status").out)
         self.follow(self.control, "/root/.kube/config kubectl cannot reach the cluster")
         sh(self.control, "kubectl get nodes; rm -r ~/.kube")
-        self.follow(self.control, "/root/.kube/config there is no such file")
+        self.assertEqual(on_terminal(self.control.command(["kcluster", "doctor"]))[0], 1)
+        (risk,) = (each for each in diagnosis(self.control)["risks"] if each["name"] == "no-user-kubeconfig")
+        paste(self.control, risk["remedy"])
         sh(self.control, "kubectl get nodes")
 
 

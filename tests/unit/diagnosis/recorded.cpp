@@ -99,6 +99,7 @@ const Recorded recorded[] = {
      }},
     {"pods-pending", [](auto& s) { s.api.workloads.pending_pods = {finding()}; }},
     {"user-kubeconfig", [](auto& s) { s.user_kubeconfig = finding(); }},
+    {"no-user-kubeconfig", [](auto& s) { s.user_kubeconfig = finding(Finding::Weight::warning); }},
     {"disk-full", [](auto& s) { s.disks[0].space.free = 4096; }},
     {"no-inodes", [](auto& s) { s.disks[0].free_inodes = 0; }},
     {"no-space",

@@ -128,6 +128,13 @@ TEST_CASE_METHOD(EditedNode,
   CHECK_THAT(only_root().proof.remedy, Contains(".yaml:3`"));
 }
 
+TEST_CASE_METHOD(EditedNode, "an unknown flag of the kubelet is not blamed on its configuration") {
+  seen.changed = {{"/var/lib/kubelet/config.yaml", readers::kubelet, "maxPods: 7\n", ""}};
+  seen.kubelet.flag_files["/etc/default/kubelet"] = "KUBELET_EXTRA_ARGS=--pods=5\n";
+  let_kubelet_say(seen, "failed to parse kubelet flag: unknown flag: --pods");
+  CHECK_THAT(only_root().proof.remedy, Contains("s/--pods=") && Contains("/etc/default/kubelet"));
+}
+
 TEST_CASE_METHOD(EditedNode, "a secret in a line that differs is masked") {
   edit_server("- --allow", "- --oidc-client-secret=hunter2hunter2\n- --allow");
   server_exits("Error: unknown flag: --oidc-client-secret");
