@@ -121,6 +121,7 @@ class Peer : public Http {
     from_.reconcile();
     site.reconcile_control_planes();
     if ((url_.ends_with(":10248") && from_.kubelet) ||
+        (url_.ends_with(":2381") && from_.serving("etcd")) ||
         (url_.ends_with(":10257") && from_.serving("kube-controller-manager")) ||
         (url_.ends_with(":10259") && from_.serving("kube-scheduler")))
       return {200, "ok"};
