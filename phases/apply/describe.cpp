@@ -1,5 +1,7 @@
 #include "phases/apply/describe.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/attempt.h"
