@@ -39,7 +39,7 @@ def up(chosen: Namespace) -> int:
     version, system = _node_kind(lab, chosen)
     if version in PREBUILT and not chosen.version:
         say(f"this lab runs Kubernetes {version} from conda-forge, which needs no compiling; for {CURRENT} "
-            f"(half an hour more): {_typed(lab)} down; {_typed(lab)} up --version {CURRENT}")
+            f"(a larger download, and more to compile): {_typed(lab)} down; {_typed(lab)} up --version {CURRENT}")
     control_planes, workers = CONTROL_PLANES[: chosen.control_planes], WORKERS[: chosen.workers]
     if not chosen.no_build:
         host.build(chosen.tool == "kcluster", _groups(version, system), system)

@@ -1,4 +1,5 @@
-"""Kubernetes' commands and kubeadm's own e2e suite, built out of the module k8s.io/kubernetes."""
+"""Kubernetes' commands and kubeadm's own e2e suite, built out of the module k8s.io/kubernetes. The commands are
+downloaded instead, if they can be."""
 
 from __future__ import annotations
 
@@ -6,7 +7,7 @@ import re
 from pathlib import Path
 from typing import Sequence
 
-from . import modules, prebuilt, toolchain
+from . import modules, prebuilt, published, toolchain
 from .part import Part
 from .step import Step
 from .versions import COMMANDS, DOWNLOADED
@@ -73,11 +74,25 @@ def _commands(name: str, version: str, names: Sequence[str]) -> Part:
     outputs = tuple(f"{folder(version)}/{command}" for command in names)
 
     def build(step: Step) -> None:
+        if _download(step, version, outputs):
+            return
         into = step.output(outputs[0]).parent
         targets = [f"{MODULE}/cmd/{command}" for command in names]
         _go(step, version, ("build",), ("-o", f"{into}/", *targets))
 
     return Part(name, outputs, (RECIPE, version), build)
+
+
+def _download(step: Step, version: str, outputs: Sequence[str]) -> bool:
+    try:
+        for output in outputs:
+            published.download(version, step.output(output))
+    except published.UnavailableError as error:
+        print(f"parts: compiling Kubernetes {version}, which takes up to half an hour, because of {error}", flush=True)
+        for output in outputs:
+            step.output(output).unlink(missing_ok=True)  # go refuses to replace a file that is not a program
+        return False
+    return True
 
 
 def _go(step: Step, version: str, verb: Sequence[str], rest: Sequence[str]) -> None:
