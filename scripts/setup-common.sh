@@ -184,6 +184,27 @@ install_packages() { # PACKAGE...
   fi
 }
 
+# The next three serve the key `packages` of a Machines file.
+print_lacking() { # PACKAGE...
+  local package present
+  require_apt
+  present=$(dpkg-query -W -f '${db:Status-Status} ${Package} ${Provides} \n' | tr , ' ' | grep '^installed ')
+  for package in "$@"; do
+    [[ $present == *" $package "* ]] || echo "$package"
+  done
+}
+
+install_listed() { # PACKAGE... [--simulate]
+  try_install --no-remove -o APT::Cmd::Pattern-Only=true "$@" ||
+    fail_apt "apt-get cannot install the file's packages" "correct \`packages\`; if one conflicts with an installed package, remove that first"
+}
+
+check_listed() { # PACKAGE...
+  checking=1
+  use_private_sources
+  install_listed "$@" --simulate
+}
+
 # Where a project publishes its packages.
 repository_url() { # NAME MINOR
   case $1 in

@@ -4,7 +4,9 @@ usage="usage: setup-container.sh [containerd|cri-o] [--from distribution|project
 
 Prepares this machine to run Kubernetes containers (Ubuntu 22.04, 24.04 and 26.04, Debian 12 and 13; as root):
   kernel modules   overlay, br_netfilter, now and at every boot
-  sysctl           net.ipv4.ip_forward and net.bridge.bridge-nf-call-ip(6)tables = 1
+  sysctl           net.ipv4.ip_forward and net.bridge.bridge-nf-call-ip(6)tables = 1;
+                   inotify's limits raised to 8192 instances and 524288 watches; where AppArmor would deny signals
+                   within containers, kernel.apparmor_restrict_unprivileged_unconfined = 0
   runtime          containerd (the default) or CRI-O, with systemd as cgroup driver, enabled. One that is installed
                    already, for example by Docker, is used, and its configuration keeps its other settings
 
@@ -105,6 +107,30 @@ forward_ipv4() {
   apply_settings /etc/sysctl.d/99-kubernetes.conf "net.bridge.bridge-nf-call-iptables = 1
 net.bridge.bridge-nf-call-ip6tables = 1
 net.ipv4.ip_forward = 1" "load br_netfilter: modprobe br_netfilter"
+}
+
+# A node with 30 pods can use up the kernel's 128 instances. A higher limit stays. In a container, the host sets them.
+raise_inotify_limits() {
+  local name wanted settings=''
+  [ -n "$dry_run" ] || [ -w /proc/sys/fs/inotify/max_user_instances ] || return 0
+  for name in max_user_instances=8192 max_user_watches=524288; do
+    wanted=${name#*=} name=${name%=*}
+    [ "$(cat "/proc/sys/fs/inotify/$name")" -gt "$wanted" ] || settings+="fs.inotify.$name = $wanted"$'\n'
+  done
+  [ -z "$settings" ] ||
+    apply_settings /etc/sysctl.d/60-kubernetes-inotify.conf "${settings%$'\n'}" "set these limits on the host"
+}
+
+# With this restriction Ubuntu's newer kernels add "//&unconfined" to a container's AppArmor label, and the runtime's
+# profile allows signals only to the plain label. containerd 2.4.3 allows both.
+allow_signals_in_containers() {
+  local name=kernel.apparmor_restrict_unprivileged_unconfined installed_version
+  settings_hold "$name = 1" || return 0
+  if [ "$runtime" = containerd ] && read -r _ _ installed_version _ < <(containerd --version 2>/dev/null) &&
+    dpkg --compare-versions "${installed_version#v}" ge 2.4.3; then
+    return 0
+  fi
+  apply_settings /etc/sysctl.d/60-kubernetes-apparmor.conf "$name = 0" "set it by hand: sysctl $name=0"
 }
 
 # A host that forwards ignores router advertisements unless accept_ra is 2, and would lose its default route.
@@ -280,6 +306,7 @@ check_words
 require_system
 load_modules
 forward_ipv4
+raise_inotify_limits
 [ -z "$ipv6" ] || forward_ipv6
 find_sandbox
 if [ "$runtime" = containerd ]; then
@@ -291,4 +318,5 @@ else
   configure_crictl $crio_socket
   mention_other_runtime $crio_socket $containerd_socket containerd
 fi
+allow_signals_in_containers
 say_ready "$runtime is"

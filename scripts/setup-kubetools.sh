@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--download-only] [--reinstall] [--check] [--dry-run]
+usage="usage: setup-kubetools.sh VERSION [--keep-swap] [--only-kubectl] [--download-only] [--reinstall] [--check]
+                          [--dry-run]
 
 Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that apt's sources already name (Ubuntu 22.04,
 24.04 and 26.04, Debian 12 and 13; as root):
@@ -8,6 +9,7 @@ Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that a
   hold             kubelet and kubectl stay at their version until a cluster's upgrade moves them
 
   --keep-swap      leave swap on, for a kubelet with failSwapOn: false
+  --only-kubectl   install nothing but kubectl, for the computer from which you manage a cluster
   --download-only  only fetch the packages into apt's cache, so that a drained node need not wait for them
   --reinstall      install the packages even if dpkg lists them, as after a program was deleted
   --check          only check that the repository has the packages; change nothing
@@ -21,6 +23,7 @@ declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # `kcluster ap
 
 version=
 keep_swap=
+only_kubectl=
 download_only=
 reinstall=
 tools=(kubelet kubectl)
@@ -31,6 +34,7 @@ read_words() {
     case $word in
       --dry-run) dry_run=1 ;;
       --keep-swap) keep_swap=1 ;;
+      --only-kubectl) only_kubectl=1 ;;
       --download-only) download_only=1 ;;
       --reinstall) reinstall=1 ;;
       --check) download_only=1 checking=1 ;;
@@ -45,9 +49,34 @@ read_words() {
   fi
 }
 
+swap_drop_in=/etc/systemd/system/kubelet.service.d/05-swap-off.conf
+
+# Any program can switch swap on at boot. So the known services are disabled, and the kubelet's unit handles the rest.
+keep_swap_off() {
+  local unit
+  for unit in dphys-swapfile zramswap zram-config swapspace armbian-zram-config; do
+    if [ "$(systemctl is-enabled $unit.service 2>/dev/null)" = enabled ]; then change systemctl disable $unit.service; fi
+  done
+  [ "$(wc -l </proc/swaps)" -gt 1 ] || return 0
+  put $swap_drop_in <<'END' || return 0
+# The kubelet does not start with swap, unless its configuration or a flag allows that.
+[Service]
+ExecStartPre=-/bin/sh -c "grep -Eqsi '^[^#]*fail-?swap-?on[=: ]+.?false' /var/lib/kubelet/config.yaml /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet || swapoff --all"
+TimeoutStartSec=10min
+END
+  change systemctl daemon-reload
+}
+
+allow_swap() {
+  [ -e $swap_drop_in ] || return 0
+  change rm $swap_drop_in
+  change systemctl daemon-reload
+}
+
 # Units cover what /etc/fstab does not name: partitions that systemd finds by itself, swap on zram.
 swap_off() {
   local unit
+  keep_swap_off
   if grep -Eq '^[^#[:space:]]+[[:space:]]+[^[:space:]]+[[:space:]]+swap[[:space:]]' /etc/fstab 2>/dev/null; then
     sed -E 's/^([^#[:space:]]+[[:space:]]+[^[:space:]]+[[:space:]]+swap[[:space:]].*)$/# off for the kubelet: \1/' \
       /etc/fstab | put /etc/fstab
@@ -121,6 +150,13 @@ hold() {
 }
 
 read_words "$@"
+if [ -n "$only_kubectl" ]; then
+  require_apt
+  tools=(kubectl)
+  install_tools
+  say_ready "kubectl $version is"
+  exit
+fi
 if [ -e /etc/kubernetes/kubelet.conf ]; then require_apt; else require_system; fi
 if [ -e /etc/kubernetes/kubelet.conf ] || [ -n "$download_only" ]; then
   [ ! -e /etc/kubernetes/kubelet.conf ] || installed kubectl || tools=(kubelet)
@@ -128,7 +164,7 @@ if [ -e /etc/kubernetes/kubelet.conf ] || [ -n "$download_only" ]; then
   install_tools
   [ -z "$download_only" ] || exit 0
 else
-  [ -n "$keep_swap" ] || swap_off
+  if [ -n "$keep_swap" ]; then allow_swap; else swap_off; fi
   install_tools
   install_crictl
 fi

@@ -41,7 +41,7 @@ join_cluster() { touch /etc/kubernetes/kubelet.conf; }
 
 
 class InFreshRoot(unittest.TestCase):
-    system = System(BARE)
+    system = System(BARE, tools=True)
 
     @classmethod
     def setUpClass(cls):
@@ -122,6 +122,47 @@ echo '/swap none swap sw 0 0' >/etc/fstab
 quietly setup-kubetools.sh v1.36.3 --keep-swap
 cat /etc/default/kubelet /etc/fstab""")
         self.assertEqual(said, "KUBELET_EXTRA_ARGS=--node-ip=10.0.0.1\n/swap none swap sw 0 0\n")
+
+    def test_swap_stays_off_whichever_service_switches_it_on_until_the_kubelet_allows_it(self):
+        said = self.run_there(r"""printf 'Filename\n/var/swap file\n' >/tmp/swaps; mount --bind /tmp/swaps /proc/swaps
+echo dphys-swapfile.service >/tmp/state/enabled
+quietly setup-kubetools.sh v1.36.3
+grep swap /tmp/calls
+drop_in=/etc/systemd/system/kubelet.service.d/05-swap-off.conf
+start() { : >/tmp/calls; eval "$(sed -n s/^ExecStartPre=-//p $drop_in)"; echo "start: $(cat /tmp/calls)"; }
+echo '# failSwapOn: false' >/var/lib/kubelet/config.yaml; start
+echo 'failSwapOn: false' >/var/lib/kubelet/config.yaml; start
+rm /var/lib/kubelet/config.yaml; echo KUBELET_EXTRA_ARGS=--fail-swap-on=false >/etc/default/kubelet; start
+quietly setup-kubetools.sh v1.36.3 --keep-swap
+test -e $drop_in || echo removed""")
+        self.assertEqual(said.splitlines(), ["systemctl disable dphys-swapfile.service", "swapoff --all",
+                                             "start: swapoff --all", "start: ", "start: ", "removed"])
+
+    def test_a_laptop_gets_only_kubectl(self):
+        said = self.run_there("""echo '/swap none swap sw 0 0' >/etc/fstab
+quietly setup-kubetools.sh v1.36.3 --only-kubectl
+versions kubectl; command -v kubelet crictl || cat /etc/fstab /tmp/calls""")
+        self.assertEqual(said, "kubectl 1.36.3-1.1 install\n/swap none swap sw 0 0\n")
+
+    def test_inotify_limits_are_raised_and_never_lowered(self):
+        said = self.run_there("""mount -t tmpfs none /proc/sys/fs/inotify; cd /proc/sys/fs/inotify
+echo 128 >max_user_instances; echo 1048576 >max_user_watches
+quietly setup-container.sh
+cat max_user_instances max_user_watches /etc/sysctl.d/60-kubernetes-inotify.conf
+again setup-container.sh""")
+        self.assertEqual(said, "8192\n1048576\nfs.inotify.max_user_instances = 8192\nnothing changed\n")
+
+    def test_apparmors_restriction_is_lifted_only_for_a_runtime_that_suffers_from_it(self):
+        said = self.run_there("""quietly setup-container.sh; ls /etc/sysctl.d | grep -c apparmor || true
+mount -t tmpfs none /proc/sys/kernel; setting=/proc/sys/kernel/apparmor_restrict_unprivileged_unconfined
+for version in v2.4.3 2.2.2-0ubuntu1; do
+  printf '#!/bin/sh\\n[ $1 = --version ] && exec echo containerd example %s x\\nexec /usr/bin/containerd "$@"' $version \\
+    >/usr/sbin/containerd
+  chmod +x /usr/sbin/containerd
+  echo 1 >$setting; quietly setup-container.sh; cat $setting
+done
+cat /etc/sysctl.d/60-kubernetes-apparmor.conf""")
+        self.assertEqual(said, "0\n1\n0\nkernel.apparmor_restrict_unprivileged_unconfined = 0\n")
 
     def test_an_expired_key_is_fetched_again_whatever_is_installed(self):
         said = self.run_there("""quietly setup-kubetools.sh v1.36.3
@@ -303,7 +344,7 @@ class Containerd17(Containerd16):
 class Containerd2(Containerd16):
     """Installed by hand, as from its release's tarball."""
 
-    system = System(BARE)
+    system = System(BARE, tools=True)
 
     @classmethod
     def setUpClass(cls):

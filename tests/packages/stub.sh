@@ -14,6 +14,7 @@ if [ "$name" = systemctl ]; then
     enable) echo "$2" >>"$state/enabled" ;;
     start | restart) echo "$2" >>"$state/started" ;;
     mask) ;;
+    disable) sed -i "/^$2\$/d" "$state/enabled" ;;
     stop) [ "$2" = crio.service ] || exit 0 ;;
     *) exit 0 ;; # the packages' own scripts
   esac
