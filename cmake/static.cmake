@@ -12,18 +12,7 @@ if(KCLUSTER_STATIC)
   set(PACKAGE_yaml ${YAML_ARCHIVE})
   set(PACKAGE_protobuf ${PROTOBUF_LITE_ARCHIVE})
 
-  # Debian gives libcurl's symbols a version and RHEL does not, where the loader would then warn at every start. So the
-  # program is linked against a library of the same name that only declares them; it is never installed or loaded.
-  execute_process(COMMAND ${CMAKE_NM} --dynamic --defined-only ${CURL_LIBRARIES} OUTPUT_VARIABLE symbols
-    COMMAND_ERROR_IS_FATAL ANY)
-  string(REGEX MATCHALL "curl_[a-z0-9_]+" symbols "${symbols}")
-  list(JOIN symbols "() {}\nvoid " functions)
-  file(CONFIGURE OUTPUT generated/curl_symbols.cpp CONTENT "extern \"C\" {\nvoid ${functions}() {}\n}\n")
-  add_library(curl_symbols SHARED ${CMAKE_BINARY_DIR}/generated/curl_symbols.cpp)
-  set_target_properties(curl_symbols PROPERTIES OUTPUT_NAME curl SOVERSION 4 LIBRARY_OUTPUT_DIRECTORY link-only)
-  target_include_directories(curl_symbols SYSTEM INTERFACE ${CURL_INCLUDE_DIRS})
   set(CMAKE_SKIP_BUILD_RPATH ON)
-  set(PACKAGE_curl curl_symbols)
 
   # gRPC with all that it is made of. Only the system's own libraries stay shared.
   set(archives ${GRPC_LINK_FLAGS})

@@ -21,6 +21,7 @@ BuildRequires:  cli11-devel, libcurl-devel, openssl-devel >= 3.0, yaml-cpp-devel
 BuildRequires:  spdlog-devel, systemd-devel, protobuf-lite-devel, grpc-devel, libarchive-devel, dtl-devel
 BuildRequires:  expat-devel
 %endif
+Requires:       libcurl.so.4()(64bit)
 Recommends:     iproute, nftables
 Suggests:       containerd, kubelet
 

@@ -17,6 +17,8 @@ from pathlib import Path
 # Linked or compiled into the program, by the package that brought it.
 CARRIED = Path(__file__).with_name("carried").read_text().split()
 
+LOADED_LATER = ("libcurl.so.4",)  # at the first request, so the program does not list it
+
 
 def ask(*argv: str) -> str:
     return subprocess.run(argv, capture_output=True, text=True, check=True).stdout
@@ -50,7 +52,7 @@ def component(package: str, linkage: str) -> dict:
 
 
 def components(program: Path) -> list[dict]:
-    packages = sorted({owner(library) for library in needed(program)})
+    packages = sorted({owner(library) for library in (*needed(program), *LOADED_LATER)})
     return [*(component(package, "static") for package in CARRIED),
             *(component(package, "dynamic") for package in packages)]
 

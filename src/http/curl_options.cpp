@@ -85,18 +85,18 @@ void set_peer(CURL* easy, const Endpoint& endpoint) {
   if (endpoint.authorities.empty()) return;
   // without this the distribution's folder of public authorities would be trusted as well
   set(easy, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-  if (curl_version_info(CURLVERSION_NOW)->version_num >= CURL_VERSION_BITS(7, 77, 0))
+  if (libcurl().version_info(CURLVERSION_NOW)->version_num >= CURL_VERSION_BITS(7, 77, 0))
     return set_blob(easy, CURLOPT_CAINFO_BLOB, endpoint.authorities);
   set(easy, CURLOPT_CAINFO, as_file(endpoint.authorities).c_str());
 }
 
 Lines signed_headers(const Endpoint& endpoint, const Request& request) {
-  Lines lines(curl_slist_append(nullptr, ("Content-Type: " + request.content_type).c_str()),
-              curl_slist_free_all);
+  Lines lines(libcurl().slist_append(nullptr, ("Content-Type: " + request.content_type).c_str()),
+              libcurl().slist_free_all);
   const auto& token = endpoint.aws->session_token;
   if (!token.empty())
-    curl_slist_append(lines.get(),
-                      Secret("X-Amz-Security-Token: " + token.reveal()).reveal().c_str());
+    libcurl().slist_append(lines.get(),
+                           Secret("X-Amz-Security-Token: " + token.reveal()).reveal().c_str());
   return lines;
 }
 

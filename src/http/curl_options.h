@@ -1,8 +1,4 @@
 #pragma once
-// The program runs with libcurl 7.81 and newer, whichever compiled it: it uses only what 7.81 has,
-// also where later versions deprecate that.
-#define CURL_DISABLE_DEPRECATION
-#include <curl/curl.h>
 #include <fmt/format.h>
 
 #include <memory>
@@ -11,6 +7,7 @@
 #include "base/error.h"
 #include "http/curl_fault.h"
 #include "http/http.h"
+#include "http/libcurl.h"
 
 namespace kcluster {
 
@@ -22,9 +19,9 @@ namespace curl_options {
 
 template <class Value>
 void set(CURL* easy, CURLoption option, Value value) {
-  if (const CURLcode code = curl_easy_setopt(easy, option, value); code != CURLE_OK)
+  if (const CURLcode code = libcurl().easy_setopt(easy, option, value); code != CURLE_OK)
     throw Error(fmt::format("libcurl refuses option {}: {}", static_cast<int>(option),
-                            curl_easy_strerror(code)));
+                            libcurl().easy_strerror(code)));
 }
 
 /// No signals, no protocol but HTTP, our name; proxies and redirects only for the internet.

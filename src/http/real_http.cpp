@@ -8,6 +8,7 @@
 #include <mutex>
 #include <vector>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
 #include "http/curl_fault.h"
@@ -119,15 +120,15 @@ class CurlHttp : public Http {
     Easy easy = take();
     const Lines lines =
         endpoint_.aws ? curl_options::signed_headers(endpoint_, request) : header_lines(request);
-    for (const auto& line : request.headers) curl_slist_append(lines.get(), line.c_str());
+    for (const auto& line : request.headers) libcurl().slist_append(lines.get(), line.c_str());
     configure(easy.get(), transfer);
     set(easy.get(), CURLOPT_HTTPHEADER, lines.get());
     set_request(easy.get(), request);
-    const CURLcode code = curl_easy_perform(easy.get());
+    const CURLcode code = libcurl().easy_perform(easy.get());
     if (transfer.thrown) std::rethrow_exception(transfer.thrown);
     if (code != CURLE_OK) fail(easy.get(), code, transfer);
     long status = 0;
-    curl_easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
+    libcurl().easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
     transfer.response.status = static_cast<int>(status);
     // A login answers a challenge, and must not go where a third party wants it.
     if (has_left_origin(easy.get())) transfer.response.headers.erase("www-authenticate");
@@ -137,28 +138,28 @@ class CurlHttp : public Http {
 
   bool has_left_origin(CURL* easy) const {
     long redirects = 0;
-    curl_easy_getinfo(easy, CURLINFO_REDIRECT_COUNT, &redirects);
+    libcurl().easy_getinfo(easy, CURLINFO_REDIRECT_COUNT, &redirects);
     const char* url = nullptr;
-    curl_easy_getinfo(easy, CURLINFO_EFFECTIVE_URL, &url);
+    libcurl().easy_getinfo(easy, CURLINFO_EFFECTIVE_URL, &url);
     return redirects > 0 && (url == nullptr || !lower(url).starts_with(lower(host_url()) + "/"));
   }
 
   static Lines header_lines(const Request& request) {
     const auto accept =
         "Accept: " + (request.accept.empty() ? "application/json, */*" : request.accept);
-    Lines lines(curl_slist_append(nullptr, accept.c_str()), curl_slist_free_all);
+    Lines lines(libcurl().slist_append(nullptr, accept.c_str()), libcurl().slist_free_all);
     const std::string type = "Content-Type: " + request.content_type;
-    curl_slist_append(lines.get(), request.body.empty() ? "Content-Type:" : type.c_str());
-    curl_slist_append(lines.get(), "Expect:");  // no second round trip before large bodies
+    libcurl().slist_append(lines.get(), request.body.empty() ? "Content-Type:" : type.c_str());
+    libcurl().slist_append(lines.get(), "Expect:");  // no second round trip before large bodies
     if (request.offset > 0)
-      curl_slist_append(lines.get(), fmt::format("Range: bytes={}-", request.offset).c_str());
+      libcurl().slist_append(lines.get(), fmt::format("Range: bytes={}-", request.offset).c_str());
     if (request.websocket.empty()) return lines;
     // libcurl has a WebSocket API only from 7.86 on. The key is no secret, and we send no frame.
     for (const auto* line :
          {"Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13",
           "Sec-WebSocket-Key: a2NsdXN0ZXIgY2hlY2sgMQ=="})
-      curl_slist_append(lines.get(), line);
-    curl_slist_append(lines.get(), ("Sec-WebSocket-Protocol: " + request.websocket).c_str());
+      libcurl().slist_append(lines.get(), line);
+    libcurl().slist_append(lines.get(), ("Sec-WebSocket-Protocol: " + request.websocket).c_str());
     return lines;
   }
 
@@ -173,7 +174,7 @@ class CurlHttp : public Http {
   }
 
   void configure(CURL* easy, Transfer& transfer) const {
-    curl_easy_reset(easy);  // keeps its connections
+    libcurl().easy_reset(easy);  // keeps its connections
     curl_options::set_manners(easy, endpoint_.location);
     if (endpoint_.proxy) curl_options::set_proxy(easy, endpoint_);
     set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
@@ -203,8 +204,8 @@ class CurlHttp : public Http {
                                     : curl_options::kind_of(code, transfer.text.data());
     fault.url = endpoint_.url;
     fault.largest_body = endpoint_.largest_body;
-    fault.text = transfer.text[0] ? transfer.text.data() : curl_easy_strerror(code);
-    curl_easy_getinfo(easy, CURLINFO_SSL_VERIFYRESULT, &fault.verification);
+    fault.text = transfer.text[0] ? transfer.text.data() : libcurl().easy_strerror(code);
+    libcurl().easy_getinfo(easy, CURLINFO_SSL_VERIFYRESULT, &fault.verification);
     throw_fault(fault);
   }
 
@@ -219,15 +220,15 @@ class CurlHttp : public Http {
   }
 
   Lines connect_to() const {
-    if (endpoint_.server_name.empty()) return {nullptr, curl_slist_free_all};
+    if (endpoint_.server_name.empty()) return {nullptr, libcurl().slist_free_all};
     const auto address = endpoint_.url.substr(endpoint_.url.find("://") + 3);
-    return {curl_slist_append(nullptr, ("::" + address).c_str()), curl_slist_free_all};
+    return {libcurl().slist_append(nullptr, ("::" + address).c_str()), libcurl().slist_free_all};
   }
 
   Easy take() const {
     const std::scoped_lock hold(lock_);
     if (idle_.empty()) {
-      Easy fresh(curl_easy_init(), curl_easy_cleanup);
+      Easy fresh(libcurl().easy_init(), libcurl().easy_cleanup);
       if (!fresh) throw Error("libcurl has no memory left");
       return fresh;
     }
@@ -251,10 +252,11 @@ class CurlHttp : public Http {
 }  // namespace
 
 std::shared_ptr<Http> make_http(const Endpoint& endpoint, std::stop_token stop) {
-  static const CURLcode started = curl_global_init(CURL_GLOBAL_DEFAULT);  // once, by one thread
-  if (started != CURLE_OK)
-    throw Error(std::string("cannot initialize libcurl: ") + curl_easy_strerror(started));
   return std::make_shared<CurlHttp>(endpoint, std::move(stop));
+}
+
+bool has_libcurl() {
+  return attempt([] { return &libcurl(); }).value.has_value();
 }
 
 }  // namespace kcluster

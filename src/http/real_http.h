@@ -11,4 +11,7 @@ namespace kcluster {
 /// those of the endpoint. A stop ends a request within a second as Interrupted.
 std::shared_ptr<Http> make_http(const Endpoint& endpoint, std::stop_token stop);
 
+/// False on a machine that lacks libcurl, where every request throws Error.
+bool has_libcurl();
+
 }  // namespace kcluster

@@ -9,7 +9,7 @@ from extent import long
 from packages.made import KCLUSTER, ROOT, ask, packages
 
 NEEDED = {"libssl.so.3", "libcrypto.so.3", "libstdc++.so.6", "libm.so.6", "libgcc_s.so.1", "libc.so.6",
-          "libcurl.so.4", "libsystemd.so.0"}
+          "libsystemd.so.0"}
 NEWEST = {"GLIBC": (2, 34), "GLIBCXX": (3, 4, 29), "CXXABI": (1, 3, 13), "OPENSSL": (3, 0, 1), "GCC": (7, 0, 0),
           "LIBSYSTEMD": (249,)}
 
@@ -28,9 +28,9 @@ class Program(unittest.TestCase):
         needed = set(re.findall(r"\(NEEDED\).*\[(.+)\]", ask("readelf", "-d", str(self.program))))
         self.assertEqual({name for name in needed if not name.startswith("ld-linux")}, NEEDED)
 
-    def test_it_loads_no_library_by_name(self):
+    def test_it_loads_only_libcurl_by_name(self):
         names = re.findall(rb"\0(lib[\w+-]+\.so\.\d+)\0", self.program.read_bytes())
-        self.assertEqual({name.decode() for name in names} - NEEDED, set())
+        self.assertEqual({name.decode() for name in names} - NEEDED, {"libcurl.so.4"})
 
     def test_no_symbol_is_newer_than_the_oldest_libraries(self):
         found = needed_versions(self.program)

@@ -70,7 +70,8 @@ constexpr Complaint kComplaints[] = {
     {"not allowed to", "the user may not use sudo for every command", kAllowSudo, false, true},
     {"is mounted noexec", "kcluster cannot start there",
      "install this version's package there, or remount that file system with exec", false, true},
-    {"shared libraries", "kcluster cannot start there", "apt-get install -y libcurl4"},
+    {"shared libraries", "kcluster cannot start there",
+     "install that library, or use a supported system: Ubuntu 22.04, Debian 12 or newer"},
 };
 
 enum class Stage { connecting, logged_in };
