@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,11 @@ namespace kcluster {
 struct Check {
   std::string_view name, summary;
   std::vector<Finding> (*test)(const CheckPlan&, const ReadPorts&);
+};
+
+/// Thrown by a test that cannot be made, for a reason that another row reports or that is no fault.
+struct NotChecked : std::runtime_error {
+  using std::runtime_error::runtime_error;
 };
 
 /// What `init` looks at, in the order of the report.

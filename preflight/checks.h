@@ -33,6 +33,7 @@ Findings check_hostname(const CheckPlan& plan, const ReadPorts& look);
 Findings check_advertise_address(const CheckPlan& plan, const ReadPorts& look);
 // ranges.cpp
 Findings check_ranges(const CheckPlan& plan, const ReadPorts& look);
+Findings check_service_route(const CheckPlan& plan, const ReadPorts& look);
 // previous_network.cpp
 Findings check_previous_network(const CheckPlan& plan, const ReadPorts& look);
 // bridge_segment.cpp
@@ -42,7 +43,11 @@ Findings check_ports(const CheckPlan& plan, const ReadPorts& look);
 // proxy.cpp
 Findings check_proxy(const CheckPlan& plan, const ReadPorts& look);
 Findings check_range_proxy(const CheckPlan& plan, const ReadPorts& look);
+// resolver.cpp
+Findings check_name_server(const CheckPlan& plan, const ReadPorts& look);
 // runtime.cpp
+inline constexpr const char* kNeedsRuntime = "this needs a container runtime that responds";
+Findings check_apparmor(const CheckPlan& plan, const ReadPorts& look);
 Findings check_runtime(const CheckPlan& plan, const ReadPorts& look);
 Findings check_runtime_version(const CheckPlan& plan, const ReadPorts& look);
 Findings check_cgroup_driver(const CheckPlan& plan, const ReadPorts& look);
@@ -52,6 +57,8 @@ Findings check_sandbox_image(const CheckPlan& plan, const ReadPorts& look);
 std::string set_sandbox_image(const std::string& runtime, const std::string& image,
                               const Files& files);
 // versions.cpp
+/// A command to paste.
+std::string install_kubelet(const CheckPlan& plan);
 Findings check_kubernetes_version(const CheckPlan& plan, const ReadPorts& look);
 Findings check_kubelet_version(const CheckPlan& plan, const ReadPorts& look);
 // units.cpp

@@ -11,7 +11,7 @@ namespace kcluster {
 namespace {
 
 constexpr double kGb = 1e9;
-constexpr std::uint64_t kTotal = 32'000'000'000, kTotalBound = 28'000'000'000;
+constexpr std::uint64_t kTotal = 32'000'000'000, kTotalBound = kSmallestDisk;
 constexpr std::uint64_t kImages = 2'000'000'000;  // what a control plane's images take, unpacked
 
 struct Disk {

@@ -20,6 +20,8 @@ constexpr Check kInit[] = {
     {"Hostname", "the node's name is valid and resolves", check_hostname},  // any node
     {"AdvertiseAddress", "the advertise address belongs to this node", check_advertise_address},
     {"NetworkRanges", "pod and Service ranges do not overlap the host's network", check_ranges},
+    {"NameServer", "the node has a name server that CoreDNS can use", check_name_server},
+    {"ServiceRoute", "the node has a route to the Services", check_service_route},
     {"PreviousPodNetwork", "nothing of a previous pod network is in the way",
      check_previous_network},                                                       // any node
     {"HTTPProxy", "the API server is reached without an HTTP proxy", check_proxy},  // any node
@@ -33,6 +35,7 @@ constexpr Check kInit[] = {
      check_cgroup_driver},  // any node
     {"SandboxImage", "the runtime uses the sandbox image of this Kubernetes version",
      check_sandbox_image},  // any node
+    {"AppArmor", "the processes of a container may signal each other", check_apparmor},
     {"KubernetesVersion", "this kcluster supports the Kubernetes version",
      check_kubernetes_version},
     {"KubeletVersion", "the kubelet's version fits the control plane's",

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <algorithm>
 
 #include "host/routes.h"
 #include "kubernetes/pod_networks.h"
@@ -69,6 +70,27 @@ Findings check_ranges(const CheckPlan& plan, const ReadPorts& look) {
   Findings out;
   for (const auto& range : ranges(plan))
     if (judge_addresses(range, facts, out)) judge_routes(range, routes, out);
+  return out;
+}
+
+// The kernel needs a route before kube-proxy's rules get to change a packet's destination.
+Findings check_service_route(const CheckPlan& plan, const ReadPorts& look) {
+  const auto routes = read_routes(look.files);
+  if (routes.empty()) throw NotChecked("the kernel shows no routes");
+  Findings out;
+  for (const auto& range : plan.service_ranges) {
+    if (route_to(range.network, routes)) continue;
+    const auto own = std::ranges::find_if(routes, [&](const Route& route) {
+      return route.destination.contains(parse_ip(plan.advertise_address).value_or(Ip()));
+    });
+    out.push_back(warning(
+        "ServiceRoute",
+        fmt::format("there is no default route and none to {}, so pods on the host's network, "
+                    "such as Calico's and flannel's, cannot reach Services",
+                    range.text()),
+        fmt::format("`ip route add {} dev {}`, and add that route to the network configuration",
+                    range.text(), own == routes.end() ? "INTERFACE" : own->interface)));
+  }
   return out;
 }
 

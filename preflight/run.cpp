@@ -17,6 +17,8 @@ Checked run_check(const Check& row, const CheckPlan& plan, const ReadPorts& look
     out.findings = row.test(plan, look);
   } catch (const Interrupted&) {
     throw;
+  } catch (const NotChecked& reason) {
+    out.not_checked = reason.what();
   } catch (const Error& failure) {
     out.findings = {
         error(out.name, std::string("could not check: ") + failure.what(), failure.remedy)};
@@ -48,7 +50,8 @@ std::vector<Checked> run_checks(std::span<const Check> rows, const CheckPlan& pl
 void apply_ignores(std::span<Finding> findings, std::span<const std::string> names) {
   for (auto& finding : findings)
     // kubeadm has no such check, so no tool that drives it knows to ignore it
-    if (ignored(finding, names) || (called_as_kubeadm() && finding.name.starts_with("Disk")))
+    if (ignored(finding, names) ||
+        (called_as_kubeadm() && (finding.name.starts_with("Disk") || finding.name == "NameServer")))
       finding.weight = Finding::Weight::warning;
 }
 

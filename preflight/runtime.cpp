@@ -4,7 +4,10 @@
 
 #include "base/attempt.h"
 #include "base/text.h"
+#include "config/machines.h"
 #include "cri/runtime_facts.h"
+#include "kubernetes/apparmor.h"
+#include "kubernetes/paths.h"
 #include "preflight/checks.h"
 
 namespace kcluster {
@@ -66,8 +69,27 @@ Findings masked_at_boot(const Runtime* runtime, const ReadPorts& look) {
       fmt::format("`systemctl unmask {0} && systemctl enable {0}`", runtime->unit))};
 }
 
-std::optional<RuntimeState> ask_state(const CheckPlan& plan, const ReadPorts& look) {
-  return attempt([&] { return look.cri(plan.cri_socket)->state(); }).value;
+RuntimeState ask_state(const CheckPlan& plan, const ReadPorts& look) {
+  const auto state = attempt([&] { return look.cri(plan.cri_socket)->state(); });
+  if (!state) throw NotChecked(kNeedsRuntime);
+  return *state;
+}
+
+/// Neither its socket nor its unit is there.
+bool is_not_installed(const std::string& socket, const ReadPorts& look) {
+  const auto name = runtime_of_socket(socket);
+  const auto has_unit =
+      attempt([&] { return look.system.unit_file_state(runtime_unit(socket)).has_value(); });
+  return !name.empty() && !has_unit.value.value_or(false) &&
+         !look.files.look(socket.substr(socket.find("//") + 2));
+}
+
+Finding missing_runtime(const CheckPlan& plan) {
+  const auto name = runtime_of_socket(plan.cri_socket);
+  const auto& version = plan.kubernetes_version.value();
+  return error("CRI", "the container runtime " + name + " is not installed",
+               fmt::format("`{}/setup-container.sh {} --version v1.{}`", paths::scripts, name,
+                           version ? version->minor : known_minors().back().minor));
 }
 
 /// Of a runtime that does not tell the kubelet, which keeps to its configuration then. runc with
@@ -100,6 +122,7 @@ Findings check_runtime(const CheckPlan& plan, const ReadPorts& look) {
   const auto& socket = plan.cri_socket;
   const auto version = attempt([&] { return look.cri(socket)->version(); });
   if (version.why.find(does_not_respond) != std::string::npos) return {hangs(socket, version.why)};
+  if (!version && is_not_installed(socket, look)) return {missing_runtime(plan)};
   if (!version)
     return {error(
         "CRI", fmt::format("the container runtime at {} does not respond: {}", socket, version.why),
@@ -119,29 +142,37 @@ Findings check_runtime(const CheckPlan& plan, const ReadPorts& look) {
 // Silence is the business of CRI. A runtime that does not know RuntimeConfig cannot tell its
 // driver.
 Findings check_runtime_version(const CheckPlan& plan, const ReadPorts& look) {
-  const auto state = ask_state(plan, look);
-  if (!state || !state->cgroup_driver.empty()) return {};
+  if (!ask_state(plan, look).cgroup_driver.empty()) return {};
   return {warning("ContainerRuntimeVersion",
                   "this container runtime does not report its cgroup driver to the kubelet (CRI's "
                   "RuntimeConfig), which a future kubelet will require",
-                  "upgrade it to containerd 2.0, CRI-O 1.28 or newer")};
+                  "upgrade it to containerd 2.0, CRI-O 1.28 or newer; in a Machines file, set "
+                  "`containerdVersion: \"2\"`")};
 }
 
 // Since 1.31 the kubelet takes what the runtime says, so pods start all the same.
 Findings check_cgroup_driver(const CheckPlan& plan, const ReadPorts& look) {
   const auto state = ask_state(plan, look);
-  if (!state || state->cgroup_driver == plan.cgroup_driver) return {};
+  if (state.cgroup_driver == plan.cgroup_driver) return {};
   const auto* runtime = runtime_of(plan.cri_socket);
-  if (state->cgroup_driver.empty()) return judge_untold_driver(plan, look, runtime);
+  if (state.cgroup_driver.empty()) return judge_untold_driver(plan, look, runtime);
   return {finding(
       plan.follows_runtime ? Finding::Weight::warning : Finding::Weight::error, "CgroupDriver",
       fmt::format("the container runtime uses the cgroup driver {}, the kubelet's "
                   "configuration says {}{}",
-                  state->cgroup_driver, plan.cgroup_driver,
+                  state.cgroup_driver, plan.cgroup_driver,
                   plan.follows_runtime ? "; the kubelet will use the runtime's" : ""),
       fmt::format("{} to use systemd for both, and restart the runtime; or set cgroupDriver: {} in "
                   "the KubeletConfiguration",
-                  runtime ? runtime->cgroups : "configure the runtime", state->cgroup_driver))};
+                  runtime ? runtime->cgroups : "configure the runtime", state.cgroup_driver))};
+}
+
+Findings check_apparmor(const CheckPlan& plan, const ReadPorts& look) {
+  if (trim(look.files.read(apparmor::restriction).value_or("")) != "1") return {};
+  const auto runtime = attempt([&] { return look.cri(plan.cri_socket)->version(); });
+  if (!runtime) throw NotChecked(kNeedsRuntime);
+  if (apparmor::allows_stacked_label(runtime->name, runtime->version)) return {};
+  return {warning("AppArmor", apparmor::consequence, apparmor::remedy)};
 }
 
 }  // namespace kcluster

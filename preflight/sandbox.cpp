@@ -85,7 +85,8 @@ Findings check_sandbox_image(const CheckPlan& plan, const ReadPorts& look) {
   if (plan.sandbox_image.empty() || more_upgrades_follow) return {};
   const auto cri = attempt([&] { return look.cri(plan.cri_socket); });
   const auto used = cri ? sandbox_image(**cri, look.system) : "";
-  if (used.empty() || used == plan.sandbox_image) return {};
+  if (used.empty()) throw NotChecked("the container runtime has not named its sandbox image");
+  if (used == plan.sandbox_image) return {};
   return {warning(
       "SandboxImage",
       fmt::format("the container runtime uses the sandbox image {}, Kubernetes {} comes with {}",

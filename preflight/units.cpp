@@ -13,12 +13,11 @@ bool starts_at_boot(const std::string& state) {
 
 }  // namespace
 
-Findings check_kubelet_unit(const CheckPlan&, const ReadPorts& look) {
+Findings check_kubelet_unit(const CheckPlan& plan, const ReadPorts& look) {
   const auto state = look.system.unit_file_state("kubelet.service");
   if (!state)
-    return {
-        error("Service-kubelet", "there is no systemd unit kubelet.service",
-              "install the kubelet's package, which contains it: `apt-get install -y kubelet`")};
+    return {error("Service-kubelet", "there is no systemd unit kubelet.service",
+                  "install the kubelet's package, which contains it: " + install_kubelet(plan))};
   if (starts_at_boot(*state)) return {};
   if (state->starts_with("masked"))
     return {error("Service-kubelet", "kubelet.service is masked, so systemd refuses to start it",
@@ -32,7 +31,8 @@ Findings check_kubelet_unit(const CheckPlan&, const ReadPorts& look) {
 Findings check_firewall(const CheckPlan& plan, const ReadPorts& look) {
   // Without systemd there is no firewalld either; Service-kubelet tells of that.
   const auto active = attempt([&] { return look.system.active("firewalld.service"); });
-  if (!active || !*active) return {};
+  if (!active) throw NotChecked("systemd does not respond");
+  if (!*active) return {};
   std::string open;
   for (const auto& need : plan.ports) open += fmt::format(" --add-port={}/tcp", need.port);
   return {warning("Firewalld", "firewalld is active and may block the cluster's ports",

@@ -2,16 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
 #include "preflight/checks.h"
 
 namespace kcluster {
 namespace {
-
-std::string install(const Version& version) {
-  return fmt::format("`apt-get install -y kubelet='{}.{}.{}-*'` (from pkgs.k8s.io's v{}.{})",
-                     version.major, version.minor, version.patch, version.major, version.minor);
-}
 
 std::string known() {
   std::string out;
@@ -21,6 +17,12 @@ std::string known() {
 }
 
 }  // namespace
+
+std::string install_kubelet(const CheckPlan& plan) {
+  const auto& wanted = plan.kubernetes_version.value();
+  return fmt::format("`{}/setup-kubetools.sh {}`", paths::scripts,
+                     wanted ? wanted->text() : "CLUSTER-VERSION");
+}
 
 Findings check_kubernetes_version(const CheckPlan& plan, const ReadPorts&) {
   const auto& version = plan.kubernetes_version.value();
@@ -34,7 +36,7 @@ Findings check_kubernetes_version(const CheckPlan& plan, const ReadPorts&) {
 Findings check_kubelet_version(const CheckPlan& plan, const ReadPorts&) {
   const auto& wanted = plan.kubernetes_version.value();
   const auto kubelet = plan.kubelet_version ? Version::parse(*plan.kubelet_version) : std::nullopt;
-  const auto remedy = wanted ? install(*wanted) : "`apt-get install -y kubelet`";
+  const auto remedy = install_kubelet(plan);
   if (!kubelet) return {error("KubeletVersion", "no kubelet is installed on this node", remedy)};
   if (!wanted) return {};
   if (kubelet->major > wanted->major || kubelet->minor > wanted->minor)

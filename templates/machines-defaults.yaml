@@ -11,9 +11,15 @@ machines:
 # With several control planes each node balances the API itself, unless you set this or a controlPlaneEndpoint below.
 # endpoint: {virtualIP: 192.168.1.10}
 install: packages   # or `bundle FILE` for machines without internet access, or nothing
+bundle: {systems: @systems@}   # what `kcluster bundle create` takes packages for
 runtime: @runtime@ # containerd or cri-o
-# bridge needs all machines on one network segment, and vxlan works across routers; neither enforces NetworkPolicies.
+# vxlan works in clouds and across routers, and bridge only on a plain network segment; neither enforces NetworkPolicies.
 podNetwork: @network@  # or calico, flannel, none, or manifests by path or https URL: [a.yaml, b.yaml]
+renewCertificates: true   # with a daily timer on each control plane
+# profile: hardened
+# packages: [nfs-common, open-iscsi]
+# kernelModules: [iscsi_tcp]
+# sysctls: {vm.max_map_count: 262144}
 # backup: {schedule: daily, keep: 7, directory: /var/backups}
 # or off-site: {destination: s3://BUCKET/PREFIX, s3: {endpoint: https://minio.example.com}, keyFile: backup.key}
 # registries: [{name: docker.io, mirrors: [{url: "https://harbor.example.com/docker-hub"}]}]

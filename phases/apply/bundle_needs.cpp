@@ -30,6 +30,8 @@ void add_packages(const MachineAction& action, const MachinesFile& file, const S
   };
   if (const auto* install = action.work.as<InstallPackages>())
     append_to(needs.packages, install->requests(file, machine));
+  if (const auto* listed = action.work.as<InstallListedPackages>())
+    append_to(needs.packages, listed->packages);
   if (const auto* repair = action.work.as<RepairService>();
       repair != nullptr && !repair->kubelet_version.empty())
     needs.packages.push_back(kubelet(repair->kubelet_version));

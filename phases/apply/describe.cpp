@@ -13,6 +13,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/nodes.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/services.h"
 #include "machines/records/machine_records.h"
 #include "node/api.h"
 #include "node/cluster_objects.h"
@@ -223,6 +224,8 @@ std::string describe_own_cluster(Ports& ports) {
       !address.empty() && balanced_servers(ports.files).empty())
     machines["endpoint"]["virtualIP"] = address;
   if (const auto user = ports.environment("SUDO_USER")) machines["ssh"]["user"] = *user;
+  if (ports.files.look(fmt::format("{}/{}.timer", paths::systemd_units, certs_renew_timer)))
+    machines["renewCertificates"] = true;
   const auto saved = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");
   const auto keys = parse_json(unbase64(saved).value_or(""));
   if (keys.is_object()) machines.update(keys);

@@ -12,6 +12,7 @@
 #include "node/cluster_objects.h"
 #include "phases/apply/describe.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/file_sets.h"
 #include "plan/machines/old_nodes.h"
 #include "status/absent_machines.h"
 
@@ -35,7 +36,8 @@ std::vector<std::string> needs_of(const SeenMachine& machine, const MachinesFile
     needs.emplace_back("get its labels and taints");
   if (key && survey.records.contains(name))
     for (const auto& set : changed_file_sets(survey.records.at(name), file, machine.spec, *key))
-      needs.push_back("get the changes to `" + set + "`");
+      needs.push_back(set == kKernelSet ? "get the changes to `sysctls` and `kernelModules`"
+                                        : "get the changes to `" + set + "`");
   return needs;
 }
 

@@ -3,15 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <charconv>
 #include <map>
+#include <set>
 
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml_scalar.h"
 #include "config/syntax.h"
+#include "host/await.h"
+#include "kubernetes/systems.h"
 #include "manifest/template.h"
 #include "plan/machines/survey.h"
+#include "plan/preflight.h"
 
 namespace kcluster {
 namespace {
@@ -20,12 +25,9 @@ struct AskedMachine {
   MachineSpec spec;
   MachineFacts facts = {};
   std::string hostname = {}, default_address = {};
+  std::uint64_t disk_size = 0;
 };
 using AskedMachines = std::vector<AskedMachine>;
-
-std::string newest_version() {
-  return Version{1, known_minors().back().minor, known_minors().back().patch}.text();
-}
 
 SshTarget parse_target(const std::string& typed) {
   SshTarget target;
@@ -97,6 +99,35 @@ bool share_network(const AskedMachines& all) {
   });
 }
 
+/// Whether each machine gets a pod's packet from each other one. A single machine shows nothing.
+bool passes_pod_addresses(const AskedMachines& all, Fleet& fleet, const Clock& clock) {
+  if (all.size() < 2 || !share_network(all)) return false;
+  std::map<std::string, std::string> addresses;  // by the name that the fleet knows
+  for (const auto& machine : all) addresses[machine.spec.name] = machine.spec.address;
+  const auto others = [&](const MachineSpec& spec) {
+    std::set<std::string> rest;
+    for (const auto& [name, address] : addresses)
+      if (name != spec.name) rest.insert(address);
+    return rest;
+  };
+  fleet.each([](const MachineSpec&, Remote& remote) { remote.call("pod-packets-senders"); });
+  const auto missing = [&]() -> std::optional<std::string> {
+    std::atomic<bool> has_all = true;
+    fleet.each([&](const MachineSpec& spec, Remote& remote) {
+      remote.call("pod-packets-send",
+                  {{"own", addresses.at(spec.name)}, {"targets", others(spec)}});
+    });
+    fleet.each([&](const MachineSpec& spec, Remote& remote) {
+      const std::set<std::string> senders = remote.call("pod-packets-senders");
+      if (!std::ranges::includes(senders, others(spec))) has_all = false;
+    });
+    return has_all ? std::nullopt : std::optional("some have not arrived");
+  };
+  const bool passes = !try_await(clock, "the test packets", Seconds(1), missing);
+  fleet.require_no_failure();
+  return passes;
+}
+
 /// The kubelet's that all machines have, so that none is installed.
 std::string choose_version(const AskedMachines& all) {
   const auto version = Version::parse(all.front().facts.kubelet);
@@ -105,7 +136,7 @@ std::string choose_version(const AskedMachines& all) {
   };
   if (!version || !find_minor(*version) || version->minor < kOldestMinorOfNewClusters ||
       !std::ranges::all_of(all, has_it))
-    return newest_version();
+    return newest_known_version().text();
   return Version{1, version->minor, version->patch, version->pre}.text();
 }
 
@@ -125,7 +156,22 @@ std::string machine_line(const MachineSpec& spec, const std::string& common_user
                      ssh.empty() ? "" : ", ssh: {" + join(ssh, ", ") + "}");
 }
 
-std::string file_text(const AskedMachines& all) {
+std::string usual_runtime(const AskedMachines& all) {
+  const auto has_crio = [](const AskedMachine& each) {
+    return each.facts.cri_sockets.size() == 1 &&
+           runtime_of_socket(each.facts.cri_sockets.front()) == "cri-o";
+  };
+  return std::ranges::all_of(all, has_crio) ? "cri-o" : "containerd";
+}
+
+std::string supported_systems(const AskedMachines& all) {
+  std::set<std::string> systems;
+  for (const auto& machine : all)
+    if (find_system(machine.facts.system)) systems.insert(machine.facts.system);
+  return "[" + join(std::vector(systems.begin(), systems.end()), ", ") + "]";
+}
+
+std::string file_text(const AskedMachines& all, const FirstChoices& choices) {
   const auto& first = all.front().spec.ssh;
   const auto has_first_user = [&](const AskedMachine& each) {
     return each.spec.ssh.user == first.user;
@@ -140,15 +186,31 @@ std::string file_text(const AskedMachines& all) {
     lines.push_back(machine_line(machine.spec, user));
     if (!has_worker) lines.back().insert(lines.back().size() - 1, ", taints: []");
   }
-  const bool has_crio = std::ranges::all_of(all, [](const AskedMachine& each) {
-    return each.facts.cri_sockets.size() == 1 &&
-           runtime_of_socket(each.facts.cri_sockets.front()) == "cri-o";
-  });
   return fill_plain("machines-defaults", {{"ssh", "{" + join(ssh, ", ") + "}"},
                                           {"machines", join(lines, "\n")},
-                                          {"runtime", has_crio ? "cri-o     " : "containerd"},
-                                          {"network", share_network(all) ? "bridge" : "vxlan "},
+                                          {"systems", supported_systems(all)},
+                                          {"runtime", fmt::format("{:<10}", choices.runtime)},
+                                          {"network", fmt::format("{:<6}", choices.pod_network)},
                                           {"version", choose_version(all)}});
+}
+
+/// The document that lets a control plane with a small disk pass; "": none needs it. Preflight
+/// judges, because it also knows the disks below a small file system.
+std::string disk_exception(const MachinesFile& file, const AskedMachines& all,
+                           const MachinesFile& asked, Fleet& fleet) {
+  bool is_needed = false;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const auto& spec = all[i].spec;
+    if (!spec.control_plane || all[i].disk_size >= kSmallestDisk) continue;
+    const auto report = fleet.at(asked.machines[i]).query(node_command::preflight(file, spec));
+    for (const auto& check : list_in(report, "/checks")) {
+      if (string_in(check, "/name") != "Disk" || string_in(check, "/result") != "error") continue;
+      is_needed = true;
+      fleet.warn(spec.name, string_in(check, "/findings/0/what") +
+                                "; the file allows that, but images and logs can soon fill it");
+    }
+  }
+  return is_needed ? fill_plain("small-disk", {}) : "";
 }
 
 AskedMachines ask_machines(const MachinesFile& asked, Fleet& fleet) {
@@ -165,6 +227,7 @@ AskedMachines ask_machines(const MachinesFile& asked, Fleet& fleet) {
     const auto identity = remote.call("identity");
     machine.hostname = lower(string_in(identity, "/hostname"));
     machine.default_address = string_in(identity, "/defaultAddress");
+    machine.disk_size = identity.at("diskSize");
   });
   fleet.require_no_failure();
   return all;
@@ -184,9 +247,10 @@ std::string example_machines_file() {
         "  role: worker\n"
         "  # ssh: {host: worker2.example.com, port: 2222}\n"
         "  # taints: [dedicated=batch:NoSchedule]"},
+       {"systems", "[ubuntu-24.04/amd64]"},
        {"runtime", "containerd"},
        {"network", "bridge"},
-       {"version", newest_version()}});
+       {"version", newest_known_version().text()}});
 }
 
 MachinesFile machines_to_ask(const std::vector<std::string>& targets, unsigned control_planes,
@@ -206,11 +270,21 @@ MachinesFile machines_to_ask(const std::vector<std::string>& targets, unsigned c
   return file;
 }
 
-std::string generate_machines_file(const MachinesFile& asked, Fleet& fleet) {
+std::string generate_machines_file(const MachinesFile& asked, FirstChoices choices, Fleet& fleet,
+                                   const Clock& clock) {
   auto all = ask_machines(asked, fleet);
   for (auto& machine : all) machine.spec.address = choose_address(machine, all);
+  if (choices.runtime.empty()) choices.runtime = usual_runtime(all);
+  if (choices.pod_network.empty())
+    choices.pod_network = passes_pod_addresses(all, fleet, clock) ? "bridge" : "vxlan";
+  else if (choices.pod_network == "bridge" && all.size() > 1 &&
+           !passes_pod_addresses(all, fleet, clock))
+    fleet.warn(all.front().spec.name,
+               "the network between the machines drops the packets of pods, so `bridge` will not "
+               "work; `vxlan` does");
   choose_names(all, fleet);
-  return file_text(all);
+  const auto text = file_text(all, choices);
+  return text + disk_exception(load_machines(text, "the generated file"), all, asked, fleet);
 }
 
 }  // namespace kcluster

@@ -264,7 +264,10 @@ std::string unsupported_system(Remote& remote) {
 }
 
 /// The findings that setup-container.sh fixes.
-constexpr const char* kFixedBySetup[] = {"CRI", "CgroupDriver", "ContainerRuntimeVersion",
+constexpr const char* kFixedBySetup[] = {"CRI",
+                                         "CgroupDriver",
+                                         "ContainerRuntimeVersion",
+                                         "AppArmor",
                                          "FileContent--proc-sys-net-ipv4-ip_forward",
                                          "FileContent--proc-sys-net-ipv6-conf-default-forwarding"};
 
@@ -296,15 +299,31 @@ MachinesFile with_files_written(MachinesFile file, const SeenMachine& machine) {
   return file;
 }
 
+/// The same as the machine's own kubelet will see it. In a cluster that exists, CoreDNS runs
+/// already, so a missing name server is only a warning.
+MachinesFile with_own_resolver(MachinesFile file, const Survey& survey, const MachineSpec& spec) {
+  if (spec.kubelet.contains("resolvConf"))
+    file.documents["InitConfiguration"]["nodeRegistration"]["kubeletExtraArgs"].push_back(
+        {{"name", "resolv-conf"}, {"value", spec.kubelet["resolvConf"]}});
+  if (survey.exists) file.documents["InitConfiguration"]["skipPhases"] = {"addon"};
+  return file;
+}
+
+/// `join` makes these only once it knows the cluster's configuration.
+bool is_about_network(const std::string& check) {
+  return check == "NameServer" || check == "ServiceRoute";
+}
+
 /// Before its packages are installed, only the machine itself can be judged.
 bool is_about_hardware(const std::string& check, const MachineSpec& spec) {
-  return check == "Disk" || check == "Clock" ||
+  return check == "Disk" || check == "Clock" || is_about_network(check) ||
          (spec.control_plane &&
           (check == "NumCPU" || check == "Mem" || check == "Port" || check == "NetworkRanges"));
 }
 
 void run_preflight(const MachinesFile& file, const Survey& survey, const SeenMachine& machine,
                    Remote& remote, const Fleet& fleet) {
+  const auto& spec = machine.spec;
   auto missing = missing_packages(file, machine);
   for (const auto* helper : {"keepalived", "haproxy", "skopeo"}) std::erase(missing, helper);
   const auto assumed = with_files_written(with_runtime_set_up(file, machine), machine);
@@ -312,22 +331,27 @@ void run_preflight(const MachinesFile& file, const Survey& survey, const SeenMac
     const auto is_fixed = [&](const char* each) { return check == each; };
     const bool sets_up = assumed.documents != file.documents;
     if (!sets_up || std::ranges::none_of(kFixedBySetup, is_fixed))
-      fleet.warn(machine.spec.name, check + ": " + text);
+      fleet.warn(spec.name, check + ": " + text);
   };
-  if (missing.empty() && !machine.spec.control_plane)
-    return remote.run(node_command::join_preflight(assumed, machine.spec),
-                      [&](const Event& event) { warn(event.subject, event.text); });
-  const auto report = remote.query(node_command::preflight(assumed, machine.spec));
+  if (missing.empty() && !spec.control_plane)
+    remote.run(node_command::join_preflight(assumed, spec),
+               [&](const Event& event) { warn(event.subject, event.text); });
+  const auto report =
+      remote.query(node_command::preflight(with_own_resolver(assumed, survey, spec), spec));
+  const auto counts = [&](const std::string& check) {
+    return missing.empty() ? spec.control_plane || is_about_network(check)
+                           : is_about_hardware(check, spec);
+  };
   std::string faults;
   for (const auto& check : list_in(report, "/checks"))
     for (const auto& finding : list_in(check, "/findings")) {
-      if (!missing.empty() && !is_about_hardware(check.at("name"), machine.spec)) continue;
+      if (!counts(check.at("name"))) continue;
       const auto name = string_in(finding, "/name");
       // These are the checks of init, which cannot know that the machine will join.
       const bool is_in_use = survey.exists && name == "NetworkRanges";
       const auto remedy = is_in_use ? kRangeInUseRemedy : string_in(finding, "/remedy");
       const auto text = string_in(finding, "/what") + (remedy.empty() ? "" : "; " + remedy);
-      if (finding.at("weight") == "error" && !is_in_use)
+      if (finding.at("weight") == "error" && !is_in_use && (spec.control_plane || name != "Disk"))
         faults += fmt::format("\n  {}: {}", name, text);
       else
         warn(name, text);
@@ -383,6 +407,17 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
       remote.run_program({"systemd-analyze", "calendar", "--", file.backup->schedule}).exit != 0)
     throw Error("invalid backup.schedule \"" + file.backup->schedule + "\"",
                 "use one such as daily; see systemd.time(7)");
+}
+
+/// The API servers begin to verify the kubelets before the workers have their certificates.
+void warn_of_hardening(const MachinesFile& file, const Survey& survey, const Fleet& fleet) {
+  if (file.is_hardened && std::ranges::any_of(survey.settings, [](const Json& each) {
+        return string_in(each, "/key").ends_with("kubelet-certificate-authority");
+      }))
+    fleet.warn(survey.leader,
+               "with the hardened profile, `kubectl logs` and `exec` fail on each node until up to "
+               "a minute after its turn, and each container gets the runtime's seccomp profile "
+               "when it next starts");
 }
 
 void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& here, Survey& survey) {
@@ -522,6 +557,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
   survey_file_sets(file, fleet, survey);
   check_all_machines(file, fleet, here, survey);
+  warn_of_hardening(file, survey, fleet);
   check_control_plane_labels(file, fleet, survey);
   warn_of_unchecked_machines(file, fleet, survey);
   check_tunnel_port(file, survey, here.clock, fleet);

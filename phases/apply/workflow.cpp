@@ -4,10 +4,12 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "config/faults.h"
 #include "config/validate.h"
 #include "kube/client.h"
+#include "kubernetes/paths.h"
 #include "kubernetes/readiness.h"
 #include "machines/access/user_kubeconfig.h"
 #include "machines/plan/maintenance.h"
@@ -47,6 +49,7 @@ namespace {
 
 /// A new pod network may have to pull its images and find its peers.
 constexpr Millis kCheckAfterChanges = std::chrono::minutes(2), kCheckUnchanged = Seconds(30);
+constexpr Seconds kSlowStep{5};
 
 Result unlisted_result(const char* key, const std::string& what,
                        const std::vector<std::string>& names) {
@@ -94,11 +97,14 @@ bool has_pod_network(const MachinesFile& file, Remote& leader) {
                              [](const Json& node) { return readiness(node).ready; });
 }
 
-/// What was seen to be done, by action.
+/// What was seen to be done, by action. A slow one has the time of its slowest machine.
 std::string changes_text(const FleetPlan& plan, const std::vector<PerformedAction>& performed) {
   std::set<std::pair<std::string, std::string>> seen;
-  for (const auto& each : performed)
+  std::map<std::string, Millis> longest;
+  for (const auto& each : performed) {
     if (each.has_changed) seen.emplace(each.machine, each.summary);
+    longest[each.summary] = std::max(longest[each.summary], each.took);
+  }
   std::vector<std::pair<std::string, std::vector<std::string>>> done;
   for (const auto& action : plan.actions()) {
     if (seen.erase({action.machine, action.summary}) == 0) continue;
@@ -107,8 +113,11 @@ std::string changes_text(const FleetPlan& plan, const std::vector<PerformedActio
     entry->second.push_back(action.machine);
   }
   std::string text;
-  for (const auto& [summary, machines] : done)
-    text += fmt::format("changed: {}: {}\n", few_names(machines), summary);
+  for (const auto& [summary, machines] : done) {
+    const auto took = std::chrono::round<Seconds>(longest[summary]);
+    text += fmt::format("changed: {}: {}{}\n", few_names(machines), summary,
+                        took < kSlowStep ? "" : fmt::format(" ({} s)", took.count()));
+  }
   return text;
 }
 
@@ -237,12 +246,22 @@ std::string verdict_line(const CheckReport& check, bool after_changes) {
   return "check: " + check.verdict() + "\n";
 }
 
-/// Moves what is said about the kubeconfig into the summary, and adds the next command.
-void add_access(Result& kubeconfig, bool has_failed, std::string& summary) {
-  summary += std::exchange(kubeconfig.words, "");
-  if (!has_failed && !summary.empty())
-    summary += fmt::format("next: kubectl --context {} get nodes\n",
-                           string_in(kubeconfig.value, "/context"));
+/// The last line works as it stands.
+std::string next_command(const Json& kubeconfig, const ApplyRequest& request,
+                         const MachinesFile& file, const Ports& ports) {
+  if (ports.system.ask({"sh", "-c", "command -v kubectl"}).exit == 0)
+    return fmt::format("next: kubectl {}--context {} get nodes\n",
+                       request.kubeconfig.empty()
+                           ? ""
+                           : "--kubeconfig " + shell_word(string_in(kubeconfig, "/file")) + " ",
+                       shell_word(string_in(kubeconfig, "/context")));
+  const auto script = std::string(paths::scripts) + "/setup-kubetools.sh";
+  return fmt::format(
+      "this computer has no kubectl{}\nnext: {}\n",
+      ports.files.look(script)
+          ? fmt::format("; to install it: sudo {} {} --only-kubectl", script, file.version())
+          : "",
+      file.command("status"));
 }
 
 /// Notes on the machines and in the cluster that the file has been applied.
@@ -342,9 +361,12 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
     unfinished = confirm_result(request, file, executor, round.survey);
   }
   const bool has_failed = check.error || unfinished || !fleet.failures().empty();
-  if (kubeconfig) add_access(*kubeconfig, has_failed, summary);
+  if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
   auto warnings = warnings_result(fleet, round.warnings_of_checks);
-  warnings.words = summary + (round.applied ? warnings.words : "");  // as one paragraph
+  warnings.words = (round.applied && request.lists_warnings ? warnings.words : "") +
+                   summary;  // as one paragraph
+  if (kubeconfig && !has_failed && !summary.empty())
+    warnings.words += next_command(kubeconfig->value, request, file, ports);
   results.push_back(warnings);
   if (kubeconfig) results.push_back(*kubeconfig);
   if (check.error && unfinished)

@@ -16,8 +16,9 @@ struct ApplyRequest {
   PodNetwork network;
   /// nullopt for a restore, whose data has them already.
   std::optional<std::vector<ListedAddon>> addons = {};
-  Ports* tools = nullptr;  ///< with `addons`: they run helm, also in a dry run
-  bool diff = false;       ///< the plan shows fields and file contents
+  Ports* tools = nullptr;      ///< with `addons`: they run helm, also in a dry run
+  bool diff = false;           ///< the plan shows fields and file contents
+  bool lists_warnings = true;  ///< in its closing text; false: the progress has shown them
 };
 
 struct ApplyHooks {

@@ -6,6 +6,7 @@
 #include "phases/certs/closing.h"
 #include "phases/certs/handover.h"
 #include "phases/certs/plan/fleet.h"
+#include "phases/certs/plan/timers.h"
 
 namespace kcluster {
 namespace {
@@ -106,5 +107,10 @@ void TakeOverKeys::run(ActionRun& run) const {
 }
 
 NotYet TakeOverKeys::missing(ActionRun& run) const { return still_pending(stage, run); }
+
+NotYet SetCertificateTimer::missing(ActionRun& run) const {
+  const bool is_there = std::ranges::count(run.remote().facts().timers, timer) > 0;
+  return unless(is_there == is_wanted, timer + (is_there ? " is still there" : " is missing"));
+}
 
 }  // namespace kcluster

@@ -7,7 +7,6 @@
 #include "kubernetes/paths.h"
 #include "node/certs/approval_timer.h"
 #include "node/certs/approve_serving.h"
-#include "phases/init/hardening_files.h"
 
 namespace kcluster {
 namespace {
@@ -24,13 +23,6 @@ std::string still_missing(const ServingPlan& plan, Client& api) {
 }
 
 }  // namespace
-
-void lay_hardening(const HardeningPlan& plan, Files& files) {
-  if (plan.files.empty()) return;
-  files.make_dir(paths::hardening, 0700);
-  for (const auto& file : plan.files)
-    if (!files.look(file.path)) files.write(file.path, hardening_text(file.content), {0600});
-}
 
 void approve_own_serving(const ServingPlan& plan, const Files& files, Client& api,
                          const Clock& clock) {

@@ -9,6 +9,7 @@
 #include "node/core_addons.h"
 #include "node/endpoint/api_balancer.h"
 #include "node/endpoint/virtual_ip.h"
+#include "node/hardening_files.h"
 #include "node/kubelet.h"
 #include "node/preflight.h"
 #include "node/wait_control_plane.h"

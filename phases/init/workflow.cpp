@@ -4,11 +4,14 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "config/machines.h"
 #include "config/node_range.h"
 #include "kube/wrong_node.h"
 #include "node/endpoint/api_balancer.h"
 #include "node/preflight.h"
 #include "node/user_phases/steps.h"
+#include "observe/node.h"
+#include "observe/services.h"
 #include "phases/init/inherit.h"
 #include "phases/init/table.h"
 #include "phases/network/virtual_ip_commands.h"
@@ -43,9 +46,22 @@ std::vector<Step> init_steps(const Prepared& prepared, const std::string& phase,
 
 // Errors are reported before anything is written, even the lock. With the lock the node is read
 // again, because another command may have changed it in between.
+/// So that the checks run on a new machine, and say how to install what it lacks.
+static void assume_usual_installation(Config& wishes, const Files& files, const System& system) {
+  if (wishes.init.node.cri_socket.empty() && cri_sockets(files).empty())
+    wishes.init.node.cri_socket = socket_of_runtime(
+        attempt([&] { return system.unit_file_state("crio.service"); }).value.value_or(std::nullopt)
+            ? "cri-o"
+            : "containerd");
+  if (wishes.cluster.kubernetes_version.empty() && installed_kubelet(files, system).empty())
+    wishes.cluster.kubernetes_version = newest_known_version().text();
+}
+
 PreflightReport check_before_init(const InitOptions& options, Runner& runner) {
   auto& observed = runner.observed();
-  const Prepared prepared = prepare_init(options, Scope::part, observed);
+  auto input = read_init_input(options, observed);
+  assume_usual_installation(input.wishes, observed.files, observed.system);
+  const Prepared prepared = prepare_init(input, options, Scope::part, observed, "");
   require_virtual_ip(options.virtual_ip, prepared.plan.wait.advertise_address, observed);
   if (options.api_balancer) require_api_balancer(observed.files, observed.system);
   const auto& plan = prepared.plan.preflight;

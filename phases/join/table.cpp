@@ -7,6 +7,7 @@
 #include "node/cluster_changes.h"
 #include "node/endpoint/api_balancer.h"
 #include "node/endpoint/virtual_ip.h"
+#include "node/hardening_files.h"
 #include "node/kubelet.h"
 #include "node/preflight.h"
 #include "node/wait_control_plane.h"

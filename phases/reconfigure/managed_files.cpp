@@ -122,7 +122,7 @@ std::vector<FileEdit> plan_managed_files(const FileSet& set, const ReadPorts& po
   const auto list_path = file_list_path(set.name);
   const auto listed = read_list(list_path, files);
   Json of_others = Json::object(), entries = Json::object();
-  for (const auto* other : {kProxySet, kRegistriesSet, kFilesSet})
+  for (const auto* other : kFileSets)
     if (other != set.name) of_others.update(read_list(file_list_path(other), files));
   std::vector<FileEdit> edits, writes;
   for (const auto& file : set.files) {

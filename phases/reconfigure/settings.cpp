@@ -17,6 +17,7 @@
 #include "node/api.h"
 #include "node/cluster_changes.h"
 #include "node/cluster_objects.h"
+#include "node/hardening_files.h"
 #include "node/read_configuration.h"
 #include "node/static_pods.h"
 #include "observe/membership.h"
@@ -164,6 +165,7 @@ NodeChange plan_node(const View& view, const Json& wanted, const SettingsOptions
   if (change.kubelet) refuse_pushed_out_pods(view, ports.files, draft);
   std::vector<ManualChange> edits;
   if (change.control_plane) {
+    lay_hardening(plan_hardening(after, ""), draft);
     configure_control_plane(before, after, view.around, draft, ports.clock.now(), unapplied);
     refuse_removal_of_named_files(change.files, draft);
     check_draft(draft, ports.files, view.config(view.stored).cluster,

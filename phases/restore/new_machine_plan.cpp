@@ -143,7 +143,7 @@ void describe_machine(const Seen& seen, const Ports& ports, NewMachinePlan& plan
   if (stored && *stored) machine.stored_kubelet = **stored;
   machine.has_managed_registries = ports.files.look(file_list_path(kRegistriesSet)).has_value();
   machine.is_managed = [&files = ports.files](const Path& path) {
-    return std::ranges::any_of(std::array{kProxySet, kRegistriesSet, kFilesSet},
+    return std::ranges::any_of(kFileSets,
                                [&](const char* set) { return is_in_file_list(path, set, files); });
   };
 }

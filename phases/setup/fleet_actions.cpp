@@ -3,6 +3,7 @@
 #include <algorithm>
 #include "base/text.h"
 #include "phases/setup/bundle_delivery.h"
+#include "phases/setup/listed_packages.h"
 #include "phases/setup/plan/fleet.h"
 #include "phases/setup/send_file_sets.h"
 #include "plan/machines/differences.h"
@@ -47,6 +48,18 @@ NotYet InstallPackages::missing(ActionRun& run) const {
   if (*first != "kubelet") return "it still lacks " + *first;
   return "its installed kubelet is " +
          (machine.facts->kubelet.empty() ? "missing" : "still " + machine.facts->kubelet);
+}
+
+void InstallListedPackages::run(ActionRun& run) const {
+  SendProgram().run(run);
+  const auto sent = send_bundled_packages(packages, run);
+  run.remote().step_of_program(run.action.summary, install_command(packages, kAgentCache));
+  if (!sent.empty()) run.remote().remove(sent);
+}
+
+NotYet InstallListedPackages::missing(ActionRun& run) const {
+  const auto lacking = lacking_packages(packages, run.remote());
+  return unless(lacking.empty(), "it still lacks " + join(lacking, ", "));
 }
 
 void WriteFiles::run(ActionRun& run) const {

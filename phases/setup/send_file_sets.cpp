@@ -10,6 +10,7 @@
 #include "base/json_in.h"
 #include "host/memory_stream.h"
 #include "phases/setup/containerd_config.h"
+#include "phases/setup/listed_packages.h"
 #include "phases/setup/registry_check.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
@@ -26,6 +27,7 @@ std::vector<std::string> exceptions_of(const MachinesFile& file, const SeenMachi
 FileSet set_named(const std::string& name, const MachinesFile& file, const SeenMachine& machine) {
   if (name == kFilesSet)
     return {name, files_set(file, machine.spec).files, runtime_socket(file, machine)};
+  if (name == kKernelSet) return kernel_set(file);
   if (name == kProxySet)
     return proxy_set(file, exceptions_of(file, machine), runtime_socket(file, machine));
   auto set = registries_set(file, runtime_socket(file, machine));
@@ -56,7 +58,7 @@ void check_proxy(const ProxySettings& proxy, Remote& remote) {
 /// The two keys would undo each other's work at every run.
 void refuse_shared_files(const MachinesFile& file, const SeenMachine& machine) {
   const auto listed = files_set(file, machine.spec).files;
-  for (const std::string key : {kProxySet, kRegistriesSet}) {
+  for (const std::string key : {kProxySet, kRegistriesSet, kKernelSet}) {
     const auto set = set_named(key, file, machine);
     for (const auto& each : listed) {
       const auto other = std::ranges::find(set.files, each.path, &ManagedFile::path);
@@ -81,7 +83,7 @@ void refuse_shared_files(const MachinesFile& file, const SeenMachine& machine) {
 }  // namespace
 
 void preview_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& remote) {
-  for (const std::string name : {kProxySet, kRegistriesSet, kFilesSet}) {
+  for (const std::string name : kFileSets) {
     const auto set = set_named(name, file, machine);
     if (set.files.empty() && std::ranges::count(machine.facts->file_sets, name) == 0) continue;
     // A new machine proves its registries, also if it has their files from an earlier cluster.
@@ -94,9 +96,14 @@ void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& 
                         const Fleet& fleet) {
   refuse_shared_files(file, machine);
   preview_file_sets(file, machine, remote);
+  find_due_packages(file, machine, remote);
   for (const auto& entry : machine.due_file_sets)
     for (const auto& text : entry.second.warnings) fleet.warn(machine.spec.name, text);
+  // A package may bring the module.
+  if (machine.due_file_sets.contains(kKernelSet) && machine.due_packages.empty())
+    remote.call("check-kernel", {{"set", file_set_document(kernel_set(file))}});
   if (file.is_offline()) return;  // those servers may only be there for creating the bundle
+  if (machine.facts->lacks_libcurl) return;  // apt and the test pulls then show a fault later
   if (file.setup.proxy && machine.due_file_sets.contains(kProxySet))
     check_proxy(*file.setup.proxy, remote);
   if (!machine.due_file_sets.contains(kRegistriesSet) && !machine.due_file_sets.contains(kProxySet))

@@ -17,6 +17,7 @@
 #include "phases/reconfigure/file_readers.h"
 #include "phases/reconfigure/managed_files.h"
 #include "phases/setup/containerd_config.h"
+#include "phases/setup/kernel_settings.h"
 #include "report/diff.h"
 
 namespace kcluster {
@@ -125,7 +126,10 @@ Json preview_file_set(const FileSet& set, const Ports& ports) {
       if (reads_changed_file(component, edits, ports.files)) restarts.emplace_back(component);
     if (changes_kubelet(edits, ports.files)) restarts.emplace_back("kubelet");
   }
-  return {{"due", !edits.empty() || !restarts.empty() || ports.files.look(unfinished_mark(set))},
+  const auto settings = due_kernel_settings(set, ports);
+  return {{"due", !edits.empty() || !restarts.empty() || !settings.empty() ||
+                      ports.files.look(unfinished_mark(set))},
+          {"settings", settings},
           {"paths", changed},
           {"removed", removed},
           {"restarts", restarts},
@@ -141,6 +145,7 @@ void write_file_set(const FileSet& set, Ports& ports) {
   ports.files.write(unfinished_mark(set), "", {0600});
   try {
     write_edits(edits, ports.files);
+    apply_kernel_settings(set, ports);
     if (restart) restart_runtime(set.cri_socket, ports);
     // The proxy comes before the set-up, when a containerd from Docker has CRI switched off.
     if (set.name == kRegistriesSet || (set.name == kFilesSet && restart))

@@ -41,6 +41,7 @@
 #include "phases/restore/pod_addresses.h"
 #include "phases/restore/survivor.h"
 #include "phases/restore/table.h"
+#include "phases/setup/kernel_settings.h"
 #include "phases/setup/write_file_set.h"
 #include "plan/restore/plan.h"
 #include "status/leftovers.h"
@@ -140,6 +141,7 @@ class NodeAgent : public Agent {
 
   Json facts(const Json&) {
     auto facts = observe_machine(ports_.files, ports_.system, ports_.clock.now(), program_);
+    facts.lacks_libcurl = !host_.has_libcurl();
     for (const auto& socket : facts.cri_sockets)
       if (const auto images = attempt([&] { return ports_.cri(socket)->images(); }))
         facts.images.insert(facts.images.end(), images->begin(), images->end());
@@ -202,8 +204,19 @@ class NodeAgent : public Agent {
 
   Json identity(const Json&) {
     const auto host = ports_.system.facts();
-    return {{"hostname", host.hostname}, {"defaultAddress", default_address(ports_.files, host)}};
+    return {
+        {"hostname", host.hostname},
+        {"defaultAddress", default_address(ports_.files, host)},
+        {"diskSize", attempt([&] { return ports_.files.space("/var").total; }).value.value_or(0)}};
   }
+
+  Json send_pod_packets(const Json& request) {
+    for (const auto& target : request.at("targets"))
+      host_.send_pod_packet(request.at("own"), target);
+    return {};
+  }
+
+  Json pod_packet_senders(const Json&) { return host_.pod_packet_senders(); }
 
   Json time(const Json&) {
     return std::chrono::duration_cast<Millis>(ports_.clock.now().time_since_epoch()).count();
@@ -403,6 +416,11 @@ class NodeAgent : public Agent {
     return preview_file_set(parse_file_set(request.at("set")), ports_);
   }
 
+  Json check_kernel(const Json& request) {
+    check_kernel_settings(parse_file_set(request.at("set")), ports_);
+    return {};
+  }
+
   Json write_files(const Json& request) {
     Ports ports = ports_;
     ports.tell = warnings();
@@ -491,12 +509,19 @@ class NodeAgent : public Agent {
     return {};
   }
 
+  void write_scripts(const Path& directory) {
+    for (const auto* name :
+         {"setup-common.sh", "setup-container.sh", "setup-kubetools.sh", "upgrade-runtime.sh"})
+      ports_.files.write(directory / name, find_template(name).text, {0755});
+  }
+
   /// What kcluster's package would bring: the program, its scripts and the kubelet's drop-in.
   Json install(const Json& request) {
     auto& files = ports_.files;
-    for (const auto* name :
-         {"setup-common.sh", "setup-container.sh", "setup-kubetools.sh", "upgrade-runtime.sh"})
-      files.write(Path(kAgentCache) / name, find_template(name).text, {0755});
+    write_scripts(kAgentCache);
+    // The manual names them there. The run uses the copies above, so /usr may be read-only.
+    if (!belongs_to_package(paths::scripts, ports_.system))
+      attempt([&] { write_scripts(paths::scripts); });
     // The drop-in replaces the unit's command line, so a node that has one of its own gets none.
     const bool has_own_flags = files.look(paths::kubelet_conf) &&
                                (!kubelet_flag(files, "--kubeconfig").path.empty() ||
@@ -526,6 +551,8 @@ class NodeAgent : public Agent {
       {"udp-send", &NodeAgent::udp_send},
       {"udp-senders", &NodeAgent::udp_senders},
       {"udp-close", &NodeAgent::udp_close},
+      {"pod-packets-send", &NodeAgent::send_pod_packets},
+      {"pod-packets-senders", &NodeAgent::pod_packet_senders},
       {"virtual-ip", &NodeAgent::virtual_ip},
       {"export-cas", &NodeAgent::export_cas},
       {"import-cas", &NodeAgent::import_cas},
@@ -560,6 +587,7 @@ class NodeAgent : public Agent {
       {"journal", &NodeAgent::journal},
       {"install", &NodeAgent::install},
       {"preview-files", &NodeAgent::preview_files},
+      {"check-kernel", &NodeAgent::check_kernel},
       {"write-files", &NodeAgent::write_files},
       {"fetch", &NodeAgent::fetch},
       {"check-begin", &NodeAgent::begin_check},

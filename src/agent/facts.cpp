@@ -137,8 +137,7 @@ void observe_program(const std::string& own, const Files& files, const System& s
   facts.same_program = facts.program == own;
   if (facts.same_program || found.empty()) return;
   facts.newer_kcluster = newer_build(found, own, system);
-  if (system.ask({"dpkg-query", "--search", facts.program}).exit == 0 ||
-      system.ask({"rpm", "--query", "--file", facts.program}).exit == 0)
+  if (belongs_to_package(facts.program, system))
     facts.packaged_program = std::exchange(facts.program, kUnpackaged);
 }
 
@@ -147,6 +146,9 @@ void observe_system(const Files& files, MachineFacts& facts) {
   facts.keepalived = files.look(kKeepalived).has_value();
   facts.haproxy = files.look(api_balancer::haproxy).has_value();
   facts.skopeo = has_skopeo(files);
+  for (const auto* timer : {certs_renew_timer, certs_approve_serving_timer})
+    if (files.look(fmt::format("{}/{}.timer", paths::systemd_units, timer)))
+      facts.timers.emplace_back(timer);
 }
 
 void observe_kubelet_and_runtime(const Files& files, const System& system, MachineFacts& facts) {
@@ -159,6 +161,11 @@ void observe_kubelet_and_runtime(const Files& files, const System& system, Machi
 }
 
 }  // namespace
+
+bool belongs_to_package(const std::string& path, const System& system) {
+  return system.ask({"dpkg-query", "--search", path}).exit == 0 ||
+         system.ask({"rpm", "--query", "--file", path}).exit == 0;
+}
 
 MachineFacts observe_machine(const Files& files, const System& system, Time now,
                              const std::string& own_program) {
@@ -193,7 +200,7 @@ MachineFacts observe_machine(const Files& files, const System& system, Time now,
         list_in(init->wishes, "/cluster/apiServer/extraArgs"),
         [](const Json& arg) { return string_in(arg, "/name") == flag_names::shutdown_delay; });
   }
-  for (const auto* set : {kProxySet, kRegistriesSet, kFilesSet})
+  for (const auto* set : kFileSets)
     if (has_file_set(set, files)) facts.file_sets.emplace_back(set);
   observe_restores(files, facts);
   facts.changing_cas = changing_cas(files);

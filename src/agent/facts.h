@@ -12,4 +12,6 @@ namespace kcluster {
 MachineFacts observe_machine(const Files& files, const System& system, Time now,
                              const std::string& own_program);
 
+bool belongs_to_package(const std::string& path, const System& system);
+
 }  // namespace kcluster

@@ -1,6 +1,7 @@
 #pragma once
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,11 @@ class AgentHost {
   /// Takes kFleetLock, and writes the note into it; nullptr if another agent holds it.
   virtual std::unique_ptr<HeldLock> lock(const std::string& note) = 0;
   virtual bool answers_tcp(const TcpTarget& target) const = 0;
+  virtual bool has_libcurl() const = 0;
+
+  /// As in host/pod_packets.h. The first call of the second begins to listen.
+  virtual void send_pod_packet(const std::string& own, const std::string& machine) const = 0;
+  virtual std::set<std::string> pod_packet_senders() = 0;
 
   /// It ends with the connection.
   virtual Ending run(const Launch& launch) = 0;

@@ -10,9 +10,11 @@
 #include "host/dialog.h"
 #include "host/fd.h"
 #include "host/lock.h"
+#include "host/pod_packets.h"
 #include "host/probe.h"
 #include "host/process.h"
 #include "host/scratch_folder.h"
+#include "http/real_http.h"
 #include "status/leftovers.h"
 #include "workflow/node_lock.h"
 
@@ -54,6 +56,17 @@ class RealAgentHost : public AgentHost {
     return kcluster::answers_tcp(target.address, target.port, Seconds(3));
   }
 
+  bool has_libcurl() const override { return kcluster::has_libcurl(); }
+
+  void send_pod_packet(const std::string& own, const std::string& machine) const override {
+    kcluster::send_pod_packet(own, machine);
+  }
+
+  std::set<std::string> pod_packet_senders() override {
+    if (!pod_packets_) pod_packets_.emplace();
+    return pod_packets_->senders();
+  }
+
   Ending run(const Launch& launch) override {
     auto& files = ports_.files;
     const auto& directory = scratch_.path();
@@ -92,6 +105,7 @@ class RealAgentHost : public AgentHost {
   int output_;
   Ports& ports_;
   ScratchFolder scratch_;
+  std::optional<PodPacketListener> pod_packets_;
 };
 
 }  // namespace

@@ -18,6 +18,7 @@ struct Finding {
 struct Checked {
   std::string name, summary;       ///< the row's
   std::vector<Finding> findings;
+  std::string not_checked = {};  ///< why the check could not be made; "": it was
 };
 
 }  // namespace kcluster

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -72,6 +73,8 @@ struct MachineSetup {
   std::vector<FileSpec> files;
   std::vector<AddonSpec> addons;
   std::vector<Hook> hooks;
+  std::vector<std::string> packages, kernel_modules;
+  std::map<std::string, std::string> sysctls;
   /// These keys and `kubelet` as the user wrote them, for `config print machines`.
   Json written = Json::object();
 };

@@ -16,6 +16,7 @@
 #include "config/load.h"
 #include "config/machines_reader.h"
 #include "config/migrate.h"
+#include "config/other_tools.h"
 #include "config/rules.h"
 #include "config/schema.h"
 #include "config/syntax.h"
@@ -73,8 +74,13 @@ class Decoder : MachinesReader {
     if (value_in(yaml_.root, "/backup").is_object()) backup(file_.backup.emplace());
     decode_downloads(yaml_, file_, faults_);
     decode_addons(yaml_, file_, faults_);
-    for (const auto* key :
-         {"registries", "proxy", "files", "kubelet", "addons", "hooks", "containerdVersion"})
+    decode_system(yaml_, file_, faults_);
+    take::boolean(yaml_.root, "renewCertificates", file_.renews_certificates);
+    file_.is_hardened = at("/profile") == "hardened";
+    if (!file_.is_hardened && !at("/profile").empty())
+      invalid("/profile", "profile", "use hardened, or remove the key");
+    for (const auto* key : {"registries", "proxy", "files", "kubelet", "addons", "hooks",
+                            "containerdVersion", "packages", "sysctls", "kernelModules"})
       if (const auto& value = take::child(yaml_.root, key); !value.empty())
         file_.setup.written[key] = value;
   }
@@ -430,6 +436,7 @@ bool has_machines(std::string_view source_text, std::string_view source) {
 }
 
 MachinesFile load_machines(std::string_view source_text, const std::string& source) {
+  refuse_file_of_other_tool(source_text, source);
   auto documents = read_yaml(source_text, source);
   std::erase_if(documents, std::not_fn(is_machines));
   if (documents.size() != 1)

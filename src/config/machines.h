@@ -86,6 +86,8 @@ struct MachinesFile {
   std::vector<Version> intermediate_versions;  ///< pinned, for an upgrade through several minors
   PodNetworkChoice pod_network;
   std::optional<BackupSchedule> backup;
+  std::optional<bool> renews_certificates;  ///< nullopt: the timer stays as it is
+  bool is_hardened = false;
   MachineSetup setup;
   /// Not from the file: its cluster is a rehearsal in which no workload starts, nor a pod network
   /// that runs in pods.

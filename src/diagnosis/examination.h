@@ -66,6 +66,7 @@ struct Examination {
     std::vector<std::string> swaps;
     std::optional<bool> ip_forward, bridge_filter;  ///< nullopt: no such setting
     bool drops_forwarded = false;  ///< FORWARD's policy is DROP, and no rule accepts pod traffic
+    std::vector<std::string> denied_signals = {};  ///< recent lines, as in kubernetes/apparmor.h
   };
   struct Disk {
     std::string path;

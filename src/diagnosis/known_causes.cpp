@@ -16,6 +16,13 @@ const CauseRow kCauses[] = {
      "run swapoff -a and remove swap from /etc/fstab; or set failSwapOn: false in "
      "KubeletConfiguration",
      Hope::none},
+    {"inotify",
+     Where::anywhere,
+     {"inotify_init: too many open files", "fsnotify watcher: too many open files",
+      "inotify fd: too many open files", "failed complete: too many open files"},
+     "the node has run out of inotify instances",
+     "`echo 'fs.inotify.max_user_instances = 8192' > /etc/sysctl.d/99-inotify.conf && sysctl -p "
+     "/etc/sysctl.d/99-inotify.conf`"},
     {"cgroup-driver",
      Where::anywhere,
      {"expected cgroupsPath to be of format", "misconfiguration: kubelet cgroup driver",

@@ -21,6 +21,7 @@ MaybeProof prove_clock(const Examination& seen);
 MaybeProof prove_clock_risk(const Examination& seen);
 MaybeProof prove_memory(const Examination& seen);
 MaybeProof prove_swap(const Examination& seen);
+MaybeProof prove_denied_signals(const Examination& seen);
 MaybeProof prove_swap_risk(const Examination& seen);
 MaybeProof prove_address_gone(const Examination& seen);
 MaybeProof prove_ip_forward(const Examination& seen);

@@ -6,6 +6,7 @@
 #include "diagnosis/network_remedies.h"
 #include "diagnosis/proofs.h"
 #include "host/await.h"
+#include "kubernetes/apparmor.h"
 
 namespace kcluster {
 namespace {
@@ -136,6 +137,15 @@ MaybeProof prove_swap_risk(const Examination& seen) {
                "the kubelet is running, but would not start again with swap on",
                {"/proc/swaps: " + join(seen.kernel.swaps, ", ")},
                R"(`swapoff -a && sed -i '/\sswap\s/s/^/#/' /etc/fstab`)"};
+}
+
+MaybeProof prove_denied_signals(const Examination& seen) {
+  if (seen.kernel.denied_signals.empty()) return std::nullopt;
+  return Proof{"kernel",
+               apparmor::consequence,
+               {seen.kernel.denied_signals.back()},
+               std::string(apparmor::remedy) +
+                   "; then drain and reboot the node, because running containers keep their label"};
 }
 
 MaybeProof prove_address_gone(const Examination& seen) {

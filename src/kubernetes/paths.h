@@ -64,6 +64,7 @@ inline constexpr const char* last_backup = "/var/lib/kcluster/last-backup.json";
 /// While it exists, no earlier backup stands in for the timer's next one.
 inline constexpr const char* backup_due = "/var/lib/kcluster/backup-due";
 /// The copy of kcluster that a command with -f has sent, and the files that are on their way.
+inline constexpr const char* scripts = "/usr/share/kcluster";
 inline constexpr const char* agent_cache = "/var/cache/kcluster";
 inline constexpr const char* agent_run = "/run/kcluster";
 /// A log file for each command that changed something (cli/command_log.h).

@@ -10,6 +10,10 @@
 /// `doctor`, `reboot`, the upgrade's preflight and the repairs of `apply` all judge by this.
 namespace kcluster {
 
+/// Timers that users ask for.
+inline constexpr const char* certs_renew_timer = "kcluster-certs-renew";
+inline constexpr const char* certs_approve_serving_timer = "kcluster-certs-approve-serving";
+
 inline constexpr const char* kKubeletUnit = "kubelet.service";
 inline constexpr const char* kPackagedKubelet = "/usr/bin/kubelet";
 inline constexpr const char* kRestartCheck = "KubeletRestart";

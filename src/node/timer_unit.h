@@ -6,13 +6,12 @@
 #include "base/report.h"
 #include "host/files.h"
 #include "host/system.h"
+#include "kubernetes/services.h"
 #include "status/backup_timer.h"
 
 namespace kcluster {
 
-/// The timers that users ask for with --install-timer.
-inline constexpr const char* certs_renew_timer = "kcluster-certs-renew";
-inline constexpr const char* certs_approve_serving_timer = "kcluster-certs-approve-serving";
+/// Of `status --install-timer`; kubernetes/services.h has those for certificates.
 inline constexpr const char* metrics_timer = "kcluster-metrics";
 
 /// A systemd timer of kcluster's and the service that it starts.

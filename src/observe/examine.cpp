@@ -5,17 +5,18 @@
 #include "base/attempt.h"
 #include "base/text.h"
 #include "kube/renamed_host.h"
+#include "kubernetes/apparmor.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
 #include "observe/node.h"
 #include "observe/services.h"
 #include "observe/static_pods.h"
+#include "status/api_balancer.h"
 #include "status/backup_timer.h"
 #include "status/components.h"
+#include "status/leftovers.h"
 #include "status/replaced.h"
 #include "status/virtual_ip.h"
-#include "status/api_balancer.h"
-#include "status/leftovers.h"
 
 namespace kcluster {
 namespace {
@@ -59,9 +60,24 @@ std::vector<Finding> refused_static_pods(const ReadPorts& ports) {
   return refused;
 }
 
+/// With auditd, the kernel's audit records reach the journal another way.
+std::vector<std::string> denied_signals(const System& system) {
+  const auto journal = attempt([&] {
+    return system
+        .ask({"journalctl", "--boot", "--since=-10min", "--output=cat", "--lines=2000",
+              "_TRANSPORT=kernel", "_TRANSPORT=audit"})
+        .out;
+  });
+  auto lines = split(journal.value.value_or(""), '\n');
+  std::erase_if(lines, std::not_fn(apparmor::is_stacked_denial));
+  return lines;
+}
+
 void look_at_machine(const ReadPorts& ports, Examination& seen) {
   seen.kernel = examine_kernel(ports.files);
   seen.kernel.drops_forwarded = drops_forwarded_packets(ports.system);
+  if (ports.files.look(apparmor::restriction))
+    seen.kernel.denied_signals = denied_signals(ports.system);
   seen.virtual_ip_conflict = virtual_ip_conflict(ports.files, ports.system);
   seen.foreign_virtual_ip =
       attempt([&] { return foreign_virtual_ip(ports); }).value.value_or(std::nullopt);

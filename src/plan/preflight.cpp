@@ -1,6 +1,9 @@
 #include "plan/preflight.h"
 
+#include <algorithm>
+
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
@@ -10,6 +13,7 @@
 #include "plan/certs/kubeconfigs.h"
 #include "plan/endpoint.h"
 #include "plan/images.h"
+#include "plan/pods/args.h"
 
 namespace kcluster {
 namespace {
@@ -142,6 +146,10 @@ void add_kubelet(const Config& config, const Seen& seen, CheckPlan& plan) {
   plan.follows_runtime = follows_runtime(config, seen.kubelet_version);
   const auto driver = kubelet_setting(config, "cgroupDriver", "cgroup-driver");
   if (!driver.empty()) plan.cgroup_driver = driver;
+  plan.resolv_conf = last_value(config.init.node.kubelet_extra_args, "resolv-conf");
+  if (const auto& set = value_in(config.kubelet, "/resolvConf");
+      !plan.resolv_conf && set.is_string())
+    plan.resolv_conf = set.get<std::string>();
 }
 
 }  // namespace
@@ -170,7 +178,12 @@ CheckPlan plan_checks(const Config& settled, const Seen& seen, Beginning beginni
 }
 
 PreflightPlan plan_preflight(const Config& settled, const Seen& seen, Beginning beginning) {
-  return {plan_checks(settled, seen, beginning), settled.init.node.ignore_preflight_errors};
+  auto checks = plan_checks(settled, seen, beginning);
+  const auto& skipped = settled.init.skip_phases;
+  checks.installs_dns = !settled.cluster.dns.disabled &&
+                        std::ranges::count(skipped, "addon") == 0 &&
+                        std::ranges::count(skipped, "addon/coredns") == 0;
+  return {checks, settled.init.node.ignore_preflight_errors};
 }
 
 PullPlan plan_pull(const Config& settled, std::vector<std::string> images) {

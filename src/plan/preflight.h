@@ -20,6 +20,8 @@ enum class Beginning { fresh, resumed };
 
 /// Disks are counted in units of 10⁹ bytes.
 inline constexpr std::uint64_t gigabyte = 1'000'000'000;
+/// What a disk of 32 GB leaves for its file systems, at the least.
+inline constexpr std::uint64_t kSmallestDisk = 28 * gigabyte;
 
 /// The remedy for a range of an existing cluster that overlaps the machine's network.
 inline constexpr const char* kRangeInUseRemedy =
@@ -82,6 +84,8 @@ struct CheckPlan {
   std::string proxy_mode;                 ///< kube-proxy's: "", "iptables", "ipvs", "nftables"
   UpgradeNeeds upgrade;                   ///< of an upgrade alone
   bool ranges_in_use = false;             ///< the cluster exists, and cannot get other ranges
+  std::optional<std::string> resolv_conf = {};  ///< the kubelet's resolvConf, if that is set
+  bool installs_dns = false;                    ///< this command creates CoreDNS
 };
 
 /// The phase preflight: what is checked, and whose failures are taken for warnings.

@@ -21,6 +21,7 @@ std::size_t count(const PreflightReport& report, Weight weight) {
 
 std::string_view result(const Checked& check) {
   const auto is_error = [](const auto& finding) { return finding.weight == Weight::error; };
+  if (!check.not_checked.empty()) return "skipped";
   if (check.findings.empty()) return "ok";
   return std::any_of(check.findings.begin(), check.findings.end(), is_error) ? "error" : "warning";
 }
@@ -36,10 +37,12 @@ Json to_json(const Finding& finding) {
 Json to_json(const Checked& check) {
   Json findings = Json::array();
   for (const auto& finding : check.findings) findings.push_back(to_json(finding));
-  return {{"name", check.name},
-          {"summary", check.summary},
-          {"result", result(check)},
-          {"findings", std::move(findings)}};
+  Json object{{"name", check.name},
+              {"summary", check.summary},
+              {"result", result(check)},
+              {"findings", std::move(findings)}};
+  if (!check.not_checked.empty()) object["reason"] = check.not_checked;
+  return object;
 }
 
 std::size_t name_width(const PreflightReport& report) {
@@ -53,7 +56,8 @@ std::size_t name_width(const PreflightReport& report) {
 
 std::string lines(const Checked& check, std::size_t width) {
   if (check.findings.empty())
-    return fmt::format("{:<7}  {:<{}}  {}\n", "ok", check.name, width, check.summary);
+    return fmt::format("{:<7}  {:<{}}  {}\n", result(check), check.name, width,
+                       check.not_checked.empty() ? check.summary : check.not_checked);
   std::string out;
   for (const auto& finding : check.findings) {
     out +=
@@ -66,10 +70,12 @@ std::string lines(const Checked& check, std::size_t width) {
 
 std::string closing(const PreflightReport& report) {
   const auto errors = count(report, Weight::error), warnings = count(report, Weight::warning);
-  return fmt::format("\n{} checks, {} error{}, {} warning{}: {} `kcluster {}`\n",
+  const auto skipped = std::ranges::count(report.checks, "skipped", result);
+  return fmt::format("\n{} checks, {} error{}, {} warning{}{}: {} `kcluster {}`\n",
                      report.checks.size(), errors, errors == 1 ? "" : "s", warnings,
-                     warnings == 1 ? "" : "s", errors == 0 ? "ready for" : "not ready for",
-                     report.command);
+                     warnings == 1 ? "" : "s",
+                     skipped == 0 ? "" : fmt::format(", {} skipped", skipped),
+                     errors == 0 ? "ready for" : "not ready for", report.command);
 }
 
 }  // namespace

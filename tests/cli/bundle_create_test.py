@@ -43,6 +43,7 @@ class BundleForAFile(unittest.TestCase):
         port = web_server.start(cls.addClassCleanup, cls.servers, "127.0.0.1", 0)
         cls.proxy = cls.enterClassContext(proxy.tunnelling(port))
         debian = {"containerd": "runc", "runc": "libc6", "iptables": "libc6", "haproxy": "", "skopeo": ""}
+        debian |= {"libcurl4": ""}
         for name, depends in (debian | {"libc6": "", "emacs": ""}).items():
             repository.pack(served / repository.DEBIAN, name, "1:1.6", {}, depends, architecture="all")
         cls.keyring = repository.publish_debian(served, key)
@@ -113,7 +114,7 @@ class BundleForAFile(unittest.TestCase):
 
     def test_it_holds_the_packages_with_their_dependencies_and_every_image_that_the_file_leads_to(self):
         made = self.create()
-        debian = [f"{name} 1:1.6" for name in ("containerd", "haproxy", "iptables", "libc6", "runc")]
+        debian = [f"{name} 1:1.6" for name in ("containerd", "haproxy", "iptables", "libc6", "libcurl4", "runc")]
         own = ["cri-tools 1.37.0", "kubectl 1.34.3", "kubelet 1.34.3", "kubernetes-cni 1.9.1"]
         self.assertEqual(self.packages(made), sorted(debian + own))
         workloads = ["docker.io/library/busybox:latest", f"quay.io/shop/web@{self.digest}"]

@@ -34,6 +34,21 @@ class Validate(RootTest):
         self.assertEqual((done.returncode, done.stdout), (3, ""))
         return done.stderr
 
+    def test_packages_modules_and_sysctls_that_would_do_harm_are_refused(self):
+        for keys, pattern in {
+            "packages: [nfs-common-]": "package name",
+            "packages: [--purge]": "package name",
+            "packages: [nfs-common open-iscsi]": "use one name",
+            "packages: [kubelet]": "installs kubelet itself",
+            "kernelModules: [-r]": "module name",
+            "sysctls: {vm/../../etc: 1}": "invalid name",
+            'sysctls: {vm.swappiness: "1\\nkernel.x = 2"}': "on one line",
+            "sysctls: {net.ipv4.ip_forward: 0}": "must be 1, because pods need it",
+            "profile: cis": "use hardened",
+        }.items():
+            with self.subTest(keys):
+                self.assert_refused(file_with(keys), pattern)
+
     def test_numbers_need_no_quotes_also_for_the_schema(self):
         keys = "containerdVersion: 2\nfiles: [{path: /etc/a, content: 1, mode: 0644, owner: 1000}]\n"
         keys += "hooks: [{name: wait, when: afterReady, run: [sleep, 30], undo: true}]"

@@ -41,6 +41,27 @@ class Generate(FleetTest):
         self.assertEqual(self.machines(*ADDRESSES[:2])["podNetwork"], "bridge")
         self.assertEqual(self.machines(ADDRESSES[0], "10.9.0.1")["podNetwork"], "vxlan")
 
+    def test_the_bridge_is_only_chosen_where_the_packets_of_pods_were_seen_to_arrive(self):
+        self.assertEqual(self.machines(ADDRESSES[0])["podNetwork"], "vxlan")
+        self.fleet.request(do="set", on="c3", drops_pod_packets=True)
+        self.assertEqual(self.machines(*ADDRESSES[:2])["podNetwork"], "bridge")
+        self.assertEqual(self.machines(*ADDRESSES)["podNetwork"], "vxlan")
+        self.assertIn("`bridge` will not work", self.generate("--pod-network=bridge", *ADDRESSES).check().said())
+
+    def test_the_file_has_the_users_choices_the_machines_system_and_the_renewal_timer(self):
+        machines = self.machines("--runtime=cri-o", "--pod-network=calico", *ADDRESSES[:2])
+        chosen = [machines[key] for key in ("runtime", "podNetwork", "bundle", "renewCertificates")]
+        self.assertEqual(chosen, ["cri-o", "calico", {"systems": ["debian-12/amd64"]}, True])
+        self.assertIn("use vxlan, bridge, calico", self.generate("--pod-network=cilium", ADDRESSES[0]).remedy)
+
+    def test_a_small_disk_gets_its_exception_with_a_warning_and_only_a_control_plane_needs_one(self):
+        self.fleet.request(do="set", on="w1", disk_bytes=10**10)
+        self.assertNotIn("ignorePreflightErrors", self.generate(ADDRESSES[0], ADDRESSES[3]).check().out)
+        run = self.generate(ADDRESSES[3], ADDRESSES[0]).check()
+        self.assertRegex(run.said(), "10.0 GB in total; .* the file allows that")
+        self.fleet.write("laptop", FILE, run.out.replace("podNetwork: bridge", "podNetwork: none"))
+        Run(**self.fleet.request(**command(*APPLY))).check()
+
     def test_host_names_that_are_equal_or_no_node_names_are_replaced_with_a_warning(self):
         for number, name in enumerate(("Ubuntu", "ubuntu", "a}, {b", "worker1", "123"), 1):
             self.fleet.request(do="add", name=name, address=f"10.0.1.10{number}", kubelet="")

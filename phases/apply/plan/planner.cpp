@@ -6,6 +6,7 @@
 #include "machines/plan/maintenance.h"
 #include "phases/addons/plan/fleet.h"
 #include "phases/backup/plan/fleet.h"
+#include "phases/certs/plan/timers.h"
 #include "phases/init/plan/fleet.h"
 #include "phases/join/plan/fleet.h"
 #include "phases/network/plan/fleet.h"
@@ -79,6 +80,8 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
                  ReleaseWorkloads()}}}});
   add_removals(lost, file, survey, choices, plan);  // etcd takes no new member beside them
   add_replacements(survey, choices, plan);
+  plan.add_for_each({.essential = true}, survey,
+                    [&](const SeenMachine& each) { return plan_approval_timer(each, file); });
   add_reconfiguration(file, survey, choices.drain.batch, plan);
   const bool kube_proxy_waits =
       !nodes_in_kube_proxys_way(survey).empty() && kube_proxy_skips_balancer(file, survey);
@@ -89,6 +92,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   add_joins(file, survey, plan);
   plan.add_for_each({}, survey, [&](const SeenMachine& each) {
     return one_lane({plan_pod_network_on(each, file, survey), plan_marks(each, survey),
+                     plan_renewal_timer(each, file),
                      plan_backup_schedule(each, file, survey, plan)});
   });
   add_addons(survey, plan);

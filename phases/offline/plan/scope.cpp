@@ -67,6 +67,8 @@ std::vector<std::string> requested_packages(const MachinesFile& file, const Bund
   const auto& socket = file.config.init.node.cri_socket;
   runtimes.insert(socket.empty() ? "containerd" : runtime_of_socket(socket));
   std::set<std::string> requests{"haproxy"};  // a cluster may have the balancer without its file
+  requests.insert("libcurl4");
+  requests.insert(file.setup.packages.begin(), file.setup.packages.end());
   if (!file.virtual_ip.empty()) requests.insert("keepalived");
   for (const auto& version : versions) {
     const auto at_step = with_version(file, version.text());

@@ -37,9 +37,10 @@ std::string program_summary(const MachineFacts& facts) {
 void add_file_set(const SeenMachine& machine, const std::string& set, FleetLane& lane) {
   const auto due = machine.due_file_sets.find(set);
   if (due == machine.due_file_sets.end()) return;
-  lane.push_back({machine.spec.name,
-                  set == kFilesSet ? files_summary(due->second) : "configure the " + set,
-                  WriteFiles{set}, join(due->second.restarts, ", ")});
+  const auto& preview = due->second;
+  auto summary = set == kFilesSet ? files_summary(preview) : "configure the " + set;
+  if (!preview.settings.empty()) summary += ": " + join(preview.settings, ", ");
+  lane.push_back({machine.spec.name, summary, WriteFiles{set}, join(preview.restarts, ", ")});
 }
 
 }  // namespace
@@ -113,6 +114,10 @@ FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine) {
   if (const auto packages = packages_to_set_up(file, machine); !packages.empty())
     lane.push_back({name, set_up_summary(packages, missing_packages(file, machine)),
                     InstallPackages{packages}});
+  if (!machine.due_packages.empty())
+    lane.push_back({name, "install " + join(machine.due_packages, ", "),
+                    InstallListedPackages{machine.due_packages}});
+  add_file_set(machine, kKernelSet, lane);
   add_file_set(machine, kRegistriesSet, lane);
   if (!machine.is_member()) add_file_set(machine, kFilesSet, lane);
   return lane;

@@ -23,6 +23,13 @@ struct InstallPackages {
   NotYet missing(ActionRun& run) const;
 };
 
+/// Of the key `packages`.
+struct InstallListedPackages {
+  std::vector<std::string> packages;
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
 struct WriteFiles {
   std::string set;  ///< as in plan/machines/file_sets.h
   void run(ActionRun& run) const;
@@ -61,7 +68,7 @@ LoadBundle plan_images_in_use(const MachinesFile& file, const Survey& survey,
 /// that is restarted or moved cannot pull them. The stage has no lanes if nothing is lost.
 FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey);
 
-/// kcluster, the proxy, the packages, the registries, and a new machine's files.
+/// kcluster, the proxy, the packages, the kernel, the registries, and a new machine's files.
 FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine);
 
 }  // namespace kcluster

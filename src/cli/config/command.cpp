@@ -10,6 +10,7 @@
 #include "config/join.h"
 #include "config/load.h"
 #include "config/machines.h"
+#include "config/other_tools.h"
 #include "config/print.h"
 #include "config/reset.h"
 #include "config/upgrade.h"
@@ -32,6 +33,7 @@ void validate_file(const Globals& globals, const ValidateOptions& options) {
   if (path.empty())
     throw Error("--file or --config is required", "kcluster config validate --file FILE", Exit::usage);
   const auto text = read_configuration(path, runner.ports().files);
+  refuse_file_of_other_tool(text, path);
   if (has_user_phases(text, path))
     check_user_phase_places(load_user_phases(text, path));
   else if (!has_machines(text, path))

@@ -71,6 +71,8 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
   options.choices.addons.prune |= options.prune_all;
   auto tools = driver.runner.ports_for_tools();
   read_inputs(options, driver.file, driver.runner.observed(), tools);
+  driver.board.hold_warnings();
+  options.lists_warnings = !driver.board.prints_warnings();
   // a plan that is only shown, or that someone is asked about, must be complete
   if (machines.yes && !driver.runner.dry_run()) driver.fleet.connect();
   const ApplyHooks hooks{[&] { driver.board.close(); }};

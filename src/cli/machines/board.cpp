@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "cli/terminal.h"
 #include "host/pause.h"
+#include "plan/machines/few_names.h"
 #include "report/printable.h"
 #include "report/template.h"
 
@@ -56,6 +57,43 @@ void Board::draw(const std::string& above) {
   fmt::print(stderr, "{}", screen);
 }
 
+void Board::say(const std::string& machines, const std::string& words) {
+  if (progress_ == Progress::live) draw(line_of(machines, words));
+  if (progress_ == Progress::lines) print_text(line_of(machines, words), stderr);
+}
+
+void Board::warn(const std::string& machine, const std::string& text) {
+  auto known = std::ranges::find(warnings_, text, &Warning::text);
+  if (known == warnings_.end()) known = warnings_.insert(known, {text});
+  known->machines.push_back(machine);
+  if (holds_warnings_ || known->named > 0) return;
+  say(machine, "warning: " + text);
+  known->named = 1;
+}
+
+void Board::print_warnings() {
+  constexpr std::size_t kQuoted = 40;
+  holds_warnings_ = false;
+  for (auto& [text, machines, named] : warnings_) {
+    std::vector others(machines.begin() + static_cast<std::ptrdiff_t>(named), machines.end());
+    if (others.empty()) continue;
+    std::ranges::sort(others);
+    const auto start = text.substr(0, std::min(text.find(": "), text.find(' ', kQuoted)));
+    say(few_names(others),
+        named == 0 ? "warning: " + text : "the warning \"" + start + "\" applies there, too");
+    named = machines.size();
+  }
+}
+
+void Board::hold_warnings() {
+  const std::lock_guard held(lock_);
+  holds_warnings_ = true;
+}
+
+bool Board::prints_warnings() const {
+  return progress_ == Progress::live || progress_ == Progress::lines;
+}
+
 void Board::update(const std::string& machine, const Json& event) {
   const auto kind = string_in(event, "/event"), subject = string_in(event, "/subject"),
              text = string_in(event, "/text");
@@ -63,10 +101,10 @@ void Board::update(const std::string& machine, const Json& event) {
     if (progress_ == Progress::lines) print_text(line_of(machine, words), stderr);
   };
   if (kind == "warning" || kind == "notice") {
-    const auto words =
-        (kind == "warning" ? "warning: " : "") + subject + (subject.empty() ? "" : ": ") + text;
-    return progress_ == Progress::live ? draw(line_of(machine, words)) : print(words);
+    const auto words = subject + (subject.empty() ? "" : ": ") + text;
+    return kind == "warning" ? warn(machine, words) : say(machine, words);
   }
+  if (kind == "began" && holds_warnings_) print_warnings();
   if (kind != "began" && kind != "ended" && kind != "failed") return;
   auto& line = lines_[machine];
   if (!subject.empty()) {
@@ -92,6 +130,7 @@ void Board::show(const std::string& machine, Json event) {
 
 void Board::close() {
   const std::lock_guard held(lock_);
+  print_warnings();
   if (progress_ == Progress::live) draw();
   lines_.clear();
   drawn_ = 0;

@@ -5,6 +5,7 @@
 #include <stop_token>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "base/json.h"
 #include "cli/render.h"
@@ -19,6 +20,10 @@ class Board {
   Board(Progress progress, int verbosity);
 
   void show(const std::string& machine, Json event);
+  /// Warnings wait until close() or the next action, so that each names all its machines.
+  void hold_warnings();
+  /// Whether it prints warnings for a person to read. It prints each text only once.
+  bool prints_warnings() const;
   /// Leaves the live lines as they are, so that other output can follow.
   void close();
 
@@ -29,6 +34,15 @@ class Board {
     bool running = false;
   };
 
+  struct Warning {
+    std::string text;
+    std::vector<std::string> machines = {};
+    std::size_t named = 0;  ///< how many of those have been printed
+  };
+
+  void say(const std::string& machines, const std::string& words);
+  void warn(const std::string& machine, const std::string& text);
+  void print_warnings();
   void update(const std::string& machine, const Json& event);
   void draw(const std::string& above = {});
   void tick(const std::stop_token& stop);
@@ -37,6 +51,8 @@ class Board {
   int verbosity_;
   std::mutex lock_;
   std::map<std::string, Line> lines_;
+  std::vector<Warning> warnings_;
+  bool holds_warnings_ = false;
   std::size_t drawn_ = 0;
   std::jthread ticker_;  ///< last, so that it ends first
 };

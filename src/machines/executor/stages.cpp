@@ -185,8 +185,10 @@ class StageRunner {
       action.work.perform(run);
       callbacks_.checks.measure([&] { await_effect(run); });
     };
+    const auto began = members_.here.clock.now();
     action.drains ? maintenance_.service(action, run.hooks_follow, work) : work();
-    return {action.machine, action.summary, std::move(run.output), run.has_changed};
+    return {action.machine, action.summary, std::move(run.output), run.has_changed,
+            std::chrono::duration_cast<Millis>(members_.here.clock.now() - began)};
   }
 
   /// Those that came just before the failed action, and that one itself, the last one first.

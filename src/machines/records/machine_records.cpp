@@ -27,7 +27,7 @@ Json file_set_checksums(const MachinesFile& file, const MachineSpec& machine, co
   const std::string socket = "unix:///run/containerd/containerd.sock";
   auto checksums = Json::object();
   for (const auto& set : {proxy_set(file, proxy_exceptions(file), socket),
-                          registries_set(file, socket), files_set(file, machine)})
+                          registries_set(file, socket), files_set(file, machine), kernel_set(file)})
     if (!set.files.empty())
       checksums[set.name] = hex(hmac_sha256(key, Secret(file_set_document(set).dump()).reveal()));
   return checksums;
@@ -100,7 +100,7 @@ std::vector<std::string> changed_file_sets(const Json& record, const MachinesFil
   if (!record.contains(kFileSetsField)) return {};
   const auto wanted = file_set_checksums(file, machine, key);
   std::vector<std::string> changed;
-  for (const std::string name : {kFilesSet, kProxySet, kRegistriesSet})
+  for (const std::string name : {kFilesSet, kProxySet, kRegistriesSet, kKernelSet})
     if (value_in(record[kFileSetsField], "/" + name) != value_in(wanted, "/" + name))
       changed.push_back(name);
   return changed;

@@ -61,14 +61,18 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeenUnit, name, file_state, active, crashing,
                                    lost_program)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeServices, units, kubelet_program, credentials_fault,
                                    is_paused)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(
-    MachineFacts, addresses, program, same_program, kubelet, cri_sockets, keepalived, node, cas,
-    server, control_plane, unfinished, backup_units, networks, cni_file, advertise_address, images,
-    bridge_timer, initial_control_planes, etcd_member, restore, restore_finished, recovery,
-    kubelet_socket, file_sets, kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
-    etcd_image, owes_backup, newer_kcluster, packaged_program, needs_reboot, changing_cas,
-    init_has_graceful_shutdown, upgrade_target, haproxy, balanced_servers, services, system, skopeo)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
+                                   cri_sockets, keepalived, node, cas, server, control_plane,
+                                   unfinished, backup_units, networks, cni_file, advertise_address,
+                                   images, bridge_timer, initial_control_planes, etcd_member,
+                                   restore, restore_finished, recovery, kubelet_socket, file_sets,
+                                   kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
+                                   etcd_image, owes_backup, newer_kcluster, packaged_program,
+                                   needs_reboot, changing_cas, init_has_graceful_shutdown,
+                                   upgrade_target, haproxy, balanced_servers, services, system,
+                                   skopeo, lacks_libcurl, timers)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings,
+                                   settings)
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PhaseFacts, command, node, role, address, version,
                                    previous_version, moment)

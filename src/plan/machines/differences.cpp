@@ -146,6 +146,7 @@ std::string runtime_socket(const MachinesFile& file, const SeenMachine& machine)
 
 std::vector<std::string> missing_packages(const MachinesFile& file, const SeenMachine& machine) {
   std::vector<std::string> missing;
+  if (machine.facts->lacks_libcurl) missing.emplace_back("libcurl4");
   const auto runtime = runtime_to_set_up(file, machine);
   if (!runtime.empty() &&
       std::ranges::count(machine.facts->cri_sockets, runtime, runtime_of_socket) == 0)
@@ -316,7 +317,8 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .balanced_servers = said.balanced_servers,
           .services = said.services,
           .system = said.system,
-          .skopeo = said.skopeo};
+          .skopeo = said.skopeo,
+          .lacks_libcurl = said.lacks_libcurl};
 }
 
 void accept_changing_cas(Survey& survey) {

@@ -106,6 +106,8 @@ Json file_set_document(const FileSet& set) {
                                  {"owner", file.owner}});
   for (const auto& [host, login] : set.containerd_logins)
     document["logins"][host] = base64(login->reveal());
+  // The other sets keep the checksums that earlier versions have recorded.
+  if (set.name == kKernelSet) document.update({{"modules", set.modules}, {"sysctls", set.sysctls}});
   return document;
 }
 
@@ -117,6 +119,8 @@ FileSet parse_file_set(const Json& document) {
   for (const auto& login : document.at("logins").items())
     set.containerd_logins[login.key()] = decoded(login.value());
   document.at("testImages").get_to(set.test_images);
+  set.modules = document.value("modules", set.modules);
+  set.sysctls = document.value("sysctls", set.sysctls);
   return set;
 }
 
@@ -128,6 +132,22 @@ FileSet files_set(const MachinesFile& file, const MachineSpec& machine) {
   if (!machine.kubelet.empty())
     set.files.push_back(
         {paths::kubelet_overrides, std::make_shared<const Secret>(write_yaml(machine.kubelet))});
+  return set;
+}
+
+FileSet kernel_set(const MachinesFile& file) {
+  FileSet set{
+      .name = kKernelSet, .modules = file.setup.kernel_modules, .sysctls = file.setup.sysctls};
+  const auto add = [&](const char* path, const std::vector<std::string>& lines) {
+    if (!lines.empty())
+      set.files.push_back({path, std::make_shared<const Secret>("# Written by kcluster apply.\n" +
+                                                                join(lines, "\n") + "\n")});
+  };
+  std::vector<std::string> settings;
+  for (const auto& [name, value] : set.sysctls)
+    settings.push_back(fmt::format("{} = {}", name, value));
+  add("/etc/modules-load.d/kcluster.conf", set.modules);
+  add("/etc/sysctl.d/zz-kcluster.conf", settings);  // the last file wins
   return set;
 }
 

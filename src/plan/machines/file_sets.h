@@ -1,4 +1,5 @@
 #pragma once
+#include <array>
 #include <map>
 #include <memory>
 #include <string>
@@ -6,7 +7,8 @@
 
 #include "config/machines.h"
 
-/// The files that `proxy`, `registries`, `files` and `kubelet` put on a machine.
+/// The files that `proxy`, `registries`, `files`, `kubelet`, `sysctls` and `kernelModules` put on
+/// a machine.
 namespace kcluster {
 
 struct ManagedFile {
@@ -25,10 +27,14 @@ struct FileSet {
   /// "USER:PASSWORD" by host, for containerd's own configuration file.
   std::map<std::string, std::shared_ptr<const Secret>> containerd_logins = {};
   std::vector<std::string> test_images = {};  ///< the set is undone unless they can be pulled
+  /// What its files give the kernel at boot, and what the running kernel gets at once.
+  std::vector<std::string> modules = {};
+  std::map<std::string, std::string> sysctls = {};
 };
 
 inline constexpr const char *kProxySet = "proxy", *kRegistriesSet = "registries",
-                            *kFilesSet = "files";
+                            *kFilesSet = "files", *kKernelSet = "kernel";
+inline constexpr std::array kFileSets{kProxySet, kRegistriesSet, kFilesSet, kKernelSet};
 inline constexpr const char* kContainerdHosts = "/etc/containerd/certs.d";
 
 /// Contains the files and the passwords.
@@ -62,6 +68,7 @@ FileSet proxy_set(const MachinesFile& file, const std::vector<std::string>& exce
 /// Throws Error for a runtime other than containerd and CRI-O.
 FileSet registries_set(const MachinesFile& file, const std::string& cri_socket);
 FileSet files_set(const MachinesFile& file, const MachineSpec& machine);
+FileSet kernel_set(const MachinesFile& file);
 
 /// Gives each control-plane component a read-only volume for every listed file that its flags name,
 /// directly or through another file. Throws Error (exit usage) if a control plane would lack one.

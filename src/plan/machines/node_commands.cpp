@@ -243,6 +243,12 @@ NodeCommand renew_certificates(const Words& arguments) {
   return printing_json(appended({"certs", "renew"}, arguments));
 }
 
+NodeCommand renewal_timer(bool wanted) {
+  return {{"certs", "renew", "all", wanted ? "--install-timer" : "--remove-timer"}};
+}
+
+NodeCommand approval_timer() { return {{"certs", "approve-serving", "--install-timer"}}; }
+
 NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine) {
   return with_input({"certs", "recover", "--config=-"}, init_documents(file, machine), true);
 }

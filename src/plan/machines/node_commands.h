@@ -106,6 +106,9 @@ NodeCommand roll_back_upgrade();
 
 /// `arguments` are the names and flags of `certs renew`.
 NodeCommand renew_certificates(const Words& arguments);
+/// Installs or removes it.
+NodeCommand renewal_timer(bool wanted);
+NodeCommand approval_timer();
 NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine);
 NodeCommand recover_worker(const MachinesFile& file, const MachineSpec& machine,
                            const Json& invitation);

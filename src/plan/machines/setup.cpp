@@ -28,7 +28,8 @@ bool allows_swap(const MachinesFile& file) {
 std::vector<std::string> setup_command(const MachinesFile& file, const std::string& package,
                                        const std::string& directory) {
   const auto version = file.version();
-  if (package == "keepalived" || package == "haproxy" || package == "skopeo")
+  if (package == "keepalived" || package == "haproxy" || package == "skopeo" ||
+      package == "libcurl4")
     return {"bash", "-c", ". \"$0\" && require_system && apt_install " + package + " --reinstall",
             directory + "/setup-common.sh"};
   if (package == "kubelet") {
@@ -45,6 +46,14 @@ std::vector<std::string> setup_command(const MachinesFile& file, const std::stri
                                    "--sandbox-image",
                                    pause_image(file.config.cluster)};
   if (uses_ipv6(file)) command.emplace_back("--ipv6");
+  return command;
+}
+
+std::vector<std::string> install_command(const std::vector<std::string>& packages,
+                                         const std::string& directory) {
+  std::vector<std::string> command{"bash", "-c", R"(. "$0" && install_listed "$@")",
+                                   directory + "/setup-common.sh"};
+  command.insert(command.end(), packages.begin(), packages.end());
   return command;
 }
 

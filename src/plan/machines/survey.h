@@ -1,4 +1,5 @@
 #pragma once
+#include <chrono>
 #include <map>
 #include <optional>
 #include <set>
@@ -61,6 +62,8 @@ struct MachineFacts {
   NodeServices services = {};
   std::string system = {};  ///< as in kubernetes/systems.h
   bool skopeo = false;
+  bool lacks_libcurl = false;            ///< it can then make no HTTP request
+  std::vector<std::string> timers = {};  ///< those for certificates that are installed
 };
 
 /// What writing a FileSet would do.
@@ -71,6 +74,7 @@ struct FileSetPreview {
   std::map<std::string, std::string> notes = {};
   std::map<std::string, std::string> diffs = {};  ///< by path; masked
   std::vector<std::string> warnings = {};
+  std::vector<std::string> settings = {};  ///< the modules and sysctls that the kernel would get
 };
 
 struct SeenMachine {
@@ -90,6 +94,7 @@ struct SeenMachine {
   bool lacks_bundled_images = false;  ///< or has not pinned them
   /// What it gets if it has no runtime and the file names none; elect_leader() sets it.
   std::string default_runtime = "containerd";
+  std::vector<std::string> due_packages = {};  ///< those of the key `packages` that it lacks
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -106,6 +111,7 @@ struct PerformedAction {
   std::string machine, summary;
   Json output = {};         ///< what its command has printed as JSON
   bool has_changed = true;  ///< as in ActionRun
+  std::chrono::milliseconds took{0};
 };
 
 /// The machines of a file and their cluster. Each command fills in what its planner needs.

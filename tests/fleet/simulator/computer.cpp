@@ -34,10 +34,19 @@ constexpr const char* kInstallPaths[] = {"/usr/local/bin/kcluster", "/usr/bin/kc
 /// Files in memory have no sockets.
 class Disk : public MemoryFiles {
  public:
+  explicit Disk(const std::uint64_t& size) : size_(size) {}
   std::optional<Stat> look(const Path& path) const override {
     if (path == "/run/containerd/containerd.sock") return Stat{Stat::Kind::other};
     return MemoryFiles::look(path);
   }
+  Space space(const Path& path) const override {
+    auto space = MemoryFiles::space(path);
+    if (size_ > 0) space.free = space.total = size_;
+    return space;
+  }
+
+ private:
+  const std::uint64_t& size_;
 };
 
 class FileLock : public HeldLock {
@@ -174,7 +183,7 @@ Computer::Computer(Site& its_site, std::string its_name, std::string its_address
     : site(its_site),
       name(std::move(its_name)),
       address(std::move(its_address)),
-      files(std::make_unique<Disk>()),
+      files(std::make_unique<Disk>(disk_bytes)),
       system(std::make_unique<Systemd>(*this)),
       runtime(std::make_shared<Runtime>(*this)) {
   furnish(*files);
@@ -365,6 +374,7 @@ Outcome Computer::execute(const Words& argv) {
     kubelet_package = argv.at(2);
   if (line.find("apt_install haproxy") != std::string::npos)
     files->write(api_balancer::haproxy, "", {0755});
+  if (line.find("apt_install libcurl4") != std::string::npos) lacks_libcurl = false;
   if (line.find("upgrade-runtime.sh") != std::string::npos) change_runtime(argv);
   if (line == "systemctl restart kubelet") system->unit("kubelet", UnitAction::restart);
   if (line == "systemctl reboot") reboot();

@@ -72,6 +72,10 @@ class Computer {
 
   Site& site;
   const std::string name, address;
+  std::uint64_t disk_bytes = 0;  ///< 0: large enough
+  bool lacks_libcurl = false;
+  bool drops_pod_packets = false;  ///< as a cloud does with those for this machine
+  std::set<std::string> pod_packet_senders;
   const std::unique_ptr<Files> files;
   const std::unique_ptr<System> system;
   const std::shared_ptr<Cri> runtime;

@@ -114,6 +114,9 @@ class Simulator {
     computer.kubelet_package = request.value("kubelet", computer.kubelet_package);
     computer.own_kubelet = request.value("own_kubelet", computer.own_kubelet);
     computer.broken_kubelet = request.value("broken_kubelet", computer.broken_kubelet);
+    computer.disk_bytes = request.value("disk_bytes", computer.disk_bytes);
+    computer.lacks_libcurl = request.value("lacks_libcurl", computer.lacks_libcurl);
+    computer.drops_pod_packets = request.value("drops_pod_packets", computer.drops_pod_packets);
     computer.etcd_free_bytes = request.value("etcd_free_bytes", computer.etcd_free_bytes);
     return {};
   }

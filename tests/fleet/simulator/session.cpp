@@ -62,6 +62,17 @@ std::unique_ptr<HeldLock> AgentSession::lock(const std::string& note) {
   return held;
 }
 
+void AgentSession::send_pod_packet(const std::string& own, const std::string& machine) const {
+  const std::lock_guard held(computer_.site.mutex);
+  if (auto& other = computer_.site.computers.at(machine); !other.drops_pod_packets)
+    other.pod_packet_senders.insert(own);
+}
+
+std::set<std::string> AgentSession::pod_packet_senders() {
+  const std::lock_guard held(computer_.site.mutex);
+  return std::exchange(computer_.pod_packet_senders, {});
+}
+
 Ending AgentSession::run(const Launch& launch) { return launch_on(computer_, launch); }
 
 void AgentSession::start_step(const Launch& launch) {

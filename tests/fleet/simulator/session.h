@@ -23,6 +23,9 @@ class AgentSession : public AgentHost {
   long pid() const override { return kAgentPid; }
   std::unique_ptr<HeldLock> lock(const std::string& note) override;
   bool answers_tcp(const TcpTarget&) const override { return true; }
+  bool has_libcurl() const override { return !computer_.lacks_libcurl; }
+  void send_pod_packet(const std::string& own, const std::string& machine) const override;
+  std::set<std::string> pod_packet_senders() override;
   Ending run(const Launch& launch) override;
   void start_step(const Launch& launch) override;
   std::optional<std::string> running_step() const override;

@@ -26,6 +26,8 @@ const Sample samples[] = {
      "\"command failed\" err=\"failed to run Kubelet: running with swap on is not supported, "
      "please "
      "disable swap or set --fail-swap-on flag to false\""},
+    {"inotify", "kubelet",
+     "\"Failed to start cAdvisor\" err=\"inotify_init: too many open files\""},
     {"cgroup-driver", "kubelet",
      "OCI runtime create failed: runc create failed: expected cgroupsPath to be of format "
      "\"slice:prefix:name\" for systemd cgroups, got \"/kubepods/burstable/pod1/2\" instead"},

@@ -124,6 +124,11 @@ const Recorded recorded[] = {
        s.kubelet.active = s.told.kubelet_active = false;
      }},
     {"swap-on", [](auto& s) { s.kernel.swaps = {"/swapfile"}; }},
+    {"apparmor-signals", [](auto& s) { s.kernel.denied_signals = {"apparmor=\"DENIED\""}; }},
+    {"inotify",
+     [](auto& s) {
+       let_kubelet_say(s, "\"Failed to start cAdvisor\" err=\"inotify_init: too many open files\"");
+     }},
     {"cgroup-v1",
      [](auto& s) {
        let_kubelet_say(s,
@@ -151,29 +156,49 @@ const Recorded recorded[] = {
        s.api.returned_control_planes = {{{}, "control plane", "", "a runs again", "`fix`"}};
      }},
     {"left-firewall-rule",
-     [](auto& s) { s.leftovers = {{Finding::Weight::error, "rule", "", "it is left", "`fix`"}}; }},
+     [](auto& s) {
+       s.leftovers = {{Finding::Weight::error, "rule", "", "it is left", "`fix`"}};
+     }},
     {"left-secrets",
-     [](auto& s) { s.leftovers = {{Finding::Weight::warning, "/a", "", "it is left", "`fix`"}}; }},
+     [](auto& s) {
+       s.leftovers = {{Finding::Weight::warning, "/a", "", "it is left", "`fix`"}};
+     }},
     {"suspended-webhooks",
-     [](auto& s) { s.api.leftovers = {{Finding::Weight::error, "hooks", "", "off", "`fix`"}}; }},
+     [](auto& s) {
+       s.api.leftovers = {{Finding::Weight::error, "hooks", "", "off", "`fix`"}};
+     }},
     {"held-workloads",
-     [](auto& s) { s.api.leftovers = {{Finding::Weight::warning, "copy", "", "held", "`fix`"}}; }},
+     [](auto& s) {
+       s.api.leftovers = {{Finding::Weight::warning, "copy", "", "held", "`fix`"}};
+     }},
     {"api-balancer",
-     [](auto& s) { s.api_balancer_fault = {{}, "API balancer", "", "it is not running", "`fix`"}; }},
+     [](auto& s) {
+       s.api_balancer_fault = {{}, "API balancer", "", "it is not running", "`fix`"};
+     }},
     {"manifest-refused",
-     [](auto& s) { s.refused_static_pods = {{{}, "edge.yaml", "", "it has a Secret", "`fix`"}}; }},
+     [](auto& s) {
+       s.refused_static_pods = {{{}, "edge.yaml", "", "it has a Secret", "`fix`"}};
+     }},
     {"service-broken",
-     [](auto& s) { s.services.units = {{"kcluster-pod-network.service", "enabled", false}}; }},
+     [](auto& s) {
+       s.services.units = {{"kcluster-pod-network.service", "enabled", false}};
+     }},
     {"service-disabled",
-     [](auto& s) { s.services.units = {{"kcluster-pod-network.service", "disabled", true}}; }},
+     [](auto& s) {
+       s.services.units = {{"kcluster-pod-network.service", "disabled", true}};
+     }},
     {"foreign-virtual-ip",
      [](auto& s) {
        s.foreign_virtual_ip = {{}, "virtual IP", "", "a stranger holds it", "`fix`"};
      }},
     {"network-pod",
-     [](auto& s) { s.api.network_pods = {{{}, "network pod", "a", "it crashes", "`fix`"}}; }},
+     [](auto& s) {
+       s.api.network_pods = {{{}, "network pod", "a", "it crashes", "`fix`"}};
+     }},
     {"policies-ignored",
-     [](auto& s) { s.api.unenforced_policies = {{{}, "NetworkPolicy", "", "it blocks nothing", "`fix`"}}; }},
+     [](auto& s) {
+       s.api.unenforced_policies = {{{}, "NetworkPolicy", "", "it blocks nothing", "`fix`"}};
+     }},
     {"shared-pod-address",
      [](auto& s) {
        s.api.shared_pod_addresses = {{{}, "pod address", "", "a and b share one", "`fix`"}};

@@ -8,6 +8,7 @@
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "node/hardening_files.h"
 #include "pki/request.h"
 #include "tests/support/fake_api.h"
 

@@ -348,4 +348,23 @@ TEST_CASE("before init or join it is told that the kubelet may exit") {
   CHECK_THAT(seen.unseen.back(), Catch::Contains("it is normal"));
 }
 
+// As the kernels of Ubuntu 26.04 log them (cri-o#10036, containerd#14485).
+TEST_CASE("only a signal that is denied because of the stacked label is blamed on it") {
+  const std::string start =
+      R"(audit: type=1400 apparmor="DENIED" operation="signal" class="signal" )";
+  const std::vector<std::string> stacked{
+      start + R"(profile="crio-default" pid=4076 comm="systemd" requested_mask="send" )"
+              R"(denied_mask="send" signal=hup peer="crio-default//&unconfined")",
+      start + R"(profile="cri-containerd.apparmor.d" comm="postgres" requested_mask="send" )"
+              R"(signal=urg peer="cri-containerd.apparmor.d//&unconfined")"};
+  const auto other = start + R"(profile="cri-containerd.apparmor.d" signal=kill peer="runc")";
+  ExaminedWorld world;
+  world.files.write("/proc/sys/kernel/apparmor_restrict_unprivileged_unconfined", "1\n", {0644});
+  world.system.machine.programs
+      ["journalctl --boot --since=-10min --output=cat --lines=2000 "
+       "_TRANSPORT=kernel _TRANSPORT=audit"] = {
+      0, stacked[0] + "\n" + other + "\n" + stacked[1] + "\n"};
+  CHECK(examine(world.ports()).kernel.denied_signals == stacked);
+}
+
 }  // namespace kcluster

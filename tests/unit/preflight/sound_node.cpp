@@ -7,6 +7,7 @@ namespace kcluster {
 SoundNode::SoundNode() {
   furnish(files);
   system.machine = sound_machine();
+  system.machine.unit_files["containerd"] = "enabled";
   config.init.node.name = "node-1";
   config.init.node.cri_socket = "unix:///var/run/containerd/containerd.sock";
   config.init.local_api.advertise_address = "192.168.1.20";

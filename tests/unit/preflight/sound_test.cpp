@@ -71,11 +71,14 @@ const Sound kSound[] = {
      }},
     {"a name at Debian's 127.0.1.1",
      [](Node& n) { n.system.machine.hosts["node-1"] = {"127.0.1.1"}; }},
+    {"a machine that was sold with 2 GB",
+     [](Node& n) { n.system.machine.facts.memory = 1700ull << 20; }},
     {"routes of the pods of an init that is resumed",
      [](Node& n) {
        n.beginning = Beginning::resumed;
        n.write("/proc/net/route",
                "Iface Destination Gateway Flags RefCnt Use Metric Mask\n"
+               "eth0 00000000 0101A8C0 3 0 0 0 00000000 0 0 0\n"
                "cni0 0000F40A 00000000 1 0 0 0 00FFFFFF 0 0 0\n");
        n.system.machine.facts.addresses.push_back({"cni0", "10.244.0.1", 24, true, false});
      }},

@@ -8,9 +8,9 @@ using namespace kcluster;
 namespace {
 
 void route(Node& n, const char* row) {
-  n.write(
-      "/proc/net/route",
-      std::string("Iface Destination Gateway Flags RefCnt Use Metric Mask\n") + row + " 0 0 0\n");
+  n.write("/proc/net/route",
+          std::string("Iface Destination Gateway Flags RefCnt Use Metric Mask\n") + row +
+              " 0 0 0\neth0 00000000 0101A8C0 0003 0 0 0 00000000 0 0 0\n");
 }
 
 void port_taken(Node& n, const char* by) {

@@ -40,8 +40,18 @@ const Spoiled kMachine[] = {
     {"one CPU", [](Node& n) { n.system.machine.facts.cpus = 1; }, "NumCPU", kError, "1 CPU"},
     {"1699 MB", [](Node& n) { n.system.machine.facts.memory = 1699ull << 20; }, "Mem", kError,
      "1699 MB"},
-    {"1700 MB", [](Node& n) { n.system.machine.facts.memory = 1700ull << 20; }, "Mem", kWarning,
-     "1700 MB"},
+    {"2 GB, of which a crash kernel has 320 MB",
+     [](Node& n) {
+       n.system.machine.facts.memory = 1645ull << 20;
+       n.write("/sys/kernel/kexec_crash_size", "335544320\n");
+     },
+     "Mem", kWarning, "a crash kernel reserves 320 MB"},
+    {"1.5 GB with a crash kernel",
+     [](Node& n) {
+       n.system.machine.facts.memory = 1200ull << 20;
+       n.write("/sys/kernel/kexec_crash_size", "335544320\n");
+     },
+     "Mem", kError, "1520 MB"},
     {"a clock at 1970", [](Node& n) { n.time = Time(Seconds(86400 * 3)); }, "Clock", kError,
      "3 days"},
     {"a clock adrift", [](Node& n) { n.system.machine.facts.clock_synchronised = false; }, "Clock",

@@ -3,6 +3,7 @@
 #include "base/yaml.h"
 #include "manifest/pod_items.h"
 #include "manifest/static_pod.h"
+#include "node/hardening_files.h"
 #include "node/rest.h"
 #include "phases/encryption/change.h"
 #include "phases/init/control_plane.h"
