@@ -16,7 +16,7 @@ LabCommand Offline""".split()
 ALONE = ["ApplyTogether"]  # no other lab runs beside these
 ON_REQUEST = ["LongLife", "LongLifeOfThree", "EightGigabytes"]  # hours, or 40 GB of disk
 # They install the package, or load other libraries into the program that users get.
-OPTIMIZED = "FirstScreen Debian13 Debian13Swapped CalicoRecipe OldestLibraries Cka".split()
+OPTIMIZED = "OwnMachines FirstScreen Debian13 Debian13Swapped CalicoRecipe OldestLibraries Cka".split()
 
 _LIVES = "ShortLife RestoresAndUndos RestoresAcrossCaRotations LifeOnAnyNetwork UndoAfterRollback LongLife".split()
 _TENANTS = [*_LIVES, *"LongLifeOfThree TwoSubnets FromKubeadm MaintenanceOfThree MaintenanceOfFive".split()]
@@ -40,7 +40,7 @@ NEWEST_ONLY = [
     *_TENANTS,
     *_KUBEADM_SUITE,
     *_OLD_CLUSTERS,
-    *"""PreRelease FirstRelease FirstScreen Debian13 Debian13Swapped CalicoRecipe UpgradeOfThree
+    *"""PreRelease FirstRelease Debian13 Debian13Swapped CalicoRecipe UpgradeOfThree
 FilesThroughALife Recipes UpgradeBalanced UpgradeEtcdPatch UpgradePlan Upgrade
 Runtimes RuntimesTheOtherWay Cka""".split(),
 ]

@@ -23,6 +23,7 @@ PACKAGES = (
 ).split()
 # what a kcluster that was built on this machine is linked to; other releases get only the packaged one
 LIBRARIES = "libcurl4 libfmt9 libgrpc++1.51 libprotobuf-lite32 libspdlog1.10 libssl3 libsystemd0 libyaml-cpp0.7".split()
+OWN_LIBRARIES = [name for name in LIBRARIES if name not in ("libssl3", "libsystemd0")]  # no system needs these
 # Nodes are many and short-lived: no manuals, and no timers that wake them.
 OPTIONS = (
     '--dpkgopt=path-exclude=/usr/share/man/*',

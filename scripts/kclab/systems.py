@@ -16,6 +16,8 @@ RUNTIMES = (BUILT, *RELEASES)
 
 _RESOLVED = "systemd-resolved"
 _SSH = ("openssh-server", "sudo", "libfaketime", "keepalived", "haproxy")
+# What the nodes' root has, and Debian's standard installation has not.
+_NOT_STANDARD = ("curl", "iptables", "ebtables", "conntrack", "socat", "ethtool", "runc", *rootfs.OWN_LIBRARIES)
 _RUST_TOOLS = ("sudo-rs", "rust-coreutils")
 _SETUP = tuple(REPOSITORY / "scripts" / name for name in ("setup-container.sh", "setup-common.sh"))
 _LAB = tuple(PACKAGE / "files/usr/local/lib" / name for name in ("lab-modules", "lab-runtime"))
@@ -35,6 +37,7 @@ class System:
     ssh: bool = False  # sshd, and the user ubuntu with sudo; keepalived and haproxy can be installed
     suite: str = rootfs.SUITE  # the Debian release of its whole root
     rust_tools: bool = False  # sudo-rs and the Rust coreutils; needs ssh and Debian 13
+    tools: bool = False  # a BARE one keeps curl, iptables and the like, which Debian 12's standard installation lacks
 
     def folders(self) -> list[Path]:
         """The read-only layers of its root, the topmost first; those that are missing are built."""
@@ -43,6 +46,9 @@ class System:
             return found
         suite = RELEASES.get(self.runtime, self.suite)
         more = (*(_SSH if self.ssh else ()), *(_RUST_TOOLS if self.suite != rootfs.SUITE else ()))
+        if self.runtime == BARE and self.suite == rootfs.SUITE and not self.tools:
+            found = _with(found, "standard", _NOT_STANDARD)
+            more = (*more, "curl", "iptables")
         found = _with(found, "packages", (suite, "containerd", _RESOLVED, *more))
         if self.ssh:
             found = _with(found, "ssh", ())
@@ -61,7 +67,7 @@ def machine_folders(more: Sequence[str]) -> list[Path]:
 
 def debian_packages() -> Path:
     """A folder with all that an empty Debian 12 would need to become a node."""
-    wanted = ("containerd", "iptables", "haproxy", "keepalived", "skopeo")
+    wanted = ("containerd", "iptables", "haproxy", "keepalived", "skopeo", "libcurl4")
     return layers.ensure("mirror", [rootfs.ensure()], wanted, ()) / "srv/mirror"
 
 

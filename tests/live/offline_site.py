@@ -1,5 +1,7 @@
 """Blank machines that reach no server, and a laptop that can create a bundle for them."""
 
+import re
+
 from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.settings import GATEWAY
 from kclab.systems import BARE, System
@@ -15,10 +17,15 @@ KEYS = "cd /root; openssl genpkey -algorithm ed25519 -out sign.pem; openssl pkey
 # Its packages are gone, and its one source would be at the gateway.
 CUT_OFF = f"""/usr/local/lib/lab-modules
 rm -r /srv/packages; echo 'deb https://deb.debian.org/debian bookworm main' >/etc/apt/sources.list.d/packages.list
-iptables -t mangle -N OUTSIDE; iptables -t mangle -A POSTROUTING -p tcp --syn -j OUTSIDE
-iptables -t mangle -A OUTSIDE -d {GATEWAY} -j ACCEPT
-for own in 127.0.0.0/8 10.0.0.0/8 {GATEWAY}/24; do iptables -t mangle -A OUTSIDE -d $own -j RETURN; done
-iptables -t mangle -A OUTSIDE -j ACCEPT"""
+nft -f - <<END
+table ip outside {{
+  chain attempts {{
+    type filter hook postrouting priority mangle
+    tcp flags & (syn | ack) == syn ip daddr {GATEWAY} counter return
+    tcp flags & (syn | ack) == syn ip daddr != {{ 127.0.0.0/8, 10.0.0.0/8, {GATEWAY}/24 }} counter
+  }}
+}}
+END"""
 
 
 class OfflineSite(ProtectedSite):
@@ -53,5 +60,4 @@ class OfflineSite(ProtectedSite):
 
 def attempts_to_leave(node):
     """How many connections it and its pods have tried to open to anything but the cluster."""
-    rules = sh(node, "iptables -t mangle -vnxL OUTSIDE").splitlines()
-    return sum(int(rule.split()[0]) for rule in rules if "ACCEPT" in rule)
+    return sum(map(int, re.findall(r"counter packets (\d+)", sh(node, "nft list table ip outside"))))

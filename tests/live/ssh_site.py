@@ -12,7 +12,7 @@ from live.clusters import booted
 FILE = "/root/machines.yaml"
 APPLY = ["apply", "--file", FILE, "--yes", "--accept-new-host-keys"]
 VIRTUAL_IP = "192.168.1.10"
-LAPTOP = System(BARE, ssh=True)
+LAPTOP = System(BARE, ssh=True, tools=True)
 
 
 def flush_neighbours(execute):

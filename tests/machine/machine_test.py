@@ -1,4 +1,4 @@
-"""The README's first screen on a machine with its own kernel, and what only such a machine shows.
+"""docs/install.md on a machine with its own kernel, and what only such a machine shows.
 
 Nothing is configured for the lab's sake here: every line is typed as it stands. The tests build on each other.
 """
@@ -13,7 +13,7 @@ from kclab.settings import CONTROL, KUBERNETES
 from kclab.shell import say, wait
 from kclab.uml import Machine
 from live.clusters import own_lab
-from live.consoles import README, lines_to_type
+from live.consoles import DOCS, lines_to_type
 from live.internet import Internet, bring_package
 
 DAY = 86400
@@ -30,7 +30,10 @@ class OwnKernel(unittest.TestCase):
         say("the machine has booted")
         bring_package(cls.node)
         Internet(cls.addClassCleanup, lab, [cls.node]).publish_packages(KUBERNETES)
-        cls.package, *cls.scripts = lines_to_type("Install", README.read_text())
+        page = (DOCS / "install.md").read_text()
+        (cls.package,) = lines_to_type("Install the package", page)
+        *cls.scripts, _ = lines_to_type("Prepare a node", page)
+        cls.creating = lines_to_type("Create a cluster by hand", page)
 
     def type(self, line):
         began = time.monotonic()
@@ -79,7 +82,7 @@ class OwnKernel(unittest.TestCase):
 
     def test_4_the_first_cluster_comes_up(self):
         bring_images(self.node, KUBERNETES)
-        for line in lines_to_type("First cluster", README.read_text()):
+        for line in self.creating:
             self.type(line).check()
         self.wait_until_healthy()
 
