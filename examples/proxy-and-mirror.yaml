@@ -27,13 +27,7 @@ files:
 kubelet:
 - labels: {size: large}
   settings: {maxPods: 200, systemReserved: {cpu: 500m, memory: 1Gi}}
-addons:
-- name: metrics-server
-  namespace: kube-system
-  chart: metrics-server
-  repository: https://kubernetes-sigs.github.io/metrics-server
-  version: 3.13.0
-  values: {args: [--kubelet-insecure-tls]}  # unless the kubelets have CA-signed certificates
+addons: [metrics-server]
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration

@@ -26,7 +26,8 @@ renewCertificates: true   # with a daily timer on each control plane
 # proxy: {http: "http://proxy.example.com:3128", noProxy: [.example.com]}
 # files: [{path: /etc/kubernetes/audit-policy.yaml, source: audit-policy.yaml, role: control-plane}]
 # kubelet: [{role: worker, settings: {maxPods: 200}}]
-# addons: [{name: storage, manifests: addons/storage}]
+# Add-ons by name, or your own as {name: storage, manifests: addons/storage}.
+@addons@
 ---
 # InitConfiguration, KubeletConfiguration and KubeProxyConfiguration may follow.
 apiVersion: kubeadm.k8s.io/v1beta4

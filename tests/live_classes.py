@@ -30,6 +30,7 @@ PARTS = {
     "path": _OLD_CLUSTERS,
     "inherited": ["Inherited", "InheritedRestored"],
     "metrics-server": ["MetricsServer"],
+    "addons": ["Curriculum", "NamedAddonsLater"],
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],
     FIRST_RELEASE: ["FirstRelease"],

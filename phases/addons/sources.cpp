@@ -6,6 +6,7 @@
 #include "base/file_names.h"
 #include "base/text.h"
 #include "diagnosis/mask.h"
+#include "phases/addons/named.h"
 #include "phases/network/read_manifests.h"
 #include "phases/setup/bundle_source.h"
 #include "phases/setup/inputs.h"
@@ -100,6 +101,7 @@ std::vector<ListedAddon> read_addons(const MachinesFile& file, const Ports& here
     addon.spec.chart = with_home(spec.chart, here);
     for (const auto& source : spec.manifests)
       add_source(source, with_file_downloads(file, here), addon.manifests);
+    if (spec.is_by_name) complete_named_addon(addon, file);
     if (spec.chart.empty()) continue;
     addon.chart_digest = chart_digest(addon.spec, here);
     *addon.archive = bundled_download(chart_source(spec), file).value_or("");

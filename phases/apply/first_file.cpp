@@ -171,6 +171,21 @@ std::string supported_systems(const AskedMachines& all) {
   return "[" + join(std::vector(systems.begin(), systems.end()), ", ") + "]";
 }
 
+std::string addons_line(const std::vector<std::string>& addons) {
+  if (addons.empty())
+    return "# addons: [metrics-server, local-path, {name: metallb, addresses: "
+           "192.168.1.240-192.168.1.250}]";
+  std::vector<std::string> entries;
+  for (const auto& word : addons) {
+    const auto at = word.find('=');
+    entries.push_back(at == std::string::npos ? flow_scalar(word)
+                                              : fmt::format("{{name: {}, addresses: {}}}",
+                                                            flow_scalar(word.substr(0, at)),
+                                                            flow_scalar(word.substr(at + 1))));
+  }
+  return "addons: [" + join(entries, ", ") + "]";
+}
+
 std::string file_text(const AskedMachines& all, const FirstChoices& choices) {
   const auto& first = all.front().spec.ssh;
   const auto has_first_user = [&](const AskedMachine& each) {
@@ -189,6 +204,7 @@ std::string file_text(const AskedMachines& all, const FirstChoices& choices) {
   return fill_plain("machines-defaults", {{"ssh", "{" + join(ssh, ", ") + "}"},
                                           {"machines", join(lines, "\n")},
                                           {"systems", supported_systems(all)},
+                                          {"addons", addons_line(choices.addons)},
                                           {"runtime", fmt::format("{:<10}", choices.runtime)},
                                           {"network", fmt::format("{:<6}", choices.pod_network)},
                                           {"version", choose_version(all)}});
@@ -248,6 +264,7 @@ std::string example_machines_file() {
         "  # ssh: {host: worker2.example.com, port: 2222}\n"
         "  # taints: [dedicated=batch:NoSchedule]"},
        {"systems", "[ubuntu-24.04/amd64]"},
+       {"addons", addons_line({})},
        {"runtime", "containerd"},
        {"network", "bridge"},
        {"version", newest_known_version().text()}});

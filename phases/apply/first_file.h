@@ -18,6 +18,7 @@ MachinesFile machines_to_ask(const std::vector<std::string>& targets, unsigned c
 /// What the user has chosen; "": it is decided by what the machines show.
 struct FirstChoices {
   std::string runtime, pod_network;
+  std::vector<std::string> addons;  ///< "NAME", or "metallb=RANGE"
 };
 
 /// Asks each of those for its name and addresses. Throws Error if one cannot be asked, or is in a

@@ -24,10 +24,13 @@
 #include "node/endpoint/api_balancer.h"
 #include "node/endpoint/virtual_ip.h"
 #include "observe/stored_configuration.h"
+#include "phases/addons/named.h"
 #include "phases/addons/plan.h"
 #include "phases/apply/in_use.h"
 #include "phases/apply/plan/cilium_pool.h"
 #include "phases/apply/plan/faults.h"
+#include "phases/apply/plan/network_move.h"
+#include "phases/apply/survey_network.h"
 #include "phases/backup/backup_changes.h"
 #include "phases/network/agent_calls.h"
 #include "phases/network/bridge.h"
@@ -53,6 +56,7 @@
 #include "status/leftovers.h"
 #include "workloads/kube_proxy.h"
 #include "workloads/kubelet_settings.h"
+#include "workloads/local_volumes.h"
 #include "workloads/redundancy.h"
 #include "workloads/replicas.h"
 
@@ -151,22 +155,6 @@ void warn_of_unchecked_machines(const MachinesFile& file, const Fleet& fleet,
                                         "; it keeps its kubelet until a later run");
 }
 
-void read_builtin_network(const MachinesFile& file, const Client& api, Survey& survey) {
-  if (file.has_pod_network() && file.has_bridge() != bridge_wanted(api))
-    throw Error("a running cluster cannot change to or from the bridge network",
-                "set `podNetwork: none` to leave its network as it is");
-  if (!file.has_bridge()) return;
-  const auto shared = shared_tunnel(api);
-  const auto wanted = shared.after({file.pod_network.vxlan_port, file.pod_network.tunnel_offload});
-  survey.vxlan_port = shared.port;
-  survey.tunnel_offload_due = wanted.offload != shared.offload;
-  if (wanted.port == 0 && survey.vxlan_port != 0)
-    throw Error("the cluster's pod network uses VXLAN, and its nodes may depend on that",
-                "set `podNetwork: " + builtin_network_name(survey.vxlan_port) + "`");
-  for (const auto& [name, node] : survey.nodes)
-    if (!wanted.is_followed_by(bridge_node(node).tunnel)) survey.without_tunnel.insert(name);
-}
-
 unsigned minor_of_cluster(const MachinesFile& file, const Survey& survey) {
   return Version::parse(survey.version).value_or(*Version::parse(file.version())).minor;
 }
@@ -179,6 +167,17 @@ bool is_network_due(const MachinesFile& file, const Client& api, Survey& survey)
   if (is_receipt_of(network.choice, string_in(receipt, "/data/podNetwork"))) return false;
   choose_release(network, running_network(api), minor_of_cluster(file, survey));
   return network.release != nullptr;
+}
+
+void warn_of_lost_volumes(const MachinesFile& file, const ApplyChoices& choices, const Client& api,
+                          const Fleet& fleet, const Survey& survey) {
+  if (!removes_node(file, survey, choices)) return;
+  const auto volumes = api.list("/api/v1/persistentvolumes");
+  const auto unlisted = unlisted_nodes(file, survey);
+  for (const auto& [name, node] : survey.nodes)
+    if (std::ranges::count(choices.replace, name) > 0 ||
+        (choices.prune && std::ranges::count(unlisted, name) > 0))
+      if (const auto lost = volumes_lost_with(node, volumes); !lost.empty()) fleet.warn(name, lost);
 }
 
 void read_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet, const Ports& here,
@@ -197,10 +196,11 @@ void read_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
   read_etcd_members(file, choices, leader, survey);
   find_unresponsive_members(file, leader, survey);
   find_inheritances(api, survey);
+  warn_of_lost_volumes(file, choices, api, fleet, survey);
   if (!file.holds_workloads) survey.suspended_webhooks = suspended_webhooks(api);
   survey.has_stale_hold = !file.holds_workloads && last_recovery(survey) &&
                           api.look(kRehearsalBinding) == Presence::present;
-  read_builtin_network(file, api, survey);
+  survey_pod_network(file, api, survey);
   complete_from_cluster(stored, file);
   survey.kube_proxy_server =
       attempt([&] { return kube_proxy_server(api).value_or(""); }).value.value_or("");
@@ -554,6 +554,8 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   warn_of_unverified_marks(fleet, survey);
   if (survey.network_due) prepare_network(file, fleet, here, survey);
   fit_network_addon(file, fleet, survey);
+  fleet.refuse_if_unfit(pod_network_faults(file, survey));
+  if (survey.moves_to_calico) fleet.warn(survey.leader, notice_of_network_move(survey));
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
   survey_file_sets(file, fleet, survey);
   check_all_machines(file, fleet, here, survey);
@@ -566,9 +568,13 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
 
 void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet& fleet, Ports& here,
                    Survey& survey) {
+  fleet.refuse_if_unfit(named_addon_faults(file, survey));
+  if (survey.exists)
+    keep_default_storage_class(Client(fleet.at(survey.leader).api()), *survey.addons);
   auto& plan = survey.addon_plan =
       plan_addons(file, survey, choices, fleet.at(survey.leader), here);
   const auto networks = machine_networks(file, survey);
+  refuse_network_in_addons(file, survey, fleet);
   for (const auto& step : plan.changes)
     for (const auto& each : step.objects)
       if (each.kind == ObjectChange::Kind::add)

@@ -9,7 +9,7 @@ namespace kcluster {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Probe, kind, address, node, result, only_ping_works)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeProbes, pod, probes, limit_ms, virtual_ip, holders,
-                                   addresses, urls)
+                                   addresses, urls, tries_denial, is_denied)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropRule, text, forward, packets)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DropChain, family, table, name, accept_rules)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeNetwork, forwards_ipv4, forwards_ipv6, bypasses_iptables,

@@ -22,6 +22,7 @@
 #include "phases/check/on_node.h"
 #include "phases/network/bridge.h"
 #include "plan/images.h"
+#include "plan/machines/few_names.h"
 #include "status/cluster_faults.h"
 #include "status/core_objects.h"
 #include "status/nodes.h"
@@ -43,6 +44,7 @@ constexpr Millis kShortestPodStart = std::chrono::minutes(1);
 constexpr Millis kProxyReconnect = std::chrono::minutes(1);
 /// Where a NetworkPolicy isolates the test pods, waiting is unlikely to help.
 constexpr Millis kIsolated = Seconds(5);
+constexpr Millis kPolicyDelay = Seconds(15);
 constexpr const char* kAllowObjects =
     "allow objects with the label kcluster.dev/check in kube-system";
 constexpr std::size_t kNodesAtOnce = 64;
@@ -96,6 +98,8 @@ class ClusterCheck {
     plan_probes();
     const bool has_passed = passes();
     if (!has_passed) diagnose();
+    seen_.claims_policies = network_.claims_policies;
+    if (has_passed && network_.claims_policies) try_policy();
     // After `apply`, an add-on that its user has removed only explains what has failed.
     if (!has_passed || access_.only.empty()) add_object_faults();
     excuse_what_could_not_work();
@@ -420,6 +424,53 @@ class ClusterCheck {
     if (!pod_addresses_.empty()) return pod_addresses_.front().what;
     return has_extension_errors() ? Reason("a webhook or an aggregated API does not respond")
                                   : std::nullopt;
+  }
+
+  /// The nodes on which the test pods still got through when the time was up.
+  std::vector<std::string> nodes_without_denial() {
+    std::vector<char> denied(seen_.nodes.size());
+    std::vector<std::string> open;
+    repeat("a NetworkPolicy to take effect", kPolicyDelay, [&]() -> Reason {
+      each_node([&](CheckedNode& node, std::size_t index) {
+        if (!node.probing || node.tried.probes.empty()) denied[index] = 1;
+        if (denied[index] != 0) return;
+        auto task = node.tried;
+        task.tries_denial = true;
+        denied[index] = access_.probe(node.name, task).is_denied ? 1 : 0;
+      });
+      open.clear();
+      for (std::size_t i = 0; i < denied.size(); ++i)
+        if (denied[i] == 0) open.push_back(seen_.nodes[i].name);
+      return open.empty() ? Reason() : "the test pod on " + open.front() + " still gets through";
+    });
+    return open;
+  }
+
+  /// It is only an error if somebody relies on policies, and no other one can explain it.
+  void try_policy() {
+    if (std::ranges::all_of(seen_.nodes, [](auto& node) { return node.tried.probes.empty(); }))
+      return;
+    const auto open = attempt([&] {
+      objects_.create_policy(api_);
+      return nodes_without_denial();
+    });
+    attempt([&] { objects_.remove_policy(api_); });
+    seen_.has_seen_denial = open && open->empty();
+    if (seen_.has_seen_denial) return;
+    const auto labels = objects_.pod_labels(Role::client);
+    if (!open || attempt([&] { return may_be_allowed_otherwise(labels, api_); }).value != false)
+      return seen_.not_checked.push_back(
+          {Finding::Weight::warning, "not checked", "",
+           "NetworkPolicies could not be checked: " +
+               (open ? "another policy may admit the test pods" : open.why),
+           "try one of your own policies"});
+    const bool is_relied_on = !api_.list("/apis/networking.k8s.io/v1/networkpolicies").empty();
+    seen_.cluster_faults.push_back(
+        {is_relied_on ? Finding::Weight::error : Finding::Weight::warning, "NetworkPolicy", "",
+         "the pod network does not enforce NetworkPolicies on " + few_names(*open) +
+             ": one that denies everything blocked nothing",
+         "read the logs of the pod network's pods there, and look for a second network in "
+         "/etc/cni/net.d"});
   }
 
   /// The nodes that take part in a failure, each with the pods that it should have a route to.

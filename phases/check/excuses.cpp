@@ -59,4 +59,17 @@ std::optional<Finding> isolating_policy(const Json& labels, const Client& api) {
   return std::nullopt;
 }
 
+bool may_be_allowed_otherwise(const Json& labels, const Client& api) {
+  for (const auto* path : {"/apis/crd.projectcalico.org/v1/globalnetworkpolicies",
+                           "/apis/crd.projectcalico.org/v1/namespaces/kube-system/networkpolicies",
+                           "/apis/cilium.io/v2/ciliumclusterwidenetworkpolicies",
+                           "/apis/cilium.io/v2/namespaces/kube-system/ciliumnetworkpolicies",
+                           "/apis/policy.networking.k8s.io/v1alpha1/adminnetworkpolicies",
+                           "/apis/policy.networking.k8s.io/v1alpha2/clusternetworkpolicies"})
+    if (!api.list(path).empty()) return true;
+  return std::ranges::any_of(
+      api.list("/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies"),
+      [&](const Json& each) { return selects(value_in(each, "/spec/podSelector"), labels); });
+}
+
 }  // namespace kcluster

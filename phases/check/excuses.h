@@ -18,4 +18,8 @@ bool is_denied_by_policy(const std::string& refusal);
 /// A warning that names a NetworkPolicy which isolates pods with those labels in kube-system.
 std::optional<Finding> isolating_policy(const Json& labels, const Client& api);
 
+/// Whether another policy may allow what a NetworkPolicy denies to pods with those labels in
+/// kube-system.
+bool may_be_allowed_otherwise(const Json& labels, const Client& api);
+
 }  // namespace kcluster

@@ -66,6 +66,20 @@ std::string CheckObjects::create_service(Client& api) const {
   return string_in(api.get(api.path_of(service)).value_or(Json()), "/spec/clusterIP");
 }
 
+void CheckObjects::create_policy(Client& api) const {
+  api.apply({{"apiVersion", "networking.k8s.io/v1"},
+             {"kind", "NetworkPolicy"},
+             {"metadata", metadata(name_)},
+             {"spec",
+              {{"podSelector", {{"matchLabels", {{kRunLabel, name_}}}}},
+               {"policyTypes", Json::array({"Ingress", "Egress"})}}}},
+            "kcluster");
+}
+
+void CheckObjects::remove_policy(Client& api) const {
+  api.remove("/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies/" + name_);
+}
+
 Json CheckObjects::pod_labels(Role role) const {
   return {{kRunLabel, name_}, {kRoleLabel, word_for(role)}};
 }

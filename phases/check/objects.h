@@ -23,6 +23,9 @@ class CheckObjects {
   /// Throws Refusal.
   void create_pod(Role role, std::size_t index, const std::string& node, const std::string& image,
                   Client& api) const;
+  /// It denies the pods all traffic. Throws Refusal.
+  void create_policy(Client& api) const;
+  void remove_policy(Client& api) const;
   Json pod_labels(Role role) const;
   std::string pod_name(Role role, std::size_t index) const;
   /// By name.

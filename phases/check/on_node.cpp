@@ -10,6 +10,7 @@
 #include "host/firewall.h"
 #include "host/routes.h"
 #include "kubernetes/names.h"
+#include "kubernetes/pod_networks.h"
 #include "manifest/static_pod.h"
 #include "observe/examine_parts.h"
 #include "observe/node.h"
@@ -128,16 +129,8 @@ void add_drop_chains(const System& system, NodeNetwork& network) {
   }
 }
 
-}  // namespace
-
-NodeProbes run_probes(NodeProbes task, const Ports& ports) {
-  task.addresses.clear();
-  for (const auto& address : ports.system.facts().addresses)
-    if (!parse_ip(address.ip).value_or(Ip()).loopback()) task.addresses.push_back(address.ip);
-  if (!task.virtual_ip.empty()) task.holders = holders_of(task.virtual_ip, ports.system);
-  if (!task.urls.empty()) keep_unreachable(task.urls, Millis(task.limit_ms), ports);
-  if (task.pod.empty() || std::ranges::all_of(task.probes, &Probe::passed)) return task;
-
+/// Those that have passed are not tried again.
+void probe_from(NodeProbes& task, const Ports& ports) {
   const auto pid = process_of(task.pod, ports);
   const auto resolver = parse_resolver(resolv_conf_of(pid));
   const bool ipv6 = std::ranges::any_of(task.probes, [](const Probe& each) {
@@ -149,6 +142,35 @@ NodeProbes run_probes(NodeProbes task, const Ports& ports) {
         run_probe(task.probes[i], resolver, ipv6, Millis(task.limit_ms));
     });
   });
+}
+
+/// A probe counts as denied if it fails twice. `audit` reads the result from the node.
+NodeProbes try_denial(NodeProbes task, const Ports& ports) {
+  for (auto& probe : task.probes) probe.result = ProbeResult::not_tried;
+  probe_from(task, ports);
+  probe_from(task, ports);
+  task.is_denied = !std::ranges::all_of(task.probes, &Probe::passed);
+  attempt([&] {
+    if (task.is_denied)
+      ports.files.write(cni::seen_to_enforce, examine_cni(ports.files).configuration, {0600});
+    else
+      ports.files.remove(cni::seen_to_enforce);
+  });
+  return task;
+}
+
+}  // namespace
+
+NodeProbes run_probes(NodeProbes task, const Ports& ports) {
+  if (task.tries_denial) return try_denial(std::move(task), ports);
+  task.addresses.clear();
+  for (const auto& address : ports.system.facts().addresses)
+    if (!parse_ip(address.ip).value_or(Ip()).loopback()) task.addresses.push_back(address.ip);
+  if (!task.virtual_ip.empty()) task.holders = holders_of(task.virtual_ip, ports.system);
+  if (!task.urls.empty()) keep_unreachable(task.urls, Millis(task.limit_ms), ports);
+  if (task.pod.empty() || std::ranges::all_of(task.probes, &Probe::passed)) return task;
+
+  probe_from(task, ports);
   return task;
 }
 

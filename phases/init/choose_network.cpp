@@ -34,13 +34,13 @@ unsigned expected_minor(const Config& wishes, const System& system) {
 }
 
 /// Only the phase that runs alone can meet a cluster that has a network already.
-std::optional<RunningNetwork> network_met_by(const std::string& phase, const InitOptions& options,
-                                             const Ports& ports) {
+std::optional<Client> cluster_met_by(const std::string& phase, const InitOptions& options,
+                                     const Ports& ports) {
   const auto& given = options.phase.kubeconfig;
   const Path kubeconfig = given.empty() ? Path(paths::admin_conf) : Path(absolute(given));
   if (phase != "pod-network" || !ports.files.look(kubeconfig)) return std::nullopt;
-  return running_network(Client(ports.http(endpoint(read_kubeconfig(kubeconfig, ports.files))),
-                                {&ports.clock, api_patience}));
+  return Client(ports.http(endpoint(read_kubeconfig(kubeconfig, ports.files))),
+                {&ports.clock, api_patience});
 }
 
 PodNetworkChoice pod_network_choice(const InitOptions& options, const Files& files) {
@@ -66,9 +66,16 @@ PodNetworkChoice pod_network_choice(const InitOptions& options, const Files& fil
 PodNetwork chosen_pod_network(const InitOptions& options, const Config& wishes,
                               const std::string& phase, const Ports& ports) {
   auto network = read_pod_network(pod_network_choice(options, ports.files), ports);
+  const auto api = network.choice.kind == PodNetworkChoice::Kind::none
+                       ? std::nullopt
+                       : cluster_met_by(phase, options, ports);
+  if (api) refuse_second_network(network, *api);
   if (network.choice.named.empty()) return network;
   const auto minor = expected_minor(wishes, ports.system);
-  choose_release(network, network_met_by(phase, options, ports), minor);
+  choose_release(network, api ? running_network(*api) : std::nullopt, minor);
+  if (network.release && network.choice.named == "calico" &&
+      lacks_x86_64_v2(ports.files.read("/proc/cpuinfo").value_or("")))
+    refuse_old_processor(Version::parse(network.release->version));
   download_release(network, minor, ports);
   const auto* release = network.release;
   tell(ports.tell, {Event::Kind::notice, "pod network",

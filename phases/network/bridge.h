@@ -90,6 +90,15 @@ Result bridge_result(const BridgePlan& plan, const BridgeWork& work);
 /// tunnel, masquerading. The bridge kcluster0 and the pods on it stay.
 void remove_bridge(Files& files, System& system, const Tell& tell);
 
+bool has_bridge_interface(const Facts& facts);
+/// Whether anything of the built-in network is on this node.
+bool has_bridge_parts(const Files& files, const Facts& facts);
+
+/// Tells the cluster that no node is to join the built-in network any more.
+void mark_bridge_as_leaving(Client& admin);
+/// Removes all that share_bridge() and announce_tunnel() have stored, the ConfigMap last.
+void unshare_bridge(Client& admin);
+
 /// What remove_bridge() leaves on such a machine, with the command to take it away.
 Result left_of_bridge(const Facts& facts);
 

@@ -15,6 +15,8 @@ void sync_own_bridge(Runner& runner, const ShowResult& show);
 /// reach.
 void install_own_bridge(Runner& runner, const ShowResult& show);
 void remove_own_bridge(Runner& runner, const ShowResult& show);
+/// Also stops the pods on it, which the kubelet starts again once the node has another network.
+void remove_own_bridge_and_pods(Runner& runner, const ShowResult& show);
 
 /// On a node that still has the timer of an earlier release, replaces it with the service; on a
 /// control plane it also grants the right to watch. A failure is only a warning.

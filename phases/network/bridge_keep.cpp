@@ -1,6 +1,7 @@
 #include <string>
 
 #include "kubernetes/paths.h"
+#include "kubernetes/pod_networks.h"
 #include "manifest/units.h"
 #include "node/timer_unit.h"
 #include "phases/network/bridge.h"
@@ -21,6 +22,12 @@ void keep_bridge(const BridgePlan& plan, Files& files, System& system, const Tel
 
 bool has_bridge_timer(const Files& files) {
   return files.look(Path(paths::systemd_units) / kOldTimer).has_value();
+}
+
+bool has_bridge_parts(const Files& files, const Facts& facts) {
+  return files.look(paths::cni_config) || files.look(cni::bridge_addresses) ||
+         files.look(Path(paths::systemd_units) / (std::string(kUnits) + ".service")) ||
+         has_bridge_interface(facts);
 }
 
 void remove_bridge(Files& files, System& system, const Tell& sink) {

@@ -49,11 +49,12 @@ Result bridge_result(const BridgePlan& plan, const BridgeWork& work) {
   return {"podNetwork", json_of(plan, work), words_of(plan, work)};
 }
 
+bool has_bridge_interface(const Facts& facts) {
+  return std::ranges::count(facts.addresses, kBridgeInterface, &Facts::Address::interface) > 0;
+}
+
 Result left_of_bridge(const Facts& facts) {
-  const auto& all = facts.addresses;
-  const bool there = std::any_of(all.begin(), all.end(), [](const Facts::Address& address) {
-    return address.interface == kBridgeInterface;
-  });
+  const bool there = has_bridge_interface(facts);
   const std::string command = fmt::format("ip link delete {}", kBridgeInterface);
   Json left = Json::array();
   if (there) left.push_back({{"interface", kBridgeInterface}, {"command", command}});

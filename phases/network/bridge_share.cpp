@@ -72,6 +72,20 @@ void share_bridge(const std::string& pod_subnet, Client& admin, const SharedTunn
   admin.create_or_update(binding);
 }
 
+void mark_bridge_as_leaving(Client& admin) {
+  admin.change(shared_at(), [](Json& map) { map["data"][kKind] = kMovingToCalico; });
+}
+
+void unshare_bridge(Client& admin) {
+  for (const auto& node : admin.list("/api/v1/nodes"))
+    if (bridge_node(node).tunnel != TunnelEnd())
+      announce_tunnel(string_in(node, "/metadata/name"), {}, admin);
+  for (const std::string kind : {"clusterrolebindings", "clusterroles",
+                                 "namespaces/kube-system/rolebindings", "namespaces/kube-system/roles"})
+    admin.remove("/apis/rbac.authorization.k8s.io/v1/" + kind + "/" + kRole);
+  admin.remove(shared_at());
+}
+
 std::optional<std::vector<Cidr>> bridge_ranges(const Client& api) {
   const auto map = api.get(shared_at());
   if (!map || !vxlan_port_in(*map)) return std::nullopt;

@@ -54,6 +54,19 @@ NotYet ReplaceBridgeTimer::missing(ActionRun& run) const {
   return unless(!run.remote().facts().bridge_timer, "it still has the timer");
 }
 
+void ShareBuiltinNetwork::run(ActionRun& run) const {
+  auto api = run.members.api();
+  share_bridge(run.file.config.cluster.networking.pod_subnet.text(), api, chosen_tunnel(run.file));
+}
+
+NotYet ShareBuiltinNetwork::missing(ActionRun& run) const {
+  return unless(bridge_wanted(run.members.api()), "the cluster does not have that network");
+}
+
+NotYet JoinBuiltinNetwork::missing(ActionRun& run) const {
+  return unless(!run.remote().facts().cni_file.empty(), "it has no CNI configuration");
+}
+
 void ShareTunnel::run(ActionRun& run) const {
   auto api = run.members.api();
   share_tunnel(chosen_tunnel(run.file), api);

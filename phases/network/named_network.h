@@ -20,4 +20,11 @@ void download_release(PodNetwork& network, unsigned minor, const Ports& ports);
 void await_release(const NetworkRelease& release, Millis limit, const Client& api,
                    const Clock& clock);
 
+/// The pod network that the cluster has besides the built-in one, in words; "": none.
+std::string foreign_network(const Client& api);
+
+/// Throws Error (exit usage) if the cluster has another pod network than the wanted one, which
+/// would then run beside it.
+void refuse_second_network(const PodNetwork& wanted, const Client& api);
+
 }  // namespace kcluster

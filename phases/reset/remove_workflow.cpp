@@ -19,6 +19,7 @@
 #include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "workflow/steps.h"
+#include "workloads/local_volumes.h"
 
 namespace kcluster {
 namespace {
@@ -69,6 +70,12 @@ NodeRemovePlan prepare(const RemoveOptions& options, Runner& runner) {
   if (seen && !seen->ready)
     tell(ports.tell, {Event::Kind::warning, options.node,
                       "the node is not responding: its pods are deleted without being stopped"});
+  if (const auto lost = attempt([&] {
+        return volumes_lost_with(cluster.api.get("/api/v1/nodes/" + options.node).value_or(Json()),
+                                 cluster.api.list("/api/v1/persistentvolumes"));
+      });
+      lost && !lost->empty())
+    tell(ports.tell, {Event::Kind::warning, options.node, *lost});
   if (plan.drained) {
     refuse_server_of_kube_proxy(plan.node, cluster.api);
     Client api(runner.observed().http(endpoint(read_kubeconfig(plan.kubeconfig, ports.files))));

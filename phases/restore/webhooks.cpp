@@ -21,7 +21,8 @@ constexpr Millis kWebhookStart = std::chrono::minutes(2);
 constexpr const char* kNotClusterRequest =
     "!(request.userInfo.username in ['system:kube-controller-manager', 'system:kube-scheduler'] || "
     "request.userInfo.groups.exists(group, group in ['system:nodes', 'system:bootstrappers', "
-    "'system:masters', 'kubeadm:cluster-admins', 'system:serviceaccounts:kube-system'])) || "
+    "'system:masters', 'kubeadm:cluster-admins', 'system:serviceaccounts:kube-system', "
+    "'system:serviceaccounts:tigera-operator', 'system:serviceaccounts:calico-system'])) || "
     "(request.operation == 'CREATE' && request.kind.kind == 'Pod' && "
     "!(request.namespace in ['kube-system', '{}']) && "
     "!(has(object.spec.hostNetwork) && object.spec.hostNetwork))";

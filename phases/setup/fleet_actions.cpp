@@ -90,6 +90,7 @@ void PullImages::run(ActionRun& run) const {
   } catch (Error& error) {
     run.has_changed = false;
     if (!is_required) return run.warn(error.what());
+    if (run.survey.moves_to_calico) throw;
     error.remedy += (error.remedy.empty() ? "" : "; ") +
                     std::string("intermediateVersions in the file chooses other patch releases");
     throw;

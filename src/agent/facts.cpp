@@ -46,6 +46,7 @@
 #include "phases/upgrade/notes.h"
 #include "pki/digest.h"
 #include "plan/machines/recovery.h"
+#include "plan/network_release.h"
 #include "plan/pods/mounts.h"
 #include "workflow/journal.h"
 
@@ -146,6 +147,7 @@ void observe_system(const Files& files, MachineFacts& facts) {
   facts.keepalived = files.look(kKeepalived).has_value();
   facts.haproxy = files.look(api_balancer::haproxy).has_value();
   facts.skopeo = has_skopeo(files);
+  facts.lacks_x86_64_v2 = lacks_x86_64_v2(files.read("/proc/cpuinfo").value_or(""));
   for (const auto* timer : {certs_renew_timer, certs_approve_serving_timer})
     if (files.look(fmt::format("{}/{}.timer", paths::systemd_units, timer)))
       facts.timers.emplace_back(timer);
@@ -180,6 +182,7 @@ MachineFacts observe_machine(const Files& files, const System& system, Time now,
   for (const auto& network : machine_networks(host)) facts.networks.push_back(network.text());
   if (const auto names = cni_configurations(files); !names.empty()) facts.cni_file = names.front();
   observe_system(files, facts);
+  facts.has_bridge_parts = has_bridge_parts(files, host);
   facts.balanced_servers = balanced_servers(files);
   facts.services = observe_services(files, system, now);
   facts.unfinished = unfinished_command(files);

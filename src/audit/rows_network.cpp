@@ -4,6 +4,7 @@
 #include "audit/verdicts.h"
 #include "base/text.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/pod_networks.h"
 
 namespace kcluster {
 namespace {
@@ -16,13 +17,23 @@ Verdict keeps_policies(const AuditEvidence& seen) {
   if (!seen.cni_fault.empty()) return unknown(seen.cni_fault);
   if (seen.cni_file.empty()) return unneeded("there is no pod network yet");
   const auto words = seen.cni_file + ": " + join(seen.cni_types, ", ");
+  if (!seen.pods_on_bridge.empty())
+    return unmet({words, "still on kcluster's bridge network, where no policy protects them: " +
+                             join(seen.pods_on_bridge, ", ")},
+                 "finish the move to the new network; this command says how:", "kcluster status\n");
+  if (seen.has_seen_denial) return met(words + "; `kcluster check` saw a policy deny a connection");
   for (const auto* plugin : kWatchful)
-    if (std::count(seen.cni_types.begin(), seen.cni_types.end(), plugin)) return met(words);
+    if (std::count(seen.cni_types.begin(), seen.cni_types.end(), plugin))
+      return unknown(words +
+                     ": it claims to, but no denied connection was seen on this node since "
+                     "its boot; `kcluster check` tries one");
   const bool own = seen.cni_file == paths::cni_config;
   return unmet({words + (own ? ": kcluster's bridge network does not enforce them"
                              : ": it is not known to enforce them")},
-               "to isolate pods, install a pod network that enforces them, such as Calico or "
-               "Cilium; existing policies:",
+               own ? std::string("to isolate pods, move to Calico: ") + kMoveToCalico +
+                         "; existing policies:"
+                   : "to isolate pods, install a pod network that enforces them, such as Calico or "
+                     "Cilium; existing policies:",
                "kubectl get networkpolicies -A\n");
 }
 

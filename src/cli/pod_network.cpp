@@ -40,7 +40,13 @@ void add_action(CLI::App& command, Session& session, const Action& action) {
   if (action.run == sync_own_bridge)
     made->add_flag("--watch", *watch, "keep them up to date until Ctrl-C, as the service does")
         ->excludes("--dry-run");
-  runs(*made, session, [&session, &action, watch] {
+  const auto stops_pods = std::make_shared<bool>(false);
+  if (action.run == remove_own_bridge)
+    made->add_flag("--stop-pods", *stops_pods,
+                   "also stop the pods on it; they start again once the node has another network");
+  runs(*made, session, [&session, &action, watch, stops_pods] {
+    if (*stops_pods)
+      return run_action({action.name, action.summary, remove_own_bridge_and_pods}, session.globals);
     if (!*watch) return run_action(action, session.globals);
     LocalRunner runner(session.globals);
     watch_bridge(runner.ports());

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/json.h"
+#include "base/net.h"
 #include "base/secret.h"
 #include "config/pod_network.h"
 #include "config/types.h"
@@ -55,6 +56,13 @@ struct FileSpec {
   std::string owner;  ///< "USER" or "USER:GROUP"; "": root
 };
 
+struct AddressRange {
+  Ip first, last;
+
+  bool contains(const Ip& ip) const { return first <= ip && ip <= last; }
+  std::string text() const { return first.text() + "-" + last.text(); }
+};
+
 struct AddonSpec {
   std::string name, namespace_;
   std::vector<ManifestSource> manifests;  ///< or a chart
@@ -63,6 +71,8 @@ struct AddonSpec {
   std::vector<std::string> values_files;
   bool once = false, pod_network = false;
   Duration timeout = std::chrono::minutes(5);
+  bool is_by_name = false;              ///< as in named_addon()
+  std::vector<AddressRange> addresses;  ///< MetalLB's
 
   bool has_local_chart() const { return chart.starts_with('/'); }
 };

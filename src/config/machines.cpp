@@ -353,6 +353,23 @@ void check_endpoint_port(const YamlDocument& yaml, const MachinesFile& file, Fau
                  "remove that port, or set it as localAPIEndpoint.bindPort");
 }
 
+/// Without kube-proxy, Cilium reaches the API only at that address.
+void warn_of_single_server(MachinesFile& file) {
+  if (std::ranges::count(file.machines, true, &MachineSpec::control_plane) < 2) return;
+  const auto endpoint = parse_host_port(file.endpoint()).value_or(HostPort());
+  for (const auto& addon : file.setup.addons)
+    for (const auto& machine : file.machines)
+      if (const auto host = string_in(addon.values, "/k8sServiceHost");
+          host == machine.address || host == machine.name)
+        file.warnings.push_back(
+            {Finding::Weight::warning, "addons", "",
+             fmt::format("k8sServiceHost of {} is {} alone, so the pod network fails with that "
+                         "machine",
+                         addon.name, machine.name),
+             fmt::format("use the endpoint: k8sServiceHost: {}, k8sServicePort: {}", endpoint.host,
+                         endpoint.port)});
+}
+
 /// With the socket in the configuration, a second runtime on a machine does no harm.
 void settle_runtime(const YamlDocument& yaml, MachinesFile& file, Faults& faults) {
   auto& socket = file.config.init.node.cri_socket;
@@ -408,6 +425,11 @@ bool MachinesFile::has_api_balancer() const { return endpoint() == api_balancer:
 bool MachinesFile::has_pod_network() const {
   return pod_network.kind != PodNetworkChoice::Kind::none ||
          std::ranges::any_of(setup.addons, &AddonSpec::pod_network);
+}
+
+const AddonSpec* MachinesFile::addon_by_name(std::string_view name) const {
+  const auto found = std::ranges::find(setup.addons, name, &AddonSpec::name);
+  return found == setup.addons.end() || !found->is_by_name ? nullptr : &*found;
 }
 
 bool MachinesFile::ignores(const std::string& check) const {
@@ -467,6 +489,7 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   if (file.endpoint().empty() &&
       std::ranges::count(file.machines, true, &MachineSpec::control_plane) > 1)
     file.use_api_balancer();
+  warn_of_single_server(file);
   return file;
 }
 

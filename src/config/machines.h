@@ -112,6 +112,8 @@ struct MachinesFile {
   bool has_api_balancer() const;
   /// Under `podNetwork`, or as an add-on.
   bool has_pod_network() const;
+  /// The add-on that the file names without manifests or a chart; nullptr: it does not.
+  const AddonSpec* addon_by_name(std::string_view name) const;
   /// "kcluster apply -f cluster.yaml", for remedies.
   std::string command(const std::string& words) const;
 

@@ -3,14 +3,31 @@
 
 #include "base/error.h"
 #include "base/json_in.h"
+#include "base/text.h"
 #include "config/machines_reader.h"
 #include "config/syntax.h"
 #include "config/take.h"
+#include "kubernetes/pod_networks.h"
 
 namespace kcluster {
 namespace {
 
 constexpr std::size_t kLongestReleaseName = 53;  // Helm's limit
+
+/// "FIRST-LAST", a CIDR, or one address.
+std::optional<AddressRange> parse_range(const std::string& text) {
+  if (const auto cidr = parse_cidr(text)) {
+    auto last = cidr->network;
+    for (int bit = cidr->prefix; bit < last.bits(); ++bit)
+      last.bytes.at(bit / 8) |= 0x80U >> (bit % 8);
+    return AddressRange{cidr->network, last};
+  }
+  const auto ends = split(text, '-');
+  if (ends.empty() || ends.size() > 2) return std::nullopt;
+  const auto first = parse_ip(trim(ends.front())), last = parse_ip(trim(ends.back()));
+  if (!first || !last || first->family != last->family || *last < *first) return std::nullopt;
+  return AddressRange{*first, *last};
+}
 
 class AddonsDecoder : MachinesReader {
  public:
@@ -23,7 +40,7 @@ class AddonsDecoder : MachinesReader {
  private:
   void addon(const std::string& pointer) {
     AddonSpec spec;
-    spec.name = at(pointer + "/name");
+    spec.name = at(pointer).empty() ? at(pointer + "/name") : at(pointer);
     spec.namespace_ = at(pointer + "/namespace");
     auto& all = file_.setup.addons;
     if (!is_dns_label(spec.name) || spec.name.size() > kLongestReleaseName ||
@@ -41,14 +58,66 @@ class AddonsDecoder : MachinesReader {
     if (spec.pod_network && file_.has_pod_network())
       faults_.error(yaml_, pointer + "/podNetwork", "the file already has a pod network",
                     "keep only one of them");
-    if (at(pointer + "/chart").empty() == texts_at(pointer + "/manifests").empty())
+    const bool has_chart = !at(pointer + "/chart").empty();
+    const bool has_manifests = !texts_at(pointer + "/manifests").empty();
+    if (const auto* release = named_addon(spec.name); release && !has_chart && !has_manifests)
+      by_name(pointer, *release, spec);
+    else if (has_chart == has_manifests)
       faults_.error(yaml_, pointer, "needs exactly one of manifests and chart",
-                    "name files, directories or https URLs as manifests, or one Helm chart");
-    else if (at(pointer + "/chart").empty())
+                    "name files, directories or https URLs as manifests, or one Helm chart; only "
+                    "metrics-server, local-path and metallb need neither");
+    else if (has_manifests)
       manifests(pointer, spec);
     else
       chart(pointer, spec);
+    addresses(pointer, spec);
     all.push_back(std::move(spec));
+  }
+
+  void by_name(const std::string& pointer, const NetworkRelease& release, AddonSpec& spec) {
+    spec.is_by_name = true;
+    for (const std::string key :
+         {"/namespace", "/repository", "/version", "/values", "/valuesFiles", "/podNetwork"})
+      if (!value_in(yaml_.root, pointer + key).is_null())
+        faults_.error(yaml_, pointer + key, "is not for an add-on that is chosen by its name",
+                      "remove it, or name its manifests or its chart");
+    if (!release.programs.name.empty())
+      spec.manifests.push_back(
+          {release.url_of(release.programs), std::string(release.programs.sha256)});
+  }
+
+  void addresses(const std::string& pointer, AddonSpec& spec) {
+    constexpr const char* kExample =
+        "write {name: metallb, addresses: 192.168.1.240-192.168.1.250}, with free addresses of the "
+        "machines' network";
+    const auto texts = texts_at(pointer + "/addresses");
+    if (!spec.is_by_name || spec.name != "metallb") {
+      if (!texts.empty())
+        faults_.error(yaml_, pointer + "/addresses", "is only for metallb", "remove it");
+      return;
+    }
+    if (texts.empty()) faults_.error(yaml_, pointer, "metallb needs addresses", kExample);
+    for (const auto& text : texts) {
+      const auto range = parse_range(text);
+      if (!range)
+        faults_.error(yaml_, pointer + "/addresses", "invalid range " + Json(text).dump(),
+                      kExample);
+      else if (const auto user = user_within(*range); !user.empty())
+        faults_.error(yaml_, pointer + "/addresses", text + " contains " + user,
+                      "choose addresses that nothing uses, and that no DHCP server gives out");
+      else
+        spec.addresses.push_back(*range);
+    }
+  }
+
+  std::string user_within(const AddressRange& range) const {
+    const auto has = [&](const std::string& text) {
+      const auto ip = parse_ip(text);
+      return ip && range.contains(*ip);
+    };
+    for (const auto& machine : file_.machines)
+      if (has(machine.address)) return "the address of " + machine.name;
+    return has(file_.virtual_ip) ? "the virtual IP " + file_.virtual_ip : "";
   }
 
   void manifests(const std::string& pointer, AddonSpec& spec) {

@@ -150,6 +150,7 @@ constexpr Field kAddon[] = {
     {"version", text, {}, "version of the chart"},
     {"values", mapping, {}, "values for the chart"},
     {"valuesFiles", text_or_texts, {}, "files with values for the chart"},
+    {"addresses", text_or_texts, {}, "for `metallb`: ranges such as 192.168.1.240-192.168.1.250"},
     {"once", boolean, {}, "install it once, and then leave it to a tool such as Flux or Argo CD"},
     {"podNetwork",
      boolean,
@@ -238,7 +239,9 @@ const Kind& machines_kind() {
       {"files", objects, kNodeFile, "files to put on the machines"},
       {"kubelet", objects, kubelet_override_fields(),
        "kubelet settings for some machines; a later entry overrides an earlier one"},
-      {"addons", objects, kAddon, "manifests and Helm charts, applied in this order"},
+      {"addons", texts_or_objects, kAddon,
+       "`metrics-server`, `local-path`, `metallb`, manifests and Helm charts, applied in this "
+       "order"},
       {"hooks", objects, kHook, "your own steps for each machine, in this order"},
   };
   static const Kind kind{{}, kMachinesApi, "Machines", fields};

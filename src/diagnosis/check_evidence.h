@@ -37,6 +37,8 @@ struct NodeProbes {
   /// Of webhooks, to which a control plane connects from its own network. It leaves those that
   /// fail.
   std::vector<std::string> urls = {};
+  /// The probes have passed before, and a policy now denies them. `is_denied` is the answer.
+  bool tries_denial = false, is_denied = false;
 };
 
 /// A firewall rule that drops or rejects.
@@ -99,8 +101,10 @@ struct CheckEvidence {
   bool uses_bgp = false, has_kube_proxy = true;
   /// Warnings of what could not be checked, besides the nodes' own.
   std::vector<Finding> not_checked = {};
-  unsigned vxlan_port = 0;      ///< of kcluster's network; 0: it has no tunnel
-  bool tunnel_offload = false;  ///< the cluster wants checksum offload in that tunnel
+  unsigned vxlan_port = 0;       ///< of kcluster's network; 0: it has no tunnel
+  bool tunnel_offload = false;   ///< the cluster wants checksum offload in that tunnel
+  bool claims_policies = false;  ///< the pod network says that it enforces NetworkPolicies
+  bool has_seen_denial = false;  ///< on every node that was asked
 
   const CheckedNode& node(const std::string& name) const;
 };

@@ -26,6 +26,12 @@ constexpr std::string_view kInterfacePrefixes[] = {
     "lo",  "cni",   "flannel", "cali",  "tunl0",  "vxlan.", "vxlan-v6.", "wireguard.",  "cilium",
     "lxc", "kube-", "veth",    "weave", "antrea", "ovn",    "kcluster",  "nodelocaldns"};
 
+constexpr NetworkAgent kNetworkAgents[] = {
+    {"calico-node", "calico"}, {"kube-flannel-ds", "flannel", false},
+    {"canal", "canal"},        {"cilium", "cilium"},
+    {"weave-net", "weave"},    {"antrea-agent", "antrea"},
+};
+
 struct CalicoRelease {
   unsigned minor, kubernetes;
 };
@@ -72,8 +78,40 @@ constexpr NetworkRelease kFlannels[] = {
      "kube-flannel",
      {"kube-flannel.yml", "e875824be2f552b45711dbda91af81b17eb961d00025d914d9fef18fad8f09c0"}},
 };
+constexpr NetworkRelease kAddons[] = {
+    {"metrics-server", "metrics-server", "v0.8.1", 31, 0, "", "kube-system"},
+    {"local-path",
+     "local-path",
+     "v0.0.37",
+     0,
+     0,
+     "https://raw.githubusercontent.com/rancher/local-path-provisioner/{}/deploy/",
+     "local-path-storage",
+     {"local-path-storage.yaml",
+      "9781b39c24f3f651bd6d6e41b561e04e4904bbdb6d4f8c7a6009df3a702dcd65"}},
+    {"metallb",
+     "MetalLB",
+     "v0.16.2",
+     0,
+     0,
+     "https://raw.githubusercontent.com/metallb/metallb/{}/config/manifests/",
+     "metallb-system",
+     {"metallb-native.yaml", "e5f7c268f114c446dc60aaad71b7cabf861f637743e033e354d7d48592807c6d"}},
+};
 
 }  // namespace
+
+std::span<const NetworkAgent> network_agents() { return kNetworkAgents; }
+
+const NetworkAgent* find_network_agent(std::string_view daemon_set) {
+  const auto* found = std::ranges::find(kNetworkAgents, daemon_set, &NetworkAgent::daemon_set);
+  return found == std::end(kNetworkAgents) ? nullptr : found;
+}
+
+const NetworkRelease* named_addon(std::string_view name) {
+  const auto* found = std::ranges::find(kAddons, name, &NetworkRelease::network);
+  return found == std::end(kAddons) ? nullptr : found;
+}
 
 std::string set_tunnel_offload(std::string_view network, bool offload) {
   return fmt::format(
@@ -100,6 +138,14 @@ std::vector<std::string> NetworkRelease::operator_images() const {
   add({"node", "cni", "typha", "kube-controllers", "apiserver", "csi", "node-driver-registrar",
        "pod2daemon-flexvol"});
   if (minor >= 30) add({"goldmane", "whisker", "whisker-backend"});
+  return images;
+}
+
+std::vector<std::string> NetworkRelease::node_images() const {
+  std::vector<std::string> images;
+  for (const auto* component : {"node", "cni", "typha", "pod2daemon-flexvol"})
+    if (network == "calico")
+      images.push_back(fmt::format("quay.io/calico/{}:{}", component, version));
   return images;
 }
 

@@ -13,6 +13,10 @@ namespace kcluster {
 namespace cni {
 inline constexpr const char* directory = "/etc/cni/net.d";
 inline constexpr const char* results = "/var/lib/cni/results";  ///< libcni's, for every runtime
+/// A file for each address that the built-in network has given out, with the ID of its sandbox.
+inline constexpr const char* bridge_addresses = "/var/lib/cni/networks/kcluster";
+/// The name of the configuration under which `check` has seen a policy deny a connection.
+inline constexpr const char* seen_to_enforce = "/run/kcluster/policies-enforced";
 inline constexpr const char* bridge_file = "10-kcluster.conflist";
 inline constexpr const char* calico_file = "10-calico.conflist";
 inline constexpr const char* flannel_file = "10-flannel.conflist";
@@ -20,6 +24,24 @@ inline constexpr const char* flannel_file = "10-flannel.conflist";
 
 /// The network that writes this file of cni::directory ("Calico"); "" for any other file.
 std::string_view network_of_cni_file(std::string_view name);
+
+/// A well-known pod network, by the name of its DaemonSet.
+struct NetworkAgent {
+  std::string_view daemon_set, network;
+  bool enforces_policies = true;
+};
+std::span<const NetworkAgent> network_agents();
+/// nullptr for any other name.
+const NetworkAgent* find_network_agent(std::string_view daemon_set);
+
+/// The `kind` in the ConfigMap of the built-in network while `apply` moves the cluster to Calico.
+/// No node joins that network any more, whichever version of kcluster it has.
+inline constexpr const char* kMovingToCalico = "moving to calico";
+inline constexpr const char* kMoveToCalico =
+    "set `podNetwork: calico` in the Machines file, and run `kcluster apply`; `kcluster config "
+    "print machines` prints that file";
+/// Calico's plugin sets it on each pod that it has given an address.
+inline constexpr const char* kCalicoAddressAnnotation = "cni.projectcalico.org/podIP";
 
 /// The remedy wherever the built-in network's direct routes do not work.
 inline constexpr const char* kUseVxlan =
@@ -49,12 +71,18 @@ struct NetworkRelease {
   std::string url_of(const File& file) const;
   /// Those that its operator starts, and its manifests do not name.
   std::vector<std::string> operator_images() const;
+  /// Those of them without which no pod on a node gets an address.
+  std::vector<std::string> node_images() const;
 };
 
 /// Oldest first; none for any other name than "calico" and "flannel".
 std::span<const NetworkRelease> releases_of(std::string_view network);
 /// The newest one for which that minor version of Kubernetes is not too old; nullptr: none.
 const NetworkRelease* fitting_release(std::string_view network, unsigned minor);
+
+/// The release of an add-on that users can choose by its name; nullptr for any other name.
+/// metrics-server has no file, because its objects are a template.
+const NetworkRelease* named_addon(std::string_view name);
 
 /// Whether the interface belongs to a pod network or to kube-proxy, or is the loopback: its
 /// addresses and routes say nothing about the machine's own networks.

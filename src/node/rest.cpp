@@ -44,10 +44,8 @@ void bring_back(const std::string& folder, const std::string& pod, Files& files)
   if (files.look(aside(folder, pod))) carry(aside(folder, pod), manifest(pod), files);
 }
 
-void stop_pods(const std::vector<std::string>& components, unsigned grace, Cri& cri,
-               const Tell& sink) {
-  auto pods = cri.pods();
-  std::erase_if(pods, [&](const Sandbox& pod) { return !is_static_pod(pod, components); });
+void stop_side_by_side(const std::vector<Sandbox>& pods, unsigned grace, Cri& cri,
+                       const Tell& sink) {
   const auto containers = cri.containers();
   std::vector<std::future<void>> stopping;
   for (const auto& pod : pods)
@@ -58,6 +56,13 @@ void stop_pods(const std::vector<std::string>& components, unsigned grace, Cri& 
     stopping[i].get();
     tell(sink, {Event::Kind::did, pods[i].name, "stopped the pod"});
   }
+}
+
+void stop_pods(const std::vector<std::string>& components, unsigned grace, Cri& cri,
+               const Tell& sink) {
+  auto pods = cri.pods();
+  std::erase_if(pods, [&](const Sandbox& pod) { return !is_static_pod(pod, components); });
+  stop_side_by_side(pods, grace, cri, sink);
 }
 
 /// What comes back when the command is cut off now.
@@ -198,6 +203,21 @@ void with_all_pods_removed(const AsidePlan& plan, const std::function<void()>& c
       if (plan.grace == kNoGrace) hold_new_connections(plan.program, files, system);
       stop_and_hand_over(plan, *cri, files, system, sink);
     }
+    change();
+  };
+  transact(remove_and_change, [&] { recover(files, system); });
+  system.unit(kKubelet, UnitAction::start);
+  disarm(files, system);
+}
+
+void with_pods_removed(const AsidePlan& plan,
+                       const std::function<std::vector<Sandbox>(const Cri&)>& choose,
+                       const std::function<void()>& change,
+                       const std::function<std::shared_ptr<Cri>()>& runtime, Files& files,
+                       System& system, const Tell& sink) {
+  const auto cri = lay_to_rest(plan, runtime, files, system, sink, stay_in_place);
+  const auto remove_and_change = [&] {
+    stop_side_by_side(choose(*cri), plan.grace, *cri, sink);
     change();
   };
   transact(remove_and_change, [&] { recover(files, system); });

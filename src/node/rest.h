@@ -32,6 +32,14 @@ void with_all_pods_removed(const AsidePlan& plan, const std::function<void()>& c
                            const std::function<std::shared_ptr<Cri>()>& runtime, Files& files,
                            System& system, const Tell& tell);
 
+/// For a change of the pod network. Stops the kubelet and removes those pods, which get the plan's
+/// grace. After `change`, whether it fails or not, the kubelet starts again, and starts them anew.
+void with_pods_removed(const AsidePlan& plan,
+                       const std::function<std::vector<Sandbox>(const Cri&)>& choose,
+                       const std::function<void()>& change,
+                       const std::function<std::shared_ptr<Cri>()>& runtime, Files& files,
+                       System& system, const Tell& tell);
+
 /// Adds the API server to pods that include etcd, and returns whether it was missing. An API server
 /// that outlives its etcd needs minutes to recover; a new one is ready in seconds.
 bool restart_server_with_etcd(std::vector<std::string>& pods);

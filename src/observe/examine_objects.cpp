@@ -205,6 +205,11 @@ void examine_pod_network(const std::shared_ptr<Http>& http, Role role, const std
     SeenPodNetwork seen;
     if (role == Role::control_plane) {
       seen = look_at_pod_network(api, logs_through(*http), now);
+      const auto is_both = [](const Finding& each) {
+        return each.name == kTwoNetworks && each.weight == Finding::Weight::error;
+      };
+      std::ranges::copy_if(seen.findings, std::back_inserter(found.api.two_networks), is_both);
+      std::erase_if(seen.findings, is_both);
       if (const auto warning = unenforced_policies(seen, api))
         found.api.unenforced_policies.push_back(*warning);
       return seen;

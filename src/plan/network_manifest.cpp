@@ -102,8 +102,14 @@ const Cidr* of_family(const Cidrs& cidrs, const Cidr& like) {
 
 void set_calico_pools(const std::vector<Cidr>& subnets, Json& installation) {
   constexpr int kIpv6BlockSize = 122;  // 64 addresses, as in the published pool
-  auto& pools = installation["spec"]["calicoNetwork"]["ipPools"];
-  const auto published = pools.at(0);
+  auto& network = installation["spec"]["calicoNetwork"];
+  // By default Calico takes the last interface, which may be a VPN's or a second card's.
+  const bool is_ipv4 = subnets.empty() || subnets.front().network.family == Ip::Family::v4;
+  network[is_ipv4 ? "nodeAddressAutodetectionV4" : "nodeAddressAutodetectionV6"] = {
+      {"kubernetes", "NodeInternalIP"}};
+  auto& pools = network["ipPools"];
+  auto published = pools.at(0);
+  published["encapsulation"] = "VXLAN";  // clouds drop the bare packets of VXLANCrossSubnet
   pools.clear();
   for (const auto& subnet : subnets) {
     pools.push_back(published);
@@ -157,6 +163,8 @@ class RangeFitter {
       for (auto& object : manifest.objects) {
         if (is_installation(object)) set_calico_pools(*given.value(), object);
         if (flannel_settings(object).is_object()) set_flannel_networks(*given.value(), object);
+        // By default it takes the interface of the default route, which may be behind NAT.
+        set_flannel_interface({"--iface=$(POD_IP)"}, object);
       }
     return result_;
   }
@@ -272,6 +280,14 @@ FittedRanges fit_ranges(PodNetwork& network, const Subnets& pod_subnet, PodSubne
   if (!network.moves_from.empty()) return {pod_subnet.text(), {}};
   RangeFitter fitter(network.manifests, machine_networks);
   return network.release ? fitter.impose(pod_subnet, state) : fitter.fit(pod_subnet, state);
+}
+
+void set_flannel_interface(const std::vector<std::string>& args, Json& object) {
+  if (args.empty() || !is_named(object, "DaemonSet", "kube-flannel-ds")) return;
+  auto& container = object[Json::json_pointer("/spec/template/spec/containers/0")];
+  for (const auto& arg : args) container["args"].push_back(arg);
+  container["env"].push_back(
+      {{"name", "POD_IP"}, {"valueFrom", {{"fieldRef", {{"fieldPath", "status.podIP"}}}}}});
 }
 
 std::vector<Cidr> declared_ranges(const std::vector<NetworkManifest>& manifests) {

@@ -24,7 +24,8 @@ struct PodNetwork {
   std::vector<NetworkManifest> manifests;
   /// Of a network that was chosen by its name, once choose_release() has found that one is due.
   const NetworkRelease* release = nullptr;
-  std::string moves_from = {};  ///< the release that runs; "": the network is new
+  std::string moves_from = {};                   ///< the release that runs; "": the network is new
+  std::vector<std::string> interface_args = {};  ///< of the flannel that runs, which a move keeps
 };
 
 /// How the manifests' address ranges and the cluster's podSubnet were brought together.
@@ -46,6 +47,10 @@ FittedRanges fit_ranges(std::vector<NetworkManifest>& manifests, const Subnets& 
 /// way to `pod_subnet`, or to a free range if that is empty and open.
 FittedRanges fit_ranges(PodNetwork& network, const Subnets& pod_subnet, PodSubnetIs state,
                         std::span<const Cidr> machine_networks);
+
+/// Adds those flags to flanneld, with the variable POD_IP that they may name. Any object but
+/// flannel's DaemonSet stays as it is.
+void set_flannel_interface(const std::vector<std::string>& args, Json& object);
 
 /// The ranges that pods get their addresses from; empty: the manifests name none that is known.
 std::vector<Cidr> declared_ranges(const std::vector<NetworkManifest>& manifests);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "base/error.h"
 #include "base/text.h"
@@ -50,9 +51,36 @@ void require_possible_move(const RunningNetwork& running, const NetworkRelease& 
     throw Error(fmt::format("the cluster already runs {} {}, which is newer than {}", release.title,
                             running.version->text(), release.version),
                 leave, Exit::usage);
+  const Version kWithoutAdminPolicies{3, 32, 0};
+  if (!running.admin_policies.empty() && running.version < kWithoutAdminPolicies &&
+      version_of_release(release) >= kWithoutAdminPolicies)
+    throw Error(fmt::format("Calico {} no longer enforces {}, so what they deny would be allowed",
+                            release.version, join(running.admin_policies, ", ")),
+                "rewrite them as ClusterNetworkPolicies, as Calico's release notes say, and delete "
+                "them; or " +
+                    leave,
+                Exit::usage);
 }
 
 }  // namespace
+
+bool lacks_x86_64_v2(std::string_view cpuinfo) {
+  for (const auto& line : split(cpuinfo, '\n'))
+    if (line.starts_with("flags"))  // arm64 has "Features"
+      return std::ranges::any_of(std::array{"sse4_2", "ssse3", "popcnt"}, [&](const char* flag) {
+        return std::ranges::count(split(line, ' '), flag) == 0;
+      });
+  return false;
+}
+
+void refuse_old_processor(const std::optional<Version>& calico) {
+  if (calico < Version{3, 31, 0}) return;
+  throw Error("Calico " + calico->text() + " needs a processor of the level x86-64-v2, and would " +
+                  "crash on this machine's",
+              "in the hypervisor, set the CPU type to `host` or x86-64-v2-AES, and restart the "
+              "machine; or, for a new cluster, choose calico:v3.30.7",
+              Exit::preflight);
+}
 
 void require_known_release(const PodNetworkChoice& choice) {
   if (choice.release.empty() || pinned_release(choice)) return;
@@ -81,6 +109,7 @@ void choose_release(PodNetwork& network, const std::optional<RunningNetwork>& ru
   require_new_enough_cluster(*release, minor);
   network.release = release;
   if (!running) return;
+  network.interface_args = running->interface_args;
   const bool is_known = running->version && running->version != version_of_release(*release);
   network.moves_from = is_known ? running->version->text() : "its earlier release";
 }

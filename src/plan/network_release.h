@@ -15,6 +15,8 @@ struct RunningNetwork {
   std::string space;               ///< the DaemonSet's namespace
   std::optional<Version> version;  ///< nullopt: its image has no such tag
   bool is_rolling_out = false;     ///< some of its pods are from before the last change
+  std::vector<std::string> interface_args = {};  ///< flannel's, such as "--iface=eth1"
+  std::vector<std::string> admin_policies = {};  ///< as "KIND/NAME", of the kinds before v3.32
 };
 
 /// Sets the network's `release` and `moves_from`, unless nothing is due: a network that runs moves
@@ -23,6 +25,11 @@ struct RunningNetwork {
 /// another network.
 void choose_release(PodNetwork& network, const std::optional<RunningNetwork>& running,
                     unsigned minor);
+
+/// From /proc/cpuinfo.
+bool lacks_x86_64_v2(std::string_view cpuinfo);
+/// Throws Error (exit preflight) if that version of Calico needs x86-64-v2.
+void refuse_old_processor(const std::optional<Version>& calico);
 
 /// Throws Error (exit usage) with the known releases if the choice names another one.
 void require_known_release(const PodNetworkChoice& choice);

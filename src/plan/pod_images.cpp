@@ -1,6 +1,8 @@
 #include "plan/pod_images.h"
 
+#include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/yaml.h"
 #include "kubernetes/image_name.h"
 
 namespace kcluster {
@@ -18,7 +20,12 @@ void add_container(const Json& container, std::vector<PodImage>& images) {
 
 std::vector<PodImage> pod_images(const Json& object) {
   std::vector<PodImage> images;
-  for (std::vector<const Json*> open{&object}; !open.empty();) {
+  // local-path starts this pod for each volume.
+  const auto helper =
+      attempt([&] {
+        return one_mapping(string_in(object, "/data/helperPod.yaml"), "a pod").value_or(Json());
+      }).value.value_or(Json());
+  for (std::vector<const Json*> open{&object, &helper}; !open.empty();) {
     const auto& node = *open.back();
     open.pop_back();
     if (!node.is_structured()) continue;

@@ -14,6 +14,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/pod_networks.h"
 #include "kubernetes/readiness.h"
+#include "plan/machines/few_names.h"
 
 namespace kcluster {
 namespace {
@@ -23,14 +24,6 @@ constexpr Seconds kTimeToGetReady{150};
 constexpr std::size_t kPodsOfEachWorkload = 3, kLongestWords = 300;
 /// These hold nothing but a pod network.
 constexpr std::string_view kOwnNamespaces[] = {"calico-system", "kube-flannel", "cilium"};
-
-bool configures_cni(const Json& pod_spec) {
-  const auto& volumes = list_in(pod_spec, "/volumes");
-  return value_in(pod_spec, "/hostNetwork") == true &&
-         std::any_of(volumes.begin(), volumes.end(), [](const Json& volume) {
-           return string_in(volume, "/hostPath/path").starts_with("/etc/cni");
-         });
-}
 
 /// Init containers first. nullptr: they are all ready.
 const Json* unready_container(const Json& pod) {
@@ -87,7 +80,63 @@ void add_findings(const Json& workload, const Client& api, const LogTail& logs, 
     if (auto finding = network_pod_finding(*pod, logs, now)) findings.push_back(*finding);
 }
 
+std::optional<Json> builtin_network_map(const Client& api) {
+  return api.get(fmt::format("/api/v1/namespaces/kube-system/configmaps/{}", names::pod_network));
+}
+
+/// `agent` is the DaemonSet of a well-known network; null: there is none.
+std::optional<Finding> two_networks(const Json& agent, const Client& api) {
+  const auto map = builtin_network_map(api);
+  if (!map) return std::nullopt;
+  if (string_in(*map, "/data/kind") == kMovingToCalico)
+    return Finding{Finding::Weight::error, kTwoNetworks, "",
+                   "the move from the built-in pod network to Calico has not finished",
+                   "run `kcluster apply` again, with `podNetwork: calico` in its file"};
+  if (agent.is_null()) return std::nullopt;
+  const auto network = find_network_agent(string_in(agent, "/metadata/name"))->network;
+  const auto pods = pods_on_earlier_network(agent, api);
+  return Finding{
+      pods.empty() ? Finding::Weight::warning : Finding::Weight::error, kTwoNetworks, "",
+      fmt::format("the cluster has both the built-in pod network and {}{}", network,
+                  pods.empty() ? ""
+                               : "; no NetworkPolicy protects the pods that are still on the "
+                                 "built-in one: " +
+                                     few_names(pods)),
+      network == "calico"
+          ? std::string("to finish the move, ") + kMoveToCalico
+          : fmt::format("remove {}; or run `kcluster pod-network remove --stop-pods` on each node, "
+                        "and then delete the ConfigMap kube-system/{}",
+                        network, names::pod_network)};
+}
+
 }  // namespace
+
+bool configures_cni(const Json& pod_spec) {
+  const auto& volumes = list_in(pod_spec, "/volumes");
+  return value_in(pod_spec, "/hostNetwork") == true &&
+         std::any_of(volumes.begin(), volumes.end(), [](const Json& volume) {
+           return string_in(volume, "/hostPath/path").starts_with("/etc/cni");
+         });
+}
+
+bool has_builtin_network(const Client& api) { return builtin_network_map(api).has_value(); }
+
+/// Only Calico marks its pods. Of the others, those are known that have run since before it came.
+std::vector<std::string> pods_on_earlier_network(const Json& daemon_set, const Client& api) {
+  const bool is_calico = string_in(daemon_set, "/metadata/name") == "calico-node";
+  const auto installed = string_in(daemon_set, "/metadata/creationTimestamp");
+  std::vector<std::string> found;
+  for (const auto& pod : api.list("/api/v1/pods?fieldSelector=status.phase%3DRunning")) {
+    if (value_in(pod, "/spec/hostNetwork") == true || string_in(pod, "/status/podIP").empty())
+      continue;
+    const auto started = string_in(pod, "/status/containerStatuses/0/state/running/startedAt");
+    if (is_calico ? !value_in(pod, "/metadata/annotations").contains(kCalicoAddressAnnotation)
+                  : !started.empty() && started < installed)
+      found.push_back(string_in(pod, "/metadata/namespace") + "/" +
+                      string_in(pod, "/metadata/name"));
+  }
+  return found;
+}
 
 std::string last_words_of(const Json& pod, const Json& container, const LogTail& logs) {
   if (!value_in(container, "/state/waiting").is_null() &&
@@ -176,13 +225,20 @@ std::optional<Finding> network_pod_finding(const Json& pod, const LogTail& logs,
 SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time now) {
   SeenPodNetwork seen;
   std::vector<std::string> spaces{"tigera-operator"};
+  Json known_agent;
   for (const auto& set : api.list("/apis/apps/v1/daemonsets")) {
     const auto name = string_in(set, "/metadata/name"),
                space = string_in(set, "/metadata/namespace");
     const auto& spec = value_in(set, "/spec/template/spec");
     seen.has_kube_proxy |= name == "kube-proxy";
     seen.enforces_policies |= mentions_any(name, {"network-polic", "kube-router"});
+    seen.claims_policies |= mentions_any(name, {"network-polic", "kube-router"});
     if (!configures_cni(spec)) continue;
+    if (const auto* agent = find_network_agent(name)) {
+      known_agent = set;
+      seen.claims_policies |= agent->enforces_policies;
+      seen.is_flannel |= agent->network == "flannel";
+    }
     seen.enforces_policies |= !mentions_any(name, {"flannel", "multus"});
     seen.uses_bgp |= spec.dump().find("-bird-ready") != std::string::npos;
     if (std::ranges::count(kOwnNamespaces, space) > std::ranges::count(spaces, space))
@@ -190,6 +246,7 @@ SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time 
     if (value_in(set, "/status/numberUnavailable") > 0)
       add_findings(set, api, logs, now, seen.findings);
   }
+  if (const auto both = two_networks(known_agent, api)) seen.findings.push_back(*both);
   for (const auto& space : spaces)
     for (const auto& each : api.list("/apis/apps/v1/namespaces/" + space + "/deployments"))
       if (value_in(each, "/status/unavailableReplicas") > 0 &&
@@ -199,23 +256,23 @@ SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time 
 }
 
 std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const Client& api) {
-  if (network.enforces_policies ||
-      !api.get(fmt::format("/api/v1/namespaces/kube-system/configmaps/{}", names::pod_network)))
+  if (network.enforces_policies || !(network.is_flannel || has_builtin_network(api)))
     return std::nullopt;
   const auto policies = api.list("/apis/networking.k8s.io/v1/networkpolicies?limit=1");
   if (policies.empty()) return std::nullopt;
-  return Finding{Finding::Weight::warning, "NetworkPolicy", "",
-                 fmt::format("the bridge network does not enforce NetworkPolicies such as {}/{}, "
-                             "so they block nothing",
-                             string_in(policies.front(), "/metadata/namespace"),
-                             string_in(policies.front(), "/metadata/name")),
-                 "if you rely on them, use a pod network that does, such as Calico"};
+  return Finding{
+      Finding::Weight::warning, "NetworkPolicy", "",
+      fmt::format("{} does not enforce NetworkPolicies such as {}/{}, so they block nothing",
+                  network.is_flannel ? "flannel" : "the bridge network",
+                  string_in(policies.front(), "/metadata/namespace"),
+                  string_in(policies.front(), "/metadata/name")),
+      network.is_flannel
+          ? std::string("if you rely on them, use a pod network that does, such as Calico")
+          : std::string("if you rely on them, move to Calico: ") + kMoveToCalico};
 }
 
 std::optional<Finding> tunnel_without_offload(const Client& api) {
-  const auto map =
-      api.get(fmt::format("/api/v1/namespaces/kube-system/configmaps/{}", names::pod_network))
-          .value_or(Json());
+  const auto map = builtin_network_map(api).value_or(Json());
   const auto network = string_in(map, "/data/kind");
   if (!network.starts_with("vxlan") || value_in(map, "/data").contains(kTunnelOffloadKey))
     return std::nullopt;

@@ -11,6 +11,19 @@
 /// The pods that make up a pod network, in whichever namespace they run.
 namespace kcluster {
 
+/// The name of the finding for a cluster that is half way between two networks.
+inline constexpr const char* kTwoNetworks = "two networks";
+
+/// Whether a pod of that spec configures its node's CNI.
+bool configures_cni(const Json& pod_spec);
+
+/// Whether the cluster has the ConfigMap of the built-in network, also during a move to Calico.
+bool has_builtin_network(const Client& api);
+
+/// As "NAMESPACE/NAME", the pods that have their address from an earlier network than that of this
+/// DaemonSet.
+std::vector<std::string> pods_on_earlier_network(const Json& daemon_set, const Client& api);
+
 /// Whether it is a DaemonSet's pod that configures its node's CNI.
 bool is_network_agent(const Json& pod);
 
@@ -36,13 +49,15 @@ struct SeenPodNetwork {
   std::vector<Finding> findings = {};
   bool uses_bgp = false, has_kube_proxy = false;
   bool enforces_policies = false;  ///< something runs that is likely to
+  bool claims_policies = false;    ///< something runs whose project says that it does
+  bool is_flannel = false;
 };
 
 /// Reads pods only of the workloads that are not fully available. Throws as Client does.
 SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time now);
 
-/// A warning if the cluster has NetworkPolicies, and its bridge network has nothing that enforces
-/// them.
+/// A warning if the cluster has NetworkPolicies, and its built-in network or flannel has nothing
+/// that enforces them.
 std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const Client& api);
 
 /// A warning if the built-in network's tunnel is older than the setting for checksum offload, and

@@ -142,6 +142,11 @@ class NetworkManifests(unittest.TestCase):
             with self.subTest(file):
                 waited = kcluster(self.control, *PHASE, "--config=impatient.yaml", *networks(file))
                 self.assertRegex(waited.err, f"(?s)timed out .* the pod network to be ready on {CONTROL}.*{pod}")
+                if pod.startswith("kube-system/calico"):
+                    flannel = kcluster(self.control, *PHASE, *networks("flannel-v0.28.9/kube-flannel.yml"))
+                    self.assertIn("the cluster's pod network is calico", flannel.err)
+                    self.cluster.kubectl("delete", "-n", "kube-system", "daemonset/calico-node").check()
+                    self.cluster.kubectl("delete", "installation/default").check()
 
     def test_5_what_the_network_leaves_is_named_and_then_removed(self):
         sh(

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "machines/plan/maintenance.h"
 #include "phases/addons/plan/fleet.h"
+#include "phases/apply/plan/network_move.h"
 #include "phases/backup/plan/fleet.h"
 #include "phases/certs/plan/timers.h"
 #include "phases/init/plan/fleet.h"
@@ -53,8 +54,9 @@ FleetLane plan_marks(const SeenMachine& machine, const Survey& survey) {
 /// The backup comes last, so that it has all that the run did.
 void add_closing(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
   FleetLane lane;
-  if (!survey.suspended_webhooks.empty())
-    lane.push_back(resumption_of(survey.suspended_webhooks, survey));
+  const auto& suspended =
+      survey.suspended_webhooks.empty() ? survey.webhooks_in_the_way : survey.suspended_webhooks;
+  if (!suspended.empty()) lane.push_back(resumption_of(suspended, survey));
   if (ends_with_backup(file, survey, plan))
     lane.push_back({survey.leader, "take a backup", TakeTimerBackup()});
   plan.add({.lanes = {lane}, .after_all = true, .closing = true});
@@ -80,18 +82,22 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
                  ReleaseWorkloads()}}}});
   add_removals(lost, file, survey, choices, plan);  // etcd takes no new member beside them
   add_replacements(survey, choices, plan);
-  plan.add_for_each({.essential = true}, survey,
-                    [&](const SeenMachine& each) { return plan_approval_timer(each, file); });
+  plan.add_for_each({.essential = true}, survey, [&](const SeenMachine& each) {
+    return each.is_member() ? plan_approval_timer(each, file) : FleetLane();
+  });
   add_reconfiguration(file, survey, choices.drain.batch, plan);
   const bool kube_proxy_waits =
       !nodes_in_kube_proxys_way(survey).empty() && kube_proxy_skips_balancer(file, survey);
   if (!kube_proxy_waits) add_kube_proxy_changes(file, survey, plan);
+  add_builtin_network(file, survey, plan);
   add_tunnel(file, survey, plan);
+  add_move_to_calico(file, survey, plan);
   add_network_move(survey, plan);
   add_upgrade_stages(file, survey, upgrade, choices.drain.batch, plan);
   add_joins(file, survey, plan);
   plan.add_for_each({}, survey, [&](const SeenMachine& each) {
     return one_lane({plan_pod_network_on(each, file, survey), plan_marks(each, survey),
+                     each.is_member() ? FleetLane() : plan_approval_timer(each, file),
                      plan_renewal_timer(each, file),
                      plan_backup_schedule(each, file, survey, plan)});
   });

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "kubernetes/services.h"
-#include "plan/machines/profile.h"
+#include "plan/machines/implied_settings.h"
 
 namespace kcluster {
 namespace {
@@ -28,8 +28,8 @@ FleetLane plan_renewal_timer(const SeenMachine& machine, const MachinesFile& fil
 }
 
 FleetLane plan_approval_timer(const SeenMachine& machine, const MachinesFile& file) {
-  if (!machine.spec.control_plane || !machine.is_member() || !needs_approval_timer(file) ||
-      has_timer(machine, certs_approve_serving_timer))
+  if (!machine.spec.control_plane || (!machine.is_member() && file.is_hardened) ||
+      !needs_approval_timer(file) || has_timer(machine, certs_approve_serving_timer))
     return {};
   return {{machine.spec.name, "schedule the approval of the kubelets' serving certificates",
            SetCertificateTimer{{node_command::approval_timer()}, certs_approve_serving_timer}}};

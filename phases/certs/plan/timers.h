@@ -15,7 +15,7 @@ struct SetCertificateTimer : RunsCommand {
 /// For `renewCertificates`. A timer that is there keeps its schedule and options.
 FleetLane plan_renewal_timer(const SeenMachine& machine, const MachinesFile& file);
 
-/// For the hardened profile on a control plane that runs; `init` and `join` install their own.
+/// For the hardened profile and metrics-server. With the profile, `init` and `join` install it.
 FleetLane plan_approval_timer(const SeenMachine& machine, const MachinesFile& file);
 
 }  // namespace kcluster

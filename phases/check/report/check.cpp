@@ -140,11 +140,18 @@ Result cluster_line(const CheckEvidence& seen, const std::vector<Finding>& error
                                                               &Finding::name) == 0);
   const auto first =
       seen.virtual_ip.empty() ? "" : fmt::format("virtual IP: {}; ", cell(virtual_ip));
+  const auto policies =
+      mark_of(seen.has_seen_denial,
+              std::ranges::count(seen.cluster_faults, "NetworkPolicy", &Finding::name) > 0);
+  const auto last =
+      seen.claims_policies ? fmt::format("; NetworkPolicies: {}", cell(policies)) : "";
   return {"cluster",
           {{"virtualIP", name_of(virtual_ip)},
+           {"networkPolicies", name_of(policies)},
            {"webhooks", name_of(webhooks)},
            {"aggregatedAPIs", name_of(apis)}},
-          fmt::format("{}webhooks: {}; aggregated APIs: {}\n", first, cell(webhooks), cell(apis))};
+          fmt::format("{}webhooks: {}; aggregated APIs: {}{}\n", first, cell(webhooks), cell(apis),
+                      last)};
 }
 
 }  // namespace

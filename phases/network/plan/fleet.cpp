@@ -11,14 +11,6 @@
 namespace kcluster {
 namespace {
 
-/// The file's own choice does not know yet whether a name is that of a file.
-std::string installation_summary(const MachinesFile& file, const PodNetwork& network) {
-  if (network.release)
-    return fmt::format("install {} {}", network.release->title, network.release->version);
-  const auto& choice = network.choice.sources.empty() ? file.pod_network : network.choice;
-  return "apply " + join(choice.names(), ", ");
-}
-
 /// A node learns of new control planes from the old ones, unless it was away while all were
 /// replaced.
 bool has_lost_servers(const SeenMachine& machine, const std::vector<std::string>& running) {
@@ -28,6 +20,29 @@ bool has_lost_servers(const SeenMachine& machine, const std::vector<std::string>
 }
 
 }  // namespace
+
+/// The file's own choice does not know yet whether a name is that of a file.
+std::string installation_summary(const MachinesFile& file, const PodNetwork& network) {
+  if (network.release)
+    return fmt::format("install {} {}", network.release->title, network.release->version);
+  const auto& choice = network.choice.sources.empty() ? file.pod_network : network.choice;
+  return "apply " + join(choice.names(), ", ");
+}
+
+void add_builtin_network(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
+  if (!survey.exists || !file.has_bridge()) return;
+  if (survey.needs_builtin_network)
+    plan.add({.lanes = {{{survey.leader,
+                          "give the cluster the pod network " + file.pod_network.names().front(),
+                          ShareBuiltinNetwork()}}},
+              .essential = true});
+  plan.add_for_each({}, survey, [&](const SeenMachine& machine) -> FleetLane {
+    if (!machine.is_member() || machine.facts->has_bridge_parts || !machine.facts->cni_file.empty())
+      return {};
+    return {{machine.spec.name, "join the built-in pod network",
+             JoinBuiltinNetwork{{node_command::install_pod_network()}}}};
+  });
+}
 
 void add_balancer_repairs(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
   const auto servers = running_api_servers(file, survey);
@@ -40,7 +55,7 @@ void add_balancer_repairs(const MachinesFile& file, const Survey& survey, FleetP
 
 void add_tunnel(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
   const auto port = file.pod_network.vxlan_port;
-  if (!survey.exists || port == 0) return;
+  if (!survey.exists || port == 0 || survey.needs_builtin_network) return;
   if (survey.vxlan_port != port)
     plan.add(step_alone(
         {survey.leader, "change the pod network to " + builtin_network_name(port), ShareTunnel()}));
@@ -69,9 +84,10 @@ FleetLane plan_pod_network_on(const SeenMachine& machine, const MachinesFile& fi
                               const Survey& survey) {
   const auto& name = machine.spec.name;
   FleetLane lane;
-  if (name == survey.leader && survey.network_due && survey.network.moves_from.empty())
+  if (name == survey.leader && survey.network_due && survey.network.moves_from.empty() &&
+      !survey.moves_to_calico)
     lane.push_back({name, installation_summary(file, survey.network), ApplyPodNetwork()});
-  if (machine.is_member() && machine.facts->bridge_timer)
+  if (machine.is_member() && machine.facts->bridge_timer && !survey.moves_to_calico)
     lane.push_back({name, "replace the bridge network's timer", ReplaceBridgeTimer()});
   return lane;
 }

@@ -19,6 +19,15 @@ struct ReplaceBridgeTimer {
   NotYet missing(ActionRun& run) const;
 };
 
+struct ShareBuiltinNetwork {
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+struct JoinBuiltinNetwork : RunsCommand {
+  NotYet missing(ActionRun& run) const;
+};
+
 struct ShareTunnel {
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
@@ -48,6 +57,12 @@ struct PointApiBalancer : RunsCommand {
 
 /// For nodes whose API balancer knows none of the control planes.
 void add_balancer_repairs(const MachinesFile& file, const Survey& survey, FleetPlan& plan);
+
+/// "install Calico v3.32.1"
+std::string installation_summary(const MachinesFile& file, const PodNetwork& network);
+
+/// For a cluster that has no pod network yet, and for a node that has none.
+void add_builtin_network(const MachinesFile& file, const Survey& survey, FleetPlan& plan);
 
 /// Moves the built-in network to the file's tunnel.
 void add_tunnel(const MachinesFile& file, const Survey& survey, FleetPlan& plan);

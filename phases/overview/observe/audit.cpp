@@ -3,7 +3,11 @@
 #include "base/attempt.h"
 #include "base/text.h"
 #include "kube/kubelet_access.h"
+#include "kubernetes/paths.h"
+#include "kubernetes/pod_networks.h"
+#include "observe/bridge_pods.h"
 #include "observe/examine_parts.h"
+#include "observe/node.h"
 #include "phases/overview/observe/audit_parts.h"
 
 namespace kcluster {
@@ -30,11 +34,18 @@ std::string own_name(const ReadPorts& ports) {
   return known ? *known : lower(ports.system.facts().hostname);
 }
 
-void look_at_network(const Files& files, AuditEvidence& seen) {
+void look_at_network(const ReadPorts& ports, AuditEvidence& seen) {
+  const auto& files = ports.files;
   const auto cni = examine_cni(files);
   seen.cni_file = cni.configuration;
   seen.cni_types = cni.types;
   if (!cni.fault.empty()) seen.cni_fault = cni.configuration + ": " + cni.fault;
+  seen.has_seen_denial = files.read(cni::seen_to_enforce) == cni.configuration;
+  if (cni.configuration == paths::cni_config || !files.look(cni::bridge_addresses)) return;
+  const auto pods =
+      attempt([&] { return pods_on_bridge(files, *ports.cri(kubelet_socket(files))); });
+  for (const auto& pod : pods.value.value_or(std::vector<Sandbox>()))
+    if (pod.ready) seen.pods_on_bridge.push_back(pod.namespace_ + "/" + pod.name);
 }
 
 /// A worker has no administrator's kubeconfig, which is as it is to be.
@@ -66,7 +77,7 @@ AuditEvidence observe_audit(const ReadPorts& ports, const Attempt<Kubeconfig>& u
   if (seen.role != Role::none) {
     seen.kubelet = look_at_kubelet(ports.files, ports.system);
     look_at_files(ports.files, seen);
-    look_at_network(ports.files, seen);
+    look_at_network(ports, seen);
     seen.masters = masters_here(ports.files);
   }
   look_at_cluster(ports, user, seen);

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Iterable
 
-from . import conformance, images, kernel, kubernetes, others, released
+from . import addons, conformance, images, kernel, kubernetes, others, released
 from .part import Part, in_order
 from .versions import (CURRENT, DOWNLOADED, ENDED, ETCDS_ON_PATH, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PATH,
                        PREBUILT, PREVIOUS, RELEASES)
@@ -107,6 +107,6 @@ _GROUPS = {
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
     "etcd-tools": lambda: [others.etcd()], "conformance": conformance.parts,
-    "e2e": lambda: [kubernetes.e2e_kubeadm(CURRENT)],
+    "addons": addons.parts, "e2e": lambda: [kubernetes.e2e_kubeadm(CURRENT)],
 }
 NAMES = tuple(_GROUPS)

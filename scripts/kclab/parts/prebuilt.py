@@ -17,6 +17,14 @@ def available() -> bool:
     return bool(shutil.which("micromamba")) and LOADER.exists()
 
 
+def install(step: Step, wanted: list[str]) -> Path:
+    """The folder with those packages of conda-forge, without what they depend on."""
+    prefix = step.workspace / "conda"
+    channel = ("--override-channels", "--channel", "conda-forge")
+    step.run(("micromamba", "create", "--yes", "--no-deps", *channel, "--prefix", str(prefix), *wanted))
+    return prefix
+
+
 def commands(version: str, folder: str) -> Part:
     """kubeadm is the first output."""
     outputs = {name: f"{folder}/{name}" for name in ("kubeadm", *COMMANDS)}
@@ -24,10 +32,7 @@ def commands(version: str, folder: str) -> Part:
     def build(step: Step) -> None:
         if not available():
             raise StepFailed(f"Kubernetes {version} needs micromamba on amd64; {CURRENT} is built without it")
-        prefix = step.workspace / "conda"
-        wanted = [f"{name}=={version.removeprefix('v')}" for name in PACKAGES]
-        channel = ("--override-channels", "--channel", "conda-forge")
-        step.run(("micromamba", "create", "--yes", "--no-deps", *channel, "--prefix", str(prefix), *wanted))
+        prefix = install(step, [f"{name}=={version.removeprefix('v')}" for name in PACKAGES])
         for name, output in outputs.items():
             shutil.copyfile(prefix / "bin" / name, step.output(output))
             step.output(output).chmod(0o755)

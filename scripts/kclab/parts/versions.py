@@ -34,7 +34,13 @@ PATH = (*ENDED[1:], PREBUILT[1], FIRST_CLUSTER, PREVIOUS, CURRENT)
 ETCDS_ON_PATH = {"3.5.24": "3.5.24", "3.5.32": OTHER_ETCDS[0], ETCD_STEP: ETCD_STEP}
 CNI = "1.9.1"
 COREDNS = "1.14.2"
-METRICS_SERVER = "0.8.1"  # a real add-on, for one live test
+# The add-ons by name, and what examples/cka.yaml adds to them.
+METRICS_SERVER = "0.8.1"
+METALLB = "0.16.2"
+LOCAL_PATH = "0.0.37"
+BUSYBOX = "1.37.0"  # only the tag; the image holds Debian's
+GATEWAY_API = "1.6.3"
+TRAEFIK = "3.7.1"
 LINUX = "7.2"  # of `scripts/lab machine`; Debian sid must have its source package
 
 # The folder carries the release line, as this is what configuration formats depend on.

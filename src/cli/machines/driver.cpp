@@ -18,7 +18,7 @@
 #include "node/read_configuration.h"
 #include "phases/setup/inputs.h"
 #include "phases/setup/tool_directory.h"
-#include "plan/machines/profile.h"
+#include "plan/machines/implied_settings.h"
 #include "plan/machines/selection.h"
 
 namespace kcluster {
@@ -85,7 +85,7 @@ LoginOptions login_options(const MachinesOptions& options, const std::stop_token
 MachinesFile parse_machines_file(std::string_view text, const std::string& name,
                                  const Ports& ports) {
   auto file = load_machines(text, name);
-  apply_profile(file);
+  add_implied_settings(file);
   if (auto& backup = file.backup)
     for (auto* path : {&backup->key_file, &backup->public_key, &backup->store.ca_file,
                        &backup->store.credentials_file})

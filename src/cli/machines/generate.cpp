@@ -8,6 +8,7 @@
 #include "cli/machines/driver.h"
 #include "cli/terminal.h"
 #include "config/other_tools.h"
+#include "kubernetes/pod_networks.h"
 #include "node/reach.h"
 #include "node/read_configuration.h"
 #include "phases/apply/first_file.h"
@@ -44,6 +45,12 @@ void refuse_files_of_other_tools(const Globals& globals, const std::vector<std::
 }
 
 void print_generated_file(const Globals& globals, const GenerateOptions& options) {
+  for (const auto& word : options.choices.addons)
+    if (const auto name = word.substr(0, word.find('='));
+        named_addon(name) == nullptr || (name == "metallb") == (name == word))
+      throw Error("invalid --addon \"" + word + "\"",
+                  "use metrics-server, local-path, or metallb=192.168.1.240-192.168.1.250",
+                  Exit::usage);
   check_pod_network(options.choices.pod_network);
   refuse_files_of_other_tools(globals, options.targets);
   // A relative path in the file would start at the file, wherever the user saves that.
@@ -84,6 +91,12 @@ void add_generate_machines(CLI::App& config, Session& session) {
                   "vxlan, bridge, calico, flannel or none; default: bridge if the network is seen "
                   "to pass the packets of pods, else vxlan")
       ->type_name("NAME");
+  command
+      .add_option(
+          "--addon", options->choices.addons,
+          "metrics-server, local-path, or metallb=FIRST-LAST with free addresses; repeatable")
+      ->type_name("NAME")
+      ->allow_extra_args(false);
   add_login_flags(command, options->login);
   runs(command, session, [&session, options] { print_generated_file(session.globals, *options); });
 }

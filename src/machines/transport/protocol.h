@@ -70,7 +70,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    etcd_image, owes_backup, newer_kcluster, packaged_program,
                                    needs_reboot, changing_cas, init_has_graceful_shutdown,
                                    upgrade_target, haproxy, balanced_servers, services, system,
-                                   skopeo, lacks_libcurl, timers)
+                                   skopeo, lacks_libcurl, timers, has_bridge_parts, lacks_x86_64_v2)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings,
                                    settings)
 

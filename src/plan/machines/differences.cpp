@@ -318,7 +318,9 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .services = said.services,
           .system = said.system,
           .skopeo = said.skopeo,
-          .lacks_libcurl = said.lacks_libcurl};
+          .lacks_libcurl = said.lacks_libcurl,
+          .has_bridge_parts = said.has_bridge_parts,
+          .lacks_x86_64_v2 = said.lacks_x86_64_v2};
 }
 
 void accept_changing_cas(Survey& survey) {

@@ -134,6 +134,8 @@ NodeCommand join(const MachinesFile& file, const MachineSpec& machine, const Jso
 
 NodeCommand install_pod_network() { return {{"pod-network", "install"}}; }
 
+NodeCommand leave_pod_network() { return {{"pod-network", "remove", "--stop-pods"}}; }
+
 NodeCommand install_api_balancer(const Words& servers) {
   return {appended({"api-balancer", "install"}, servers)};
 }

@@ -68,6 +68,7 @@ NodeCommand invite(bool control_planes);
 /// `invitation` is what invite() has printed.
 NodeCommand join(const MachinesFile& file, const MachineSpec& machine, const Json& invitation);
 NodeCommand install_pod_network();
+NodeCommand leave_pod_network();
 NodeCommand install_api_balancer(const std::vector<std::string>& servers);
 NodeCommand remove_etcd_member(const std::string& name);
 NodeCommand remove_node(const DrainPlan& drain);

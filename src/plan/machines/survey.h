@@ -64,6 +64,8 @@ struct MachineFacts {
   bool skopeo = false;
   bool lacks_libcurl = false;            ///< it can then make no HTTP request
   std::vector<std::string> timers = {};  ///< those for certificates that are installed
+  bool has_bridge_parts = false;         ///< anything of the built-in network
+  bool lacks_x86_64_v2 = false;
 };
 
 /// What writing a FileSet would do.
@@ -152,7 +154,13 @@ struct Survey {
   std::vector<ListedMember> listed_members = {};  ///< of etcd; only read if a node may be removed
   Json node_settings = Json::object();  ///< by node, like `settings`: those that change there
   StaleSettings stale_settings = StaleSettings::kept;
-  bool stores_endpoint = false;  ///< `endpoint` is in use, and is to replace the stored one
+  bool stores_endpoint = false;        ///< `endpoint` is in use, and is to replace the stored one
+  bool moves_to_calico = false;        ///< from the built-in network; it may have begun
+  bool needs_builtin_network = false;  ///< it exists without a pod network, and the file names ours
+  std::optional<Version> calico = {};  ///< the version that runs
+  bool has_calico = false;
+  std::vector<std::string> pods_to_restart = {};      ///< by the move, as "NAMESPACE/NAME"
+  std::vector<std::string> webhooks_in_the_way = {};  ///< of the move; their configurations
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;

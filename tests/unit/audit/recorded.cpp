@@ -246,6 +246,7 @@ const SpoiledEvidence spoiled[] = {
      [](Seen& s) {
        s.cni_file = paths::cni_config;
        s.cni_types = {"bridge", "portmap"};
+       s.has_seen_denial = false;
      }},
 };
 
@@ -265,6 +266,7 @@ AuditEvidence sound_evidence() {
   seen.kubelet.unit_files = {kUnit};
   seen.cni_file = "/etc/cni/net.d/05-cilium.conflist";
   seen.cni_types = {"cilium-cni"};
+  seen.has_seen_denial = true;
   seen.cluster = cluster();
   return seen;
 }

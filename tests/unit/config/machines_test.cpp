@@ -71,3 +71,16 @@ TEST_CASE("a fault in a file of machines is one finding with its line") {
     CHECK(error.findings.size() == 1);
   }
 }
+
+TEST_CASE("a Cilium that reaches the API through one of several control planes gets a warning") {
+  const auto warnings = [](const std::string& host) {
+    return load_with(
+               "- {name: x, address: 10.0.0.3, role: control-plane}\n"
+               "addons: [{name: cilium, chart: ./c, podNetwork: true, values: "
+               "{k8sServiceHost: " +
+               host + "}}]\n")
+        .warnings;
+  };
+  CHECK(warnings("127.0.0.1").empty());
+  CHECK_THAT(warnings("10.0.0.1").at(0).remedy, Catch::Contains("k8sServicePort: 7445"));
+}

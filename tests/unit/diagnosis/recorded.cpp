@@ -124,6 +124,11 @@ const Recorded recorded[] = {
        s.kubelet.active = s.told.kubelet_active = false;
      }},
     {"swap-on", [](auto& s) { s.kernel.swaps = {"/swapfile"}; }},
+    {"two-networks",
+     [](auto& s) {
+       s.api.two_networks = {{Finding::Weight::error, "two networks", "",
+                              "the move to Calico has not finished", "run `kcluster apply`"}};
+     }},
     {"apparmor-signals", [](auto& s) { s.kernel.denied_signals = {"apparmor=\"DENIED\""}; }},
     {"inotify",
      [](auto& s) {

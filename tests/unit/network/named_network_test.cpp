@@ -5,6 +5,8 @@
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "host/memory_clock.h"
+#include "kubernetes/pod_networks.h"
+#include "phases/network/bridge.h"
 #include "tests/support/fake_api.h"
 
 namespace kcluster {
@@ -114,6 +116,67 @@ TEST_CASE_METHOD(ClusterWithNetwork, "a release gets the cluster's pod subnets, 
     CHECK(fit(given, PodSubnetIs::fixed) == given);
   CHECK(fit("", PodSubnetIs::open) == "172.30.0.0/16");
   CHECK_THROWS_WITH(fit("", PodSubnetIs::fixed), Catch::Contains("needs a podSubnet"));
+}
+
+TEST_CASE_METHOD(ClusterWithNetwork, "a new Calico or flannel uses the address of its Node") {
+  const auto fitted = [&](const std::string& name, const std::string& published) {
+    auto network = choose(name);
+    network.manifests = {{"net.yaml", "", {one_mapping(published, "test").value()}}};
+    network.manifests[0].objects.push_back(*one_mapping(
+        R"({kind: ConfigMap, data: {net-conf.json: '{"Network": "10.244.0.0/16"}'}})", "test"));
+    fit_ranges(network, std::string("10.9.0.0/16"), PodSubnetIs::fixed, {});
+    return network.manifests[0].objects[0];
+  };
+  const auto calico = value_in(
+      fitted("calico",
+             "{apiVersion: operator.tigera.io/v1, kind: Installation, spec: {calicoNetwork: "
+             "{ipPools: [{cidr: 192.168.0.0/16, encapsulation: VXLANCrossSubnet}]}}}"),
+      "/spec/calicoNetwork");
+  CHECK(string_in(calico, "/nodeAddressAutodetectionV4/kubernetes") == "NodeInternalIP");
+  CHECK(string_in(calico, "/ipPools/0/encapsulation") == "VXLAN");
+  const auto flannel =
+      value_in(fitted("flannel",
+                      "{kind: DaemonSet, metadata: {name: kube-flannel-ds}, spec: {template: "
+                      "{spec: {containers: [{args: [--ip-masq]}]}}}}"),
+               "/spec/template/spec/containers/0");
+  CHECK(flannel.at("args") == Json::array({"--ip-masq", "--iface=$(POD_IP)"}));
+  CHECK(string_in(flannel, "/env/0/valueFrom/fieldRef/fieldPath") == "status.podIP");
+}
+
+TEST_CASE_METHOD(ClusterWithNetwork, "Calico does not move to a release that drops its policies") {
+  run("calico-system", "calico-node", "calico/node:v3.30.7");
+  http->answer("/apis/policy.networking.k8s.io/v1alpha1/adminnetworkpolicies",
+               {200, R"({"items": [{"metadata": {"name": "tenants"}}]})", {}});
+  CHECK(choose("calico:v3.31.7").release);
+  CHECK_THROWS_WITH(choose("calico:v3.32.1"),
+                    Catch::Contains("no longer enforces adminnetworkpolicies/tenants"));
+}
+
+TEST_CASE("only newer releases of Calico refuse a processor such as kvm64") {
+  CHECK(lacks_x86_64_v2("processor\t: 0\nflags\t\t: fpu sse sse2 pni cx16\n"));
+  CHECK_FALSE(lacks_x86_64_v2("flags\t\t: fpu ssse3 sse4_1 sse4_2 popcnt\n"));
+  CHECK_FALSE(lacks_x86_64_v2("Features\t: fp asimd\n"));
+  CHECK_NOTHROW(refuse_old_processor(Version::parse("v3.30.7")));
+  CHECK_NOTHROW(refuse_old_processor(std::nullopt));
+  CHECK_THROWS_WITH(refuse_old_processor(Version::parse("v3.31.7")), Catch::Contains("x86-64-v2"));
+}
+
+TEST_CASE_METHOD(ClusterWithNetwork, "a cluster accepts no second pod network") {
+  const auto wanting = [&](const std::string& word) {
+    refuse_second_network({parse_pod_network(std::vector{word}, "/"), {}}, api);
+  };
+  for (const auto* word : {"bridge", "vxlan", "calico", "flannel"}) CHECK_NOTHROW(wanting(word));
+  SECTION("beside the built-in one") {
+    share_bridge("10.244.0.0/16", api, {});
+    CHECK_NOTHROW(wanting("vxlan"));
+    for (const auto* word : {"calico", "flannel"})
+      CHECK_THROWS_WITH(wanting(word), Catch::Contains("its pods would stay on that"));
+  }
+  SECTION("beside another one") {
+    run("kube-system", "cilium", "cilium/cilium:v1.18.4");
+    for (const auto* word : {"bridge", "calico"})
+      CHECK_THROWS_WITH(wanting(word), Catch::Contains("the cluster's pod network is cilium"));
+  }
 }
 
 }  // namespace kcluster
