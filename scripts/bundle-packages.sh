@@ -6,7 +6,8 @@
 #       "NAME VERSION SIZE SHA256 URL" for each package in DIRECTORY/files, and their descriptions in DIRECTORY/controls.
 #   needed REQUEST...
 #       On a machine, with KCLUSTER_PACKAGES. It prints "file SHA256" for each package that the machine lacks, and
-#       "missing REQUEST REASON" for what the bundle cannot install there. It changes nothing.
+#       "missing REQUEST REASON" for what the bundle cannot install there. If the machine's own packages are the
+#       cause, it prints "broken REASON" instead. It changes nothing.
 #
 # A request is a package's name, or kubelet:1.36.3, cri-o:1.36, or containerd:2.0 for at least that version.
 # shellcheck source=scripts/setup-common.sh
@@ -54,13 +55,18 @@ list_needed() { # REQUEST
 }
 
 needed() {
-  local request
+  local request reason
   cache_options=("${bundle_options[@]}")
   for request in "$@"; do
     if list_needed "$request"; then
       sed -nE "s,^'file:.*/([0-9a-f]{64})[.]deb' .*,file \\1,p" <<<"$apt_said"
+      continue
+    fi
+    reason=$(sed -nE '/^E: |^ .*(Depends|Breaks|Conflicts):/p; /will be REMOVED/{N;p}' <<<"$apt_said" | tr -s ' \n' ' ')
+    if apt-get "${bundle_options[@]}" --simulate check >/dev/null 2>&1; then
+      echo "missing $request $reason"
     else
-      echo "missing $request $(sed -nE '/^E: |^ .*(Depends|Breaks|Conflicts):/p; /will be REMOVED/{N;p}' <<<"$apt_said" | tr -s ' \n' ' ')"
+      echo "broken $reason"
     fi
   done
 }

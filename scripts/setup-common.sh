@@ -131,6 +131,8 @@ fail_apt() { # ERROR REMEDY
       remedy="a repository has a version 3 signature, which this apt has rejected since 2026-02-01. Use a mirror that \
 signs it anew; or copy /usr/share/apt/default-sequoia.config to /etc/crypto-policies/back-ends/apt-sequoia.config, and give \
 signature.v3 a later date there"
+    elif [[ $update_problems =~ resolv|[Cc]onnect|unreachable ]]; then
+      remedy="make those servers reachable; in a Machines file, \`proxy\` names a proxy, and \`install: bundle\` needs no network"
     elif [ -n "$update_problems" ]; then
       remedy="fix what apt-get update reports above; $remedy"
     fi ;;

@@ -12,7 +12,7 @@ from kclab.settings import REPOSITORY
 LARGE = """TwoSubnets VirtualIpOfThree ApplyTogetherLosingOne UpgradeOfThree ThreeControlPlanes
 RestoreOfThree FromKubeadm LoadBalancer Recovery VirtualAddress ControlPlanes MaintenanceOfFive OldClusterOfThree
 LongLifeOfThree ReconfigureThree RecoveryOfFive Leaving RotateCaOfThree UpgradeBalanced UpgradeNodes UpkeepOfFour
-LabCommand Offline""".split()
+LabCommand Offline OfflineImages""".split()
 ALONE = ["ApplyTogether"]  # no other lab runs beside these
 ON_REQUEST = ["LongLife", "LongLifeOfThree", "EightGigabytes"]  # hours, or 40 GB of disk
 # They install the package, or load other libraries into the program that users get.

@@ -13,6 +13,7 @@
 #include "phases/apply/describe.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
+#include "plan/machines/needed_images.h"
 #include "plan/machines/old_nodes.h"
 #include "status/absent_machines.h"
 
@@ -29,6 +30,8 @@ std::vector<std::string> needs_of(const SeenMachine& machine, const MachinesFile
   if (file.has_api_balancer() &&
       !value_in(node, "/metadata/annotations").contains(api_balancer::annotation))
     needs.emplace_back("use the API balancer");
+  if (has_missing_images_taint(node) || misses_images(machine, file, survey))
+    needs.emplace_back("load the bundle's images (it takes no new pods until then)");
   if (survey.reconfigured.contains(name)) needs.emplace_back("apply the changed settings");
   if (running_kubelet(survey, machine) != file.version())
     needs.push_back("upgrade the kubelet to " + file.version());

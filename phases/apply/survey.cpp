@@ -155,6 +155,13 @@ void warn_of_unchecked_machines(const MachinesFile& file, const Fleet& fleet,
                                         "; it keeps its kubelet until a later run");
 }
 
+std::string how_to_set_clock(const SshTarget& ssh) {
+  return fmt::format(
+      "without a time server, give it this computer's time: ssh {}{} sudo date -s @$(date +%s)",
+      ssh.port == 0 ? "" : fmt::format("-p {} ", ssh.port),
+      shell_word((ssh.user.empty() ? "" : ssh.user + "@") + ssh.host));
+}
+
 unsigned minor_of_cluster(const MachinesFile& file, const Survey& survey) {
   return Version::parse(survey.version).value_or(*Version::parse(file.version())).minor;
 }
@@ -434,7 +441,10 @@ void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& her
     const std::lock_guard held(lock);
     offsets[spec.name] = offset;
   });
-  fleet.refuse_if_unfit(clock_faults(offsets));
+  auto faults = clock_faults(offsets);
+  for (auto& each : faults)
+    if (!file.bundle.empty()) each.remedy = how_to_set_clock(survey.machine(each.name).spec.ssh);
+  fleet.refuse_if_unfit(faults);
 }
 
 bool gets_kubelet_settings(const SeenMachine& machine, const Survey& survey) {

@@ -144,12 +144,15 @@ void probe_from(NodeProbes& task, const Ports& ports) {
   });
 }
 
-/// A probe counts as denied if it fails twice. `audit` reads the result from the node.
+/// Only pods are tried, whose kernel answers however busy it is, and each must fail twice.
+/// `audit` reads the result from the node.
 NodeProbes try_denial(NodeProbes task, const Ports& ports) {
-  for (auto& probe : task.probes) probe.result = ProbeResult::not_tried;
+  std::erase_if(task.probes, [](const Probe& each) { return each.kind != Probe::Kind::pod; });
+  // As for a Service, TCP alone: a probe of the MTU may fail only because ICMP is rate-limited.
+  for (auto& probe : task.probes) probe = {Probe::Kind::service, probe.address};
   probe_from(task, ports);
   probe_from(task, ports);
-  task.is_denied = !std::ranges::all_of(task.probes, &Probe::passed);
+  task.is_denied = !task.probes.empty() && std::ranges::none_of(task.probes, &Probe::passed);
   attempt([&] {
     if (task.is_denied)
       ports.files.write(cni::seen_to_enforce, examine_cni(ports.files).configuration, {0600});

@@ -1,11 +1,17 @@
 #include "phases/images/receive.h"
 
+#include <algorithm>
+#include <set>
+
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "bundle/oci.h"
+#include "cri/sandbox_image.h"
 #include "host/memory_stream.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "observe/node.h"
+#include "phases/images/own_images.h"
 #include "phases/images/runtime_images.h"
 #include "plan/settle.h"
 
@@ -21,12 +27,36 @@ ImageTree parse_image(const Json& document) {
   return image;
 }
 
-RuntimeImages requested_runtime(const Json& request, Ports& ports) {
+std::string requested_socket(const Json& request, Ports& ports) {
   NodeRegistration node;
   node.cri_socket = request.at("socket");
   if (node.cri_socket.empty())
     settle_socket(node, observe_node(ports.files, ports.system, ports.cri, ""));
-  return {node.cri_socket, ports};
+  return node.cri_socket;
+}
+
+RuntimeImages requested_runtime(const Json& request, Ports& ports) {
+  return {requested_socket(request, ports), ports};
+}
+
+/// A static pod that does not run now loses nothing by a restart.
+void add_own_images(const Cri& runtime, const ImagePins& pins, const Ports& ports, Json& answer) {
+  const auto add = [&](const std::string& image, bool is_in_use) {
+    answer["own"].push_back(image);
+    if (const bool is_here = runtime.has_image(image); is_here && !pins.contains(image))
+      answer["unpinned"].push_back(image);
+    else if (!is_here && is_in_use)
+      answer["lost"].push_back(image);
+  };
+  std::set<std::string> running;
+  for (const auto& each : runtime.containers())
+    if (each.state == Container::State::running) running.insert(each.name);
+  for (const auto& [container, image] : static_pod_images(ports.files))
+    add(image, running.contains(container));
+  if (const auto sandbox = sandbox_image(runtime, ports.system); !sandbox.empty()) {
+    answer["sandbox"] = stored_image_name(sandbox);
+    add(stored_image_name(sandbox), true);
+  }
 }
 
 }  // namespace
@@ -52,10 +82,13 @@ Json answer_lacking_images(const Json& request, Ports& ports) {
     if (!pins.contains(image.name)) answer["unpinned"].push_back(image.name);
     if (runtime.has(image)) continue;
     answer["lacking"].push_back(image.name);
+    if (runtime.differs(image)) answer["differing"].push_back(image.name);
     for (const auto& part : image.blobs)
       if (!runtime.has_blob(part.blob) && !ports.files.look(received_blob(part.blob)))
         answer["blobs"].push_back(part.blob.digest);
   }
+  if (request.contains("own"))
+    add_own_images(*ports.cri(requested_socket(request, ports)), pins, ports, answer);
   return answer;
 }
 
@@ -78,7 +111,9 @@ void receive_bundled_image(const Json& request, Ports& ports) {
 }
 
 void pin_received_images(const Json& request, Ports& ports) {
-  requested_runtime(request, ports).pin(request.at("pins"));
+  std::optional<std::set<std::string>> needed;
+  if (request.contains("needed")) needed = request["needed"].get<std::set<std::string>>();
+  requested_runtime(request, ports).pin(request.at("pins"), needed);
   ports.files.remove_tree(received_blobs());  // of an interrupted run with another bundle
 }
 

@@ -15,11 +15,12 @@ namespace kcluster {
 Path received_blob(const Blob& blob);
 Json image_document(const ImageTree& image);
 
-/// For "images": the names of those that are "lacking" or "unpinned", and the "blobs" to send.
+/// For "images": the names of those that are "lacking", "differing" or "unpinned", and the "blobs"
+/// to send. With "own", it adds the other fields of MachineImages but "saved".
 Json answer_lacking_images(const Json& request, Ports& ports);
 /// Loads the "image".
 void receive_bundled_image(const Json& request, Ports& ports);
-/// "pins" is an ImagePins.
+/// "pins" and the optional "needed" are the arguments of RuntimeImages::pin().
 void pin_received_images(const Json& request, Ports& ports);
 
 }  // namespace kcluster

@@ -1,6 +1,7 @@
 #include "phases/images/runtime_images.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "kubernetes/image_name.h"
@@ -13,7 +14,15 @@ namespace {
 constexpr std::chrono::hours kImportLease{1};
 constexpr std::chrono::seconds kUntilShown{60};  // until CRI lists what its store was given
 
-ImagePins with_pins(ImagePins pins, const ImagePins& added) {
+bool is_of_kubernetes(const std::string& image) {
+  const auto name = Path(image_repository(image)).filename().string();
+  return std::ranges::count(std::array{"kube-apiserver", "kube-controller-manager",
+                                       "kube-scheduler", "kube-proxy", "etcd", "coredns"},
+                            name) > 0;
+}
+
+ImagePins with_pins(ImagePins pins, const ImagePins& added,
+                    const std::optional<std::set<std::string>>& needed) {
   std::set<std::optional<Version>> versions;
   for (const auto& [image, version] : added) versions.insert(Version::parse(pins[image] = version));
   std::optional<Version> previous;
@@ -21,9 +30,12 @@ ImagePins with_pins(ImagePins pins, const ImagePins& added) {
     if (const auto other = Version::parse(pin.second); other < *versions.rbegin())
       previous = std::max(previous, other);
   // The runtime may still make its sandboxes from an old pause image.
-  std::erase_if(pins, [oldest = std::min(previous, *versions.begin())](const auto& pin) {
+  std::erase_if(pins, [&, oldest = std::min(previous, *versions.begin())](const auto& pin) {
+    const auto& image = pin.first;
+    if (is_pause_image(image) || added.contains(image) || (needed && needed->contains(image)))
+      return false;
     const auto version = Version::parse(pin.second);
-    return version && version < oldest && !is_pause_image(pin.first);
+    return version && (version < oldest || (needed && !is_of_kubernetes(image)));
   });
   return pins;
 }
@@ -37,6 +49,11 @@ RuntimeImages::RuntimeImages(const std::string& socket, Ports& ports)
 
 bool RuntimeImages::has(const ImageTree& image) const {
   return (!store_ || store_->find(image.name) == image.target) && cri_->has_image(image.name);
+}
+
+bool RuntimeImages::differs(const ImageTree& image) const {
+  const auto found = store_ ? store_->find(image.name) : std::nullopt;
+  return found && found->digest != image.target.digest && cri_->has_image(image.name);
 }
 
 bool RuntimeImages::has_blob(const Blob& blob) const {
@@ -76,10 +93,11 @@ void RuntimeImages::import(std::span<const ImageTree> images, const OpenBlob& op
 
 ImagePins RuntimeImages::pins() const { return store_ ? store_->pins() : crio_pins(ports_.files); }
 
-void RuntimeImages::pin(const ImagePins& added) {
+void RuntimeImages::pin(const ImagePins& added,
+                        const std::optional<std::set<std::string>>& needed) {
   if (added.empty()) return;
   auto before = pins();
-  const auto after = with_pins(before, added);
+  const auto after = with_pins(before, added, needed);
   if (!store_) return set_crio_pins(after, ports_);
   for (const auto& [image, version] : before)
     if (!after.contains(image)) store_->pin(image, "");

@@ -2,6 +2,8 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <span>
 #include <string>
 
@@ -23,6 +25,8 @@ class RuntimeImages {
   bool has_name(const std::string& image) const { return cri_->has_image(image); }
   /// CRI-O does not say which digest a name stands for, so there the name is enough.
   bool has(const ImageTree& image) const;
+  /// Whether its name stands for another content.
+  bool differs(const ImageTree& image) const;
   /// Whether load() does without that blob.
   bool has_blob(const Blob& blob) const;
   /// On a failure containerd keeps none of them, and CRI-O those that it has received.
@@ -31,7 +35,8 @@ class RuntimeImages {
   ImagePins pins() const;
   /// Keeps them from the kubelet's garbage collection, since an offline node cannot get them again.
   /// The version before stays pinned for a rollback, and older ones are released.
-  void pin(const ImagePins& added);
+  /// `needed` are never released. With it, all other images of workloads are released at once.
+  void pin(const ImagePins& added, const std::optional<std::set<std::string>>& needed = {});
 
  private:
   void import(std::span<const ImageTree> images, const OpenBlob& open);

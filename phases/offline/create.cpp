@@ -4,6 +4,7 @@
 
 #include "base/platform.h"
 #include "host/rfc3339.h"
+#include "kubernetes/image_name.h"
 #include "kubernetes/systems.h"
 #include "machines/transport/login.h"
 #include "node/advance.h"
@@ -13,6 +14,7 @@
 #include "phases/offline/fetch_images.h"
 #include "phases/offline/fetch_packages.h"
 #include "phases/offline/fetch_workloads.h"
+#include "phases/offline/image_archive.h"
 #include "phases/setup/inputs.h"
 
 namespace kcluster {
@@ -44,30 +46,64 @@ Path bundle_path(const SiteBundleRequest& request, const MachinesFile& file, con
   return path;
 }
 
-SiteContents fetch_contents(const BundleScope& scope, const MachinesFile& file, Ports& ports,
-                            DownloadCache& cache) {
-  SiteContents contents;
-  if (scope.versions.size() > 1) contents.upgrades_from = scope.versions.begin()->text();
+void warn_of_latest(const std::string& image, const Ports& ports) {
+  if (image_tag(image) == "latest")
+    tell(ports.tell, {Event::Kind::warning, "bundle",
+                      "a pod that names " + image +
+                          " pulls it at every start, which fails without a "
+                          "registry; use another tag, or set its imagePullPolicy to IfNotPresent"});
+}
+
+/// Adds the workloads' downloads and the archives' images, and returns the images to download.
+std::vector<std::string> choose_images(const BundleScope& scope, const MachinesFile& file,
+                                       Ports& ports, DownloadCache& cache, SiteContents& contents) {
   auto wanted = scope.images;
+  for (const auto& image : file.bundle_settings.images)
+    warn_of_latest(stored_image_name(image), ports);
   for (const auto& image : fetch_workloads(file, scope.versions, ports, cache, contents))
     wanted[image].clear();
+  auto& extras = contents.extra_images.emplace(scope.archives.begin(), scope.archives.end());
+  for (const auto& image : scope.extra_images) {
+    if (!wanted.emplace(image, "").second) continue;
+    extras.push_back(image);
+    warn_of_latest(image, ports);
+  }
+  for (const auto& path : scope.archives)
+    for (const auto& image :
+         add_image_archive(path, scope.architectures, ports.files, cache, contents))
+      if (wanted.erase(image) == 0) warn_of_latest(image, ports);
   std::vector<std::string> names;
   for (const auto& [name, version] : wanted) {
     if (file.bundle_settings.excludes(name)) continue;
     names.push_back(name);
     if (!version.empty()) contents.versions[name] = version;
   }
+  return names;
+}
+
+SiteContents fetch_contents(const BundleScope& scope, const MachinesFile& file, Ports& ports,
+                            DownloadCache& cache) {
+  SiteContents contents;
+  if (scope.versions.size() > 1) contents.upgrades_from = scope.versions.begin()->text();
+  const auto names = choose_images(scope, file, ports, cache, contents);
   auto downloads = with_file_proxy(file, ports);
   auto packages = std::async(std::launch::async, [&] {
     for (const auto& system : scope.systems)
       contents.systems[system] = fetch_packages(system, scope.packages, file, downloads, cache);
   });
   Error error("some images could not be downloaded",
-              "correct their names, or the file's `registries`; bundle.excludeImages leaves an "
+              "correct their names, or give the file's `registries` credentials or a mirror, which "
+              "also helps against a rate limit; bundle.excludeImages leaves an "
               "image out. The next run keeps what this one has downloaded");
   error.findings = fetch_images(names, scope.architectures, file, downloads, cache, contents);
   packages.get();
   if (!error.findings.empty()) throw error;
+  for (const auto& [platform, images] : contents.images)
+    for (const auto& image : images)
+      if (!image.warning.empty())
+        tell(ports.tell,
+             {Event::Kind::warning, "bundle",
+              "by its own configuration, " + image.warning + "; it is bundled as its index says"});
   return contents;
 }
 

@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <charconv>
 #include <set>
 
 #include "base/attempt.h"
+#include "base/json_in.h"
 #include "base/parallel.h"
 #include "base/text.h"
 #include "bundle/oci.h"
+#include "diagnosis/mask.h"
 #include "host/await.h"
 #include "phases/network/read_manifests.h"
 
@@ -17,19 +20,50 @@ namespace {
 constexpr std::size_t kDownloadsAtOnce = 6;
 constexpr int kDownloadRounds = 4;
 
-void require_download_status(const Response& response) {
-  constexpr int kUnauthorized = 401, kForbidden = 403, kNotFound = 404, kTooMany = 429,
-                kServerError = 500;
+constexpr Seconds kLongestPause = std::chrono::minutes(2);
+constexpr int kTooMany = 429, kServerError = 500;
+
+bool is_overloaded(const Response& response) {
+  return response.status == kTooMany || response.status >= kServerError;
+}
+
+/// 0 if it names none, or a date.
+Seconds requested_pause(const Response& response) {
+  const auto header = response.headers.find("retry-after");
+  unsigned seconds = 0;
+  if (header != response.headers.end() && is_overloaded(response))
+    std::from_chars(header->second.data(), header->second.data() + header->second.size(), seconds);
+  return Seconds(seconds);
+}
+
+}  // namespace
+
+void require_download_status(const Response& response, const std::string& server) {
+  constexpr int kUnauthorized = 401, kForbidden = 403, kNotFound = 404;
+  constexpr std::size_t kLongestMessage = 300;
   const auto status = response.status;
   if (response.ok()) return;
-  if (status == kNotFound) throw Error("it does not have it");
-  const auto text = fmt::format("it responds with HTTP status {}", status);
-  if (status == kTooMany || status >= kServerError) throw Silence(text);
+  if (status == kNotFound) throw Error(server + " does not have it");
+  auto text = fmt::format("{} responds with HTTP status {}", server, status);
+  if (const auto said = string_in(parse_json(response.body), "/errors/0/message"); !said.empty())
+    text += " " + Json(mask_text(said).substr(0, kLongestMessage))
+                      .dump(-1, ' ', true, Json::error_handler_t::replace);
+  if (const auto wait = requested_pause(response); wait > Seconds(0))
+    throw Error(text + ", and asks to try again in " + in_words(wait));
+  if (is_overloaded(response)) throw Silence(text);
   const bool is_denied = status == kUnauthorized || status == kForbidden;
   throw Error(text + (is_denied ? ", so the name is wrong or it needs another login" : ""));
 }
 
-}  // namespace
+Response send_patiently(const std::function<Response()>& send, const Ports& ports) {
+  for (int round = 1;; ++round) {
+    auto response = send();
+    const auto wait = requested_pause(response);
+    if (wait == Seconds(0) || wait > kLongestPause || round == kDownloadRounds) return response;
+    tell(ports.tell, {Event::Kind::notice, "bundle", "a server asks to wait " + in_words(wait)});
+    pause(ports.clock, wait);
+  }
+}
 
 std::shared_ptr<Http> download_server(const std::string& origin, const std::string& ca,
                                       const Ports& ports) {
@@ -80,7 +114,7 @@ void DownloadCache::try_sources(const DownloadSources& sources,
 std::string DownloadCache::download_text(const DownloadSources& sources) const {
   std::string text;
   try_sources(sources, [&](const DownloadSource& source) {
-    auto response = source.send({});
+    auto response = send_patiently([&] { return source.send({}); }, ports_);
     require_download_status(response);
     if (!parse_json(response.body).is_object()) throw Error("it sends something other than JSON");
     text = std::move(response.body);
@@ -121,7 +155,8 @@ void DownloadCache::download_from(const DownloadSource& source, const Blob& blob
     sum.add(piece);
     note_progress(blob, file->size());
   };
-  if (offset < blob.size) require_download_status(source.send({.stream = take, .offset = offset}));
+  const auto send = [&] { return source.send({.stream = take, .offset = offset}); };
+  if (offset < blob.size) require_download_status(send_patiently(send, ports_));
   const bool is_right = hex(sum.finish()) == oci::hex_part(blob.digest);
   if (is_right) file->sync();
   held.lock();

@@ -22,6 +22,12 @@ using DownloadSources = std::vector<DownloadSource>;
 std::shared_ptr<Http> download_server(const std::string& origin, const std::string& ca,
                                       const Ports& ports);
 
+/// Throws Silence if another try may help, and else Error, both with the server's own message.
+void require_download_status(const Response& response, const std::string& server = "it");
+
+/// Sends it again after each pause that the server asks for, unless that is long.
+Response send_patiently(const std::function<Response()>& send, const Ports& ports);
+
 /// Downloaded files on this computer, each named after its SHA-256. Several threads may use it.
 /// The sources of a file are tried in order, and again if one did not respond or was overloaded;
 /// then an Error has the reason of each.

@@ -36,7 +36,8 @@ class RegistrySession {
     held.unlock();
     auto response = send(server_.origin(), request, authorization);
     if (response.status == kUnauthorized || response.status == kForbidden) {
-      authorization = log_in(response.headers["www-authenticate"]);
+      if (!response.moved_to.empty()) return get_moved(request, response);
+      authorization = log_in(response.headers["www-authenticate"], basic_authorization(server_));
       if (authorization.empty()) return response;
       response = send(server_.origin(), request, authorization);
       held.lock();
@@ -46,11 +47,25 @@ class RegistrySession {
     return response;
   }
 
-  std::string log_in(const std::string& challenge) const {
-    if (!asks_for_token(challenge)) return basic_authorization(server_);
-    const auto [origin, path] = token_request(challenge, server_);
-    const auto issued = send(origin, {.path = path}, basic_authorization(server_));
-    return issued.ok() ? bearer_authorization(issued.body) : "";
+  /// The registry that it has moved to may want a token, but never gets this one's login.
+  Response get_moved(Request request, const Response& refusal) const {
+    const auto& url = refusal.moved_to;
+    const auto path = url.find('/', std::string_view("https://").size());
+    if (!url.starts_with("https://") || path == std::string::npos || url.find("/v2/", path) != path)
+      return refusal;
+    request.path = url.substr(path);
+    auto response = send(url.substr(0, path), request, "");
+    const auto token = response.ok() ? "" : log_in(response.headers["www-authenticate"], "");
+    return token.empty() ? response : send(url.substr(0, path), request, token);
+  }
+
+  std::string log_in(const std::string& challenge, const std::string& login) const {
+    if (!asks_for_token(challenge)) return login;
+    const auto service = token_request(challenge, server_);
+    const auto issued =
+        send_patiently([&] { return send(service.origin, {.path = service.path}, login); }, ports_);
+    require_download_status(issued, "its token service " + service.origin);
+    return bearer_authorization(issued.body);
   }
 
   /// Its token service, or the storage that it redirects to, may have a public certificate.

@@ -1,8 +1,11 @@
 #include "phases/offline/fetch_workloads.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/yaml.h"
 #include "phases/addons/content.h"
 #include "phases/addons/sources.h"
 #include "phases/network/read_manifests.h"
@@ -33,6 +36,11 @@ class RecordingServer : public Http {
   std::string origin_;
   Record record_;
 };
+
+/// Operators come with those, and name their images only at run time.
+bool defines_resources(const Json& object) {
+  return string_in(object, "/kind") == "CustomResourceDefinition";
+}
 
 class WorkloadFetch {
  public:
@@ -68,6 +76,18 @@ class WorkloadFetch {
       const auto& spec = addon.spec;
       const auto content = read_content(addon, nullptr, nullptr, file_, ports_);
       const auto name = "the add-on " + spec.name;
+      std::set<Path> visited;
+      for (const auto& source : spec.manifests)
+        if (!source.is_url()) warn_of_remote_parts(source.location, visited);
+      const bool runs_pods = std::ranges::any_of(
+          content.objects, [](auto& each) { return !pod_images(each.object).empty(); });
+      if (!spec.is_by_name && runs_pods &&
+          (!content.definitions.empty() || std::ranges::any_of(content.objects, [](auto& each) {
+            return defines_resources(each.object);
+          })))
+        warn(name +
+             " defines custom resources; if its operator starts pods, list their images in "
+             "bundle.images");
       for (const auto& each : content.objects) add_objects({each.object}, name);
       add_objects(content.rendered.hooks, name);
       if (content.render_failure)
@@ -100,12 +120,33 @@ class WorkloadFetch {
 
   void add_objects(const std::vector<Json>& objects, const std::string& owner) {
     for (const auto& object : objects)
-      for (const auto& [name, is_always_pulled] : pod_images(object))
-        if (images.insert(name).second && is_always_pulled && !file_.bundle_settings.excludes(name))
-          warn(
-              fmt::format("{} pulls {} at every start, which fails without a registry; set its "
-                          "imagePullPolicy to IfNotPresent",
-                          owner, name));
+      for (const auto& image : pod_images(object)) {
+        images.insert(image.name);
+        if (image.is_always_pulled && !file_.bundle_settings.excludes(image.name))
+          warn(owner + ": " + always_pulled_warning(object, image));
+      }
+  }
+
+  /// kubectl downloads what it names, and builds it again at every `apply`.
+  void warn_of_remote_parts(const Path& directory, std::set<Path>& visited) const {
+    if (!visited.insert(ports_.files.resolved(directory)).second) return;
+    for (const auto* name : {"kustomization.yaml", "kustomization.yml", "Kustomization"}) {
+      const auto read = attempt([&] {
+        return one_mapping(ports_.files.read(directory / name).value_or(""), name).value_or(Json());
+      });
+      if (!read) continue;
+      for (const auto* key : {"/resources", "/bases", "/components", "/crds"})
+        for (const auto& each : list_in(*read, key)) {
+          const auto part = (directory / string_in(each, "")).lexically_normal();
+          if (attempt([&] { return ports_.files.look(part).has_value(); }).value == true)
+            warn_of_remote_parts(part, visited);
+          else
+            warn(fmt::format(
+                "{0} downloads {1}, which no bundle can carry; run `kubectl kustomize {0} "
+                ">FILE` here, and name that file instead",
+                directory.string(), ManifestSource{string_in(each, ""), ""}.name()));
+        }
+    }
   }
 
   const MachinesFile& file_;

@@ -33,6 +33,7 @@
 #include "phases/backup/backup_store.h"
 #include "phases/backup/replacement/plan.h"
 #include "phases/backup/stored_data.h"
+#include "phases/recovery/backup_images.h"
 #include "phases/recovery/original_cluster.h"
 #include "phases/recovery/plan/fleet.h"
 #include "phases/recovery/replacements.h"
@@ -425,6 +426,8 @@ class RecoveryStart {
     Members unprepared(completed, members_.fleet, runner_, members_.survey);
     auto forecast =
         forecast_restore(recovery, stored_, options_.apply, unprepared, runner_, backup_->node());
+    if (file_.is_offline())
+      note_images_of_backup(backup_->snapshot(), seen, archived_.get(), unprepared.survey);
     const auto preparation = recovery.onto_new_machine ? prepare(unprepared) : FleetPlan();
     check_bundle(preparation, forecast, unprepared);
     report_loss(recovery, seen);

@@ -11,7 +11,9 @@
 #include "kubernetes/systems.h"
 #include "phases/images/bundle.h"
 #include "phases/setup/bundle_delivery.h"
+#include "phases/setup/plan/fleet.h"
 #include "plan/machines/few_names.h"
+#include "plan/machines/needed_images.h"
 
 namespace kcluster {
 namespace {
@@ -26,18 +28,19 @@ class BundleCheck {
   BundleCheck(const BundleNeeds& needs, const MachinesFile& file, const Survey& survey)
       : needs_(needs), file_(file), survey_(survey) {}
 
-  void check_images(const SeenMachine& machine) {
+  void check_images(const SeenMachine& machine, Remote& remote) {
     const auto platform = architecture_of(machine.facts->system);
-    for (const auto& image : needs_.machines.at(machine.spec.name).images) {
-      const auto name = stored_image_name(image);
-      const auto is_it = [&](const BundledImage& each) {
-        return each.name == name && each.architecture == platform;
-      };
-      if (std::ranges::any_of(file_.bundled_images, is_it) ||
-          file_.bundle_settings.excludes(name) ||
-          std::ranges::count(machine.facts->images, name) > 0)
-        continue;
+    auto wanted = machine.images.lost;
+    for (const auto& image : needs_.machines.at(machine.spec.name).images)
+      wanted.insert(stored_image_name(image));
+    std::erase_if(wanted, [&](const auto& name) { return is_supplied(name, platform, file_); });
+    if (wanted.empty()) return;
+    const auto lacking = remote.call("missing-images", {{"images", wanted}});
+    for (const auto& name : wanted) {
+      if (std::ranges::count(lacking, Json(name)) == 0) continue;
       note(fmt::format("the image {} for {}", name, platform), machine);
+      const std::lock_guard held(lock_);
+      missing_images_.insert(name);
     }
   }
 
@@ -79,18 +82,19 @@ class BundleCheck {
 
   /// The flags that the file does not imply. What the bundle has for absent machines stays.
   std::string command() const {
+    const std::lock_guard held(lock_);
     std::set<std::string> flags;
     const auto add_system = [&](const std::string& name) {
       if (find_system(name) && std::ranges::count(file_.bundle_settings.systems, name) == 0)
         flags.insert("--system " + name);
     };
+    auto images = images_beyond(file_.version(), missing_images_);
     const auto add_version = [&](const std::string& text) {
-      if (const auto version = Version::parse(text);
-          version && version < Version::parse(file_.version()))
-        flags.insert("--from " + version->text());
+      const auto version = Version::parse(text);
+      if (!version || version >= Version::parse(file_.version())) return;
+      flags.insert("--from " + version->text());
+      images = images_beyond(version->text(), images);
     };
-    for (const auto& entry : file_.opened_bundle->bundle.site.value().systems)
-      add_system(entry.first);
     for (const auto& machine : survey_.machines)
       if (machine.facts) add_system(machine.facts->system);
     add_version(survey_.version);
@@ -101,17 +105,25 @@ class BundleCheck {
           if ((request == "skopeo" || request.starts_with("cri-o")) && file_.runtime != "cri-o")
             flags.insert("--runtime cri-o");
         }
-    for (const auto& image : needs_.named_images) flags.insert("--image " + shell_quoted(image));
-    if (!file_.bundle_settings.public_key.empty()) flags.insert("--sign-key KEY");
-    auto text = file_.command("bundle create");
-    for (const auto& flag : flags) text += " " + flag;
-    return text;
+    for (const auto& image : file_.bundle_settings.images) images.erase(stored_image_name(image));
+    for (const auto& image : images) flags.insert(image_flag(image));
+    return bundle_command(file_, flags);
+  }
+
+  /// Without those that a bundle for that version has anyway.
+  std::set<std::string> images_beyond(const std::string& version,
+                                      std::set<std::string> images) const {
+    if (find_minor(*Version::parse(version)) != nullptr)
+      for (const auto& image : images_in_version(file_, file_.machines.front(), version))
+        images.erase(stored_image_name(image));
+    return images;
   }
 
   const BundleNeeds& needs_;
   const MachinesFile& file_;
   const Survey& survey_;
-  std::mutex lock_;
+  mutable std::mutex lock_;
+  std::set<std::string> missing_images_;
   std::map<std::string, std::set<std::string>> missing_;  ///< the machines, by what they need
 };
 
@@ -123,7 +135,7 @@ void require_in_bundle(const BundleNeeds& needs, const MachinesFile& file, const
   BundleCheck check(needs, file, survey);
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     if (!needs.machines.contains(spec.name)) return;
-    check.check_images(survey.machine(spec.name));
+    check.check_images(survey.machine(spec.name), remote);
     check.check_packages(survey.machine(spec.name), remote, fleet);
   });
   fleet.refuse_if_unfit();

@@ -11,7 +11,7 @@ namespace kcluster {
 /// What a run would take from the bundle.
 struct BundleNeeds {
   struct OfMachine {
-    std::vector<std::string> images;
+    std::vector<std::string> images;    ///< besides its own that it has lost
     std::vector<std::string> packages;  ///< as package_request()
     /// Only for going back after a failure, so their absence is a warning.
     std::vector<std::string> previous_packages;
@@ -19,8 +19,6 @@ struct BundleNeeds {
 
   std::map<std::string, OfMachine> machines;
   std::vector<std::string> missing_downloads;  ///< as unbundled() names them
-  /// Those that `bundle create` does not find by itself in every case.
-  std::vector<std::string> named_images;
 };
 
 /// Throws Error (exit preflight) with all that an offline file's bundle lacks, and the command that

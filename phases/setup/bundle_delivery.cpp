@@ -15,6 +15,7 @@
 #include "phases/images/bundle.h"
 #include "phases/images/receive.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/needed_images.h"
 
 namespace kcluster {
 namespace {
@@ -32,10 +33,11 @@ bool lists(const Json& answer, const char* pointer, const std::string& text) {
 
 }  // namespace
 
-Json BundleDelivery::ask_about(const Names& images) const {
+Json BundleDelivery::ask_about(const Names& images, bool with_own) const {
   Json request{{"socket", runtime_socket(file_, machine_)}, {"images", Json::array()}};
   for (const auto& name : images)
     request["images"].push_back(image_document(bundled_tree(name, file_, machine_)));
+  if (with_own) request["own"] = true;
   return remote_.call("lacking-images", request);
 }
 
@@ -44,33 +46,34 @@ void BundleDelivery::upload(const std::string& digest, const Path& path) const {
   remote_.upload(blob_bytes(bundle, *bytes, digest), path);
 }
 
-BundleDelivery::Names BundleDelivery::due_images(const Names& images) const {
-  const auto answer = ask_about(images);
-  auto due = images;
-  std::erase_if(due, [&](const std::string& name) {
-    return !lists(answer, "/lacking", name) && !lists(answer, "/unpinned", name);
-  });
-  return due;
-}
-
-bool BundleDelivery::has_due_images(const Names& images) const {
-  const auto due = attempt([&] { return due_images(images); });
-  return due && !due->empty();
+MachineImages BundleDelivery::look_at_images() const {
+  Names bundled;
+  for (const auto& each : file_.bundled_images)
+    if (each.architecture == architecture_of(machine_.facts->system)) bundled.push_back(each.name);
+  const auto answer = ask_about(bundled, true);
+  const auto names = [&](const char* pointer) {
+    std::set<std::string> found;
+    for (const auto& each : list_in(answer, pointer)) found.insert(string_in(each, ""));
+    return found;
+  };
+  return {names("/own"),     names("/saved"),     names("/lost"),    string_in(answer, "/sandbox"),
+          names("/lacking"), names("/differing"), names("/unpinned")};
 }
 
 /// One by one, so that the machine needs spare room for only one.
-void BundleDelivery::send_images(const Names& images) const {
+void BundleDelivery::send_images(const LoadBundle& load, const Survey& survey) const {
+  const auto& images = load.images;
   const auto& bundle = file_.opened_bundle->bundle;
   if (images.empty())
     throw Error(fmt::format("the bundle is for {}, but the machine is {}",
                             bundle.about.architecture, architecture_of(machine_.facts->system)),
-                "create one for all machines: " + file_.command("bundle create"));
+                "create one for all machines: " + bundle_command(file_));
   const auto socket = runtime_socket(file_, machine_);
-  ImagePins pins;
-  for (const auto& name : images) pins[name] = bundle.version_of(name);
   for (const auto& name : images) {
     const auto answer = ask_about({name});
-    if (!lists(answer, "/lacking", name)) continue;
+    if (!lists(answer, "/lacking", name) ||
+        (lists(answer, "/differing", name) && !load.replaced.contains(name)))
+      continue;
     const auto& image = bundled_tree(name, file_, machine_);
     std::set<std::string> sent;
     for (const auto& [blob, refs] : image.blobs)
@@ -78,7 +81,16 @@ void BundleDelivery::send_images(const Names& images) const {
         upload(blob.digest, received_blob(blob));
     remote_.call("receive-image", {{"socket", socket}, {"image", image_document(image)}});
   }
-  remote_.call("pin-images", {{"socket", socket}, {"pins", pins}});
+  auto seen = look_at_images();
+  Json request{{"socket", socket}};
+  for (const auto& name : images) request["pins"][name] = bundle.version_of(name);
+  for (const auto& name : due_images(load, seen)) request["pins"][name] = bundle.version_of(name);
+  if (survey.pod_images) {
+    seen.own.merge(seen.saved);
+    seen.own.merge(needed_images(machine_, survey));
+    request["needed"] = seen.own;
+  }
+  remote_.call("pin-images", request);
 }
 
 bool BundleDelivery::has_packages() const {
@@ -97,6 +109,15 @@ BundleDelivery::Needed BundleDelivery::ask_apt(const Names& requests, const Path
                                        std::string(find_template("bundle-packages.sh").text));
   require_success(ending);
   const auto lines = split(ending.out, '\n');
+  constexpr std::string_view kBroken = "broken ";
+  for (const auto& line : lines)
+    if (line.starts_with(kBroken))
+      throw Error(
+          "apt can install nothing there, because packages that it already has are broken: " +
+              std::string(trim(std::string_view(line).substr(kBroken.size()))),
+          "a new bundle would not help; run `dpkg --configure -a` there, and remove what "
+          "that cannot configure with `dpkg --remove NAME`",
+          Exit::preflight);
   Needed needed;
   for (const auto& package : system.packages)
     if (std::ranges::count(lines, "file " + oci::hex_part(package.file.digest)) > 0)

@@ -1,8 +1,13 @@
 #include "phases/setup/bundle_source.h"
 
+#include <algorithm>
+
 #include "base/error.h"
+#include "base/shell.h"
+#include "base/text.h"
 #include "phases/images/bundle.h"
 #include "phases/setup/inputs.h"
+#include "plan/machines/needed_images.h"
 
 namespace kcluster {
 namespace {
@@ -31,12 +36,33 @@ class BundledServer : public Http {
   const MachinesFile& file_;
 };
 
+/// A bundle of an earlier release does not say which of its images came from flags.
+void note_bundle_flags(const Bundle& bundle, MachinesFile& file) {
+  const auto& site = *bundle.site;
+  const auto& settings = file.bundle_settings;
+  auto& flags = file.bundle_flags;
+  for (const auto& each : file.bundled_images)
+    if (!site.extra_images && each.is_for_all) flags.insert(image_flag(each.name));
+  for (const auto& each : site.extra_images.value_or(std::vector<std::string>()))
+    flags.insert(image_flag(each));
+  for (const auto& [name, system] : site.systems) {
+    if (std::ranges::count(settings.systems, name) == 0)
+      flags.insert("--system " + shell_word(name));
+    if (std::ranges::count(system.packages, "cri-o", &BundledPackage::name) > 0 &&
+        file.runtime != "cri-o")
+      flags.insert("--runtime cri-o");
+  }
+  if (const auto from = Version::parse(site.upgrades_from);
+      from && bundle.about.kubernetes_version == file.version())
+    flags.insert("--from " + from->text());
+}
+
 }  // namespace
 
 void open_file_bundle(MachinesFile& file, const Ports& ports) {
   if (!ports.files.look(ports.files.resolved(file.bundle)))
     throw Error("there is no file " + file.bundle,
-                "create it on a connected computer: " + file.command("bundle create"), Exit::usage);
+                "create it on a connected computer: " + bundle_command(file), Exit::usage);
   file.opened_bundle = std::make_shared<const OpenBundle>(
       open_bundle_file({file.bundle, file.bundle_settings.public_key}, ports.files));
   const auto& bundle = file.opened_bundle->bundle;
@@ -45,6 +71,7 @@ void open_file_bundle(MachinesFile& file, const Ports& ports) {
     for (const auto& image : bundle.images_for(platform))
       file.bundled_images.push_back(
           {image.name, platform, !bundle.site || !bundle.site->versions.contains(image.name)});
+  if (bundle.site) note_bundle_flags(bundle, file);
 }
 
 std::string chart_source(const AddonSpec& addon) {

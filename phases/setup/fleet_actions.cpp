@@ -1,12 +1,15 @@
 #include "machines/executor/action_run.h"
 
 #include <algorithm>
+#include "base/json_in.h"
 #include "base/text.h"
+#include "kube/settled.h"
 #include "phases/setup/bundle_delivery.h"
 #include "phases/setup/listed_packages.h"
 #include "phases/setup/plan/fleet.h"
 #include "phases/setup/send_file_sets.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/needed_images.h"
 #include "plan/machines/runtime.h"
 #include "plan/machines/setup.h"
 
@@ -72,12 +75,33 @@ NotYet WriteFiles::missing(ActionRun& run) const {
 }
 
 void LoadBundle::run(ActionRun& run) const {
-  BundleDelivery(run.file, run.machine(), run.remote()).send_images(images);
+  BundleDelivery(run.file, run.machine(), run.remote()).send_images(*this, run.survey);
 }
 
 NotYet LoadBundle::missing(ActionRun& run) const {
-  const auto due = BundleDelivery(run.file, run.machine(), run.remote()).due_images(images);
+  const auto due =
+      due_images(*this, BundleDelivery(run.file, run.machine(), run.remote()).look_at_images());
   return unless(due.empty(), "its runtime lacks or has not pinned " + join(due, ", "));
+}
+
+void SetMissingImagesTaint::run(ActionRun& run) const {
+  auto api = run.members.api();
+  repeat_until_unchanged("the taints of the node " + node, [&] {
+    return api.change("/api/v1/nodes/" + node, [this](Json& live) {
+      if (has_missing_images_taint(live) == is_wanted) return;
+      auto taints = Json::array();
+      for (const auto& each : list_in(live, "/spec/taints"))
+        if (string_in(each, "/key") != kMissingImagesTaint) taints.push_back(each);
+      if (is_wanted) taints.push_back({{"key", kMissingImagesTaint}, {"effect", "NoSchedule"}});
+      live["spec"]["taints"] = taints;
+      if (taints.empty()) live["spec"].erase("taints");
+    });
+  });
+}
+
+NotYet SetMissingImagesTaint::missing(ActionRun& run) const {
+  return unless(has_missing_images_taint(run.maintenance.node(node)) == is_wanted,
+                "the taints of " + node + " have not changed");
 }
 
 void PullImages::run(ActionRun& run) const {

@@ -6,8 +6,10 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "host/before_image.h"
+#include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
 #include "node/etcd/identity.h"
+#include "phases/images/own_images.h"
 #include "workflow/journal.h"
 
 namespace kcluster {
@@ -113,6 +115,15 @@ void forget_before(Files& files) {
   files.remove_tree(upgrade_folder::files);
   files.remove_tree(upgrade_folder::objects);
   files.remove(etcd_notes::upgrade);
+}
+
+std::vector<std::string> rollback_images(const Files& files) {
+  std::vector<std::string> images;
+  if (!files.look(upgrade_folder::files)) return images;
+  for (const auto& saved : read_before_images(files, upgrade_folder::files))
+    if (Path(saved.path).parent_path() == paths::manifests && saved.stat)
+      for (const auto& [container, image] : manifest_images(saved.bytes)) images.push_back(image);
+  return images;
 }
 
 }  // namespace kcluster

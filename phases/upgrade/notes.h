@@ -2,6 +2,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "host/files.h"
 #include "kubernetes/paths.h"
@@ -49,6 +50,9 @@ void forget_before(Files& files);
 /// it.
 Manifests manifests_of(const BegunUpgrade& begun, Manifests here, const Files& files);
 
+
+/// Those of the manifests that a rollback would write back.
+std::vector<std::string> rollback_images(const Files& files);
 
 /// "open", "going back", "finished", "undone".
 std::string_view words_of(BegunUpgrade::State state);

@@ -41,11 +41,17 @@ BundleNeeds needs_of_rollback(const std::vector<MachineAction>& actions, const M
   for (const auto& action : actions) {
     const auto& machine = survey.machine(action.machine);
     auto& own = needs.machines[action.machine];
+    const auto add_images_of = [&](const std::string& version) {
+      auto worker = machine.spec;
+      worker.control_plane = false;  // its static pods get the images of their saved manifests
+      own.images = images_in_version(file, worker, version);
+      own.images.insert(own.images.end(), machine.images.saved.begin(), machine.images.saved.end());
+    };
     if (const auto* previous = action.work.as<RollBackControlPlane>())
-      own.images = images_in_version(file, machine.spec, previous->version);
+      add_images_of(previous->version);
     const auto* previous = action.work.as<DowngradeKubelet>();
     if (previous == nullptr) continue;
-    own.images = images_in_version(file, machine.spec, previous->version);
+    add_images_of(previous->version);
     own.packages.push_back(package_request(with_version(file, previous->version), "kubelet"));
   }
   return needs;

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "kubernetes/versions.h"
+#include "observe/node.h"
 #include "phases/upgrade/control_plane.h"
 #include "phases/upgrade/rollback_data.h"
 #include "phases/upgrade/workflow.h"
@@ -50,6 +51,19 @@ void refuse_if_invalidated(const std::string& id, Runner& runner) {
               "stay on this version; `kcluster doctor` helps with what is wrong", Exit::usage);
 }
 
+/// The kubelet may have deleted them since. A runtime that does not respond stops no rollback.
+void provide_previous_images(Ports& ports) {
+  const auto runtime = attempt([&] { return ports.cri(kubelet_socket(ports.files)); });
+  for (const auto& image : runtime ? rollback_images(ports.files) : std::vector<std::string>()) {
+    if (attempt([&] { return (*runtime)->has_image(image); }).value != false) continue;
+    if (const auto pulled = attempt([&] { (*runtime)->pull(image); }); !pulled)
+      throw Error(fmt::format("the previous version needs {}, which this node no longer has and "
+                              "cannot pull: {}; nothing was changed", image, pulled.why),
+                  "make its registry reachable; or load the upgrade's bundle here with `kcluster "
+                  "bundle load FILE`", Exit::preflight);
+  }
+}
+
 std::string question(const BegunUpgrade& begun, const UpgradePlan& plan, const RollbackData* data) {
   const auto text =
       fmt::format("Roll back {} from {} to {}?", plan.node, begun.spec.to, begun.spec.from);
@@ -93,6 +107,7 @@ void roll_back_upgrade(bool restore_data, const Confirm& confirm, Runner& runner
   refuse_if_invalidated(begun.spec.id, runner);
   const auto plan = plan_of(begun, ports);
   refuse_newer_kubelets(begun, plan, ports);
+  provide_previous_images(ports);
   const auto data = restore_data ? std::make_unique<RollbackData>(begun, runner) : nullptr;
   confirm(question(begun, plan, data.get()));
   roll_back_control_plane(begun, plan, runner);

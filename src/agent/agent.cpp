@@ -43,6 +43,7 @@
 #include "phases/restore/table.h"
 #include "phases/setup/kernel_settings.h"
 #include "phases/setup/write_file_set.h"
+#include "phases/upgrade/notes.h"
 #include "plan/restore/plan.h"
 #include "status/leftovers.h"
 #include "status/responding.h"
@@ -158,7 +159,11 @@ class NodeAgent : public Agent {
     return images;
   }
 
-  Json lacking_images(const Json& request) { return answer_lacking_images(request, ports_); }
+  Json lacking_images(const Json& request) {
+    auto answer = answer_lacking_images(request, ports_);
+    if (request.contains("own")) attempt([&] { answer["saved"] = rollback_images(ports_.files); });
+    return answer;
+  }
 
   Json receive_image(const Json& request) {
     receive_bundled_image(request, ports_);

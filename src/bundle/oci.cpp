@@ -93,12 +93,20 @@ Manifest parse_manifest(std::string_view text, const std::string& where) {
   return made;
 }
 
-Blob manifest_for(std::string_view index, const std::string& architecture,
-                  const std::string& where) {
+std::vector<Blob> manifests_for(std::string_view index, const std::string& architecture,
+                                const std::string& where) {
   const auto root = parse_object(index, where);
-  for (const auto& each : list_in(root, "/manifests"))
-    if (is_for(value_in(each, "/platform"), architecture)) return blob_in(each, where);
-  throw Error(fmt::format("{} is not available for linux/{}", where, architecture));
+  std::vector<Blob> found, variants;
+  for (const auto& each : list_in(root, "/manifests")) {
+    if (!is_for(value_in(each, "/platform"), architecture)) continue;
+    const auto variant = string_in(each, "/platform/variant");
+    const bool is_plain = variant.empty() || variant == (architecture == "arm64" ? "v8" : "v1");
+    (is_plain ? found : variants).push_back(blob_in(each, where));
+  }
+  found.insert(found.end(), variants.begin(), variants.end());
+  if (found.empty())
+    throw Error(fmt::format("{} is not available for linux/{}", where, architecture));
+  return found;
 }
 
 void need_platform(std::string_view config, const std::string& architecture,

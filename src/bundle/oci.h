@@ -36,9 +36,10 @@ struct Manifest {
 };
 Manifest parse_manifest(std::string_view text, const std::string& where);
 
-/// An index's manifest of Linux on that architecture.
-Blob manifest_for(std::string_view index, const std::string& architecture,
-                  const std::string& where);
+/// An index's manifests of Linux on that architecture; at least one. Those for any processor come
+/// first, because containerd looks for them.
+std::vector<Blob> manifests_for(std::string_view index, const std::string& architecture,
+                                const std::string& where);
 
 /// Throws Error for the configuration of an image for another platform.
 void need_platform(std::string_view config, const std::string& architecture,

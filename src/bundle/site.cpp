@@ -50,6 +50,9 @@ class SiteReader {
 
   SiteContents read(const Json& manifest) && {
     contents_.upgrades_from = string_in(manifest, "/upgradesFrom");
+    if (manifest.contains("extraImages")) contents_.extra_images.emplace();
+    for (const auto& each : list_in(manifest, "/extraImages"))
+      contents_.extra_images->push_back(string_in(each, ""));
     require_within_limit(list_in(manifest, "/images").size() <= kMostSiteImages,
                          fmt::format("more than {} images", kMostSiteImages));
     for (const auto& each : list_in(manifest, "/images")) add_image(each);
@@ -85,8 +88,10 @@ class SiteReader {
       bytes_.read(entry_of(blob).offset, text);
       return text;
     };
+    // Earlier releases bundled an index's first manifest of the architecture, whatever its variant.
+    const auto is_here = [this](const Blob& blob) { return blobs_.contains(blob.digest); };
     contents_.images[platform].push_back(
-        follow_image(name, oci::blob_in(row, name), platform, text_of));
+        follow_image(name, oci::blob_in(row, name), platform, text_of, is_here));
     require_within_limit(
         (layers_ += contents_.images[platform].back().blobs.size()) <= kMostLayersInAll,
         fmt::format("images with more than {} layers and manifests in all", kMostLayersInAll));
@@ -146,6 +151,7 @@ Json site_manifest(const SiteContents& contents) {
   for (const auto& [key, each] : contents.downloads)
     downloads.push_back(blob_with(each.file, {{"name", each.name}, {"key", key}}));
   return {{"upgradesFrom", contents.upgrades_from},
+          {"extraImages", contents.extra_images.value_or(std::vector<std::string>())},
           {"images", images},
           {"systems", systems},
           {"downloads", downloads}};

@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,8 @@ struct SiteContents {
   std::map<std::string, std::string> versions;
   std::map<std::string, BundledSystem> systems;      ///< by name: "debian-12/amd64"
   std::map<std::string, BundledDownload> downloads;  ///< by download_key()
+  /// The values of --image that the file does not imply; nullopt: an earlier release has made it.
+  std::optional<std::vector<std::string>> extra_images = {};
 
   /// Each once.
   std::vector<Blob> blobs() const;

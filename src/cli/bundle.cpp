@@ -72,7 +72,8 @@ void add_file_flags(CLI::App& c, CreateOptions& options) {
       "system of some machines, such as debian-12/amd64, besides those in the file");
   add("--runtime", "RUNTIME", extras.runtimes, "containerd or cri-o, besides the file's runtime")
       ->check(CLI::IsMember({"containerd", "cri-o"}));
-  add("--image", "IMAGE", extras.images, "further image for every machine");
+  add("--image", "IMAGE", extras.images,
+      "further image for every machine, or a file of `docker save`");
 }
 
 void add_create(CLI::App& bundle, Session& session) {

@@ -15,6 +15,7 @@
 #include "machines/transport/protocol.h"
 #include "node/reach.h"
 #include "observe/user_kubeconfig.h"
+#include "phases/images/own_images.h"
 #include "phases/overview/report/doctor.h"
 #include "phases/overview/support_bundle.h"
 #include "phases/repair/compare.h"
@@ -68,6 +69,7 @@ void run_doctor(const Globals& globals, const DoctorOptions& options) {
   // Its own record is no change of the node, so the runner is not told of it.
   if (auto own = runner.ports_for_tools(); globals.rootfs == "/") record_if_healthy(seen, own);
   examine_user(ports, seen);
+  examine_bundled_images(ports, seen);
   auto report = doctor_report(seen);
   if (report.roots() > 0) quote_last_failure(ports.files, report);
   show(report, globals.output);

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -82,6 +83,7 @@ struct MachinesFile {
   /// Read later, as in machine_setup.h. A bundle with packages also sets `install_packages`.
   std::shared_ptr<const OpenBundle> opened_bundle;
   std::vector<BundledImage> bundled_images;
+  std::set<std::string> bundle_flags;  ///< with which `bundle create` would make all that it has
   std::optional<Version> containerd_version;   ///< the oldest that is wanted
   std::vector<Version> intermediate_versions;  ///< pinned, for an upgrade through several minors
   PodNetworkChoice pod_network;

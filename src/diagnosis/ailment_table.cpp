@@ -217,7 +217,7 @@ const AilmentRow kAilments[] = {
       "pods"}},
     {"sandbox-image",
      "",
-     nullptr,
+     prove_sandbox_image,
      {"image-missing", "etcd-down", "api-down", "managers", "proxy", "dns", "pods"}},
     {"oci-runtime",
      "",

@@ -71,6 +71,20 @@ std::string fitted_remedy(const std::string& remedy, const Examination& seen) {
   return (needs_admin ? "on a control plane: " : "") + for_runtime(remedy, seen.runtime.socket);
 }
 
+void fit_to_offline_node(std::string_view name, Proof& proof) {
+  const auto tells_of_pull = [](const std::string& line) {
+    return names_any(line, {"ErrImagePull", "ImagePullBackOff", "ailed to pull image"});
+  };
+  if (name == "sandbox-image" || name == "image-missing" || tells_of_pull(proof.what) ||
+      std::ranges::any_of(proof.shown_by, tells_of_pull))
+    proof.remedy =
+        "this node has its images from a bundle: `kcluster apply --file FILE` loads what it has "
+        "lost, as does `kcluster bundle load FILE` here; if the bundle lacks the image, create it "
+        "again with `--image NAME`";
+  else if (proof.remedy.find("set-ntp") != std::string::npos)
+    proof.remedy += "; without a time server, set the clock with `date -s 'YYYY-MM-DD hh:mm:ss'`";
+}
+
 }  // namespace
 
 std::string summary_of(const AilmentRow& row) {
@@ -93,6 +107,7 @@ std::vector<Ailment> find_ailments(const Examination& seen, std::span<const Ailm
     auto proof = row.test ? row.test(seen) : shown_in_lines(row.name, seen);
     if (!proof) continue;
     for (auto& line : proof->shown_by) line = mask_text(line);
+    if (seen.runtime.has_bundled_images) fit_to_offline_node(row.name, *proof);
     proof->remedy = fitted_remedy(proof->remedy, seen);
     Ailment ailment{std::string(row.name), summary_of(row), row.weight, std::move(*proof), {}};
     for (const auto& before : found)

@@ -50,6 +50,8 @@ struct Examination {
     std::optional<Time> since = {};                    ///< its process runs
     bool was_stopped = false;                          ///< on purpose, and did not fail
     std::vector<std::string> journal = {};             ///< its end, if it does not respond
+    bool has_bundled_images = false;  ///< so the node probably reaches no registry or time server
+    std::string lost_sandbox_image = {};  ///< only looked for on such a node
   };
   struct Cni {
     std::string configuration;  ///< the file that counts; "": none

@@ -35,6 +35,7 @@ MaybeProof prove_cni_unconfigured(const Examination& seen);
 bool lacks_pod_network(const Examination& seen);
 MaybeProof prove_cni_unreadable(const Examination& seen);
 MaybeProof prove_cni_plugin(const Examination& seen);
+MaybeProof prove_sandbox_image(const Examination& seen);
 MaybeProof prove_two_networks(const Examination& seen);
 MaybeProof prove_network_pods(const Examination& seen);
 MaybeProof prove_unenforced_policies(const Examination& seen);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "diagnosis/ailments.h"
 #include "diagnosis/proofs.h"
 
 namespace kcluster {
@@ -109,6 +110,12 @@ MaybeProof prove_cni_plugin(const Examination& seen) {
       {},
       "install the CNI plugins (package kubernetes-cni or containernetworking-plugins), or restart "
       "the network's pod on this node, which installs its own"};
+}
+
+MaybeProof prove_sandbox_image(const Examination& seen) {
+  const auto& image = seen.runtime.lost_sandbox_image;
+  if (image.empty()) return shown_in_lines("sandbox-image", seen);
+  return Proof{image, "the runtime starts every pod with this image, and no longer has it", {}, ""};
 }
 
 }  // namespace kcluster

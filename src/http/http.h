@@ -70,6 +70,7 @@ struct Response {
   std::string body;
   /// With lower-case names. After a redirect to another origin, it has no www-authenticate.
   std::map<std::string, std::string> headers;
+  std::string moved_to = {};  ///< the URL that has answered, if that is at another origin
   bool ok() const { return status >= 200 && status < 300; }
 };
 

@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 #include "base/attempt.h"
@@ -131,17 +132,22 @@ class CurlHttp : public Http {
     libcurl().easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
     transfer.response.status = static_cast<int>(status);
     // A login answers a challenge, and must not go where a third party wants it.
-    if (has_left_origin(easy.get())) transfer.response.headers.erase("www-authenticate");
+    if (const auto url = url_at_other_origin(easy.get())) {
+      transfer.response.headers.erase("www-authenticate");
+      transfer.response.moved_to = *url;
+    }
     give_back(std::move(easy));
     return std::move(transfer.response);
   }
 
-  bool has_left_origin(CURL* easy) const {
+  std::optional<std::string> url_at_other_origin(CURL* easy) const {
     long redirects = 0;
     libcurl().easy_getinfo(easy, CURLINFO_REDIRECT_COUNT, &redirects);
     const char* url = nullptr;
     libcurl().easy_getinfo(easy, CURLINFO_EFFECTIVE_URL, &url);
-    return redirects > 0 && (url == nullptr || !lower(url).starts_with(lower(host_url()) + "/"));
+    const std::string last = url == nullptr ? "" : url;
+    if (redirects == 0 || lower(last).starts_with(lower(host_url()) + "/")) return std::nullopt;
+    return last;
   }
 
   static Lines header_lines(const Request& request) {

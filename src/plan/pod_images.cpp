@@ -36,4 +36,10 @@ std::vector<PodImage> pod_images(const Json& object) {
   return images;
 }
 
+std::string always_pulled_warning(const Json& object, const PodImage& image) {
+  return string_in(object, "/kind") + " " + string_in(object, "/metadata/name") + " pulls " +
+         image.name +
+         " at every start, which fails without a registry; set its imagePullPolicy to IfNotPresent";
+}
+
 }  // namespace kcluster

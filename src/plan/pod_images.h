@@ -14,4 +14,7 @@ struct PodImage {
 /// Those of every list of containers in the object, so also of a custom resource's pod template.
 std::vector<PodImage> pod_images(const Json& object);
 
+/// For a cluster without a registry.
+std::string always_pulled_warning(const Json& object, const PodImage& image);
+
 }  // namespace kcluster

@@ -88,4 +88,16 @@ std::optional<std::string> stored_config_map_data(std::string_view value, std::s
   return std::nullopt;
 }
 
+std::vector<std::string> stored_pod_images(std::string_view value) {
+  constexpr std::uint64_t kContainers = 2, kInitContainers = 20, kImage = 2;
+  const auto pod = object_in(value);
+  std::vector<std::string> images;
+  if (string_map(field(pod, kMetadata), kAnnotations).contains("kubernetes.io/config.mirror"))
+    return images;
+  for (const auto list : {kContainers, kInitContainers})
+    for (const auto& container : fields(field(pod, kSpec), list))
+      images.push_back(field(container, kImage));
+  return images;
+}
+
 }  // namespace kcluster

@@ -2,6 +2,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/json.h"
 
@@ -18,6 +19,9 @@ std::optional<std::string> stored_config_map_data(std::string_view value, std::s
 /// A Node as the API would show it, with only its labels, annotations, taints, cordon, pod ranges
 /// and addresses. Null if it is encrypted.
 Json stored_node(std::string_view value);
+
+/// As its containers name them; none for the mirror of a static pod.
+std::vector<std::string> stored_pod_images(std::string_view value);
 
 /// A Pod's status.podIP; "" if it has none.
 std::string stored_pod_address(std::string_view value);

@@ -127,4 +127,11 @@ std::map<const PodSummary*, std::string> Rescheduling::stranded(
   return found;
 }
 
+std::vector<std::string> Rescheduling::destinations(const PodSummary& pod) const {
+  std::vector<std::string> found;
+  for (const auto& [name, node] : cluster_.nodes)
+    if (name != pod.node && obstacle(pod, node, {}) == Obstacle::none) found.push_back(name);
+  return found;
+}
+
 }  // namespace kcluster

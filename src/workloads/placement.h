@@ -30,6 +30,9 @@ class Rescheduling {
   std::map<const PodSummary*, std::string> stranded(const std::string& node,
                                                     const std::set<std::string>& closed) const;
 
+  /// The other nodes that could take the pod.
+  std::vector<std::string> destinations(const PodSummary& pod) const;
+
  private:
   using Pods = std::vector<const PodSummary*>;
   /// In the order in which they are checked.

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "kube/rollout.h"
 #include "kube/webhooks.h"
+#include "kubernetes/image_name.h"
 
 namespace kcluster {
 namespace {
@@ -80,14 +81,64 @@ std::optional<Finding> refused_replacement(const Json& pod, Client& api) {
                  "change the workload, or exempt it from that policy"};
 }
 
+std::set<std::string> drained_nodes(const std::vector<PlannedDrain>& drains) {
+  std::set<std::string> nodes;
+  for (const auto& drain : drains) nodes.insert(drain.node);
+  return nodes;
+}
+
+/// One that containerd has pulled has its registry's digest; that registry may have it for all
+/// nodes.
+ImageSupply::Images unpulled_images(const Json& pod) {
+  ImageSupply::Images images;
+  for (const auto* list : {"/spec/initContainers", "/spec/containers"})
+    for (const auto& each : list_in(pod, list))
+      images.insert(stored_image_name(string_in(each, "/image")));
+  for (const auto* list : {"/status/initContainerStatuses", "/status/containerStatuses"})
+    for (const auto& each : list_in(pod, list))
+      std::erase_if(images, [&](const std::string& image) {
+        return string_in(each, "/containerID").starts_with("containerd:") &&
+               image == without_digest(image) &&
+               string_in(each, "/imageID").starts_with(image_repository(image) + "@");
+      });
+  return images;
+}
+
+/// The pods are ready, and on drained nodes. Each may start again there, or move.
+std::vector<Finding> missing_images(const std::vector<Json>& pods, const Placement& placement,
+                                    const ImageSupply& supply) {
+  const Rescheduling rescheduling(placement);
+  std::map<std::string, ImageSupply::Images> wanted;
+  for (const auto& item : pods) {
+    const PodSummary pod(item);
+    auto nodes =
+        pod.is_evicted_by_drain() ? rescheduling.destinations(pod) : std::vector<std::string>();
+    nodes.push_back(pod.node);
+    for (const auto& node : nodes) wanted[node].merge(unpulled_images(item));
+  }
+  std::vector<Finding> findings;
+  ImageSupply::Images all;
+  for (const auto& [node, images] : wanted)
+    if (auto lacking = supply.lacking(placement.nodes.at(node), images); !lacking.empty()) {
+      findings.push_back(
+          {Finding::Weight::error, "images", node,
+           "pods may have to start there, but neither that node nor the bundle has " +
+               join(std::vector(lacking.begin(), lacking.end()), ", "),
+           ""});
+      all.merge(lacking);
+    }
+  for (auto& each : findings) each.remedy = supply.remedy(all);
+  return findings;
+}
+
 }  // namespace
 
-std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Client& api) {
-  std::set<std::string> drained;
-  for (const auto& drain : drains) drained.insert(drain.node);
+std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Client& api,
+                                   const ImageSupply* supply) {
+  const auto drained = drained_nodes(drains);
   WorkloadSurvey survey;
   std::map<WorkloadId, Json> examples;
-  std::vector<Json> pods_of_jobs;
+  std::vector<Json> pods_of_jobs, restarted;
   api.for_each("/api/v1/pods", [&](const Json& item) {
     PodSummary pod(item);
     if (pod.is_evicted_by_drain() && drained.contains(pod.node)) {
@@ -96,18 +147,23 @@ std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Clie
       if (pod.workload.kind == "Job") pods_of_jobs.push_back(item);
       if (pod.ready) examples.try_emplace(pod.workload, item);
     }
+    if (supply != nullptr && pod.ready && drained.contains(pod.node) && pod.workload.kind != "Pod")
+      restarted.push_back(item);
     if (!pod.finished && !pod.terminating) survey.placement.pods.push_back(std::move(pod));
   });
-  if (survey.grace_periods.empty()) return {};  // no pod has to leave
+  if (survey.grace_periods.empty() && restarted.empty()) return {};  // no pod has to leave
   survey.jobs = interrupted_jobs(pods_of_jobs, api);
   api.for_each("/api/v1/nodes", [&](Json node) {
-    node["status"].erase("images");
+    if (supply == nullptr) node["status"].erase("images");
     survey.placement.nodes[string_in(node, "/metadata/name")] = node;
   });
   survey.placement.volume_terms = volume_terms(api);
   survey.budgets = api.list("/apis/policy/v1/poddisruptionbudgets");
   survey.webhooks = served_webhooks(api);
   auto findings = forecast_impact(survey, drains);
+  if (supply != nullptr)
+    std::ranges::move(missing_images(restarted, survey.placement, *supply),
+                      std::back_inserter(findings));
   for (const auto& [id, pod] : examples)
     if (const auto refused = id.keeps_replicas() ? refused_replacement(pod, api) : std::nullopt) {
       findings.push_back(*refused);

@@ -1,5 +1,7 @@
 #pragma once
+#include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -7,9 +9,18 @@
 
 namespace kcluster {
 
+/// For a cluster that cannot pull images.
+struct ImageSupply {
+  using Images = std::set<std::string>;
+  /// Those of them that the Node neither has nor will get.
+  std::function<Images(const Json& node, const Images& images)> lacking;
+  std::function<std::string(const Images& images)> remedy;
+};
+
 /// forecast_impact() for the live cluster, with an error for each evicted workload whose new pods
-/// the API server would refuse. It only reads, and sends dry runs.
-std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Client& api);
+/// the API server would refuse, or could lack an image. It only reads, and sends dry runs.
+std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Client& api,
+                                   const ImageSupply* supply = nullptr);
 
 /// The same error for a workload whose pods an update replaces; nullopt: they are admitted.
 std::optional<Finding> refused_update(const WorkloadId& workload, Client& api);

@@ -10,7 +10,9 @@ import tarfile
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
+import real_servers
 import schemas
 from cli.pod_network_test import GITHUB, PUBLISHED, RELEASES
 from extent import OPTIONAL
@@ -109,6 +111,9 @@ class BundleForAFile(unittest.TestCase):
         log.write_text("")
         return {path: int(first) for first, path in map(str.split, lines)}
 
+    def names(self, made):
+        return [each["name"] for each in made["images"]]
+
     def packages(self, made):
         return sorted(f"{each['name']} {each['version'][:-4]}" for each in made["systems"][0]["packages"])
 
@@ -120,7 +125,7 @@ class BundleForAFile(unittest.TestCase):
         workloads = ["docker.io/library/busybox:latest", f"quay.io/shop/web@{self.digest}"]
         self.assertCountEqual([each["name"] for each in made["images"]], images_of(NEW) + workloads)
         self.assertEqual([each["name"] for each in made["downloads"]], [MANIFEST])
-        self.assertIn("the add-on shop pulls docker.io/library/busybox:latest at every start", self.said)
+        self.assertIn("the add-on shop: Pod shop pulls docker.io/library/busybox:latest at every start", self.said)
         self.assertEqual(json.loads(self.bundle("verify", "site.tar", "-o", "json"))["bundle"], made)
         with tarfile.open(self.home / "site.tar") as archive:
             self.assertNotIn(b"hunter2", archive.extractfile("manifest.json").read())
@@ -217,6 +222,79 @@ class BundleForAFile(unittest.TestCase):
         self.document["registries"] = [{"name": "quay.io", "credentials": login}]
         self.assertIn("HTTP status 401", self.refused("--image", "quay.io/shop/stored:1"))
         self.assertEqual({STORAGE, THIRD_PARTY} & set((self.servers / "logins").read_text().split()), set())
+
+    def test_it_waits_as_long_as_a_registry_asks_and_shows_its_message_if_that_is_too_long(self):
+        _, layer = registry.publish_small_image(self.served, "quay.io/shop/busy:1")
+        busy = layer.parents[1] / "manifests/1.busy"
+        busy.write_text("429 21600 You have reached your pull rate limit")
+        said = self.refused("--image", "quay.io/shop/busy:1")
+        self.assertRegex(
+            said, r'(?s)"You have reached your pull rate limit", and asks to try again in 360m.*credentials'
+        )
+        busy.write_text("429 2 slow down")
+        (self.served / "registry-1.docker.io/issued.busy").write_text("503 0 back soon")
+        self.create("--image", "quay.io/shop/busy:1")
+        self.assertIn("a server asks to wait 2s", self.said)
+
+    def test_a_registry_that_has_moved_gets_a_token_but_not_the_login(self):
+        registry.publish_small_image(self.served, "docker.io/shop/moved:1")
+        new, old = self.served / "registry-1.docker.io/v2/shop/moved", self.served / "quay.io/v2/shop/moved"
+        for path in new.glob("*/*"):
+            link = old / f"{path.relative_to(new)}.redirect"
+            link.parent.mkdir(parents=True, exist_ok=True)
+            link.write_text(f"https://{path.relative_to(self.served)}")
+        self.assertIn("quay.io/shop/moved:1", self.names(self.create("--image", "quay.io/shop/moved:1")))
+
+    def test_it_chooses_a_platform_as_containerd_does(self):
+        _, layer = registry.publish_small_image(
+            self.served, "quay.io/shop/odd:1", platforms=["amd64/v3", "amd64=arm64"]
+        )
+        index = json.loads((layer.parents[1] / "manifests/1").read_text())
+        self.create("--image", "quay.io/shop/odd:1")
+        self.assertIn("odd:1 is for linux/arm64, not for linux/amd64; it is bundled as its index says", self.said)
+        with tarfile.open(self.home / "site.tar") as archive:
+            held = [f"blobs/{each['digest'].replace(':', '/')}" in archive.getnames() for each in index["manifests"]]
+        self.assertEqual(held, [False, True])
+        self.bundle("verify", "site.tar")
+
+    @real_servers.required
+    def test_an_image_can_come_from_a_file_in_either_format(self):
+        self.create()
+        for kind in ("docker-archive", "oci-archive"):
+            with self.subTest(kind):
+                source, target = (
+                    "oci-archive:site.tar:docker.io/library/busybox:latest",
+                    f"{kind}:{kind}.tar:mine/app:7",
+                )
+                copy = [real_servers.from_conda("skopeo", "skopeo"), "--insecure-policy", "copy", source, target]
+                subprocess.run(copy, cwd=self.home, check=True, capture_output=True)
+                self.settings["images"] = ["mine/app:7"]
+                self.assertIn("docker.io/mine/app:7", self.names(self.create("--image", f"{kind}.tar")))
+                self.bundle("verify", "site.tar")
+                del self.settings["images"]
+        (self.home / "cut.tar").write_bytes((self.home / "oci-archive.tar").read_bytes()[:1700])
+        for name in ("cut.tar", "./site.yaml", "./nothing"):
+            self.bundle("create", "-f", "site.yaml", "--image", name, code=3)
+            self.assertIn(f"cannot take images from {name}", self.said)
+
+    def test_it_warns_of_what_will_not_work_behind_the_gap(self):
+        def pod(name, policy):
+            container = {"name": "a", "image": "quay.io/shop/web:1", "imagePullPolicy": policy}
+            return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": {"containers": [container]}}
+
+        (self.home / "own/base").mkdir(parents=True)
+        (self.home / "own/kustomization.yaml").write_text("resources: [base]")
+        (self.home / "own/base/kustomization.yaml").write_text(f"resources: ['{MANIFEST}?token=hunter2']")
+        built = "\n---\n".join(json.dumps(each) for each in (pod("first", "IfNotPresent"), pod("second", "Always")))
+        (self.home / "kubectl").write_text(f"#!/bin/sh\necho '{built}'")
+        (self.home / "kubectl").chmod(0o755)
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.home}:{os.environ['PATH']}"))
+        self.document["addons"] = [{"name": "own", "manifests": "own"}]
+        self.settings["images"] = ["busybox"]
+        self.create()
+        for says in ("Pod second pulls", f"base downloads {MANIFEST}, which", "names docker.io/library/busybox:latest"):
+            self.assertIn(says, self.said)
+        self.assertNotRegex(self.said, "Pod first|hunter2")
 
     def test_it_goes_where_a_link_leads_with_the_umask_and_a_second_writer_is_refused(self):
         (self.home / "disk").mkdir()

@@ -75,7 +75,7 @@ class MachineSetup(RootTest):
         return [fault.message for document in yaml.safe_load_all(text) for fault in validator.iter_errors(document)]
 
     def test_the_examples_and_the_printed_defaults_are_valid_also_for_the_schema(self):
-        self.assertEqual(len(EXAMPLES), 6)
+        self.assertEqual(len(EXAMPLES), 7)
         printed = [self.run_here("config", "print", f"{each}-defaults").stdout for each in ("machines", "init", "join")]
         for text in (path.read_text() for path in EXAMPLES):
             done = self.validate(text)

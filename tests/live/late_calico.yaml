@@ -48,7 +48,7 @@ data:
       while read -r kind space name first second; do
         case $kind/$first in
           Node/*) [ $name = $NODE ] || ip route replace $second via ${first%/*} proto 80 ;;
-          Pod/$prefix.*) [ -n "$second" ] || kubectl annotate -n $space pod $name cni.projectcalico.org/podIP=$first/32 ;;
+          Pod@$NODE/$prefix.*) [ -n "$second" ] || kubectl annotate -n $space pod $name cni.projectcalico.org/podIP=$first/32 ;;
           NetworkPolicy/*)
             for pod in $(kubectl get pods -n $space -l "$(tr -d '{}"' <<<$first | tr : =)" -o 'jsonpath={.items[*].status.podIP}'); do
               [[ $pod != $prefix.* ]] || rules+="-A cali-FORWARD -d $pod -j DROP"$'\n'
@@ -60,7 +60,7 @@ data:
     done
   lines: |
     {{range .items}}{{$notes := or .metadata.annotations .metadata -}}
-    {{.kind}} {{or .metadata.namespace "-"}} {{.metadata.name}} {{if eq .kind "Node" -}}
+    {{.kind}}{{if eq .kind "Pod"}}@{{.spec.nodeName}}{{end}} {{or .metadata.namespace "-"}} {{.metadata.name}} {{if eq .kind "Node" -}}
     {{index $notes "projectcalico.org/IPv4Address"}} {{$notes.block}}
     {{else if eq .kind "Pod"}}{{.status.podIP}} {{or (index $notes "cni.projectcalico.org/podIP") ""}}
     {{else}}{{range $key, $value := .spec.podSelector.matchLabels}}{{$key}}:{{$value}}{{end}}

@@ -61,3 +61,7 @@ class OfflineSite(ProtectedSite):
 def attempts_to_leave(node):
     """How many connections it and its pods have tried to open to anything but the cluster."""
     return sum(map(int, re.findall(r"counter packets (\d+)", sh(node, "nft list table ip outside"))))
+
+
+def remedy_in(refusal):
+    return re.search(r"kcluster bundle create [^`\n]*", refusal)[0]

@@ -21,7 +21,7 @@ from kclab.systems import System
 from live import image_store
 from live.changes import sh
 from live.clusters import own_lab
-from live.offline_site import CREATE, OfflineSite, attempts_to_leave
+from live.offline_site import CREATE, OfflineSite, attempts_to_leave, remedy_in
 from live.protected_site import FROM_FILE, RESTORE
 from live.ssh_site import APPLY
 from live.strike import at_action
@@ -78,7 +78,7 @@ class Offline(unittest.TestCase):
             self.assertEqual((attempts_to_leave(node), sh(node, APT)), (0, self.apt), node.name)
 
     def follow_remedy(self, refusal):
-        command = re.search(r"try: .*: (kcluster bundle create .*)", refusal)[1].replace("KEY", "/root/sign.pem")
+        command = remedy_in(refusal)
         self.doCleanups()
         self.site.create_bundle(command)
         self.setUp()
@@ -127,7 +127,9 @@ class Offline(unittest.TestCase):
             finally:
                 site.laptop.exec(["sh", "-c", "kill -9 $(cat /root/pid)"])
         self.assertEqual(applying.returncode, -signal.SIGKILL)
-        self.assertRegex(site.run(*APPLY).check().out, "(?s)check: the cluster works.*too old to pin images")
+        done = site.run(*APPLY).check()
+        self.assertIn("check: the cluster works", done.out)
+        self.assertIn("too old to pin images", done.err)
         self.assert_shop_runs_on(*WORKERS)
         site.kubectl("get", "configmap", "note")
         self.assertIn(TOOL, image_store.named(worker))
@@ -213,7 +215,7 @@ class Offline(unittest.TestCase):
 
     def test_8_the_count_of_connections_sees_one(self):
         node = self.site.nodes.pop()
-        node.exec(["curl", "-m", "5", "https://registry.k8s.io/v2/"])
+        node.exec(["timeout", "5", "bash", "-c", ": </dev/tcp/registry.k8s.io/443"])
         self.assertGreater(attempts_to_leave(node), 0)
 
 

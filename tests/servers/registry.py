@@ -39,14 +39,18 @@ def publish_small_image(served, image, layer=b"", platforms=("amd64", "arm64")):
         marks = {"schemaVersion": 2, "mediaType": DOCKER + media_type} if kind == "manifests" else {}
         return _store(folder, kind, json.dumps(marks | fields).encode(), DOCKER + media_type)
 
-    def manifest(**platform):
+    def manifest(each):
+        """Such as "amd64", "amd64/v3", or "arm64=amd64" for one whose configuration names another architecture."""
+        listed, _, claimed = each.partition("=")
+        platform = dict(zip(("os", "architecture", "variant"), ("linux", *listed.split("/")), strict=False))
+        own = platform | {"architecture": claimed or platform["architecture"]}
         rootfs = {"type": "layers", "diff_ids": [f"sha256:{hashlib.sha256(packed.getvalue()).hexdigest()}"]}
-        config = document("blobs", "container.image.v1+json", rootfs=rootfs, config={}, history=[{}], **platform)
+        config = document("blobs", "container.image.v1+json", rootfs=rootfs, config={}, history=[{}], **own)
         return document("manifests", "distribution.manifest.v2+json", config=config, layers=[only]) | {
             "platform": platform
         }
 
-    manifests = [manifest(os="linux", architecture=each) for each in platforms]
+    manifests = [manifest(each) for each in platforms]
     digest = document("manifests", "distribution.manifest.list.v2+json", manifests=manifests)["digest"]
     (folder / "manifests" / tag).write_bytes((folder / "manifests" / digest).read_bytes())
     return digest, folder / "blobs" / only["digest"]

@@ -4,6 +4,7 @@ A file NAME.redirect holds the URL that NAME has moved to, and NAME.stall the nu
 NAME hangs. FOLDER/requests gets a line for each file: the first byte that is sent, and the path. A host with a file
 `issued` is a registry that wants the token in it, and one named cdn.* refuses any login. A host with a file
 `challenge` refuses every request with that challenge. FOLDER/logins gets the host of each request that has a login.
+NAME.busy holds answers that come before NAME's own, a line for each: the status, Retry-After, and the message.
 It prints its port once it listens.
 """
 
@@ -64,6 +65,9 @@ class Files(http.server.SimpleHTTPRequestHandler):
             return self.send_empty(401, "WWW-Authenticate", f'Bearer realm="https://{host}/issued",service="{host}"')
         if host.startswith("cdn.") and login:
             return self.send_error(400)
+        if (busy := moved.with_suffix(".busy")).exists() and (answers := busy.read_text().splitlines()):
+            busy.write_text("\n".join(answers[1:]))
+            return self.send_refusal(*answers[0].split(maxsplit=2))
         if moved.exists():
             return self.send_empty(302, "Location", moved.read_text())
         return self.send_file_head(moved.with_suffix(""))
@@ -73,6 +77,14 @@ class Files(http.server.SimpleHTTPRequestHandler):
         self.send_header(header, value)
         self.send_header("Content-Length", "0")
         self.end_headers()
+
+    def send_refusal(self, status, seconds, message):
+        body = json.dumps({"errors": [{"message": message}]}).encode()
+        self.send_response(int(status))
+        self.send_header("Retry-After", seconds)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
 
     def send_file_head(self, path):
         """Like some real servers, it ignores the range of a package."""

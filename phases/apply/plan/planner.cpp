@@ -30,9 +30,9 @@ FleetLane one_lane(std::initializer_list<FleetLane> parts) {
   return lane;
 }
 
-FleetLane preparation_of(const SeenMachine& machine, const MachinesFile& file,
+FleetLane preparation_of(const SeenMachine& machine, const MachinesFile& file, const Survey& survey,
                          const FleetUpgrade& upgrade) {
-  return one_lane({plan_setup(file, machine), plan_downloads(machine, file, upgrade)});
+  return one_lane({plan_setup(file, machine), plan_downloads(machine, file, survey, upgrade)});
 }
 
 FleetLane plan_marks(const SeenMachine& machine, const Survey& survey) {
@@ -72,8 +72,10 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
 
   auto plan = plan_with_drains(choices.drain);
   // An upgrade through several minor versions only begins if nothing is missing for any of them.
-  plan.add_for_each({.essential = upgrade.spans_several_minors()}, survey,
-                    [&](const SeenMachine& each) { return preparation_of(each, file, upgrade); });
+  plan.add_for_each(
+      {.essential = upgrade.spans_several_minors()}, survey,
+      [&](const SeenMachine& each) { return preparation_of(each, file, survey, upgrade); });
+  plan.add(plan_taints_of_absent_nodes(file, survey));
   add_balancer_repairs(file, survey, plan);
   add_repairs(file, survey, plan);
   add_cluster_creation(file, survey, plan);
@@ -114,7 +116,7 @@ FleetPlan plan_preparation(const MachinesFile& file, const Survey& survey) {
   const FleetUpgrade upgrade(file, survey);
   auto plan = plan_with_drains({});
   plan.add_for_each({}, survey, [&](const SeenMachine& each) {
-    return each.is_member() ? FleetLane() : preparation_of(each, file, upgrade);
+    return each.is_member() ? FleetLane() : preparation_of(each, file, survey, upgrade);
   });
   return plan;
 }

@@ -81,6 +81,11 @@ std::vector<std::string> requested_packages(const MachinesFile& file, const Bund
   return {requests.begin(), requests.end()};
 }
 
+bool is_file_name(const std::string& word) {
+  return word.starts_with('.') || word.starts_with('/') || word.ends_with(".tar") ||
+         word.ends_with(".tgz") || word.ends_with(".tar.gz");
+}
+
 }  // namespace
 
 BundleScope plan_bundle_scope(const MachinesFile& file, const BundleExtras& extras,
@@ -92,8 +97,13 @@ BundleScope plan_bundle_scope(const MachinesFile& file, const BundleExtras& extr
   for (const auto& version : scope.versions)
     for (const auto& image : images(with_version(file, version.text()).config))
       scope.images[stored_image_name(image)] = version.text();
-  for (const auto* further : {&file.bundle_settings.images, &extras.images})
-    for (const auto& image : *further) scope.images.emplace(stored_image_name(image), "");
+  for (const auto& image : file.bundle_settings.images)
+    scope.images.emplace(stored_image_name(image), "");
+  for (const auto& word : extras.images)
+    if (is_file_name(word))
+      scope.archives.insert(word);
+    else
+      scope.extra_images.insert(stored_image_name(word));
   scope.packages = requested_packages(file, extras, scope.versions);
   return scope;
 }

@@ -21,6 +21,8 @@ struct BundleScope {
   /// By its stored name, the newest version that consists of an image; "" for a workload's.
   std::map<std::string, std::string> images;
   std::vector<std::string> packages;  ///< as package_request()
+  /// The values of --image: names as they are stored, and files.
+  std::set<std::string> extra_images, archives;
 };
 
 /// `own_system` counts if nobody names one. Throws Error (exit usage).

@@ -10,7 +10,9 @@
 #include "kubernetes/versions.h"
 #include "plan/images.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/few_names.h"
 #include "plan/machines/file_sets.h"
+#include "plan/machines/needed_images.h"
 #include "plan/machines/runtime.h"
 #include "plan/machines/setup.h"
 
@@ -67,17 +69,33 @@ std::vector<std::string> images_in_version(const MachinesFile& file, const Machi
 }
 
 LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const MachinesFile& file,
-                            const SeenMachine& machine) {
+                            const Survey& survey, const SeenMachine& machine) {
+  auto needed = needed_images(machine, survey);
+  for (const auto& name : wanted) needed.insert(stored_image_name(name));
   LoadBundle load;
-  for (const auto& image : file.bundled_images) {
-    const auto is_it = [&](const std::string& name) {
-      return stored_image_name(name) == image.name;
-    };
+  for (const auto& image : file.bundled_images)
     if (image.architecture == architecture_of(machine.facts->system) &&
-        (image.is_for_all || is_pause_image(image.name) || std::ranges::any_of(wanted, is_it)))
+        (image.is_for_all || is_pause_image(image.name) || needed.contains(image.name)))
       load.images.push_back(image.name);
-  }
   return load;
+}
+
+std::vector<std::string> due_images(const LoadBundle& load, const MachineImages& seen) {
+  std::set<std::string> due;
+  for (const auto& name : load.images)
+    if (seen.unpinned.contains(name) ||
+        (seen.lacking.contains(name) &&
+         (!seen.differing.contains(name) || load.replaced.contains(name))))
+      due.insert(name);
+  for (const auto& name : seen.own)
+    if (!load.images.empty() && seen.unpinned.contains(name)) due.insert(name);
+  return {due.begin(), due.end()};
+}
+
+std::string load_summary(const LoadBundle& load) {
+  if (load.replaced.empty()) return "load the bundle's images";
+  return "load the bundle's images; replace the content of " +
+         few_names(std::vector(load.replaced.begin(), load.replaced.end()));
 }
 
 LoadBundle plan_images_in_use(const MachinesFile& file, const Survey& survey,
@@ -93,16 +111,26 @@ LoadBundle plan_images_in_use(const MachinesFile& file, const Survey& survey,
   for (const auto& text : versions)
     if (const auto version = Version::parse(text); version && find_minor(*version))
       std::ranges::copy(images_in_version(file, machine.spec, text), std::back_inserter(wanted));
-  return plan_bundle_load(wanted, file, machine);
+  return plan_bundle_load(wanted, file, survey, machine);
 }
 
 FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey) {
   FleetStage stage{.essential = true};
   for (const auto& machine : survey.machines)
     if (machine.lacks_bundled_images)
-      stage.lanes.push_back({{machine.spec.name, "load the bundle's images",
-                              plan_images_in_use(file, survey, machine)}});
+      stage.lanes.push_back(
+          {{machine.spec.name, load_summary({}), plan_images_in_use(file, survey, machine)}});
   return stage;
+}
+
+FleetStage plan_taints_of_absent_nodes(const MachinesFile& file, const Survey& survey) {
+  FleetLane lane;
+  for (const auto& machine : survey.machines)
+    if (const auto& name = machine.spec.name;
+        misses_images(machine, file, survey) && !has_missing_images_taint(survey.nodes.at(name)))
+      lane.push_back({survey.leader, "keep new pods off " + name + " until it has the images too",
+                      SetMissingImagesTaint{name, true}});
+  return {.lanes = {lane}, .essential = true};
 }
 
 FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine) {

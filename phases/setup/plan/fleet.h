@@ -1,4 +1,5 @@
 #pragma once
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,7 +38,16 @@ struct WriteFiles {
 };
 
 struct LoadBundle {
-  std::vector<std::string> images;  ///< as the bundle names them
+  std::vector<std::string> images;      ///< as the bundle names them
+  std::set<std::string> replaced = {};  ///< those whose other content on the machine is replaced
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+/// Puts kMissingImagesTaint on a Node, or takes it off.
+struct SetMissingImagesTaint {
+  std::string node;
+  bool is_wanted;
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };
@@ -54,10 +64,15 @@ struct PullImages {
 std::vector<std::string> images_in_version(const MachinesFile& file, const MachineSpec& machine,
                                            const std::string& version);
 
-/// Those of the wanted images that the file's bundle has for the machine, and those that it has for
-/// every machine. These include each pause image, because the runtime may still use an older one.
+/// Those of the wanted images and of needed_images() that the file's bundle has for the machine,
+/// and those that it has for every machine. These include each pause image, because the runtime may
+/// still use an older one. It replaces nothing.
 LoadBundle plan_bundle_load(const std::vector<std::string>& wanted, const MachinesFile& file,
-                            const SeenMachine& machine);
+                            const Survey& survey, const SeenMachine& machine);
+
+/// Those of its images, and of the machine's own, that it would load or pin.
+std::vector<std::string> due_images(const LoadBundle& load, const MachineImages& seen);
+std::string load_summary(const LoadBundle& load);
 
 /// The bundle's images for the Kubernetes versions that the control planes run. If the survey has
 /// their last upgrade, as for a rollback, both of its versions count.
@@ -67,6 +82,9 @@ LoadBundle plan_images_in_use(const MachinesFile& file, const Survey& survey,
 /// Reloads those on each node that has lost one to the kubelet's garbage collection, because a pod
 /// that is restarted or moved cannot pull them. The stage has no lanes if nothing is lost.
 FleetStage plan_image_reload(const MachinesFile& file, const Survey& survey);
+
+/// Keeps new pods off the absent nodes that miss the images which this run loads.
+FleetStage plan_taints_of_absent_nodes(const MachinesFile& file, const Survey& survey);
 
 /// kcluster, the proxy, the packages, the kernel, the registries, and a new machine's files.
 FleetLane plan_setup(const MachinesFile& file, const SeenMachine& machine);

@@ -8,6 +8,7 @@
 #include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_checks.h"
 #include "plan/machines/file_sets.h"
+#include "plan/machines/needed_images.h"
 #include "plan/pods/manual_changes.h"
 
 namespace kcluster {
@@ -160,22 +161,30 @@ class UpgradePlanner {
 }  // namespace
 
 LoadBundle plan_bundled_images(const SeenMachine& machine, const MachinesFile& file,
-                               const FleetUpgrade& upgrade) {
+                               const Survey& survey, const FleetUpgrade& upgrade) {
   auto wanted = upgrade.images_of(machine);
   if (const auto& running = upgrade.path().front().version;
       machine.is_member() && find_minor(running))
     std::ranges::copy(images_in_version(file, machine.spec, running.text()),
                       std::back_inserter(wanted));
-  return plan_bundle_load(wanted, file, machine);
+  auto load = plan_bundle_load(wanted, file, survey, machine);
+  for (const auto& name : load.images)
+    if (machine.images.differing.contains(name)) load.replaced.insert(name);
+  return load;
 }
 
-FleetLane plan_downloads(const SeenMachine& machine, const MachinesFile& file,
+FleetLane plan_downloads(const SeenMachine& machine, const MachinesFile& file, const Survey& survey,
                          const FleetUpgrade& upgrade) {
   const auto& name = machine.spec.name;
   FleetLane lane;
   if (!file.bundle.empty() && (!machine.is_member() || machine.lacks_bundled_images ||
                                upgrade.path().back().kubelets.contains(name)))
-    lane.push_back({name, "load the bundle's images", plan_bundled_images(machine, file, upgrade)});
+    // A registry may have them all; the action reports a bundle for another architecture.
+    if (const auto load = plan_bundled_images(machine, file, survey, upgrade);
+        !load.images.empty() || !file.is_offline())
+      lane.push_back({name, load_summary(load), load});
+  if (survey.nodes.contains(name) && has_missing_images_taint(survey.nodes.at(name)))
+    lane.push_back({name, "let it take pods again", SetMissingImagesTaint{name, false}});
   const auto fetch = [&](const std::string& what) {
     return file.is_offline() ? "copy " + what + " from the bundle" : "download " + what;
   };

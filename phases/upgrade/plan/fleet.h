@@ -69,10 +69,10 @@ struct UpgradeKubelet {
 
 /// The bundle's images for all steps, and those that a rollback of the first would need.
 LoadBundle plan_bundled_images(const SeenMachine& machine, const MachinesFile& file,
-                               const FleetUpgrade& upgrade);
+                               const Survey& survey, const FleetUpgrade& upgrade);
 
 /// The packages and images of all steps, which a machine fetches before anything stops.
-FleetLane plan_downloads(const SeenMachine& machine, const MachinesFile& file,
+FleetLane plan_downloads(const SeenMachine& machine, const MachinesFile& file, const Survey& survey,
                          const FleetUpgrade& upgrade);
 
 /// Appends the stages of all steps of the upgrade. The first upgrade of a control plane, and

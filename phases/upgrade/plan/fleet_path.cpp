@@ -190,14 +190,6 @@ std::vector<std::string> FleetUpgrade::images_of(const SeenMachine& machine) con
   return wanted;
 }
 
-std::vector<std::string> FleetUpgrade::etcd_patch_images(const SeenMachine& machine) const {
-  std::vector<std::string> patches;
-  for (const auto& step : path_)
-    if (step.etcd_members.contains(machine.spec.name))
-      patches.push_back(etcd_patch_image(machine, step));
-  return patches;
-}
-
 std::vector<std::string> FleetUpgrade::missing_images(const SeenMachine& machine) const {
   auto missing = images_of(machine);
   std::erase_if(missing, [&](const std::string& image) {

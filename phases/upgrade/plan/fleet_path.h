@@ -32,8 +32,6 @@ class FleetUpgrade {
   std::vector<RuntimeUpgrade> runtime_upgrades(const SeenMachine& machine) const;
   /// Those of its join, or of all steps of its upgrade.
   std::vector<std::string> images_of(const SeenMachine& machine) const;
-  /// Those of the patch releases that its etcd passes through.
-  std::vector<std::string> etcd_patch_images(const SeenMachine& machine) const;
   /// Those of images_of() that it lacks, and can pull beforehand.
   std::vector<std::string> images_to_pull(const SeenMachine& machine) const;
 

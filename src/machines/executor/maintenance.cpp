@@ -13,11 +13,13 @@
 #include "kube/settled.h"
 #include "kubernetes/maintenance.h"
 #include "kubernetes/readiness.h"
+#include "kubernetes/systems.h"
 #include "machines/executor/checks.h"
 #include "machines/executor/queues.h"
 #include "machines/plan/maintenance.h"
 #include "node/drain.h"
 #include "plan/drain.h"
+#include "plan/machines/needed_images.h"
 #include "workflow/cluster_lock.h"
 #include "workloads/endpoints.h"
 #include "workloads/kube_proxy.h"
@@ -61,6 +63,29 @@ std::vector<PlannedDrain> planned_drains(const std::vector<FleetStage>& stages,
     for (auto i = first; i < drains.size(); ++i) drains[i].beside = batch.empty() ? removed : batch;
   }
   return drains;
+}
+
+/// A node that takes no part in the run gets nothing from the bundle.
+ImageSupply::Images unsupplied_images(const Json& node, ImageSupply::Images images,
+                                      Members& members) {
+  const auto name = string_in(node, "/metadata/name");
+  const auto& machines = members.survey.machines;
+  const auto machine = std::ranges::find(machines, name, [](auto& each) { return each.spec.name; });
+  if (machine == machines.end() || !machine->facts || members.left_out.contains(name)) {
+    std::erase_if(images, [&](const std::string& image) {
+      return members.file.bundle_settings.excludes(image) || !is_known_to_lack(node, image);
+    });
+    return images;
+  }
+  images.insert(machine->images.lost.begin(), machine->images.lost.end());
+  std::erase_if(images, [&](const std::string& image) {
+    return is_supplied(image, architecture_of(machine->facts->system), members.file);
+  });
+  if (images.empty()) return images;
+  const auto lacking = members.fleet.at(name).call("missing-images", {{"images", images}});
+  std::erase_if(images,
+                [&](const auto& image) { return std::ranges::count(lacking, Json(image)) == 0; });
+  return images;
 }
 
 }  // namespace
@@ -319,7 +344,13 @@ std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Duration t
                      std::ranges::any_of(FleetPlan{stages}.actions(), &MachineAction::adds_node);
   if (drains.empty() && !grows) return {};
   Client api(members.control_plane().api());
-  auto findings = drains.empty() ? std::vector<Finding>() : survey_impact(drains, api);
+  const ImageSupply supply{[&](const Json& node, const auto& images) {
+                             return unsupplied_images(node, images, members);
+                           },
+                           [&](const auto& images) { return how_to_supply(images, members.file); }};
+  const bool is_offline = members.file.is_offline() && members.file.opened_bundle != nullptr;
+  auto findings = drains.empty() ? std::vector<Finding>()
+                                 : survey_impact(drains, api, is_offline ? &supply : nullptr);
   const auto dns = attempt([&] { return dns_pods(api); });
   if (grows && dns && is_crowded(*dns))
     findings.push_back({Finding::Weight::warning, kCoreDns.title(), dns->front().node,

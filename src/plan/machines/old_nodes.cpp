@@ -7,6 +7,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/nodes.h"
 #include "plan/machines/marks.h"
+#include "plan/machines/needed_images.h"
 
 namespace kcluster {
 namespace {
@@ -31,7 +32,8 @@ constexpr std::string_view kMachineAnnotations[] = {"kcluster/",
                                                     "network.cilium.io/",
                                                     "io.cilium."};
 constexpr std::string_view kMachineTaints[] = {"node.kubernetes.io/", "node.cloudprovider.",
-                                               "node.cilium.io/", "ToBeDeletedByClusterAutoscaler"};
+                                               "node.cilium.io/", "ToBeDeletedByClusterAutoscaler",
+                                               kMissingImagesTaint};
 
 bool begins_with_any(std::string_view key, std::span<const std::string_view> prefixes) {
   return std::ranges::any_of(prefixes, [&](auto prefix) { return key.starts_with(prefix); });

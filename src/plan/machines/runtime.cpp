@@ -59,7 +59,7 @@ std::string RuntimeUpgrade::request() const {
 bool ignores_pinned_images(const Json& node) {
   const auto version = version_of(kContainerd, node);
   return version && version->major == 1 &&
-         *version < (version->minor == 7 ? Version{1, 7, 3} : Version{1, 6, 22});
+         *version < (version->minor == 7 ? Version{1, 7, 10} : Version{1, 6, 25});
 }
 
 std::optional<Version> oldest_containerd(const MachinesFile& file) {

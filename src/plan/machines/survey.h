@@ -79,6 +79,18 @@ struct FileSetPreview {
   std::vector<std::string> settings = {};  ///< the modules and sysctls that the kernel would get
 };
 
+/// A machine's images, by their stored names. It is only asked if the file has a bundle.
+struct MachineImages {
+  std::set<std::string> own;    ///< of its static pods, and its runtime's sandbox image
+  std::set<std::string> saved;  ///< of the manifests that a rollback would write back
+  /// Those of `own` that it lacks, and without which something that runs would not start again.
+  std::set<std::string> lost;
+  std::string sandbox;
+  /// Of the bundle's. `differing` are there under their name, but with another content.
+  std::set<std::string> lacking, differing;
+  std::set<std::string> unpinned;  ///< of the bundle's and of `own`
+};
+
 struct SeenMachine {
   MachineSpec spec;
   std::optional<MachineFacts> facts;  ///< nullopt: unreachable
@@ -97,6 +109,7 @@ struct SeenMachine {
   /// What it gets if it has no runtime and the file names none; elect_leader() sets it.
   std::string default_runtime = "containerd";
   std::vector<std::string> due_packages = {};  ///< those of the key `packages` that it lacks
+  MachineImages images = {};
 
   bool is_member() const {
     return facts && !facts->node.empty() && facts->unfinished != "init" &&
@@ -161,6 +174,8 @@ struct Survey {
   bool has_calico = false;
   std::vector<std::string> pods_to_restart = {};      ///< by the move, as "NAMESPACE/NAME"
   std::vector<std::string> webhooks_in_the_way = {};  ///< of the move; their configurations
+  /// Of all pods but the static ones; nullopt: not known. Only read if the file is offline.
+  std::optional<std::set<std::string>> pod_images = {};
 
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;

@@ -83,7 +83,7 @@ class TamperedBundle {
     Remote remote(std::make_unique<BlankMachine>(store, used), [](const Json&) {});
     const BundleDelivery delivery(file, machine, remote);
     delivery.send_packages({"kubelet"});
-    delivery.send_images({MadeImage().name});
+    delivery.send_images({{MadeImage().name}}, {});
     used.push_back(bundled_download("chart", file).value());
   }
 

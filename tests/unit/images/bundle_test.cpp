@@ -288,4 +288,17 @@ TEST_CASE("a bundle's images are pinned, and so stay those of the version before
   CHECK_FALSE(pins.contains("k8s/apiserver:older"));
 }
 
+TEST_CASE("an application's release is unpinned once neither the bundle nor a pod names it") {
+  BundleWorld world;
+  RuntimeImages runtime("unix:///c.sock", world.ports);
+  for (const auto* name : {"r/app:1", "r/app:2", "r/app:3", "r/kube-proxy:35", "r/etcd:old"})
+    world.empty->names[name] = {};
+  runtime.pin({{"r/kube-proxy:35", "v1.35.1"}, {"r/app:1", "v1.36.3"}, {"r/app:2", "v1.36.3"}});
+  world.empty->pin("r/etcd:old", "v1.34.0");
+  runtime.pin({{"r/app:3", "v1.36.3"}}, std::set<std::string>{"r/app:2", "r/etcd:old"});
+  Names pinned;
+  for (const auto& [name, version] : runtime.pins()) pinned.push_back(name);
+  CHECK(pinned == Names{"r/app:2", "r/app:3", "r/etcd:old", "r/kube-proxy:35"});
+}
+
 }  // namespace kcluster
