@@ -11,14 +11,15 @@ certs certificate-key, encryption status, kubeconfig user, config generate, conf
 config print machines-defaults, config print machines, config print schema,
 config print reset-defaults, config print upgrade-defaults,
 config print init-defaults, config print join-defaults, config images list, config images pull, config diff,
-bundle verify, completion bash, completion zsh, completion fish, history, man, etcd decrypt,
+etcd objects, bundle verify, completion bash, completion zsh, completion fish, history, man, etcd decrypt,
 version""".replace("\n", " ").split(", ")
 
 # Any other command must show in tests/unit/upgrade/rewriting_commands.cpp that it keeps what people have edited on a
 # control plane, unless one of these reasons holds.
 NOT_TRIED_ON_EDITS = {
     "it changes only etcd or API objects": """etcd compact, etcd defrag, etcd alarm disarm, etcd move-leader,
-        etcd remove-member, node remove, token create, token delete, join-command, certs approve-serving""",
+        etcd remove-member, node remove, token create, token delete, join-command, certs approve-serving,
+        etcd undelete""",
     "it writes only files of its own": """etcd backup, bundle create, bundle load, status, pod-network install,
         pod-network remove, pod-network sync, virtual-ip sync, api-balancer install, api-balancer sync""",
     "it is asked to create or remove the node's files": "init, join, reset",
@@ -79,6 +80,7 @@ SEQUENCE = (
     "!etcd remove-member cka-control",
     "!node remove cka-control --force",
     "etcd backup /root/backups --keep 1",
+    "etcd undelete /root/backups --namespace default --yes",
     "pod-network remove",
     "pod-network install",
     "pod-network sync",

@@ -45,11 +45,12 @@ void make_data(const DrillPlan& plan, const FileBytes& snapshot, const DrillRoom
   seen.file.keys -= unnamed;
 }
 
-std::vector<std::string> etcd_argv(const std::string& binary, const DrillRoom& room, unsigned uid) {
+std::vector<std::string> etcd_argv(const std::string& binary, const std::vector<std::string>& flags, const DrillRoom& room, unsigned uid) {
   std::vector<std::string> made{"setpriv", "--reset-env", "--no-new-privs"};
   if (uid == 0) made.push_back("--bounding-set=-all");
-  const std::vector<std::string> own{binary,
-                                     fmt::format("--name={}", kName),
+  made.push_back(binary);
+  made.insert(made.end(), flags.begin(), flags.end());
+  const std::vector<std::string> own{fmt::format("--name={}", kName),
                                      "--data-dir=" + room.data().string(),
                                      "--log-outputs=" + room.log().string(),
                                      "--listen-client-urls=" + room.client_url(),
@@ -111,7 +112,21 @@ void look_into(const Etcd& etcd, const DrillRoom& room, const FileBytes& snapsho
   for (const auto& alarm : etcd.alarms()) seen.alarms.push_back(text_of(alarm.kind));
 }
 
+std::shared_ptr<Etcd> etcd_in(const DrillRoom& room, const Ports& ports) {
+  EtcdAccess access;
+  access.endpoints = {room.client_url()};
+  return ports.etcd(access);
+}
+
 }  // namespace
+
+std::unique_ptr<Program> start_drill_etcd(const std::string& binary,
+                                          const std::vector<std::string>& flags,
+                                          const DrillRoom& room, const Ports& ports) {
+  auto program = ports.system.start(etcd_argv(binary, flags, room, ports.system.facts().uid));
+  await_etcd(*program, *etcd_in(room, ports), room, ports);
+  return program;
+}
 
 void judge_drill(DrillSeen& seen) {
   const auto& ours = seen.snapshot.contents;
@@ -153,14 +168,11 @@ DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& p
   make_data(plan, snapshot, room, ports, pace, seen);
   tell(ports.tell, {Event::Kind::did, "drill", "starting etcd " + found.version});
   {
-    const auto uid = ports.system.facts().uid;
-    const auto program = ports.system.start(etcd_argv(found.binary, room, uid));
-    EtcdAccess access;
-    access.endpoints = {room.client_url()};
-    const auto etcd = ports.etcd(access);
-    await_etcd(*program, *etcd, room, ports);
-    look_into(*etcd, room, snapshot, seen);
+    const auto program = start_drill_etcd(found.binary, {}, room, ports);
+    look_into(*etcd_in(room, ports), room, snapshot, seen);
+    if (plan.use) plan.use(room);
   }
+  if (plan.use_data) plan.use_data(room);
   room.remove();
   judge_drill(seen);
   tell(ports.tell, {Event::Kind::ended, "drill", "compared and removed"});

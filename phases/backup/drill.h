@@ -2,6 +2,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,11 +12,14 @@
 #include "host/clock.h"
 #include "host/files.h"
 #include "host/system.h"
+#include "phases/backup/copy/stored_kinds.h"
 #include "ports/ports.h"
 #include "snapshot/resources.h"
 #include "snapshot/verify.h"
 
 namespace kcluster {
+
+class DrillRoom;
 
 /// A restore for trial.
 struct DrillPlan {
@@ -24,6 +28,10 @@ struct DrillPlan {
   Path work_folder;    ///< must be there; a folder in it is made, 0700, and is gone afterwards
   std::string binary;  ///< an etcd; "": the one that runs on this node
   std::vector<std::string> cri_sockets;  ///< where that one is looked for
+  /// Runs after the comparison, while that etcd still does.
+  std::function<void(const DrillRoom& room)> use = {};
+  /// Runs once it has stopped, while its data is still there.
+  std::function<void(const DrillRoom& room)> use_data = {};
 };
 
 /// What was compared: the backup's own pages beside a running etcd.
@@ -38,6 +46,11 @@ struct DrillSeen {
   /// one.
   std::vector<std::string> faults;
   std::vector<std::string> warnings;
+  std::optional<ObjectsRead> read = {};  ///< nullopt: no API server has run on it
+
+  bool has_read_everything() const {
+    return read && read->unreadable.empty() && read->not_checked.empty();
+  }
 };
 
 /// Restores the snapshot into a scratch folder and starts an etcd on it that speaks over a socket
@@ -47,6 +60,11 @@ struct DrillSeen {
 /// folder.
 DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& ports,
                 const Advance& pace);
+
+/// Starts an etcd on the room's data, and waits until it serves. `flags` come before its own.
+std::unique_ptr<Program> start_drill_etcd(const std::string& binary,
+                                          const std::vector<std::string>& flags,
+                                          const DrillRoom& room, const Ports& ports);
 
 /// Fills `faults` and `warnings` from what was seen.
 void judge_drill(DrillSeen& seen);

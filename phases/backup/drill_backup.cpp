@@ -2,11 +2,14 @@
 
 #include <fmt/format.h>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "kubernetes/paths.h"
 #include "node/advance.h"
 #include "node/reach.h"
+#include "observe/etcd.h"
 #include "observe/node.h"
+#include "phases/backup/copy/api_server.h"
 #include "phases/backup/take_backup.h"
 
 namespace kcluster {
@@ -39,13 +42,56 @@ DrillPlan plan_of(const DrillOptions& options, const BackupFile& backup, Ports& 
   return plan;
 }
 
+ApiServerCopy api_server_of(const BackupFile& backup, const DrillOptions& options,
+                            const Ports& ports) {
+  const auto& files = backup.node() != nullptr ? *backup.node()->files() : ports.files;
+  return {manifest_pod(files, "kube-apiserver"), files,
+          options.cri_socket.empty() ? kubelet_socket(ports.files) : options.cri_socket};
+}
+
+void note_objects_read(const Attempt<ObjectsRead>& read, const DrillOptions& options,
+                       DrillSeen& seen) {
+  seen.read = read.value;
+  if (!read) return seen.warnings.push_back("no API server has read the objects: " + read.why);
+  for (const auto& each : read->not_checked) seen.warnings.push_back("not checked: " + each);
+  for (const auto& each : read->unreadable)
+    (options.tolerates_unreadable ? seen.warnings : seen.faults)
+        .push_back("the backup's API server cannot read " + each);
+}
+
 }  // namespace
+
+void with_copy_of(const BackupFile& backup, const DrillOptions& options, Ports ports,
+                  const std::stop_token& stop, const std::function<void(const Client& api)>& work) {
+  require_memory_for_copy(ports.files);
+  auto plan = plan_of(options, backup, ports);
+  plan.use = [&](const DrillRoom& room) {
+    with_api_server(api_server_of(backup, options, ports), room, ports, work);
+  };
+  require_drill_passed(
+      drill(plan, backup.snapshot(), ports, told_advance("drill", ports.tell, stop)),
+      backup.name());
+}
 
 DrillSeen drill_opened(const DrillOptions& options, const BackupFile& backup,
                        const std::string& name, Runner& runner) {
   auto& ports = runner.ports();
-  auto seen = drill(plan_of(options, backup, ports), backup.snapshot(), ports,
-                    told_advance("drill", ports.tell, runner.stop()));
+  auto plan = plan_of(options, backup, ports);
+  Attempt<ObjectsRead> read;
+  plan.use = [&](const DrillRoom& room) {
+    read = attempt([&] {
+      if (backup.node() == nullptr)
+        throw Error("a plain snapshot has neither its flags nor its keys");
+      ObjectsRead found;
+      const auto& quiet = runner.observed();
+      with_api_server(api_server_of(backup, options, quiet), room, quiet,
+                      [&](const Client& api) { found = read_every_object(api); });
+      return found;
+    });
+  };
+  auto seen =
+      drill(plan, backup.snapshot(), ports, told_advance("drill", ports.tell, runner.stop()));
+  note_objects_read(read, options, seen);
   for (const auto& warning : seen.warnings)
     tell(ports.tell, {Event::Kind::warning, "drill", warning});
   if (seen.faults.empty() && ports.files.look(paths::kubelet_conf))
@@ -62,9 +108,10 @@ DrilledBackup drill_backup(const DrillOptions& options, Runner& runner) {
   return {backup.name(), drill_opened(options, backup, backup.name(), runner), std::move(gaps)};
 }
 
-std::string drill_verdict(bool has_gaps) {
-  return has_gaps ? "etcd's data can be restored; the warnings name what would not come back"
-                  : "the backup can be restored";
+std::string drill_verdict(bool has_warnings) {
+  return has_warnings ? "etcd's data can be restored; the warnings name what would not come back, "
+                        "or was not checked"
+                      : "the backup can be restored";
 }
 
 void require_drill_passed(const DrillSeen& seen, const std::string& name) {

@@ -14,6 +14,7 @@ class DrillRoom {
   DrillRoom& operator=(const DrillRoom&) = delete;
   ~DrillRoom();
 
+  const Path& path() const { return path_; }
   Path data() const { return path_ / "data"; }
   Path log() const { return path_ / "etcd.log"; }
   Path binary() const { return path_ / "etcd"; }

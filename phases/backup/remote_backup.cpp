@@ -214,9 +214,13 @@ void back_up_remotely(const RemoteBackup& backup, const MachinesFile& file, Exec
         {"snapshot", snapshot,
          columns({{"MACHINE", "REVISION", "FILE"},
                   {machine.name, snapshot["revision"].dump(), destination.name()}})});
+    const bool is_unchecked = value_in(taken, "/hasReadEveryObject") != true;
+    if (request.drill && is_unchecked)
+      fleet.warn(machine.name,
+                 "no API server has read all objects; `kcluster etcd drill` there says why");
     if (request.drill)
       runner.ports().report.results.push_back(
-          {"drilled", true, drill_verdict(!gaps.empty()) + "\n"});
+          {"drilled", true, drill_verdict(!gaps.empty() || is_unchecked) + "\n"});
     return destination.prune(&backup.seal);
   }
   fleet.require_no_failure();

@@ -142,9 +142,12 @@ class Backup {
     ports.report.results.push_back({"history", taken.history, ""});
     ports.report.results.push_back({"hasQuorum", taken.has_quorum, ""});
     if (request_.drill) {
-      const auto seen = drill_opened({}, written(seal), destination_.name(), runner_);
+      const auto seen =
+          drill_opened({.tolerates_unreadable = true}, written(seal), destination_.name(), runner_);
       require_drill_passed(seen, destination_.name());
-      ports.report.results.push_back({"drilled", true, drill_verdict(has_gaps()) + "\n"});
+      ports.report.results.push_back(
+          {"drilled", true, drill_verdict(has_gaps() || !seen.has_read_everything()) + "\n"});
+      ports.report.results.push_back({"hasReadEveryObject", seen.has_read_everything(), ""});
     }
     destination_.prune(seal);
   }

@@ -103,7 +103,13 @@ void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& 
   if (machine.due_file_sets.contains(kKernelSet) && machine.due_packages.empty())
     remote.call("check-kernel", {{"set", file_set_document(kernel_set(file))}});
   if (file.is_offline()) return;  // those servers may only be there for creating the bundle
-  if (machine.facts->lacks_libcurl) return;  // apt and the test pulls then show a fault later
+  if (machine.facts->lacks_libcurl) {
+    if (file.setup.proxy || !file.setup.registries.empty())
+      fleet.warn(
+          machine.spec.name,
+          "it has no libcurl yet, so the proxy and the registries are not tested in advance");
+    return;
+  }
   if (file.setup.proxy && machine.due_file_sets.contains(kProxySet))
     check_proxy(*file.setup.proxy, remote);
   if (!machine.due_file_sets.contains(kRegistriesSet) && !machine.due_file_sets.contains(kProxySet))

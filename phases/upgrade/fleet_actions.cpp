@@ -10,6 +10,7 @@
 #include "phases/upgrade/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_rollback.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/few_names.h"
 #include "plan/machines/setup.h"
 #include "status/deferred_addons.h"
 
@@ -69,6 +70,17 @@ void return_to_previous(const Json& node, bool with_crio, Error& error, ActionRu
   error.remedy = back ? kubelet + " was installed again, and the node is ready; to see why the " +
                             "new one failed: " + logs
                       : kubelet + " does not work either (" + back.why + "); see: " + logs;
+}
+
+/// One may also have ended by itself.
+void warn_of_restarts(const Json& before, ActionRun& run) {
+  const auto now = run.remote().call("running-containers");
+  std::vector<std::string> gone;
+  for (const auto& [id, name] : before.items())
+    if (!now.contains(id)) gone.push_back(string_in(name, ""));
+  if (!gone.empty())
+    run.warn("these containers have stopped or restarted during the kubelet's upgrade: " +
+             few_names(gone));
 }
 
 }  // namespace
@@ -187,6 +199,7 @@ void UpgradeKubelet::run(ActionRun& run) const {
   const auto upgrade = node_command::upgrade_drained_node(run.file, crio);
   const bool is_installed = run.machine().facts->kubelet == version;
   send_crio(runtime, run);
+  const auto containers = keeps_pods ? run.remote().call("running-containers") : Json();
   if (!is_installed) {
     run.step(upgrade);
     const InstallPackages package{{"kubelet"}, version};
@@ -211,6 +224,7 @@ void UpgradeKubelet::run(ActionRun& run) const {
       return_to_previous(before, !crio.empty(), error, run);
     throw;
   }
+  if (keeps_pods) warn_of_restarts(containers, run);
 }
 
 NotYet UpgradeKubelet::missing(ActionRun& run) const {

@@ -159,6 +159,15 @@ class NodeAgent : public Agent {
     return images;
   }
 
+  /// By ID: "NAMESPACE/POD/CONTAINER".
+  Json running_containers(const Json&) {
+    auto found = Json::object();
+    for (const auto& each : ports_.cri(kubelet_socket(ports_.files))->containers())
+      if (each.state == Container::State::running)
+        found[each.id] = each.pod_namespace + "/" + each.pod_name + "/" + each.name;
+    return found;
+  }
+
   Json lacking_images(const Json& request) {
     auto answer = answer_lacking_images(request, ports_);
     if (request.contains("own")) attempt([&] { answer["saved"] = rollback_images(ports_.files); });
@@ -546,6 +555,7 @@ class NodeAgent : public Agent {
       {"identity", &NodeAgent::identity},
       {"time", &NodeAgent::time},
       {"missing-images", &NodeAgent::missing_images},
+      {"running-containers", &NodeAgent::running_containers},
       {"lacking-images", &NodeAgent::lacking_images},
       {"receive-image", &NodeAgent::receive_image},
       {"pin-images", &NodeAgent::pin_images},

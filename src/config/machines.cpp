@@ -75,6 +75,7 @@ class Decoder : MachinesReader {
     decode_downloads(yaml_, file_, faults_);
     decode_addons(yaml_, file_, faults_);
     decode_system(yaml_, file_, faults_);
+    take::boolean(yaml_.root, "drainForPatches", file_.drains_for_patches);
     take::boolean(yaml_.root, "renewCertificates", file_.renews_certificates);
     file_.is_hardened = at("/profile") == "hardened";
     if (!file_.is_hardened && !at("/profile").empty())

@@ -89,6 +89,7 @@ struct MachinesFile {
   PodNetworkChoice pod_network;
   std::optional<BackupSchedule> backup;
   std::optional<bool> renews_certificates;  ///< nullopt: the timer stays as it is
+  bool drains_for_patches = true;
   bool is_hardened = false;
   MachineSetup setup;
   /// Not from the file: its cluster is a rehearsal in which no workload starts, nor a pod network

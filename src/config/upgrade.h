@@ -83,6 +83,7 @@ struct UpgradeFlags {
   std::optional<unsigned> context_lines;                 ///< diff
   std::vector<std::string> ignore_preflight_errors;      ///< added to the file's; not diff
   std::vector<std::string> skip_phases;  ///< instead of the file's, when given; apply, node
+  bool tries_on_copy = false;            ///< plan
 };
 
 /// The configuration with the flags laid over the command's part of it; flags that the command does

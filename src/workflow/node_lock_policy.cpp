@@ -19,7 +19,8 @@ constexpr NodeLockPolicy kPolicies[] = {
     {"certs renew", std::chrono::minutes(15)},
     // the archive lies elsewhere; only the note of it is the node's
     {"etcd backup", kAMoment, By::itself},
-    {"etcd drill", kAMoment, By::itself},        // in a folder of its own, with a lock of its own
+    {"etcd drill", kAMoment, By::itself},  // in a folder of its own, with a lock of its own
+    {"etcd objects", kAMoment, By::itself},
     {"pod-network sync", kAMoment, By::itself},  // pods need their routes during an upgrade, too
     {"api-balancer sync", kAMoment, By::itself},
     {"virtual-ip sync", kAMoment, By::itself},
@@ -27,6 +28,7 @@ constexpr NodeLockPolicy kPolicies[] = {
     {"agent", kAMoment, By::itself},     // the steps that it starts take the lock
     {"recover", Millis(0), By::itself},  // its timer looks every few seconds
     {"certs approve-serving", kAMoment, By::first_change, false},  // joining kubelets wait for it
+    {"etcd undelete", kAMoment, By::first_change, false},
     {"token", kAMoment, By::first_change, false},
 };
 

@@ -87,10 +87,11 @@ void roll_out_kube_proxy(Client& api, const Clock& clock, Millis limit) {
     if (!seen.trouble.empty())
       throw Silence(seen.trouble,
                     "see: kubectl -n kube-system describe pods -l k8s-app=kube-proxy");
-    for (const auto& node : due)
-      if (!seen.current.contains(node) && !is_outdated(node) &&
-          !readiness(api.get("/api/v1/nodes/" + node).value_or(Json())).unknown)
-        return node + " has no new pod yet";
+    for (const auto& name : due) {
+      if (seen.current.contains(name) || is_outdated(name)) continue;
+      if (const auto node = api.get("/api/v1/nodes/" + name); node && !readiness(*node).unknown)
+        return name + " has no new pod yet";
+    }
     if (seen.outdated.empty()) return std::nullopt;
     if (seen.is_stuck())
       api.remove("/api/v1/namespaces/kube-system/pods/" + seen.outdated.front().name);

@@ -9,6 +9,7 @@ LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kcluster-con
 # Calls that change nothing. A fault there leaves what a fault at the changing call before it leaves.
 READING = re.compile(
     r"(attach|facts|time|probe|has|list|read.*|journal|spool|responding|preview-files|check-quorum|step-running|"
+    r"running-containers|"
     r"missing-images|kubelet-start|kube-proxy-rules|data-set-aside|restored-objects|run kcluster .*check-expiration.*|"
     r"etcd-(members|data|revision)|api GET .*|api POST .*dryRun.*|run bash .*|"
     r"run kcluster .*(status|plan|preflight|members|--dry-run).*)"

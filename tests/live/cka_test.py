@@ -27,7 +27,7 @@ class Cka(Guide):
     def boot_bare_machines(self):
         lab = own_lab(type(self), "guidecka")
         self.site = SimpleNamespace(lab=lab)  # the page has no laptop
-        self.nodes = [lab.node(name).up(None, System(BARE)) for name in NAMES]
+        self.nodes = [lab.node(name).up(None, System(BARE, tools=True)) for name in NAMES]
         self.cluster = Cluster(lab, self.nodes[0])
         bring_package(*self.nodes)
         for node in self.nodes:

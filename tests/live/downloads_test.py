@@ -28,7 +28,7 @@ class BehindAProxy(unittest.TestCase):
     def setUpClass(cls):
         cls.lab = own_lab(cls, "livedownloads")
         cls.site = site = Site(cls.lab, ())
-        cls.control = site.enlist(cls.lab.node(CONTROL).up(None, System(BARE, ssh=True)))
+        cls.control = site.enlist(cls.lab.node(CONTROL).up(None, System(BARE, ssh=True, tools=True)))
         site.nodes.append(cls.control)
         cls.control.push(PREPARED, "/etc/containerd/config.toml")
         internet = Internet(cls.addClassCleanup, cls.lab, (cls.control, site.laptop), resolving=False)

@@ -83,6 +83,7 @@ class FirstDay(unittest.TestCase):
         self.assertEqual(self.site.apply(), [f"{self.worker.name}: configure the kernel: {RESERVED_PORTS}"])
         self.worker.kill()
         self.worker.up()
+        self.worker.exec(["/lib/systemd/systemd-sysctl"])  # a boot runs it, but not in a container
         self.assertEqual(sh(self.worker, f"sysctl -n {RESERVED_PORTS}").strip(), "30000-32767")
         wait("sshd", 30, lambda: self.worker.exec(["systemctl", "is-active", "ssh"]).ok)
         printed = next(yaml.safe_load_all(sh(self.control, "kcluster config print machines")))

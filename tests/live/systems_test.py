@@ -145,7 +145,7 @@ class CalicoRecipe(unittest.TestCase):
 
     def test_word_by_word_until_cri_o_is_missed(self):
         lab = own_lab(type(self), "liverecipe")
-        node = lab.node(CONTROL).up(None, System(BARE))
+        node = lab.node(CONTROL).up(None, System(BARE, tools=True))
         node.push(b'ID=ubuntu\nVERSION_ID="22.04"\nVERSION_CODENAME=jammy\n', "/usr/lib/os-release")
         self.assertRegex(sh(node, "apt-get update -q; apt-config dump"), 'APT::Install-Recommends "(1|true)"')
         bring_package(node)

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/json_in.h"
+#include "machines/plan/maintenance.h"
 #include "phases/reconfigure/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_checks.h"
@@ -123,6 +124,13 @@ class UpgradePlanner {
              .version = version}};
   }
 
+  /// A node that an earlier run has drained is brought back as it was begun.
+  bool skips_drain(const SeenMachine& machine, const UpgradeStep& step) const {
+    const auto running = Version::parse(running_kubelet(survey_, machine));
+    return !file_.drains_for_patches && running && running->minor == step.version.minor &&
+           !is_in_maintenance(survey_, machine.spec.name);
+  }
+
   Lane kubelet(const SeenMachine& machine, const UpgradeStep& step) const {
     const auto version = step.version.text();
     const auto runtimes = upgrade_.runtime_upgrades(machine);
@@ -135,10 +143,18 @@ class UpgradePlanner {
                          .failure_hint = rollback_hint(),
                          .version = version};
     const bool is_due = step.kubelets.contains(machine.spec.name);
+    if (runtime == runtimes.end() && is_due && skips_drain(machine, step))
+      return {{.machine = action.machine,
+               .summary = "upgrade the kubelet to " + version + " without a drain; no pod restarts",
+               .work = UpgradeKubelet{version, {}, true},
+               .restarts = "kubelet",
+               .failure_hint = action.failure_hint,
+               .version = version}};
     if (runtime == runtimes.end()) return is_due ? Lane{action} : Lane();
     if (is_due) {
       action.work = UpgradeKubelet{version, *runtime};
       action.summary += " and " + runtime->words();
+      if (skips_drain(machine, step)) action.summary += "; the new runtime needs the drain";
       action.restarts = runtime->restarts(machine.spec);
       return {action};
     }

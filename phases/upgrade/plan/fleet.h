@@ -63,6 +63,7 @@ struct UpgradeRuntime {
 struct UpgradeKubelet {
   std::string version;
   std::optional<RuntimeUpgrade> runtime = {};
+  bool keeps_pods = false;  ///< the node is not drained, and a container that restarts is named
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };

@@ -148,6 +148,8 @@ void add_etcd(CLI::App& command, Session& session) {
   add_etcd_verify(command, session);
   add_etcd_restore(command, session);
   add_etcd_drill(command, session);
+  add_etcd_objects(command, session);
+  add_etcd_undelete(command, session);
   add_etcd_decrypt(command, session);
 }
 

@@ -52,10 +52,14 @@ Result drill_result(const DrillSeen& seen, const std::string& file,
              {"alarms", seen.alarms},
              {"faults", seen.faults},
              {"warnings", seen.warnings},
-             {"gaps", gaps}};
+             {"gaps", gaps},
+             {"objectsRead", seen.read ? seen.read->objects : 0},
+             {"hasReadEveryObject", seen.has_read_everything()}};
+  const auto read = seen.read ? fmt::format("the backup's API server has read {} objects of {} kinds\n",
+                                            seen.read->objects, seen.read->kinds) : "";
   const auto end =
-      seen.faults.empty() ? drill_verdict(!gaps.empty()) : "the backup CANNOT be restored";
-  auto words = fmt::format("{}\netcd {} ({}) at revision {}: {}\n", table(seen), seen.version,
+      seen.faults.empty() ? drill_verdict(!gaps.empty() || !seen.has_read_everything()) : "the backup CANNOT be restored";
+  auto words = fmt::format("{}\n{}etcd {} ({}) at revision {}: {}\n", table(seen), read, seen.version,
                            seen.etcd, seen.snapshot.contents.revision, end);
   return {"drill", std::move(value), std::move(words)};
 }
@@ -78,7 +82,7 @@ void add_etcd_drill(CLI::App& etcd, Session& session) {
   auto options = std::make_shared<DrillOptions>();
   auto* command = etcd.add_subcommand(
       "drill",
-      "test a backup: restore it to a temporary directory, start etcd on it and compare the data");
+      "test a backup: restore it to a temporary directory, start etcd and an API server on it, and read every object");
   command->fallthrough();
   command->add_option("--etcd-binary", options->binary,
                       "etcd binary; default: that of the etcd running on this node");

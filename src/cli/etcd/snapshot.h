@@ -9,6 +9,8 @@ void add_etcd_verify(CLI::App& etcd, Session& session);
 void add_etcd_restore(CLI::App& etcd, Session& session);
 void add_etcd_backup(CLI::App& etcd, Session& session);
 void add_etcd_backups(CLI::App& etcd, Session& session);
+void add_etcd_objects(CLI::App& etcd, Session& session);
+void add_etcd_undelete(CLI::App& etcd, Session& session);
 void add_etcd_decrypt(CLI::App& etcd, Session& session);
 void add_etcd_drill(CLI::App& etcd, Session& session);
 

@@ -33,6 +33,7 @@ namespace kcluster {
 namespace {
 
 struct ApplyOptions : ApplyRequest {
+  std::optional<bool> drains_for_patches;
   bool prune_all = false, exit_code = false;
 };
 
@@ -67,6 +68,7 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
   if (options.exit_code && !driver.runner.dry_run())
     throw Error("--exit-code is only for a dry run", "add --dry-run", Exit::usage);
   refuse_excepted_control_planes(driver.file, machines);
+  if (options.drains_for_patches) driver.file.drains_for_patches = *options.drains_for_patches;
   options.choices.prune |= options.prune_all;
   options.choices.addons.prune |= options.prune_all;
   auto tools = driver.runner.ports_for_tools();
@@ -155,6 +157,10 @@ void add_apply(CLI::App& command, Session& session) {
   command.add_option("--replace", options->choices.replace,
                      "node whose machine was reinstalled or is lost: remove it and its etcd member "
                      "first; may be repeated");
+  command.add_flag_function(
+      "--drain-for-patches",
+      [options](std::int64_t count) { options->drains_for_patches = count > 0; },
+      "with =false, a kubelet's patch upgrade restarts no pod; default: as in the file");
   command.add_flag("--skip-check", options->skip_check, "do not end with kcluster check");
   add_drain_choices(command, options->choices.drain);
   add_selection(command, *machines, "workers");

@@ -43,4 +43,7 @@ struct Driver {
   Executor executor;
 };
 
+/// Throws Error with all failures if none responds and is in a cluster.
+std::string first_control_plane(Driver& driver);
+
 }  // namespace kcluster

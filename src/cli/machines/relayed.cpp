@@ -52,6 +52,7 @@ Relayed relay(Remote::Words words, const Survey& survey, const Globals& globals,
 Remote::Words plan_words(const UpgradeFlags& flags, const MachinesFile& file) {
   Remote::Words words{"upgrade", "plan"};
   if (flags.version) words.push_back(*flags.version);
+  if (flags.tries_on_copy) words.emplace_back("--try");
   for (const auto& [flag, value] :
        {std::pair{"--allow-experimental-upgrades=", flags.allow_experimental_upgrades},
         {"--allow-release-candidate-upgrades=", flags.allow_release_candidate_upgrades},

@@ -59,20 +59,6 @@ void drop_absent_control_planes(Driver& driver) {
   fleet.retry();
 }
 
-/// Throws Error with all failures if none responds and is in a cluster.
-std::string first_control_plane(Driver& driver) {
-  for (const auto& machine : driver.file.machines) {
-    const auto require_member = [&] {
-      if (driver.fleet.at(machine).facts().control_plane.empty())
-        throw Error("it is not a control plane of any cluster", driver.file.command("apply"));
-    };
-    if (machine.control_plane && driver.fleet.attempt_on(machine.name, require_member))
-      return machine.name;
-  }
-  driver.fleet.require_no_failure();
-  throw Error("the file has no control plane");
-}
-
 /// A damaged bundle must not stop a command that only takes lost images from it.
 void open_bundle_if_present(const UpkeepScope& scope, Driver& driver) {
   auto& file = driver.file;
@@ -136,6 +122,19 @@ void restore_and_apply(const ClusterRestoreOptions& options, Driver& driver,
 }
 
 }  // namespace
+
+std::string first_control_plane(Driver& driver) {
+  for (const auto& machine : driver.file.machines) {
+    const auto require_member = [&] {
+      if (driver.fleet.at(machine).facts().control_plane.empty())
+        throw Error("it is not a control plane of any cluster", driver.file.command("apply"));
+    };
+    if (machine.control_plane && driver.fleet.attempt_on(machine.name, require_member))
+      return machine.name;
+  }
+  driver.fleet.require_no_failure();
+  throw Error("the file has no control plane");
+}
 
 std::vector<CLI::Option*> add_drain_choices(CLI::App& command, DrainChoices& choices) {
   return {

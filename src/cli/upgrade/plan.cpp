@@ -7,6 +7,7 @@
 #include "cli/upgrade/command.h"
 #include "phases/upgrade/diff.h"
 #include "phases/upgrade/offers.h"
+#include "phases/upgrade/trial.h"
 
 namespace kcluster {
 namespace {
@@ -15,6 +16,8 @@ void run_plan(const Globals& globals, const UpgradeRequest& options) {
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
   const bool ready = report_upgrade_offers(options, ports);
+  if (ready && options.flags.tries_on_copy)
+    ports.report.results.push_back(try_upgrade_on_copy(options, runner.ports_for_tools(), runner.stop()));
   if (globals.output == "text")
     print_results(ports.report, globals.output);
   else
@@ -32,6 +35,8 @@ void add_upgrade_plan(CLI::App& command, Session& session) {
   const auto machines = add_machines_file(
       command, {"version", "--allow-experimental-upgrades", "--allow-release-candidate-upgrades",
                 "--print-config", "--etcd-upgrade", "--ignore-preflight-errors"});
+  command.add_flag("--try", options->flags.tries_on_copy,
+                   "also start that version's etcd and API server on a copy of the data, and read every object");
   add_object_output(command, session.globals);
   runs(command, session, [&session, options, machines] {
     if (machines->file.empty()) return run_plan(session.globals, *options);

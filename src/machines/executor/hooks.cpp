@@ -33,9 +33,11 @@ void run_hook(const Hook& hook, const MachineAction& action, ProgramAction which
 }
 
 bool has_after_ready_hooks(const std::string& machine, const FleetPlan& plan) {
-  return std::ranges::any_of(plan.actions(), [&](const MachineAction& each) {
-    return each.machine == machine && is_after_ready(each);
-  });
+  for (const auto& stage : plan.stages)
+    for (const auto& lane : stage.lanes)
+      for (const auto& each : lane)
+        if (each.machine == machine && is_after_ready(each)) return true;
+  return false;
 }
 
 }  // namespace

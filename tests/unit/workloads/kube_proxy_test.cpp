@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "host/memory_clock.h"
 #include "http/memory_http.h"
 #include "workloads/redundancy.h"
 
@@ -52,6 +53,7 @@ TEST_CASE("a pod of kube-proxy is outdated only if its controller would replace 
   }
   auto pod = owned(hash);
   pod["metadata"]["labels"]["pod-template-generation"] = generation;
+  pod["metadata"]["name"] = "kube-proxy-1";
   pod["spec"]["nodeName"] = "cka-control";
   pod["status"]["conditions"] = {{{"type", "Ready"}, {"status", "True"}}};
   http->put("/api/v1/namespaces/kube-system/pods/kube-proxy-1", pod);
@@ -59,6 +61,16 @@ TEST_CASE("a pod of kube-proxy is outdated only if its controller would replace 
   const auto seen = observe_kube_proxy(Client(http));
   CHECK(seen.outdated.empty() != is_outdated);
   CHECK(seen.current.contains("cka-control") != is_outdated);
+
+  SECTION("and nobody waits for its successor on a Node that has been deleted") {
+    // Because of a node that is down, kcluster deletes the old pod itself.
+    http->put("/api/v1/nodes/off", Json::parse(R"({"metadata": {"name": "off"},
+        "status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}})"));
+    pod["spec"]["nodeName"] = "off";
+    http->put("/api/v1/namespaces/kube-system/pods/kube-proxy-2", pod);
+    Client api(http);
+    CHECK_NOTHROW(roll_out_kube_proxy(api, MemoryClock(), Seconds(60)));
+  }
 }
 
 TEST_CASE("kube-proxy has written its rules once one IP family has the time of a sync") {

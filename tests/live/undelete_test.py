@@ -1,0 +1,193 @@
+"""A backup opened as a cluster: the drill, a look inside, an undelete, and the trial of an upgrade."""
+
+import json
+import unittest
+
+from kclab import web
+from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.parts.images import WEB_TAG
+from kclab.seed import bring_images
+from kclab.settings import CONTROL
+from kclab.shell import wait
+from live.changes import kcluster, result, sh
+from live.clusters import own_lab
+from live.protected_site import FROM_FILE, ProtectedSite
+
+BACKUP, PORT = "/root/backup.tar", 30080
+UNDELETE = ("etcd", "undelete", BACKUP, "--namespace", "shop")
+SERVER = f"""{{terminationGracePeriodSeconds: 0, containers: [{{name: web, image: "{WEB_TAG}",
+          volumeMounts: [{{name: data, mountPath: /data}}]}}]}}"""
+IDLE = f"""{{template: {{spec: {{restartPolicy: Never, containers: [{{name: a, image: "{WEB_TAG}",
+      command: [/web, get, 127.0.0.1, "1"]}}]}}}}, backoffLimit: 0}}"""
+CLUSTER_WIDE = """
+{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {team: a}}}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: disk}
+spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /srv/disk},
+       persistentVolumeReclaimPolicy: Retain}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: orders.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {kind: Order, plural: orders}
+  versions:
+  - {name: v1, served: true, storage: true,
+     schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+"""
+SHOP = f"""
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{name: db}}
+spec:
+  selector: {{matchLabels: {{app: db}}}}
+  persistentVolumeClaimRetentionPolicy: {{whenDeleted: Delete}}
+  template:
+    metadata: {{labels: {{app: db}}}}
+    spec: {SERVER}
+  volumeClaimTemplates:
+  - metadata: {{name: data}}
+    spec: {{accessModes: [ReadWriteOnce], resources: {{requests: {{storage: 1Gi}}}}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {{name: db}}
+spec: {{type: NodePort, selector: {{app: db}}, ports: [{{port: 80, targetPort: {web.PORT}, nodePort: {PORT}}}]}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: front}}
+spec:
+  selector: {{matchLabels: {{app: front}}}}
+  template:
+    metadata: {{labels: {{app: front}}}}
+    spec: {{terminationGracePeriodSeconds: 0, containers: [{{name: web, image: "{WEB_TAG}"}}]}}
+---
+{{apiVersion: v1, kind: Secret, metadata: {{name: login}}, stringData: {{password: hunter2}}}}
+---
+{{apiVersion: v1, kind: ConfigMap, metadata: {{name: prices}}, data: {{tea: "3"}}}}
+---
+{{apiVersion: example.com/v1, kind: Order, metadata: {{name: first}}, spec: {{tea: 2}}}}
+---
+{{apiVersion: batch/v1, kind: Job, metadata: {{name: once}}, spec: {IDLE}}}
+---
+{{apiVersion: batch/v1, kind: CronJob, metadata: {{name: yearly}},
+  spec: {{schedule: "0 0 1 7 *", jobTemplate: {{spec: {IDLE}}}}}}}
+"""
+LEFTOVERS = """ls -A /var/lib/kcluster | grep 'kcluster-drill\\|trial' || true
+grep -ls 'etcd[.]sock' /proc/[0-9]*/cmdline || true"""
+
+
+class Undelete(unittest.TestCase):
+    """The tests build on each other."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.site = site = ProtectedSite(own_lab(cls, "liveundelete"), (CONTROL,), PREVIOUS)
+        (cls.node,) = site.nodes
+        site.machines[CONTROL]["taints"] = []
+        site.apply()
+        kcluster(cls.node, "encryption", "enable").check()
+        site.await_health()
+        web.bring(cls.node)
+        for text, waits in (
+            (CLUSTER_WIDE, "condition=Established crd/orders.example.com"),
+            (SHOP, "condition=Failed job/once"),
+        ):
+            cls.node.push(text.encode(), "/root/objects.yaml")
+            cls.shop("apply", "-f", "/root/objects.yaml")
+            cls.shop("wait", "--for", *waits.split())
+        if not site.cluster.kubectl("-n", "shop", "rollout", "status", "statefulset,deployment", "--timeout=2m").ok:
+            raise AssertionError(cls.shop("get", "pods,pvc,pv,events"))
+        kcluster(cls.node, "etcd", "backup", BACKUP).check()
+
+    @classmethod
+    def shop(cls, *words):
+        return cls.site.kubectl("-n", "shop", *words)
+
+    def get(self, name, path):
+        return self.shop("get", name, "-o", f"jsonpath={{{path}}}")
+
+    def tearDown(self):
+        self.assertEqual(sh(self.node, LEFTOVERS), "")
+
+    def test_1_the_drill_reads_every_object_and_fails_without_the_right_key(self):
+        self.assertIn("the backup can be restored", kcluster(self.node, "etcd", "drill", BACKUP).check().out)
+        keys = sh(
+            self.node, "grep -oP '(?<=--encryption-provider-config=).*' /etc/kubernetes/manifests/*server.yaml"
+        ).strip()
+        sh(
+            self.node,
+            f"""cp {keys} /root/keys; cp {keys} /root/other
+sed -i "s|secret: .*|secret: $(head -c 32 /dev/zero | base64)|" /root/other
+mount --bind /root/other {keys}; kcluster etcd backup /root/wrong.tar; umount {keys}""",
+        )
+        failed = kcluster(self.node, "etcd", "drill", "/root/wrong.tar")
+        self.assertEqual((failed.code, "API server cannot read secrets" in failed.err), (1, True), failed)
+
+    def test_2_the_copy_reaches_nothing_and_a_kill_leaves_nothing(self):
+        seen = sh(
+            self.node,
+            f"""kcluster etcd drill {BACKUP} >/dev/null 2>&1 & drill=$!
+until server=$(grep -lsPz '(?s)^Name:.kube-apiserver.*Uid:.65534' /proc/[0-9]*/status)
+do kill -0 $drill; sleep 0.05; done
+cd "$(dirname "$server")"; cut -d: -s -f1 net/dev; ls root/; kill -9 $drill""",
+        )
+        self.assertIn("etcd.sock", seen)
+        self.assertNotRegex(seen, r"eth0|\bvar\b|\bproc\b")
+        wait("the copy to go", 30, lambda: not sh(self.node, LEFTOVERS), 1)
+
+    def test_3_a_backup_shows_its_objects_and_what_has_changed(self):
+        self.shop("delete", "order/first")
+        self.shop("patch", "configmap/prices", "-p", '{"data": {"tea": "4"}}')
+        shown = result(self.node, "etcd", "objects", BACKUP, "-n", "shop", "--changed")
+        self.assertEqual(shown["changes"], {"Order shop/first": "deleted", "ConfigMap shop/prices": "changed"})
+        secret = ("etcd", "objects", BACKUP, "-n", "shop", "secret/login", "-o", "yaml")
+        self.assertNotRegex(kcluster(self.node, *secret).check().out, "hunter2|aHVudGVyMg")
+        self.assertIn("aHVudGVyMg", kcluster(self.node, *secret, "--show-secrets").check().out)
+        for words, says in ((["-n", "shpo"], "has no namespace shpo"), (["-n", "shop", "cm/x"], "has no cm/x")):
+            self.assertIn(says, kcluster(self.node, "etcd", "objects", BACKUP, *words).err)
+
+    def test_4_what_exists_is_kept_unless_it_is_to_be_replaced(self):
+        kcluster(self.node, *UNDELETE, "--yes").check()
+        self.assertEqual((self.get("order/first", ".spec.tea"), self.get("cm/prices", ".data.tea")), ("2", "4"))
+        kcluster(self.node, *UNDELETE, "cm/prices", "--replace", "--yes").check()
+        self.assertEqual(self.get("cm/prices", ".data.tea"), "3")
+
+    def test_5_a_deleted_namespace_comes_back_from_the_laptop_and_later_writes_stay(self):
+        address = self.get("service/db", ".spec.clusterIP")
+        self.site.drive("etcd", "backup", BACKUP, "--no-encrypt", *FROM_FILE)
+        self.site.kubectl("delete", "namespace/shop", "crd/orders.example.com")
+        self.site.kubectl("create", "configmap", "later")
+        self.assertIn("it gets its volume disk again", self.site.run(*UNDELETE, *FROM_FILE, "--dry-run").check().out)
+        self.assertNotIn("shop", self.site.kubectl("get", "namespaces"))
+        self.site.run(*UNDELETE, *FROM_FILE, "--yes").check()
+        wait("the application", 20, lambda: "db-0 saw" in web.ask_from(self.node, self.node.address, PORT), 0.5)
+        claim = json.loads(self.shop("get", "pvc/data-db-0", "-o", "json"))
+        self.assertEqual((claim["spec"]["volumeName"], claim["status"]["phase"]), ("disk", "Bound"))
+        self.assertEqual(claim["metadata"]["ownerReferences"][0]["uid"], self.get("statefulset/db", ".metadata.uid"))
+        self.assertEqual(self.get("service/db", ".spec.clusterIP"), address)
+        self.assertEqual(self.get("secret/login", ".data.password"), "aHVudGVyMg==")
+        self.assertEqual(
+            self.shop("get", "jobs,cronjobs,orders", "-o", "name").split(),
+            ["cronjob.batch/yearly", "order.example.com/first"],
+        )
+        self.site.kubectl("get", "configmap", "later")
+        self.assertIn("nothing is missing", self.site.run(*UNDELETE, *FROM_FILE).check().out)
+
+    def test_6_an_upgrade_is_tried_on_a_copy_which_alone_suffers_from_an_unknown_flag(self):
+        bring_images(self.node, CURRENT)
+        trial = ("upgrade", "plan", CURRENT, "--try")
+        self.assertIn(f"on a copy, {CURRENT} has started", self.site.run(*trial, *FROM_FILE).check().out)
+        # With the kubelet stopped, the flag is in the manifest and the API server runs on, as if it knew it.
+        sh(
+            self.node,
+            "systemctl stop kubelet; sed -i '/- kube-apiserver$/a\\    - --retired=1' /etc/kub*/man*/*server.yaml",
+        )
+        failed = kcluster(self.node, *trial, "--ignore-preflight-errors=all")
+        self.assertEqual((failed.code, "unknown flag: --retired" in failed.err), (2, True), failed)
+        self.assertEqual(self.site.kubectl("get", "--raw=/readyz"), "ok")
