@@ -198,6 +198,22 @@ std::string as_comments(const Notes& notes) {
   return text;
 }
 
+/// Those that do not depend on the nodes.
+Json machines_keys(const Client& api, const Ports& ports) {
+  Json machines{
+      {"podNetwork", bridge_wanted(api) ? builtin_network_name(shared_vxlan_port(api)) : "none"}};
+  if (const auto address = shared_virtual_ip(api);
+      !address.empty() && balanced_servers(ports.files).empty())
+    machines["endpoint"]["virtualIP"] = address;
+  if (const auto user = ports.environment("SUDO_USER")) machines["ssh"]["user"] = *user;
+  if (ports.files.look(fmt::format("{}/{}.timer", paths::systemd_units, certs_renew_timer)))
+    machines["renewCertificates"] = true;
+  const auto saved = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");
+  const auto keys = parse_json(unbase64(saved).value_or(""));
+  if (keys.is_object()) machines.update(keys);
+  return machines;
+}
+
 }  // namespace
 
 void save_setup_keys(const MachinesFile& file, Client& api) {
@@ -218,17 +234,7 @@ std::string describe_own_cluster(Ports& ports) {
   if (!member.control_plane)
     throw Error("this node is not a control plane", "run the command on one", Exit::usage);
   const auto api = own_client(ports);
-  Json machines{
-      {"podNetwork", bridge_wanted(api) ? builtin_network_name(shared_vxlan_port(api)) : "none"}};
-  if (const auto address = shared_virtual_ip(api);
-      !address.empty() && balanced_servers(ports.files).empty())
-    machines["endpoint"]["virtualIP"] = address;
-  if (const auto user = ports.environment("SUDO_USER")) machines["ssh"]["user"] = *user;
-  if (ports.files.look(fmt::format("{}/{}.timer", paths::systemd_units, certs_renew_timer)))
-    machines["renewCertificates"] = true;
-  const auto saved = string_in(api.get(setup_keys_path()).value_or(Json()), "/data/keys");
-  const auto keys = parse_json(unbase64(saved).value_or(""));
-  if (keys.is_object()) machines.update(keys);
+  auto machines = machines_keys(api, ports);
   auto nodes = cluster_nodes(api);
   const auto records = read_json_entries(kMachineRecords, api);
   const auto stored = observe_settings(api, member);

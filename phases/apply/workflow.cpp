@@ -345,7 +345,6 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   const bool finished = round.complete && round.applied;
   results.push_back({"applied", round.applied, ""});
   auto summary = finished ? changes_text(round.plan, round.survey.performed) : "";
-
   CheckReport check;
   if (kubeconfig && !request.skip_check && !file.holds_workloads && !fleet.failure(leader) &&
       has_pod_network(file, fleet.at(leader))) {
@@ -359,12 +358,11 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   if (kubeconfig) {
     close_run(file, round.survey, fleet);
     unfinished = confirm_result(request, file, executor, round.survey);
+    summary += std::exchange(kubeconfig->words, "");
   }
   const bool has_failed = check.error || unfinished || !fleet.failures().empty();
-  if (kubeconfig) summary += std::exchange(kubeconfig->words, "");
   auto warnings = warnings_result(fleet, round.warnings_of_checks);
-  warnings.words = (round.applied && request.lists_warnings ? warnings.words : "") +
-                   summary;  // as one paragraph
+  warnings.words = (round.applied && request.lists_warnings ? warnings.words : "") + summary;
   if (kubeconfig && !has_failed && !summary.empty())
     warnings.words += next_command(kubeconfig->value, request, file, ports);
   results.push_back(warnings);

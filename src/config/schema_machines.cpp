@@ -193,61 +193,72 @@ Fields kubelet_override_fields() {
   return fields;
 }
 
+constexpr Field kMachinesFile[] = {
+    {"ssh", object, Fields(kSsh).first(3), "ssh settings for all machines"},
+    {"machines", objects, kMachine, "the machines of the cluster"},
+    {"endpoint", object, kSharedEndpoint, "address of the API, if there is no load balancer"},
+    {"install",
+     text,
+     {},
+     "`packages` (default), `bundle FILE` to take everything from that bundle, or `nothing`"},
+    {"bundle", object, kBundleSettings, "how the bundle is created and checked"},
+    {"runtime",
+     text,
+     {},
+     "containerd or cri-o; default: the machine's own, else that of all nodes, else containerd"},
+    {"containerdVersion",
+     text,
+     {},
+     "the oldest containerd that a machine may have, such as `2`; an older one is upgraded"},
+    {"intermediateVersions",
+     texts,
+     {},
+     "the patch releases that an upgrade through several minor versions takes on its way; "
+     "default: the newest that kcluster knows"},
+    {"podNetwork",
+     text_or_texts,
+     {},
+     "`none` (default), `calico` or `flannel` with an optional `:RELEASE`, `bridge`, `vxlan`, "
+     "`vxlan:PORT`, or paths or https URLs of manifests"},
+    kTunnelOffload,
+    {"backup", object, kBackup, "scheduled backups on the control planes"},
+    {"drainForPatches",
+     boolean,
+     {},
+     "whether a node is drained when only its kubelet's patch release changes; default: true"},
+    {"renewCertificates",
+     boolean,
+     {},
+     "whether a daily timer on each control plane renews the certificates that expire within 30 "
+     "days; default: leave the timer as it is"},
+    {"profile", text, {}, "`hardened` applies the same settings as `init --profile hardened`"},
+    {"packages", texts, {}, "further apt packages for every machine, such as nfs-common"},
+    {"sysctls", text_map, {}, "kernel settings for every machine, now and at every boot"},
+    {"kernelModules", texts, {}, "modules that every machine loads, now and at every boot"},
+    {"registries", objects, kRegistry, "mirrors, CAs and logins of image registries"},
+    {"proxy", object, kHttpProxy, "HTTP proxy for packages, downloads and images"},
+    {"files", objects, kNodeFile, "files to put on the machines"},
+};
+
+std::vector<Field> machines_file_fields() {
+  std::vector<Field> fields(std::begin(kMachinesFile), std::end(kMachinesFile));
+  fields.insert(
+      fields.end(),
+      {
+          {"kubelet", objects, kubelet_override_fields(),
+           "kubelet settings for some machines; a later entry overrides an earlier one"},
+          {"addons", texts_or_objects, kAddon,
+           "`metrics-server`, `local-path`, `metallb`, manifests and Helm charts, applied in this "
+           "order"},
+          {"hooks", objects, kHook, "your own steps for each machine, in this order"},
+      });
+  return fields;
+}
+
 }  // namespace
 
 const Kind& machines_kind() {
-  static const Field fields[] = {
-      {"ssh", object, Fields(kSsh).first(3), "ssh settings for all machines"},
-      {"machines", objects, kMachine, "the machines of the cluster"},
-      {"endpoint", object, kSharedEndpoint, "address of the API, if there is no load balancer"},
-      {"install",
-       text,
-       {},
-       "`packages` (default), `bundle FILE` to take everything from that bundle, or `nothing`"},
-      {"bundle", object, kBundleSettings, "how the bundle is created and checked"},
-      {"runtime",
-       text,
-       {},
-       "containerd or cri-o; default: the machine's own, else that of all nodes, else containerd"},
-      {"containerdVersion",
-       text,
-       {},
-       "the oldest containerd that a machine may have, such as `2`; an older one is upgraded"},
-      {"intermediateVersions",
-       texts,
-       {},
-       "the patch releases that an upgrade through several minor versions takes on its way; "
-       "default: the newest that kcluster knows"},
-      {"podNetwork",
-       text_or_texts,
-       {},
-       "`none` (default), `calico` or `flannel` with an optional `:RELEASE`, `bridge`, `vxlan`, "
-       "`vxlan:PORT`, or paths or https URLs of manifests"},
-      kTunnelOffload,
-      {"backup", object, kBackup, "scheduled backups on the control planes"},
-      {"drainForPatches",
-       boolean,
-       {},
-       "whether a node is drained when only its kubelet's patch release changes; default: true"},
-      {"renewCertificates",
-       boolean,
-       {},
-       "whether a daily timer on each control plane renews the certificates that expire within 30 "
-       "days; default: leave the timer as it is"},
-      {"profile", text, {}, "`hardened` applies the same settings as `init --profile hardened`"},
-      {"packages", texts, {}, "further apt packages for every machine, such as nfs-common"},
-      {"sysctls", text_map, {}, "kernel settings for every machine, now and at every boot"},
-      {"kernelModules", texts, {}, "modules that every machine loads, now and at every boot"},
-      {"registries", objects, kRegistry, "mirrors, CAs and logins of image registries"},
-      {"proxy", object, kHttpProxy, "HTTP proxy for packages, downloads and images"},
-      {"files", objects, kNodeFile, "files to put on the machines"},
-      {"kubelet", objects, kubelet_override_fields(),
-       "kubelet settings for some machines; a later entry overrides an earlier one"},
-      {"addons", texts_or_objects, kAddon,
-       "`metrics-server`, `local-path`, `metallb`, manifests and Helm charts, applied in this "
-       "order"},
-      {"hooks", objects, kHook, "your own steps for each machine, in this order"},
-  };
+  static const auto fields = machines_file_fields();
   static const Kind kind{{}, kMachinesApi, "Machines", fields};
   return kind;
 }

@@ -51,9 +51,9 @@ void require_possible_move(const RunningNetwork& running, const NetworkRelease& 
     throw Error(fmt::format("the cluster already runs {} {}, which is newer than {}", release.title,
                             running.version->text(), release.version),
                 leave, Exit::usage);
-  const Version kWithoutAdminPolicies{3, 32, 0};
-  if (!running.admin_policies.empty() && running.version < kWithoutAdminPolicies &&
-      version_of_release(release) >= kWithoutAdminPolicies)
+  const Version without_admin_policies{3, 32, 0};
+  if (!running.admin_policies.empty() && running.version < without_admin_policies &&
+      version_of_release(release) >= without_admin_policies)
     throw Error(fmt::format("Calico {} no longer enforces {}, so what they deny would be allowed",
                             release.version, join(running.admin_policies, ", ")),
                 "rewrite them as ClusterNetworkPolicies, as Calico's release notes say, and delete "

@@ -30,7 +30,7 @@ class AWorkerIsOff(FleetTest):
         self.assertNotIn("next:", run.out)
         self.assertEqual(proxy_versions(self.fleet), {"c1": NEW, "c2": NEW, "c3": NEW, "w1": OLD, "w2": NEW})
         needs = f"w1: it has missed changes, and has yet to upgrade the kubelet to {NEW}"
-        self.assertIn(needs, run.out.partition("changed:")[2])
+        self.assertIn(needs, run.said())
         for on in ("laptop", "c2"):
             self.assertIn(needs, " ".join(self.fleet.run("status", on=on).out.split()))
         self.fleet.power("w1", "on")
@@ -94,7 +94,7 @@ class TheFirstControlPlaneIsReplaced(FleetTest):
         self.fleet.power("w2", "off")
         run = self.fleet.run(*APPLY, "--except=w2").check()
         self.assertIn("changed: c1: point kube-proxy at the API balancer", run.out)
-        self.assertIn("w2: it has missed changes, and has yet to use the API balancer", run.out)
+        self.assertIn("w2: it has missed changes, and has yet to use the API balancer", run.said())
         moved = [name for name, pod in kube_proxy_pods(self.fleet).items() if pod["server"] == BALANCER]
         self.assertEqual(moved, ["c1", "c2", "c3", "w1"])
         self.fleet.drop("c1")

@@ -48,7 +48,7 @@ class Leftovers(FleetTest):
     def test_webhooks_are_resumed_only_after_a_wait_for_a_ready_node_to_lose_its_taint(self):
         self.suspend_webhook()
         self.fleet.report("w1", {"spec": {"taints": [{"key": "node.kubernetes.io/not-ready", "effect": "NoExecute"}]}})
-        self.assertRegex(self.fleet.run(*APPLY).check().out, "timed out .* w1 is ready and still has the taint")
+        self.assertRegex(self.fleet.run(*APPLY).check().said(), "timed out .* w1 is ready and still has the taint")
 
     def test_only_a_real_restore_starts_the_workloads_that_a_rehearsal_held(self):
         bindings = f"{ADMISSION}/validatingadmissionpolicybindings"

@@ -23,11 +23,11 @@ class PatchWithoutDrains(unittest.TestCase):
         containers = ("get", "pods", "-o", "jsonpath={..containerID}")
         before = site.kubectl(*containers)
         site.version = CURRENT
-        self.assertIn("drain", site.refused("--dry-run"))
+        self.assertIn("no controller", site.refused("--dry-run"))
         site.document["drainForPatches"] = False
-        self.assertIn("drain", site.refused("--dry-run", "--drain-for-patches"))
+        self.assertIn("no controller", site.refused("--dry-run", "--drain-for-patches"))
         done = site.run(*APPLY).check()
-        self.assertEqual(done.out.count("without a drain; no pod restarts"), 4)  # in the plan and in the result
+        self.assertRegex(done.out, f"changed: {CONTROL}, {WORKERS[0]}: upgrade the kubelet .* no pod restarts")
         self.assertNotIn("have stopped or restarted", done.err)
         self.assertEqual(site.kubectl("get", "nodes", "-o", "jsonpath={..kubeletVersion}").split(), [CURRENT] * 2)
         self.assertEqual(site.kubectl(*containers), before)

@@ -51,6 +51,23 @@ FleetLane plan_marks(const SeenMachine& machine, const Survey& survey) {
   return {{name, summary, SetLabelsAndTaints()}};
 }
 
+void add_network_changes(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
+  add_builtin_network(file, survey, plan);
+  add_tunnel(file, survey, plan);
+  add_move_to_calico(file, survey, plan);
+  add_network_move(survey, plan);
+}
+
+/// Once all of them have joined.
+void add_work_on_nodes(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
+  plan.add_for_each({}, survey, [&](const SeenMachine& each) {
+    return one_lane({plan_pod_network_on(each, file, survey), plan_marks(each, survey),
+                     each.is_member() ? FleetLane() : plan_approval_timer(each, file),
+                     plan_renewal_timer(each, file),
+                     plan_backup_schedule(each, file, survey, plan)});
+  });
+}
+
 /// The backup comes last, so that it has all that the run did.
 void add_closing(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
   FleetLane lane;
@@ -91,18 +108,10 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   const bool kube_proxy_waits =
       !nodes_in_kube_proxys_way(survey).empty() && kube_proxy_skips_balancer(file, survey);
   if (!kube_proxy_waits) add_kube_proxy_changes(file, survey, plan);
-  add_builtin_network(file, survey, plan);
-  add_tunnel(file, survey, plan);
-  add_move_to_calico(file, survey, plan);
-  add_network_move(survey, plan);
+  add_network_changes(file, survey, plan);
   add_upgrade_stages(file, survey, upgrade, choices.drain.batch, plan);
   add_joins(file, survey, plan);
-  plan.add_for_each({}, survey, [&](const SeenMachine& each) {
-    return one_lane({plan_pod_network_on(each, file, survey), plan_marks(each, survey),
-                     each.is_member() ? FleetLane() : plan_approval_timer(each, file),
-                     plan_renewal_timer(each, file),
-                     plan_backup_schedule(each, file, survey, plan)});
-  });
+  add_work_on_nodes(file, survey, plan);
   add_addons(survey, plan);
   add_removals(unlisted, file, survey, choices, plan);
   if (kube_proxy_waits) add_kube_proxy_changes(file, survey, plan);  // those nodes are gone now
