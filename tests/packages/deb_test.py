@@ -78,7 +78,8 @@ class Package(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         found = dict(re.findall(r"([\w+.-]+) \(>= ([^)]+)\)", done.stdout))
         told = dict(re.findall(r"([\w+.-]+) \(>= ([^)]+)\)", fields(self.deb)["Depends"]))
-        self.assertEqual(set(re.findall(r"lib[\w+.-]+", done.stdout.partition("=")[2])), set(told))
+        linked = set(re.findall(r"lib[\w+.-]+", done.stdout.partition("=")[2]))
+        self.assertEqual(linked | {"libcurl4"}, set(told))  # which the program loads at its first request
         for package, version in found.items():
             subprocess.run(["dpkg", "--compare-versions", told[package], "ge", version], check=True)
 

@@ -23,5 +23,5 @@ class Rpm(unittest.TestCase):
 
     def test_it_requires_the_programs_libraries_in_forms_that_rhel_provides(self):
         required = ask("rpm", "--query", "--package", "--requires", str(only("*.x86_64.rpm")))
-        self.assertEqual(set(re.findall(r"(?m)^lib\S+?\.so\.\d+", required)), NEEDED)
+        self.assertEqual(set(re.findall(r"(?m)^lib\S+?\.so\.\d+", required)), NEEDED | {"libcurl.so.4"})
         self.assertEqual(re.findall("libcurl.*", required), ["libcurl.so.4()(64bit)"])
