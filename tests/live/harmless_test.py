@@ -39,6 +39,7 @@ MODES = {
     "etcd alarm disarm": [""],
     "etcd backup": ["/root/backups --keep 1", "/root/backups --install-timer", "--remove-timer"],
     "etcd restore": ["/root/backup.tar", "!/root/backup.tar --pki", "!--undo", "!--from-member"],
+    "etcd undelete": ["/root/backup.tar --namespace kube-system --replace"],
     "pod-network sync": [""],
     "pod-network install": [""],
     "pod-network remove": [""],
