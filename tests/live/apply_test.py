@@ -131,6 +131,7 @@ class Apply(Applying):
                 self.assert_refused(says)
             del part[key]
         # as Docker leaves it; the next test's run has to set it up
+        sh(self.other, "sed -i '/^disabled_plugins/d' /etc/containerd/config.toml")
         sh(self.other, "sed -i '1a disabled_plugins = [\"io.containerd.grpc.v1.cri\"]' /etc/containerd/config.toml")
         sh(self.other, "systemctl restart containerd; sysctl net.ipv4.ip_forward=0")
         self.assertRegex(self.site.run(*APPLY, "--dry-run").check().out, "(?s)set up containerd.*create the cluster")

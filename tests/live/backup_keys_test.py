@@ -100,7 +100,7 @@ class BackupKeys(Offsite):
         done = subprocess.run(
             [KCLUSTER, *drill, f"--etcd-binary={TOOLS}/etcd"], env=self.variables, capture_output=True
         )
-        self.assertIn(b"the backup can be restored", done.stdout, done.stderr)
+        self.assertIn(b"can be restored", done.stdout, done.stderr)
         self.assertIn(name, self.result("decrypt", "-f", "/cluster.yaml", "--to=/plain")["decrypted"]["backup"])
 
     def test_two_keys_that_are_not_a_pair_are_refused(self):

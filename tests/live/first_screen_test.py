@@ -43,15 +43,17 @@ class OwnMachines(unittest.TestCase):
         internet.publish_packages(KUBERNETES)
         internet.publish_images(KUBERNETES)
         bring_package(self.laptop)
+        sh(self.laptop, "apt-get update")
         sh(self.laptop, "mkdir -p ~ubuntu/build/packages; mv /root/*.deb ~ubuntu/build/packages")
-        self.type("ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519")
+        self.type("mkdir -p .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519")
         for node in self.nodes:
+            sh(node, "install -d -o ubuntu ~ubuntu/.ssh")
             node.push(self.laptop.read("/home/ubuntu/.ssh/id_ed25519.pub"), "/home/ubuntu/.ssh/authorized_keys")
             node.push(PREPARED, "/etc/containerd/config.toml")
             sh(node, "/usr/local/lib/lab-modules")
             wait("sshd", 30, lambda node=node: node.exec(["systemctl", "is-active", "ssh"]).ok)
             self.type(f"ssh -o StrictHostKeyChecking=accept-new {node.address} true")
-            self.assertEqual(sh(node, "which curl iptables runc; ls /usr/lib/*/libcurl*; true"), "")
+            self.assertEqual(sh(node, "which curl iptables runc || ls /usr/lib/*/libcurl* || true"), "")
 
     def type(self, line: str) -> str:
         """All that it prints. Each question is answered with y."""
@@ -81,7 +83,7 @@ class OwnMachines(unittest.TestCase):
 
         self.type(get_kubectl)
         self.assertEqual(len(re.findall(r"(?m)^cka-\w+ +Ready", self.type(get_nodes))), 3)
-        self.assertEqual(sh(self.laptop, "which kubelet; true"), "")
+        self.assertEqual(sh(self.laptop, "which kubelet || true"), "")
         sh(self.nodes[0], f"systemctl is-active kcluster-certs-renew.timer; {SCRIPTS}setup-kubetools.sh --help")
         self.assertIn("no changes", self.type(apply))
 
@@ -95,6 +97,7 @@ class FirstScreen(unittest.TestCase):
         bring_package(cls.node)
         cls.node.exec(["/usr/local/lib/lab-modules"]).check()
         Internet(cls.addClassCleanup, lab, [cls.node]).publish_packages(KUBERNETES)
+        sh(cls.node, "apt-get update")
 
     def type(self, line: str) -> Result:
         return self.node.exec(["bash", "-c", f"cd && {line}"], b"y\n", timeout=600)  # apt may ask
@@ -138,10 +141,11 @@ class FirstScreen(unittest.TestCase):
         self.assertIn("ready", said[-1])
 
     def is_fit_but_for_cgroups(self, done: Result) -> None:
-        """The lab's host may have cgroup v1, which the kubelet refuses unless it is told otherwise."""
+        """The lab's host may have cgroup v1, which a kubelet from v1.35 on refuses unless it is told otherwise."""
+        is_accepted = is_unified() or minor(KUBERNETES) < "v1.35"
         errors = re.findall(r"(?m)^error +(\S+)", done.out)
         self.assertEqual(
-            (done.code, errors), (0, []) if is_unified() else (2, ["SystemVerification"]), done.out + done.err
+            (done.code, errors), (0, []) if is_accepted else (2, ["SystemVerification"]), done.out + done.err
         )
 
 

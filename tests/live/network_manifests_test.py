@@ -265,6 +265,7 @@ class NetworkByName(unittest.TestCase):
 
     def test_3_flannel_gets_the_clusters_subnet(self):
         self.kubectl("delete daemonset calico-node -n calico-system")
+        self.kubectl("delete installation default")
         stored = self.kubectl("get configmap kubeadm-config -n kube-system -o json").replace("10.244.", "10.77.")
         web.apply(self.cluster, json.loads(stored))
         waited = kcluster(self.control, *PHASE, "--config=impatient.yaml", *networks("flannel"))

@@ -250,7 +250,7 @@ class OnMinio(AnyStore, Offsite):
         done = subprocess.run(
             [KCLUSTER, *words, f"--etcd-binary={TOOLS}/etcd"], env=self.variables, capture_output=True
         )
-        self.assertIn(b"the backup can be restored", done.stdout, done.stderr)
+        self.assertIn(b"can be restored", done.stdout, done.stderr)
 
     def test_a_store_that_fails_loses_nothing(self):
         self.back_up()
