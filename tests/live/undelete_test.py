@@ -160,12 +160,17 @@ cd "$(dirname "$server")"; cut -d: -s -f1 net/dev; ls root/; kill -9 $drill""",
 
     def test_5_a_deleted_namespace_comes_back_from_the_laptop_and_later_writes_stay(self):
         address = self.get("service/db", ".spec.clusterIP")
+        sh(self.node, "echo old >/srv/disk/kept")
         self.site.drive("etcd", "backup", BACKUP, "--no-encrypt", *FROM_FILE)
         self.site.kubectl("delete", "namespace/shop", "crd/orders.example.com")
         self.site.kubectl("create", "configmap", "later")
         self.assertIn("it gets its volume disk again", self.site.run(*UNDELETE, *FROM_FILE, "--dry-run").check().out)
         self.assertNotIn("shop", self.site.kubectl("get", "namespaces"))
-        self.site.run(*UNDELETE, *FROM_FILE, "--yes").check()
+        with self.site.writing("meanwhile") as acknowledged:
+            self.site.run(*UNDELETE, *FROM_FILE, "--yes").check()
+        numbers = sorted(int(each["n"]) for each in acknowledged.values())
+        self.assertEqual(numbers, list(range(numbers[0], numbers[-1] + 1)))  # no request has failed
+        self.assertEqual(sh(self.node, "cat /proc/[0-9]*/root/data/kept"), "old\n")  # as the new pod sees it
         wait("the application", 20, lambda: "db-0 saw" in web.ask_from(self.node, self.node.address, PORT), 0.5)
         claim = json.loads(self.shop("get", "pvc/data-db-0", "-o", "json"))
         self.assertEqual((claim["spec"]["volumeName"], claim["status"]["phase"]), ("disk", "Bound"))
