@@ -201,7 +201,7 @@ void restart_with_etcd(const RestartPlan& plan, Ports& ports) {
     spare_member_if_running(*plan.etcd(), ports.tell);
     const auto runtime = [&] { return ports.cri(plan.cri_socket); };
     const auto put = [&] { put_all_back(aside, ports.files); };
-    exchange(aside, put, runtime, ports.files, ports.system, ports.tell);
+    exchange(aside, put, runtime, ports.files, ports.system, ports.http, ports.tell);
   }
   restart_user(etcd, plan, ports);
   if (!plan.find(kApiServer) && ports.files.look(manifest_path(kApiServer)))

@@ -36,7 +36,8 @@ void take_file_away(Files& files) {
 void put_manifest(const std::string& pod, const EncryptionPlan& plan, const EncryptionRun& run) {
   const auto put = [&] { run.ports.files.write(manifest_path(kApiServer), pod, {0600}); };
   const auto runtime = [&] { return run.ports.cri(plan.aside.cri_socket); };
-  exchange(plan.aside, put, runtime, run.ports.files, run.ports.system, run.ports.tell);
+  exchange(plan.aside, put, runtime, run.ports.files, run.ports.system, run.ports.http,
+           run.ports.tell);
 }
 
 using Reason = std::optional<std::string>;

@@ -1,12 +1,9 @@
 #include "phases/init/wait_leaders.h"
 
 #include "base/json_in.h"
-#include "base/text.h"
-#include "base/yaml.h"
 #include "host/rfc3339.h"
-#include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
-#include "manifest/static_pod.h"
+#include "node/leader_lease.h"
 #include "node/wait_doctor.h"
 
 namespace kcluster {
@@ -14,26 +11,6 @@ namespace {
 
 // a Lease is renewed every 2 s, and given up after 10 s in which that did not work
 constexpr Seconds kFirstTerm{2}, kAfterLoss{10};
-
-/// The path of its Lease, by its flags and its --config; "": it runs without leader election.
-std::string lease_of(const std::string& name, const Files& files) {
-  const auto read = [&](const std::string& path) {
-    return first_mapping(files.read(path).value_or(""), path).value_or(Json::object());
-  };
-  const auto command =
-      pod_command(read(manifest_path(name)), name).value_or(std::vector<std::string>{});
-  const auto file = flag_value(command, "config");
-  const auto config = file ? read(*file) : Json();
-  const auto setting = [&](const char* flag, const std::string& key, const std::string& usual) {
-    const auto configured = string_in(config, "/leaderElection/" + key);
-    return flag_value(command, flag).value_or(configured.empty() ? usual : configured);
-  };
-  const auto elects = lower(flag_value(command, "leader-elect").value_or("true"));
-  if (elects.starts_with('f') || elects == "0") return {};
-  return "/apis/coordination.k8s.io/v1/namespaces/" +
-         setting("leader-elect-resource-namespace", "resourceNamespace", "kube-system") +
-         "/leases/" + setting("leader-elect-resource-name", "resourceName", name);
-}
 
 std::optional<std::string> not_leading(const std::string& name, const std::string& path,
                                        const Client& api) {
@@ -52,7 +29,7 @@ std::optional<std::string> not_leading(const std::string& name, const std::strin
 
 void wait_leaders(const WaitPlan& plan, const Client& api, const ReadPorts& ports) {
   for (const std::string name : kElectedComponents)
-    if (const auto path = lease_of(name, ports.files); !path.empty())
+    if (const auto path = leader_lease_path(name, ports.files); !path.empty())
       await_explained(
           name + " to lead", plan.components_limit, [&] { return not_leading(name, path, api); },
           name, ports);

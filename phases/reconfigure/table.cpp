@@ -120,7 +120,8 @@ void swap_files(const NodeChange& change, Ports& ports) {
   };
   const auto runtime = [&] { return ports.cri(socket); };
   if (!change.restarts.pods.empty())
-    return exchange(change.restarts, put, runtime, ports.files, ports.system, ports.tell);
+    return exchange(change.restarts, put, runtime, ports.files, ports.system, ports.http,
+                    ports.tell);
   put();
   if (change.kubelet) ports.system.unit(kKubelet, UnitAction::restart);
 }

@@ -67,7 +67,7 @@ void note_etcd_before_rollback(const UpgradePlan& plan, Files& files, const Open
 }
 
 void put_back_node(const UpgradePlan& plan, Files& files, System& system,
-                   const std::function<std::shared_ptr<Cri>()>& runtime, const Tell& sink) {
+                   const std::function<std::shared_ptr<Cri>()>& runtime, const Dial& http, const Tell& sink) {
   recover(files, system);
   const auto images =
       with_later_changes(read_before_images(files, upgrade_folder::files), plan, files, sink);
@@ -79,7 +79,7 @@ void put_back_node(const UpgradePlan& plan, Files& files, System& system,
       if (!is_noted(pod, images)) put_back(aside, pod, files);
   };
   if (aside.pods.empty()) return put();
-  exchange(aside, put, runtime, files, system, sink);
+  exchange(aside, put, runtime, files, system, http, sink);
 }
 
 bool changed_anything(const Files& files) {

@@ -114,7 +114,7 @@ void restart_with_crio(const UpgradeDrainPlan& plan, Ports& ports) {
     install_crio(plan.crio, ports);
   };
   const auto runtime = [&] { return ports.cri(plan.cri_socket); };
-  with_all_pods_removed(aside, install, runtime, ports.files, ports.system, ports.tell);
+  with_all_pods_removed(aside, install, runtime, ports.files, ports.system, ports.http, ports.tell);
   wait_kubelet(plan.wait, read_only(ports, plan.cri_socket));
 }
 
@@ -126,7 +126,7 @@ void restart_with_static_pods(const UpgradeDrainPlan& plan, Ports& ports) {
     ports.system.unit(kKubelet, UnitAction::refresh);
   };
   const auto runtime = [&] { return ports.cri(plan.cri_socket); };
-  exchange(aside, put, runtime, ports.files, ports.system, ports.tell);
+  exchange(aside, put, runtime, ports.files, ports.system, ports.http, ports.tell);
   wait_kubelet(plan.wait, read_only(ports, plan.cri_socket));
 }
 

@@ -98,7 +98,7 @@ bool stands_already(const UpgradePlan& plan, const Files& files) {
 }
 
 void swap_control_plane(const UpgradePlan& plan, Files& files, System& system, const OpenEtcd& open,
-                        const std::function<std::shared_ptr<Cri>()>& runtime, const Tell& sink) {
+                        const std::function<std::shared_ptr<Cri>()>& runtime, const Dial& http, const Tell& sink) {
   auto pods = upgraded_pods(plan);
   AsidePlan aside = plan.aside;
   aside.pods.clear();
@@ -114,7 +114,7 @@ void swap_control_plane(const UpgradePlan& plan, Files& files, System& system, c
   const auto put = [&] {
     for (const auto& pod : pods) files.write(manifest_path(pod.component), pod.text, {0600});
   };
-  exchange(aside, put, runtime, files, system, sink);
+  exchange(aside, put, runtime, files, system, http, sink);
 }
 
 }  // namespace kcluster

@@ -53,7 +53,7 @@ constexpr Row kControlPlane[] = {
      .summary = "replace the static pods while the kubelet is stopped",
      .run =
          [](auto& p, auto& w) {
-           swap_control_plane(p, w.files, w.system, w.etcd, runtime(p, w), w.tell);
+           swap_control_plane(p, w.files, w.system, w.etcd, runtime(p, w), w.http, w.tell);
          },
      .needs_cluster_lock = kAlways},
     kHealth,
@@ -168,7 +168,7 @@ constexpr Row kRollback[] = {
      .needs_cluster_lock = kAlways},
     {.name = "control-plane",
      .summary = "restore files and static pods while the kubelet is stopped",
-     .run = [](auto& p, auto& w) { put_back_node(p, w.files, w.system, runtime(p, w), w.tell); },
+     .run = [](auto& p, auto& w) { put_back_node(p, w.files, w.system, runtime(p, w), w.http, w.tell); },
      .needs_cluster_lock = kAlways},
     kHealth,
     {"verify", "check that the previous components are running",

@@ -34,7 +34,7 @@ void localise_kubelet(const UpgradePlan& plan, Files& files);
 /// whose manifest changes, and after a renewal all. Before, all voters of etcd have to be well, and
 /// its leadership moves to another member where there is one.
 void swap_control_plane(const UpgradePlan& plan, Files& files, System& system, const OpenEtcd& open,
-                        const std::function<std::shared_ptr<Cri>()>& runtime, const Tell& tell);
+                        const std::function<std::shared_ptr<Cri>()>& runtime, const Dial& http, const Tell& tell);
 
 /// Whether this node has all that the upgrade would write here: static pods as they are meant, and
 /// the kubelet's configuration.
@@ -81,7 +81,7 @@ void end_downgrade(const std::string& manifest, const EtcdHealth& health, Etcd& 
 /// have, too, if it uses the same data directory. An etcd that does not answer is not noted.
 void note_etcd_before_rollback(const UpgradePlan& plan, Files& files, const OpenEtcd& open);
 void put_back_node(const UpgradePlan& plan, Files& files, System& system,
-                   const std::function<std::shared_ptr<Cri>()>& runtime, const Tell& tell);
+                   const std::function<std::shared_ptr<Cri>()>& runtime, const Dial& http, const Tell& tell);
 void put_back_cluster(const UpgradePlan& plan, const Files& files, const Dial& dial,
                       const Tell& tell);
 /// Whether anything is noted that could be put back.

@@ -13,6 +13,7 @@
 #include "node/api_shutdown.h"
 #include "node/endpoint/api_forwarding.h"
 #include "node/endpoint/virtual_ip.h"
+#include "node/leader_lease.h"
 #include "node/static_pods.h"
 #include "node/stop_pod.h"
 #include "node/timer_unit.h"
@@ -195,11 +196,12 @@ void stop_for_reboot(const AsidePlan& plan, const std::function<std::shared_ptr<
 
 void with_all_pods_removed(const AsidePlan& plan, const std::function<void()>& change,
                            const std::function<std::shared_ptr<Cri>()>& runtime, Files& files,
-                           System& system, const Tell& sink) {
+                           System& system, const Dial& http, const Tell& sink) {
   const auto cri = lay_to_rest(plan, runtime, files, system, sink, stay_in_place);
   const auto remove_and_change = [&] {
     remove_other_pods(plan, *cri, sink);
     if (!plan.pods.empty()) {
+      stop_leaders(plan.pods, *cri, files, http, sink);
       if (plan.grace == kNoGrace) hold_new_connections(plan.program, files, system);
       stop_and_hand_over(plan, *cri, files, system, sink);
     }
@@ -234,9 +236,10 @@ bool restart_server_with_etcd(std::vector<std::string>& pods) {
 
 void exchange(AsidePlan plan, const std::function<void()>& put,
               const std::function<std::shared_ptr<Cri>()>& runtime, Files& files, System& system,
-              const Tell& sink) {
+              const Dial& http, const Tell& sink) {
   const bool with_server = files.look(manifest(kServer)) && restart_server_with_etcd(plan.pods);
   const auto cri = lay_to_rest(plan, runtime, files, system, sink, divert_virtual_ip);
+  stop_leaders(plan.pods, *cri, files, http, sink);
   if (plan.grace == kNoGrace && std::ranges::count(plan.pods, kServer) > 0)
     hold_new_connections(plan.program, files, system);
   take_off(plan, *cri, files, sink);

@@ -7,6 +7,7 @@
 #include "host/files.h"
 #include "host/system.h"
 #include "plan/rest.h"
+#include "ports/read_ports.h"
 
 namespace kcluster {
 
@@ -30,7 +31,7 @@ void stop_for_reboot(const AsidePlan& plan, const std::function<std::shared_ptr<
 /// fails or not, the kubelet starts again.
 void with_all_pods_removed(const AsidePlan& plan, const std::function<void()>& change,
                            const std::function<std::shared_ptr<Cri>()>& runtime, Files& files,
-                           System& system, const Tell& tell);
+                           System& system, const Dial& http, const Tell& tell);
 
 /// For a change of the pod network. Stops the kubelet and removes those pods, which get the plan's
 /// grace. After `change`, whether it fails or not, the kubelet starts again, and starts them anew.
@@ -50,7 +51,7 @@ bool restart_server_with_etcd(std::vector<std::string>& pods);
 /// before `put` is through, the old ones come back; afterwards the kubelet is started with the new.
 void exchange(AsidePlan plan, const std::function<void()>& put,
               const std::function<std::shared_ptr<Cri>()>& runtime, Files& files, System& system,
-              const Tell& tell);
+              const Dial& http, const Tell& tell);
 
 /// Puts one manifest back that was set aside; the running kubelet takes it up. Nothing to do when
 /// it is not aside.

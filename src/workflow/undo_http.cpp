@@ -20,7 +20,8 @@ constexpr const char* kSystem = "/api/v1/namespaces/kube-system";
 /// The object that a request changes; nullopt: it keeps nothing.
 std::optional<std::string> object_of(const Request& request) {
   auto path = ApiPath::parse(request.path);
-  if (!path || !path->subresource.empty()) return std::nullopt;
+  // A Lease that was put back would be taken from whoever holds it by then.
+  if (!path || !path->subresource.empty() || path->resource == "leases") return std::nullopt;
   if (path->name.empty())
     path->name = string_in(parse_json(request.body), "/metadata/name");
   return path->name.empty() ? std::nullopt : std::optional(path->object());

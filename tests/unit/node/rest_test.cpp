@@ -76,7 +76,7 @@ struct Node {
       with.write(kEtcd, "new etcd", {});
       with.write(kServer, "new server", {});
     };
-    exchange(plan, put, [this] { return cri; }, with, on, {});
+    exchange(plan, put, [this] { return cri; }, with, on, {}, {});
   }
   bool exchanged() const {
     return files.read(kEtcd) == "new etcd" && files.read(kServer) == "new server";
