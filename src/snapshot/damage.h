@@ -21,6 +21,13 @@ class Damages {
     if (listed_.size() < most) listed_.push_back({std::move(place), std::move(what)});
   }
 
+  /// Those of another check, which are listed before these.
+  void add_first(const Damages& other) {
+    count_ += other.count_;
+    listed_.insert(listed_.begin(), other.listed_.begin(), other.listed_.end());
+    if (listed_.size() > most) listed_.resize(most);
+  }
+
   /// Odd, but nothing is lost by it.
   void note(std::string place, std::string what) {
     if (notes_.size() < most) notes_.push_back({std::move(place), std::move(what)});

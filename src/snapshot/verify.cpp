@@ -118,26 +118,49 @@ SnapshotReport walk_when_copied(const BoltFile& source, Digest digest, NewFile& 
   return report;
 }
 
+/// Walks on another core while this one hashes, and returns the hash. The walk's pace only ends it
+/// when the hashing has failed.
+std::string hash_beside(const std::function<void(const Advance&)>& walk,
+                        const std::function<std::string()>& hash, std::uint64_t size) {
+  std::atomic<bool> has_failed = false;
+  const Advance stop_on_failure = [&](std::uint64_t, std::uint64_t) {
+    if (has_failed) throw Error("the snapshot could not be hashed");
+  };
+  auto walking = std::async(aside(size), [&] { walk(stop_on_failure); });
+  std::string sum;
+  try {
+    sum = hash();
+  } catch (...) {
+    has_failed = true;  // the future's destructor waits for the thread
+    throw;
+  }
+  walking.get();
+  return sum;
+}
+
 // that what was walked is what was copied is said by the digest, which is of the copied bytes
 SnapshotReport walk_while_copied(const BoltFile& source, NewFile& copy, const Advance& pace,
                                  SnapshotReport report) {
   const auto size = report.size;
-  std::atomic<bool> in_vain = false;
-  const Advance heed = [&](std::uint64_t, std::uint64_t) {
-    if (in_vain) throw Error("there is no copy of the verified data");
-  };
-  auto walk = std::async(aside(size),
-                         [&] { check_contents(source, heed, report, KvHash::left_out); });
-  std::string sum;
-  try {
-    sum = copied(*source.bytes, size, copy, pace);
-  } catch (...) {
-    in_vain = true;  // the thread is waited for as this is left
-    throw;
-  }
-  walk.get();
+  const auto sum = hash_beside(
+      [&](const Advance& own) { check_contents(source, own, report, KvHash::left_out); },
+      [&] { return copied(*source.bytes, size, copy, pace); }, size);
   check_digest(*source.bytes, Digest::required, sum, report);
   return report;
+}
+
+/// On this thread alone, in blocks that fit into the processor's cache.
+std::string plain_digest(const FileBytes& bytes, std::uint64_t size, const Advance& pace) {
+  Sha256 sum;
+  std::string block;
+  for (std::uint64_t done = 0; done < size;) {
+    block.resize(std::min(kBlock / 4, size - done));
+    bytes.read(done, block);
+    sum.add(block);
+    done += block.size();
+    if (pace) pace(done, size);
+  }
+  return sum.finish();
 }
 
 }  // namespace
@@ -153,9 +176,18 @@ SnapshotReport examine_snapshot(const FileBytes& bytes, Digest digest, const Adv
   Damages told_later;
   const auto own = report.has_digest ? std::nullopt : open_bolt(bytes, report.size, told_later);
   const auto summed = own ? own->meta.pages * own->meta.page_size : report.size;
-  check_digest(bytes, digest, digest_of(bytes, summed, {}, half(pace, 0)), report);
-  check_database(bytes, pace, report);
-  return report;
+  if (!bytes.is_shareable()) {
+    check_digest(bytes, digest, digest_of(bytes, summed, {}, half(pace, 0)), report);
+    check_database(bytes, pace, report);
+    return report;
+  }
+  auto walked = report;
+  const auto sum = hash_beside([&](const Advance& own) { check_database(bytes, own, walked); },
+                               [&] { return plain_digest(bytes, summed, pace); }, summed);
+  check_digest(bytes, digest, sum, report);
+  walked.sha256 = report.sha256;
+  walked.damages.add_first(report.damages);
+  return walked;
 }
 
 SnapshotReport examine_database(const FileBytes& bytes, const Advance& pace) {
