@@ -14,6 +14,7 @@
 #include "kubernetes/pod_networks.h"
 #include "node/endpoint/api_balancer.h"
 #include "node/endpoint/virtual_ip.h"
+#include "node/static_pods.h"
 #include "node/stop_pod.h"
 #include "node/timer_unit.h"
 #include "phases/encryption/keys.h"
@@ -29,7 +30,7 @@ constexpr const char* kUnit = "kubelet.service";
 constexpr const char* kOfKubelet = "io.kubernetes.pod.uid";  // a label on every pod of a kubelet
 constexpr std::size_t kAtOnce = 16;
 constexpr int kRounds = 3;      // a kubelet that no unit runs would go on creating pods
-constexpr unsigned kGrace = 2;  // seconds: an API server without its etcd never ends by itself
+constexpr unsigned kGrace = 2;  // seconds
 
 void warn(const Tell& sink, const std::string& subject, const std::string& what) {
   tell(sink, {Event::Kind::warning, subject, what});
@@ -40,9 +41,9 @@ using Containers = std::vector<Container>;
 std::string title(const Sandbox& pod) { return pod.namespace_ + "/" + pod.name; }
 
 /// "" when it is gone.
-std::string remove_pod(const Sandbox& pod, const Containers& containers, Cri& cri) {
+std::string remove_pod(const Sandbox& pod, const Containers& containers, unsigned grace, Cri& cri) {
   const auto removed = attempt([&] {
-    stop_pod(pod, containers, kGrace, cri);
+    stop_pod(pod, containers, grace, cri);
   });
   return removed ? "" : removed.why;
 }
@@ -65,8 +66,10 @@ bool blames_the_network(const std::string& failure) {
 
 class PodRemoval {
  public:
-  PodRemoval(Cri& cri, Files& files, const Clock& clock, const Tell& sink, const DeleteTask& delete_task)
-      : cri_(cri), files_(files), clock_(clock), sink_(sink), delete_task_(delete_task) {}
+  PodRemoval(Cri& cri, Files& files, const Clock& clock, const Tell& sink, const DeleteTask& delete_task,
+             bool has_lost_etcd)
+      : cri_(cri), files_(files), clock_(clock), sink_(sink), delete_task_(delete_task),
+        has_lost_etcd_(has_lost_etcd) {}
 
   /// Whether the runtime listed any pod of a kubelet that had not been tried yet.
   bool remove_new_pods(bool bypass_network) {
@@ -128,8 +131,11 @@ class PodRemoval {
     // without them the pods are removed all the same
     const auto containers = attempt([&] { return cri_.containers(); }).value.value_or(Containers{});
     std::vector<std::string> failures(pods.size());
-    in_parallel(pods.size(), kAtOnce,
-                [&](std::size_t i) { failures[i] = remove_pod(pods[i], containers, cri_); });
+    in_parallel(pods.size(), kAtOnce, [&](std::size_t i) {
+      // An API server without its etcd serves nobody, and never ends by itself.
+      const bool is_useless = has_lost_etcd_ && is_static_pod(pods[i], {"kube-apiserver"});
+      failures[i] = remove_pod(pods[i], containers, is_useless ? 0 : kGrace, cri_);
+    });
     for (std::size_t i = 0; i < pods.size(); ++i)
       if ((why_[pods[i].id] = failures[i]).empty())
         tell(sink_, {Event::Kind::did, title(pods[i]), "removed the pod"});
@@ -141,6 +147,7 @@ class PodRemoval {
   const Clock& clock_;
   const Tell& sink_;
   const DeleteTask& delete_task_;
+  bool has_lost_etcd_;
   std::set<std::string> tried_;
   std::map<std::string, std::string> why_;  ///< by pod: its last failure
 };
@@ -186,11 +193,12 @@ DeleteTask delete_task_with_ctr(const std::string& cri_socket, System& system) {
 }
 
 void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, bool cluster_goes_on, Files& files,
-                 const Clock& clock, const Tell& sink, const DeleteTask& delete_task) {
+                 const Clock& clock, const Tell& sink, const DeleteTask& delete_task,
+                 bool has_lost_etcd) {
   const auto answered = attempt([&] {
     const auto cri = open();
     // The runtime may still be creating a pod that the kubelet asked for before it stopped.
-    PodRemoval removal(*cri, files, clock, sink, delete_task);
+    PodRemoval removal(*cri, files, clock, sink, delete_task, has_lost_etcd);
     for (int round = 0; round < kRounds; ++round)
       if (!removal.remove_new_pods(!cluster_goes_on && network_needs_the_api(files))) break;
   });

@@ -26,7 +26,8 @@ DeleteTask delete_task_with_ctr(const std::string& cri_socket, System& system);
 /// A network such as Calico needs the API to release a pod. Where it does not, and from the start if
 /// the cluster ends with this node, the runtime gets a network that is only `loopback` for a moment.
 void remove_pods(const std::function<std::shared_ptr<Cri>()>& open, bool cluster_goes_on, Files& files,
-                 const Clock& clock, const Tell& tell, const DeleteTask& delete_task = {});
+                 const Clock& clock, const Tell& tell, const DeleteTask& delete_task = {},
+                 bool has_lost_etcd = false);
 
 /// Takes this node's part in the bridge network away (remove_bridge()); what fails is warned of.
 void leave_bridge(Files& files, System& system, const Tell& tell);

@@ -21,7 +21,7 @@ namespace {
 // Where quorum is lost etcd refuses as long as it is asked.
 constexpr std::chrono::seconds kDoubtful{5};
 constexpr std::chrono::seconds kBusy{30};
-constexpr unsigned kGrace = 10;        // seconds
+constexpr unsigned kGrace = 0;         // its data is deleted next
 constexpr const char* kPod = "etcd-";  // kubeadm's static pod is "etcd-<node>"
 // A disk of their own for these is common; emptied, it stays mounted.
 constexpr const char* kDataFolders[] = {"member", "member/wal", "member/snap"};

@@ -25,7 +25,7 @@ constexpr Row kCleanup[] = {
     {"pods", "stop and remove the pods",
      [](auto& p, auto& w) {
        remove_pods(runtime(p.cleanup.cri_socket, w), p.left.cluster_goes_on, w.files, w.clock, w.tell,
-                   delete_task_with_ctr(p.cleanup.cri_socket, w.system));
+                   delete_task_with_ctr(p.cleanup.cri_socket, w.system), p.etcd.local);
      }},
     {"pod-network", "remove this node from the bridge network",
      [](auto&, auto& w) { leave_bridge(w.files, w.system, w.tell); }},
