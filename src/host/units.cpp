@@ -110,6 +110,16 @@ bool is_as_its_files(const Bus& bus, const std::string& unit) {
   }
 }
 
+/// systemd keeps counting a service's restarts if it is stopped while it waits for the next one, as
+/// a kubelet does before its node joins. Its next start would then look like another crash.
+void forget_crashes(const Bus& bus, const std::string& unit) {
+  try {
+    bus.call("ResetFailedUnit", "s", unit.c_str());
+  } catch (const BusError& fault) {
+    if (!no_such_unit(fault)) throw;
+  }
+}
+
 void act(const Bus& bus, const std::string& unit, UnitAction action, const std::stop_token& stop) {
   if (action == UnitAction::refresh && is_as_its_files(bus, unit)) return;
   if (action == UnitAction::reload || action == UnitAction::refresh)
@@ -120,6 +130,7 @@ void act(const Bus& bus, const std::string& unit, UnitAction action, const std::
     set_enabled(bus, unit, action);
   else
     run_job(bus, job_method(action), unit, stop);
+  if (action == UnitAction::stop) forget_crashes(bus, unit);
 }
 
 }  // namespace
