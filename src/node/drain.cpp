@@ -170,8 +170,9 @@ void await_controllers(const std::string& node, bool was_tainted, const Client& 
                        const Clock& clock) {
   std::set<std::string> renewals;
   clock.await("the controller manager to work", kControllersLimit, [&]() -> std::optional<std::string> {
-    const auto why = was_tainted ? unrenewed_lease(api, renewals)
-                                 : idle_controllers(api.get(node_path(node)).value_or(Json()));
+    const auto live = api.get(node_path(node));
+    if (!live) throw deleted_node_error(node);
+    const auto why = was_tainted ? unrenewed_lease(api, renewals) : idle_controllers(*live);
     if (!why) return std::nullopt;
     throw Silence(*why + ", so evicted pods would not be replaced or leave their Services",
                   "find the cause with `kcluster doctor` on a control plane; to drain the node "
@@ -189,6 +190,12 @@ bool mark_schedulable(const std::string& node, Client& api, bool schedulable) {
 }
 
 }  // namespace
+
+Error deleted_node_error(const std::string& node) {
+  return Error("the Node " + node + " was deleted during this run",
+               "to register it again, run `systemctl restart kubelet` on that machine; then run the "
+               "same command again");
+}
 
 bool cordon(const std::string& node, Client& api) { return mark_schedulable(node, api, false); }
 

@@ -1,6 +1,7 @@
 #pragma once
 #include <functional>
 
+#include "base/error.h"
 #include "base/event.h"
 #include "host/clock.h"
 #include "kube/client.h"
@@ -64,5 +65,8 @@ void await_moved_workloads(const DrainPlan& plan, NodeState state, Client& api, 
 void forget_moved_workloads(const std::string& node, Client& api);
 /// spread_dns(), where a failure is only a warning.
 void try_to_spread_dns(Client& api, const Clock& clock, const Tell& tell);
+
+/// For a wait whose Node is gone.
+Error deleted_node_error(const std::string& node);
 
 }  // namespace kcluster

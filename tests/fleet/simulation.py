@@ -40,6 +40,7 @@ class Run:
     meanwhile: list[Any]
     programs: list[str]  # those on any machine that are not kcluster
     incidents: list[str]
+    waits: list[str]  # what any process has waited for
 
     def check(self) -> "Run":
         if self.exit != 0 or self.incidents:

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "base/attempt.h"
@@ -34,6 +35,7 @@ constexpr Millis kRolloutPerNode = Seconds(15);
 /// client-go waits up to 60 s before it connects again, and then backs off before it lists.
 constexpr Millis kWatchersLimit = Seconds(120);
 constexpr const char* kDrainAnyway = "; to drain nodes anyway: --workload-timeout=0";
+constexpr Seconds kUntilRegistered{30};        // a kubelet that starts creates its Node again
 constexpr Millis kBetweenCounts = Seconds(1);  // the metrics have megabytes
 
 std::optional<std::string> unready_dns(const Client& api) {
@@ -88,6 +90,22 @@ ImageSupply::Images unsupplied_images(const Json& node, ImageSupply::Images imag
   return images;
 }
 
+/// The components that respond to a probe from their own machine. None if its Node is not Ready.
+std::set<std::string> healthy_on(const std::string& node, const Json& status, Members& members) {
+  const bool is_ready = std::ranges::any_of(list_in(status, "/nodes"), [&](const Json& each) {
+    return string_in(each, "/name") == node && value_in(each, "/ready") == true;
+  });
+  if (!is_ready || !members.survey.machine(node).facts || members.fleet.failure(node)) return {};
+  const auto own = attempt([&] { return members.fleet.at(node).query(node_command::status()); });
+  if (!own) return {};
+  std::set<std::string> healthy;
+  for (const auto& each : list_in(*own, "/components"))
+    if (string_in(each, "/node") == node && string_in(each, "/evidence") == "answer" &&
+        value_in(each, "/well") == true)
+      healthy.insert(string_in(each, "/name"));
+  return healthy;
+}
+
 }  // namespace
 
 Maintenance::Maintenance(const FleetPlan& plan, Members& members) : plan_(plan), members_(members) {
@@ -139,11 +157,35 @@ void Maintenance::await_node(
       why = unhealthy_component(members_.file, {name}, members_.fleet.at(name));
     return why;
   };
+  const auto began = members_.here.clock.now();
   members_.here.clock.await(name + " to be ready", timeout(), [&] {
     const auto seen = attempt(why_not);
-    if (const auto why = seen ? *seen : seen.why) throw Silence(*why, doctor_remedy(members_.file));
-    return NotYet();
+    const auto why = seen ? *seen : seen.why;
+    if (!why) return NotYet();
+    refuse_if_removed(name, began);
+    throw Silence(*why, doctor_remedy(members_.file));
   });
+}
+
+void Maintenance::refuse_if_removed(const std::string& name, Time waiting_since) {
+  if (members_.here.clock.now() - waiting_since < kUntilRegistered) return;
+  if (members_.survey.nodes.contains(name) &&
+      attempt([&] { return node(name).is_null(); }).value == true)
+    throw deleted_node_error(name);
+  const auto& facts = members_.survey.machine(name).facts;
+  if (!facts || facts->etcd_member.empty()) return;
+  const auto listed = attempt([&] {
+    return members_.control_plane(name).query(node_command::etcd_members()).at("members");
+  });
+  const auto member = facts->etcd_member.substr(0, facts->etcd_member.find('='));
+  const auto may_be_it = [&](const Json& each) {
+    return string_in(each, "/name") == member || string_in(each, "/name").empty();
+  };
+  if (listed && !listed->empty() && std::ranges::none_of(*listed, may_be_it))
+    throw Error("the etcd member of " + name + " was removed during this run",
+                fmt::format("to bring the machine back, run `kcluster reset` on it, and then `{} "
+                            "--replace {}`",
+                            members_.file.command("apply"), name));
 }
 
 void Maintenance::end(const std::string& name, bool hooks_follow) {
@@ -368,17 +410,23 @@ void release_abandoned_lock(Members& members) {
 
 std::optional<std::string> unhealthy_component(const MachinesFile& file,
                                                const std::vector<std::string>& machines,
-                                               Remote& control_plane) {
+                                               Remote& control_plane, Members* own_probes) {
   const auto status = control_plane.query(node_command::status());
   if (list_in(status, "/components").empty() || string_in(status, "/cluster/endpoint").empty())
     return "no API server responds";
   std::set<std::string> watched(machines.begin(), machines.end());
   for (const auto& machine : file.machines)
     if (machine.control_plane) watched.insert(machine.name);
-  for (const auto& component : status["components"])
-    if (watched.contains(string_in(component, "/node")) && component.at("well") != true)
-      return fmt::format("{} on {}: {}", string_in(component, "/name"),
-                         string_in(component, "/node"), string_in(component, "/why"));
+  std::map<std::string, std::set<std::string>> probed;
+  for (const auto& component : status["components"]) {
+    const auto node = string_in(component, "/node"), name = string_in(component, "/name");
+    if (!watched.contains(node) || component.at("well") == true) continue;
+    if (own_probes != nullptr && string_in(component, "/evidence") == "pod") {
+      if (!probed.contains(node)) probed[node] = healthy_on(node, status, *own_probes);
+      if (probed[node].contains(name)) continue;
+    }
+    return fmt::format("{} on {}: {}", name, node, string_in(component, "/why"));
+  }
   return std::nullopt;
 }
 

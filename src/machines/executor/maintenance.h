@@ -58,6 +58,10 @@ class Maintenance {
   void await_node(const std::string& name,
                   const std::function<std::optional<std::string>(const Json& node)>& missing = {});
 
+  /// For a wait that began at that time. Throws Error if it has lasted a while, and the machine's
+  /// Node or etcd member has been removed since the survey, so that it cannot end well.
+  void refuse_if_removed(const std::string& name, Time waiting_since);
+
   Millis timeout() const { return std::chrono::duration_cast<Millis>(plan_.timeout); }
 
  private:
@@ -91,8 +95,12 @@ void release_abandoned_lock(Members& members);
 
 /// Of the control planes in the file and of these machines, as `control_plane` sees them; other
 /// workers may be down. nullopt: all are healthy.
+///
+/// A kubelet first probes a new static pod after 10 s or more. With `own_probes`, a component whose
+/// pod is not Ready yet counts as healthy if it passes the same probe on its own machine.
 std::optional<std::string> unhealthy_component(const MachinesFile& file,
                                                const std::vector<std::string>& machines,
-                                               Remote& control_plane);
+                                               Remote& control_plane,
+                                               Members* own_probes = nullptr);
 
 }  // namespace kcluster

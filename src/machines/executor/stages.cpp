@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -172,8 +173,16 @@ class StageRunner {
     Names machines;
     for (const auto& lane : stage.lanes)
       if (!lane.front().removes_node) machines.push_back(lane.front().machine);
+    // After the last restart, the pods must be Ready too, as `status` expects them.
+    const auto last = std::find_if(plan_.stages.rbegin(), plan_.stages.rend(),
+                                   std::mem_fn(&FleetStage::disruptive));
+    auto* own_probes = &*last == &stage ? nullptr : &members_;
+    const auto began = members_.here.clock.now();
     members_.here.clock.await("the cluster to be healthy", kHealthy, [&] {
-      return unhealthy_component(file_, machines, members_.control_plane());
+      auto why = unhealthy_component(file_, machines, members_.control_plane(), own_probes);
+      for (const auto& machine : file_.machines)
+        if (why && machine.control_plane) maintenance_.refuse_if_removed(machine.name, began);
+      return why;
     });
     maintenance_.unblock_kube_proxy();
   }

@@ -46,6 +46,7 @@ void SharedClock::sleep(Millis span) const {
 
 /// It polls less often than a real clock, so that a timeout costs little.
 void SharedClock::await(const std::string& what, Millis limit, const Missing& missing) const {
+  if (on_wait) on_wait(what);
   const auto start = now();
   const auto passed = [&] { return std::chrono::duration_cast<Millis>(now() - start); };
   const auto rest = [&](Millis) {

@@ -15,6 +15,9 @@ class SharedClock : public Clock {
   void await(const std::string& what, Millis limit, const Missing& missing) const override;
   void sleep(Millis span) const;
 
+  /// Called when any process begins to wait, before its first look.
+  std::function<void(const std::string& what)> on_wait;
+
  private:
   mutable std::mutex mutex_;
   mutable std::condition_variable woken_;

@@ -219,6 +219,7 @@ void Computer::start_pod(const std::string& component, const std::string& text) 
   pod.ready = now + kPodStart;
   auto& container = pod.container;
   container.created = container.started = now.time_since_epoch().count();
+  if (component == "etcd") container.log_path = kEtcdLog;
   container.id = container.pod_id = fmt::format("{}#{}", component, container.created);
   container.name = component;
   container.pod_name = component + "-" + name;

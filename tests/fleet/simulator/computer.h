@@ -23,6 +23,8 @@ inline constexpr long kAgentPid = 1;
 /// The content of a kcluster program on a simulated disk is its version.
 inline constexpr const char* kOwnBuild = "v" KCLUSTER_VERSION;
 
+inline constexpr const char* kEtcdLog = "/var/log/etcd.log";
+
 struct StaticPod {
   std::string text;  ///< of its manifest
   Json manifest;

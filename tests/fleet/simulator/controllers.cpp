@@ -175,6 +175,14 @@ bool selects_settled_node(const ApiPath& path, Datastore& store, Site& site) {
   });
 }
 
+/// For what every drain reads. In a large fleet, the status may lag by a minute.
+void run_daemon_sets_lazily(Datastore& store, Site& site) {
+  constexpr std::size_t kFewMachines = 50;
+  if (site.computers.size() > kFewMachines && site.clock.now() < store.daemon_status_due) return;
+  store.daemon_status_due = site.clock.now() + Seconds(60);
+  run_daemon_sets(store, site);
+}
+
 }  // namespace
 
 bool reports_to(Computer& computer, const Datastore& store) {
@@ -185,9 +193,13 @@ bool reports_to(Computer& computer, const Datastore& store) {
 
 void catch_up(const ApiPath& path, Datastore& store, Site& site) {
   if (path.resource == "daemonsets") {
-    run_daemon_sets(store, site);
+    run_daemon_sets_lazily(store, site);
   } else if (path.resource == "pods") {
-    if (!selects_settled_node(path, store, site)) run_daemon_sets(store, site);
+    const auto labels = path.query.find("labelSelector");
+    if (labels != path.query.end() && labels->second != "k8s-app=kube-proxy")
+      run_daemon_sets_lazily(store, site);
+    else if (!selects_settled_node(path, store, site))
+      run_daemon_sets(store, site);
     for (auto* each : site.control_planes) report_static_pods(*each, store);
     run_pods(store, site);
   } else if (path.resource == "leases" && path.namespace_ == "kube-system") {

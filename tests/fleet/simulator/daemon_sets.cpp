@@ -39,7 +39,7 @@ class DaemonSet {
     std::vector<Computer*> unsettled;
     std::size_t nodes = 0;
     for (auto& [address, computer] : site_.computers) {
-      if (store_.objects.find("/api/v1/nodes/" + computer.name).is_null()) continue;
+      if (!store_.objects.by_key.contains("/registry/minions/" + computer.name)) continue;
       ++nodes;
       if (!is_settled(computer)) unsettled.push_back(&computer);
     }
@@ -73,7 +73,10 @@ class DaemonSet {
 
  private:
   const Json& pod_on(const Computer& computer) const {
-    return store_.objects.find(path_of_pod(name_, computer));
+    static const Json none;
+    const auto& stored = store_.objects.by_key;  // find() would parse a path for every machine
+    const auto found = stored.find("/registry/pods/kube-system/" + name_ + "-" + computer.name);
+    return found == stored.end() ? none : *found->second;
   }
 
   bool is_current(const Json& pod) const {

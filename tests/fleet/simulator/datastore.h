@@ -12,6 +12,7 @@ namespace kcluster::simulated {
 /// What an etcd cluster has stored.
 struct StoredState {
   ObjectStore objects;
+  Time daemon_status_due;
   std::map<std::string, std::string> secret_forms;  ///< how each is encrypted, by its key
 };
 

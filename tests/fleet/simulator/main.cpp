@@ -28,7 +28,8 @@ class Simulator {
         {"state", &Simulator::state},     {"changes", &Simulator::changes},
         {"runtime", &Simulator::runtime}, {"remove", &Simulator::remove},
         {"report", &Simulator::report},   {"reinstall", &Simulator::reinstall},
-        {"set", &Simulator::set},         {"proxies", &Simulator::proxies}};
+        {"set", &Simulator::set},         {"proxies", &Simulator::proxies},
+        {"expel", &Simulator::expel}};
     return (this->*operations.at(request.at("do")))(request);
   }
 
@@ -42,18 +43,28 @@ class Simulator {
     return {};
   }
 
-  /// At its call, a fault kills the driver, or makes other requests: its results are "meanwhile".
+  /// At its call, or when its wait first begins, a fault kills the driver or makes other requests.
+  /// Their results are "meanwhile".
   Json run(const Json& request) {
     const auto& fault = value_in(request, "/fault");
     Json meanwhile = Json::array();
-    DriverProcess driver(
-        machine(request), request.at("user"), value_in(fault, "/call"),
-        [&] {
-          for (const auto& each : list_in(fault, "/requests")) meanwhile.push_back(answer(each));
-          return value_in(fault, "/kills") == true;
-        },
-        value_in(request, "/lies"));
+    const auto strike = [&] {
+      for (const auto& each : list_in(fault, "/requests")) meanwhile.push_back(answer(each));
+      return value_in(fault, "/kills") == true;
+    };
+    std::set<std::string> waits;
+    std::mutex noting;
+    auto outer = std::exchange(site_.clock.on_wait, [&](const std::string& what) {
+      std::unique_lock held(noting);
+      const bool is_first = waits.insert(what).second;
+      held.unlock();
+      if (is_first && what == string_in(fault, "/wait")) strike();
+    });
+    DriverProcess driver(machine(request), request.at("user"), value_in(fault, "/call"), strike,
+                         value_in(request, "/lies"));
     Json result = driver.run(request.at("words"));
+    site_.clock.on_wait = std::move(outer);
+    result["waits"] = waits;
     result.update(driver.log());
     result["meanwhile"] = meanwhile;
     const std::lock_guard held(site_.mutex);
@@ -119,6 +130,17 @@ class Simulator {
     computer.drops_pod_packets = request.value("drops_pod_packets", computer.drops_pod_packets);
     computer.etcd_free_bytes = request.value("etcd_free_bytes", computer.etcd_free_bytes);
     return {};
+  }
+
+  /// Removes its etcd member, as `etcdctl member remove` would.
+  Json expel(const Json& request) {
+    const std::lock_guard held(site_.mutex);
+    auto& computer = machine(request);
+    if (computer.datastore == nullptr) return false;
+    computer.files->write(kEtcdLog, "the member has been permanently removed from the cluster\n",
+                          {});
+    return std::erase_if(computer.datastore->etcd.cluster.members,
+                         [&](const auto& member) { return member.name == computer.name; }) > 0;
   }
 
   Json proxies(const Json& request) { return site_.new_proxies = request.at("annotations"); }

@@ -3,9 +3,25 @@
 #include <fmt/format.h>
 
 #include "base/json_in.h"
+#include "base/text.h"
 #include "http/selectors.h"
 
 namespace kcluster::simulated {
+
+namespace {
+
+/// A quick test that every object passes which the field selector selects.
+std::function<bool(const Json&)> first_field_filter(const std::string& selector) {
+  for (const std::string field : {"spec.nodeName", "status.phase"})
+    if (selector.starts_with(field + "=") && !selector.starts_with(field + "==")) {
+      const auto term = selector.substr(0, selector.find(','));
+      return [pointer = "/" + join(split(field, '.'), "/"), wanted = term.substr(field.size() + 1)](
+                 const Json& object) { return string_in(object, pointer) == wanted; };
+    }
+  return [](const Json&) { return true; };
+}
+
+}  // namespace
 
 std::string etcd_key(const ApiPath& path) {
   return fmt::format("/registry/{}/{}{}", path.resource == "nodes" ? "minions" : path.resource,
@@ -21,6 +37,8 @@ const Json& ObjectStore::find(const std::string& path) const {
 ObjectStore::Page ObjectStore::page(ApiPath path) const {
   const auto prefix = etcd_key(path);
   const auto limit = std::stoul("0" + path.query["limit"]);
+  // A real API server has an index for this. Without one, a large fleet takes quadratic time.
+  const auto may_match = first_field_filter(path.query["fieldSelector"]);
   Page found;
   for (auto each = by_key.lower_bound(prefix + path.query["continue"]);
        each != by_key.end() && each->first.starts_with(prefix); ++each) {
@@ -28,7 +46,8 @@ ObjectStore::Page ObjectStore::page(ApiPath path) const {
       found.next = each->first.substr(prefix.size());
       break;
     }
-    if (selected(*each->second, path.query)) found.items.push_back(*each->second);
+    if (may_match(*each->second) && selected(*each->second, path.query))
+      found.items.push_back(*each->second);
   }
   return found;
 }
