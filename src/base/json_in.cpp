@@ -1,14 +1,36 @@
 #include "base/json_in.h"
 
 #include <algorithm>
+#include <charconv>
 
 namespace kcluster {
 namespace {
 
-// contains() throws nothing, whatever stands on the way
+const Json* child_of(const Json& parent, std::string_view token) {
+  if (parent.is_object()) {
+    const auto found = parent.find(token);
+    return found == parent.end() ? nullptr : &*found;
+  }
+  std::size_t index = 0;
+  const auto [end, fault] = std::from_chars(token.data(), token.data() + token.size(), index);
+  const bool is_index = fault == std::errc() && end == token.data() + token.size();
+  return parent.is_array() && is_index && index < parent.size() ? &parent[index] : nullptr;
+}
+
+/// A json_pointer allocates each of its tokens, which is most of the work on a long list of Nodes.
+/// So only a pointer with escapes becomes one. Its contains() throws nothing.
 const Json* find_in(const Json& root, const std::string& pointer) {
-  const Json::json_pointer at(pointer);
-  return root.contains(at) ? &root.at(at) : nullptr;
+  if (!pointer.starts_with('/') || pointer.find('~') != std::string::npos) {
+    const Json::json_pointer at(pointer);
+    return root.contains(at) ? &root.at(at) : nullptr;
+  }
+  const Json* found = &root;
+  for (std::size_t slash = 0; found != nullptr && slash < pointer.size();) {
+    const auto next = std::min(pointer.find('/', slash + 1), pointer.size());
+    found = child_of(*found, std::string_view(pointer).substr(slash + 1, next - slash - 1));
+    slash = next;
+  }
+  return found;
 }
 
 }  // namespace

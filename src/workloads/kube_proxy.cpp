@@ -17,6 +17,7 @@
 namespace kcluster {
 namespace {
 
+constexpr Seconds kBetweenListings{30};
 constexpr const char* kRevisionHash = "/metadata/labels/controller-revision-hash";
 
 /// "": any pod will do, because the user replaces them, or no revision is known.
@@ -45,6 +46,17 @@ bool is_up_to_date(const Json& pod, const Json& daemons, const std::string& revi
 
 std::vector<Json> proxy_pods(const Json& daemons, const Client& api) {
   return pods_matching(value_in(daemons, "/spec/selector/matchLabels"), daemons, api);
+}
+
+/// Listing all Nodes and pods at every poll would load a large cluster's API server. The
+/// DaemonSet's own counts stand in for most of those looks. nullopt: it is small, or has finished.
+std::optional<std::string> large_rollout_progress(const Client& api) {
+  constexpr int kFewNodes = 50;
+  const auto daemons = api.get(kKubeProxy.path()).value_or(Json());
+  const auto& desired = value_in(daemons, "/status/desiredNumberScheduled");
+  const auto& updated = value_in(daemons, "/status/updatedNumberScheduled");
+  if (desired <= kFewNodes || !updated.is_number() || updated >= desired) return std::nullopt;
+  return fmt::format("{} of {} pods are new", updated.dump(), desired.dump());
 }
 
 }  // namespace
@@ -78,8 +90,13 @@ ProxyPods observe_kube_proxy(const Client& api) {
 
 void roll_out_kube_proxy(Client& api, const Clock& clock, Millis limit) {
   std::set<std::string> due;  // for a moment, a node has neither its old nor its new pod
+  Time next_listing;
   clock.await("kube-proxy to roll out", limit, [&]() -> std::optional<std::string> {
+    if (clock.now() < next_listing)
+      if (auto progress = large_rollout_progress(api)) return progress;
     const auto seen = observe_kube_proxy(api);
+    // With a node that is down, the rollout only moves when a listing has found the next pod.
+    if (!seen.has_down_node) next_listing = clock.now() + kBetweenListings;
     const auto is_outdated = [&](const std::string& node) {
       return std::ranges::count(seen.outdated, node, &PodSummary::node) > 0;
     };
