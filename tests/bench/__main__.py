@@ -12,6 +12,7 @@ from functools import partial
 
 from bench import (
     addons,
+    blank,
     bundle,
     changes,
     check,
@@ -65,6 +66,7 @@ ENDS = {
     "upgrade-parts": upgrade.parts,
     "reconfigure": changes.reconfigure,
     "apply": changes.apply,
+    "blank": blank.first_cluster,
     "driver": changes.driver,
     "check": check.check,
     "many-machines": check.many_machines,
@@ -77,10 +79,11 @@ ENDS = {
     "tunnel": tunnel.throughput,
     "maintenance": maintenance.one_control_plane,
     "maintenance-ha": maintenance.three_control_planes,
+    "patch": maintenance.without_drains,
 }
 
 # Groups of components that cases need beyond nodes of two versions.
-PARTS = {"maintenance": "client", "maintenance-ha": "client", "upgrade-path": "prebuilt-path"}
+PARTS = {"maintenance": "client", "maintenance-ha": "client", "patch": "client", "upgrade-path": "prebuilt-path"}
 PARTS |= dict.fromkeys(("recover", *storage.NAMES), "etcd-tools")
 ON_SHARED_CLUSTER = "join join-asks join-cp cp-asks reset reset-cp renew join-bound reset-bound many doctor".split()
 TARGETS = {"simulated": "simulated_fleet", **dict.fromkeys(storage.NAMES, "restore_alone")}

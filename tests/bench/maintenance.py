@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Callable
+from functools import partial
 from statistics import median
 
 from kclab import Lab
@@ -22,7 +23,7 @@ Work = Callable[[ProtectedSite], object]
 Figures = dict[str, tuple[float, float]]  # failed requests and the longest gap, by stream; "time" has the seconds
 
 
-def upgrade_by_kubeadm(site: ProtectedSite) -> None:
+def upgrade_by_kubeadm(site: ProtectedSite, drains: bool = True) -> None:
     """As kubernetes.io describes it, node by node and without a pause. A new kubelet restarts the API server under
     the next kubectl, which is then typed again."""
 
@@ -31,16 +32,18 @@ def upgrade_by_kubeadm(site: ProtectedSite) -> None:
 
     for node in site.nodes:
         sh(node, f"kubeadm upgrade {f'apply {CURRENT} --yes' if node.name == CONTROL else 'node'} {IGNORED}")
-        kubectl("drain", node.name, "--ignore-daemonsets")
+        if drains:
+            kubectl("drain", node.name, "--ignore-daemonsets")
         sh(node, "systemctl daemon-reload; systemctl restart kubelet")
-        kubectl("uncordon", node.name)
+        if drains:
+            kubectl("uncordon", node.name)
 
 
 def measure(control_planes: list[str], tool: str, works: dict[str, Work]) -> dict[str, Figures]:
     lab = Lab("benchmaint")
     lab.down()
     try:
-        site, tenants = lived_in_site(lab, control_planes, KUBEADMS_DEFAULTS if tool == "kubeadm" else "")
+        site, tenants = lived_in_site(lab, control_planes, KUBEADMS_DEFAULTS if tool.startswith("kubeadm") else "")
         figures = {}
         for name, work in works.items():
             if name == "upgrade":
@@ -57,11 +60,7 @@ def measure(control_planes: list[str], tool: str, works: dict[str, Work]) -> dic
         lab.down()
 
 
-def compare(control_planes: list[str], rounds: int) -> str:
-    ours: dict[str, Work] = {"upgrade": lambda site: site.drive(*APPLY)}
-    if len(control_planes) > 1:
-        ours = {"renewal": lambda site: site.drive("certs", "renew", "all", *FROM_FILE), **ours}
-    tools = {"kcluster": ours, "kubeadm": {"upgrade": upgrade_by_kubeadm}}
+def compare(control_planes: list[str], rounds: int, tools: dict[str, dict[str, Work]]) -> str:
     taken = [{tool: measure(control_planes, tool, works) for tool, works in tools.items()} for _ in range(rounds)]
     lines = [f"maintenance of {len(control_planes)} + 2: median time; the most failed requests and the longest gap"]
     for tool, works in tools.items():
@@ -74,9 +73,25 @@ def compare(control_planes: list[str], rounds: int) -> str:
     return "\n".join(lines)
 
 
+def upgrade(site: ProtectedSite) -> object:
+    return site.drive(*APPLY)
+
+
 def one_control_plane(rounds: int) -> str:
-    return compare([CONTROL], rounds)
+    return compare([CONTROL], rounds, {"kcluster": {"upgrade": upgrade}, "kubeadm": {"upgrade": upgrade_by_kubeadm}})
 
 
 def three_control_planes(rounds: int) -> str:
-    return compare(list(CONTROL_PLANES), rounds)
+    ours: dict[str, Work] = {
+        "renewal": lambda site: site.drive("certs", "renew", "all", *FROM_FILE),
+        "upgrade": upgrade,
+    }
+    return compare(list(CONTROL_PLANES), rounds, {"kcluster": ours, "kubeadm": {"upgrade": upgrade_by_kubeadm}})
+
+
+def without_drains(rounds: int) -> str:
+    tools: dict[str, dict[str, Work]] = {
+        "kcluster": {"upgrade": lambda site: site.drive(*APPLY, "--drain-for-patches=false")},
+        "kubeadm without drains": {"upgrade": partial(upgrade_by_kubeadm, drains=False)},
+    }
+    return compare(list(CONTROL_PLANES), rounds, tools)

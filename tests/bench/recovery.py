@@ -111,7 +111,8 @@ def recover(rounds):
         site.apply()
         sh(site.nodes[0], FILL.format(MEGABYTES * 1_000_000 // 940_000))
         size = site.drive("etcd", "backup", *FROM_FILE)["snapshot"]["totalSize"] / 1e6
-        site.drive("etcd", "backup", *FROM_FILE, "/root/plain.tar")
+        sh(site.nodes[0], "kcluster etcd backup /root/plain.tar")  # one from the file would be encrypted
+        site.laptop.push(site.nodes[0].read("/root/plain.tar"), "/root/plain.tar")
         ways = (lambda: site.run(*RESTORE, "--skip-check").check(), lambda: _by_hand(site, "/root/plain.tar"))
         runs = [(*_recover(site, ways[0]), _recover(site, ways[1])[0]) for _ in range(rounds)]
     ours, cpu, theirs = zip(*runs, strict=True)
