@@ -59,6 +59,8 @@ std::string set_sandbox_image(const std::string& runtime, const std::string& ima
 // versions.cpp
 /// A command to paste.
 std::string install_kubelet(const CheckPlan& plan);
+/// A warning if kcluster knows that version's minor only from a release candidate.
+Findings candidate_notice(const char* check, const Version& version);
 Findings check_kubernetes_version(const CheckPlan& plan, const ReadPorts& look);
 Findings check_kubelet_version(const CheckPlan& plan, const ReadPorts& look);
 // units.cpp
@@ -83,6 +85,7 @@ Findings check_etcd_members(const CheckPlan& plan, const ReadPorts& look);
 Findings check_skew(const CheckPlan& plan, const ReadPorts& look);
 Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look);
 Findings check_deprecated_apis(const CheckPlan& plan, const ReadPorts& look);
+Findings check_proxy_mode(const CheckPlan& plan, const ReadPorts& look);
 Findings check_volume_types(const CheckPlan& plan, const ReadPorts& look);
 Findings check_pod_network_version(const CheckPlan& plan, const ReadPorts& look);
 Findings check_stored_versions(const CheckPlan& plan, const ReadPorts& look);

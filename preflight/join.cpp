@@ -47,8 +47,8 @@ constexpr Check kJoined[] = {
 
 // What a control plane needs beside.
 constexpr Check kFurther[] = {
-    {"NumCPU", "2 CPUs", check_cpus},
-    {"Mem", "at least 2 GB of memory", check_memory},
+    {"NumCPU", "a control plane has 2 CPUs", check_cpus},
+    {"Mem", "a control plane has 2 GB of memory", check_memory},
     {"Disk", "at least 32 GB of disk, enough of it free", check_disk},
     {"ControlPlaneEndpoint", "the cluster has a control-plane endpoint", check_stable_endpoint},
     {"SharedCertificates", "the shared control-plane certificates exist or will be downloaded",

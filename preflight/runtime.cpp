@@ -9,6 +9,7 @@
 #include "kubernetes/apparmor.h"
 #include "kubernetes/paths.h"
 #include "preflight/checks.h"
+#include "base/timed_out.h"
 
 namespace kcluster {
 namespace {
@@ -89,7 +90,7 @@ Finding missing_runtime(const CheckPlan& plan) {
   const auto& version = plan.kubernetes_version.value();
   return error("CRI", "the container runtime " + name + " is not installed",
                fmt::format("`{}/setup-container.sh {} --version v1.{}`", paths::scripts, name,
-                           version ? version->minor : known_minors().back().minor));
+                           version ? version->minor : newest_known_version().minor));
 }
 
 /// Of a runtime that does not tell the kubelet, which keeps to its configuration then. runc with
@@ -120,8 +121,8 @@ Findings judge_untold_driver(const CheckPlan& plan, const ReadPorts& look, const
 
 Findings check_runtime(const CheckPlan& plan, const ReadPorts& look) {
   const auto& socket = plan.cri_socket;
-  const auto version = attempt([&] { return look.cri(socket)->version(); });
-  if (version.why.find(does_not_respond) != std::string::npos) return {hangs(socket, version.why)};
+  const auto version = attempt_in_time<RuntimeHangs>([&] { return look.cri(socket)->version(); });
+  if (version.late) return {hangs(socket, version.why)};
   if (!version && is_not_installed(socket, look)) return {missing_runtime(plan)};
   if (!version)
     return {error(

@@ -22,6 +22,7 @@ constexpr Check kUpgrade[] = {
     {"VersionSkew", "the version skew allows the target", check_skew},
     {"RemovedFlags", "the target knows all flags and feature gates in use", check_removed_flags},
     {"DeprecatedAPIs", "no client uses APIs that the target removes", check_deprecated_apis},
+    {"KubeProxyMode", "kube-proxy's mode is not about to be retired", check_proxy_mode},
     {"VolumeTypes", "the target can mount all types of volume in use", check_volume_types},
     {"CgroupV1", "the kubelet of --final-version accepts this machine's cgroups",
      check_kubelet_cgroups},

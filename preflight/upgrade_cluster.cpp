@@ -8,6 +8,7 @@
 #include "kubernetes/removals.h"
 #include "plan/versions/removals.h"
 #include "preflight/checks.h"
+#include "base/json_in.h"
 
 // What the cluster as a whole says before an upgrade.
 namespace kcluster {
@@ -131,7 +132,7 @@ Findings check_etcd_members(const CheckPlan& plan, const ReadPorts&) {
 }
 
 Findings check_skew(const CheckPlan& plan, const ReadPorts&) {
-  Findings out;
+  auto out = candidate_notice("VersionSkew", plan.upgrade.last());
   for (const auto& fault : plan.upgrade.faults) {
     out.push_back(fault.finding);
     if (plan.upgrade.forced && fault.kind == VersionFault::Kind::forcible)
@@ -156,12 +157,20 @@ Findings check_removed_flags(const CheckPlan& plan, const ReadPorts& look) {
   auto out = refused_arguments({configuration, kubelet, proxy, seen.kubelet_arguments},
                                plan.upgrade.last());
   for (auto& found : check_kubelet_flags(plan, look))  // kubeadm-flags.env is judged above
-    if (!found.what.starts_with(paths::kubelet_flags)) out.push_back(std::move(found));
+    if (found.about != paths::kubelet_flags) out.push_back(std::move(found));
   return out;
 }
 
 Findings check_deprecated_apis(const CheckPlan& plan, const ReadPorts&) {
   return deprecated_uses(plan.upgrade.seen.deprecated, plan.upgrade.last());
+}
+
+Findings check_proxy_mode(const CheckPlan& plan, const ReadPorts&) {
+  if (string_in(plan.upgrade.seen.proxy.value_or(Json()), "/mode") != "ipvs") return {};
+  return {warning("KubeProxyMode",
+                  "kube-proxy runs in the mode ipvs, which is being retired: Kubernetes plans to turn it off by default in v1.40",
+                  "move to nftables before then: set `mode: nftables` in the KubeProxyConfiguration, "
+                  "and run `kcluster reconfigure apply --config FILE` or `kcluster apply --file FILE`")};
 }
 
 Findings check_volume_types(const CheckPlan& plan, const ReadPorts&) {

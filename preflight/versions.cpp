@@ -24,9 +24,18 @@ std::string install_kubelet(const CheckPlan& plan) {
                      wanted ? wanted->text() : "CLUSTER-VERSION");
 }
 
+Findings candidate_notice(const char* check, const Version& version) {
+  if (!is_known_only_as_candidate(version)) return {};
+  return {warning(check,
+                  fmt::format("this kcluster was tested with a release candidate of Kubernetes v1.{}, "
+                              "not with its release",
+                              version.minor),
+                  "use a newer kcluster if there is one")};
+}
+
 Findings check_kubernetes_version(const CheckPlan& plan, const ReadPorts&) {
   const auto& version = plan.kubernetes_version.value();
-  if (version && find_minor(*version)) return {};
+  if (version && find_minor(*version)) return candidate_notice("KubernetesVersion", *version);
   return {error(
       "KubernetesVersion",
       fmt::format("this kcluster does not support Kubernetes {}", plan.kubernetes_version.text()),

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/text.h"
 #include "base/yaml.h"
@@ -90,8 +91,22 @@ Release Helm::render_templates(const std::optional<Release>& installed) {
   return parse_rendered_templates(run(with_release(words)), addon_.name, addon_.namespace_);
 }
 
-/// `helm show crds` of Helm 3 puts no separator between its files.
-std::vector<Json> Helm::definitions() { return chart_definitions(archive_, addon_.chart); }
+/// `helm show crds` of Helm 3 puts no separator between its files. Only `helm template` knows
+/// which subcharts the values disable, but some charts cannot be rendered without their cluster.
+std::vector<Json> Helm::definitions() {
+  auto all = chart_definitions(archive_, addon_.chart);
+  if (all.empty()) return all;
+  const auto enabled = attempt([&] {
+    const Words words{"template", "--include-crds", "--kube-version=" + file_.version()};
+    return parse_rendered_templates(run(with_release(words)), addon_.name, addon_.namespace_)
+        .objects;
+  });
+  if (enabled)
+    std::erase_if(all, [&](const Json& each) {
+      return std::ranges::count(*enabled, object_title(each), object_title) == 0;
+    });
+  return all;
+}
 
 void Helm::log_in(Remote& leader) {
   const auto access = find_user_access(admin_kubeconfig(leader), file_, here_);

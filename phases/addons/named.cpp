@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "config/syntax.h"

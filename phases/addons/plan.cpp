@@ -135,7 +135,7 @@ class AddonsPlanner {
       if (plan_.choices.prune)
         steps.push_back(std::move(step));
       else
-        plan_.unlisted.push_back(step.summary.substr(step.summary.find(name + ": ")));
+        plan_.unlisted.push_back(name + ": " + step.removed);
     }
     std::ranges::sort(plan_.unlisted);
     // Whatever the order was, a custom resource has to go before its operator.

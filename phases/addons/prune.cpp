@@ -111,8 +111,10 @@ AddonChange plan_prune_step(const std::string& name, bool listed, const AddonCha
   }
   if (release_stays) change.notes.emplace_back("its Helm release existed before, and stays");
   if (!listed) change.summary = "remove the add-on " + name;
-  if (listed && !parts.empty())
-    change.summary = fmt::format("remove from the add-on {}: {}", name, few_names(parts));
+  if (listed && !parts.empty()) {
+    change.removed = few_names(parts);
+    change.summary = fmt::format("remove from the add-on {}: {}", name, change.removed);
+  }
   return change;
 }
 

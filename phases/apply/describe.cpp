@@ -237,6 +237,9 @@ std::string describe_own_cluster(Ports& ports) {
   auto machines = machines_keys(api, ports);
   auto nodes = cluster_nodes(api);
   const auto records = read_json_entries(kMachineRecords, api);
+  std::erase_if(nodes, [&](const Json& node) {
+    return has_unmanaged_label(node) && !records.contains(string_in(node, "/metadata/name"));
+  });
   const auto stored = observe_settings(api, member);
   const auto running = observe_running_settings(stored, member, ports);
   auto settings = running.settings;

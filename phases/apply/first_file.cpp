@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <atomic>
-#include <charconv>
 #include <map>
 #include <set>
 
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml_scalar.h"
@@ -15,6 +15,7 @@
 #include "host/await.h"
 #include "kubernetes/systems.h"
 #include "manifest/template.h"
+#include "phases/network/agent_calls.h"
 #include "plan/machines/survey.h"
 #include "plan/preflight.h"
 
@@ -36,17 +37,10 @@ SshTarget parse_target(const std::string& typed) {
     target.user = rest.substr(0, at);
     rest.erase(0, at + 1);
   }
-  bool is_valid = true;
-  if (const auto colon = rest.rfind(':');
-      colon != std::string::npos && !parse_ip(rest) && !rest.ends_with(']')) {
-    std::uint16_t port = 0;
-    const auto* end = rest.data() + rest.size();
-    is_valid = std::from_chars(rest.data() + colon + 1, end, port).ptr == end && port != 0;
-    target.port = port;
-    rest.resize(colon);
-  }
-  target.host =
-      rest.starts_with('[') && rest.ends_with(']') ? rest.substr(1, rest.size() - 2) : rest;
+  const auto address = split_host_port(rest);
+  target.host = address.host;
+  if (const auto port = address.port_number()) target.port = *port;
+  const bool is_valid = !rest.ends_with(':') && (address.port.empty() || address.port_number());
   if (!is_valid || target.host.empty() || !is_ssh_name(target.host) || !is_ssh_name(target.user))
     throw Error("invalid ssh address \"" + typed + "\"",
                 "use [USER@]HOST[:PORT], such as ubuntu@192.168.1.20", Exit::usage);
@@ -110,15 +104,14 @@ bool passes_pod_addresses(const AskedMachines& all, Fleet& fleet, const Clock& c
       if (name != spec.name) rest.insert(address);
     return rest;
   };
-  fleet.each([](const MachineSpec&, Remote& remote) { remote.call("pod-packets-senders"); });
+  fleet.each([](const MachineSpec&, Remote& remote) { remote.call(agent::pod_packet_senders); });
   const auto missing = [&]() -> std::optional<std::string> {
     std::atomic<bool> has_all = true;
     fleet.each([&](const MachineSpec& spec, Remote& remote) {
-      remote.call("pod-packets-send",
-                  {{"own", addresses.at(spec.name)}, {"targets", others(spec)}});
+      remote.call(agent::send_pod_packets, {addresses.at(spec.name), others(spec)});
     });
     fleet.each([&](const MachineSpec& spec, Remote& remote) {
-      const std::set<std::string> senders = remote.call("pod-packets-senders");
+      const auto senders = remote.call(agent::pod_packet_senders);
       if (!std::ranges::includes(senders, others(spec))) has_all = false;
     });
     return has_all ? std::nullopt : std::optional("some have not arrived");
@@ -240,10 +233,10 @@ AskedMachines ask_machines(const MachinesFile& asked, Fleet& fleet) {
       throw Error(
           "it is already in a cluster",
           "to describe that cluster, run on a control plane: kcluster config print machines");
-    const auto identity = remote.call("identity");
-    machine.hostname = lower(string_in(identity, "/hostname"));
-    machine.default_address = string_in(identity, "/defaultAddress");
-    machine.disk_size = identity.at("diskSize");
+    const auto identity = remote.call(agent::identity);
+    machine.hostname = lower(identity.hostname);
+    machine.default_address = identity.default_address;
+    machine.disk_size = identity.disk_size;
   });
   fleet.require_no_failure();
   return all;

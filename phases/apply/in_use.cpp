@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "config/syntax.h"
@@ -13,7 +14,6 @@
 #include "kubernetes/nodes.h"
 #include "observe/stored_configuration.h"
 #include "phases/reconfigure/endpoint.h"
-#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/recovery.h"
 #include "plan/versions/removals.h"
@@ -35,7 +35,7 @@ bool needs_stored_configuration(const Survey& survey) {
 /// Otherwise an upgrade has stopped half way, and the stored version says how far it got.
 bool does_everything_run(const std::string& version, const Survey& survey) {
   const auto is_done = [&](const SeenMachine& each) {
-    return !each.facts || (each.facts->unfinished.empty() &&
+    return !each.facts || (each.facts->unfinished == Unfinished::none &&
                            (!each.spec.control_plane || each.facts->control_plane == version));
   };
   return std::ranges::all_of(survey.machines, is_done) &&

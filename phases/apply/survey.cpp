@@ -109,7 +109,8 @@ void find_unresponsive_members(const MachinesFile& file, Remote& leader, Survey&
     return each.spec.control_plane && !each.is_member();
   };
   if (file.config.cluster.external_etcd || std::ranges::none_of(survey.machines, is_new)) return;
-  const auto silent = attempt([&] { return unresponsive_members(agent::etcd_members(leader)); });
+  const auto silent =
+      attempt([&] { return unresponsive_members(leader.call(agent::etcd_members)); });
   for (const auto& name : silent.value.value_or(std::vector<std::string>{}))
     if (!survey.etcd_members.contains(name) ||
         survey.etcd_members.at(name))  // else it has never run
@@ -404,12 +405,13 @@ void check_machine(const MachinesFile& file, const Survey& survey, const SeenMac
       !missing_packages(file, machine).empty())
     throw Error(machine.unsupported_system,
                 "install its packages yourself, and set `install: nothing`");
-  if (!machine.is_member() && machine.facts->unfinished.empty())
+  if (!machine.is_member() && machine.facts->unfinished == Unfinished::none)
     run_preflight(file, survey, machine, remote, fleet);
   check_ports(file, survey, machine, remote);
   if (machine.spec.control_plane && !file.virtual_ip.empty())
-    agent::check_virtual_ip(remote, file.virtual_ip, machine.spec.address,
-                            machine.spec.name == survey.leader && survey.virtual_ip.empty());
+    remote.call(agent::check_virtual_ip,
+                {file.virtual_ip, machine.spec.address,
+                 machine.spec.name == survey.leader && survey.virtual_ip.empty()});
   if (machine.backup_due &&
       remote.run_program({"systemd-analyze", "calendar", "--", file.backup->schedule}).exit != 0)
     throw Error("invalid backup.schedule \"" + file.backup->schedule + "\"",
@@ -434,8 +436,7 @@ void check_all_machines(const MachinesFile& file, Fleet& fleet, const Ports& her
     const auto& machine = survey.machine(spec.name);
     check_machine(file, survey, machine, remote, fleet);
     // settings come before an upgrade, so an unfinished one has them already
-    if (survey.exists && spec.name == survey.leader &&
-        !machine.facts->unfinished.starts_with("upgrade"))
+    if (survey.exists && spec.name == survey.leader && !is_upgrade(machine.facts->unfinished))
       plan_settings(file, remote, fleet, survey);
     const auto offset = clock_offset(remote, here.clock);
     const std::lock_guard held(lock);
@@ -486,7 +487,8 @@ void add_api_server_args(const std::vector<Arg>& args, MachinesFile& file) {
 /// An init that was interrupted only continues with the configuration that it began with.
 bool starts_with_graceful_shutdown(const Survey& survey) {
   for (const auto& machine : survey.machines)
-    if (machine.spec.control_plane && machine.facts && machine.facts->unfinished == "init")
+    if (machine.spec.control_plane && machine.facts &&
+        machine.facts->unfinished == Unfinished::init)
       return machine.facts->init_has_graceful_shutdown;
   return survey.control_planes().size() > 1;
 }
@@ -527,7 +529,7 @@ void survey_systems(Fleet& fleet, Survey& survey) {
 
 void survey_file_sets(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   const auto is_upgrading = [](const SeenMachine& each) {
-    return each.facts && each.facts->unfinished.starts_with("upgrade");
+    return each.facts && is_upgrade(each.facts->unfinished);
   };
   const bool upgrading = std::ranges::any_of(survey.machines, [&](const SeenMachine& each) {
     return each.spec.control_plane && is_upgrading(each);

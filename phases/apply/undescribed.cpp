@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/text.h"
 #include "kube/kubelet_flag.h"
 #include "kubernetes/control_plane.h"
@@ -16,7 +17,6 @@
 #include "phases/reconfigure/configure.h"
 #include "phases/reconfigure/draft.h"
 #include "phases/reconfigure/other_nodes.h"
-#include "plan/endpoint.h"
 #include "plan/images.h"
 #include "plan/pods/mounts.h"
 #include "report/manual_changes.h"
@@ -109,7 +109,7 @@ class Omissions {
 
   void add_hosts_lines() {
     constexpr const char* kHosts = "/etc/hosts";
-    const auto host = lower(endpoint_host(config_.cluster.control_plane_endpoint));
+    const auto host = lower(split_host_port(config_.cluster.control_plane_endpoint).host);
     if (host.empty() || host == "localhost" || parse_ip(host) || managed_.contains(kHosts)) return;
     for (const auto& line : split(files_.read(kHosts).value_or(""), '\n'))
       if (const auto words = words_of(lower(line.substr(0, line.find('#'))), "\t\r");

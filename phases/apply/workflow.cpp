@@ -86,6 +86,10 @@ std::vector<Result> plan_results(const ApplyRequest& request, const Survey& surv
       {"plan", list, list.empty() ? "no changes\n" : columns(rows)},
       impact_result(plan.impact),
       unlisted_result("unlisted", "in the cluster", plan.unlisted),
+      {"unmanaged", plan.unmanaged,
+       plan.unmanaged.empty()
+           ? ""
+           : "unmanaged, so neither upgraded nor pruned: " + few_names(plan.unmanaged) + "\n"},
       unlisted_result("unlistedAddons", "add-ons in the cluster", survey.addon_plan.unlisted)};
   return results;
 }
@@ -337,36 +341,39 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   auto& results = ports.report.results;
   auto round = run_round(request, hooks, file, executor);
   const auto leader = round.survey.leader;
-  std::optional<Result> kubeconfig;
-  if (round.complete && !runner.dry_run())
-    kubeconfig = save_kubeconfig(request.kubeconfig, file, fleet.at(leader), ports);
+  const bool has_run = round.complete && !runner.dry_run();
+  auto kubeconfig =
+      has_run ? save_kubeconfig(request.kubeconfig, file, fleet.at(leader), ports) : Result();
   if (round.complete && fleet.admit_latecomers())
     add_round(request, round, run_round(request, hooks, file, executor), results);
   const bool finished = round.complete && round.applied;
   results.push_back({"applied", round.applied, ""});
   auto summary = finished ? changes_text(round.plan, round.survey.performed) : "";
   CheckReport check;
-  if (kubeconfig && !request.skip_check && !file.holds_workloads && !fleet.failure(leader) &&
+  if (has_run && !request.skip_check && !file.holds_workloads && !fleet.failure(leader) &&
       has_pod_network(file, fleet.at(leader))) {
     check = check_machines(file, leader, CheckScope::reached_machines, check_timeout(round), fleet,
                            ports.clock);
     results.push_back(check.result);
-    check.error ? executor.note_failure("check") : results.back().words.clear();
+    if (check.error)
+      executor.note_failure("check");
+    else
+      results.back().words.clear();
     summary += verdict_line(check, finished || ends_restore(round));
   }
   std::optional<Error> unfinished;
-  if (kubeconfig) {
+  if (has_run) {
     close_run(file, round.survey, fleet);
     unfinished = confirm_result(request, file, executor, round.survey);
-    summary += std::exchange(kubeconfig->words, "");
+    summary += std::exchange(kubeconfig.words, "");
   }
   const bool has_failed = check.error || unfinished || !fleet.failures().empty();
   auto warnings = warnings_result(fleet, round.warnings_of_checks);
   warnings.words = (round.applied && request.lists_warnings ? warnings.words : "") + summary;
-  if (kubeconfig && !has_failed && !summary.empty())
-    warnings.words += next_command(kubeconfig->value, request, file, ports);
+  if (has_run && !has_failed && !summary.empty())
+    warnings.words += next_command(kubeconfig.value, request, file, ports);
   results.push_back(warnings);
-  if (kubeconfig) results.push_back(*kubeconfig);
+  if (has_run) results.push_back(kubeconfig);
   if (check.error && unfinished)
     std::ranges::copy(unfinished->findings, std::back_inserter(check.error->findings));
   return check.error ? check.error : unfinished;

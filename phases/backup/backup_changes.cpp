@@ -14,7 +14,6 @@
 #include "phases/backup/plan/fleet.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/backup/store_access.h"
-#include "pki/digest.h"
 #include "s3/access.h"
 #include "s3/no_credentials.h"
 
@@ -22,15 +21,17 @@ namespace kcluster {
 namespace {
 
 /// The word after that one in the service's command line; "none" if it is not there.
-std::string timer_argument(const std::string& units, const std::string& after) {
+std::string timer_argument(const BackupTimerState& state, const std::string& after) {
+  const auto& service = state.service;
   const auto quoted = " \"" + after + "\" ";
   std::string word = "none";
-  if (const auto at = units.find(quoted); at != units.npos)
-    std::istringstream(units.substr(at + quoted.size())) >> std::quoted(word);
+  if (const auto at = service.find(quoted); at != service.npos)
+    std::istringstream(service.substr(at + quoted.size())) >> std::quoted(word);
   return word;
 }
 
-std::vector<std::string> changed_arguments(const std::string& before, const std::string& after) {
+std::vector<std::string> changed_arguments(const BackupTimerState& before,
+                                           const BackupTimerState& after) {
   constexpr std::pair<const char*, const char*> kSettings[] = {{"destination", "backup"},
                                                                {"endpoint", "--s3-endpoint"},
                                                                {"keep", "--keep"},
@@ -43,15 +44,15 @@ std::vector<std::string> changed_arguments(const std::string& before, const std:
   return changes;
 }
 
-std::string timer_changes(const std::string& before, const std::string& after,
-                          const BackupTimerPlan& plan, const BackupSchedule& backup,
-                          const Ports& here) {
+std::string timer_changes(const BackupTimerState& before, const BackupTimerState& after,
+                          const BackupSchedule& backup, const Ports& here) {
   const auto is_new = [&](const char* name) {
-    return plan.files.contains(name) &&
-           before.find(hex(sha256(plan.files.at(name).reveal()))) == before.npos;
+    return after.checksums.contains(name) &&
+           (!before.checksums.contains(name) ||
+            before.checksums.at(name) != after.checksums.at(name));
   };
   std::vector<std::string> changes;
-  if (!before.empty()) changes = changed_arguments(before, after);
+  if (!before.timer.empty()) changes = changed_arguments(before, after);
   const bool was_encrypted = timer_argument(before, "--encrypt") != "none";
   if (was_encrypted && !backup.encrypts()) changes.emplace_back("no longer encrypted");
   if (was_encrypted && is_new("key"))
@@ -60,16 +61,11 @@ std::string timer_changes(const std::string& before, const std::string& after,
   return join(changes, "; ");
 }
 
-bool differs_in(const std::string& before, const std::string& after,
+bool differs_in(const BackupTimerState& before, const BackupTimerState& after,
                 std::initializer_list<const char*> words) {
   return std::ranges::any_of(words, [&](const char* word) {
     return timer_argument(before, word) != timer_argument(after, word);
   });
-}
-
-/// The checksums of the timer's key, credentials and CA follow its units.
-std::string timer_checksums(const std::string& units) {
-  return units.substr(units.rfind('\n') + 1);
 }
 
 std::vector<StoredBackup> backups_on(const std::string& directory, Remote& remote) {
@@ -137,14 +133,15 @@ void survey_backup_timers(const MachinesFile& file, const Ports& here, const Fle
   }
   for (auto& machine : survey.machines) {
     if (!machine.spec.control_plane) continue;
-    const auto before = has_backup_timer(machine) ? machine.facts->backup_units : "";
-    const auto after = backup_units(plan, machine.facts->program, file.backup->schedule);
+    const auto before =
+        has_backup_timer(machine) ? machine.facts->backup_timer : BackupTimerState();
+    const auto after = planned_timer_state(plan, machine.facts->program, file.backup->schedule);
     machine.backup_due = before != after;
-    machine.backup_changes = timer_changes(before, after, plan, *file.backup, here);
+    machine.backup_changes = timer_changes(before, after, *file.backup, here);
     machine.retention_changes =
-        !before.empty() && differs_in(before, after, {"--keep", "--keep-for"});
+        !before.timer.empty() && differs_in(before, after, {"--keep", "--keep-for"});
     machine.backup_untested = differs_in(before, after, {"backup", "--s3-endpoint", "--encrypt"}) ||
-                              timer_checksums(before) != timer_checksums(after);
+                              before.checksums != after.checksums;
   }
 }
 

@@ -14,8 +14,9 @@ void ScheduleBackups::run(ActionRun& run) const {
 NotYet ScheduleBackups::missing(ActionRun& run) const {
   const auto facts = run.remote().facts();
   const auto timer = plan_file_backups(run.file, run.members.here);
-  return unless(facts.backup_units == backup_units(timer, facts.program, run.file.backup->schedule),
-                "its backup timer is not the file's");
+  return unless(
+      facts.backup_timer == planned_timer_state(timer, facts.program, run.file.backup->schedule),
+      "its backup timer is not the file's");
 }
 
 void TakeTimerBackup::run(ActionRun& run) const {

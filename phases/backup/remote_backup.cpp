@@ -145,13 +145,14 @@ BackupTimerPlan plan_file_backups(const MachinesFile& file, const Ports& here) {
   return plan;
 }
 
-std::string backup_units(const BackupTimerPlan& plan, const std::string& program,
-                         const std::string& schedule) {
+BackupTimerState planned_timer_state(const BackupTimerPlan& plan, const std::string& program,
+                                     const std::string& schedule) {
   auto command = plan.arguments;
   command.insert(command.begin(), program);
-  auto text = backup_service(command) + backup_timer(schedule);
-  for (const auto& file : plan.files) text += hex(sha256(file.second.reveal()));
-  return text;
+  BackupTimerState state{backup_service(command), backup_timer(schedule), {}};
+  for (const auto& [name, content] : plan.files)
+    state.checksums[name] = hex(sha256(content.reveal()));
+  return state;
 }
 
 /// The files wait in a directory of their own until the store has accepted them, so that wrong

@@ -26,9 +26,9 @@ void check_backup_keys(const BackupSchedule& backup, const Files& files);
 /// What the file's `backup` asks of each control plane.
 BackupTimerPlan plan_file_backups(const MachinesFile& file, const Ports& here);
 
-/// As MachineFacts::backup_units would be with that timer.
-std::string backup_units(const BackupTimerPlan& plan, const std::string& program,
-                         const std::string& schedule);
+/// What a machine would report with that timer.
+BackupTimerState planned_timer_state(const BackupTimerPlan& plan, const std::string& program,
+                                     const std::string& schedule);
 
 /// Sends the timer's files, and installs it.
 void schedule_backups(const MachinesFile& file, Remote& remote, const Ports& here);

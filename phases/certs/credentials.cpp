@@ -35,7 +35,7 @@ Config settled_for_files(const std::optional<std::string>& config, Ports& ports)
   if (wanted.init.node.cri_socket.empty())
     wanted.init.node.cri_socket = init_defaults().init.node.cri_socket;
   if (wanted.cluster.kubernetes_version.empty())
-    wanted.cluster.kubernetes_version = fmt::format("v1.{}.0", known_minors().back().minor);
+    wanted.cluster.kubernetes_version = fmt::format("v1.{}.0", newest_known_version().minor);
   const auto facts = ports.system.facts();
   Seen seen;
   seen.hostname = facts.hostname;

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "diagnosis/check_evidence.h"
-#include "machines/transport/remote.h"
+#include "machines/transport/operation.h"
 
 namespace kcluster {
 
@@ -18,12 +18,27 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeNetwork, forwards_ipv4, forwards_ipv6, by
 /// What `check` asks of a machine's agent.
 namespace agent {
 
-/// The agent removes that run's objects if the connection ends before end_check().
-void begin_check(Remote& remote, const std::string& run);
-NodeProbes probe_from_pod(Remote& remote, const NodeProbes& task);
-NodeNetwork describe_network(Remote& remote, const std::string& address,
-                             const Remote::Words& destinations);
-void end_check(Remote& remote);
+struct BeginCheckRequest {
+  std::string run;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BeginCheckRequest, run)
+
+struct PodProbeRequest {
+  NodeProbes task;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PodProbeRequest, task)
+
+struct NetworkRequest {
+  std::string address;
+  std::vector<std::string> destinations;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NetworkRequest, address, destinations)
+
+/// The agent removes that run's objects if the connection ends before end_check.
+inline constexpr Operation<BeginCheckRequest, void> begin_check{"check-begin"};
+inline constexpr Operation<PodProbeRequest, NodeProbes> probe_from_pod{"check-probe"};
+inline constexpr Operation<NetworkRequest, NodeNetwork> describe_network{"check-network"};
+inline constexpr Operation<Nothing, void> end_check{"check-end"};
 
 }  // namespace agent
 

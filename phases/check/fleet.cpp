@@ -12,11 +12,11 @@ CheckReport check_machines(const MachinesFile& file, const std::string& leader, 
   CheckAccess access;
   access.api = [&](Millis limit) { return fleet.at(leader).api(limit); };
   access.probe = [&](const std::string& node, const NodeProbes& task) {
-    return agent::probe_from_pod(fleet.at(node), task);
+    return fleet.at(node).call(agent::probe_from_pod, {task});
   };
   access.describe = [&](const std::string& node, const std::string& address,
                         const std::vector<std::string>& destinations) {
-    return agent::describe_network(fleet.at(node), address, destinations);
+    return fleet.at(node).call(agent::describe_network, {address, destinations});
   };
   for (const auto& machine : file.machines)
     if (!fleet.failure(machine.name)) access.probing.insert(machine.name);
@@ -25,9 +25,9 @@ CheckReport check_machines(const MachinesFile& file, const std::string& leader, 
   const auto run = new_check_run();
   CheckReport report;
   const bool ran = fleet.perform(leader, "check that the cluster works", [&] {
-    agent::begin_check(fleet.at(leader), run);
+    fleet.at(leader).call(agent::begin_check, {run});
     report = check_report(check_cluster(run, access, timeout, clock));
-    attempt([&] { agent::end_check(fleet.at(leader)); });
+    attempt([&] { fleet.at(leader).call(agent::end_check); });
   });
   if (!ran) fleet.require_no_failure();
   for (const auto& warning : report.warnings)

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/parallel.h"
 #include "base/text.h"
@@ -14,7 +15,6 @@
 #include "manifest/static_pod.h"
 #include "observe/examine_parts.h"
 #include "observe/node.h"
-#include "plan/endpoint.h"
 #include "preflight/proxy_rules.h"
 #include "status/virtual_ip.h"
 

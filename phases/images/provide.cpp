@@ -89,7 +89,7 @@ Findings pull_what_cannot_wait(const PullPlan& plan, Cri& cri, const Ports& port
 void pull_images(const PullPlan& plan, const SandboxNeed& need, Cri& cri, const Ports& ports) {
   auto findings = pull_what_cannot_wait(plan, cri, ports);
   for (auto& finding : findings)
-    if (!need.remedy.empty() && finding.what.starts_with(need.image + " "))
+    if (!need.remedy.empty() && finding.about == need.image)
       finding.remedy += "; or configure the runtime to use another one: " + need.remedy;
   settle_findings(std::move(findings), plan.ignored, ports.tell);
 }

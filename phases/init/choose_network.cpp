@@ -30,7 +30,7 @@ std::optional<Subnets> stored_pod_subnet(const Ports& ports) {
 unsigned expected_minor(const Config& wishes, const System& system) {
   auto version = wishes.cluster.kubernetes_version.value();
   if (!version) version = Version::parse(kubelet_version(system).value_or(""));
-  return version ? version->minor : known_minors().back().minor;
+  return version ? version->minor : newest_known_version().minor;
 }
 
 /// Only the phase that runs alone can meet a cluster that has a network already.

@@ -32,9 +32,9 @@ NotYet CreateCas::missing(ActionRun& run) const {
 
 void ReceiveCas::run(ActionRun& run) const {
   const auto files = plan_upload_certs(run.file.config).files;
-  const auto key = make_certificate_key();
-  agent::import_cas(run.remote(), files, key,
-                    agent::export_cas(run.members.control_plane(), files, key));
+  const std::string key(make_certificate_key().reveal());
+  const auto encrypted = run.members.control_plane().call(agent::export_cas, {files, key});
+  run.remote().call(agent::import_cas, {files, key, encrypted});
 }
 
 NotYet ReceiveCas::missing(ActionRun& run) const {

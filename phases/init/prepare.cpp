@@ -28,8 +28,8 @@
 #include "plan/settle.h"
 #include "workflow/journal.h"
 
-#include "plan/endpoint.h"
 #include "workflow/steps.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -60,7 +60,7 @@ Config profiled(Config wishes, const InitOptions& options, const Tell& sink) {
 
 void use_virtual_ip(const std::string& address, Config& config) {
   auto& endpoint = config.cluster.control_plane_endpoint;
-  if (!endpoint.empty() && endpoint_host(endpoint) != address)
+  if (!endpoint.empty() && split_host_port(endpoint).host != address)
     throw Error("--virtual-ip differs from the control-plane endpoint " + endpoint,
                 "remove one of them", Exit::usage);
   const auto port = parse_host_port(endpoint).value_or(HostPort()).port;

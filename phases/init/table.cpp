@@ -26,7 +26,7 @@
 #include "phases/init/upload_config.h"
 #include "phases/init/wait_leaders.h"
 #include "phases/network/pod_network.h"
-#include "plan/endpoint.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

@@ -51,7 +51,7 @@ void fill_unused(Config& wanted, const std::string& phase, const Seen& seen) {
   if (socket.empty() && seen.cri_sockets.size() != 1) socket = init_defaults().init.node.cri_socket;
   auto& version = wanted.cluster.kubernetes_version;
   if (version.empty() && !is_known(seen.kubelet_version) && row->uses == Uses::neither)
-    version = fmt::format("v1.{}.0", known_minors().back().minor);
+    version = fmt::format("v1.{}.0", newest_known_version().minor);
 }
 
 }  // namespace kcluster

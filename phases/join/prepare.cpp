@@ -13,11 +13,11 @@
 #include "phases/init/together.h"
 #include "phases/join/observe/discovery.h"
 #include "phases/network/bridge.h"
-#include "plan/endpoint.h"
 #include "plan/images.h"
 #include "plan/join/settle.h"
 
 #include "manifest/patches.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -39,7 +39,7 @@ void choose_advertise_address(JoinConfiguration& config, const Ports& observed) 
   if (!config.control_plane || !config.discovery.token) return;
   auto& address = config.control_plane->local_api.advertise_address;
   if (address.empty())
-    address = address_towards(endpoint_host(config.discovery.token->api_server_endpoint),
+    address = address_towards(split_host_port(config.discovery.token->api_server_endpoint).host,
                               observed.files, observed.system);
 }
 
@@ -53,7 +53,7 @@ Surroundings surroundings(const JoinConfiguration& settled, const Seen& seen,
     around.external_ca = lacks_ca_key(cluster.shared);
   const auto server = !cluster.bridge_peer.empty() ? cluster.bridge_peer
                       : cluster.balanced_servers.empty() ? url_host(cluster.server)
-                                                         : endpoint_host(cluster.balanced_servers.front());
+                                                         : split_host_port(cluster.balanced_servers.front()).host;
   around.node_ip =
       node_ip_for(settled.control_plane ? settled.control_plane->local_api.advertise_address
                                         : address_towards(server, observed.files, observed.system),

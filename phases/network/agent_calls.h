@@ -3,24 +3,51 @@
 #include <string>
 #include <vector>
 
-#include "machines/transport/remote.h"
+#include "machines/transport/operation.h"
 
-namespace kcluster {
+/// How a machine's agent tests the network. `own` is always the machine's address.
+namespace kcluster::agent {
 
-/// How a machine's agent tests the tunnel's port and the virtual IP.
-namespace agent {
+struct UdpListenRequest {
+  std::string own;
+  unsigned port = 0;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(UdpListenRequest, own, port)
 
-/// False if its tunnel has that UDP port already. Throws if something else has.
-bool listen_for_tunnel(Remote& remote, const std::string& own, unsigned port);
-void send_udp(Remote& remote, const std::string& own, const std::vector<std::string>& targets,
-              unsigned port);
+struct UdpSendRequest {
+  std::string own;
+  std::vector<std::string> targets;
+  unsigned port = 0;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(UdpSendRequest, own, targets, port)
+
+struct PodPacketsRequest {
+  std::string own;
+  std::set<std::string> targets;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PodPacketsRequest, own, targets)
+
+struct VirtualIpRequest {
+  std::string address, own;
+  bool is_new = false;
+};
+void to_json(Json& json, const VirtualIpRequest& request);
+void from_json(const Json& json, VirtualIpRequest& request);
+
+/// False if its tunnel has that UDP port already. Fails if something else has.
+inline constexpr Operation<UdpListenRequest, bool> listen_for_tunnel{"udp-listen"};
+inline constexpr Operation<UdpSendRequest, void> send_udp{"udp-send"};
 /// Whom it has heard since it began to listen.
-std::set<std::string> udp_senders(Remote& remote);
-void stop_listening(Remote& remote);
-/// Throws unless it can hold the address and, if that is new, nobody else does.
-void check_virtual_ip(Remote& remote, const std::string& address, const std::string& own,
-                      bool is_new);
+inline constexpr Operation<Nothing, std::set<std::string>> udp_senders{"udp-senders"};
+inline constexpr Operation<Nothing, void> stop_listening{"udp-close"};
 
-}  // namespace agent
+/// As in host/pod_packets.h. The first call of the second begins to listen.
+inline constexpr Operation<PodPacketsRequest, void> send_pod_packets{"pod-packets-send"};
+inline constexpr Operation<Nothing, std::set<std::string>> pod_packet_senders{
+    "pod-packets-senders"};
 
-}  // namespace kcluster
+/// The interface that would hold the address. Fails if there is none, or if the address is new and
+/// another machine has it.
+inline constexpr Operation<VirtualIpRequest, std::string> check_virtual_ip{"virtual-ip"};
+
+}  // namespace kcluster::agent

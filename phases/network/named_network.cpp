@@ -38,11 +38,10 @@ std::optional<FoundAgent> find_running_agent(const Client& api) {
 NetworkManifest read_published(const ManifestSource& source, const Ports& ports) {
   try {
     return read_manifest(source, ports);
-  } catch (Error& error) {
-    if (std::string_view(error.what()).find(" has the SHA-256 ") != std::string_view::npos)
-      error.remedy =
-          "this is not the file that its project published, so check whether a proxy changes "
-          "downloads; or get the manifests in another way, and name the files";
+  } catch (WrongChecksum& error) {
+    error.remedy =
+        "this is not the file that its project published, so check whether a proxy changes "
+        "downloads; or get the manifests in another way, and name the files";
     throw;
   }
 }

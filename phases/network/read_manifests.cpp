@@ -113,7 +113,7 @@ NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports) 
   const auto text = text_of(source, ports);
   NetworkManifest manifest{source.name(), hex(sha256(text)), {}};
   if (!source.sha256.empty() && manifest.sha256 != source.sha256)
-    throw Error(
+    throw WrongChecksum(
         fmt::format("{} has the SHA-256 {}, not the expected one", manifest.name, manifest.sha256),
         "check that it is the version you mean before you change the checksum");
   if (trim(text).starts_with('<'))

@@ -1,8 +1,15 @@
 #pragma once
+#include "base/error.h"
 #include "plan/network_manifest.h"
 #include "ports/ports.h"
 
 namespace kcluster {
+
+/// A manifest does not have the SHA-256 that its source names.
+class WrongChecksum : public Error {
+ public:
+  using Error::Error;
+};
 
 /// The API objects in a manifest's text, with lists unpacked and without the fields that a server
 /// adds. Of a key that stands twice the last one counts. Throws Error for anything but objects.

@@ -28,12 +28,12 @@ class TunnelCheck {
       for (const auto& entry : unheard_)
         targets.push_back(survey_.machine(entry.first).spec.address);
       fleet_.each([&](const MachineSpec& spec, Remote& remote) {
-        agent::send_udp(remote, spec.address, targets, port_);
+        remote.call(agent::send_udp, {spec.address, targets, port_});
       });
       pause(clock, kTunnelProbeTravel);
       fleet_.each([this](const MachineSpec& spec, Remote& remote) { collect(spec, remote); });
     }
-    fleet_.each([](const MachineSpec&, Remote& remote) { agent::stop_listening(remote); });
+    fleet_.each([](const MachineSpec&, Remote& remote) { remote.call(agent::stop_listening); });
     std::vector<Finding> faults;
     for (const auto& [name, senders] : unheard_)
       faults.push_back(
@@ -48,7 +48,7 @@ class TunnelCheck {
 
  private:
   void listen(const MachineSpec& spec, Remote& remote) {
-    if (!agent::listen_for_tunnel(remote, spec.address, port_)) return;
+    if (!remote.call(agent::listen_for_tunnel, {spec.address, port_})) return;
     std::vector<std::string> others;
     for (const auto& machine : survey_.machines)
       if (machine.facts && machine.spec.name != spec.name) others.push_back(machine.spec.name);
@@ -57,7 +57,7 @@ class TunnelCheck {
   }
 
   void collect(const MachineSpec& spec, Remote& remote) {
-    const auto heard = agent::udp_senders(remote);
+    const auto heard = remote.call(agent::udp_senders);
     const std::lock_guard held(lock_);
     const auto waiting = unheard_.find(spec.name);
     if (waiting == unheard_.end()) return;

@@ -1,6 +1,7 @@
 #include "phases/network/virtual_ip_commands.h"
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "host/probe.h"
 #include "kube/client.h"
 #include "kubernetes/ports.h"

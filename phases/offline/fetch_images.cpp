@@ -6,6 +6,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "bundle/oci.h"
+#include "http/tls_errors.h"
 #include "phases/images/registry.h"
 
 namespace kcluster {
@@ -77,10 +78,8 @@ class RegistrySession {
     };
     try {
       return with_ca(server_.ca);
-    } catch (const Error& error) {
-      if (server_.ca.empty() ||
-          std::string_view(error.what()).find("certificate") == std::string::npos)
-        throw;
+    } catch (const UntrustedCertificate&) {
+      if (server_.ca.empty()) throw;
       if (auto response = attempt([&] { return with_ca(""); })) return *std::move(response.value);
       throw;
     }

@@ -4,7 +4,7 @@
 #include "node/api.h"
 #include "node/endpoint/api_balancer.h"
 #include "node/endpoint/virtual_ip.h"
-#include "plan/endpoint.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

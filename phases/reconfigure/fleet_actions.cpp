@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "node/endpoint/api_balancer.h"
 #include "phases/reconfigure/plan/fleet.h"
 #include "phases/reconfigure/send_files.h"
-#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
 #include "workloads/kube_proxy.h"

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
+#include "base/host_port.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/paths.h"
 #include "node/api.h"
 #include "observe/cluster_node.h"
 #include "observe/endpoint_node.h"
-#include "plan/endpoint.h"
 #include "status/api_balancer.h"
 
 namespace kcluster {

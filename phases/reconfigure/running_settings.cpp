@@ -121,7 +121,7 @@ Json settings_here(const Json& stored, const JoinConfiguration& member, const Po
 
 std::size_t count_refused_later(const Json& settings, const JoinConfiguration& member) {
   const auto config = node_config(settings, member);
-  const Version newest{1, known_minors().back().minor, 0};
+  const Version newest{1, newest_known_version().minor, 0};
   return refused_arguments({config.cluster, config.kubelet, config.proxy, ""}, newest).size();
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/text.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"

@@ -4,6 +4,7 @@
 
 #include "archive/unpack.h"
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/replace_address.h"
 #include "base/text.h"
@@ -27,7 +28,6 @@
 #include "phases/recovery/plan/fleet.h"
 #include "phases/reset/remove_node.h"
 #include "phases/restore/agent_calls.h"
-#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/old_nodes.h"
@@ -78,7 +78,8 @@ void check_pod_addresses(const ClusterRecovery& recovery, Members& members) {
     return each.is_member() && !recovery.restores(each.spec.name);
   };
   if (std::ranges::none_of(members.survey.machines, survives)) return;
-  const auto checked = attempt([&] { agent::recreate_misaddressed_pods(members.control_plane()); });
+  const auto checked =
+      attempt([&] { members.control_plane().call(agent::recreate_misaddressed_pods); });
   if (!checked)
     members.fleet.warn(members.survey.leader,
                        "cannot compare the pods' addresses with the backup: " + checked.why +
@@ -170,10 +171,11 @@ NotYet RunRestoreStep::missing(ActionRun& run) const {
 
 NotYet BuildData::missing(ActionRun& run) const {
   if (is_undoing)
-    return unless(!agent::has_data_set_aside(run.remote()),
+    return unless(!run.remote().call(agent::has_data_set_aside),
                   "etcd's previous data is still set aside");
-  return unless(static_cast<bool>(attempt([&] { return agent::restored_objects(run.remote()); })),
-                "it has not built the data");
+  return unless(
+      static_cast<bool>(attempt([&] { return run.remote().call(agent::restored_objects); })),
+      "it has not built the data");
 }
 
 NotYet ShareVirtualIp::missing(ActionRun& run) const {
@@ -215,7 +217,7 @@ NotYet ResolveEndpoint::missing(ActionRun& run) const {
 }
 
 void ReconnectNode::run(ActionRun& run) const {
-  run.before["start"] = run.remote().call("kubelet-start");
+  run.before["start"] = run.remote().call(agent::kubelet_start).value_or(0);
   note_kubelet_start(run);
   auto& members = run.members;
   const auto& name = run.action.machine;
@@ -239,7 +241,7 @@ void ReconnectNode::run(ActionRun& run) const {
 }
 
 NotYet ReconnectNode::missing(ActionRun& run) const {
-  if (run.remote().call("kubelet-start") == run.before.at("start"))
+  if (run.remote().call(agent::kubelet_start).value_or(0) == run.before.at("start"))
     return "its kubelet has not restarted";
   return silent_kubelet(run);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/host_port.h"
 #include "kubernetes/api_balancer.h"
 #include "plan/endpoint.h"
 #include "plan/machines/differences.h"

@@ -32,15 +32,15 @@ std::string kind_of_prefix(const std::string& prefix) {
 }
 
 Result objects_that_came_back(Remote& leader) {
-  const auto backup = agent::restored_objects(leader);
-  const auto copy = agent::etcd_data(leader).objects;
+  const auto backup = leader.call(agent::restored_objects);
+  const auto copy = leader.call(agent::etcd_data);
   if (!copy) throw Error("the copy's etcd does not respond", "there: kcluster doctor");
   Rows rows{{"KIND", "IN THE BACKUP", "IN THE COPY"}};
   auto objects = Json::object();
   for (const auto& [prefix, count] : backup) {
     const auto kind = kind_of_prefix(prefix);
     if (std::ranges::count(kTransientKinds, kind) > 0) continue;
-    const auto now = copy->contains(prefix) ? copy->at(prefix) : 0;
+    const auto now = copy->objects.contains(prefix) ? copy->objects.at(prefix) : 0;
     objects[kind] = {{"inBackup", count}, {"inCopy", now}};
     rows.push_back({kind, std::to_string(count), std::to_string(now)});
   }

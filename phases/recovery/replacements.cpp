@@ -5,12 +5,12 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "phases/backup/replacement/plan.h"
 #include "phases/restore/archived_cluster.h"
 #include "phases/restore/isolate.h"
-#include "plan/endpoint.h"
 #include "plan/machines/file_sets.h"
 
 namespace kcluster {
@@ -89,9 +89,10 @@ void fit_recovery_to(const ArchivedNode& archived, const Members& members,
   if (recovery.rehearsal != Rehearsal::none) return;
   recovery.archived_node = old.init.node.name;
   const auto& hosts = archived.record().hosts;
-  const auto line =
-      hosts.find(endpoint_host(members.file.endpoint().empty() ? old.cluster.control_plane_endpoint
-                                                               : members.file.endpoint()));
+  const auto line = hosts.find(split_host_port(members.file.endpoint().empty()
+                                                   ? old.cluster.control_plane_endpoint
+                                                   : members.file.endpoint())
+                                   .host);
   if (line == hosts.end()) return;
   // A control plane may have resolved the endpoint to its own loopback address.
   const auto& old_address = old.init.local_api.advertise_address;

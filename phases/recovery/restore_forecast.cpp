@@ -109,7 +109,7 @@ class Forecaster {
       facts.node = name;
       facts.kubelet = facts.control_plane = file_.version();
       facts.keepalived = facts.haproxy = true;
-      facts.unfinished.clear();
+      facts.unfinished = Unfinished::none;
     } else {
       attempt([&] { preview_file_sets(file_, machine, members_.fleet.at(name)); });
       if (machine.is_member()) compare_node(machine);

@@ -158,12 +158,12 @@ class RecoveryStart {
       const auto unchecked = unchecked_quorum_in(file_, members_.survey, known_);
       throw Error(unchecked.name + ": " + unchecked.what, unchecked.remedy);
     }
-    std::pair<std::string, std::int64_t> best;  // its path and its revision
+    agent::EtcdCopy best;
     std::string source, why;
     for (const auto& name : survivors_) {
-      const auto copy = attempt([&] { return agent::copy_etcd(members_.fleet.at(name)); });
+      const auto copy = attempt([&] { return members_.fleet.at(name).call(agent::copy_etcd); });
       if (!copy) members_.fleet.warn(name, "its data cannot be used: " + (why = copy.why));
-      if (!copy || (!source.empty() && copy->second <= best.second)) continue;
+      if (!copy || (!source.empty() && copy->revision <= best.revision)) continue;
       best = *copy;
       source = name;
     }
@@ -172,7 +172,7 @@ class RecoveryStart {
                   "restore a backup: " + file_.command("etcd restore") + " BACKUP");
     const auto path = temporary_directory(members_.here) / "member.db";
     const auto file = staged_.create(path, {});
-    members_.fleet.at(source).download(best.first,
+    members_.fleet.at(source).download(best.path,
                                        [&](std::string_view piece) { file->append(piece); });
     backup_.emplace(path, nullptr, staged_, Digest::optional);
     name_ = "the data of " + source;
@@ -279,8 +279,8 @@ class RecoveryStart {
     const auto cas = pins_of(pem, ca);
     for (const auto& machine : members_.survey.machines) {
       const auto& name = machine.spec.name;
-      if (machine.spec.control_plane && !machine.facts->unfinished.empty() &&
-          machine.facts->unfinished != "upgrade etcd")
+      if (machine.spec.control_plane && machine.facts->unfinished != Unfinished::none &&
+          machine.facts->unfinished != Unfinished::upgrade_etcd)
         faults.push_back(
             fault(name, "it has begun another cluster or restore", "run `kcluster reset` there"));
       if (!machine.is_member()) continue;
@@ -330,7 +330,8 @@ class RecoveryStart {
   std::string newer_member(std::int64_t revision) const {
     if (known_.has_quorum) return {};
     for (const auto& name : survivors_)
-      if (const auto own = attempt([&] { return agent::etcd_revision(members_.fleet.at(name)); });
+      if (const auto own =
+              attempt([&] { return members_.fleet.at(name).call(agent::etcd_revision); });
           own && *own > revision)
         return fmt::format("{} has revision {}; to restore that instead: {} --from-member", name,
                            *own, file_.command("etcd restore"));
@@ -368,10 +369,12 @@ class RecoveryStart {
     }
     members_.here.report.results.push_back(result);
     if (!known_.has_quorum) return;
-    const auto data =
-        attempt([&] { return agent::etcd_data(members_.fleet.at(survivors_.front())); });
-    if (!data || !data->revision) return;
-    auto lost = lost_result(lost_writes(backup_->snapshot(), seen, *data));
+    const auto data = attempt([&] {
+                        return members_.fleet.at(survivors_.front()).call(agent::etcd_data);
+                      }).value.value_or(std::nullopt);
+    if (!data) return;
+    auto lost =
+        lost_result(lost_writes(backup_->snapshot(), seen, {data->revision, data->objects}));
     members_.here.report.results.push_back(lost);
   }
 

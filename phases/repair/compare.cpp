@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/net.h"
 #include "base/text.h"
 #include "diagnosis/ailments.h"
@@ -17,7 +18,6 @@
 #include "observe/examine.h"
 #include "observe/tracked_objects.h"
 #include "phases/repair/configured_state.h"
-#include "plan/endpoint.h"
 #include "plan/pods/static_pod.h"
 #include "workflow/healthy_record.h"
 

@@ -4,6 +4,7 @@
 #include "machines/executor/action_run.h"
 #include "machines/executor/heartbeat.h"
 #include "phases/join/kubelet_certificate.h"
+#include "phases/repair/agent_calls.h"
 #include "phases/repair/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
 
@@ -67,7 +68,7 @@ void RenewKubeletCertificate::run(ActionRun& run) const {
        signed_certificate({.node = run.action.machine}, key, api, run.members.here.clock))
     chain += each.pem();
   note_kubelet_start(run);
-  run.remote().call("kubelet-certificate", {{"chain", chain}, {"key", key.pem().reveal()}});
+  run.remote().call(agent::replace_kubelet_certificate, {chain, std::string(key.pem().reveal())});
 }
 
 std::optional<std::string> RenewKubeletCertificate::missing(ActionRun& run) const {

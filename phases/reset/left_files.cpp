@@ -7,19 +7,10 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/pod_networks.h"
 #include "phases/reset/left_behind.h"
+#include "base/shell.h"
 
 namespace kcluster {
 namespace {
-
-/// A path as one word of a shell.
-std::string word(const std::string& path) {
-  if (path.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-                             "/._-~@:+") == path.npos)
-    return path;
-  std::string quoted = "'";
-  for (const char c : path) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
 
 /// One of the folders that are cleaned, or a name in one that is.
 bool managed(const Path& path, const LeftPlan& plan, const Files& files) {
@@ -85,7 +76,7 @@ std::vector<Left> left_mounts(const LeftPlan& plan, const ReadPorts& look) {
   for (const auto& mount : look.system.mounts())
     if (below_one(mount.point, plan, look.files) && !managed(mount.point, plan, look.files))
       found.push_back({fmt::format("{} mounted at {}", mount.type, mount.point.string()),
-                       "umount " + word(mount.point.string()), true});
+                       "umount " + shell_word(mount.point.string()), true});
   std::reverse(found.begin(), found.end());
   return found;
 }
@@ -138,7 +129,7 @@ std::vector<Left> left_kubeconfigs(const LeftPlan&, const ReadPorts& look) {
   for (const auto& home : homes) {
     const auto path = home + "/.kube/config";
     if (!home.empty() && look.files.look(path))
-      found.push_back({path + ", may contain this cluster's credentials", "rm " + word(path)});
+      found.push_back({path + ", may contain this cluster's credentials", "rm " + shell_word(path)});
   }
   return found;
 }

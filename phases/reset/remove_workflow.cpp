@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "config/duration.h"
@@ -16,7 +17,6 @@
 #include "observe/etcd.h"
 #include "observe/reset.h"
 #include "phases/reset/remove_node.h"
-#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "workflow/steps.h"
 #include "workloads/local_volumes.h"

@@ -11,6 +11,7 @@ struct ResetOptions {
   ResetFlags flags;
   ResetChoices choices;
   std::string kubeconfig;  ///< taken for kubeadm's sake: everything is known from this node's files
+  bool yes = false;        ///< as flags.force, but a configuration file does not exclude it
 };
 
 /// `reset`, or one phase of it.

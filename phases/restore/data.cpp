@@ -10,9 +10,9 @@
 #include "phases/backup/stored_data.h"
 #include "phases/restore/notes.h"
 #include "phases/restore/table.h"
-#include "plan/endpoint.h"
 #include "snapshot/restore.h"
 #include "status/replaced.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/net.h"
 #include "base/text.h"
@@ -15,7 +16,6 @@
 #include "node/endpoint/virtual_ip.h"
 #include "phases/reconfigure/endpoint.h"
 #include "phases/reset/remove_node.h"
-#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {

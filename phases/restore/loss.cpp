@@ -25,7 +25,7 @@ bool is_backup_newer(const MachinesFile& file, const Survey& survey, Fleet& flee
   const auto newer = attempt([&] {
     std::int64_t revision = 0;
     for (const auto& name : surviving_control_planes(survey))
-      revision = std::max(revision, agent::etcd_revision(fleet.at(name)));
+      revision = std::max(revision, fleet.at(name).call(agent::etcd_revision));
     const BackupHistories histories(
         BackupStore(file.backup->destination, file.backup->store, runner).list());
     return !histories.all().empty() && histories.all().back().revision() > revision;
@@ -54,7 +54,7 @@ std::vector<std::string> unresponsive_members(const KnownMembers& known) {
 
 KnownMembers members_known_to(const std::string& control_plane, const Survey& survey, Fleet& fleet,
                               const std::vector<std::string>& destroyed) {
-  auto known = agent::etcd_members(fleet.at(control_plane));
+  auto known = fleet.at(control_plane).call(agent::etcd_members);
   // If it responds and no quorum was seen, it has no leader: etcd has given up on the others.
   const bool can_judge = std::ranges::any_of(known.responding, [&](const std::string& member) {
     return runs_member(survey.machine(control_plane), member);
@@ -100,11 +100,8 @@ std::optional<Finding> find_loss(const MachinesFile& file, const Survey& survey,
 
 void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& survey, Fleet& fleet,
                          Runner& runner) {
-  const auto names_restore = [](const Finding& each) {
-    return each.remedy.find("etcd restore") != std::string::npos;
-  };
   if (error.exit != Exit::preflight || !error.remedy.empty() ||
-      std::ranges::any_of(error.findings, names_restore))
+      std::ranges::count(error.findings, kAboutLoss, &Finding::about) > 0)
     return;
   if (const auto loss = find_loss(file, survey, fleet, runner);
       loss && loss->weight == Finding::Weight::error)

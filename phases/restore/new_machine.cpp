@@ -40,11 +40,11 @@
 #include "phases/restore/publish.h"
 #include "phases/restore/runtime_settings.h"
 #include "phases/restore/webhooks.h"
-#include "plan/endpoint.h"
 #include "plan/images.h"
 #include "plan/machines/few_names.h"
 #include "plan/machines/old_nodes.h"
 #include "workflow/journalled.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

@@ -6,6 +6,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -19,7 +20,6 @@
 #include "node/preflight.h"
 #include "observe/etcd.h"
 #include "observe/static_pods.h"
-#include "plan/endpoint.h"
 #include "preflight/run.h"
 #include "snapshot/stored_object.h"
 #include "status/kube_proxy.h"

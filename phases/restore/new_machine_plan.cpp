@@ -6,6 +6,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/warnings.h"
@@ -24,7 +25,6 @@
 #include "phases/reconfigure/managed_files.h"
 #include "phases/restore/archived_cluster.h"
 #include "phases/restore/isolate.h"
-#include "plan/endpoint.h"
 #include "plan/pods/mounts.h"
 #include "plan/settle.h"
 

@@ -35,9 +35,9 @@ class BundleCheck {
       wanted.insert(stored_image_name(image));
     std::erase_if(wanted, [&](const auto& name) { return is_supplied(name, platform, file_); });
     if (wanted.empty()) return;
-    const auto lacking = remote.call("missing-images", {{"images", wanted}});
+    const auto lacking = remote.call(agent::missing_images, {{wanted.begin(), wanted.end()}});
     for (const auto& name : wanted) {
-      if (std::ranges::count(lacking, Json(name)) == 0) continue;
+      if (std::ranges::count(lacking, name) == 0) continue;
       note(fmt::format("the image {} for {}", name, platform), machine);
       const std::lock_guard held(lock_);
       missing_images_.insert(name);

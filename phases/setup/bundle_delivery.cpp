@@ -6,14 +6,13 @@
 #include <set>
 
 #include "base/attempt.h"
-#include "base/json_in.h"
 #include "base/text.h"
 #include "bundle/oci.h"
 #include "kubernetes/systems.h"
 #include "machines/executor/action_run.h"
 #include "manifest/template.h"
 #include "phases/images/bundle.h"
-#include "phases/images/receive.h"
+#include "phases/setup/agent_calls.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/needed_images.h"
 
@@ -26,19 +25,12 @@ const ImageTree& bundled_tree(const std::string& name, const MachinesFile& file,
   return *std::ranges::find(all, name, &ImageTree::name);
 }
 
-bool lists(const Json& answer, const char* pointer, const std::string& text) {
-  const auto& list = list_in(answer, pointer);
-  return std::find(list.begin(), list.end(), text) != list.end();
-}
-
 }  // namespace
 
-Json BundleDelivery::ask_about(const Names& images, bool with_own) const {
-  Json request{{"socket", runtime_socket(file_, machine_)}, {"images", Json::array()}};
-  for (const auto& name : images)
-    request["images"].push_back(image_document(bundled_tree(name, file_, machine_)));
-  if (with_own) request["own"] = true;
-  return remote_.call("lacking-images", request);
+ImageReport BundleDelivery::ask_about(const Names& images, bool with_own) const {
+  ImageQuery query{runtime_socket(file_, machine_), {}, with_own};
+  for (const auto& name : images) query.images.push_back(bundled_tree(name, file_, machine_));
+  return remote_.call(agent::lacking_images, query);
 }
 
 void BundleDelivery::upload(const std::string& digest, const Path& path) const {
@@ -50,14 +42,7 @@ MachineImages BundleDelivery::look_at_images() const {
   Names bundled;
   for (const auto& each : file_.bundled_images)
     if (each.architecture == architecture_of(machine_.facts->system)) bundled.push_back(each.name);
-  const auto answer = ask_about(bundled, true);
-  const auto names = [&](const char* pointer) {
-    std::set<std::string> found;
-    for (const auto& each : list_in(answer, pointer)) found.insert(string_in(each, ""));
-    return found;
-  };
-  return {names("/own"),     names("/saved"),     names("/lost"),    string_in(answer, "/sandbox"),
-          names("/lacking"), names("/differing"), names("/unpinned")};
+  return ask_about(bundled, true).images;
 }
 
 /// One by one, so that the machine needs spare room for only one.
@@ -70,27 +55,25 @@ void BundleDelivery::send_images(const LoadBundle& load, const Survey& survey) c
                 "create one for all machines: " + bundle_command(file_));
   const auto socket = runtime_socket(file_, machine_);
   for (const auto& name : images) {
-    const auto answer = ask_about({name});
-    if (!lists(answer, "/lacking", name) ||
-        (lists(answer, "/differing", name) && !load.replaced.contains(name)))
+    auto [seen, blobs] = ask_about({name});
+    if (!seen.lacking.contains(name) ||
+        (seen.differing.contains(name) && !load.replaced.contains(name)))
       continue;
     const auto& image = bundled_tree(name, file_, machine_);
-    std::set<std::string> sent;
     for (const auto& [blob, refs] : image.blobs)
-      if (lists(answer, "/blobs", blob.digest) && sent.insert(blob.digest).second)
-        upload(blob.digest, received_blob(blob));
-    remote_.call("receive-image", {{"socket", socket}, {"image", image_document(image)}});
+      if (blobs.erase(blob.digest) > 0) upload(blob.digest, received_blob(blob));
+    remote_.call(agent::receive_image, {socket, image});
   }
   auto seen = look_at_images();
-  Json request{{"socket", socket}};
-  for (const auto& name : images) request["pins"][name] = bundle.version_of(name);
-  for (const auto& name : due_images(load, seen)) request["pins"][name] = bundle.version_of(name);
+  PinRequest request{socket};
+  for (const auto& name : images) request.pins[name] = bundle.version_of(name);
+  for (const auto& name : due_images(load, seen)) request.pins[name] = bundle.version_of(name);
   if (survey.pod_images) {
     seen.own.merge(seen.saved);
     seen.own.merge(needed_images(machine_, survey));
-    request["needed"] = seen.own;
+    request.needed = seen.own;
   }
-  remote_.call("pin-images", request);
+  remote_.call(agent::pin_images, request);
 }
 
 bool BundleDelivery::has_packages() const {

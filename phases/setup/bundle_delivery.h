@@ -5,6 +5,7 @@
 
 #include "config/machines.h"
 #include "machines/transport/remote.h"
+#include "phases/images/receive.h"
 #include "phases/setup/plan/fleet.h"
 #include "plan/machines/survey.h"
 
@@ -39,7 +40,7 @@ class BundleDelivery {
     std::map<std::string, std::string> missing;
   };
 
-  Json ask_about(const Names& images, bool with_own = false) const;
+  ImageReport ask_about(const Names& images, bool with_own = false) const;
   Needed ask_apt(const Names& requests, const Path& directory) const;
   void upload(const std::string& digest, const Path& path) const;
 

@@ -123,8 +123,7 @@ void PullImages::run(ActionRun& run) const {
 
 NotYet PullImages::missing(ActionRun& run) const {
   if (!run.has_changed) return std::nullopt;
-  const std::vector<std::string> lacking =
-      run.remote().call("missing-images", {{"images", images}});
+  const auto lacking = run.remote().call(agent::missing_images, {images});
   return unless(lacking.empty(), "its runtime lacks " + join(lacking, ", "));
 }
 

@@ -8,6 +8,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "phases/images/registry.h"
+#include "phases/setup/agent_calls.h"
 #include "plan/machines/file_sets.h"
 
 namespace kcluster {
@@ -22,9 +23,8 @@ std::string manifest_path_at(const RegistryEndpoint& server, const std::string& 
                        : registry_path(server, image);
 }
 
-bool is_denied(const Json& response) {
-  return value_in(response, "/status") == kUnauthorized ||
-         value_in(response, "/status") == kForbidden;
+bool is_denied(const agent::Fetched& response) {
+  return response.status == kUnauthorized || response.status == kForbidden;
 }
 
 class MirrorCheck {
@@ -38,29 +38,29 @@ class MirrorCheck {
         remote_(remote) {}
 
   /// It asks without credentials first: some registries deny those without a challenge.
-  Json ask() const {
+  agent::Fetched ask() const {
     const auto path = manifest_path_at(server_, image_);
     auto response = fetch(server_.origin(), path, "", server_.ca);
     if (!is_denied(response)) return response;
-    const auto challenge = string_in(response, "/challenge");
+    const auto challenge = response.challenge;
     if (!asks_for_token(challenge))
       return server_.credentials ? fetch(server_.origin(), path, basic(), server_.ca) : response;
     auto issued = ask_for_token(challenge);
     // Without an image there is no scope, which a token service may refuse as well.
-    if (image_.empty() && !issued.contains("failure") &&
-        (!server_.credentials || issued.at("status") != kUnauthorized))
-      return {{"status", kOk}};
-    if (value_in(issued, "/status") != kOk) return issued;
-    const auto token = attempt([&] { return bearer_authorization(string_in(issued, "/body")); });
-    if (!token) return {{"failure", token.why}};
+    if (image_.empty() && !issued.failure &&
+        (!server_.credentials || issued.status != kUnauthorized))
+      return {kOk};
+    if (issued.status != kOk) return issued;
+    const auto token = attempt([&] { return bearer_authorization(issued.body); });
+    if (!token) return {.failure = token.why};
     return fetch(server_.origin(), path, *token, server_.ca);
   }
 
   /// "": it works.
-  std::string fault_in(const Json& response) const {
+  std::string fault_in(const agent::Fetched& response) const {
     const auto name = server_.origin() + server_.path;
-    if (response.contains("failure")) return name + ": " + string_in(response, "/failure");
-    const int status = response.at("status");
+    if (response.failure) return name + ": " + *response.failure;
+    const int status = response.status;
     if (is_denied(response) && !server_.credentials) return name + " needs credentials";
     if (is_denied(response))
       return name + " refuses the credentials" + (image_.empty() ? "" : " for " + image_);
@@ -68,8 +68,7 @@ class MirrorCheck {
     if (status == kNotFound && server_.path.empty()) return name + " is not a registry";
     if (status >= kBadRequest && status != kNotFound)
       return fmt::format("{} responds with HTTP status {}", name, status);
-    if (status == kOk && !image_.empty() &&
-        !parse_json(string_in(response, "/body")).contains("schemaVersion"))
+    if (status == kOk && !image_.empty() && !parse_json(response.body).contains("schemaVersion"))
       return name + " returns something other than the manifest of " + image_;
     return {};
   }
@@ -77,26 +76,26 @@ class MirrorCheck {
  private:
   std::string basic() const { return basic_authorization(server_); }
 
-  Json ask_for_token(const std::string& challenge) const {
+  agent::Fetched ask_for_token(const std::string& challenge) const {
     const auto request = attempt([&] { return token_request(challenge, server_); });
-    if (!request) return {{"failure", request.why}};
+    if (!request) return {.failure = request.why};
     const auto& [origin, path] = *request;
     auto response = fetch(origin, path, basic(), server_.ca);
-    if (response.contains("failure") && !server_.ca.empty())  // it may have a public certificate
+    if (response.failure && !server_.ca.empty())  // it may have a public certificate
       response = fetch(origin, path, basic(), "");
-    if (response.contains("failure"))
-      response["failure"] = "its token service " + origin + ": " + string_in(response, "/failure");
+    if (response.failure)
+      response.failure = "its token service " + origin + ": " + *response.failure;
     return response;
   }
 
-  Json fetch(const std::string& origin, const std::string& path, const std::string& authorization,
-             const std::string& ca) const {
-    Fetch request{origin, path, ca};
+  agent::Fetched fetch(const std::string& origin, const std::string& path,
+                       const std::string& authorization, const std::string& ca) const {
+    agent::FetchRequest request{origin, path, ca};
     if (origin == server_.origin() && path.find("/manifests/") != std::string::npos)
       request.accept = kManifestTypes;
     if (!authorization.empty()) request.headers.push_back("Authorization: " + authorization);
     request.proxy = proxy_to(origin, file_, exceptions_);
-    return remote_.fetch(request);
+    return remote_.call(agent::fetch, request);
   }
 
   const RegistryEndpoint& server_;
@@ -121,7 +120,7 @@ std::vector<std::string> check_registry(const Registry& registry, const Machines
     const auto response = check.ask();
     const auto fault = check.fault_in(response);
     if (!fault.empty()) faults.push_back(fault);
-    any_may_work |= fault.empty() || (image.empty() && value_in(response, "/unreachable") == true);
+    any_may_work |= fault.empty() || (image.empty() && response.unreachable);
   }
   if (!any_may_work)
     throw Error(fmt::format("it cannot pull from {}: {}", registry.name, join(faults, "; ")),

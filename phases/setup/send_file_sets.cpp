@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "host/memory_stream.h"
+#include "phases/setup/agent_calls.h"
 #include "phases/setup/containerd_config.h"
 #include "phases/setup/listed_packages.h"
 #include "phases/setup/registry_check.h"
@@ -39,16 +40,16 @@ FileSet set_named(const std::string& name, const MachinesFile& file, const SeenM
 void check_proxy(const ProxySettings& proxy, Remote& remote) {
   for (const auto& url : std::set{proxy.http, proxy.https}) {
     const auto fetch = [&](const std::string& target) {
-      return remote.fetch({.url = target, .path = "/", .proxy = proxy_url(proxy, url)});
+      return remote.call(agent::fetch,
+                         {.url = target, .path = "/", .proxy = proxy_url(proxy, url)});
     };
     auto response = fetch("http://kcluster-proxy-check.invalid");
     // Its DNS server may be slow to give up on that name; it can always resolve its own.
-    if (value_in(response, "/unreachable") == true) response = fetch(url);
-    if (response.contains("failure"))
-      throw Error(fmt::format("the proxy {} does not work from there: {}", url,
-                              string_in(response, "/failure")),
+    if (response.unreachable) response = fetch(url);
+    if (response.failure)
+      throw Error(fmt::format("the proxy {} does not work from there: {}", url, *response.failure),
                   "check `proxy`, and that the machine can reach it");
-    if (response.at("status") == kProxyLoginRequired || response.at("status") == kUnauthorized)
+    if (response.status == kProxyLoginRequired || response.status == kUnauthorized)
       throw Error(fmt::format("the proxy {} {}", url,
                               proxy.credentials ? "refuses the credentials" : "needs credentials"),
                   "check proxy.credentials");
@@ -101,7 +102,7 @@ void find_due_file_sets(const MachinesFile& file, SeenMachine& machine, Remote& 
     for (const auto& text : entry.second.warnings) fleet.warn(machine.spec.name, text);
   // A package may bring the module.
   if (machine.due_file_sets.contains(kKernelSet) && machine.due_packages.empty())
-    remote.call("check-kernel", {{"set", file_set_document(kernel_set(file))}});
+    remote.call(agent::check_kernel, {kernel_set(file)});
   if (file.is_offline()) return;  // those servers may only be there for creating the bundle
   if (machine.facts->lacks_libcurl) {
     if (file.setup.proxy || !file.setup.registries.empty())

@@ -106,36 +106,30 @@ bool has_file_set(const std::string& name, const Files& files) {
   return files.look(file_list_path(name)) || files.look(unfinished_mark({name}));
 }
 
-Json preview_file_set(const FileSet& set, const Ports& ports) {
-  std::vector<std::string> changed, removed, restarts, warnings;
-  std::map<std::string, std::string> notes, diffs;
+FileSetPreview preview_file_set(const FileSet& set, const Ports& ports) {
+  FileSetPreview preview;
   const auto edits = plan_edits(set, ports, [&](const Event& event) {
-    warnings.push_back(event.subject + ": " + event.text);
+    preview.warnings.push_back(event.subject + ": " + event.text);
   });
   for (const auto& edit : edits) {
     if (edit.path == file_list_path(set.name) || edit.path.starts_with(edited_copy_path("/")))
       continue;
-    changed.push_back(edit.path);
-    diffs[edit.path] = diff_of(edit);
-    if (auto note = note_on(edit, set); !note.empty()) notes[edit.path] = std::move(note);
-    if (edit.after.kind == FileState::Kind::absent) removed.push_back(edit.path);
+    preview.paths.push_back(edit.path);
+    preview.diffs[edit.path] = diff_of(edit);
+    if (auto note = note_on(edit, set); !note.empty()) preview.notes[edit.path] = std::move(note);
+    if (edit.after.kind == FileState::Kind::absent) preview.removed.push_back(edit.path);
   }
+  auto& restarts = preview.restarts;
   if (restarts_runtime(set, edits, ports)) restarts.push_back(runtime_of_socket(set.cri_socket));
   if (set.name == kFilesSet) {
     for (const auto* component : kControlPlanePods)
       if (reads_changed_file(component, edits, ports.files)) restarts.emplace_back(component);
     if (changes_kubelet(edits, ports.files)) restarts.emplace_back("kubelet");
   }
-  const auto settings = due_kernel_settings(set, ports);
-  return {{"due", !edits.empty() || !restarts.empty() || !settings.empty() ||
-                      ports.files.look(unfinished_mark(set))},
-          {"settings", settings},
-          {"paths", changed},
-          {"removed", removed},
-          {"restarts", restarts},
-          {"notes", notes},
-          {"diffs", diffs},
-          {"warnings", warnings}};
+  preview.settings = due_kernel_settings(set, ports);
+  preview.due = !edits.empty() || !restarts.empty() || !preview.settings.empty() ||
+                ports.files.look(unfinished_mark(set));
+  return preview;
 }
 
 void write_file_set(const FileSet& set, Ports& ports) {

@@ -43,7 +43,7 @@ NotYet other_control_plane(const std::string& version, ActionRun& run) {
   if (const auto runs = string_in(served, "/gitVersion"); !is_same_release(runs, version))
     return "its API server is still " + runs;
   const auto unfinished = run.remote().facts().unfinished;
-  return unless(unfinished != "upgrade apply" && unfinished != "upgrade node",
+  return unless(unfinished != Unfinished::upgrade_apply && unfinished != Unfinished::upgrade_node,
                 "its upgrade is still open");
 }
 
@@ -73,11 +73,11 @@ void return_to_previous(const Json& node, bool with_crio, Error& error, ActionRu
 }
 
 /// One may also have ended by itself.
-void warn_of_restarts(const Json& before, ActionRun& run) {
-  const auto now = run.remote().call("running-containers");
+void warn_of_restarts(const agent::RunningContainers& before, ActionRun& run) {
+  const auto now = run.remote().call(agent::running_containers);
   std::vector<std::string> gone;
-  for (const auto& [id, name] : before.items())
-    if (!now.contains(id)) gone.push_back(string_in(name, ""));
+  for (const auto& [id, name] : before)
+    if (!now.contains(id)) gone.push_back(name);
   if (!gone.empty())
     run.warn("these containers have stopped or restarted during the kubelet's upgrade: " +
              few_names(gone));
@@ -104,7 +104,7 @@ void UpgradeEtcd::run(ActionRun& run) const { run.step(node_command::upgrade_etc
 
 NotYet UpgradeEtcd::missing(ActionRun& run) const {
   const auto facts = run.remote().facts();
-  if (facts.unfinished == "upgrade etcd") return "the upgrade of its etcd is still open";
+  if (facts.unfinished == Unfinished::upgrade_etcd) return "the upgrade of its etcd is still open";
   if (tag.empty()) return std::nullopt;
   const auto member = facts.etcd_member.substr(0, facts.etcd_member.find('='));
   const auto release = [](const std::string& text) {
@@ -129,12 +129,13 @@ void UpgradeAddons::run(ActionRun& run) const {
     }
   run.step(node_command::upgrade_phase("addon coredns", run.file, version));
   // Where no finished upgrade has led to this version, those phases have begun one.
-  if (run.remote().facts().unfinished == "upgrade node")
+  if (run.remote().facts().unfinished == Unfinished::upgrade_node)
     run.step(node_command::upgrade_phase("post-upgrade", run.file, version));
 }
 
 NotYet UpgradeAddons::missing(ActionRun& run) const {
-  if (run.remote().facts().unfinished == "upgrade node") return "its upgrade is still open";
+  if (run.remote().facts().unfinished == Unfinished::upgrade_node)
+    return "its upgrade is still open";
   const auto left = deferred_addons(Client(run.remote().api()));
   return unless(left.empty(), "the cluster still has " + join(left, " and "));
 }
@@ -199,7 +200,8 @@ void UpgradeKubelet::run(ActionRun& run) const {
   const auto upgrade = node_command::upgrade_drained_node(run.file, crio);
   const bool is_installed = run.machine().facts->kubelet == version;
   send_crio(runtime, run);
-  const auto containers = keeps_pods ? run.remote().call("running-containers") : Json();
+  const auto containers =
+      keeps_pods ? run.remote().call(agent::running_containers) : agent::RunningContainers();
   if (!is_installed) {
     run.step(upgrade);
     const InstallPackages package{{"kubelet"}, version};

@@ -16,6 +16,7 @@
 #include "phases/upgrade/table.h"
 #include "plan/pods/mounts.h"
 #include "status/health_probes.h"
+#include "kubernetes/image_name.h"
 
 namespace kcluster {
 namespace {
@@ -74,8 +75,9 @@ void prove_pod(const UpgradedPod& wanted, const RunningPod& running, const ReadP
   auto asked = running.container.asked_image;
   // CRI-O names only one of the image's tags. No two versions of Kubernetes share an image.
   if (const auto& tag = running.container.image;
-      asked.empty() && wanted.component != "etcd" && tag.starts_with(image.substr(0, image.rfind(':') + 1)))
-    asked = tag;
+      asked.empty() && wanted.component != "etcd" && !image_tag(tag).empty() &&
+      image_repository(tag) == image_repository(image) && !image_tag(image).empty())
+    asked = image_tag(tag) == image_tag(image) ? image : tag;
   if (!asked.empty() && asked != image)
     throw differs(wanted.component, "its image is " + asked + ", not " + image);
   const auto command = pod_command(wanted.pod, wanted.component);

@@ -2,10 +2,11 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <functional>
+#include <map>
 
 #include "agent/facts.h"
 #include "base/attempt.h"
-#include "base/json_in.h"
 #include "base/parallel.h"
 #include "base/text.h"
 #include "etcd/memory_etcd.h"
@@ -15,7 +16,7 @@
 #include "host/scratch_folder.h"
 #include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
-#include "machines/transport/protocol.h"
+#include "machines/transport/agent_calls.h"
 #include "manifest/static_pod.h"
 #include "manifest/template.h"
 #include "node/api.h"
@@ -29,11 +30,12 @@
 #include "phases/check/agent_calls.h"
 #include "phases/check/objects.h"
 #include "phases/check/on_node.h"
-#include "phases/images/receive.h"
 #include "phases/init/agent_calls.h"
 #include "phases/init/upload_certs.h"
 #include "phases/join/download_certs.h"
+#include "phases/network/agent_calls.h"
 #include "phases/network/virtual_ip_commands.h"
+#include "phases/repair/agent_calls.h"
 #include "phases/repair/kubelet_credentials.h"
 #include "phases/restore/agent_calls.h"
 #include "phases/restore/lost_writes.h"
@@ -41,12 +43,14 @@
 #include "phases/restore/pod_addresses.h"
 #include "phases/restore/survivor.h"
 #include "phases/restore/table.h"
+#include "phases/setup/agent_calls.h"
 #include "phases/setup/kernel_settings.h"
 #include "phases/setup/write_file_set.h"
 #include "phases/upgrade/notes.h"
 #include "plan/restore/plan.h"
 #include "status/leftovers.h"
 #include "status/responding.h"
+#include "workflow/fleet_lock_note.h"
 #include "workflow/history.h"
 #include "workflow/node_lock.h"
 #include "workflow/own_control_plane.h"
@@ -54,6 +58,8 @@
 
 namespace kcluster {
 namespace {
+
+using agent::Nothing;
 
 constexpr std::size_t kProbesAtOnce = 64, kRequestsAtOnce = 8;
 
@@ -75,7 +81,7 @@ class NodeAgent : public Agent {
   Json answer(const Json& request, std::string& bytes) override {
     received_ = std::exchange(bytes, "");
     try {
-      Json response{{"result", (this->*operation(request.at("op")))(request)}};
+      Json response{{"result", handler(request.at("op"))(*this, request)}};
       bytes = std::exchange(sent_, "");
       return response;
     } catch (const Interrupted&) {
@@ -100,47 +106,55 @@ class NodeAgent : public Agent {
     };
   }
 
-  using Operation = Json (NodeAgent::*)(const Json&);
-  using NamedOperation = std::pair<std::string_view, Operation>;
+  using Handler = std::function<Json(NodeAgent&, const Json& request)>;
+  using Routes = std::map<std::string_view, Handler>;
+  static const Routes kRoutes;
 
-  static Operation operation(const std::string& name) {
-    const auto* found = std::ranges::find(kOperations, name, &NamedOperation::first);
-    if (found == std::end(kOperations)) throw Error("the agent has no operation " + name);
+  /// It only compiles if the member takes the operation's request and returns its result.
+  template <class In, class Out>
+  static Routes::value_type route(agent::Operation<In, Out> operation,
+                                  Out (NodeAgent::*member)(const In&)) {
+    return {operation.name, [member](NodeAgent& self, const Json& request) {
+              if constexpr (std::is_void_v<Out>)
+                return (self.*member)(request.get<In>()), Json();
+              else
+                return agent::Wire<Out>::encode((self.*member)(request.get<In>()));
+            }};
+  }
+
+  static const Handler& handler(const std::string& name) {
+    const auto found = kRoutes.find(name);
+    if (found == kRoutes.end()) throw Error("the agent has no operation " + name);
     return found->second;
   }
 
   /// Waits a moment, for the agent of a driver that has only just ended.
-  Json lock(const Json& request) {
-    if (lock_) return {};
-    const auto who = string_in(request, "/who");
-    const auto note = fmt::format("{} has been working on this machine since {}", who,
-                                  rfc3339(ports_.clock.now()));
+  void lock(const agent::LockRequest& request) {
+    if (lock_) return;
+    const auto note = fleet_lock_note({request.who, rfc3339(ports_.clock.now())});
     const auto holder = [&] { return ports_.files.read(kFleetLock).value_or(""); };
     const auto taken = [&] {
       return (lock_ = host_.lock(note)) ? std::nullopt : std::optional(holder());
     };
-    if (!try_await(ports_.clock, "the lock", Seconds(3), taken)) {
-      fleet_run_ = who;
-      remove_leftovers(ports_.files, ports_.system, ports_.clock.now(), warnings());
-      return {};
-    }
-    throw Error(holder(), fmt::format("wait for that run; the lock ends {} s after its connection",
-                                      kDriverGone.count()));
+    if (try_await(ports_.clock, "the lock", Seconds(3), taken))
+      throw Error(holder(),
+                  fmt::format("wait for that run; the lock ends {} s after its connection",
+                              kDriverGone.count()));
+    fleet_run_ = request.who;
+    remove_leftovers(ports_.files, ports_.system, ports_.clock.now(), warnings());
   }
 
-  Json leftovers(const Json&) {
+  void leftovers(const Nothing&) {
     announce_leftovers(ports_.files, ports_.system, ports_.clock.now(), warnings());
-    return {};
   }
 
-  Json record(const Json& request) {
-    auto run = parse_history_entry(request.at("run")).value();
+  void record(const agent::RecordRequest& request) {
+    auto run = request.run;
     run.pid = host_.pid();
     record_fleet_run(run, ports_.files);
-    return {};
   }
 
-  Json facts(const Json&) {
+  MachineFacts facts(const Nothing&) {
     auto facts = observe_machine(ports_.files, ports_.system, ports_.clock.now(), program_);
     facts.lacks_libcurl = !host_.has_libcurl();
     for (const auto& socket : facts.cri_sockets)
@@ -149,9 +163,8 @@ class NodeAgent : public Agent {
     return facts;
   }
 
-  /// Those of the images that no runtime of this machine has, under any spelling of their names.
-  Json missing_images(const Json& request) {
-    std::vector<std::string> images = request.at("images");
+  agent::Words missing_images(const agent::ImagesRequest& request) {
+    auto images = request.images;
     for (const auto& socket : cri_sockets(ports_.files))
       attempt([&, runtime = ports_.cri(socket)] {
         std::erase_if(images, [&](const std::string& image) { return runtime->has_image(image); });
@@ -159,221 +172,197 @@ class NodeAgent : public Agent {
     return images;
   }
 
-  /// By ID: "NAMESPACE/POD/CONTAINER".
-  Json running_containers(const Json&) {
-    auto found = Json::object();
+  agent::RunningContainers running_containers(const Nothing&) {
+    agent::RunningContainers found;
     for (const auto& each : ports_.cri(kubelet_socket(ports_.files))->containers())
       if (each.state == Container::State::running)
         found[each.id] = each.pod_namespace + "/" + each.pod_name + "/" + each.name;
     return found;
   }
 
-  Json lacking_images(const Json& request) {
-    auto answer = answer_lacking_images(request, ports_);
-    if (request.contains("own")) attempt([&] { answer["saved"] = rollback_images(ports_.files); });
-    return answer;
+  ImageReport lacking_images(const ImageQuery& query) {
+    auto report = report_images(query, ports_);
+    if (query.with_own)
+      attempt([&] {
+        for (const auto& image : rollback_images(ports_.files)) report.images.saved.insert(image);
+      });
+    return report;
   }
 
-  Json receive_image(const Json& request) {
-    receive_bundled_image(request, ports_);
-    return {};
-  }
+  void receive_image(const UploadedImage& uploaded) { receive_bundled_image(uploaded, ports_); }
 
-  Json pin_images(const Json& request) {
+  void pin_images(const PinRequest& request) {
     Ports ports = ports_;
     ports.tell = warnings();
     pin_received_images(request, ports);
-    return {};
   }
 
-  /// Null while it does not run.
-  Json kubelet_start(const Json&) {
+  std::optional<std::int64_t> kubelet_start(const Nothing&) {
     const auto since = ports_.system.running_since("kubelet");
-    return since ? Json(since->time_since_epoch().count()) : Json();
+    return since ? std::optional(since->time_since_epoch().count()) : std::nullopt;
   }
 
-  Json kube_proxy_rules(const Json& request) {
-    const auto metrics = attempt([&] { return ports_.http({request.at("url")})->get("/metrics"); });
+  bool has_kube_proxy_rules(const agent::MetricsRequest& request) {
+    const auto metrics = attempt([&] { return ports_.http({request.url})->get("/metrics"); });
     return metrics && has_written_rules(metrics->body);
   }
 
-  Json export_cas(const Json& request) {
-    return seal_shared_files({request.at("files").get<std::vector<SharedFile>>()},
-                             Secret(string_in(request, "/key")), ports_.files);
+  agent::EncryptedFiles export_cas(const agent::ExportCasRequest& request) {
+    return seal_shared_files({request.files}, Secret(request.key), ports_.files);
   }
 
-  Json import_cas(const Json& request) {
+  void import_cas(const agent::ImportCasRequest& request) {
     DownloadCertsPlan plan;
-    request.at("files").get_to(plan.files);
-    plan.key = std::make_shared<const Secret>(string_in(request, "/key"));
-    plan.sealed.data = request.at("sealed");
+    plan.files = request.files;
+    plan.key = std::make_shared<const Secret>(request.key);
+    plan.sealed.data = request.sealed;
     download_certs(plan, ports_.files);
-    return {};
   }
 
-  Json kubelet_certificate(const Json& request) {
-    replace_kubelet_certificate(request.at("chain"), Secret(string_in(request, "/key")), ports_);
-    return {};
+  void kubelet_certificate(const agent::KubeletCertificate& certificate) {
+    replace_kubelet_certificate(certificate.chain, Secret(certificate.key), ports_);
   }
 
-  Json identity(const Json&) {
+  agent::Identity identity(const Nothing&) {
     const auto host = ports_.system.facts();
-    return {
-        {"hostname", host.hostname},
-        {"defaultAddress", default_address(ports_.files, host)},
-        {"diskSize", attempt([&] { return ports_.files.space("/var").total; }).value.value_or(0)}};
+    return {host.hostname, default_address(ports_.files, host),
+            attempt([&] { return ports_.files.space("/var").total; }).value.value_or(0)};
   }
 
-  Json send_pod_packets(const Json& request) {
-    for (const auto& target : request.at("targets"))
-      host_.send_pod_packet(request.at("own"), target);
-    return {};
+  void send_pod_packets(const agent::PodPacketsRequest& request) {
+    for (const auto& target : request.targets) host_.send_pod_packet(request.own, target);
   }
 
-  Json pod_packet_senders(const Json&) { return host_.pod_packet_senders(); }
+  std::set<std::string> pod_packet_senders(const Nothing&) { return host_.pod_packet_senders(); }
 
-  Json time(const Json&) {
+  std::int64_t time(const Nothing&) {
     return std::chrono::duration_cast<Millis>(ports_.clock.now().time_since_epoch()).count();
   }
 
-  /// Those of the targets that do not answer.
-  Json probe(const Json& request) {
-    const std::vector<TcpTarget> targets = request.at("targets");
+  std::vector<TcpTarget> blocked_targets(const agent::ProbeRequest& request) {
+    const auto& targets = request.targets;
     std::vector<char> answered(targets.size());
     in_parallel(targets.size(), kProbesAtOnce,
                 [&](std::size_t i) { answered[i] = host_.answers_tcp(targets[i]) ? 1 : 0; });
-    Json silent = Json::array();
+    std::vector<TcpTarget> blocked;
     for (std::size_t i = 0; i < targets.size(); ++i)
-      if (answered[i] == 0) silent.push_back(targets[i]);
-    return silent;
+      if (answered[i] == 0) blocked.push_back(targets[i]);
+    return blocked;
   }
 
-  Json udp_listen(const Json& request) {
+  bool udp_listen(const agent::UdpListenRequest& request) {
     listener_.reset();
-    const unsigned port = request.at("port");
-    if (const auto tunnel = ports_.system.tunnel(); tunnel && tunnel->port == port) return false;
-    listener_.emplace(string_in(request, "/own"), port);
+    if (const auto tunnel = ports_.system.tunnel(); tunnel && tunnel->port == request.port)
+      return false;
+    listener_.emplace(request.own, request.port);
     return true;
   }
 
-  Json udp_send(const Json& request) {
-    for (const auto& target : request.at("targets"))
-      send_udp(request.at("own"), target, request.at("port"));
-    return {};
+  void udp_send(const agent::UdpSendRequest& request) {
+    for (const auto& target : request.targets) send_udp(request.own, target, request.port);
   }
 
-  Json udp_senders(const Json&) { return listener_ ? Json(listener_->senders()) : Json::array(); }
-
-  Json udp_close(const Json&) {
-    listener_.reset();
-    return {};
+  std::set<std::string> udp_senders(const Nothing&) {
+    return listener_ ? listener_->senders() : std::set<std::string>();
   }
 
-  Json virtual_ip(const Json& request) {
-    if (request.at("new")) check_virtual_ip(request.at("address"), request.at("own"), ports_);
-    return virtual_ip_interface(request.at("address"), request.at("own"), ports_.system);
+  void udp_close(const Nothing&) { listener_.reset(); }
+
+  std::string virtual_ip(const agent::VirtualIpRequest& request) {
+    if (request.is_new) check_virtual_ip(request.address, request.own, ports_);
+    return virtual_ip_interface(request.address, request.own, ports_.system);
   }
 
-  Json begin_check(const Json& request) {
-    check_.emplace(string_in(request, "/run"));
-    return {};
+  void begin_check(const agent::BeginCheckRequest& request) { check_.emplace(request.run); }
+
+  NodeProbes probe_from_pod(const agent::PodProbeRequest& request) {
+    return run_probes(request.task, ports_);
   }
 
-  Json probe_from_pod(const Json& request) { return run_probes(request.at("task"), ports_); }
-
-  Json network(const Json& request) {
-    return describe_network(request.at("address"), request.at("destinations"), ports_);
+  NodeNetwork network(const agent::NetworkRequest& request) {
+    return describe_network(request.address, request.destinations, ports_);
   }
 
-  Json end_check(const Json&) {
+  void end_check(const Nothing&) {
     if (const auto objects = std::exchange(check_, std::nullopt)) {
       auto api = own_client(ports_);
       objects->remove(api);
     }
-    return {};
   }
 
   /// "kcluster" is this build, and its installed copy if there is one: units and timers that a
   /// command writes name the program that ran.
-  Launch launch_of(const Json& request) const {
-    Launch launch{string_in(request, "/summary"), request.at("argv"),
-                  Secret(unbase64(string_in(request, "/input")).value_or("")), fleet_run_};
-    launch.packages = string_in(request, "/packages");
+  Launch launch_of(const agent::LaunchRequest& request) const {
+    Launch launch{request.summary, request.argv, Secret(request.input), fleet_run_};
+    launch.packages = request.packages;
     launch.is_kcluster = launch.argv.at(0) == "kcluster";
     if (launch.is_kcluster) launch.argv[0] = program_;
     return launch;
   }
 
-  Json run(const Json& request) { return host_.run(launch_of(request)); }
-  Json follow(const Json&) { return host_.follow_step(); }
+  Ending run(const agent::LaunchRequest& request) { return host_.run(launch_of(request)); }
+  void begin_step(const agent::LaunchRequest& request) { host_.start_step(launch_of(request)); }
+  bool is_step_running(const Nothing&) { return host_.running_step().has_value(); }
+  Ending end_step(const Nothing&) { return host_.follow_step(); }
 
-  Json begin_step(const Json& request) {
-    host_.start_step(launch_of(request));
-    return {};
+  Ending step(const agent::LaunchRequest& request) {
+    begin_step(request);
+    return host_.follow_step();
   }
 
-  Json is_step_running(const Json&) { return host_.running_step().has_value(); }
-  Json step(const Json& request) { return follow(begin_step(request)); }
-  Json etcd_members(const Json&) { return known_members(ports_); }
+  KnownMembers etcd_members(const Nothing&) { return known_members(ports_); }
 
-  Json etcd_data(const Json&) {
+  std::optional<agent::EtcdData> etcd_data(const Nothing&) {
     const auto now = read_live_data(*own_etcd(ports_)());
-    if (!now.revision || !now.objects) return {};
-    return {{"revision", *now.revision}, {"objects", *now.objects}};
+    if (!now.revision || !now.objects) return std::nullopt;
+    return agent::EtcdData{*now.revision, *now.objects};
   }
 
-  Json copy_etcd(const Json& request) {
-    const auto path = spool(request).get<std::string>() + "/member.db";
-    return {{"path", path}, {"revision", copy_member_database(path, ports_)}};
+  agent::EtcdCopy copy_etcd(const Nothing&) {
+    const auto path = spool({}) + "/member.db";
+    return {path, copy_member_database(path, ports_)};
   }
 
-  Json etcd_revision(const Json&) { return member_revision(ports_); }
+  std::int64_t etcd_revision(const Nothing&) { return member_revision(ports_); }
 
-  std::string last_restore() const {
-    const auto begun = read_begun_restore(ports_.files);
-    if (!begun) throw Error("this machine has no record of a restore");
-    return begun->spec.id;
+  BegunRestore last_restore() const {
+    return required(read_begun_restore(ports_.files), "this machine has no record of a restore");
   }
 
-  /// How many of each kind the backup had.
-  Json restored_objects(const Json&) {
-    return read_built(last_restore(), ports_.files).value().objects;
+  agent::ObjectCounts restored_objects(const Nothing&) {
+    return read_built(last_restore().spec.id, ports_.files).value().objects;
   }
 
-  Json data_set_aside(const Json&) {
-    const auto begun =
-        required(read_begun_restore(ports_.files), "this machine has no record of a restore");
-    const auto plan =
-        plan_restore(begun.spec, observe_restore(ports_.files, ports_.system, ports_.etcd), {});
+  bool has_data_set_aside(const Nothing&) {
+    const auto plan = plan_restore(last_restore().spec,
+                                   observe_restore(ports_.files, ports_.system, ports_.etcd), {});
     return ports_.files.look(plan.old).has_value();
   }
 
-  Json pod_addresses(const Json&) {
+  void pod_addresses(const Nothing&) {
     auto api = own_client(ports_);
-    recreate_misaddressed_pods(last_restore(), kRestartedKubeletReports, ports_.files, api,
+    recreate_misaddressed_pods(last_restore().spec.id, kRestartedKubeletReports, ports_.files, api,
                                ports_.clock, warnings());
-    return {};
   }
 
-  Json responding(const Json& request) {
-    return responding_servers(request.at("urls"), request.at("ca"), ports_.http);
+  agent::Words responding(const agent::RespondingRequest& request) {
+    return responding_servers(request.urls, request.ca, ports_.http);
   }
 
-  Json check_quorum(const Json&) {
-    if (!ports_.files.look(manifest_path("etcd"))) return {};
+  void check_quorum(const Nothing&) {
+    if (!ports_.files.look(manifest_path("etcd"))) return;
     MemoryEtcd unchanged(own_etcd(ports_)());
     spare_member_if_running(unchanged, {});
-    return {};
   }
 
   /// Throws if etcd would lose its quorum.
-  Json prepare_reboot(const Json&) {
+  void prepare_reboot(const Nothing&) {
     const auto node_lock = hold_node(ports_, std::chrono::minutes(5));
     if (ports_.files.look(manifest_path("etcd")))
       spare_member_if_running(*own_etcd(ports_)(), warnings());
     if (shutdown_seconds(ports_.files) == 0) {
       hand_over_virtual_ip(ports_.files, ports_.system, warnings());
-      return {};
+      return;
     }
     const AsidePlan plan{{"etcd", "kube-apiserver"},
                          paths::restart_aside,
@@ -381,146 +370,129 @@ class NodeAgent : public Agent {
                          ports_.system.facts().program};
     const auto runtime = [&] { return ports_.cri(plan.cri_socket); };
     stop_for_reboot(plan, runtime, ports_.files, ports_.system, warnings());
-    return {};
   }
 
-  Json attach(const Json&) {
+  std::optional<Ending> attach(const Nothing&) {
     const auto summary = host_.running_step();
-    if (!summary) return {};
+    if (!summary) return std::nullopt;
     host_.say({{"event", "notice"}, {"subject", "still running from before"}, {"text", *summary}});
-    return follow({});
+    return host_.follow_step();
   }
 
-  std::shared_ptr<Http> own_api(const Json& request) const {
+  std::shared_ptr<Http> own_api(const agent::ApiRequest& request) const {
     auto server = own_endpoint(ports_.files);
-    server.timeout = Millis(request.at("timeout").get<Millis::rep>());
+    server.timeout = Millis(request.timeout);
     return ports_.http(server);
   }
 
-  static Response forward(const Json& request, Http& server) {
-    const auto websocket = string_in(request, "/websocket"), accept = string_in(request, "/accept");
-    if (request.at("method") == "GET" && websocket.empty() && accept.empty())
-      return server.get(request.at("path"));
-    return server.send({request.at("method"), request.at("path"), request.at("body"),
-                        request.at("type"), Secrecy::secret, websocket, accept});
+  static Response forward(const agent::ApiRequest& request, Http& server) {
+    if (request.method == "GET" && request.websocket.empty() && request.accept.empty())
+      return server.get(request.path);
+    return server.send({request.method, request.path, request.body, request.type, Secrecy::secret,
+                        request.websocket, request.accept});
   }
 
-  Json api(const Json& request) {
-    const auto response = forward(request, *own_api(request));
-    return {{"status", response.status}, {"body", response.body}};
+  agent::ApiResponse api(const agent::ApiRequest& request) {
+    auto response = forward(request, *own_api(request));
+    return {response.status, std::move(response.body)};
   }
 
-  Json api_batch(const Json& batch) {
-    const auto& requests = batch.at("requests");
+  std::vector<agent::BatchResponse> api_batch(const agent::ApiBatch& batch) {
+    const auto& requests = batch.requests;
     const auto server = own_api(requests.at(0));
     std::vector<Response> responses(requests.size());
     in_parallel(requests.size(), kRequestsAtOnce, [&](std::size_t i) {
       auto response = attempt([&] { return forward(requests[i], *server); });
       responses[i] = response ? *std::move(response.value) : Response{0, response.why};
     });
-    Json result = Json::array();
+    std::vector<agent::BatchResponse> result;
     for (const auto& response : responses) {
-      result.push_back({{"status", response.status}, {"size", response.body.size()}});
+      result.push_back({response.status, response.body.size()});
       sent_ += response.body;
     }
     return result;
   }
 
-  Json preview_files(const Json& request) {
-    return preview_file_set(parse_file_set(request.at("set")), ports_);
+  FileSetPreview preview_files(const agent::FileSetRequest& request) {
+    return preview_file_set(request.set, ports_);
   }
 
-  Json check_kernel(const Json& request) {
-    check_kernel_settings(parse_file_set(request.at("set")), ports_);
-    return {};
+  void check_kernel(const agent::FileSetRequest& request) {
+    check_kernel_settings(request.set, ports_);
   }
 
-  Json write_files(const Json& request) {
+  void write_files(const agent::FileSetRequest& request) {
     Ports ports = ports_;
     ports.tell = warnings();
-    write_file_set(parse_file_set(request.at("set")), ports);
-    return {};
+    write_file_set(request.set, ports);
   }
 
-  /// How a registry or a proxy responds to this machine.
-  Json fetch(const Json& request) {
-    Endpoint server{request.at("url"), string_in(request, "/ca")};
-    if (request.contains("proxy"))
-      server.proxy = std::make_shared<const Secret>(string_in(request, "/proxy"));
-    else
-      server.location = Endpoint::Location::internet;
+  agent::Fetched fetch(const agent::FetchRequest& request) {
+    Endpoint server{request.url, request.ca};
+    server.proxy = request.proxy;
+    if (!request.proxy) server.location = Endpoint::Location::internet;
     auto response = attempt([&] {
-      return ports_.http(server)->send(
-          {.path = request.at("path"),
-           .secrecy = Secrecy::secret,
-           .accept = string_in(request, "/accept"),
-           .headers = request.value("headers", std::vector<std::string>())});
+      return ports_.http(server)->send({.path = request.path,
+                                        .secrecy = Secrecy::secret,
+                                        .accept = request.accept,
+                                        .headers = request.headers});
     });
-    if (!response) return {{"failure", response.why}, {"unreachable", response.silence}};
-    return {{"status", response->status},
-            {"body", response->body.substr(0, kTransferPiece)},
-            {"challenge", response.value->headers["www-authenticate"]}};
+    if (!response) return {.failure = response.why, .unreachable = response.silence};
+    return {response->status, response->body.substr(0, kTransferPiece),
+            response.value->headers["www-authenticate"]};
   }
 
   /// A directory on disk that ends with the connection.
-  Json spool(const Json&) {
+  std::string spool(const Nothing&) {
     spool_.emplace(ports_.files, agent_directory(kAgentCache, host_.pid()));
-    return spool_->path().string();
+    return spool_->path();
   }
 
-  Json read(const Json& request) {
-    const std::string path = request.at("path");
-    const std::uint64_t offset = request.at("offset");
+  void read_piece(const agent::PieceRequest& request) {
+    const auto& [path, offset] = request;
     const auto file = ports_.files.open(path);
     if (!file) throw Error(path + " does not exist");
     std::string piece(std::min(file->size() - std::min(offset, file->size()), kTransferPiece),
                       '\0');
     file->read(offset, piece);
     sent_ = std::move(piece);
-    return {};
   }
 
-  Json read_whole(const Json& request) {
-    sent_ = ports_.files.read(string_in(request, "/path")).value_or("");
-    return {};
+  void read_whole(const agent::PathRequest& request) {
+    sent_ = ports_.files.read(request.path).value_or("");
   }
 
-  Json has(const Json& request) {
-    return ports_.files.look(string_in(request, "/path")).has_value();
+  bool has(const agent::PathRequest& request) {
+    return ports_.files.look(request.path).has_value();
   }
 
-  Json list(const Json& request) {
-    return ports_.files.list(string_in(request, "/path")).value_or(std::vector<std::string>{});
+  agent::Words list(const agent::PathRequest& request) {
+    return ports_.files.list(request.path).value_or(agent::Words());
   }
 
-  Json remove(const Json& request) {
-    for (const auto& path : request.at("paths")) ports_.files.remove(path.get<std::string>());
-    return {};
+  void remove(const agent::RemoveRequest& request) {
+    for (const auto& path : request.paths) ports_.files.remove(path);
   }
 
-  Json make_directory(const Json& request) {
-    if (has(request) == false) ports_.files.make_dir(string_in(request, "/path"), 0700);
-    return {};
+  void make_directory(const agent::PathRequest& request) {
+    if (!has(request)) ports_.files.make_dir(request.path, 0700);
   }
 
-  Json journal(const Json& request) {
+  agent::Words journal(const agent::JournalRequest& request) {
     constexpr unsigned kLines = 12;
-    return ports_.system.journal(request.at("unit"), kLines);
+    return ports_.system.journal(request.unit, kLines);
   }
 
-  /// In pieces; an empty one ends the file, which is only kept if it is complete.
-  Json write(const Json& request) {
-    const auto path = string_in(request, "/path");
-    const std::uint64_t offset = request.at("offset");
+  void write_piece(const agent::PieceRequest& request) {
+    const auto& [path, offset] = request;
     if (std::exchange(upload_path_, path) != path || offset == 0) upload_.reset();
     if (!upload_) upload_ = ports_.files.create(path, {0600});
     auto file = std::exchange(upload_, nullptr);  // a failure must not leave it for the next file
     if (file->size() != offset)
       throw Error("a part of " + path + " did not arrive", "run the same command again");
-    if (received_.empty()) return file->keep(), Json();
+    if (received_.empty()) return file->keep();
     file->append(received_);
     upload_ = std::move(file);
-    return {};
   }
 
   void write_scripts(const Path& directory) {
@@ -530,7 +502,7 @@ class NodeAgent : public Agent {
   }
 
   /// What kcluster's package would bring: the program, its scripts and the kubelet's drop-in.
-  Json install(const Json& request) {
+  void install(const agent::InstallRequest& request) {
     auto& files = ports_.files;
     write_scripts(kAgentCache);
     // The manual names them there. The run uses the copies above, so /usr may be read-only.
@@ -543,72 +515,9 @@ class NodeAgent : public Agent {
     if (!has_own_flags && kubelet_flag(files, "--bootstrap-kubeconfig").path.empty())
       files.write(Path(paths::systemd_units) / "kubelet.service.d/10-kcluster.conf",
                   find_template("10-kcluster.conf").text, {0644});
-    files.write(string_in(request, "/program"), files.read(program_).value(), {0755});
-    program_ = string_in(request, "/program");
-    return {};
+    files.write(request.program, files.read(program_).value(), {0755});
+    program_ = request.program;
   }
-
-  static constexpr NamedOperation kOperations[] = {
-      {"lock", &NodeAgent::lock},
-      {"record", &NodeAgent::record},
-      {"facts", &NodeAgent::facts},
-      {"identity", &NodeAgent::identity},
-      {"time", &NodeAgent::time},
-      {"missing-images", &NodeAgent::missing_images},
-      {"running-containers", &NodeAgent::running_containers},
-      {"lacking-images", &NodeAgent::lacking_images},
-      {"receive-image", &NodeAgent::receive_image},
-      {"pin-images", &NodeAgent::pin_images},
-      {"kubelet-start", &NodeAgent::kubelet_start},
-      {"kube-proxy-rules", &NodeAgent::kube_proxy_rules},
-      {"probe", &NodeAgent::probe},
-      {"udp-listen", &NodeAgent::udp_listen},
-      {"udp-send", &NodeAgent::udp_send},
-      {"udp-senders", &NodeAgent::udp_senders},
-      {"udp-close", &NodeAgent::udp_close},
-      {"pod-packets-send", &NodeAgent::send_pod_packets},
-      {"pod-packets-senders", &NodeAgent::pod_packet_senders},
-      {"virtual-ip", &NodeAgent::virtual_ip},
-      {"export-cas", &NodeAgent::export_cas},
-      {"import-cas", &NodeAgent::import_cas},
-      {"kubelet-certificate", &NodeAgent::kubelet_certificate},
-      {"run", &NodeAgent::run},
-      {"step", &NodeAgent::step},
-      {"step-begin", &NodeAgent::begin_step},
-      {"step-running", &NodeAgent::is_step_running},
-      {"step-end", &NodeAgent::follow},
-      {"leftovers", &NodeAgent::leftovers},
-      {"attach", &NodeAgent::attach},
-      {"etcd-members", &NodeAgent::etcd_members},
-      {"etcd-data", &NodeAgent::etcd_data},
-      {"etcd-copy", &NodeAgent::copy_etcd},
-      {"etcd-revision", &NodeAgent::etcd_revision},
-      {"restored-objects", &NodeAgent::restored_objects},
-      {"data-set-aside", &NodeAgent::data_set_aside},
-      {"pod-addresses", &NodeAgent::pod_addresses},
-      {"responding", &NodeAgent::responding},
-      {"check-quorum", &NodeAgent::check_quorum},
-      {"prepare-reboot", &NodeAgent::prepare_reboot},
-      {"api", &NodeAgent::api},
-      {"api-batch", &NodeAgent::api_batch},
-      {"read", &NodeAgent::read},
-      {"read-whole", &NodeAgent::read_whole},
-      {"write", &NodeAgent::write},
-      {"has", &NodeAgent::has},
-      {"list", &NodeAgent::list},
-      {"remove", &NodeAgent::remove},
-      {"make-directory", &NodeAgent::make_directory},
-      {"spool", &NodeAgent::spool},
-      {"journal", &NodeAgent::journal},
-      {"install", &NodeAgent::install},
-      {"preview-files", &NodeAgent::preview_files},
-      {"check-kernel", &NodeAgent::check_kernel},
-      {"write-files", &NodeAgent::write_files},
-      {"fetch", &NodeAgent::fetch},
-      {"check-begin", &NodeAgent::begin_check},
-      {"check-probe", &NodeAgent::probe_from_pod},
-      {"check-network", &NodeAgent::network},
-      {"check-end", &NodeAgent::end_check}};
 
   AgentHost& host_;
   Ports& ports_;
@@ -622,6 +531,68 @@ class NodeAgent : public Agent {
   std::optional<CheckObjects> check_;
   std::optional<UdpListener> listener_;
 };
+
+const NodeAgent::Routes NodeAgent::kRoutes = {
+    route(agent::lock, &NodeAgent::lock),
+    route(agent::record, &NodeAgent::record),
+    route(agent::announce_leftovers, &NodeAgent::leftovers),
+    route(agent::facts, &NodeAgent::facts),
+    route(agent::identity, &NodeAgent::identity),
+    route(agent::time, &NodeAgent::time),
+    route(agent::install, &NodeAgent::install),
+    route(agent::check_quorum, &NodeAgent::check_quorum),
+    route(agent::prepare_reboot, &NodeAgent::prepare_reboot),
+    route(agent::run, &NodeAgent::run),
+    route(agent::step, &NodeAgent::step),
+    route(agent::begin_step, &NodeAgent::begin_step),
+    route(agent::is_step_running, &NodeAgent::is_step_running),
+    route(agent::end_step, &NodeAgent::end_step),
+    route(agent::attach, &NodeAgent::attach),
+    route(agent::journal, &NodeAgent::journal),
+    route(agent::read_piece, &NodeAgent::read_piece),
+    route(agent::read_whole, &NodeAgent::read_whole),
+    route(agent::write_piece, &NodeAgent::write_piece),
+    route(agent::has, &NodeAgent::has),
+    route(agent::list, &NodeAgent::list),
+    route(agent::remove, &NodeAgent::remove),
+    route(agent::make_directory, &NodeAgent::make_directory),
+    route(agent::spool, &NodeAgent::spool),
+    route(agent::preview_files, &NodeAgent::preview_files),
+    route(agent::write_files, &NodeAgent::write_files),
+    route(agent::missing_images, &NodeAgent::missing_images),
+    route(agent::running_containers, &NodeAgent::running_containers),
+    route(agent::kubelet_start, &NodeAgent::kubelet_start),
+    route(agent::has_kube_proxy_rules, &NodeAgent::has_kube_proxy_rules),
+    route(agent::blocked_targets, &NodeAgent::blocked_targets),
+    route(agent::responding, &NodeAgent::responding),
+    route(agent::api, &NodeAgent::api),
+    route(agent::api_batch, &NodeAgent::api_batch),
+    route(agent::listen_for_tunnel, &NodeAgent::udp_listen),
+    route(agent::send_udp, &NodeAgent::udp_send),
+    route(agent::udp_senders, &NodeAgent::udp_senders),
+    route(agent::stop_listening, &NodeAgent::udp_close),
+    route(agent::send_pod_packets, &NodeAgent::send_pod_packets),
+    route(agent::pod_packet_senders, &NodeAgent::pod_packet_senders),
+    route(agent::check_virtual_ip, &NodeAgent::virtual_ip),
+    route(agent::fetch, &NodeAgent::fetch),
+    route(agent::check_kernel, &NodeAgent::check_kernel),
+    route(agent::lacking_images, &NodeAgent::lacking_images),
+    route(agent::receive_image, &NodeAgent::receive_image),
+    route(agent::pin_images, &NodeAgent::pin_images),
+    route(agent::export_cas, &NodeAgent::export_cas),
+    route(agent::import_cas, &NodeAgent::import_cas),
+    route(agent::replace_kubelet_certificate, &NodeAgent::kubelet_certificate),
+    route(agent::etcd_members, &NodeAgent::etcd_members),
+    route(agent::etcd_data, &NodeAgent::etcd_data),
+    route(agent::etcd_revision, &NodeAgent::etcd_revision),
+    route(agent::copy_etcd, &NodeAgent::copy_etcd),
+    route(agent::restored_objects, &NodeAgent::restored_objects),
+    route(agent::has_data_set_aside, &NodeAgent::has_data_set_aside),
+    route(agent::recreate_misaddressed_pods, &NodeAgent::pod_addresses),
+    route(agent::begin_check, &NodeAgent::begin_check),
+    route(agent::probe_from_pod, &NodeAgent::probe_from_pod),
+    route(agent::describe_network, &NodeAgent::network),
+    route(agent::end_check, &NodeAgent::end_check)};
 
 }  // namespace
 

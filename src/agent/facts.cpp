@@ -62,15 +62,26 @@ bool has_open_etcd_upgrade(const Files& files) {
          change.writes(manifest_path("etcd"));
 }
 
-std::string unfinished_command(const Files& files) {
+Unfinished unfinished_command(const Files& files) {
   for (const auto command : {Journaled::init, Journaled::join})
     if (const auto journal = read_journal(files, command); journal && !journal->finished)
-      return command == Journaled::init ? "init" : "join";
+      return command == Journaled::init ? Unfinished::init : Unfinished::join;
   if (const auto upgrade = read_upgrade(files);
       upgrade && upgrade->state == BegunUpgrade::State::open)
-    return upgrade->saved.choices.whole ? "upgrade apply" : "upgrade node";
-  if (has_open_etcd_upgrade(files)) return "upgrade etcd";
-  return read_drained(files) ? "drain" : "";
+    return upgrade->saved.choices.whole ? Unfinished::upgrade_apply : Unfinished::upgrade_node;
+  if (has_open_etcd_upgrade(files)) return Unfinished::upgrade_etcd;
+  return read_drained(files) ? Unfinished::drain : Unfinished::none;
+}
+
+BackupTimerState observe_backup_timer_files(const Files& files) {
+  const auto unit = [&](const char* kind) {
+    return files.read(fmt::format("{}/{}.{}", paths::systemd_units, etcd_backup_timer, kind))
+        .value_or("");
+  };
+  BackupTimerState state{unit("service"), unit("timer"), {}};
+  for (const auto& name : files.list(kBackupTimerFiles).value_or(std::vector<std::string>{}))
+    state.checksums[name] = hex(sha256(files.read(kBackupTimerFiles / name).value_or("")));
+  return state;
 }
 
 void observe_member(const Files& files, MachineFacts& facts) {
@@ -186,14 +197,9 @@ MachineFacts observe_machine(const Files& files, const System& system, Time now,
   facts.balanced_servers = balanced_servers(files);
   facts.services = observe_services(files, system, now);
   facts.unfinished = unfinished_command(files);
-  if (facts.unfinished == "upgrade apply" || facts.unfinished == "upgrade node")
+  if (facts.unfinished == Unfinished::upgrade_apply || facts.unfinished == Unfinished::upgrade_node)
     facts.upgrade_target = read_upgrade(files)->spec.to;
-  for (const auto* kind : {"service", "timer"})
-    facts.backup_units +=
-        files.read(fmt::format("{}/{}.{}", paths::systemd_units, etcd_backup_timer, kind))
-            .value_or("");
-  for (const auto& name : files.list(kBackupTimerFiles).value_or(std::vector<std::string>{}))
-    facts.backup_units += hex(sha256(files.read(kBackupTimerFiles / name).value_or("")));
+  facts.backup_timer = observe_backup_timer_files(files);
   facts.owes_backup = files.look(paths::backup_due).has_value();
   facts.bridge_timer = has_bridge_timer(files);
   if (const auto init = read_journal(files);

@@ -61,8 +61,6 @@ std::optional<std::vector<std::string>> weak_suites(const TlsSeen& seen);
 /// What to name: strong suites that every Kubernetes version knows.
 std::vector<std::string> strong_suites();
 
-/// As a shell takes it; usual paths and names stay as they are.
-std::string shell_word(const std::string& text);
 
 /// No wider mode; what is not there needs none.
 Verdict modes_within(const AuditEvidence& seen, const Paths& paths, unsigned widest);

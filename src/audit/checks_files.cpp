@@ -71,13 +71,6 @@ Verdict check_files(const AuditEvidence& seen, const Paths& paths, const FileChe
 
 }  // namespace
 
-std::string shell_word(const std::string& text) {
-  const bool usual = std::all_of(text.begin(), text.end(), [](unsigned char c) {
-    return std::isalnum(c) || std::string_view("/._-+").find(char(c)) != std::string_view::npos;
-  });
-  return usual ? text : shell_quoted(text);
-}
-
 Verdict modes_within(const AuditEvidence& seen, const Paths& paths, unsigned widest) {
   return check_files(
       seen, paths,

@@ -6,6 +6,8 @@
 #include "base/net.h"
 #include "base/text.h"
 #include "kubernetes/names.h"
+#include "base/shell.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -137,9 +139,7 @@ Verdict proxy_keeps_to_itself(const AuditEvidence& seen) {
   const auto& address = **told;
   if (address.empty()) return met("metricsBindAddress is not set, which means 127.0.0.1:10249");
   const auto words = "metricsBindAddress: " + address;
-  const auto host = address.substr(0, address.rfind(':'));
-  const bool bracketed = host.starts_with("[") && host.ends_with("]");
-  const auto ip = parse_ip(bracketed ? host.substr(1, host.size() - 2) : host);
+  const auto ip = parse_ip(split_host_port(address).host);
   if (ip && ip->loopback()) return met(words);
   return unmet_proxy_setting(words, {{"metricsBindAddress", "127.0.0.1:10249"}});
 }

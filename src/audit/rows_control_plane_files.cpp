@@ -2,6 +2,7 @@
 #include "audit/rows.h"
 #include "audit/verdicts.h"
 #include "kubernetes/paths.h"
+#include "base/shell.h"
 
 namespace kcluster {
 namespace {

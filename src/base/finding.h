@@ -12,6 +12,8 @@ struct Finding {
   std::string place;   ///< "file:line" for configuration, else empty
   std::string what;    ///< what is wrong, one sentence without a full stop
   std::string remedy;  ///< what to do, possibly a command to paste; may be empty
+  /// For code that picks out a finding: the image, file or condition that it is about. Not shown.
+  std::string about = {};
 };
 
 /// What one check of a table came to; no findings: all is well.

@@ -14,8 +14,9 @@ std::string shell_quoted(std::string_view word) {
 
 std::string shell_word(std::string_view word) {
   constexpr std::string_view kPlain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:";
-  const bool plain = !word.empty() && word.find_first_not_of(kPlain) == word.npos;
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:+@%,=";
+  const bool plain = !word.empty() && word.find_first_not_of(kPlain) == word.npos &&
+                     word.front() != '=' && word.front() != '%';  // zsh and fish expand these
   return plain ? std::string(word) : shell_quoted(word);
 }
 

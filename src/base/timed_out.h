@@ -16,13 +16,13 @@ struct TimedAttempt : Attempt<T> {
 };
 
 /// As attempt(), for whoever judges by the outcome.
-template <class Look>
+template <class Late = TimedOut, class Look>
 auto attempt_in_time(Look&& look) -> TimedAttempt<std::decay_t<std::invoke_result_t<Look>>> {
   bool late = false;
   auto made = attempt([&] {
     try {
       return look();
-    } catch (const TimedOut&) {
+    } catch (const Late&) {
       late = true;
       throw;
     }

@@ -22,7 +22,20 @@ void read_dry_run(const CLI::App& command, Globals& globals) {
   if (flag->count() > 0) globals.dry_run = CLI::detail::to_flag_value(flag->results().back()) > 0;
 }
 
+std::string fault_of_switch(const std::string& value) {
+  for (const char* known : {"true", "false", "t", "f", "1", "0"})
+    if (value == known) return "";
+  return "\"" + value + "\" is neither true nor false";
+}
+
 }  // namespace
+
+void add_switch(CLI::App& command, const char* name, std::optional<bool>& target,
+                const char* summary) {
+  command.add_flag_function(
+       name, [&target](std::int64_t count) { target = count > 0; }, summary)
+      ->check(fault_of_switch, "");
+}
 
 CLI::Option* add_dry_run(CLI::App& command, const char* summary) {
   // Bound to a bool, so that the parser rejects a value such as kubectl's --dry-run=client.

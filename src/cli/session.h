@@ -3,6 +3,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <optional>
 
 #include "cli/cli11.h"
 
@@ -41,6 +42,9 @@ void add_kubeconfig(CLI::App& command, std::string& kubeconfig);
 
 /// The value of --timeout. Throws Error (exit usage).
 std::chrono::milliseconds parse_timeout(const std::string& text);
+
+/// --NAME and --NAME=false; nullopt: neither was typed.
+void add_switch(CLI::App& command, const char* name, std::optional<bool>& target, const char* summary);
 
 /// Declares --dry-run. The command's runner gets its value; the command need not look at it.
 CLI::Option* add_dry_run(CLI::App& command,

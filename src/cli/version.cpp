@@ -41,7 +41,7 @@ Json facts(const Version& version) {
 Version kubernetes_version(const Globals& globals) {
   LocalRunner runner(globals);
   const auto kubelet = Version::parse(kubelet_version(runner.ports().system).value_or(""));
-  return kubelet && find_minor(*kubelet) ? *kubelet : Version{1, known_minors().back().minor, 0};
+  return kubelet && find_minor(*kubelet) ? *kubelet : Version{1, newest_known_version().minor, 0};
 }
 
 void print_version(const Globals& globals) {

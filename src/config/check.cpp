@@ -231,7 +231,14 @@ class Checker {
   }
 
   void check_duration(const Json& value, const std::string& pointer) {
-    if (value.is_string() && parse_duration(value.get_ref<const std::string&>())) return;
+    const auto text = string_in(value, "");
+    if (const auto duration = parse_duration(text)) {
+      // kubeadm and the components must be able to read their own kinds.
+      if (text.find('d') != text.npos && string_in(yaml_.root, "/apiVersion").find(".k8s.io/") != text.npos)
+        faults_.error(yaml_, pointer, "Kubernetes' own formats have no unit for days",
+                      "write " + duration_text(*duration));
+      return;
+    }
     faults_.error(yaml_, pointer, fmt::format("expected {}", expected(Type::duration)),
                   "use hours, minutes and seconds with their units: 8760h, 1h30m, 90s");
   }

@@ -69,8 +69,10 @@ const Kind* kind_of(const YamlDocument& yaml, Faults& faults, Others others) {
   for (const auto& kind : known_kinds())
     if (kind.api_version == version && kind.name == name) return &kind;
   if (others == Others::passed_over && is_foreign(version, name)) {
-    faults.warning(yaml, "/kind",
-                   fmt::format("{} of {} is not for kubeadm, ignored", name, version));
+    faults.place(yaml, {.weight = Finding::Weight::warning,
+                        .name = "kind",
+                        .what = fmt::format("{} of {} is not for kubeadm, ignored", name, version),
+                        .about = std::string(version)});
     return nullptr;
   }
   note_unknown(yaml, version, name, faults);

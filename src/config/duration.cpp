@@ -16,7 +16,8 @@ struct Unit {
 // Longer names first: "ms" is not "m" and an "s".
 constexpr Unit kUnits[] = {
     {"ns", 1},         {"us", 1'000},        {"\u00b5s", 1'000},    {"\u03bcs", 1'000},
-    {"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}, {"h", 3'600'000'000'000}};
+    {"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}, {"h", 3'600'000'000'000},
+    {"d", 86'400'000'000'000}};
 
 bool digit(char c) { return c >= '0' && c <= '9'; }
 
@@ -100,11 +101,9 @@ std::string duration_text(Duration duration) {
 }
 
 std::optional<std::chrono::seconds> parse_retention(std::string_view text) {
-  const bool days = text.ends_with('d');
-  const auto span =
-      parse_duration(days ? std::string(text.substr(0, text.size() - 1)) + "h" : std::string(text));
+  const auto span = parse_duration(text);
   if (!span || *span < std::chrono::seconds(1)) return std::nullopt;
-  const auto kept = std::chrono::duration_cast<std::chrono::seconds>(*span) * (days ? 24 : 1);
+  const auto kept = std::chrono::duration_cast<std::chrono::seconds>(*span);
   if (kept > std::chrono::years(100)) return std::nullopt;
   return kept;
 }

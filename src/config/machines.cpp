@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -474,9 +475,7 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   const auto earlier = faults.settle();
 
   auto loaded = load_init(source_text, source);
-  std::erase_if(loaded.warnings, [](const Finding& each) {
-    return each.what.find(kMachinesApi) != std::string::npos;
-  });
+  std::erase_if(loaded.warnings, [](const Finding& each) { return each.about == kMachinesApi; });
   file.warnings = std::move(loaded.warnings);
   file.config = std::move(loaded.config);
   check_endpoint_port(documents.front(), file, faults);

@@ -9,6 +9,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -31,10 +32,9 @@ std::string scalar_in(const Json& object, const std::string& pointer) {
 
 /// What is no plain name, such as a template, becomes a placeholder.
 std::string ssh_target(const std::string& user, const std::string& host, const std::string& port) {
-  const auto bracketed = host.find(':') == std::string::npos ? host : "[" + host + "]";
   if (host.empty() || !is_ssh_name(user + host + port)) return "USER@HOST";
-  const auto target = (user.empty() ? "" : user + "@") +
-                      (port.empty() || port == "22" ? host : bracketed + ":" + port);
+  const auto target =
+      (user.empty() ? "" : user + "@") + HostPort{host, port == "22" ? "" : port}.text();
   return target.find('[') == std::string::npos ? target : shell_quoted(target);
 }
 

@@ -125,7 +125,7 @@ Config init_defaults() {
   config.init.node.name = "node";
   config.init.node.cri_socket = "unix:///var/run/containerd/containerd.sock";
   // as kubeadm prints it, without v
-  config.cluster.kubernetes_version = "1." + std::to_string(known_minors().back().minor) + ".0";
+  config.cluster.kubernetes_version = "1." + std::to_string(newest_known_version().minor) + ".0";
   return config;
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/net.h"
 #include "base/text.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -25,21 +26,6 @@ bool is_port(std::string_view text) {
 
 bool is_host(std::string_view text) { return parse_ip(text) || is_dns_subdomain(text); }
 
-/// "host:port" and "[host]:port" in two; a text with no port, or several colons, is a host alone.
-std::optional<HostPort> split_host_port(std::string_view text) {
-  if (!text.empty() && text.front() == '[') {
-    const auto end = text.find(']');
-    if (end == text.npos || !parse_ip(text.substr(1, end - 1))) return std::nullopt;
-    const auto rest = text.substr(end + 1);
-    if (rest.empty() || rest.front() != ':') return std::nullopt;
-    return HostPort{std::string(text.substr(1, end - 1)), std::string(rest.substr(1))};
-  }
-  const auto colon = text.find(':');
-  if (colon == text.npos || text.find(':', colon + 1) != text.npos)
-    return HostPort{std::string(text), ""};
-  return HostPort{std::string(text.substr(0, colon)), std::string(text.substr(colon + 1))};
-}
-
 /// a-z and 0-9 in runs, joined by ".", "_", "__" or any number of "-".
 bool is_repository_part(std::string_view text) {
   if (text.empty() || !small(text.front()) || !small(text.back())) return false;
@@ -55,15 +41,10 @@ bool is_repository_part(std::string_view text) {
 }
 
 bool is_registry(std::string_view text) {
-  if (!text.empty() && text.front() == '[') {
-    const auto end = text.find(']');
-    if (end == text.npos || !parse_ip(text.substr(1, end - 1))) return false;
-    const auto rest = text.substr(end + 1);
-    return rest.empty() || (rest.front() == ':' && is_port(rest.substr(1)));
-  }
-  const auto colon = text.find(':');
-  if (colon != text.npos && !is_port(text.substr(colon + 1))) return false;
-  for (const auto& label : split(text.substr(0, colon), '.')) {
+  const auto [host, port] = split_host_port(text);
+  if (text.ends_with(':') || (!port.empty() && !is_port(port))) return false;
+  if (text.starts_with('[')) return parse_ip(host).has_value();
+  for (const auto& label : split(host, '.')) {
     const auto fits = [](char c) { return alphanumeric(c) || c == '-'; };
     if (label.empty() || !all(label, fits) || label.front() == '-' || label.back() == '-')
       return false;
@@ -73,15 +54,10 @@ bool is_registry(std::string_view text) {
 
 }  // namespace
 
-std::string HostPort::text() const {
-  if (port.empty()) return host;
-  return (host.find(':') == host.npos ? host : "[" + host + "]") + ":" + port;
-}
-
 std::optional<HostPort> parse_host_port(std::string_view text) {
   auto parts = split_host_port(text);
-  if (!parts || !is_host(parts->host)) return std::nullopt;
-  if (!parts->port.empty() && !is_port(parts->port)) return std::nullopt;
+  if (text.starts_with('[') && (!parse_ip(parts.host) || text.ends_with(']'))) return std::nullopt;
+  if (!is_host(parts.host) || (!parts.port.empty() && !is_port(parts.port))) return std::nullopt;
   return parts;
 }
 

@@ -4,15 +4,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/host_port.h"
+
 namespace kcluster {
-
-/// A control-plane endpoint in its parts; an IPv6 address has lost its brackets.
-struct HostPort {
-  std::string host;
-  std::string port;  ///< "" when there was none
-
-  std::string text() const;  ///< "host:port", "[fd00::1]:6443"; the host alone without a port
-};
 
 /// "host", "host:port", "10.0.0.1:6443", "[fd00::1]:6443", "fd00::1"; the host is an IP address or
 /// an RFC 1123 name in lower case, the port is 1 to 65535. nullopt when it is none of these.

@@ -237,8 +237,8 @@ class GrpcCri : public Cri, public RuntimeFacts {
   // it took the call, so it runs: to start it would not help
   void complain(const std::string& doing) const {
     if (line_.stop().stop_requested()) throw Interrupted();
-    throw Silence(fmt::format("{}: the container runtime at {} {} {} s", doing, socket_,
-                              does_not_respond, kLook.count()),
+    throw RuntimeHangs(fmt::format("{}: the container runtime at {} does not respond within {} s",
+                                   doing, socket_, kLook.count()),
                   "restart the container runtime, for example: systemctl restart containerd");
   }
 

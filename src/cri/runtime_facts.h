@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/error.h"
 #include "cri/cri.h"
 
 namespace kcluster {
@@ -30,7 +31,10 @@ std::uint64_t image_size_of(const Cri& cri, const std::string& image);
 /// The settings in what a runtime's verbose status says of its "config" (JSON).
 RuntimeSettings parse_settings(const std::string& config);
 
-/// In the words of a Silence whose runtime took the call and did not answer it: it runs, but hangs.
-inline constexpr std::string_view does_not_respond = "does not respond within";
+/// The runtime took the call and did not respond: it runs, but hangs.
+class RuntimeHangs : public Silence {
+ public:
+  using Silence::Silence;
+};
 
 }  // namespace kcluster

@@ -81,7 +81,7 @@ void fit_to_offline_node(std::string_view name, Proof& proof) {
         "this node has its images from a bundle: `kcluster apply --file FILE` loads what it has "
         "lost, as does `kcluster bundle load FILE` here; if the bundle lacks the image, create it "
         "again with `--image NAME`";
-  else if (proof.remedy.find("set-ntp") != std::string::npos)
+  else if (name == "clock" || name == "clock-unsynchronised" || name == "not-yet-valid")
     proof.remedy += "; without a time server, set the clock with `date -s 'YYYY-MM-DD hh:mm:ss'`";
 }
 

@@ -112,8 +112,8 @@ struct Examination {
   /// A static pod by its own health endpoint.
   struct Component {
     std::string name, why;
+    bool refuses_anonymous = false;
     bool well() const { return why.empty(); }
-    bool refuses_anonymous() const { return why.ends_with(" answers 401"); }
   };
   struct EtcdSide {
     std::optional<EtcdHealth> health;

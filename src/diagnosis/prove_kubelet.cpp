@@ -66,7 +66,7 @@ MaybeProof prove_token_expired(const Examination& seen) {
                "its bootstrap token is no longer valid, so the kubelet gets no certificate",
                {kubelet.bootstrap_refused},
                "run `kcluster join-command` on a control plane, then on this node `kcluster reset "
-               "--force` and the printed command"};
+               "--yes` and the printed command"};
 }
 
 MaybeProof prove_kubelet_unreadable(const Examination& seen) {

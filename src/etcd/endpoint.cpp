@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/net.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -53,12 +54,9 @@ EtcdEndpoint parse_etcd_endpoint(std::string_view url) {
   const bool known = tls || rest.starts_with("http://");
   if (known) rest.remove_prefix(tls ? 8 : 7);
   made.authority = rest;
-  const auto colon = rest.rfind(':');
-  std::string_view host = rest.substr(0, colon);
-  const bool bracketed = host.starts_with('[') && host.ends_with(']');
-  if (bracketed) host = host.substr(1, host.size() - 2);
+  const auto [host, port] = split_host_port(rest);
   made.host = host;
-  if (!known || colon == rest.npos || !is_port(rest.substr(colon + 1)) || !is_host(host, bracketed))
+  if (!known || !is_port(port) || !is_host(host, rest.starts_with('[')))
     throw Error(fmt::format("invalid etcd endpoint \"{}\"", url),
                 "use the format https://192.168.1.20:2379", Exit::usage);
   return made;

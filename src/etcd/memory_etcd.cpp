@@ -8,6 +8,7 @@
 #include "etcd/endpoint.h"
 #include "etcd/refusal.h"
 #include "etcd/refusal_text.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -22,8 +23,7 @@ using Hold = std::scoped_lock<std::mutex>;
 
 std::string client_url_like(const std::string& peer_url) {
   const auto peer = parse_etcd_endpoint(peer_url);
-  const auto colon = peer.authority.rfind(':');
-  return peer.url.substr(0, peer.url.find("://") + 3) + peer.authority.substr(0, colon) + ":2379";
+  return peer.url.substr(0, peer.url.find("://") + 3) + host_port(peer.host, 2379);
 }
 
 EtcdStatus any_status(const Etcd& etcd) {

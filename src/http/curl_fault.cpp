@@ -4,6 +4,7 @@
 
 #include "base/timed_out.h"
 #include "base/text.h"
+#include "http/tls_errors.h"
 
 namespace kcluster {
 namespace {
@@ -32,9 +33,10 @@ std::string certificate_remedy(const TransferFault& fault) {
   return "check the address, the CA certificate and both clocks";
 }
 
+template <class Thrown = Error>
 [[noreturn]] void throw_error(const TransferFault& fault, const std::string& what,
                               std::string remedy) {
-  throw Error(fmt::format("{}: {}: {}", fault.url, what, fault.text), std::move(remedy));
+  throw Thrown(fmt::format("{}: {}: {}", fault.url, what, fault.text), std::move(remedy));
 }
 
 }  // namespace
@@ -58,13 +60,13 @@ void throw_fault(const TransferFault& fault) {
       throw TimedOut(fmt::format("no response from {} in time: {}", fault.url, fault.text),
                      "it may be busy: run the same command again");
     case Kind::certificate:
-      throw_error(fault, "its certificate is not trusted", certificate_remedy(fault));
+      throw_error<UntrustedCertificate>(fault, "its certificate is not trusted", certificate_remedy(fault));
     case Kind::our_credentials:
       throw_error(
           fault, "the server rejected the client certificate",
           "check that it is signed by the server's CA, has not expired, and matches its key");
     case Kind::tls:
-      throw_error(fault, "no TLS connection", "check that this port supports TLS 1.2 or newer");
+      throw_error<NoTls>(fault, "no TLS connection", "check that this port supports TLS 1.2 or newer");
     case Kind::too_large:
       throw_error(fault, "the response is larger than " + size_limit_text(fault.largest_body),
                   "check that this is the right address");

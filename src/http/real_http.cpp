@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "http/curl_fault.h"
 #include "http/curl_options.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -218,11 +219,9 @@ class CurlHttp : public Http {
   // with a server name the URL carries it (for SNI and the check) and the connection goes elsewhere
   std::string host_url() const {
     if (endpoint_.server_name.empty()) return endpoint_.url;
-    const auto scheme = endpoint_.url.find("://");
-    const auto port = endpoint_.url.rfind(':');
-    const bool has_port = port > scheme && endpoint_.url.find(']', port) == std::string::npos;
-    return endpoint_.url.substr(0, scheme + 3) + endpoint_.server_name +
-           (has_port ? endpoint_.url.substr(port) : "");
+    const auto port = split_host_port(url_endpoint(endpoint_.url)).port;
+    return endpoint_.url.substr(0, endpoint_.url.find("://") + 3) +
+           HostPort{endpoint_.server_name, port}.text();
   }
 
   Lines connect_to() const {

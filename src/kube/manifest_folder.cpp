@@ -20,13 +20,6 @@ namespace {
 
 constexpr const char* kAway = "/root/";
 
-/// As a shell takes it, in quotes only where it needs them.
-std::string plain_word(const std::string& word) {
-  constexpr const char* kPlain =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/._-+:@%,=";
-  return word.find_first_not_of(kPlain) == word.npos ? word : shell_quoted(word);
-}
-
 std::string path_of(const std::string& name) { return std::string(paths::manifests) + "/" + name; }
 
 bool is_component(std::string_view name) {
@@ -113,11 +106,11 @@ std::string StrayManifest::what() const {
 }
 
 std::string StrayManifest::move_away() const {
-  return fmt::format("mv {} {}", plain_word(path), kAway);
+  return fmt::format("mv {} {}", shell_word(path), kAway);
 }
 
 std::string StrayManifest::remedy() const {
-  return alone ? fmt::format("mv {} {}", plain_word(path), original) : move_away();
+  return alone ? fmt::format("mv {} {}", shell_word(path), original) : move_away();
 }
 
 std::vector<StrayManifest> stray_manifests(const Files& files) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/net.h"
 #include "base/text.h"
@@ -37,9 +38,7 @@ std::string control_plane_of_worker(const Files& files) {
   const auto config =
       one_mapping(files.read(paths::kubelet_conf).value_or(""), paths::kubelet_conf);
   const auto url = string_in(config.value_or(Json()), "/clusters/0/cluster/server");
-  auto host = url.substr(std::min(url.find("//"), url.size()));
-  host.erase(0, host.find_first_not_of("/["));
-  host = host.substr(0, host.find(']') != host.npos ? host.find(']') : host.find_first_of(":/"));
+  const auto host = url_host(url);
   return host.empty() || is_loopback_host(host) ? "" : named_host(host, files);
 }
 

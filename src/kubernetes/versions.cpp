@@ -32,7 +32,7 @@ constexpr MinorVersions kMinors[] = {
     // 38: v1.38.0-rc.0
     {38, "3.7.3-0", "v1.15.0", "3.10.2", 0},
 };
-// Of later minors only pre-releases are accepted: their rows may still change.
+// Later minors are known from their release candidates. They are accepted, but never a default.
 constexpr unsigned kNewestRelease = 37;
 
 bool number(std::string_view text, unsigned& out) {
@@ -103,12 +103,17 @@ std::strong_ordering Version::operator<=>(const Version& other) const {
   return order_pre(pre, other.pre);
 }
 
-std::span<const MinorVersions> known_minors() {
-  return std::span(kMinors).first(kNewestRelease - kMinors[0].minor + 1);
+std::span<const MinorVersions> known_minors() { return kMinors; }
+
+Version newest_known_version() {
+  return {1, kNewestRelease, find_minor({1, kNewestRelease})->patch};
+}
+
+bool is_known_only_as_candidate(const Version& version) {
+  return version.minor > kNewestRelease && version.pre.empty() && find_minor(version) != nullptr;
 }
 
 const MinorVersions* find_minor(const Version& version) {
-  if (version.minor > kNewestRelease && version.pre.empty()) return nullptr;
   for (const auto& row : kMinors)
     if (version.major == 1 && version.minor == row.minor) return &row;
   return nullptr;
@@ -122,8 +127,7 @@ std::string suggested_version(std::string_view given) {
   const bool names_minor =
       parts.size() >= 2 && number(parts[0], named.major) && number(parts[1], named.minor);
   const auto* minor = names_minor ? find_minor(named) : nullptr;
-  if (minor == nullptr) minor = &known_minors().back();
-  return Version{1, minor->minor, minor->patch}.text();
+  return (minor == nullptr ? newest_known_version() : Version{1, minor->minor, minor->patch}).text();
 }
 
 std::optional<std::string> release_in_package(const Version& version) {

@@ -46,9 +46,10 @@ std::string suggested_version(std::string_view given);
 /// For a version with a package's revision, such as apt's 1.36.8-1.1: the release, "v1.36.8".
 std::optional<std::string> release_in_package(const Version& version);
 
-/// The newest patch release that kcluster knows of its newest minor version.
-inline Version newest_known_version() {
-  return {1, known_minors().back().minor, known_minors().back().patch};
-}
+/// The newest release that kcluster has been tested with, which is the default.
+Version newest_known_version();
+
+/// Whether it is a release of a minor that kcluster has only seen as a release candidate.
+bool is_known_only_as_candidate(const Version& version);
 
 }  // namespace kcluster

@@ -21,9 +21,11 @@ constexpr Millis kRest{100};  // between looks at those that run side by side
 constexpr seconds kWord{5};   // a pull that takes long is told of that often
 
 Findings failed(const std::string& image, const std::string& why) {
-  return {error(
-      "ImagePull", image + " cannot be pulled: " + why,
-      "check the image name and the connection to the registry: `crictl pull " + image + "`")};
+  auto failure =
+      error("ImagePull", image + " cannot be pulled: " + why,
+            "check the image name and the connection to the registry: `crictl pull " + image + "`");
+  failure.about = image;
+  return {failure};
 }
 
 Findings pull_one(const std::string& image, Cri& cri, const Clock& clock) {

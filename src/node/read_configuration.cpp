@@ -60,7 +60,7 @@ OutputKind configuration_output(const std::string& converted) {
            (documents && !documents->empty() && std::ranges::all_of(*documents, is_kubeadms));
   };
   return {"a kubeadm configuration", recognizes, {0600},
-          "choose another name; without --new-config, the result goes to standard output"};
+          "choose another name; without --to, the result goes to standard output"};
 }
 
 }  // namespace

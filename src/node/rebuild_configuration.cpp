@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/net.h"
 #include "base/text.h"
 #include "config/syntax.h"

@@ -7,6 +7,7 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

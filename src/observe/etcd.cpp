@@ -14,6 +14,7 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "plan/pods/mounts.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -58,10 +59,8 @@ std::vector<std::string> other_endpoints(const Flags& flags) {
     if (std::find(own.begin(), own.end(), url) != own.end()) continue;
     const auto peer = parse_etcd_endpoint(url);
     if (peer.scheme == EtcdEndpoint::Scheme::unix_socket) continue;  // of this machine alone
-    const auto host = peer.authority.substr(0, peer.authority.rfind(':'));
     const bool tls = peer.scheme == EtcdEndpoint::Scheme::https;
-    made.push_back((tls ? "https://" : "http://") + host + ":" +
-                   std::to_string(ports::etcd_client));
+    made.push_back((tls ? "https://" : "http://") + host_port(peer.host, ports::etcd_client));
   }
   return made;
 }

@@ -40,7 +40,7 @@ void take_components(const std::vector<ComponentStatus>& all, Examination& seen)
     if (each.name == kKubelet)
       seen.kubelet.unwell = why;
     else
-      seen.components.push_back({each.name, why});
+      seen.components.push_back({each.name, why, each.refuses_anonymous});
   }
 }
 

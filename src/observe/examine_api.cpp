@@ -20,6 +20,7 @@
 #include "status/nodes.h"
 #include "status/replaced.h"
 #include "status/time_left.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

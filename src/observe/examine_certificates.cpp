@@ -10,9 +10,9 @@
 #include "observe/examine_parts.h"
 #include "pki/certificate.h"
 #include "pki/table.h"
-#include "plan/endpoint.h"
 #include "status/certificates.h"
 #include "status/misplaced.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

@@ -9,7 +9,7 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
-#include "plan/endpoint.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/timed_out.h"
@@ -85,7 +86,7 @@ std::string fault_of_probes(const Examination::Manifest& manifest, const ReadPor
 }
 
 bool responds(const std::string& component, const Examination& seen) {
-  if (const auto* own = seen.component(component)) return own->well() || own->refuses_anonymous();
+  if (const auto* own = seen.component(component)) return own->well() || own->refuses_anonymous;
   return seen.etcd.health && std::ranges::any_of(seen.etcd.health->members, [&](const auto& each) {
            return each.member.name == seen.etcd.own_name && each.status;
          });
@@ -97,8 +98,7 @@ void forget_faults_of_stopped(const ReadPorts& ports, Examination& seen) {
     return;
   for (const auto& now : own_components({ports}, seen.node))
     for (auto& manifest : seen.manifests)
-      if (manifest.component == now.name && !now.well &&
-          !Examination::Component{now.name, now.why}.refuses_anonymous())
+      if (manifest.component == now.name && !now.well && !now.refuses_anonymous)
         manifest.probe_fault.clear();
 }
 

@@ -6,7 +6,7 @@
 #include "base/yaml.h"
 #include "kube/node_network.h"
 #include "kubernetes/paths.h"
-#include "plan/endpoint.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -29,7 +29,7 @@ std::vector<std::string> cluster_destinations(const Config& settled, const Facts
   direct.insert(direct.end(),
                 {".svc", "." + networking.dns_domain, settled.init.local_api.advertise_address});
   if (const auto& endpoint = settled.cluster.control_plane_endpoint; !endpoint.empty())
-    direct.push_back(endpoint_host(endpoint));
+    direct.push_back(split_host_port(endpoint).host);
   for (const auto& network : machine_networks(facts)) direct.push_back(network.text());
   if (const auto& etcd = settled.cluster.external_etcd)
     for (const auto& url : etcd->endpoints) direct.push_back(url_host(url));

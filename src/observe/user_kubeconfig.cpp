@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/net.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -12,7 +13,6 @@
 #include "base/yaml.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
-#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {

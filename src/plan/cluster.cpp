@@ -12,6 +12,7 @@
 #include "plan/images.h"
 #include "plan/pods/args.h"
 #include "plan/pods/static_pod.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

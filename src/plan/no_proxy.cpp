@@ -1,15 +1,10 @@
 #include "plan/no_proxy.h"
 
+#include "base/host_port.h"
 #include "base/net.h"
 
 namespace kcluster {
 namespace {
-
-std::string without_port(const std::string& entry) {
-  if (parse_ip(entry)) return entry;
-  if (entry.front() == '[') return entry.substr(1, entry.find(']') - 1);
-  return entry.substr(0, entry.find(':'));
-}
 
 bool names_domain(std::string entry, const std::string& host) {
   if (entry.compare(0, 2, "*.") == 0) entry.erase(0, 1);
@@ -26,7 +21,7 @@ bool matches_no_proxy(const std::string& entry, const std::string& host) {
   if (entry == "*") return true;
   const auto ip = parse_ip(host);
   if (const auto range = parse_cidr(entry)) return ip && range->contains(*ip);
-  const auto name = without_port(entry);
+  const auto name = split_host_port(entry).host;
   if (const auto address = parse_ip(name)) return ip == address;
   return !name.empty() && names_domain(name, host);
 }

@@ -11,9 +11,9 @@
 #include "kubernetes/versions.h"
 #include "pki/table.h"
 #include "plan/certs/kubeconfigs.h"
-#include "plan/endpoint.h"
 #include "plan/images.h"
 #include "plan/pods/args.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -164,7 +164,7 @@ CheckPlan plan_checks(const Config& settled, const Seen& seen, Beginning beginni
   plan.cri_socket = settled.init.node.cri_socket;
   plan.node_name = settled.init.node.name;
   plan.advertise_address = settled.init.local_api.advertise_address;
-  plan.endpoint_host = endpoint_host(cluster.control_plane_endpoint);
+  plan.endpoint_host = split_host_port(cluster.control_plane_endpoint).host;
   plan.kubernetes_version = cluster.kubernetes_version;
   if (const auto& version = cluster.kubernetes_version.value(); version && find_minor(*version))
     plan.sandbox_image = pause_image(cluster);

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "pki/digest.h"
 #include "snapshot/bytes.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -31,10 +32,9 @@ void check_url(const std::string& url) {
     rest.remove_prefix(7);
   else
     throw slip(fmt::format("the peer URL {} starts with neither https:// nor http://", url));
-  const auto colon = rest.rfind(':');
+  const auto [host, port] = split_host_port(rest);
   const bool is_plain = rest.find_first_of("/?#@ \t\"\\<>%") == std::string_view::npos;
-  if (!is_plain || colon == 0 || colon == std::string_view::npos ||
-      !is_port(rest.substr(colon + 1)))
+  if (!is_plain || host.empty() || !is_port(port))
     throw slip(fmt::format("the peer URL {} does not consist of address and port", url));
 }
 

@@ -38,6 +38,7 @@ struct ComponentStatus {
   bool well = false, leads = false;
   std::string why;    ///< it is not well
   bool late = false;  ///< not well only in that it has not answered in time
+  bool refuses_anonymous = false;  ///< its probe got the status 401
 };
 
 struct CertificateStatus {

@@ -31,6 +31,7 @@ ComponentStatus ask(const StatusQuery& query, const std::string& node, const Hea
       [](const auto& said) { return said.late || (said && said->ok()); });
   status.well = answer && answer->ok();
   status.late = answer.late;
+  status.refuses_anonymous = answer && answer->status == 401;
   if (!answer)
     status.why = answer.why;
   else if (!status.well)
@@ -94,7 +95,7 @@ std::vector<ComponentStatus> own_components(const StatusQuery& query, const std:
   auto all = ask_all(query, probes);
   // With --anonymous-auth=false it works as long as the kubelet's own probes need no answer.
   for (auto& each : all)
-    if (each.name == kApiServer && each.why.ends_with(" answers 401") &&
+    if (each.name == kApiServer && each.refuses_anonymous &&
         query.files.read(Path(paths::manifests) / "kube-apiserver.yaml")
                 .value_or("")
                 .find("httpGet") == std::string::npos)

@@ -12,6 +12,7 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "plan/pods/static_pod.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

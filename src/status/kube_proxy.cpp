@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/net.h"
 #include "base/timed_out.h"
@@ -13,7 +14,6 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
-#include "plan/endpoint.h"
 #include "plan/pods/static_pod.h"
 #include "status/components.h"
 #include "status/nodes.h"

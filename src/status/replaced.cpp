@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/net.h"
 #include "base/parallel.h"
@@ -34,8 +35,7 @@ Json read_replaced(const Files& files) {
 std::shared_ptr<Http> api_server_at(const std::string& address, const ReadPorts& ports) {
   const auto own = component_probe("kube-apiserver", {}, {}, ports.files).endpoint.url;
   auto server = endpoint(read_kubeconfig(paths::admin_conf, ports.files));
-  const auto port = static_cast<unsigned>(std::stoul(own.substr(own.rfind(':') + 1)));
-  server.url = "https://" + host_port(address, port);
+  server.url = "https://" + host_port(address, url_port(own));
   server.timeout = kReplacedResponds;
   return ports.http(server);
 }

@@ -17,7 +17,7 @@ bool no_server(const ClusterStatus& status) {
   const auto& all = status.components;
   return std::any_of(all.begin(), all.end(), is_server) &&
          std::none_of(all.begin(), all.end(), [&](const ComponentStatus& each) {
-           return is_server(each) && (each.well || each.late || each.why.ends_with(" answers 401"));
+           return is_server(each) && (each.well || each.late || each.refuses_anonymous);
          });
 }
 

@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "host/await.h"
@@ -118,16 +119,11 @@ void roll_out_kube_proxy(Client& api, const Clock& clock, Millis limit) {
 
 std::string kube_proxy_metrics_url(const Client& api) {
   const auto config = stored_yaml("kube-proxy", "config.conf", api);
-  auto host = string_in(config.value_or(Json()), "/metricsBindAddress");
-  std::string port = "10249";
-  if (const auto colon = host.rfind(':');
-      colon != std::string::npos && (host.find(':') == colon || host[colon - 1] == ']')) {
-    port = host.substr(colon + 1);
-    host.resize(colon);
-  }
-  if (host.find(':') != std::string::npos && !host.starts_with('[')) host = "[" + host + "]";
-  if (host.empty() || host == "0.0.0.0" || host == "[::]") host = "127.0.0.1";
-  return "http://" + host + ":" + port;
+  auto address = split_host_port(string_in(config.value_or(Json()), "/metricsBindAddress"));
+  if (address.port.empty()) address.port = "10249";
+  if (address.host.empty() || address.host == "0.0.0.0" || address.host == "::")
+    address.host = "127.0.0.1";
+  return "http://" + address.text();
 }
 
 bool has_written_rules(std::string_view metrics) {

@@ -15,6 +15,23 @@ from extent import OPTIONAL
 from kclab.settings import REPOSITORY
 
 BUILD = REPOSITORY / "build/fast"
+PRODUCT = ("src", "phases", "pki", "preflight")
+SEARCH_IN_A_MESSAGE = r"(what\(\)\)?|[.>](what|why|remedy|summary)\)?|\bremedy)\.(r?find|starts_with|ends_with)\("
+# What these files search was written by another program, or is a command to paste, which is syntax.
+MAY_SEARCH = {
+    "phases/backup/copy/stored_kinds.cpp": "the API server's reason",
+    "phases/overview/fleet.cpp": "a command",
+    "src/diagnosis/ailments.cpp": "a command",
+    "src/diagnosis/prove_cluster.cpp": "the kubelet's conditions",
+    "src/diagnosis/prove_workloads.cpp": "the messages of Events",
+    "src/kube/webhooks.cpp": "the API server's reason",
+    "src/observe/cluster.cpp": "the API server's reason",
+}
+
+
+def files_with(pattern):
+    paths = (path for top in PRODUCT for path in (REPOSITORY / top).rglob("*") if path.suffix in (".h", ".cpp"))
+    return sorted(str(path.relative_to(REPOSITORY)) for path in paths if re.search(pattern, path.read_text()))
 
 
 class Tool(unittest.TestCase):
@@ -44,7 +61,7 @@ class Architecture(Tool):
 
     def test_no_two_headers_define_the_same_type(self):
         """The linker would take one's destructor for both, without a word, and no file could include both."""
-        defined, tops = defaultdict(list), ("src", "phases", "pki", "preflight", "tests")
+        defined, tops = defaultdict(list), (*PRODUCT, "tests")
         for path in (each for top in tops for each in (REPOSITORY / top).rglob("*.h")):
             inside = []
             for line in path.read_text().splitlines():
@@ -58,13 +75,15 @@ class Architecture(Tool):
         self.assertEqual({name: paths for name, paths in defined.items() if len(paths) > 1}, {})
 
     def test_only_the_terminal_prints_so_that_its_filter_sees_everything(self):
-        found = subprocess.run(
-            ["grep", "-rlE", r"fmt::print\(|fputs\(", "src"], cwd=REPOSITORY, capture_output=True, text=True, check=True
-        )
         # The other two move the cursor, and filter what they draw.
         self.assertEqual(
-            sorted(found.stdout.split()), ["src/cli/machines/board.cpp", "src/cli/terminal.cpp", "src/cli/watch.cpp"]
+            files_with(r"fmt::print\(|fputs\(|std::(cout|cerr|clog)\b"),
+            ["src/cli/machines/board.cpp", "src/cli/terminal.cpp", "src/cli/watch.cpp"],
         )
+
+    def test_no_code_searches_our_own_messages(self):
+        """Rewording a message must change nothing else. Use an error's type, or a field such as Finding::about."""
+        self.assertEqual(files_with(SEARCH_IN_A_MESSAGE), sorted(MAY_SEARCH))
 
 
 class Lint(Tool):

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "cri/cri.h"
+#include "cri/runtime_facts.h"
 
 namespace kcluster {
 
@@ -39,6 +40,7 @@ class SpokenCri : public Cri {
   RuntimeState spoken_state{true, false, "", "systemd"};
   std::string spoken_root = "/var/lib/containerd/images";
   std::string silence;  ///< what the Silence says; empty: it answers
+  bool hangs = false;   ///< that Silence is a RuntimeHangs
   std::set<std::string> there;
   std::vector<std::string> pulled;
   unsigned failures_left = 0;  ///< pulls that fail from now on
@@ -46,6 +48,7 @@ class SpokenCri : public Cri {
  private:
   template <class Answer>
   Answer answer(const Answer& spoken) const {
+    if (hangs) throw RuntimeHangs(silence);
     if (!silence.empty()) throw Silence(silence);
     return spoken;
   }

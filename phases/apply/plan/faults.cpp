@@ -3,12 +3,13 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "base/host_port.h"
 #include "base/text.h"
+#include "kubernetes/nodes.h"
 #include "kubernetes/traits.h"
 #include "phases/reconfigure/plan/fleet.h"
 #include "phases/repair/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_path.h"
-#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/together.h"
 #include "plan/pods/static_pod.h"
@@ -116,20 +117,23 @@ void check_cluster(const MachinesFile& file, const Survey& survey, std::vector<F
 }
 
 /// The upgrade of the control plane would refuse this too, but only once it has got that far.
-void check_absent_kubelet(const MachinesFile& file, const Survey& survey,
-                          const SeenMachine& machine, std::vector<Finding>& faults) {
-  if (!survey.nodes.contains(machine.spec.name) || survey.version == file.version() ||
+void check_kubelet_left_out(const MachinesFile& file, const Survey& survey, const std::string& name,
+                            std::vector<Finding>& faults) {
+  if (!survey.nodes.contains(name) || survey.version == file.version() ||
       file.ignores("KubeletVersionSkew"))
     return;
-  const auto kubelet = Version::parse(running_kubelet(survey, machine));
+  const auto kubelet = Version::parse(running_kubelet(survey.nodes.at(name)));
   if (!kubelet || kubelet->minor + kKubeletLag >= Version::parse(file.version())->minor) return;
+  const auto limit = fmt::format("go no further than v1.{} for now", kubelet->minor + kKubeletLag);
   faults.push_back(machine_fault(
-      machine.spec.name,
+      name,
       fmt::format("it takes no part in this run, and its kubelet {} is too old for {}",
                   kubelet->text(), file.version()),
-      fmt::format("bring it back, or go no further than v1.{} for now; if it is gone for good, "
-                  "take it out of the file and apply that with --prune first",
-                  kubelet->minor + kKubeletLag)));
+      std::ranges::count(file.machines, name, &MachineSpec::name) == 0
+          ? "have its owner upgrade or replace it, or " + limit
+          : "bring it back, or " + limit +
+                "; if it is gone for good, take it out of the file and apply that with --prune "
+                "first"));
 }
 
 void check_kube_proxy(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices,
@@ -148,7 +152,7 @@ void check_kube_proxy(const MachinesFile& file, const Survey& survey, const Appl
   if (survey.kube_proxy_server.empty() || (is_due && in_the_way.empty())) return;
   const auto host = url_host(survey.kube_proxy_server);
   for (const auto& name : removed)
-    if (last_known_address(survey, name) == host && host != endpoint_host(survey.endpoint))
+    if (last_known_address(survey, name) == host && host != split_host_port(survey.endpoint).host)
       faults.push_back(machine_fault(
           name,
           "kube-proxy knows no other API server, so no Service would follow its pods any more",
@@ -161,21 +165,27 @@ void check_unlisted_nodes(const MachinesFile& file, const Survey& survey,
                           const ApplyChoices& choices, std::vector<Finding>& faults) {
   for (const auto& name : unlisted_nodes(file, survey)) {
     if (may_remove(choices, name) && !survey.endpoint.empty() &&
-        last_known_address(survey, name) == endpoint_host(survey.endpoint))
+        last_known_address(survey, name) == split_host_port(survey.endpoint).host)
       faults.push_back(
           machine_fault(name, "its address is the cluster's endpoint",
                         "keep it, or first run on every node: kcluster reconfigure endpoint"));
     if (survey.version != file.version())
-      faults.push_back(
-          machine_fault(name, "it is not in the file, so the upgrade would leave it behind",
-                        "add it, or remove it with --prune before you raise the version"));
+      faults.push_back(machine_fault(
+          name, "it is not in the file, so the upgrade would leave it behind",
+          "add it, or remove it with --prune before you raise the version" +
+              (is_control_plane_node(survey.nodes.at(name))
+                   ? ""
+                   : fmt::format("; if somebody else upgrades it: kubectl label node {} {}=true",
+                                 name, kUnmanagedLabel))));
   }
+  for (const auto& name : unmanaged_nodes(file, survey))
+    check_kubelet_left_out(file, survey, name, faults);
 }
 
 Finding predecessor_fault(const MachinesFile& file, const SeenMachine& machine) {
   const auto& name = machine.spec.name;
   const auto replace = file.command("apply") + " --replace " + name;
-  if (machine.facts->unfinished.empty())
+  if (machine.facts->unfinished == Unfinished::none)
     return machine_fault(name,
                          "the cluster has a node of this name, but this machine is in no cluster",
                          "if it was reinstalled or replaced: " + replace);
@@ -199,7 +209,7 @@ std::vector<Finding> apply_faults(const MachinesFile& file, const Survey& survey
     if (machine.facts)
       check_machine(file, survey, machine, faults);
     else
-      check_absent_kubelet(file, survey, machine, faults);
+      check_kubelet_left_out(file, survey, name, faults);
     if (has_predecessor(survey, machine) && machine.facts->other_kubeconfig.empty() &&
         std::ranges::count(choices.replace, name) == 0)
       faults.push_back(predecessor_fault(file, machine));

@@ -76,6 +76,9 @@ std::vector<Finding> pod_network_faults(const MachinesFile& file, const Survey& 
     faults.push_back(
         machine_fault(name, "it is not in the file, and would stay on the old network",
                       "add it, or remove it with --prune before you change podNetwork"));
+  for (const auto& name : unmanaged_nodes(file, survey))
+    faults.push_back(machine_fault(name, "it is unmanaged, and would stay on the old network",
+                                   "have its owner remove it before you change podNetwork"));
   for (const auto& machine : survey.machines)
     if (!machine.facts && survey.nodes.contains(machine.spec.name))
       faults.push_back(machine_fault(

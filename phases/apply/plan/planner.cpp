@@ -88,6 +88,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   std::erase_if(unlisted, [&](const auto& name) { return std::ranges::count(lost, name) > 0; });
 
   auto plan = plan_with_drains(choices.drain);
+  plan.unmanaged = unmanaged_nodes(file, survey);
   // An upgrade through several minor versions only begins if nothing is missing for any of them.
   plan.add_for_each(
       {.essential = upgrade.spans_several_minors()}, survey,

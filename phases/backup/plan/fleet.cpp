@@ -5,7 +5,7 @@
 namespace kcluster {
 
 bool has_backup_timer(const SeenMachine& machine) {
-  return machine.facts->backup_units.find("OnCalendar=") != std::string::npos;
+  return !machine.facts->backup_timer.timer.empty();
 }
 
 bool ends_with_backup(const MachinesFile& file, const Survey& survey, const FleetPlan& plan) {

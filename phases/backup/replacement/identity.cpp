@@ -4,6 +4,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/replace_address.h"
 #include "base/text.h"
 #include "config/syntax.h"
@@ -14,7 +15,6 @@
 #include "manifest/static_pod.h"
 #include "node/edit_files.h"
 #include "phases/backup/replacement/draft.h"
-#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace replacement {

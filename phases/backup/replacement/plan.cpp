@@ -6,6 +6,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
@@ -16,7 +17,6 @@
 #include "node/edit_files.h"
 #include "observe/static_pods.h"
 #include "phases/backup/replacement/draft.h"
-#include "plan/endpoint.h"
 #include "plan/pods/control_plane.h"
 
 namespace kcluster {

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "host/rfc3339.h"
 #include "http/date.h"
+#include "http/tls_errors.h"
 
 namespace kcluster {
 namespace {
@@ -35,12 +36,7 @@ std::optional<Time> made_at(const std::string& body) {
 Response ask(const Http& http, const std::string& url) {
   try {
     return http.get(cluster_info_path);
-  } catch (const Silence&) {
-    throw;
-  } catch (const Interrupted&) {
-    throw;
-  } catch (const Error& fault) {
-    if (std::string_view(fault.what()).find("no TLS connection") == std::string_view::npos) throw;
+  } catch (const NoTls&) {
     not_kubernetes(url, "it does not use TLS");
   }
 }

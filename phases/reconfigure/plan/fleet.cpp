@@ -1,7 +1,6 @@
 #include "phases/reconfigure/plan/fleet.h"
 
 #include <algorithm>
-#include <array>
 
 #include "base/json_in.h"
 #include "base/text.h"
@@ -61,11 +60,17 @@ FleetLane endpoint_lane(const MachinesFile& file, const Survey& survey,
 
 void add_reconfiguration(const MachinesFile& file, const Survey& survey, const std::string& batch,
                          FleetPlan& plan) {
-  std::array rules{address_lane, settings_lane, endpoint_lane};
-  if (survey.endpoint == file.endpoint()) std::swap(rules[1], rules[2]);
-  for (const auto rule : rules)
+  const auto add = [&](auto lane_of) {
     plan.add_for_members(survey, batch,
-                         [&](const SeenMachine& each) { return rule(file, survey, each); });
+                         [&](const SeenMachine& each) { return lane_of(file, survey, each); });
+  };
+  // A node that has not followed the cluster's endpoint may have no API server, which its settings
+  // need. A new endpoint comes last, once the API servers have their settings.
+  const bool is_new_endpoint = survey.endpoint != file.endpoint();
+  add(address_lane);
+  if (!is_new_endpoint) add(endpoint_lane);
+  add(settings_lane);
+  if (is_new_endpoint) add(endpoint_lane);
 }
 
 bool kube_proxy_skips_balancer(const MachinesFile& file, const Survey& survey) {

@@ -47,9 +47,8 @@ class UpgradePlanner {
 
   using Rule = Lane (UpgradePlanner::*)(const SeenMachine&, const UpgradeStep&) const;
 
-  void add_stages(Rule rule, const UpgradeStep& step) {
-    FleetStage stage{.disruptive = true,
-                     .rolls_out_addons = rule == &UpgradePlanner::control_plane};
+  void add_stages(Rule rule, const UpgradeStep& step, FleetStage stage = {}) {
+    stage.disruptive = true;
     for (const auto* machine : members_) {
       auto& lane = stage.lanes.emplace_back((this->*rule)(*machine, step));
       if (lane.empty() || !addons_lag_) continue;
@@ -63,7 +62,7 @@ class UpgradePlanner {
   /// A rollback begins with the last control plane, so that one changes the add-ons.
   void add_control_planes(const UpgradeStep& step) {
     const auto before = plan_.stages.size();
-    add_stages(&UpgradePlanner::control_plane, step);
+    add_stages(&UpgradePlanner::control_plane, step, {.rolls_out_addons = true});
     if (plan_.stages.size() > before) {
       addons_lag_ = !upgrade_.upgrades_addons(step);
       if (!addons_lag_)
@@ -98,22 +97,22 @@ class UpgradePlanner {
       const auto tag = upgrade_.etcd_patch_tag(machine, step);
       return {{name, "upgrade etcd to " + tag + " first", UpgradeEtcd{tag}, "etcd"}};
     }
-    // If it had not yet written its manifest, the next step's action finishes it.
-    const bool follows = !is_last(step) && is_due((&step)[1]);
-    if (!is_first(step) || follows || machine.facts->unfinished != "upgrade etcd") return {};
+    if (!is_first(step) || machine.facts->unfinished != Unfinished::upgrade_etcd) return {};
+    // If it had not yet written its manifest, the second step's action finishes it.
+    if (const auto& path = upgrade_.path(); path.size() > 1 && is_due(path[1])) return {};
     return {{name, "finish the upgrade of etcd", UpgradeEtcd(), "etcd"}};
   }
 
   /// Another patch release is only caught up with if no further step follows.
   bool is_behind(const MachineFacts& facts, const UpgradeStep& step) const {
-    if (!is_first(step) || facts.unfinished == "upgrade node") return true;
+    if (!is_first(step) || facts.unfinished == Unfinished::upgrade_node) return true;
     if (is_last(step)) return facts.control_plane != step.version.text();
     return Version::parse(facts.control_plane).value_or(step.version).minor < step.version.minor;
   }
 
   Lane control_plane(const SeenMachine& machine, const UpgradeStep& step) const {
     const auto version = step.version.text();
-    const bool leads = (is_first(step) && machine.facts->unfinished == "upgrade apply") ||
+    const bool leads = (is_first(step) && machine.facts->unfinished == Unfinished::upgrade_apply) ||
                        (machine.spec.name == survey_.leader && survey_.version != version);
     if (!machine.spec.control_plane || (!leads && !is_behind(*machine.facts, step))) return {};
     return {{.machine = machine.spec.name,

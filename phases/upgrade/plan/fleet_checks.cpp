@@ -43,8 +43,7 @@ class CheckPlanner {
 
   void plan() {
     const auto is_unfinished = [](const SeenMachine& each) {
-      return each.spec.control_plane && each.is_member() &&
-             each.facts->unfinished.starts_with("upgrade");
+      return each.spec.control_plane && each.is_member() && is_upgrade(each.facts->unfinished);
     };
     if (std::ranges::any_of(survey_.machines, is_unfinished)) return;
     check_cluster();
@@ -125,7 +124,7 @@ class CheckPlanner {
 
   void check_node(MachineAction& action) const {
     const auto& machine = survey_.machine(action.machine);
-    if (machine.facts->unfinished == "upgrade node") return;
+    if (machine.facts->unfinished == Unfinished::upgrade_node) return;
     const auto excuses = excuses_of(machine);
     action.check = is_catching_up(machine) || awaits_repair(machine)
                        ? node_command::kubelet_preflight(file_, file_.version(), excuses.all())

@@ -45,7 +45,7 @@ std::vector<UpgradeStep> path_of(const MachinesFile& file, const Survey& survey)
     if (!has_node(survey, machine)) continue;
     start.kubelets[name] = Version::parse(running_kubelet(survey, machine)).value_or(Version());
     if (const auto etcd = etcd_version(machine)) start.etcd[name] = *etcd;
-    if (machine.facts->unfinished == "drain") start.drained.insert(name);
+    if (machine.facts->unfinished == Unfinished::drain) start.drained.insert(name);
     if (const auto interrupted = Version::parse(machine.facts->upgrade_target)) {
       start.version = std::max(start.version, *interrupted);
       has_begun = true;

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "kubernetes/nodes.h"
 #include "kubernetes/versions.h"
 #include "machines/plan/maintenance.h"
 #include "phases/setup/plan/fleet.h"
@@ -139,7 +140,8 @@ class RollbackPlanner {
     for (const auto& node : survey_.nodes)
       if (runs_new_kubelet(node.first) &&
           std::ranges::count(file_.machines, node.first, &MachineSpec::name) == 0)
-        add(node.first, "its kubelet is " + to_ + ", but it is not in the file", "add it");
+        add(node.first, "its kubelet is " + to_ + ", but it is not in the file",
+            has_unmanaged_label(node.second) ? "have its owner downgrade or remove it" : "add it");
     for (const auto& machine : survey_.machines)
       if (!machine.facts && runs_new_kubelet(machine.spec.name))
         add(machine.spec.name,

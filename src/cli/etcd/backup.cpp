@@ -92,7 +92,7 @@ void add_backup_timer_flags(CLI::App& command, BackupOptions& options) {
   command.add_flag("--remove-timer", options.remove_timer, "remove the timer")->excludes(install);
   command.add_option(
       "--once-per", options.once_per,
-      "take none if the bucket has one since this schedule's last time; the timer sets it");
+      "skip the backup if the bucket already has one from this period of the schedule; the timer sets this");
 }
 
 }  // namespace
@@ -112,17 +112,13 @@ void settle_backup_options(BackupOptions& options, const Globals& globals) {
 }
 
 SealSource read_backup_key(const BackupOptions& options, Runner& runner) {
-  try {
-    auto source =
-        read_seal_source(options.seal, Ask::twice, runner.observed().files, runner.stop());
-    if (!is_public_key(source.secret.reveal())) return source;
-  } catch (Error& error) {
-    if (options.leaves_machine() && error.remedy.starts_with("use --key-file"))
-      error.remedy =
-          "a backup that leaves this machine is encrypted: use --key-file, --public-key "
-          "or --passphrase-fd, or add --no-encrypt";
-    throw;
-  }
+  const auto* remedy = options.leaves_machine()
+                           ? "a backup that leaves this machine is encrypted: use --key-file, "
+                             "--public-key or --passphrase-fd, or add --no-encrypt"
+                           : nullptr;
+  auto source =
+      read_seal_source(options.seal, Ask::twice, runner.observed().files, runner.stop(), remedy);
+  if (!is_public_key(source.secret.reveal())) return source;
   throw Error(options.seal.key_file + " is a public key, not a secret key",
               "specify it with --public-key", Exit::usage);
 }

@@ -14,9 +14,26 @@
 #include "host/fault.h"
 #include "host/fd.h"
 #include "phases/backup/remote_backup.h"
+#include "config/duration.h"
+#include "base/file_names.h"
+#include "base/attempt.h"
+#include "node/read_configuration.h"
 
 namespace kcluster {
 namespace {
+
+bool has_machines_document(const std::string& path, const Files& files) {
+  return attempt([&] { return has_machines(read_configuration(path, files), path); }).value == true;
+}
+
+/// A number without a unit is seconds.
+std::string in_seconds(const std::string& text) {
+  auto timeout = parse_duration(text);
+  if (!timeout) timeout = parse_duration(text + "s");
+  if (!timeout || *timeout < std::chrono::seconds(1) || *timeout > std::chrono::hours(1))
+    throw CLI::ValidationError("\"" + text + "\" is not a duration from 1s to 1h");
+  return std::to_string(std::chrono::ceil<std::chrono::seconds>(*timeout).count());
+}
 
 constexpr std::size_t kLongest = 4096;
 constexpr unsigned kOthers = 077;
@@ -124,7 +141,7 @@ void add_seal_options(CLI::App& command, SealOptions& options) {
 }
 
 SealSource read_seal_source(const SealOptions& options, Ask times, const Files& files,
-                            const std::stop_token& stop) {
+                            const std::stop_token& stop, const char* without_terminal) {
   if (!options.public_key.empty()) return read_public_key(options.public_key, files);
   if (!options.key_file.empty())
     return {SealSource::Kind::key_file,
@@ -134,7 +151,7 @@ SealSource read_seal_source(const SealOptions& options, Ask times, const Files& 
       SealSource::Kind::passphrase,
       read_passphrase(options.passphrase_fd, times,
                       {"passphrase for the backup: ",
-                       "use --key-file, or --passphrase-fd with a file descriptor to read it from"},
+                       without_terminal ? without_terminal : "use --key-file, or --passphrase-fd with a file descriptor to read it from"},
                       stop)};
 }
 
@@ -166,6 +183,10 @@ ChosenBackup add_backup_argument(CLI::App& command, BackupChoice& choice) {
   auto* machines = command.add_option("-f,--file");
   machines->description("take the location, the store's settings and the key from this file");
   return [&command, &choice, machines, seal = add_backup_choice(command, choice)](Runner& runner) {
+    if (machines->count() == 0 && has_yaml_extension(choice.file) &&
+        has_machines_document(choice.file, runner.observed().files))
+      throw Error(choice.file + " is a Machines file, not a backup",
+                  "did you mean `--file " + choice.file + "`?", Exit::usage);
     if (machines->count() > 0) {
       const auto file = read_machines_file(machines->as<std::string>(), runner.observed());
       use_backup_settings(file, choice, seal->key_file);
@@ -192,8 +213,8 @@ void add_store_options(CLI::App& command, S3Options& options) {
                      "profile in that file; default: $AWS_PROFILE");
   command
       .add_option("--s3-timeout", options.timeout,
-                  "seconds for which the store may stay silent (default 30)")
-      ->check(CLI::Range(1, 3600));
+                  "how long the store may stay silent (default 30s)")
+      ->transform(in_seconds);
 }
 
 }  // namespace kcluster

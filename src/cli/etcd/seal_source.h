@@ -39,10 +39,10 @@ Secret read_passphrase(int descriptor, Ask ask, const PassphraseWords& words,
 Secret read_key_file(const std::string& path, const Files& files, const char* remedy);
 
 /// The key file's bytes, or the passphrase from the descriptor, or asked for on the terminal; never
-/// from an argument or the environment. Throws Error (usage) when there is no terminal either, and
-/// for a key file that others may read.
+/// from an argument or the environment. Throws Error (usage) when there is no terminal either, with
+/// that remedy if one is given, and for a key file that others may read.
 SealSource read_seal_source(const SealOptions& options, Ask ask, const Files& files,
-                            const std::stop_token& stop);
+                            const std::stop_token& stop, const char* without_terminal = nullptr);
 
 /// The flags that say how a backup is opened. `choice` reads its key as the result then says.
 std::shared_ptr<SealOptions> add_backup_choice(CLI::App& command, BackupChoice& choice);

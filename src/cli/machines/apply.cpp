@@ -157,10 +157,8 @@ void add_apply(CLI::App& command, Session& session) {
   command.add_option("--replace", options->choices.replace,
                      "node whose machine was reinstalled or is lost: remove it and its etcd member "
                      "first; may be repeated");
-  command.add_flag_function(
-      "--drain-for-patches",
-      [options](std::int64_t count) { options->drains_for_patches = count > 0; },
-      "with =false, a kubelet's patch upgrade restarts no pod; default: as in the file");
+  add_switch(command, "--drain-for-patches", options->drains_for_patches,
+             "with =false, a kubelet's patch upgrade restarts no pod; default: as in the file");
   command.add_flag("--skip-check", options->skip_check, "do not end with kcluster check");
   add_drain_choices(command, options->choices.drain);
   add_selection(command, *machines, "workers");

@@ -3,22 +3,10 @@
 #include "cli/bundle.h"
 #include "cli/upgrade/command.h"
 #include "node/reach.h"
+#include "cli/session.h"
 
 namespace kcluster {
 namespace {
-
-std::string fault_of_switch(const std::string& value) {
-  for (const char* known : {"true", "false", "t", "f", "1", "0"})
-    if (value == known) return "";
-  return "\"" + value + "\" is neither true nor false";
-}
-
-/// --NAME and --NAME=false; nullopt: neither was typed.
-void add_switch(CLI::App& c, const char* name, std::optional<bool>& target, const char* summary) {
-  c.add_flag_function(
-       name, [&target](std::int64_t count) { target = count > 0; }, summary)
-      ->check(fault_of_switch, "");
-}
 
 void add_target_flags(CLI::App& c, UpgradeFlags& f) {
   add_switch(c, "--allow-experimental-upgrades", f.allow_experimental_upgrades,

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
 #include "plan/machines/differences.h"

@@ -11,20 +11,20 @@ namespace kcluster {
 namespace {
 
 /// Another run holds the locks of all its machines, each with a note of its own time.
-std::vector<Finding> one_for_each_lock_holder(const std::vector<Finding>& failures) {
-  const std::string one = " has been working on this machine since ";
-  const auto holder = [&](const Finding& each) { return each.what.substr(0, each.what.find(one)); };
+std::vector<Finding> one_for_each_lock_holder(
+    const std::vector<Finding>& failures, const std::map<std::string, FleetLockHolder>& holders) {
   std::vector<Finding> merged;
   for (auto finding : failures) {
-    const auto at = finding.what.find(one);
+    const auto own = holders.find(finding.name);
     std::vector<std::string> machines;
     for (const auto& other : failures)
-      if (at != std::string::npos && holder(other) == holder(finding))
+      if (own != holders.end() && holders.contains(other.name) &&
+          holders.at(other.name).who == own->second.who)
         machines.push_back(other.name);
     if (machines.size() > 1) {
       if (machines.front() != finding.name) continue;
       finding.name = join(machines, ", ");
-      finding.what.replace(at, one.size(), " has been working on these machines since ");
+      finding.what = fleet_lock_note(own->second, "these machines");
     }
     merged.push_back(std::move(finding));
   }
@@ -163,11 +163,20 @@ void Fleet::notify(const std::string& machine, const std::string& text) const {
 
 void Fleet::lock(const std::string& who) {
   who_ = who;
-  each([&](const MachineSpec&, Remote& remote) { remote.lock(who); });
+  std::map<std::string, FleetLockHolder> holders;
+  each([&](const MachineSpec& machine, Remote& remote) {
+    try {
+      remote.lock(who);
+    } catch (const Locked& locked) {
+      const std::lock_guard held(lock_);
+      holders[machine.name] = locked.holder;
+      throw;
+    }
+  });
   try {
     refuse_if_unfit();
   } catch (Error& error) {
-    error.findings = one_for_each_lock_holder(error.findings);
+    error.findings = one_for_each_lock_holder(error.findings, holders);
     throw;
   }
   each([](const MachineSpec&, Remote& remote) { remote.attach(); });

@@ -84,9 +84,9 @@ ImageSupply::Images unsupplied_images(const Json& node, ImageSupply::Images imag
     return is_supplied(image, architecture_of(machine->facts->system), members.file);
   });
   if (images.empty()) return images;
-  const auto lacking = members.fleet.at(name).call("missing-images", {{"images", images}});
-  std::erase_if(images,
-                [&](const auto& image) { return std::ranges::count(lacking, Json(image)) == 0; });
+  const auto lacking =
+      members.fleet.at(name).call(agent::missing_images, {{images.begin(), images.end()}});
+  std::erase_if(images, [&](const auto& image) { return std::ranges::count(lacking, image) == 0; });
   return images;
 }
 
@@ -332,7 +332,7 @@ void Maintenance::roll_out_kube_proxy() {
 }
 
 bool Maintenance::has_kube_proxy_rules(const std::string& name, const std::string& metrics_url) {
-  return members_.fleet.at(name).call("kube-proxy-rules", {{"url", metrics_url}}) == true;
+  return members_.fleet.at(name).call(agent::has_kube_proxy_rules, {metrics_url});
 }
 
 std::vector<std::string> Maintenance::idle_kube_proxies(const std::vector<std::string>& drained) {

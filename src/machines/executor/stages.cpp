@@ -56,10 +56,16 @@ class StageRunner {
   /// A lane waits for its own machines and the leader, so a slow or lost worker delays no other.
   void start(const FleetStage& stage) {
     const bool alone = stage.runs_alone() || !stage.checkpoint.empty();
-    alone || stage.after_all ? queues_.await_all() : queues_.await(survey_.leader);
+    if (alone || stage.after_all)
+      queues_.await_all();
+    else
+      queues_.await(survey_.leader);
     if (stopped_) return;
     if (!stage.checkpoint.empty()) callbacks_.checkpoint(stage.checkpoint);
-    if (!await_kube_proxies(stage)) return void(stopped_ = true);
+    if (!await_kube_proxies(stage)) {
+      stopped_ = true;
+      return;
+    }
     if (stage.rolls_out_addons) maintenance_.note_addons();
     if (has_drains_ && may_restart_api(stage)) maintenance_.expect_api_restart();
     if (stage.disruptive) lanes_left_ = stage.lanes.size();
@@ -128,7 +134,8 @@ class StageRunner {
     return fleet_.perform(action.machine, action.summary, [&] {
       try {
         auto performed = dispatch(turn);
-        if (turn.stage.disruptive && hook_of(action) == nullptr) await_health(turn.stage);
+        if (turn.stage.disruptive && is_last_work(turn) && --lanes_left_ == 0)
+          await_health(turn.stage);
         if (turn.stage.rolls_out_addons) maintenance_.await_addons();
         const std::lock_guard held(recording_);
         survey_.performed.push_back(std::move(performed));
@@ -141,6 +148,12 @@ class StageRunner {
         throw;
       }
     });
+  }
+
+  /// Whether it is the last action of its lane that is not a hook.
+  static bool is_last_work(const Turn& turn) {
+    const auto is_hook = [](const MachineAction& each) { return hook_of(each) != nullptr; };
+    return !is_hook(*turn.action) && std::all_of(turn.action + 1, turn.lane.end(), is_hook);
   }
 
   bool is_followed_by_hook(const Turn& turn) const {
@@ -169,7 +182,6 @@ class StageRunner {
 
   /// Once for the whole batch, since the answer grows with the cluster.
   void await_health(const FleetStage& stage) {
-    if (--lanes_left_ > 0) return;
     Names machines;
     for (const auto& lane : stage.lanes)
       if (!lane.front().removes_node) machines.push_back(lane.front().machine);
@@ -195,7 +207,10 @@ class StageRunner {
       callbacks_.checks.measure([&] { await_effect(run); });
     };
     const auto began = members_.here.clock.now();
-    action.drains ? maintenance_.service(action, run.hooks_follow, work) : work();
+    if (action.drains)
+      maintenance_.service(action, run.hooks_follow, work);
+    else
+      work();
     return {action.machine, action.summary, std::move(run.output), run.has_changed,
             std::chrono::duration_cast<Millis>(members_.here.clock.now() - began)};
   }

@@ -53,7 +53,8 @@ struct FleetPlan {
   /// Shown with the actions: what becomes of a machine that has none.
   std::vector<std::pair<std::string, std::string>> remarks = {};
   Duration workload_timeout = DrainPlan().workload_limit;
-  std::vector<Finding> impact = {};  ///< who will notice the drains; the executor adds it
+  std::vector<std::string> unmanaged = {};  ///< workers that are left to their owner by a label
+  std::vector<Finding> impact = {};         ///< who will notice the drains; the executor adds it
 
   std::vector<MachineAction> actions() const;
   DrainPlan drain_of(const std::string& node) const;

@@ -87,7 +87,7 @@ std::vector<std::string> end_interrupted_maintenance(const Survey& survey, Fleet
     const auto& name = machine.spec.name;
     // `upgrade node --drain` waits there for its new kubelet.
     if (!machine.is_member() || !is_in_maintenance(survey, name) || drained.contains(name) ||
-        machine.facts->unfinished == "drain")
+        machine.facts->unfinished == Unfinished::drain)
       continue;
     if (readiness(survey.nodes.at(name)).ready)
       stage.lanes.push_back(

@@ -61,9 +61,17 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeenUnit, name, file_state, active, crashing,
                                    lost_program)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeServices, units, kubelet_program, credentials_fault,
                                    is_paused)
+NLOHMANN_JSON_SERIALIZE_ENUM(Unfinished, {{Unfinished::none, ""},
+                                          {Unfinished::init, "init"},
+                                          {Unfinished::join, "join"},
+                                          {Unfinished::upgrade_etcd, "upgrade etcd"},
+                                          {Unfinished::upgrade_apply, "upgrade apply"},
+                                          {Unfinished::upgrade_node, "upgrade node"},
+                                          {Unfinished::drain, "drain"}})
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BackupTimerState, service, timer, checksums)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
                                    cri_sockets, keepalived, node, cas, server, control_plane,
-                                   unfinished, backup_units, networks, cni_file, advertise_address,
+                                   unfinished, backup_timer, networks, cni_file, advertise_address,
                                    images, bridge_timer, initial_control_planes, etcd_member,
                                    restore, restore_finished, recovery, kubelet_socket, file_sets,
                                    kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
@@ -72,7 +80,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_progra
                                    upgrade_target, haproxy, balanced_servers, services, system,
                                    skopeo, lacks_libcurl, timers, has_bridge_parts, lacks_x86_64_v2)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings,
-                                   settings)
+                                   settings, due)
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PhaseFacts, command, node, role, address, version,
                                    previous_version, moment)

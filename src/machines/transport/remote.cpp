@@ -13,24 +13,16 @@ namespace {
 
 constexpr std::size_t kLastWords = 2000;  // characters of a foreign program's output
 
-Json api_request(const Request& request, Millis timeout) {
-  return {{"method", request.method},       {"path", request.path},
-          {"body", request.body},           {"type", request.content_type},
-          {"websocket", request.websocket}, {"accept", request.accept},
-          {"timeout", timeout.count()}};
+agent::ApiRequest api_request(const Request& request, Millis timeout) {
+  return {request.method,    request.path,   request.body,   request.content_type,
+          request.websocket, request.accept, timeout.count()};
 }
 
-Json launch_request(const NodeCommand& command) {
+agent::LaunchRequest launch_request(const NodeCommand& command, const std::string& summary = {}) {
   Remote::Words argv{"kcluster", "--progress=json"};
   argv.insert(argv.end(), command.words.begin(), command.words.end());
   if (command.prints_json) argv.emplace_back("--output=json");
-  return {{"argv", argv}, {"input", command.input ? base64(command.input->reveal()) : ""}};
-}
-
-Json step_request(const std::string& summary, const NodeCommand& command) {
-  auto request = launch_request(command);
-  request["summary"] = summary;
-  return request;
+  return {argv, command.input ? std::string(command.input->reveal()) : "", summary};
 }
 
 /// A machine decides how long they are, but they are split into lines, masked and printed here.
@@ -58,8 +50,8 @@ class Remote::Api : public Http {
 
  private:
   Response forward(const Request& request) const {
-    const auto result = remote_.call("api", api_request(request, timeout_));
-    return {result.at("status"), result.at("body")};
+    auto [status, body] = remote_.call(agent::api, api_request(request, timeout_));
+    return {status, std::move(body)};
   }
 
   Remote& remote_;
@@ -77,15 +69,20 @@ void require_success(const Ending& ending) {
 Remote::Remote(std::unique_ptr<Connection> connection, Connection::Events events)
     : connection_(std::move(connection)), events_(std::move(events)) {}
 
-Json Remote::call(const std::string& operation, Json request) {
-  std::string none;
-  return exchange(operation, std::move(request), none);
+Error Remote::invalid_result(std::string_view operation) {
+  return Error(fmt::format("its agent sent an invalid result for \"{}\"", operation),
+               "run the same command again; if that does not help, check that machine");
 }
 
-Json Remote::exchange(const std::string& operation, Json request, std::string& bytes) {
+agent::LaunchRequest Remote::with_packages(agent::LaunchRequest request) {
+  const std::lock_guard held(calling_);
+  request.packages = packages_;
+  return request;
+}
+
+Json Remote::exchange(std::string_view operation, Json request, std::string& bytes) {
   const std::lock_guard held(calling_);
   request["op"] = operation;
-  if (!packages_.empty() && request.contains("argv")) request["packages"] = packages_;
   if (!bytes.empty()) request["bytes"] = bytes.size();
   auto response = connection_->exchange(request, bytes, events_);
   cut_messages(response);
@@ -95,23 +92,32 @@ Json Remote::exchange(const std::string& operation, Json request, std::string& b
   throw Error(string_in(response, "/error"), string_in(response, "/remedy"));
 }
 
-void Remote::lock(const std::string& who) { call("lock", {{"who", who}}); }
-void Remote::announce_leftovers() { call("leftovers"); }
-void Remote::attach() { call("attach"); }
-void Remote::record(const HistoryEntry& run) { call("record", {{"run", history_document(run)}}); }
-MachineFacts Remote::facts() { return call("facts"); }
+void Remote::lock(const std::string& who) {
+  try {
+    call(agent::lock, {who});
+  } catch (const Error& error) {
+    // The agent's error is the content of the lock file.
+    if (auto holder = parse_fleet_lock_note(error.what())) throw Locked(error, *std::move(holder));
+    throw;
+  }
+}
+
+void Remote::announce_leftovers() { call(agent::announce_leftovers); }
+void Remote::attach() { call(agent::attach); }
+void Remote::record(const HistoryEntry& run) { call(agent::record, {run}); }
+MachineFacts Remote::facts() { return call(agent::facts); }
 
 Time Remote::now() {
   constexpr Millis kLatest = std::chrono::years(200);  // a Time holds little more
-  return Time(std::clamp(Millis(call("time").get<std::int64_t>()), Millis(0), kLatest));
+  return Time(std::clamp(Millis(call(agent::time)), Millis(0), kLatest));
 }
 
 Ending Remote::run_program(const Words& argv, std::string_view input) {
-  return call("run", {{"argv", argv}, {"input", base64(input)}});
+  return call(agent::run, with_packages({argv, std::string(input)}));
 }
 
 void Remote::run(const NodeCommand& command, const Tell& warn) {
-  const Ending ending = call("run", launch_request(command));
+  const Ending ending = call(agent::run, with_packages(launch_request(command)));
   for (const auto& line : split(ending.err, '\n'))
     if (const auto event = parse_json(line); string_in(event, "/event") == "warning")
       tell(warn, {Event::Kind::warning, string_in(event, "/subject"), string_in(event, "/text")});
@@ -119,7 +125,7 @@ void Remote::run(const NodeCommand& command, const Tell& warn) {
 }
 
 Json Remote::query(const NodeCommand& command) {
-  const Ending ending = call("run", launch_request(command));
+  const Ending ending = call(agent::run, with_packages(launch_request(command)));
   if (auto result = parse_json(ending.out); result.is_object()) return result;
   require_success(ending);
   throw Error("`kcluster " + join(command.words, " ") + "` printed no result",
@@ -132,38 +138,36 @@ Ending Remote::relay(Words words) {
 }
 
 void Remote::step_of_program(const std::string& summary, const Words& argv) {
-  require_success(call("step", {{"summary", summary}, {"argv", argv}}));
+  require_success(call(agent::step, with_packages({.argv = argv, .summary = summary})));
 }
 
 Json Remote::step(const std::string& summary, const NodeCommand& command) {
-  const Ending ending = call("step", step_request(summary, command));
+  const Ending ending = call(agent::step, with_packages(launch_request(command, summary)));
   require_success(ending);
   return command.prints_json ? parse_json(ending.out) : Json();
 }
 
 void Remote::begin_step(const std::string& summary, const NodeCommand& command) {
-  call("step-begin", step_request(summary, command));
+  call(agent::begin_step, with_packages(launch_request(command, summary)));
 }
 
-bool Remote::is_step_running() { return call("step-running"); }
-void Remote::end_step() { require_success(call("step-end")); }
+bool Remote::is_step_running() { return call(agent::is_step_running); }
+void Remote::end_step() { require_success(call(agent::end_step)); }
 
 std::string Remote::read(const std::string& path) {
   std::string text;
-  exchange("read-whole", {{"path", path}}, text);
+  call(agent::read_whole, {path}, text);
   return text;
 }
 
-bool Remote::has(const std::string& path) { return call("has", {{"path", path}}); }
-Remote::Words Remote::list(const std::string& directory) {
-  return call("list", {{"path", directory}});
-}
-void Remote::remove(const Words& paths) { call("remove", {{"paths", paths}}); }
-void Remote::make_directory(const std::string& path) { call("make-directory", {{"path", path}}); }
-Path Remote::spool() { return call("spool").get<std::string>(); }
-Remote::Words Remote::journal(const std::string& unit) { return call("journal", {{"unit", unit}}); }
+bool Remote::has(const std::string& path) { return call(agent::has, {path}); }
+Remote::Words Remote::list(const std::string& directory) { return call(agent::list, {directory}); }
+void Remote::remove(const Words& paths) { call(agent::remove, {paths}); }
+void Remote::make_directory(const std::string& path) { call(agent::make_directory, {path}); }
+Path Remote::spool() { return call(agent::spool); }
+Remote::Words Remote::journal(const std::string& unit) { return call(agent::journal, {unit}); }
 
-void Remote::install_kcluster(const std::string& path) { call("install", {{"program", path}}); }
+void Remote::install_kcluster(const std::string& path) { call(agent::install, {path}); }
 
 void Remote::use_packages(const Path& directory) {
   const std::lock_guard held(calling_);
@@ -171,41 +175,30 @@ void Remote::use_packages(const Path& directory) {
 }
 
 std::optional<FileSetPreview> Remote::preview_files(const FileSet& set, bool even_if_current) {
-  const auto preview = call("preview-files", {{"set", file_set_document(set)}});
-  if (preview.at("due") != true && !even_if_current) return std::nullopt;
-  return preview.get<FileSetPreview>();
+  auto preview = call(agent::preview_files, {set});
+  if (!preview.due && !even_if_current) return std::nullopt;
+  return preview;
 }
 
-void Remote::write_files(const FileSet& set) {
-  call("write-files", {{"set", file_set_document(set)}});
-}
+void Remote::write_files(const FileSet& set) { call(agent::write_files, {set}); }
 
 std::vector<TcpTarget> Remote::blocked(const std::vector<TcpTarget>& targets) {
-  return call("probe", {{"targets", targets}});
-}
-
-Json Remote::fetch(const Fetch& request) {
-  Json sent{{"url", request.url},
-            {"path", request.path},
-            {"ca", request.ca},
-            {"accept", request.accept},
-            {"headers", request.headers}};
-  if (request.proxy) sent["proxy"] = request.proxy->reveal();
-  return call("fetch", sent);
+  return call(agent::blocked_targets, {targets});
 }
 
 Remote::Words Remote::responding(const Words& urls, const std::string& ca) {
-  return call("responding", {{"urls", urls}, {"ca", ca}});
+  return call(agent::responding, {urls, ca});
 }
 
-void Remote::prepare_reboot() { call("prepare-reboot"); }
+void Remote::prepare_reboot() { call(agent::prepare_reboot); }
 
-void Remote::check_quorum() { call("check-quorum"); }
+void Remote::check_quorum() { call(agent::check_quorum); }
+
 void Remote::upload(const FileBytes& file, const std::string& path) {
   std::uint64_t offset = 0;
   const auto write = [&](std::string_view piece) {
     std::string bytes(piece);
-    exchange("write", {{"path", path}, {"offset", offset}}, bytes);
+    call(agent::write_piece, {path, offset}, bytes);
     offset += piece.size();
   };
   read_pieces(file, 0, file.size(), write);
@@ -215,7 +208,7 @@ void Remote::upload(const FileBytes& file, const std::string& path) {
 void Remote::download(const std::string& path, const std::function<void(std::string_view)>& take) {
   for (std::uint64_t offset = 0;; offset += kTransferPiece) {
     std::string piece;
-    exchange("read", {{"path", path}, {"offset", offset}}, piece);
+    call(agent::read_piece, {path, offset}, piece);
     take(piece);
     if (piece.size() < kTransferPiece) return;
   }
@@ -223,19 +216,18 @@ void Remote::download(const std::string& path, const std::function<void(std::str
 
 std::shared_ptr<Http> Remote::api(Millis timeout) { return std::make_shared<Api>(*this, timeout); }
 
-/// Each response follows as bytes, since an object may have megabytes and a line is limited.
 std::vector<Response> Remote::send_to_api(const std::vector<Request>& requests) {
   constexpr std::size_t kAtOnce = 256;
   constexpr Millis kTimeout = Seconds(35);  // an admission webhook may take 30 s
   std::vector<Response> responses;
   for (std::size_t first = 0; first < requests.size(); first += kAtOnce) {
-    Json batch = Json::array();
+    agent::ApiBatch batch;
     for (auto i = first; i < std::min(first + kAtOnce, requests.size()); ++i)
-      batch.push_back(api_request(requests[i], kTimeout));
+      batch.requests.push_back(api_request(requests[i], kTimeout));
     std::string bodies;
     std::size_t offset = 0;
-    for (const auto& each : exchange("api-batch", {{"requests", batch}}, bodies)) {
-      responses.push_back({each.at("status"), bodies.substr(offset, each.at("size"))});
+    for (const auto& each : call(agent::api_batch, batch, bodies)) {
+      responses.push_back({each.status, bodies.substr(offset, each.size)});
       offset += responses.back().body.size();
     }
   }

@@ -8,19 +8,17 @@
 
 #include "host/stream.h"
 #include "http/http.h"
+#include "machines/transport/agent_calls.h"
 #include "machines/transport/connection.h"
-#include "machines/transport/protocol.h"
-#include "plan/machines/file_sets.h"
-#include "workflow/history.h"
+#include "workflow/fleet_lock_note.h"
 
 namespace kcluster {
 
-/// A request to a registry or a proxy.
-struct Fetch {
-  std::string url, path;
-  std::string ca = {}, accept = {};
-  std::vector<std::string> headers = {};
-  std::shared_ptr<const Secret> proxy = {};
+/// Another run holds a machine's lock.
+class Locked : public Error {
+ public:
+  Locked(const Error& error, FleetLockHolder holder_) : Error(error), holder(std::move(holder_)) {}
+  FleetLockHolder holder;
 };
 
 /// A machine, through its agent. Calls from several threads take turns. They throw Unreachable once
@@ -86,8 +84,6 @@ class Remote {
 
   /// Those that do not answer from there.
   std::vector<TcpTarget> blocked(const std::vector<TcpTarget>& targets);
-  /// "status", "body" and "challenge"; or "failure" and "unreachable".
-  Json fetch(const Fetch& request);
   /// Those of the API servers that respond with a certificate of that CA.
   Words responding(const Words& urls, const std::string& ca);
 
@@ -97,8 +93,16 @@ class Remote {
   /// shutdown delay stops before that address moves.
   void prepare_reboot();
 
-  /// Any operation of the agent, for the features' own calls.
-  Json call(const std::string& operation, Json request = Json::object());
+  /// Any operation of the agent.
+  template <class In, class Out>
+  Out call(agent::Operation<In, Out> operation, const std::type_identity_t<In>& request) {
+    std::string none;
+    return call(operation, request, none);
+  }
+  template <class Out>
+  Out call(agent::Operation<agent::Nothing, Out> operation) {
+    return call(operation, {});
+  }
 
   /// The machine's own API server, as its administrator.
   std::shared_ptr<Http> api(Millis timeout = Endpoint().timeout);
@@ -110,7 +114,19 @@ class Remote {
   class Api;
 
   /// Sends `bytes` after the request, and replaces them by those that follow the result.
-  Json exchange(const std::string& operation, Json request, std::string& bytes);
+  template <class In, class Out>
+  Out call(agent::Operation<In, Out> operation, const std::type_identity_t<In>& request,
+           std::string& bytes) {
+    const auto result = exchange(operation.name, request, bytes);
+    try {
+      return agent::Wire<Out>::decode(result);
+    } catch (const Json::exception&) {
+      throw invalid_result(operation.name);
+    }
+  }
+  Json exchange(std::string_view operation, Json request, std::string& bytes);
+  static Error invalid_result(std::string_view operation);
+  agent::LaunchRequest with_packages(agent::LaunchRequest request);
 
   std::unique_ptr<Connection> connection_;
   Connection::Events events_;

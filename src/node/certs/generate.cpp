@@ -100,9 +100,4 @@ void certificate(const CertificatesPlan& plan, std::string_view name, Files& fil
   row.authority.empty() ? authority(plan, row, files, now) : leaf(plan, row, files, now);
 }
 
-bool external_authority(const CertificatesPlan& plan, std::string_view name, const Files& files) {
-  const auto& row = plan.row(name);
-  return files.look(row.certificate) && !files.look(row.key);
-}
-
 }  // namespace kcluster

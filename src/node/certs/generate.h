@@ -23,7 +23,4 @@ void certificate(const CertificatesPlan& plan, std::string_view name, Files& fil
 /// The key pair that signs service account tokens; an existing key is kept, its public half added.
 void service_account(const CertificatesPlan& plan, Files& files);
 
-/// Whether an authority's certificate is there and its key is not: it is kept elsewhere.
-bool external_authority(const CertificatesPlan& plan, std::string_view name, const Files& files);
-
 }  // namespace kcluster

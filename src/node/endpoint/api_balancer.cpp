@@ -8,6 +8,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "config/syntax.h"
@@ -23,7 +24,6 @@
 #include "node/cluster_objects.h"
 #include "node/timer_unit.h"
 #include "observe/endpoint_node.h"
-#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/attempt.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/net.h"
 #include "base/text.h"

@@ -1,7 +1,7 @@
 #include "plan/certs/api_names.h"
 
 #include "base/text.h"
-#include "plan/endpoint.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -21,7 +21,7 @@ ApiNames plan_api_names(const ClusterConfiguration& cluster) {
   ApiNames names{{"localhost", "kubernetes", "kubernetes.default", service,
                   lower(service + "." + cluster.networking.dns_domain)},
                  cluster.networking.service_subnet.value().value_or(std::vector<Cidr>{})};
-  add(endpoint_host(cluster.control_plane_endpoint), names);
+  add(split_host_port(cluster.control_plane_endpoint).host, names);
   for (const auto& name : cluster.api_server.cert_sans) add(name, names);
   return names;
 }

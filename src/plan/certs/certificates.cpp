@@ -9,7 +9,7 @@
 #include "kubernetes/traits.h"
 #include "pki/key.h"
 #include "pki/table.h"
-#include "plan/endpoint.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -31,7 +31,7 @@ SanSources sources(const Config& config) {
   from.dns_domain = cluster.networking.dns_domain;
   from.advertise_address = config.init.local_api.advertise_address;
   from.service_ips = service_ips(cluster.networking.service_subnet);
-  from.control_plane_host = endpoint_host(cluster.control_plane_endpoint);
+  from.control_plane_host = split_host_port(cluster.control_plane_endpoint).host;
   from.api_server_extra = cluster.api_server.cert_sans;
   from.etcd_server_extra = cluster.local_etcd.server_cert_sans;
   from.etcd_peer_extra = cluster.local_etcd.peer_cert_sans;

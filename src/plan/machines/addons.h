@@ -87,6 +87,7 @@ struct AddonChange {
   /// The run starts or changes workloads before it. An operator among them may define more kinds.
   bool follows_workloads = false;
   bool runs_helm = false;
+  std::string removed = {};  ///< what it prunes of an add-on that stays, in a few words
 };
 
 /// An object that the file needs.

@@ -2,13 +2,14 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <functional>
 
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/nodes.h"
 #include "kubernetes/readiness.h"
-#include "plan/endpoint.h"
 #include "plan/machines/recovery.h"
 #include "plan/machines/together.h"
 #include "plan/pods/args.h"
@@ -64,7 +65,7 @@ bool is_control_plane_host(const std::string& host, const Survey& survey) {
 bool names_own_server(const SeenMachine& worker, const Survey& survey,
                       const std::string& endpoint) {
   const auto host = url_host(worker.facts->server);
-  return host == endpoint_host(endpoint) || is_control_plane_host(host, survey);
+  return host == split_host_port(endpoint).host || is_control_plane_host(host, survey);
 }
 
 /// A proxy on loopback counts as leading to the file's control planes, unless it is the API
@@ -73,7 +74,7 @@ bool has_proxy_to_own_server(const SeenMachine& worker, const Survey& survey) {
   const auto& servers = worker.facts->balanced_servers;
   return is_loopback_host(url_host(worker.facts->server)) &&
          (servers.empty() || std::ranges::any_of(servers, [&](const std::string& server) {
-            return is_control_plane_host(endpoint_host(server), survey);
+            return is_control_plane_host(split_host_port(server).host, survey);
           }));
 }
 
@@ -92,6 +93,15 @@ std::optional<Finding> loopback_worker_fault(const SeenMachine& worker, const Su
       "if it is the right machine, run `kcluster reset` there");
 }
 
+std::vector<std::string> nodes_outside(const MachinesFile& file, const Survey& survey,
+                                       const std::function<bool(const Json&)>& is_wanted) {
+  std::vector<std::string> names;
+  for (const auto& [name, node] : survey.nodes)
+    if (std::ranges::count(file.machines, name, &MachineSpec::name) == 0 && is_wanted(node))
+      names.push_back(name);
+  return names;
+}
+
 std::string restore_remedy(const Survey& survey) {
   return "restore a backup: `kcluster etcd restore --file " + survey.file_name + " BACKUP`";
 }
@@ -103,11 +113,12 @@ std::optional<Finding> reinstalled_control_plane(const Survey& survey,
   for (const auto& worker : survey.machines)
     if (worker.is_member() &&
         (names_own_server(worker, survey, endpoint) || has_proxy_to_own_server(worker, survey)))
-      return machine_fault(
-          survey.leader,
-          fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
-                      worker.spec.name, worker.facts->server),
-          restore_remedy(survey));
+      return Finding{
+          .name = survey.leader,
+          .what = fmt::format("it has no cluster any more, but {} still belongs to the one at {}",
+                              worker.spec.name, worker.facts->server),
+          .remedy = restore_remedy(survey),
+          .about = kAboutLoss};
   return std::nullopt;
 }
 
@@ -175,7 +186,7 @@ std::vector<std::string> packages_to_set_up(const MachinesFile& file, const Seen
   auto packages = missing_packages(file, machine);
   const auto runtime = runtime_to_set_up(file, machine);
   if (!runtime.empty() && std::ranges::count(packages, runtime) == 0 &&
-      machine.facts->unfinished.empty() && machine.unsupported_system.empty())
+      machine.facts->unfinished == Unfinished::none && machine.unsupported_system.empty())
     packages.insert(packages.begin(), runtime);
   return packages;
 }
@@ -203,11 +214,11 @@ std::string running_kubelet(const Survey& survey, const SeenMachine& machine) {
 }
 
 std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey) {
-  std::vector<std::string> unlisted;
-  for (const auto& node : survey.nodes)
-    if (std::ranges::count(file.machines, node.first, &MachineSpec::name) == 0)
-      unlisted.push_back(node.first);
-  return unlisted;
+  return nodes_outside(file, survey, std::not_fn(has_unmanaged_label));
+}
+
+std::vector<std::string> unmanaged_nodes(const MachinesFile& file, const Survey& survey) {
+  return nodes_outside(file, survey, has_unmanaged_label);
 }
 
 std::vector<std::string> lost_control_planes(const MachinesFile& file, const Survey& survey) {
@@ -229,7 +240,7 @@ bool has_predecessor(const Survey& survey, const SeenMachine& machine) {
   const bool may_continue =
       machine.spec.control_plane || (survey.begun_joins.contains(name) && !has_joined);
   return machine.facts && !machine.is_member() &&
-         (machine.facts->unfinished.empty() || !may_continue) &&
+         (machine.facts->unfinished == Unfinished::none || !may_continue) &&
          (survey.nodes.contains(name) || survey.unresponsive_members.contains(name));
 }
 
@@ -289,7 +300,8 @@ std::string endpoint_in_use(const std::string& stored, const std::vector<std::st
 }
 
 MachineFacts worker_facts(const MachineFacts& said) {
-  constexpr std::string_view kOwnCommands[] = {"init", "join", "upgrade node", "drain"};
+  constexpr Unfinished kOwnCommands[] = {Unfinished::init, Unfinished::join,
+                                         Unfinished::upgrade_node, Unfinished::drain};
   const bool is_own_command = std::ranges::count(kOwnCommands, said.unfinished) > 0;
   return {.addresses = said.addresses,
           .program = said.program,
@@ -300,7 +312,7 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .cas = said.cas,
           .server = said.server,
           .control_plane = said.control_plane,  // only to refuse a machine with the other role
-          .unfinished = is_own_command ? said.unfinished : "",
+          .unfinished = is_own_command ? said.unfinished : Unfinished::none,
           .networks = said.networks,
           .cni_file = said.cni_file,
           .images = said.images,
@@ -349,9 +361,11 @@ std::vector<Finding> identity_faults(const Survey& survey, const std::string& en
     auto found = identity_fault(machine, ahead ? machine.facts->cas : cas);
     if (!found) continue;
     // The control plane may have come back at another address.
-    if (cas.empty() && machine.is_member())
+    if (cas.empty() && machine.is_member()) {
+      found->about = kAboutLoss;
       found->remedy = fmt::format("if {} replaces that cluster's lost control plane, {}; else {}",
                                   survey.leader, restore_remedy(survey), found->remedy);
+    }
     faults.push_back(*found);
   }
   return faults;

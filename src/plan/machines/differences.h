@@ -21,7 +21,9 @@ std::vector<std::string> packages_to_set_up(const MachinesFile& file, const Seen
 /// The version that the machine's Node reports.
 std::string running_kubelet(const Json& node);
 std::string running_kubelet(const Survey& survey, const SeenMachine& machine);
+/// The Nodes that are not in the file: those that --prune removes, and those with kUnmanagedLabel.
 std::vector<std::string> unlisted_nodes(const MachinesFile& file, const Survey& survey);
+std::vector<std::string> unmanaged_nodes(const MachinesFile& file, const Survey& survey);
 /// Those of them that are control planes and have stopped reporting. etcd takes no new member
 /// beside them.
 std::vector<std::string> lost_control_planes(const MachinesFile& file, const Survey& survey);

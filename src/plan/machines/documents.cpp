@@ -1,12 +1,12 @@
 #include "plan/machines/documents.h"
 
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "config/print.h"
 #include "config/schema.h"
 #include "config/settings.h"
 #include "plan/components.h"
-#include "plan/endpoint.h"
 #include "plan/machines/differences.h"
 #include "plan/pods/args.h"
 #include "plan/pods/static_pod.h"

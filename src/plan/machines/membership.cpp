@@ -12,9 +12,9 @@ namespace {
 /// Whoever was interrupted in a cluster-wide command goes on with it.
 int claim_to_lead(const SeenMachine& machine) {
   if (!machine.spec.control_plane) return -1;
-  if (machine.facts->unfinished == "upgrade apply") return 4;
+  if (machine.facts->unfinished == Unfinished::upgrade_apply) return 4;
   if (machine.is_member() && !has_lost_address(machine)) return 3;
-  return machine.is_member() ? 2 : machine.facts->unfinished == "init" ? 1 : 0;
+  return machine.is_member() ? 2 : machine.facts->unfinished == Unfinished::init ? 1 : 0;
 }
 
 /// containerd if there are no members, or if they differ.

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "base/host_port.h"
 #include "base/net.h"
 #include "base/text.h"
 #include "kubernetes/paths.h"
-#include "plan/endpoint.h"
 #include "plan/machines/file_sets.h"
 #include "plan/no_proxy.h"
 
@@ -34,7 +34,7 @@ std::vector<std::string> proxy_exceptions(const MachinesFile& file, const std::s
   for (const auto& range :
        split(ranges.service_subnet.text() + "," + ranges.pod_subnet.text(), ','))
     direct.emplace_back(trim(range));
-  direct.push_back(endpoint_host(file.endpoint()));
+  direct.push_back(split_host_port(file.endpoint()).host);
   const auto own = parse_ip(address);
   for (const auto& text : networks)
     if (const auto network = parse_cidr(text); network && own && network->contains(*own))

@@ -6,6 +6,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -68,7 +69,7 @@ std::optional<ClusterRecovery> parse_recovery(const std::string& text) {
 }
 
 Finding loss(const std::string& subject, const std::string& what, const std::string& remedy) {
-  return {Finding::Weight::error, subject, "", what, remedy};
+  return {Finding::Weight::error, subject, "", what, remedy, kAboutLoss};
 }
 
 std::string restore_command(const MachinesFile& file) {
@@ -84,7 +85,7 @@ std::optional<Finding> lost_member(const MachinesFile& file, const Survey& surve
                 "if it is gone for good: " + apply + " --prune");
   const auto& machine = survey.machine(name);
   if (machine.is_member()) return std::nullopt;  // it is there, and doctor can say more
-  if (machine.facts && !machine.facts->unfinished.empty()) return std::nullopt;
+  if (machine.facts && machine.facts->unfinished != Unfinished::none) return std::nullopt;
   return loss(
       name,
       machine.facts ? "it was reinstalled or replaced, and etcd still lists its member"
@@ -236,7 +237,7 @@ bool is_lost_node(const std::string& name, const Json& node, const ClusterRecove
 
 std::optional<Finding> blank_machines_fault(const MachinesFile& file, const Survey& survey) {
   const auto is_blank = [](const SeenMachine& each) {
-    return each.facts ? !each.is_member() && each.facts->unfinished.empty()
+    return each.facts ? !each.is_member() && each.facts->unfinished == Unfinished::none
                       : !each.spec.control_plane;
   };
   if (!file.backup || file.backup->destination.empty() ||

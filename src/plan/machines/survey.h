@@ -17,6 +17,24 @@
 
 namespace kcluster {
 
+/// The Finding::about of one whose remedy already says how to recover.
+inline constexpr const char* kAboutLoss = "loss";
+
+/// The command that a machine has begun and not ended.
+enum class Unfinished { none, init, join, upgrade_etcd, upgrade_apply, upgrade_node, drain };
+
+inline bool is_upgrade(Unfinished command) {
+  return command == Unfinished::upgrade_etcd || command == Unfinished::upgrade_apply ||
+         command == Unfinished::upgrade_node;
+}
+
+/// The units of the scheduled backup; "": it has none.
+struct BackupTimerState {
+  std::string service, timer;
+  std::map<std::string, std::string> checksums;  ///< of its key, credentials and CA, by file name
+  bool operator==(const BackupTimerState&) const = default;
+};
+
 /// What a machine says of itself.
 struct MachineFacts {
   std::vector<std::string> addresses;
@@ -29,9 +47,8 @@ struct MachineFacts {
   std::vector<std::string> cas;  ///< pins of its cluster's CAs
   std::string server;            ///< at which it reaches its cluster
   std::string control_plane;     ///< the version of its API server; "": it has none
-  /// "init", "join", "upgrade etcd", "upgrade apply", "upgrade node", "drain" or ""
-  std::string unfinished;
-  std::string backup_units;  ///< the backup's service and timer, and its files' checksums
+  Unfinished unfinished = Unfinished::none;
+  BackupTimerState backup_timer = {};
   std::vector<std::string> networks = {};  ///< that it has an address in, as CIDRs
   std::string cni_file = {};               ///< the first in /etc/cni/net.d; "": none
   std::string advertise_address = {};      ///< of its API server; "": it has none
@@ -77,6 +94,7 @@ struct FileSetPreview {
   std::map<std::string, std::string> diffs = {};  ///< by path; masked
   std::vector<std::string> warnings = {};
   std::vector<std::string> settings = {};  ///< the modules and sysctls that the kernel would get
+  bool due = true;                         ///< false: the machine has all of it already
 };
 
 /// A machine's images, by their stored names. It is only asked if the file has a bundle.
@@ -112,8 +130,8 @@ struct SeenMachine {
   MachineImages images = {};
 
   bool is_member() const {
-    return facts && !facts->node.empty() && facts->unfinished != "init" &&
-           facts->unfinished != "join";
+    return facts && !facts->node.empty() && facts->unfinished != Unfinished::init &&
+           facts->unfinished != Unfinished::join;
   }
 };
 

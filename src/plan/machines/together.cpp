@@ -33,7 +33,7 @@ void choose_initial_control_planes(const MachinesFile& file, Survey& survey) {
     if (machine.facts && all.empty()) all = machine.facts->initial_control_planes;
   if (survey.exists) return;
   const auto begun = [](const SeenMachine& each) {
-    return each.spec.control_plane && !each.facts->unfinished.empty();
+    return each.spec.control_plane && each.facts->unfinished != Unfinished::none;
   };
   if (all.empty() && !file.config.cluster.external_etcd &&
       std::ranges::none_of(survey.machines, begun)) {
@@ -63,7 +63,7 @@ bool starts_with_the_first(const Survey& survey, const SeenMachine& machine) {
   if (!survey.exists) return true;
   const auto member = survey.etcd_members.find(name);
   return member != survey.etcd_members.end() &&
-         (!member->second || machine.facts->unfinished == "init");
+         (!member->second || machine.facts->unfinished == Unfinished::init);
 }
 
 std::vector<std::string> abandoned_members(const MachinesFile& file, const Survey& survey) {

@@ -8,6 +8,7 @@
 #include "plan/images.h"
 #include "plan/pods/args.h"
 #include "plan/pods/control_plane.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

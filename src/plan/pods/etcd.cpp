@@ -1,6 +1,5 @@
 #include "plan/pods/etcd.h"
 
-#include <charconv>
 
 #include "base/text.h"
 #include "kubernetes/ports.h"
@@ -9,6 +8,7 @@
 #include "plan/images.h"
 #include "plan/pods/args.h"
 #include "plan/versions/versions.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {
@@ -20,19 +20,9 @@ struct Metrics {
 
 // host, host:port, [host]:port; an unusable port leaves the default.
 void read_authority(std::string_view text, Metrics& out) {
-  std::string_view host = text, port;
-  if (const auto close = text.find(']'); text.starts_with('[') && close != text.npos) {
-    host = text.substr(1, close - 1);
-    if (text.size() > close + 1 && text[close + 1] == ':') port = text.substr(close + 2);
-  } else if (const auto colon = text.rfind(':'); colon != text.npos) {
-    host = text.substr(0, colon);
-    port = text.substr(colon + 1);
-  }
-  if (!host.empty()) out.host = host;
-  unsigned number = 0;
-  const auto [end, fault] = std::from_chars(port.data(), port.data() + port.size(), number);
-  const bool whole = fault == std::errc{} && end == port.data() + port.size();
-  if (whole && number >= 1 && number <= 65535) out.port = number;
+  const auto parts = split_host_port(text);
+  if (!parts.host.empty()) out.host = parts.host;
+  out.port = parts.port_number().value_or(out.port);
 }
 
 // The kubelet probes where etcd serves its metrics: the first of the user's URLs, if there are any.

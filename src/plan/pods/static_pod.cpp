@@ -92,11 +92,6 @@ unsigned startup_failures(Duration limit) {
   return static_cast<unsigned>((limit + period - Duration(1)) / period);
 }
 
-std::string host_port(const std::string& host, unsigned port) {
-  const bool v6 = host.find(':') != host.npos;
-  return (v6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
-}
-
 std::string loopback_like(const std::string& address) {
   return address.find(':') != address.npos ? "::1" : "127.0.0.1";
 }

@@ -77,8 +77,6 @@ std::string probe_address(const std::string& bind_address);
 /// How often the startup probe may fail, every ten seconds, until the time limit is over.
 unsigned startup_failures(Duration limit);
 
-/// "10.0.0.1:6443", "[fd00::1]:6443".
-std::string host_port(const std::string& host, unsigned port);
 
 /// 127.0.0.1, or ::1 for a node that is known by an IPv6 address.
 std::string loopback_like(const std::string& address);

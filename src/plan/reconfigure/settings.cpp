@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/warnings.h"
@@ -11,7 +12,6 @@
 #include "config/print.h"
 #include "plan/components.h"
 #include "plan/encryption.h"
-#include "plan/endpoint.h"
 
 namespace kcluster {
 namespace {
@@ -128,7 +128,7 @@ void keep_managed(const ClusterConfiguration& stored, ClusterConfiguration& want
     wanted.kubernetes_version = stored.kubernetes_version;
   // init stores the endpoint with its port
   if (wanted.control_plane_endpoint.empty() ||
-      wanted.control_plane_endpoint == endpoint_host(stored.control_plane_endpoint))
+      wanted.control_plane_endpoint == split_host_port(stored.control_plane_endpoint).host)
     wanted.control_plane_endpoint = stored.control_plane_endpoint;
   if (secrets_are_encrypted(stored)) encrypt_secrets(wanted);
 }

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "kubernetes/paths.h"
 #include "plan/pods/static_pod.h"
+#include "base/host_port.h"
 
 namespace kcluster {
 namespace {

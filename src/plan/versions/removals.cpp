@@ -178,6 +178,7 @@ std::vector<Finding> refused_kubelet_flags(const std::string& path, const std::s
     if (const auto words = trim(line); !words.starts_with('#') && !words.starts_with(';') &&
                                        !words.starts_with("ExecStartP") && !words.starts_with("ExecStop"))
       judge_arguments(path, "kubelet", written_arguments(path, line), target.minor, out);
+  for (auto& each : out) each.about = path;
   return out;
 }
 

@@ -103,7 +103,8 @@ TEST_CASE("a new cluster's control planes start together, once all have the CAs"
 TEST_CASE("they start one by one where they would not form a quorum that can lose one") {
   Site two(2, 0), external(3, 0), begun(3, 0);
   external.file.config.cluster.external_etcd.emplace();
-  begun.survey.machines[0].facts->unfinished = "init";  // by a release that knew no other way
+  begun.survey.machines[0].facts->unfinished =
+      Unfinished::init;  // by a release that knew no other way
   for (auto* site : {&two, &external, &begun}) {
     site->reset();
     choose_initial_control_planes(site->file, site->survey);
@@ -115,7 +116,7 @@ TEST_CASE("a start that was interrupted goes on with the same control planes and
   Site site(4, 0);
   site.reset();
   site.survey.leader = "c2";
-  site.survey.machines[2].facts->unfinished = "init";
+  site.survey.machines[2].facts->unfinished = Unfinished::init;
   site.survey.machines[2].facts->initial_control_planes = {"c1=10.0.0.2", "c2=10.0.0.3",
                                                            "c0=10.0.0.1"};
   choose_initial_control_planes(site.file, site.survey);
@@ -232,7 +233,7 @@ TEST_CASE("several etcd members go to the patch release that their next minor ne
   }
   SECTION("an interrupted run goes on where it stopped") {
     machines[0].facts->etcd_image = machines[1].facts->etcd_image = image;
-    machines[1].facts->unfinished = "upgrade etcd";
+    machines[1].facts->unfinished = Unfinished::upgrade_etcd;
     CHECK(steps() == "c1= c2=3.6.11-0 ");
   }
   SECTION("machines that may not pull need the image before anything changes") {

@@ -24,15 +24,33 @@ TEST_CASE("lines that are no message are skipped, and a hang-up is no verdict") 
   auto remote =
       scripted("sudo: unable to resolve host\n[1]\n{\"event\": \"began\"}\n{\"result\": 7}",
                [&](const Json&) { ++events; });
-  CHECK(remote.call("etcd-revision") == 7);
+  CHECK(remote.call(agent::time) == 7);
   CHECK(events == 1);
-  CHECK_THROWS_AS(remote.call("etcd-revision"), Unreachable);
+  CHECK_THROWS_AS(remote.call(agent::time), Unreachable);
 }
 
 TEST_CASE("a response that is nested too deeply is skipped like any other noise") {
   const Interrupt ignores_sigpipe;
   const auto deep = std::string(50000, '[') + std::string(50000, ']');
-  CHECK(scripted("{\"result\": " + deep + "}\n{\"result\": 7}").call("etcd-revision") == 7);
+  CHECK(scripted("{\"result\": " + deep + "}\n{\"result\": 7}").call(agent::time) == 7);
+}
+
+TEST_CASE("a result of the wrong type is an error that names the operation") {
+  const Interrupt ignores_sigpipe;
+  CHECK_THROWS_WITH(scripted(R"({"result": "noon"})").now(),
+                    "its agent sent an invalid result for \"time\"");
+}
+
+TEST_CASE("a lock that is held says by whom") {
+  const Interrupt ignores_sigpipe;
+  const Json refusal{{"error", fleet_lock_note({"ann@laptop", "2027-01-05T10:00:00Z"})}};
+  try {
+    scripted(refusal.dump()).lock("bob@desk");
+    FAIL("it succeeded");
+  } catch (const Locked& locked) {
+    CHECK(locked.holder.who == "ann@laptop");
+    CHECK(locked.holder.since == "2027-01-05T10:00:00Z");
+  }
 }
 
 TEST_CASE("a command's error arrives with its remedy and without secrets") {

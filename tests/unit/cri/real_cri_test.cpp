@@ -13,6 +13,7 @@
 #include "host/memory_clock.h"
 #include "rpc/cri.grpc.pb.h"
 #include "tests/support/temp_folder.h"
+#include "base/timed_out.h"
 
 namespace kcluster {
 namespace {
@@ -228,10 +229,11 @@ TEST_CASE("a runtime that takes a call and does not answer is told from one that
   server.runtime.before = [](ServerContext*) {
     return grpc::Status(grpc::StatusCode::DEADLINE_EXCEEDED, "too late");
   };
-  CHECK_THROWS_WITH(make_cri(server.socket, {})->version(),
-                    Catch::Contains(std::string(does_not_respond)));
-  CHECK_THROWS_WITH(make_cri("/nowhere.sock", {})->version(),
-                    !Catch::Contains(std::string(does_not_respond)));
+  const auto hangs = [](const std::string& socket) {
+    return attempt_in_time<RuntimeHangs>([&] { return make_cri(socket, {})->version(); }).late;
+  };
+  CHECK(hangs(server.socket));
+  CHECK_FALSE(hangs("/nowhere.sock"));
 }
 
 TEST_CASE("a pod is stopped before it is removed, and may be gone already") {

@@ -1,4 +1,5 @@
 #include "tests/unit/join/discovery_world.h"
+#include "http/tls_errors.h"
 
 using namespace kcluster;
 
@@ -106,7 +107,7 @@ TEST_CASE("a server that is not Kubernetes is told at once") {
   }
   SECTION("no TLS") {
     world.answer = [](const std::string&, bool) -> Response {
-      throw Error("https://10.0.0.1:6443: no TLS connection: wrong version number", "check");
+      throw NoTls("https://10.0.0.1:6443: no TLS connection: wrong version number", "check");
     };
   }
   const auto began = world.cluster.clock.now();

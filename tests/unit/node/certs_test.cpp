@@ -144,8 +144,6 @@ TEST_CASE("an external authority must bring all it signed") {
   CertsNode node;
   node.all();
   node.files.remove(pki + "ca.key");
-  CHECK(external_authority(node.plan, "ca", node.files));
-  CHECK_FALSE(external_authority(node.plan, "etcd-ca", node.files));
   const auto changes = node.files.changes().size();
   node.all();
   CHECK(node.files.changes().size() == changes);

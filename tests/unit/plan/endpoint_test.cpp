@@ -1,4 +1,4 @@
-#include "plan/endpoint.h"
+#include "base/host_port.h"
 
 #include <catch2/catch.hpp>
 

@@ -50,7 +50,8 @@ TEST_CASE("no minor is skipped and nothing goes back") {
                                                    "forcible KubeletVersionSkew",
                                                    "forcible VersionSkew", "forcible VersionSkew"});
   CHECK(to(running("v1.36.3"), "v1.36.2") == Names{"final VersionSkew"});
-  CHECK(to(running("v1.37.3"), "v1.38.0") == Names{"final VersionSkew"});
+  CHECK(to(running("v1.37.3"), "v1.38.0").empty());
+  CHECK(to(running("v1.38.0"), "v1.39.0") == Names{"final VersionSkew"});
 }
 
 TEST_CASE("the control plane that is furthest behind decides what is skipped") {

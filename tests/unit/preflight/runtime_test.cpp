@@ -31,6 +31,7 @@ TEST_CASE("a runtime that hangs is restarted, one that is down started, a masked
   node.system.machine.unit_files["containerd"] = "masked";
   CHECK_THAT(remedy(node, check_runtime), Catch::Contains("systemctl unmask containerd"));
   node.cri->silence = "the container runtime at x does not respond within 10 s";
+  node.cri->hangs = true;
   CHECK_THAT(remedy(node, check_runtime), Catch::Contains("systemctl restart containerd"));
 }
 

@@ -121,6 +121,7 @@ const Spoiled kRuntime[] = {
     {"a runtime that hangs",
      [](Node& n) {
        n.cri->silence = "version: the container runtime does not respond within 10 s";
+       n.cri->hangs = true;
      },
      "CRI", kError, "version: the container runtime does not respond within 10 s"},
     {"a runtime that runs, but masked",
@@ -147,6 +148,13 @@ const Spoiled kRuntime[] = {
        n.seen.kubelet_version = "v1.99.0";
      },
      "KubernetesVersion", kError, "v1.99.0"},
+    {"a release that is only known from its candidate",
+     [](Node& n) {
+       n.config.cluster.kubernetes_version = "v1.38.0";
+       n.seen.kubelet_version = "v1.38.0";
+       n.files.write("/usr/bin/getent", "", {0755});
+     },
+     "KubernetesVersion", kWarning, "release candidate of Kubernetes v1.38"},
     {"no kubelet", [](Node& n) { n.seen.kubelet_version.reset(); }, "KubeletVersion", kError,
      "no kubelet"},
     {"a kubelet too new", [](Node& n) { n.seen.kubelet_version = "v1.37.0"; }, "KubeletVersion",

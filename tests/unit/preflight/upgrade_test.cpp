@@ -142,6 +142,14 @@ TEST_CASE("what the target no longer takes is found in the cluster's own configu
   require_one(cluster, Weight::warning, "StoredVersions", "a.example.com");
 }
 
+TEST_CASE("kube-proxy in IPVS mode is warned of, whatever the target") {
+  Upgraded cluster;
+  cluster.seen.proxy = Json{{"mode", "ipvs"}};
+  require_one(cluster, Weight::warning, "KubeProxyMode", "v1.40");
+  cluster.seen.proxy = Json{{"mode", "nftables"}};
+  CHECK(cluster.findings().empty());
+}
+
 TEST_CASE("expired certificates are renewed by the upgrade unless it is told not to") {
   Upgraded cluster;
   cluster.seen.certificates[0].expires = cluster.later(-1);
