@@ -194,8 +194,10 @@ std::string help_for_chosen(CLI::App& app, const Globals& globals) {
 
 // CLI11 reports --help by throwing too; what is left is the user's slip.
 void read_command_line(CLI::App& app, Session& session, std::vector<std::string> words) {
+  if (words.empty()) words.emplace_back("--help");
   if (std::ranges::find_first_of(words, kCommands, {}, {}, &Command::name) == words.end())
-    std::ranges::replace(words, std::string("--version"), std::string("version"));
+    for (auto& word : words)
+      if (word == "--version" || word == "-version") word = "version";
   build_for(app, session, words);
   put_command_first(app, words);
   try {

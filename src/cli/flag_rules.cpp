@@ -34,9 +34,17 @@ bool flag_is(bool (*kind)(const CLI::Option&), const CLI::App& app, const std::s
                      [&](const auto* command) { return flag_is(kind, *command, name); });
 }
 
+bool takes_yes(const CLI::App& command) {
+  return command.get_option_no_throw("--yes") != nullptr ||
+         (command.get_fallthrough() && command.get_parent() && takes_yes(*command.get_parent()));
+}
+
 }  // namespace
 
 void set_flag_rules(CLI::App& app) {
+  // A script need not know which of the changing commands prompt.
+  if (app.get_option_no_throw("--dry-run") != nullptr && !takes_yes(app))
+    app.add_flag("-y,--yes")->group("");
   for (auto* option : app.get_options(kAll)) set_rule(*option);
   for (auto* below : app.get_subcommands(kAll)) set_flag_rules(*below);
 }

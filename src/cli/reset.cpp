@@ -18,7 +18,7 @@ namespace {
 
 void run_reset(const Globals& globals, const ResetOptions& options, const std::string& phase) {
   LocalRunner runner(globals);
-  reset_this_node(options, phase, prompt_unless(false, "--force", runner), runner);
+  reset_this_node(options, phase, prompt_unless(options.yes, "--yes", runner), runner);
   print_outcome(runner.ports().report, would_change(runner), globals.output);
 }
 
@@ -29,7 +29,8 @@ void add_flags(CLI::App& c, ResetOptions& o) {
   c.add_option("--config", f.config, "kubeadm configuration file with a ResetConfiguration");
   c.add_option("--cri-socket", f.cri_socket, "socket of the container runtime; default: detected");
   c.add_flag("--dry-run", f.dry_run, "show what would be done; change nothing");
-  c.add_flag("-f,--force", f.force, "do not prompt");
+  c.add_flag("-y,--yes", o.yes, "do not prompt");
+  c.add_flag("-f,--force", f.force, "the same as --yes on a node, as in kubeadm");
   c.add_option("--ignore-preflight-errors", f.ignore_preflight_errors,
                "checks whose errors become warnings, comma-separated, or \"all\"")
       ->delimiter(',');
@@ -44,12 +45,11 @@ void add_flags(CLI::App& c, ResetOptions& o) {
 /// -f means --force here, as in kubeadm. Followed by a file it means --file, and skips no prompt.
 void add_reset_of_machines(CLI::App& command, Session& session,
                            const std::shared_ptr<ResetOptions>& options) {
-  const auto machines = add_changed_machines(command, {"--force", "--clean-network"});
+  const auto machines = add_changed_machines(command, {"--yes", "--force", "--clean-network"});
   auto* file = command.get_option("--file");
   auto* word = command.add_option("machines", machines->file, "after -f: the same as --file");
   for (auto* local : file->get_excludes()) word->excludes(local);
   command.get_subcommand("phase")->excludes(file)->excludes(word);
-  command.get_option("--yes")->description("with --file: do not prompt");
   runs(command, session, [&session, &command, options, machines, word] {
     if (word->count() > 0 && (command.count("--force") == 0 || machines->file.empty()))
       throw Error("kcluster reset has no argument " + shell_quoted(word->as<std::string>()),
@@ -57,7 +57,7 @@ void add_reset_of_machines(CLI::App& command, Session& session,
                   "a file, run `kcluster reset --file FILE`",
                   Exit::usage);
     if (machines->file.empty()) return run_reset(session.globals, *options, "");
-    reset_all_machines(session.globals, *machines, options->choices, machines->yes);
+    reset_all_machines(session.globals, *machines, options->choices, options->yes);
   });
 }
 

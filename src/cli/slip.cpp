@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "cli/help/value_names.h"
 #include "kubernetes/versions.h"
+#include "base/shell.h"
 
 namespace kcluster {
 namespace {
@@ -66,6 +67,14 @@ constexpr Habit kHabits[] = {
     {"config create", "config generate"},
 };
 
+/// The same for a first word that is no command.
+constexpr Habit kVerbs[] = {
+    {"create", "apply --file FILE"},  {"up", "apply --file FILE"},
+    {"install", "apply --file FILE"}, {"destroy", "reset --file FILE"},
+    {"down", "reset --file FILE"},    {"delete", "reset --file FILE"},
+    {"delete", "node remove NAME"},   {"uninstall", "reset"},
+};
+
 void add_commands_named(const std::string& name, const Outline& command,
                         std::vector<std::string>& found) {
   for (const auto* below : listed_commands(command)) {
@@ -87,7 +96,10 @@ std::optional<Error> misplaced_command(const CLI::App& app, std::span<const std:
       return refusal(habit.typed, {fmt::format("{} {}", app.get_name(), habit.command)});
   const auto first = app.remaining(true).front();
   std::vector<std::string> found;
-  if (app.get_subcommands().empty()) add_commands_named(first, program, found);
+  if (!app.get_subcommands().empty()) return std::nullopt;
+  for (const auto& verb : kVerbs)
+    if (verb.typed == first) found.push_back(fmt::format("{} {}", app.get_name(), verb.command));
+  add_commands_named(first, program, found);
   return found.empty() ? std::nullopt : std::optional(refusal(first, found));
 }
 
@@ -103,6 +115,40 @@ std::optional<std::string> with_missing_flag(const CLI::App& command, const std:
     previous = option;
   }
   return meant.empty() ? std::nullopt : std::optional(join(meant, " or "));
+}
+
+/// The file that follows -f or --file, if the command has no --file.
+std::optional<std::string> unwanted_file(const CLI::App& command, std::span<const std::string> typed) {
+  for (const auto* above = &command; above; above = above->get_parent())
+    if (above->get_option_no_throw("--file") != nullptr) return std::nullopt;
+  for (auto word = typed.begin(); word != typed.end(); ++word) {
+    if (word->starts_with("--file=")) return word->substr(word->find('=') + 1);
+    const auto next = word + 1 == typed.end() ? "FILE" : word[1];
+    if (*word == "--file" || (*word == "-f" && has_yaml_extension(next))) return next;
+  }
+  return std::nullopt;
+}
+
+/// What to run instead. nullopt: the command has nothing to do with a cluster's machines.
+std::optional<std::string> instead_of_file(const CLI::App& command, const std::string& file) {
+  const auto name = full_name(command);
+  const auto words = split(name, ' ');
+  constexpr std::string_view kLocal[] = {"config", "completion", "bundle", "man", "version"};
+  if (words.size() < 2 || std::ranges::count(kLocal, words[1]) > 0) return std::nullopt;
+  const auto flag = "--file " + shell_word(file);
+  const auto apply = "run `kcluster apply " + flag;
+  const std::string config = command.get_option_no_throw("--config") == nullptr
+                                 ? ""
+                                 : "; a kubeadm configuration goes with --config";
+  if (words[1] == "upgrade") return "set kubernetesVersion in the file, and " + apply + "`" + config;
+  if (words[1] == "reconfigure") return "change the file, and " + apply + "`" + config;
+  if (words[1] == "init" || words[1] == "join") return apply + "`" + config;
+  if (words[1] == "preflight") return apply + " --dry-run`" + config;
+  if (words[1] == "node") return "remove the machine from the file, and " + apply + " --prune`";
+  constexpr std::string_view kAnyNode[] = {"recover", "pod-network", "api-balancer"};
+  return fmt::format("run it on {}, or from here: `kcluster exec {} --only NAME -- {} …`",
+                     std::ranges::count(kAnyNode, words[1]) > 0 ? "the node" : "a control plane",
+                     flag, name);
 }
 
 /// For a version that was given to `upgrade` itself: the subcommands that take one.
@@ -146,6 +192,9 @@ Error slip_of(const CLI::App& app, const CLI::ParseError& fault, std::span<const
               const Outline& program) {
   const auto& command = named(app);
   std::string remedy = fmt::format("see `{} --help`", full_name(command));
+  if (const auto file = unwanted_file(command, typed); file && command.get_require_subcommand_min() == 0)
+    if (const auto instead = instead_of_file(command, *file))
+      return Error(full_name(command) + " takes no Machines file", *instead, Exit::usage);
   const auto word = stray(app);
   if (!word) return parse_error(command, fault, remedy);
   if (auto misplaced = misplaced_command(app, typed, program)) return *misplaced;

@@ -12,6 +12,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from cli.help_pages import flags_in, help_of, listed_in
 from cli.root import KCLUSTER
@@ -32,11 +33,27 @@ LINES = [
     ("kcluster init --upl", ["--upload-certs"]),
     ("kcluster init phase certs --cert-d", ["--cert-dir"]),  # a flag of the command above
     ("kcluster token list --dry", ["--dry-run"]),
+    ("kcluster certs renew etcd-p", ["etcd-peer"]),
+    ("kcluster certs rotate-ca f", ["front-proxy"]),
+    ("kcluster config generate --pod-network ca", ["calico"]),
+    ("kcluster upgrade apply v1.34", ["v1.34.12"]),
+    ("kcluster apply -f machines.yaml --only cka-w", ["cka-worker1"]),
+    ("kcluster check --timeout some-f", []),  # no file is a duration
     ("kcluster nonsense", []),
     ("kcluster a", ["api-balancer", "apply", "audit"]),  # agent is hidden
     ("kcluster etcd verify some-f", None),
     ("kcluster init --config some-f", None),
 ]
+MACHINES = """apiVersion: kcluster.dev/v1alpha1
+kind: Machines
+machines:
+  - {name: cka-control, address: 192.168.1.20, role: control-plane}
+  - {name: cka-worker1, address: 192.168.1.21, role: worker}
+---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+kubernetesVersion: v1.37.3
+"""
 SCRIPT = r"""
 source "$1"
 complete -p kcluster || exit 1
@@ -71,6 +88,8 @@ class Completion(unittest.TestCase):
         self.addCleanup(scratch.cleanup)
         self.folder = Path(scratch.name)
         (self.folder / "some-file").write_text("")
+        (self.folder / "machines.yaml").write_text(MACHINES)
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{KCLUSTER.parent}:{os.environ['PATH']}"))
 
     def installed(self, shell: str) -> str:
         path = shutil.which(shell)

@@ -15,21 +15,21 @@ PAGE = "kcluster-init.1"
 OUT = f"/out/{PAGE}"
 # By the flag or argument that names the output.
 WRITERS = {
-    "bundle create --output": ("bundle", "create", "--output", OUT),
-    "config migrate --new-config": ("config", "migrate", "--old-config=/sound.yaml", "--new-config", OUT),
-    "doctor --bundle": ("doctor", "--bundle", OUT),
+    "bundle create --to": ("bundle", "create", "--to", OUT),
+    "config migrate --to": ("config", "migrate", "--old-config=/sound.yaml", "--to", OUT),
+    "doctor --to": ("doctor", "--to", OUT),
     "etcd backup PLACE": ("etcd", "backup", OUT),
     "etcd decrypt --to": ("etcd", "decrypt", "/backup", "--to", OUT),
-    "etcd restore plan --plan": ("etcd", "restore", "plan", "/backup", "--plan", OUT),
+    "etcd restore plan --to": ("etcd", "restore", "plan", "/backup", "--to", OUT),
     "man --output-dir": ("man", "--output-dir", "/out"),
     "status --textfile": ("status", "-o", "prometheus", "--textfile", OUT),
 }
 # Only the refusals of these are tried here. bundle_create_test.py and tests/etcd let them write.
-NEED_SERVERS = ("bundle create --output", "etcd backup PLACE", "etcd restore plan --plan")
+NEED_SERVERS = ("bundle create --to", "etcd backup PLACE", "etcd restore plan --to")
 READ = {
     *("BACKUP", "FILE", "LOCATION", "--bundle", "--bundle-key", "--cacert", "--cert", "--config", "--discovery-file"),
     *("--etcd-binary", "--file", "--from", "--identity-file", "--join-config", "--key", "--key-file", "--old-config"),
-    *("--patches", "--plan", "--public-key", "--s3-ca-file", "--s3-credentials-file", "--sign-key", "--verify-key"),
+    *("--patches", "--plan", "--public-key", "--s3-ca-file", "--s3-credentials-file", "--sign-key"),
 }
 # The node's own directories, and a kubeconfig, into which `apply` merges its entries.
 NOT_REPLACED = {"--cert-dir", "--kubeconfig-dir", "--rootfs", "--work-dir", "--kubeconfig"}
@@ -71,11 +71,11 @@ class Outputs(RootTest):
     def test_every_path_that_a_command_takes_is_known_to_be_read_or_written(self):
         found = {(" ".join(words), path) for words, told in commands([]) for path in paths_in(told)}
         written = {f"{command} {path}" for command, path in found if path not in READ | NOT_REPLACED}
-        self.assertEqual(written | {"doctor --bundle", "etcd restore plan --plan"}, WRITERS.keys())
+        self.assertEqual(written, WRITERS.keys())
 
     def test_a_file_of_another_kind_stays(self):
         others = {"text": b"a: 1\n", "binary": bytes(range(256)) * 8}
-        for name in ("doctor --bundle", "etcd decrypt --to", "config migrate --new-config"):
+        for name in ("doctor --to", "etcd decrypt --to", "config migrate --to"):
             self.write(name)
             others[name] = self.out.read_bytes()
             self.out.unlink()
@@ -131,4 +131,4 @@ class Outputs(RootTest):
         words = [KCLUSTER, "config", "migrate", "--old-config=-", "--new-config", self.root / "stdout"]
         with self.out.open("w") as redirected:
             done = subprocess.run(words, input=SOUND, stdout=redirected, stderr=subprocess.PIPE, text=True, check=False)
-        self.assertRegex(done.stderr, "(?s)is not a regular file.*without --new-config")
+        self.assertRegex(done.stderr, "(?s)is not a regular file.*without --to")

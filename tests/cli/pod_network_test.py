@@ -89,6 +89,9 @@ class PodNetworkManifests(RootTest):
             done, asked = self.by_name(name)
             self.assertEqual((done.returncode, asked > 0), (0, True), done.stderr)
             self.assertIn(f"using {release}", done.stderr)
+            manifest = self.root / "etc/kubernetes/manifests/kube-controller-manager.yaml"
+            self.assertIn("--cluster-cidr=100.77.0.0/16", manifest.read_text())
+            manifest.unlink()
 
     def test_a_file_wins_over_the_network_of_its_name(self):
         for name in ("calico", "flannel:mine"):

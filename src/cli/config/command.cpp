@@ -91,8 +91,8 @@ void add_migrate(CLI::App& config, Session& session) {
   auto options = std::make_shared<MigrateOptions>();
   command->add_option("--old-config", options->old_config, "file to convert, - for standard input")
       ->required();
-  command->add_option("--new-config", options->new_config,
-                      "file to write; default: print to standard output");
+  command->add_option("--to,--new-config", options->new_config,
+                      "file to write (kubeadm's --new-config); default: standard output");
   const std::string no_effect = "has no effect: there is no experimental version";
   command->add_flag("--allow-experimental-api", no_effect);
   runs(*command, session, [&session, options] { migrate_config(session.globals, *options); });

@@ -40,7 +40,6 @@ void add_config_revert(CLI::App& config, Session& session) {
                     "recreate the objects of init that were deleted");
   command->add_option("--timeout", flags->timeout,
                       "how long the node may take to become healthy (default 2m)");
-  command->add_flag("-y,--yes")->description("has no effect: this command does not prompt");
   add_dry_run(*command);
   add_output(*command, session.globals);
   runs(*command, session, [&session, flags] { run_config_revert(session.globals, *flags); });

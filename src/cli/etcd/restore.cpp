@@ -82,7 +82,7 @@ void run_restore(const Globals& globals, const RestoreFlags& options) {
   }
   const auto show = [&] { print_results(report, globals.output); };
   if (options.pki) return restore_with_pki(options, runner, show);
-  const auto confirm = prompt_unless(options.force || options.yes, "--force", runner);
+  const auto confirm = prompt_unless(options.force || options.yes, "--yes", runner);
   options.from_member ? restore_from_member(options, confirm, runner)
                       : restore_here(options, confirm, runner);
   show();
@@ -187,12 +187,12 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   command->add_option("backup", options->backup.file,
                       std::string(kBackupHelp) + "; default with a file: its backup.destination");
   const auto seal = add_backup_choice(*command, options->backup);
-  command->add_flag("--undo", options->undo, "revert to the data from before the restore");
+  command->add_flag("--undo,--rollback", options->undo, "revert to the data from before the restore");
   add_restore_choices(*command, options->choices);
   add_pki(*command, *options);
   add_rehearsal(*command, *options);
   command->add_flag("-f,--force", options->force,
-                    "do not prompt; before a Machines file, -f means --file");
+                    "the same as --yes; before a Machines file, -f means --file");
   auto* dry_run = add_dry_run(*command);
   command->footer(phase_list<EtcdRestorePlan>(restore_table()));
   add_output(*command, session.globals);

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/shell.h"
 #include "base/text.h"
 #include "cli/help/completion.h"
@@ -14,8 +16,8 @@ constexpr const char* kHead =
 
 )";
 
-// The tables' keys are commands; a flag's value stands behind its command and name, where : means
-// any word. COMP_WORDBREAKS has a = in most shells: "--flag=value" are three words then.
+// The tables' keys are commands; a flag's value stands behind its command and name, as
+// table_words() has it. COMP_WORDBREAKS has a = in most shells: "--flag=value" are three words then.
 constexpr const char* kScript = R"SH(
 _kcluster_value_of() {
   local at=$1 flag=$2
@@ -28,11 +30,15 @@ _kcluster_value_of() {
 }
 
 _kcluster_offer() {
-  local words=$1 before=
-  if [[ $words == : ]]; then
-    compopt -o default 2>/dev/null
-    return
-  fi
+  local each words= before=
+  for each in $1; do
+    case $each in
+      :) compopt -o default 2>/dev/null ;;
+      @) words+=" $(kcluster completion bash --machines-of "${file/#\~/$HOME}" 2>/dev/null)" ;;
+      .) ;;
+      *) words+=" $each" ;;
+    esac
+  done
   if [[ $cur == *,* ]]; then
     before=${cur%,*},
   fi
@@ -50,13 +56,14 @@ _kcluster_flags_at() {
 }
 
 _kcluster() {
-  local IFS=$' \t\n' cur=${COMP_WORDS[COMP_CWORD]} at=kcluster word flag= REPLY= joined= i
+  local IFS=$' \t\n' cur=${COMP_WORDS[COMP_CWORD]} at=kcluster word flag= file= REPLY= joined= i
   COMPREPLY=()
   for ((i = 1; i < COMP_CWORD; i++)); do
     word=${COMP_WORDS[i]}
     if [[ $word == = ]]; then
       continue
     elif [[ -n $flag ]]; then
+      [[ $flag == -f || $flag == --file ]] && file=$word
       flag=
     elif [[ $word == -* ]]; then
       _kcluster_value_of "$at" "$word" && flag=$word
@@ -89,17 +96,16 @@ std::string row(const std::string& key, const std::string& text) {
   return fmt::format("  [{}]={}\n", shell_quoted(key), shell_quoted(text));
 }
 
-std::string choices(const std::vector<std::string>& words) {
-  return words.empty() ? ":" : join(words, " ");
-}
+std::string choices(const std::vector<std::string>& words) { return join(words, " "); }
 
 /// What may follow a command: commands, or the words of its arguments.
 std::string words_behind(const Outline& command) {
   std::vector<std::string> words;
   for (const auto& below : command.commands) words.emplace_back(name_of(below));
   for (const auto& argument : command.arguments)
-    words.insert(words.end(), argument.choices.begin(), argument.choices.end());
-  return command.arguments.empty() ? join(words, " ") : choices(words);
+    if (name_of(command) != "phase")
+      std::ranges::move(table_words(command, argument), std::back_inserter(words));
+  return join(words, " ");
 }
 
 std::string names_of(const std::vector<Outline::Option>& flags) {

@@ -3,6 +3,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "cli/help/completion.h"
+#include "cli/help/offered_values.h"
 
 namespace kcluster {
 namespace {
@@ -44,6 +45,12 @@ function __kcluster_list
     printf '%s\n' "$before"$argv
 end
 
+function __kcluster_machines
+    set -l words (commandline -opc)
+    set -l at (contains -i -- -f $words; or contains -i -- --file $words)
+    and kcluster completion fish --machines-of (string replace -r '^~' ~ -- $words[(math $at + 1)]) 2>/dev/null
+end
+
 complete -c kcluster -f
 )SH";
 
@@ -65,25 +72,26 @@ std::string command_rows(const Outline& command) {
   return rows;
 }
 
-std::string argument_rows(const Outline& command) {
-  if (!command.commands.empty() || command.arguments.empty()) return "";
-  const auto& choices = command.arguments.front().choices;
-  return fmt::format("complete -c kcluster {} {}\n", condition("at", command),
-                     choices.empty() ? "-F" : "-a " + shell_quoted(join(choices, " ")));
+/// Of a comma separated list each word is completed.
+std::string offer(const Outline& command, const Outline::Option& option) {
+  auto [words, files, machines] = offered_values(command, option);
+  if (machines) words.emplace_back("(__kcluster_machines)");
+  auto list = join(words, " ");
+  if (option.several && !option.names.empty()) list = "(__kcluster_list " + list + ")";
+  return (files ? " -F" : " -f") + (words.empty() ? "" : " -a " + shell_quoted(list));
 }
 
-/// Of a comma separated list each word is completed.
-std::string words_of(const Outline::Option& flag) {
-  const auto words = join(flag.choices, " ");
-  return shell_quoted(flag.several ? "(__kcluster_list " + words + ")" : words);
+std::string argument_rows(const Outline& command) {
+  if (name_of(command) == "phase" || command.arguments.empty()) return "";
+  return "complete -c kcluster " + condition("at", command) +
+         offer(command, command.arguments.front()) + "\n";
 }
 
 std::string flag_row(const Outline& command, const Outline::Option& flag) {
   std::string text = "complete -c kcluster " + condition("below", command);
   for (const auto& name : flag.names)
     text += (name.rfind("--", 0) == 0 ? " -l " + name.substr(2) : " -s " + name.substr(1));
-  if (flag.value && flag.choices.empty()) text += " -r -F";
-  if (flag.value && !flag.choices.empty()) text += " -x -a " + words_of(flag);
+  if (flag.value) text += " -r" + offer(command, flag);
   return text + " -d " + shell_quoted(flag.help) + "\n";
 }
 

@@ -1,5 +1,7 @@
 #include "cli/help/completion_tables.h"
 
+#include "cli/help/offered_values.h"
+
 namespace kcluster {
 namespace {
 
@@ -8,11 +10,19 @@ std::string value_rows(const Place& place, const CompletionDialect& dialect) {
   for (const auto& flag : place.flags)
     for (const auto& name : flag.names)
       if (flag.value)
-        rows += dialect.row(place.command->path + " " + name, dialect.choices(flag.choices));
+        rows += dialect.row(place.command->path + " " + name, dialect.choices(table_words(*place.command, flag)));
   return rows;
 }
 
 }  // namespace
+
+std::vector<std::string> table_words(const Outline& command, const Outline::Option& option) {
+  auto [words, files, machines] = offered_values(command, option);
+  if (files) words.emplace_back(":");
+  if (machines) words.emplace_back("@");
+  if (words.empty()) words.emplace_back(".");
+  return words;
+}
 
 std::string completion_tables(const Outline& top, const CompletionDialect& dialect) {
   std::string known, words, flags, values;

@@ -12,7 +12,7 @@ constexpr const char* kHead = R"(#compdef kcluster
 
 )";
 
-// Rows of the tables are lines "word:what it is", as _describe takes them; : alone is any word.
+// Rows of the tables are lines "word:what it is", as _describe takes them, or table_words().
 // Loaded from fpath the file is the function's body, so that it has to call it the first time.
 constexpr const char* kScript = R"SH(
 _kcluster_value_of() {
@@ -27,11 +27,11 @@ _kcluster_value_of() {
 
 _kcluster_offer() {
   local -a rows
-  if [[ $1 == : ]]; then
-    _files
-    return
-  fi
   rows=("${(@f)1}")
+  (($rows[(Ie):])) && _files
+  (($rows[(Ie)@])) && rows+=($(kcluster completion zsh --machines-of "${file/#\~/$HOME}" 2>/dev/null))
+  rows=(${rows:#[:@.]})
+  (($#rows)) || return 0
   compset -P '*,'
   _describe -t words "$2" rows
 }
@@ -48,10 +48,11 @@ _kcluster_flags_at() {
 }
 
 _kcluster() {
-  local at=kcluster word flag= REPLY= i
+  local at=kcluster word flag= file= REPLY= i
   for ((i = 2; i < CURRENT; i++)); do
     word=${words[i]}
     if [[ -n $flag ]]; then
+      [[ $flag == (-f|--file) ]] && file=$word
       flag=
     elif [[ $word == -* ]]; then
       _kcluster_value_of "$at" "$word" && flag=$word
@@ -94,7 +95,7 @@ std::string with(std::string lines, const std::string& line) {
 std::string lines_of(const std::vector<std::string>& words) {
   std::string lines;
   for (const auto& word : words) lines = with(std::move(lines), word);
-  return lines.empty() ? ":" : lines;
+  return lines;
 }
 
 std::string words_behind(const Outline& command) {
@@ -102,7 +103,8 @@ std::string words_behind(const Outline& command) {
   for (const auto& below : command.commands)
     lines = with(std::move(lines), fmt::format("{}:{}", name_of(below), below.summary));
   for (const auto& argument : command.arguments)
-    if (lines.empty()) lines = lines_of(argument.choices);
+    if (name_of(command) != "phase")
+      lines = with(std::move(lines), lines_of(table_words(command, argument)));
   return lines;
 }
 

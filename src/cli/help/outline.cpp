@@ -23,7 +23,8 @@ std::vector<std::string> choices_of(const std::string& type) {
 Option option_of(const CLI::Option& option) {
   Option made;
   for (const auto& name : option.get_snames()) made.names.push_back("-" + name);
-  for (const auto& name : option.get_lnames()) made.names.push_back("--" + name);
+  // Further long names are spellings of earlier releases or of kubeadm. They work, but are not listed.
+  if (!option.get_lnames().empty()) made.names.push_back("--" + option.get_lnames().front());
   const auto type = option.get_type_name();
   made.word = made.names.empty() ? upper_case(option.get_name(true))
                                  : value_name(made.names.back(), type.substr(0, type.find(':')));

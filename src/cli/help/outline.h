@@ -22,6 +22,7 @@ struct Outline {
   };
   struct Phase {
     std::string path, summary;  ///< "certs/ca"
+    bool operator==(const Phase&) const = default;
   };
   std::string path;     ///< "kcluster etcd restore"
   std::string summary;  ///< in a line

@@ -46,7 +46,8 @@ std::string page_head(std::string_view title, std::string_view introduction) {
                      title, introduction);
 }
 
-std::string command_sections(const Outline& command, std::vector<Outline::Option> inherited) {
+std::string command_sections(const Outline& command, std::vector<Outline::Option> inherited,
+                             bool repeats_phases = false) {
   const auto depth = std::ranges::count(command.path, ' ');
   auto text = fmt::format("\n{} {}\n\n{} Usage: `{}`\n", depth < 2 ? "##" : "###", command.path,
                           as_sentence(command.summary), join(usage_lines(command), "` or `"));
@@ -58,11 +59,12 @@ std::string command_sections(const Outline& command, std::vector<Outline::Option
       options.push_back(
           {code_span(term_of(each)), each.help + (each.required ? " (required)" : "") +
                                          (each.excludes_file ? " (not with `--file`)" : "")});
-  if (name_of(command) != "phase")
+  if (name_of(command) != "phase" && !repeats_phases)
     for (const auto& each : command.phases) phases.push_back({code_span(each.path), each.summary});
   text += markdown_table(options) + markdown_table(phases);
   inherited.insert(inherited.end(), command.flags.begin(), command.flags.end());
-  for (const auto* below : listed_commands(command)) text += command_sections(*below, inherited);
+  for (const auto* below : listed_commands(command))
+    text += command_sections(*below, inherited, below->phases == command.phases);
   return text;
 }
 

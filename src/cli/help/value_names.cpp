@@ -20,12 +20,13 @@ constexpr ValueName kValueNames[] = {
     {"COMMAND", "run"},
     {"DIRECTORY", "cert-dir kubeconfig-dir output-dir patches rootfs work-dir"},
     {"DOMAIN", "service-dns-domain"},
-    {"DURATION", "drain-timeout keep-for timeout token-ttl ttl validity-period workload-timeout"},
+    {"DURATION",
+     "drain-timeout keep-for s3-timeout timeout token-ttl ttl validity-period workload-timeout"},
     {"FD", "passphrase-fd sign-passphrase-fd sudo-password-fd"},
     {"FILE",
      "bundle bundle-key cacert cert config discovery-file etcd-binary file from join-config key "
-     "key-file kubeconfig new-config old-config plan public-key s3-ca-file s3-credentials-file "
-     "sign-key textfile to verify-key"},
+     "key-file kubeconfig old-config plan public-key s3-ca-file s3-credentials-file "
+     "sign-key textfile to"},
     {"FORMAT", "o output format progress"},
     {"GATES", "feature-gates"},
     {"GROUPS", "groups org"},
@@ -46,7 +47,6 @@ constexpr ValueName kValueNames[] = {
     {"RECEIPT", "receipt"},
     {"REPOSITORY", "image-repository"},
     {"SCHEDULE", "once-per schedule"},
-    {"SECONDS", "s3-timeout"},
     {"SOCKET", "cri-socket"},
     {"STRING", "description vmodule"},
     {"TOKEN", "discovery-token tls-bootstrap-token token"},
