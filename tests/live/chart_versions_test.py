@@ -70,6 +70,21 @@ class ChartVersions(LivedIn):
         self.assertEqual(self.run_apply()["plan"], [])
         self.assertEqual(self.downloads() - before, 2)  # the chart and its metadata
 
+    def test_the_plan_leaves_out_the_definitions_of_a_disabled_subchart(self):
+        for helm in ("oldest", "newest"):
+            self.start_over(helm)
+            kinds = [f"Off{helm.title()}{each}" for each in ("Order", "Cart", "Part")]
+            self.write_chart(kinds)
+            part = {"name": "part", "version": "1.0.0", "condition": "part.enabled"}
+            self.publish(
+                "shop/Chart.yaml", {"apiVersion": "v2", "name": "shop", "version": "1.0.0", "dependencies": [part]}
+            )
+            self.publish("shop/templates/all.yaml", *(item(kind, "first", "example.com/v1") for kind in kinds[:2]))
+            self.listed(
+                {"name": "shop", "namespace": self.space, "chart": "./shop", "values": {"part": {"enabled": False}}}
+            )
+            self.assert_installs(kinds[:2])
+
     def test_the_oldest_helm(self):
         self.assert_pulls_once_and_installs("oldest")
 

@@ -114,7 +114,7 @@ class UpgradePlan(unittest.TestCase):
         self.assertEqual([name for name in found if name.startswith("error")], [], found)
 
     def test_3_versions_that_there_is_no_way_to_are_told(self) -> None:
-        self.assertIn("error VersionSkew", self.findings(self.plan("v1.38.0")))
+        self.assertIn("error VersionSkew", self.findings(self.plan("v1.39.0")))
         self.assertIn("error VersionSkew", self.findings(self.plan("v1.34.4")))
         self.assertEqual(self.plan(versions.PREVIOUS)["availableUpgrades"], [])
 
