@@ -296,6 +296,19 @@ std::optional<Error> confirm_result(const ApplyRequest& request, MachinesFile& f
   return error;
 }
 
+/// Its table is only shown if it fails.
+CheckReport run_closing_check(const MachinesFile& file, const Round& round, Executor& executor) {
+  auto& ports = executor.runner().observed();
+  auto check = check_machines(file, round.survey.leader, CheckScope::reached_machines,
+                              check_timeout(round), executor.fleet(), ports.clock);
+  ports.report.results.push_back(check.result);
+  if (check.error)
+    executor.note_failure("check");
+  else
+    ports.report.results.back().words.clear();
+  return check;
+}
+
 /// The text has shown each round's plan before it ran; JSON gets both as one.
 void add_round(const ApplyRequest& request, Round& first, const Round& second,
                std::vector<Result>& results) {
@@ -352,13 +365,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   CheckReport check;
   if (has_run && !request.skip_check && !file.holds_workloads && !fleet.failure(leader) &&
       has_pod_network(file, fleet.at(leader))) {
-    check = check_machines(file, leader, CheckScope::reached_machines, check_timeout(round), fleet,
-                           ports.clock);
-    results.push_back(check.result);
-    if (check.error)
-      executor.note_failure("check");
-    else
-      results.back().words.clear();
+    check = run_closing_check(file, round, executor);
     summary += verdict_line(check, finished || ends_restore(round));
   }
   std::optional<Error> unfinished;
