@@ -50,7 +50,8 @@ std::string after_table(const Place& place, const std::string& image) {
 std::string edit_containerd(const std::string& text, const std::string& image) {
   const auto lines = split(text, '\n');
   const auto replace = fmt::format(R"(s|^( *sandbox(_image)? *= *).*|\1"{}"|)", image);
-  const auto format = value_of(lines, "version");
+  const auto version = value_of(lines, "version").substr(0, 1);
+  const auto format = std::min<std::string_view>(version, "3");  // later ones have kept its tables
   for (const auto& place : kPlaces) {
     if (place.format != format) continue;
     if (!value_of(lines, place.key).empty())

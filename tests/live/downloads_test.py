@@ -22,7 +22,7 @@ STARTED = "systemctl show --property=ExecMainStartTimestampMonotonic containerd"
 
 
 class BehindAProxy(unittest.TestCase):
-    """The control plane is bare, and gets containerd 1.6. The worker has containerd 2.2. Neither has an image."""
+    """The control plane is bare, and gets containerd 1.6. The worker has containerd 2. Neither has an image."""
 
     @classmethod
     def setUpClass(cls):

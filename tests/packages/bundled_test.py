@@ -61,7 +61,7 @@ send kubelet:1.34.3; quietly setup-kubetools.sh v1.34.3; versions kubelet""")
     def test_containerd_2_replaces_debians(self):
         said = self.offline("""ip link set lo up; quietly upgrade-runtime.sh containerd 2.0 --check
 send containerd:2.0; quietly upgrade-runtime.sh containerd 2.0; versions containerd.io; needed containerd:2.0""")
-        self.assertEqual(said, ["containerd.io", "containerd.io 2.2.9-1.1 install"])
+        self.assertEqual(said, ["containerd.io", "containerd.io 2.4.3-1.1 install"])
 
     def test_cri_o_is_installed_upgraded_and_taken_back(self):
         said = self.offline("""send cri-o:1.33; quietly setup-container.sh cri-o --version v1.33; rm /tmp/sent/*.deb

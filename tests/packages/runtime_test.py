@@ -62,7 +62,7 @@ again upgrade-runtime.sh containerd 2.0""")
         self.assertEqual(
             said.splitlines(),
             [
-                "containerd.io 2.2.9-1.1 hold",
+                "containerd.io 2.4.3-1.1 hold",
                 "600",
                 '[host."https://cache.lan:5000"]',
                 'capabilities = ["pull", "resolve"]',

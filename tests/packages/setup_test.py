@@ -297,7 +297,7 @@ cat config.toml; echo ===; containerd config dump 2>/dev/null""")
 
     def test_dockers_file_is_set_up_like_a_new_one(self):
         file, _ = self.set_up('# Copyright\n\ndisabled_plugins = ["cri"]\n\n#root = "/var/lib/containerd"\n')
-        self.assertRegex(file, "(?m)^version = [23]")
+        self.assertRegex(file, "(?m)^version = [234]")
 
     def test_other_settings_and_comments_stay(self):
         file, effective = self.set_up(self.own)

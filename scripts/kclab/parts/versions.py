@@ -44,8 +44,8 @@ TRAEFIK = "3.7.1"
 LINUX = "7.2"  # of `scripts/lab machine`; Debian sid must have its source package
 
 # The folder carries the release line, as this is what configuration formats depend on.
-CONTAINERD_LINE = "2.2"
-CONTAINERD = "2.2.9"
+CONTAINERD_LINE = "2.4"
+CONTAINERD = "2.4.3"
 
 COMMANDS = (
     "kube-apiserver",

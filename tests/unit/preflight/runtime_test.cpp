@@ -89,6 +89,7 @@ TEST_CASE("the command that sets a sandbox image suits the configuration that is
              Catch::Contains(R"(/a\    sandbox = "registry.k8s.io/pause:3.10.2"')"));
   CHECK_THAT(edited("version = 3\n"), Catch::Contains("pinned_images]\\nsandbox = ") &&
                                           Catch::Contains(">> /etc/containerd/config.toml"));
+  CHECK(edited("version = 4  # containerd 2.3\n") == edited("version = 3\n"));
   for (const char* old : {"", "disabled_plugins = [\"cri\"]\n"})
     CHECK_THAT(edited(old), Catch::StartsWith("`containerd config default | sed -E "));
   CHECK_THAT(set_sandbox_image("cri-o", kPause, MemoryFiles()),
