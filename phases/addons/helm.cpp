@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
 #include "config/duration.h"
@@ -98,12 +100,15 @@ std::vector<Json> Helm::definitions() {
   if (all.empty()) return all;
   const auto enabled = attempt([&] {
     const Words words{"template", "--include-crds", "--kube-version=" + file_.version()};
-    return parse_rendered_templates(run(with_release(words)), addon_.name, addon_.namespace_)
-        .objects;
+    const auto rendered = parse_rendered_templates(run(with_release(words)), addon_.name, "");
+    std::set<std::string> names;
+    for (const auto* objects : {&rendered.objects, &rendered.hooks})
+      for (const auto& each : *objects) names.insert(string_in(each, "/metadata/name"));
+    return names;
   });
   if (enabled)
     std::erase_if(all, [&](const Json& each) {
-      return std::ranges::count(*enabled, object_title(each), object_title) == 0;
+      return !enabled->contains(string_in(each, "/metadata/name"));
     });
   return all;
 }

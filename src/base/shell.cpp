@@ -14,9 +14,11 @@ std::string shell_quoted(std::string_view word) {
 
 std::string shell_word(std::string_view word) {
   constexpr std::string_view kPlain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:+@%,=";
-  const bool plain = !word.empty() && word.find_first_not_of(kPlain) == word.npos &&
-                     word.front() != '=' && word.front() != '%';  // zsh and fish expand these
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:+@%,=~";
+  // bash, zsh or fish would expand it
+  const bool expands = word.find_first_of("~=%") == 0 || word.find("=~") != word.npos ||
+                       word.find(":~") != word.npos;
+  const bool plain = !word.empty() && word.find_first_not_of(kPlain) == word.npos && !expands;
   return plain ? std::string(word) : shell_quoted(word);
 }
 
