@@ -1,8 +1,11 @@
 #include <algorithm>
+#include <set>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "host/memory_stream.h"
 #include "machines/executor/action_run.h"
+#include "node/drain.h"
 #include "phases/certs/closing.h"
 #include "phases/certs/handover.h"
 #include "phases/certs/plan/fleet.h"
@@ -44,6 +47,18 @@ Json state_of_rotation(ActionRun& run) {
   return state;
 }
 
+/// A rotation keeps track of its nodes by their Nodes. A machine without one would miss a stage,
+/// and its etcd member would no longer be trusted.
+void require_all_nodes(ActionRun& run) {
+  std::set<std::string> registered;
+  const auto nodes = attempt([&] { return Client(run.remote().api()).list("/api/v1/nodes"); });
+  if (!nodes) return;  // the command itself says what is wrong with the API
+  for (const auto& node : *nodes) registered.insert(string_in(node, "/metadata/name"));
+  for (const auto& machine : run.survey.machines)
+    if (machine.is_member() && !registered.contains(machine.facts->node))
+      throw deleted_node_error(machine.facts->node);
+}
+
 }  // namespace
 
 NotYet RenewCertificates::missing(ActionRun& run) const {
@@ -69,6 +84,7 @@ NotYet RecoverWorker::missing(ActionRun& run) const {
 }
 
 void LeadRotation::run(ActionRun& run) const {
+  require_all_nodes(run);
   run.before = state_of_rotation(run);
   RunsCommand::run(run);
 }

@@ -17,6 +17,7 @@
 #include "node/api.h"
 #include "node/certs/authority.h"
 #include "node/cluster_objects.h"
+#include "node/drain.h"
 #include "node/etcd/identity.h"
 #include "node/reach.h"
 #include "node/rest.h"
@@ -180,8 +181,15 @@ void await_stable_kubelet(const NodeChange& change, const Ports& ports) {
 }
 
 void await_kubelet(const NodeChange& change, const Ports& ports) {
+  const auto path = "/api/v1/nodes/" + change.node;
+  const auto registered_by = ports.clock.now() + Seconds(30);  // a kubelet that starts creates it
   const auto missing = [&] {
-    return unanswered(kubelet_access(ports.files).endpoint, "/api/v1/nodes/" + change.node, ports);
+    const auto server = kubelet_access(ports.files).endpoint;
+    const auto why = unanswered(server, path, ports);
+    if (why && ports.clock.now() > registered_by &&
+        attempt([&] { return ports.http(server)->get(path).status; }).value == 404)
+      throw deleted_node_error(change.node);
+    return why;
   };
   std::vector<std::string> involved{"kubelet"};
   if (change.control_plane) involved.emplace_back(kServer);

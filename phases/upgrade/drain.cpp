@@ -22,6 +22,7 @@
 #include "observe/etcd.h"
 #include "phases/upgrade/crio.h"
 #include "phases/upgrade/user_static_pods.h"
+#include "node/wait_doctor.h"
 
 namespace kcluster {
 namespace {
@@ -152,8 +153,15 @@ void await_node(const UpgradeDrainPlan& plan, Ports& ports) {
     await_static_pods(plan, Client(ports.http(access)), ports.clock);
     wait_components(plan.wait, access, read_only(ports, plan.cri_socket));
   }
-  await_upgraded_node(plan, client(plan, ports), ports.clock);
-  await_user_static_pods(read_only(ports, plan.cri_socket), ports.files);
+  const auto observed = read_only(ports, plan.cri_socket);
+  Doctor doctor(observed);
+  const auto overdue = ports.clock.now() + Seconds(30);
+  await_upgraded_node(plan, client(plan, ports), ports.clock, [&] {
+    if (!plan.control_plane || ports.clock.now() < overdue) return;
+    if (const auto hopeful = attempt([&] { doctor.look({"etcd"}); }); !hopeful)
+      throw doctor.explain(hopeful.why, {"etcd"});
+  });
+  await_user_static_pods(observed, ports.files);
 }
 
 bool is_control_plane(const UpgradeDrainPlan& plan) { return plan.control_plane; }
@@ -239,11 +247,15 @@ void await_static_pods(const UpgradeDrainPlan& plan, const Client& api, const Cl
       });
 }
 
-void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock) {
+void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock,
+                         const std::function<void()>& throw_if_hopeless) {
   await_written(api, clock,
                 "node " + plan.drain.node + " to be ready with its kubelet " + plan.installed,
                 std::chrono::duration_cast<Millis>(plan.wait.kubelet_limit),
-                [&] { return still_missing(node_of(plan, api), plan.installed); });
+                [&] {
+                  if (throw_if_hopeless) throw_if_hopeless();
+                  return still_missing(node_of(plan, api), plan.installed);
+                });
 }
 
 void end_drain(const UpgradeDrainPlan& plan, Files& files, Client& api, const Tell& sink) {

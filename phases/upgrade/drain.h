@@ -29,7 +29,8 @@ void restart_drained_kubelet(const UpgradeDrainPlan& plan, System& system, const
 void await_static_pods(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock);
 
 /// Until the cluster says that the node is ready with that kubelet.
-void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock);
+void await_upgraded_node(const UpgradeDrainPlan& plan, const Client& api, const Clock& clock,
+                         const std::function<void()>& throw_if_hopeless = {});
 
 /// Lets pods come again, unless the node was cordoned before; the note goes.
 void end_drain(const UpgradeDrainPlan& plan, Files& files, Client& api, const Tell& tell);

@@ -11,7 +11,8 @@ from fleet.laws_test import SEED
 COMMANDS = ("prune", "reconfigure", "upgrade", "rollback", "reboot", "renew", "rotate", "encrypt")
 FAULTS_EACH = 3
 # An API server dies with its etcd member. Requests to it, and its kube-proxy, get their usual minute or two.
-TIMED_OUT = r"timed out after \w+ waiting for (?!the API server \(|kube-proxy to write its rules)"
+# So does the check that all API servers are there, before a change of encryption.
+TIMED_OUT = r"timed out after \w+ waiting for (?!the API server \(|kube-proxy to write its rules|every API server)"
 RETRY = re.compile(r"the API server \(|the next attempt")  # of one request, which has no such subject
 
 
@@ -44,6 +45,10 @@ class RemovedWhileAwaited(unittest.TestCase):
     def test_the_error_names_the_member_that_was_removed(self):
         fault = {"wait": "c2 to be ready", "requests": [{"do": "expel", "on": "c2"}]}
         self.assertIn("the etcd member of c2 was removed", self.run_with(CASES["reboot"], fault).error)
+
+    def test_a_rotation_does_not_go_on_without_a_machine_whose_node_was_deleted(self):
+        fault = {"wait": "the step to take effect", "requests": [deletion("/api/v1/nodes/c2")]}
+        self.assertIn("the Node c2 was deleted during this run", self.run_with(CASES["rotate"], fault).error)
 
     def test_no_command_times_out(self):
         for name in COMMANDS:

@@ -163,8 +163,14 @@ void Maintenance::await_node(
     const auto why = seen ? *seen : seen.why;
     if (!why) return NotYet();
     refuse_if_removed(name, began);
+    refuse_if_control_plane_removed(began);  // the wait may ask its API server
     throw Silence(*why, doctor_remedy(members_.file));
   });
+}
+
+void Maintenance::refuse_if_control_plane_removed(Time waiting_since) {
+  for (const auto& machine : members_.file.machines)
+    if (machine.control_plane) refuse_if_removed(machine.name, waiting_since);
 }
 
 void Maintenance::refuse_if_removed(const std::string& name, Time waiting_since) {

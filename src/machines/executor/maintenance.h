@@ -61,6 +61,7 @@ class Maintenance {
   /// For a wait that began at that time. Throws Error if it has lasted a while, and the machine's
   /// Node or etcd member has been removed since the survey, so that it cannot end well.
   void refuse_if_removed(const std::string& name, Time waiting_since);
+  void refuse_if_control_plane_removed(Time waiting_since);
 
   Millis timeout() const { return std::chrono::duration_cast<Millis>(plan_.timeout); }
 

@@ -192,8 +192,7 @@ class StageRunner {
     const auto began = members_.here.clock.now();
     members_.here.clock.await("the cluster to be healthy", kHealthy, [&] {
       auto why = unhealthy_component(file_, machines, members_.control_plane(), own_probes);
-      for (const auto& machine : file_.machines)
-        if (why && machine.control_plane) maintenance_.refuse_if_removed(machine.name, began);
+      if (why) maintenance_.refuse_if_control_plane_removed(began);
       return why;
     });
     maintenance_.unblock_kube_proxy();

@@ -135,6 +135,12 @@ class Runtime : public Cri {
     const auto held = reconciled();
     std::vector<Container> all;
     for (const auto& entry : computer_.pods) all.push_back(entry.second.container);
+    for (auto& each : all)  // etcd exits whenever it finds that its member was removed
+      if (each.name == "etcd" && computer_.files->look(kEtcdLog)) {
+        each.state = Container::State::exited;
+        each.exit_code = 1;
+        each.finished = computer_.site.clock.now().time_since_epoch().count();
+      }
     return all;
   }
 
