@@ -185,7 +185,7 @@ void await_kubelet(const NodeChange& change, const Ports& ports) {
   const auto registered_by = ports.clock.now() + Seconds(30);  // a kubelet that starts creates it
   const auto missing = [&] {
     const auto server = kubelet_access(ports.files).endpoint;
-    const auto why = unanswered(server, path, ports);
+    auto why = unanswered(server, path, ports);
     if (why && ports.clock.now() > registered_by &&
         attempt([&] { return ports.http(server)->get(path).status; }).value == 404)
       throw deleted_node_error(change.node);

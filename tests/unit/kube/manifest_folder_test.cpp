@@ -39,9 +39,7 @@ TEST_CASE("a copy of a component's manifest is found, whatever its name ends wit
   CHECK(found.pod == "etcd");
   CHECK_FALSE(found.alone);
   CHECK_THAT(found.what(), Catch::Contains(kFolder + name));
-  const auto path = kFolder + name;
-  const bool plain = path.find('~') == path.npos;  // which a shell reads as a home directory
-  CHECK(found.remedy() == "mv " + (plain ? path : "'" + path + "'") + " /root/");
+  CHECK(found.remedy() == "mv " + kFolder + name + " /root/");  // only a leading ~ is expanded
 }
 
 TEST_CASE("a copy whose pod was given another name would be one more of the component") {
