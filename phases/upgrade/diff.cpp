@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/yaml.h"
+#include "http/memory_http.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/versions.h"
 #include "manifest/static_pod.h"
@@ -64,6 +65,14 @@ Result manifests_result(const std::vector<ManifestDiff>& manifests) {
   return {"manifests", std::move(list), words};
 }
 
+std::vector<Sent> preview_permissions(const UpgradePlan& plan, const Files& files,
+                                      const std::shared_ptr<const Http>& cluster) {
+  const auto memory = std::make_shared<MemoryHttp>(cluster);
+  Client api(memory);
+  grant_kubelet_access(plan, files, api);
+  return memory->sent();
+}
+
 Result changes_result(const std::vector<ManifestDiff>& manifests) {
   std::vector<ManualChange> all;
   for (const auto& each : manifests)
@@ -89,9 +98,11 @@ std::vector<Result> upgrade_diff_results(const SeenUpgrade& seen, const Kubeconf
   const auto plan =
       preview_plan(seen, version, {.reset_manual_changes = shown.reset_manual_changes}, ports);
   const auto manifests = manifest_diffs(plan, shown.context_lines, ports.files);
-  const auto objects = preview_objects(plan, ports.http(endpoint(cluster)));
+  const auto http = ports.http(endpoint(cluster));
+  auto sent = preview_objects(plan, http).sent;
+  std::ranges::copy(preview_permissions(plan, ports.files, http), std::back_inserter(sent));
   return {manifests_result(manifests),
-          objects_result(object_diffs(objects.sent, shown.context_lines)),
+          objects_result(object_diffs(sent, shown.context_lines)),
           changes_result(manifests)};
 }
 

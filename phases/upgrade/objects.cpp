@@ -6,9 +6,12 @@
 #include "http/memory_http.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/names.h"
+#include "kubernetes/traits.h"
 #include "manifest/addons.h"
 #include "manifest/merge_object.h"
+#include "node/certs/authority.h"
 #include "node/cluster_objects.h"
+#include "phases/init/bootstrap_token.h"
 #include "plan/components.h"
 #include "plan/images.h"
 #include "plan/versions/corefile_migration.h"
@@ -221,6 +224,15 @@ std::vector<ManualChange> upgrade_stored_kubelet(const UpgradePlan& plan, Client
                              live});
   };
   return change_object(system_config_map(names::kubelet_config), api, merge).notable;
+}
+
+void grant_kubelet_access(const UpgradePlan& plan, const Files& files, Client& api) {
+  if (does(plan.spec.to, Trait::kubelet_client_is_admin)) return;
+  const auto chain =
+      read_certificates(files, plan.cluster.certificates_dir + "/apiserver-kubelet-client.crt");
+  if (does(plan.spec.from, Trait::kubelet_client_is_admin) || !chain ||
+      !chain->front().subject().organizations.empty())
+    api.create_or_keep(kubelet_client_binding());
 }
 
 ObjectsPreview preview_objects(const UpgradePlan& plan, std::shared_ptr<const Http> cluster,

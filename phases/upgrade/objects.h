@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/event.h"
+#include "host/files.h"
 #include "http/memory_http.h"
 #include "kube/client.h"
 #include "phases/upgrade/plan/plan.h"
@@ -34,6 +35,10 @@ std::string usual_corefile(const CoreDnsPlan& plan);
 
 void upgrade_stored_configuration(const UpgradePlan& plan, Client& api);
 std::vector<ManualChange> upgrade_stored_kubelet(const UpgradePlan& plan, Client& api);
+
+/// The only permission that any known version changes. A cluster of such a version lacks it too if
+/// an older kubeadm has made its certificate, which then gets its rights from its group.
+void grant_kubelet_access(const UpgradePlan& plan, const Files& files, Client& api);
 
 struct ObjectsPreview {
   std::vector<std::string> addon_images;

@@ -1,12 +1,10 @@
 #include "phases/upgrade/table.h"
 
 #include "kubernetes/traits.h"
-#include "node/certs/authority.h"
 #include "node/kubelet.h"
 #include "node/preflight.h"
 #include "node/reach.h"
 #include "phases/images/bundle.h"
-#include "phases/init/bootstrap_token.h"
 #include "phases/upgrade/etcd_log.h"
 #include "phases/upgrade/pods.h"
 #include "phases/upgrade/rollout_order.h"
@@ -114,15 +112,9 @@ void check_and_pull_images(const UpgradePlan& plan, Ports& ports) {
   provide_images(images_of_pods(plan), plan.aside.cri_socket, ports);
 }
 
-/// The only permission that any known version changes. A cluster of such a version lacks it too if
-/// an older kubeadm has made its certificate, which then gets its rights from its group.
-void grant_kubelet_access(const UpgradePlan& plan, Ports& ports) {
-  if (does(plan.spec.to, Trait::kubelet_client_is_admin)) return;
-  const auto chain = read_certificates(
-      ports.files, plan.cluster.certificates_dir + "/apiserver-kubelet-client.crt");
-  if (does(plan.spec.from, Trait::kubelet_client_is_admin) || !chain ||
-      !chain->front().subject().organizations.empty())
-    admin(plan, ports).create_or_keep(kubelet_client_binding());
+void grant_permissions(const UpgradePlan& plan, Ports& ports) {
+  auto api = admin(plan, ports);
+  grant_kubelet_access(plan, ports.files, api);
 }
 
 constexpr Row kUpgrade[] = {
@@ -135,7 +127,7 @@ constexpr Row kUpgrade[] = {
      .run = [](auto& p, auto& w) { back_up_before_upgrade(p, w.files, w.etcd, w.clock, w.tell); },
      .skip_in_dry_run = true},
     {"kubelet-access", "grant the API server's client certificate access to kubelets",
-     grant_kubelet_access},
+     grant_permissions},
     {"renew-certs",
      "renew the control plane's certificates",
      [](auto& p, auto& w) { renew_for_upgrade(p, w.files, w.clock, w.tell); },
@@ -154,7 +146,7 @@ constexpr Row kUpgrade[] = {
      of_cluster},
     {"kubelet-config", "write the kubelet configuration",
      [](auto& p, auto& w) { upgrade_kubelet_config(p.kubelet, w.files); }},
-    {"bootstrap-token", "update the permissions that the new version changes", grant_kubelet_access,
+    {"bootstrap-token", "update the permissions that the new version changes", grant_permissions,
      {}, nullptr, of_cluster},
     {"addon", "upgrade CoreDNS and kube-proxy", nullptr, kAddons},
     {"post-upgrade", "delete old upgrade backups",

@@ -20,6 +20,7 @@
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/upload_config.h"
 #include "phases/upgrade/control_plane.h"
+#include "phases/upgrade/diff.h"
 #include "phases/upgrade/inspect.h"
 #include "phases/upgrade/pods.h"
 #include "tests/support/memory_runner.h"
@@ -379,6 +380,12 @@ TEST_CASE("the binding for kubelets is created only for a certificate that is to
   if (!has_group)
     files.write("/etc/kubernetes/pki/apiserver-kubelet-client.crt",
                 *files.read("/etc/kubernetes/pki/apiserver.crt"), {0644});
+  const auto ports = cluster.world.ports_over(files, cluster.world.system, {});
+  const auto access = read_kubeconfig(paths::admin_conf, files);
+  const auto diff =
+      upgrade_diff_results(look_before_upgrade(access, ports), access, "v1.37.3", {}, ports);
+  CHECK((diff.at(1).words.find("kubeadm:apiserver-kubelet-client") != std::string::npos) ==
+        has_group);
   cluster.upgrade("v1.37.3");
   CHECK(cluster.read(binding).is_null() != has_group);
 }
