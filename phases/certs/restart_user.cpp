@@ -154,7 +154,7 @@ bool stop_older(const CertificateUser& user, std::int64_t since, const RestartPl
   auto old = running(user, *ports.cri(plan.cri_socket));
   std::erase_if(old, [&](const Container& one) { return one.created >= since; });
   if (!old.empty() && user.component == kEtcd)
-    spare_member_if_running(*plan.etcd(), ports.tell, loss);
+    spare_member_if_running(*plan.etcd(), ports.clock, ports.tell, loss);
   if (!old.empty() && is_needed_for_api(user.component))
     divert_virtual_ip(ports.files, ports.system, ports.tell);
   const auto grace = old.empty() ? 0 : grace_of(user, plan, ports);
@@ -198,7 +198,7 @@ void restart_with_etcd(const RestartPlan& plan, Ports& ports) {
     for (const auto& user : plan.users)
       if (std::ranges::count(plan.skipped, user.component) == 0 && is_stale(user))
         aside.pods.push_back(user.component);
-    spare_member_if_running(*plan.etcd(), ports.tell);
+    spare_member_if_running(*plan.etcd(), ports.clock, ports.tell);
     const auto runtime = [&] { return ports.cri(plan.cri_socket); };
     const auto put = [&] { put_all_back(aside, ports.files); };
     exchange(aside, put, runtime, ports.files, ports.system, ports.http, ports.tell);

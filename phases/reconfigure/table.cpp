@@ -92,7 +92,7 @@ void check_etcd(const NodeChange& change, Ports& ports) {
     if (!splits) throw;
   }
   if (change.restarts_pod("etcd") && !splits)
-    spare_member(look_at_health(*etcd), *etcd, ports.tell);
+    spare_member(health_before_stop(*etcd, ports.clock), *etcd, ports.tell);
 }
 
 void remove_outdated_checkpoints(const NodeChange& change, Files& files) {

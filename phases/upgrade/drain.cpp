@@ -135,7 +135,8 @@ void restart_kubelet(const UpgradeDrainPlan& plan, Ports& ports) {
   if (plan.control_plane) {
     const auto etcd = observe_etcd(ports.files);
     if (etcd && ports.files.look(manifest_path("etcd")))
-      spare_member_if_running(*ports.etcd(etcd_access(*etcd, ports.files)), ports.tell);
+      spare_member_if_running(*ports.etcd(etcd_access(*etcd, ports.files)), ports.clock,
+                              ports.tell);
   }
   if (!plan.crio.empty()) return restart_with_crio(plan, ports);
   if (plan.control_plane) {

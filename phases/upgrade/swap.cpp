@@ -66,14 +66,14 @@ void require_data(const UpgradedPod& next, const Files& files) {
 
 /// What has to be so before this node's member is stopped.
 void make_dispensable(const UpgradedPod& next, const UpgradePlan& plan, const Files& files,
-                      const OpenEtcd& open, const Tell& sink) {
+                      const OpenEtcd& open, const Clock& clock, const Tell& sink) {
   require_data(next, files);
   const auto access = etcd_access_of(plan.etcd_client, files);
   if (!access)
     throw Error("the client certificate for etcd is missing",
                 "create it: kcluster init phase certs");
   const auto etcd = open(*access);
-  const auto health = look_at_health(*etcd);
+  const auto health = health_before_stop(*etcd, clock);
   require_voters(health);
   end_downgrade(next.text, health, *etcd, sink);
   spare_member(health, *etcd, sink);
@@ -98,7 +98,8 @@ bool stands_already(const UpgradePlan& plan, const Files& files) {
 }
 
 void swap_control_plane(const UpgradePlan& plan, Files& files, System& system, const OpenEtcd& open,
-                        const std::function<std::shared_ptr<Cri>()>& runtime, const Dial& http, const Tell& sink) {
+                        const std::function<std::shared_ptr<Cri>()>& runtime, const Dial& http,
+                        const Clock& clock, const Tell& sink) {
   auto pods = upgraded_pods(plan);
   AsidePlan aside = plan.aside;
   aside.pods.clear();
@@ -108,7 +109,7 @@ void swap_control_plane(const UpgradePlan& plan, Files& files, System& system, c
   if (pods.empty()) return;
   aside.pods.clear();
   for (const auto& pod : pods) aside.pods.push_back(pod.component);
-  if (aside.pods.front() == kEtcd) make_dispensable(pods.front(), plan, files, open, sink);
+  if (aside.pods.front() == kEtcd) make_dispensable(pods.front(), plan, files, open, clock, sink);
   note_etcd(plan, files, open);
   note_hashes(hashes_of(running), files);
   const auto put = [&] {

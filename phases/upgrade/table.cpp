@@ -51,7 +51,7 @@ constexpr Row kControlPlane[] = {
      .summary = "replace the static pods while the kubelet is stopped",
      .run =
          [](auto& p, auto& w) {
-           swap_control_plane(p, w.files, w.system, w.etcd, runtime(p, w), w.http, w.tell);
+           swap_control_plane(p, w.files, w.system, w.etcd, runtime(p, w), w.http, w.clock, w.tell);
          },
      .needs_cluster_lock = kAlways},
     kHealth,

@@ -34,7 +34,8 @@ void localise_kubelet(const UpgradePlan& plan, Files& files);
 /// whose manifest changes, and after a renewal all. Before, all voters of etcd have to be well, and
 /// its leadership moves to another member where there is one.
 void swap_control_plane(const UpgradePlan& plan, Files& files, System& system, const OpenEtcd& open,
-                        const std::function<std::shared_ptr<Cri>()>& runtime, const Dial& http, const Tell& tell);
+                        const std::function<std::shared_ptr<Cri>()>& runtime, const Dial& http,
+                        const Clock& clock, const Tell& tell);
 
 /// Whether this node has all that the upgrade would write here: static pods as they are meant, and
 /// the kubelet's configuration.

@@ -352,14 +352,14 @@ class NodeAgent : public Agent {
   void check_quorum(const Nothing&) {
     if (!ports_.files.look(manifest_path("etcd"))) return;
     MemoryEtcd unchanged(own_etcd(ports_)());
-    spare_member_if_running(unchanged, {});
+    spare_member_if_running(unchanged, ports_.clock, {});
   }
 
   /// Throws if etcd would lose its quorum.
   void prepare_reboot(const Nothing&) {
     const auto node_lock = hold_node(ports_, std::chrono::minutes(5));
     if (ports_.files.look(manifest_path("etcd")))
-      spare_member_if_running(*own_etcd(ports_)(), warnings());
+      spare_member_if_running(*own_etcd(ports_)(), ports_.clock, warnings());
     if (shutdown_seconds(ports_.files) == 0) {
       hand_over_virtual_ip(ports_.files, ports_.system, warnings());
       return;

@@ -4,6 +4,25 @@
 
 namespace kcluster {
 
+EtcdHealth health_before_stop(const Etcd& etcd, const Clock& clock) {
+  constexpr Seconds kMemberStart(20);
+  auto health = look_at_health(etcd);
+  const auto obstacle = [&]() -> std::optional<std::string> {
+    const auto quorum = health.quorum();
+    if (quorum.voters() == 1 || quorum.is_pair()) return std::nullopt;
+    return quorum.against_stopping(etcd.status(etcd.endpoints().front()).member_id);
+  };
+  if (!obstacle()) return health;
+  // If the time runs out, spare_member() refuses and gives the remedy.
+  attempt([&] {
+    clock.await("the other etcd members", kMemberStart, [&] {
+      health = look_at_health(etcd);
+      return obstacle();
+    });
+  });
+  return health;
+}
+
 void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink, QuorumLoss loss) {
   const auto quorum = health.quorum();
   if (quorum.voters() == 1) return;
@@ -27,9 +46,9 @@ void spare_member(const EtcdHealth& health, Etcd& etcd, const Tell& sink, Quorum
   }
 }
 
-void spare_member_if_running(Etcd& etcd, const Tell& sink, QuorumLoss loss) {
+void spare_member_if_running(Etcd& etcd, const Clock& clock, const Tell& sink, QuorumLoss loss) {
   const auto own = attempt_in_time([&] { return etcd.status(etcd.endpoints().front()); });
-  if (own) return spare_member(look_at_health(etcd), etcd, sink, loss);
+  if (own) return spare_member(health_before_stop(etcd, clock), etcd, sink, loss);
   if (!own.late || loss != QuorumLoss::refused) return;
   // If others have a leader but are too few for a quorum, a slow member still takes part in it.
   const auto quorum = attempt([&] { return look_at_health(etcd).quorum(); });
