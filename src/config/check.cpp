@@ -114,6 +114,25 @@ bool takes_text(Fields fields, std::span<const std::string> path) {
   return is(Type::objects, Type::texts_or_objects) && takes_text(field->fields, path.subspan(2));
 }
 
+/// The kubelet does not start if one of these settings is negative.
+constexpr const char* kKubeletCounts[] = {"eventBurst",  "eventRecordQPS", "kubeAPIBurst",
+                                          "kubeAPIQPS",  "maxOpenFiles",   "maxPods",
+                                          "podsPerCore", "registryBurst",  "registryPullQPS"};
+
+/// These are warnings, because the kubelet's flags and a node's patches can override the values.
+void check_kubelet_values(const YamlDocument& yaml, Faults& faults) {
+  for (const auto* key : kKubeletCounts) {
+    const auto pointer = std::string("/") + key;
+    if (const auto value = value_in(yaml.root, pointer); value.is_number_integer() && value < 0)
+      faults.warning(yaml, pointer, "the kubelet does not start with a negative value",
+                     "use a positive number, or remove the key");
+  }
+  const auto driver = string_in(yaml.root, "/cgroupDriver");
+  if (!driver.empty() && driver != "systemd" && driver != "cgroupfs")
+    faults.warning(yaml, "/cgroupDriver", fmt::format("invalid cgroup driver \"{}\"", driver),
+                   "use systemd or cgroupfs");
+}
+
 class Checker {
  public:
   Checker(const Kind& kind, const YamlDocument& yaml, Faults& faults)
@@ -223,11 +242,15 @@ class Checker {
     const auto text = value.is_string() ? value.get<std::string>() : "";
     const bool bare = value.is_string() && (type == Type::boolean || type == Type::integer ||
                                             text.starts_with('[') || text.starts_with('{'));
-    faults_.error(yaml_, pointer,
-                  fmt::format("expected {}, found {}", expected(type), found(value)),
-                  quotes ? "put the value in quotes"
-                  : bare ? "remove the quotes"
-                         : "");
+    const bool machine = type == Type::object && value.is_string() &&
+                         kind_.api_version == kMachinesApi && pointer.starts_with("/machines/") &&
+                         std::ranges::count(pointer, '/') == 2;
+    faults_.wrong_type(yaml_, pointer,
+                       fmt::format("expected {}, found {}", expected(type), found(value)),
+                       quotes    ? "put the value in quotes"
+                       : bare    ? "remove the quotes"
+                       : machine ? "write it as {name: NAME, address: IP, role: control-plane or worker}"
+                                 : "");
   }
 
   void check_duration(const Json& value, const std::string& pointer) {
@@ -273,6 +296,7 @@ class Checker {
 
 void check(const Kind& kind, const YamlDocument& yaml, Faults& faults) {
   Checker(kind, yaml, faults).object(yaml.root, kind.fields, "");
+  if (kind.role == Role::kubelet) check_kubelet_values(yaml, faults);
 }
 
 void take_scalars_as_written(const Kind& kind, YamlDocument& yaml) {

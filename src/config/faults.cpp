@@ -56,6 +56,8 @@ int line_of(const YamlDocument& document, std::string_view pointer) {
 }
 
 void Faults::note(const YamlDocument& document, std::string_view pointer, Finding finding) {
+  for (const auto& [first_line, below] : unreadable_)
+    if (first_line == document.line && pointer.starts_with(below)) return;
   const int line = line_of(document, pointer);
   finding.place = fmt::format("{}:{}", source_, line);
   noted_.push_back({line, std::move(finding)});
@@ -71,6 +73,12 @@ void Faults::warning(const YamlDocument& document, std::string_view pointer, std
                      std::string remedy) {
   note(document, pointer,
        {Finding::Weight::warning, path_of(pointer), "", std::move(what), std::move(remedy)});
+}
+
+void Faults::wrong_type(const YamlDocument& document, std::string_view pointer, std::string what,
+                        std::string remedy) {
+  error(document, pointer, std::move(what), std::move(remedy));
+  unreadable_.emplace_back(document.line, std::string(pointer) + "/");
 }
 
 void Faults::place(const YamlDocument& document, Finding finding) {
@@ -93,6 +101,7 @@ std::vector<Finding> Faults::settle() {
     (error ? errors : warnings).push_back(std::move(noted.finding));
   }
   noted_.clear();
+  unreadable_.clear();
   if (!errors.empty()) throw_faults(source_, std::move(errors));
   return warnings;
 }

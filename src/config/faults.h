@@ -27,6 +27,9 @@ class Faults {
              std::string remedy = {});
   void warning(const YamlDocument& document, std::string_view pointer, std::string what,
                std::string remedy = {});
+  /// An error after which nothing is reported about the keys below that value.
+  void wrong_type(const YamlDocument& document, std::string_view pointer, std::string what,
+                  std::string remedy);
   /// A finding with a key path but without a place; it gets the line of that path in the document.
   void place(const YamlDocument& document, Finding finding);
 
@@ -45,6 +48,8 @@ class Faults {
 
   std::string source_;
   std::vector<Noted> noted_;
+  /// The first line of a document, and the start of the pointers that it cannot have.
+  std::vector<std::pair<int, std::string>> unreadable_;
 };
 
 /// The error for these findings; the source is a file, or what the user typed.

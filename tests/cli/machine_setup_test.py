@@ -96,6 +96,18 @@ class MachineSetup(RootTest):
                 self.assertNotRegex(done.stderr, "hunter2|remove the quotes")
                 self.assertEqual(done.returncode, 3)
 
+    def test_a_machine_that_is_only_an_address_gets_one_error(self):
+        done = self.validate(file_with("- 192.168.1.21"))
+        self.assertIn("1 configuration fault", done.stderr)
+        self.assertIn("write it as {name: NAME, address: IP", done.stderr)
+
+    def test_values_that_the_kubelet_refuses_are_warnings(self):
+        kubelet = "---\napiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n"
+        done = self.validate(file_with("", kubelet + "maxPods: -5\ncgroupDriver: SYSTEMD\n"))
+        self.assertRegex(done.stderr, "maxPods: the kubelet does not start")
+        self.assertIn('invalid cgroup driver "SYSTEMD"', done.stderr)
+        self.assertEqual(done.returncode, 0)
+
     def test_a_ca_beside_the_clusters_is_valid_and_an_entry_for_no_machine_is_a_warning(self):
         keys = "files: [{path: /etc/kubernetes/pki/apiserver-oidc-ca.crt, content: a, labels: {only: on-the-node}}]"
         done = self.validate(file_with(keys))
