@@ -127,6 +127,39 @@ TEST_CASE("another image than was planned is no success, also on CRI-O, which na
   CHECK_THROWS_WITH(w.upgrade(w.files, w.system), Catch::Contains(":v1.0.0"));
 }
 
+TEST_CASE("on CRI-O, an image that is pinned to a digest is compared by its tag") {
+  struct Crio : LivingCri {
+    using LivingCri::LivingCri;
+    std::vector<Container> containers() const override {
+      auto all = LivingCri::containers();
+      for (auto& each : all) {
+        each.asked_image.clear();
+        if (each.name == "kube-scheduler") each.image = "registry.k8s.io/kube-scheduler:" + tag;
+      }
+      return all;
+    }
+    std::string tag;
+  };
+  UpgradeWorld w;
+  const auto* path = "/etc/kubernetes/manifests/kube-scheduler.yaml";
+  auto manifest = *w.files.read(path);
+  const std::string old = std::string("kube-scheduler:") + kUpgradedFrom;
+  manifest.replace(manifest.find(old), old.size(),
+                   std::string("kube-scheduler:") + kUpgradedTo + "@sha256:ab");
+  w.files.write(path, manifest, {0600});
+  w.begin();
+  const auto runtime = std::make_shared<Crio>(w.files, w.clock);
+  w.cri = runtime;
+  SECTION("the same tag") {
+    runtime->tag = kUpgradedTo;
+    CHECK_NOTHROW(w.upgrade(w.files, w.system));
+  }
+  SECTION("another tag") {
+    runtime->tag = "v1.0.0";
+    CHECK_THROWS_WITH(w.upgrade(w.files, w.system), Catch::Contains(":v1.0.0"));
+  }
+}
+
 TEST_CASE("what an upgrade was begun with is read back as it was written") {
   UpgradeWorld w;
   const auto begun = *read_upgrade(w.files);
