@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.22)
 include(cmake/compiler.cmake)   # which one
-project(kcluster VERSION 0.3.0 LANGUAGES CXX)
+project(kcluster VERSION 0.4.0 LANGUAGES CXX)
 
 include(cmake/cache.cmake)      # ccache, where there is one
 include(cmake/settings.cmake)   # standard, warnings, sanitizers

@@ -9,7 +9,7 @@
 %endif
 
 Name:           kcluster
-Version:        0.3.0
+Version:        0.4.0
 Release:        %{revision}%{?dist}
 Summary:        Bootstrap and manage Kubernetes clusters
 License:        Apache-2.0
@@ -82,6 +82,9 @@ fi
 %{_datadir}/fish/vendor_completions.d/kcluster.fish
 
 %changelog
+* Tue Jan 05 2027 The kcluster project - 0.4.0-1
+- See CHANGELOG.md.
+
 * Sat Jan 02 2027 The kcluster project - 0.3.0-1
 - See CHANGELOG.md.
 
