@@ -22,7 +22,8 @@ _LIVES = "ShortLife RestoresAndUndos RestoresAcrossCaRotations LifeOnAnyNetwork 
 _TENANTS = [*_LIVES, *"LongLifeOfThree TwoSubnets FromKubeadm MaintenanceOfThree MaintenanceOfFive".split()]
 _KUBEADM_SUITE = "Init Join Reconfigure RotateCa UpgradeNodes".split()
 _OLD_CLUSTERS = "FromKubeadm OldClusterOfOne OldClusterOfThree".split()
-_RECORDED_ON_PREBUILT = "FirstReleaseData FourthReleaseData FourthReleaseSite FifthReleaseData FifthReleaseSite".split()
+_RECORDED_ON_PREBUILT = """FirstReleaseData FourthReleaseData FourthReleaseSite FifthReleaseData FifthReleaseSite
+SixthReleaseData SixthReleaseSite""".split()
 # Further groups of the lab's components, and who needs them.
 PARTS = {
     "client": _TENANTS,

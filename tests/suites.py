@@ -99,7 +99,7 @@ GATE = (
     *("architecture", "lab", "lint", "cli", "fleet", "unit", "faults", "tidy"),
     *("Laws", "LawsFromAFile", "Harmless", "RecoveryOfOne", "Journey"),
     *("FirstReleaseData", "SecondReleaseData", "ThirdReleaseData"),
-    *("SecondReleaseSite", "ThirdReleaseSite", "FourthReleaseSite", "FifthReleaseSite"),
+    *("SecondReleaseSite", "ThirdReleaseSite", "FourthReleaseSite", "FifthReleaseSite", "SixthReleaseSite"),
 )
 GATE_IF_WARM = {"sanitized": "dev", "packages": "release"}  # and the preset whose cache that is
 _ON_REQUEST = ("machine", "hosts", "conformance", *live_classes.ON_REQUEST)

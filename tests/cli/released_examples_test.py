@@ -12,6 +12,7 @@ COMMAND_LINES = {
     "5c291d5": ["--config"],
     "4ebcbc8": ["--config"],
     "e2c6396": ["--config", "--syntax-only --file", "--syntax-only --config"],
+    "70a4f7f": ["--config", "--syntax-only --file", "--syntax-only --config"],
 }
 WITHOUT_NETWORK = ("unshare", "--map-root-user", "--net")
 

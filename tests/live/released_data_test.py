@@ -4,7 +4,14 @@ import unittest
 
 from kclab.cluster import Cluster
 from kclab.parts import prebuilt
-from kclab.parts.versions import FIFTH_RELEASE, FIRST_RELEASE, FOURTH_RELEASE, SECOND_RELEASE, THIRD_RELEASE
+from kclab.parts.versions import (
+    FIFTH_RELEASE,
+    FIRST_RELEASE,
+    FOURTH_RELEASE,
+    SECOND_RELEASE,
+    SIXTH_RELEASE,
+    THIRD_RELEASE,
+)
 from kclab.seed import bring_images
 from kclab.settings import CONTROL
 from live.changes import process, result, sh
@@ -146,9 +153,7 @@ class FourthReleaseData(SinceTheFourth, Sequences):
     commit = FOURTH_RELEASE
 
 
-class FifthReleaseData(SinceTheFourth, Sequences):
-    commit = FIFTH_RELEASE
-
+class SinceTheFifth(SinceTheFourth):
     def test_9b_the_addons_that_its_upgrade_deferred_catch_up(self):
         self.start_from("deferred")
         await_control_plane(self.cluster)
@@ -158,3 +163,11 @@ class FifthReleaseData(SinceTheFourth, Sequences):
         self.assertNotIn(warning, self.run_("status -o json").out)
         daemons = self.cluster.kubectl("get", "daemonsets", "-n", "kube-system", "-o", "wide").check().out
         self.assertIn(f"kube-proxy:{self.new}", daemons)
+
+
+class FifthReleaseData(SinceTheFifth, Sequences):
+    commit = FIFTH_RELEASE
+
+
+class SixthReleaseData(SinceTheFifth, Sequences):
+    commit = SIXTH_RELEASE

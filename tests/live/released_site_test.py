@@ -3,7 +3,7 @@
 import json
 
 import real_servers
-from kclab.parts.versions import FIFTH_RELEASE, FOURTH_RELEASE, SECOND_RELEASE, THIRD_RELEASE
+from kclab.parts.versions import FIFTH_RELEASE, FOURTH_RELEASE, SECOND_RELEASE, SIXTH_RELEASE, THIRD_RELEASE
 from kclab.settings import CONTROL, WORKERS
 from kclab.shell import wait
 from live.changes import kcluster, result, sh
@@ -135,10 +135,7 @@ class FourthReleaseSite(SinceTheFourth, Sequences):
     commit = FOURTH_RELEASE
 
 
-@real_servers.required
-class FifthReleaseSite(SinceTheFourth, Sequences):
-    commit = FIFTH_RELEASE
-
+class SinceTheFifth(SinceTheFourth):
     def test_1c_status_names_the_worker_that_missed_its_apply(self):
         self.assertIn(f"{WORKERS[0]}: it has missed changes", json.dumps(result(self.control, "status")))
 
@@ -150,3 +147,13 @@ class FifthReleaseSite(SinceTheFourth, Sequences):
         self.apply()
         self.assertIn("of-the-bundle", self.site.data())
         self.assertIn(BUNDLED_IMAGE, sh(self.control, "ctr -n k8s.io images ls -q"))
+
+
+@real_servers.required
+class FifthReleaseSite(SinceTheFifth, Sequences):
+    commit = FIFTH_RELEASE
+
+
+@real_servers.required
+class SixthReleaseSite(SinceTheFifth, Sequences):
+    commit = SIXTH_RELEASE

@@ -117,7 +117,7 @@ class Recorder:
     def small_site_bundle(self, site: ProtectedSite, stack: ExitStack) -> None:
         """A signed bundle of version 2, and the release's list of its contents. Its packages are placeholders."""
         internet = Internet(stack.callback, self.lab, [site.laptop])
-        for name in ("containerd", "iptables", "haproxy"):
+        for name in ("containerd", "iptables", "haproxy", "libcurl4"):
             repository.pack(internet.served / repository.DEBIAN, name, "1.6", {})
         site.laptop.push(repository.publish_debian(internet.served, internet.key), "/root/debian-archive-keyring.gpg")
         repository.publish_kubernetes(internet.served, internet.key, [self.new], real=False)
