@@ -35,7 +35,7 @@ PARTS = {
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],
     FIRST_RELEASE: ["FirstRelease"],
-    **dict.fromkeys(PREBUILT, _RECORDED_ON_PREBUILT),
+    **dict.fromkeys(PREBUILT, [*_RECORDED_ON_PREBUILT, "PatchWithoutDrains"]),
 }
 # They cross a minor version or name the newest one, so the prebuilt Kubernetes will not do.
 NEWEST_ONLY = [

@@ -3,14 +3,17 @@
 import unittest
 
 from kclab import web
-from kclab.parts.chosen import CURRENT, PREVIOUS
+from kclab.parts import prebuilt, versions
 from kclab.seed import bring_images, bring_programs
 from kclab.settings import CONTROL, WORKERS
 from live.clusters import own_lab
 from live.protected_site import ProtectedSite
 from live.ssh_site import APPLY
 
+PREVIOUS, CURRENT = versions.PREBUILT  # the lab has two patch releases of no other minor version
 
+
+@unittest.skipUnless(prebuilt.available(), "micromamba is not installed")
 class PatchWithoutDrains(unittest.TestCase):
     def test_every_kubelet_is_new_and_the_pods_keep_their_containers(self):
         site = ProtectedSite(own_lab(type(self), "livepatch"), (CONTROL, WORKERS[0]), PREVIOUS)
