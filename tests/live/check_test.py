@@ -325,9 +325,8 @@ class DayOne(Checking):
         sh(self.other, "ip -4 address flush dev eth0; ip address add 192.168.1.32/24 dev eth0")
         self.site.machines[OTHER]["address"] = "192.168.1.32"
         shown = self.site.run(*APPLY).check()
-        self.assertRegex(
-            shown.out, f"changed: {OTHER}: move the node to 192.168.1.32\ncheck: the cluster works\nnext: kubectl"
-        )
+        moved = rf"changed: {OTHER}: move the node to 192.168.1.32 \(\d+ s\)\n"
+        self.assertRegex(shown.out, moved + "check: the cluster works\nthis computer has no kubectl\nnext: kcluster")
         self.assertNotRegex(shown.err, rf"{OTHER}: \[")
         self.assertEqual(self.addresses()[OTHER], "192.168.1.32")
         web.apply(self.cluster, AGGREGATED_API)
