@@ -37,6 +37,18 @@ bool has_network_file(const TrackedFiles& files) {
                              [](auto& each) { return each.second.reader == readers::network; });
 }
 
+/// A typo spoils the address in one manifest, whereas a machine that has moved lacks that of each.
+bool has_moved(const Examination& seen) {
+  bool names_an_address = false;
+  for (const auto& each : seen.manifests) {
+    if (each.address.empty()) continue;
+    if (std::ranges::count(seen.machine.addresses, each.address, &Facts::Address::ip) > 0)
+      return false;
+    names_an_address = true;
+  }
+  return names_an_address;
+}
+
 class Comparison {
  public:
   Comparison(const Examination& seen, Ports& ports)
@@ -62,6 +74,8 @@ class Comparison {
 
   /// Where the record has the same text, it may have caught a mistake that showed only later.
   void with_configuration() {
+    // The files would be rendered with the new address, and the old one would look like an edit.
+    if (has_moved(seen_)) return;
     for (const auto& [path, text] : configured_texts(seen_, ports_)) {
       ChangedFile file{path, readers::kubelet, {}, text, Source::configuration, 0644};
       if (file.is_object()) {
