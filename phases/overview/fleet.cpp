@@ -71,7 +71,7 @@ std::string with_file_name(std::string text, const MachinesFile& file) {
   constexpr std::string_view kApply = "kcluster apply -f FILE";
   if (const auto at = text.find(kApply); at != text.npos)
     text.replace(at, kApply.size(), file.command("apply"));
-  return text;
+  return replace_text(text, "`kcluster check`", "`" + file.command("check") + "`");
 }
 
 /// So that it can be pasted where `doctor --file` was typed, unless the machine has put anything
@@ -88,21 +88,24 @@ std::string remedy_for_file(std::string remedy, const std::string& machine,
   return with_file_name(remedy, file);
 }
 
-bool has_control_plane_found(const std::string& cause, const MachinesFile& file,
-                             const Answers& diagnoses) {
-  for (const auto& machine : file.machines)
-    for (const auto& each : list_in(diagnoses.at(machine.name), "/causes"))
-      if (machine.control_plane && string_in(each, "/name") == cause) return true;
-  return false;
+bool has_found(const Json& diagnosis, const std::string& cause) {
+  return std::ranges::any_of(list_in(diagnosis, "/causes"),
+                             [&](const Json& each) { return string_in(each, "/name") == cause; });
 }
 
 bool is_repetition(const std::string& cause, const MachineSpec& machine,
                    const std::optional<Finding>& loss, const MachinesFile& file,
                    const Answers& diagnoses) {
   if (cause == "quorum-lost") return is_about_quorum(loss);
+  // Until its Node is NotReady, the control planes see a stopped kubelet as an unreachable one.
+  if (cause == "kubelet-access")
+    return std::ranges::any_of(
+        diagnoses, [](const auto& each) { return has_found(each.second, "kubelet-down"); });
   // A worker may not list the control planes, so it knows less about this one.
   return cause == "proxy-server" && !machine.control_plane &&
-         has_control_plane_found(cause, file, diagnoses);
+         std::ranges::any_of(file.machines, [&](const MachineSpec& each) {
+           return each.control_plane && has_found(diagnoses.at(each.name), cause);
+         });
 }
 
 /// A cause that several machines report is one finding with all their names.
