@@ -216,6 +216,10 @@ class Restore(unittest.TestCase):
             self.assertIn(each, "\n".join(struck.words))
 
     def test_a_disk_that_fills_meanwhile_stays_as_it_was_and_with_space_again_it_works(self) -> None:
+        # Progress is reported for each MB, and a new cluster's data would be written whole before the disk fills.
+        self.control.push(b"x" * 900_000, "/root/ballast")
+        for name in (f"ballast-{number}" for number in range(6)):
+            self.kubectl("create", "configmap", name, "--from-file=/root/ballast").check()
         self.kcluster("etcd", "backup", "/root/plain.db", "--snapshot-only").check()
         before, pods = self.data(), self.manifests()
         small = SmallDisk(self.control, 400)
