@@ -128,7 +128,7 @@ class Manifests(LivedIn):
         target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "app"}
         scaler = {"scaleTargetRef": target, "minReplicas": 2, "maxReplicas": 3}
         objects = [workload("app", replicas=1), item("HorizontalPodAutoscaler", "app", "autoscaling/v2", spec=scaler)]
-        self.addCleanup(self.kubectl, "delete", "hpa,deployment", "app")
+        self.addCleanup(self.kubectl, "delete", "--ignore-not-found", "hpa,deployment", "app")
         self.manifests("app", *objects, settings("own"))
         self.run_apply()
         wait("the autoscaler", 90, lambda: self.field("deploy/app", "{.spec.replicas}") == "2", 0.5)
@@ -138,8 +138,10 @@ class Manifests(LivedIn):
         done = self.assert_does(["change Deployment/app", "change ConfigMap/own"])
         self.assertRegex(json.dumps(done), "spec.replicas stays as kube-controller-manager.*data.a stays as injector")
         self.assertEqual(self.field("deploy/app", "{.spec.replicas} {.metadata.generation}"), "2 3")
+        self.kubectl("delete", "hpa", "app")  # it would undo the forced replicas within 15 s
+        self.manifests("app", objects[0], settings("own", a="1", b="2"))
         self.assertIn("takes data.a from injector", json.dumps(self.run_apply("--force-conflicts")))
-        self.assertEqual(self.field("cm/own", "{.data.a}"), "1")
+        self.assertEqual((self.field("cm/own", "{.data.a}"), self.field("deploy/app", "{.spec.replicas}")), ("1", "1"))
 
     def test_a_placeholder_for_a_controller_and_an_odd_name_cause_no_noise(self):
         rbac, selector = "rbac.authorization.k8s.io/v1", {"rbac.authorization.k8s.io/aggregate-to-view": "true"}
