@@ -485,9 +485,9 @@ class ApplyAfterKubeadm(Applying):
         internet.publish_packages(CURRENT)
         internet.publish_images(CURRENT)
         self.site.document["install"] = "nothing"
-        self.assert_refused("it lacks containerd, kubelet")
+        self.assert_refused("it lacks libcurl4, containerd, kubelet")
         self.site.document["install"] = "packages"
-        self.assertIn("cka-worker2: install containerd, kubelet", self.apply_with_check(bare))
+        self.assertIn("cka-worker2: install libcurl4, containerd, kubelet", self.apply_with_check(bare))
         sh(bare, "kcluster reset --force --clean-network")
         shutil.rmtree(internet.served / "registry.k8s.io")
         image_store.remove_all_but(set(), bare)
