@@ -82,6 +82,39 @@ void forget_deleted_objects(const std::string& name, AddonRecord record, AddonCl
   save_addon_record(name, record, cluster.api());
 }
 
+/// Waits until the garbage collector has begun to delete it. An object without an owner goes in
+/// another way, such as with its namespace.
+void await_collection(const Json& dependent, Millis limit, AddonCluster& cluster,
+                      const Clock& clock) {
+  const auto untouched = [&]() -> std::optional<std::string> {
+    const auto live = cluster.read(dependent);
+    if (list_in(live, "/metadata/ownerReferences").empty() ||
+        !value_in(live, "/metadata/deletionTimestamp").is_null())
+      return std::nullopt;
+    return "it still exists";
+  };
+  clock.await("the garbage collector to delete " + object_title(dependent), limit, untouched);
+}
+
+/// The garbage collector cannot look up an owner whose CRD is gone, and would never delete its
+/// dependents. So the CRDs, which come last, wait for the dependents of all other objects.
+void delete_planned_objects(const AddonChange& step, Millis limit, AddonCluster& cluster,
+                            const Clock& clock) {
+  std::vector<Json> objects, dependents, definitions;
+  for (const auto& each : step.objects) {
+    if (each.kind != Effect::remove) continue;
+    const bool is_definition = value_in(each.object, "/kind") == "CustomResourceDefinition";
+    if (!each.implied)
+      (is_definition ? definitions : objects).push_back(each.object);
+    else if (definitions.empty())
+      dependents.push_back(each.object);
+  }
+  delete_objects(objects, limit, cluster, clock);
+  if (definitions.empty()) return;
+  for (const auto& each : dependents) await_collection(each, limit, cluster, clock);
+  delete_objects(definitions, limit, cluster, clock);
+}
+
 }  // namespace
 
 AddonChange plan_prune_step(const std::string& name, bool listed, const AddonChange* earlier,
@@ -160,16 +193,13 @@ std::vector<std::string> prune_addon(const AddonChange& shown, bool listed, cons
              std::ranges::count(shown.objects, each.object, &ObjectChange::object) == 0;
     });
   keep_to_the_plan(shown, step, cluster);
-  std::vector<Json> deleted;
   std::vector<std::string> kept;
   for (const auto& each : step.objects)
-    if (each.kind == Effect::remove && !each.implied)
-      deleted.push_back(each.object);
-    else if (each.kind == Effect::keep && each.implied)
+    if (each.kind == Effect::keep && each.implied)
       kept.push_back(fmt::format("{} {} was not removed, because {}",
                                  string_in(each.object, "/kind"),
                                  string_in(each.object, "/metadata/name"), each.note));
-  delete_objects(deleted, std::chrono::duration_cast<Millis>(record->timeout), cluster, clock);
+  delete_planned_objects(step, std::chrono::duration_cast<Millis>(record->timeout), cluster, clock);
   // Not by `helm uninstall`, which would delete a chart's CRDs, namespaces and claims.
   for (const auto& space : release_namespaces(*record, listed))
     remove_revisions(shown.name, space, "", cluster.api());

@@ -41,9 +41,10 @@ class ApiConnection : public Connection {
 };
 
 Json object(const std::string& kind, const std::string& name, const std::string& space = "shop") {
-  const auto* version = kind == "Deployment" ? "apps/v1"
-                        : kind == "Database" ? "example.com/v1"
-                                             : "v1";
+  const auto* version = kind == "Deployment"                 ? "apps/v1"
+                        : kind == "Database"                 ? "example.com/v1"
+                        : kind == "CustomResourceDefinition" ? "apiextensions.k8s.io/v1"
+                                                             : "v1";
   Json made{{"apiVersion", version}, {"kind", kind}, {"metadata", {{"name", name}}}};
   if (!space.empty()) made["metadata"]["namespace"] = space;
   return made;
@@ -204,6 +205,21 @@ TEST_CASE("a claim that appears after the plan was shown still saves its owner")
   shop.prune(shown);
   CHECK(shop.has(database));
   CHECK_FALSE(shop.has(settings));
+}
+
+TEST_CASE("a CRD stays until the garbage collector has deleted what its objects owned") {
+  ShopCluster shop;
+  const auto definition = object("CustomResourceDefinition", "databases.example.com", "");
+  const auto database = object("Database", "orders");
+  shop.install({definition, database});
+  shop.create(owned_by(database, object("PersistentVolumeClaim", "data")));
+  shop.plan.choices.allowed_deletions = {"crd/databases.example.com", "pvc/shop/data"};
+  CHECK_THROWS_WITH(shop.prune(shop.plan_prune()),
+                    Catch::Contains("garbage collector to delete PersistentVolumeClaim shop/data"));
+  CHECK_FALSE(shop.has(database));
+  CHECK(shop.has(definition));
+  shop.prune(shop.plan_prune());
+  CHECK_FALSE(shop.has(definition));
 }
 
 }  // namespace kcluster
