@@ -15,6 +15,12 @@ PACKAGES = ("libcurl=7.81.0", "openssl=3.0", "libsystemd0=249", "libstdcxx-ng=12
 REPLACED = {"libcurl.so.4", "libssl.so.3", "libcrypto.so.3", "libsystemd.so.0", "libstdc++.so.6", "libgcc_s.so.1"}
 HOME = CACHE / "libraries"
 ON_NODE = "/opt/oldest"
+# A kubeconfig whose server does not answer.
+NO_SERVER = b"""current-context: a
+contexts: [{name: a, context: {cluster: a, user: a}}]
+clusters: [{name: a, cluster: {server: "https://127.0.0.1:1"}}]
+users: [{name: a, user: {token: a}}]
+"""
 
 required = unittest.skipUnless(shutil.which("micromamba"), "micromamba is not installed")
 
@@ -44,5 +50,12 @@ def install(node):
         program = Path(scratch, "kcluster")
         run(["patchelf", "--force-rpath", "--set-rpath", ON_NODE, "--output", str(program), str(KCLUSTER)]).check()
         node.push(program, "/usr/bin/kcluster", "0755")
-    loaded = set(re.findall(rf"(\S+) => {ON_NODE}/", node.exec(["ldd", "/usr/bin/kcluster"]).check().out))
+    loaded = _loaded_replacements(node)
     assert loaded >= REPLACED, loaded
+
+
+def _loaded_replacements(node):
+    """kcluster loads libcurl only for its first request, so ldd would not show it."""
+    node.push(NO_SERVER, f"{ON_NODE}/kubeconfig")
+    request = ["env", "LD_DEBUG=libs", "kcluster", "token", "list", f"--kubeconfig={ON_NODE}/kubeconfig"]
+    return set(re.findall(rf"calling init: {ON_NODE}/(\S+)", node.exec(request).err))
