@@ -73,11 +73,11 @@ class Sequences(Changes):
 
     def causes(self):
         told = json.loads(kcluster(self.control, "doctor", "-o", "json").out)
-        return [cause["name"] for cause in told["causes"] if cause["root"]]
+        return [(cause["name"], cause["root"]) for cause in told["causes"]]
 
-    def await_cause(self, name):
+    def await_cause(self, name, is_root=True):
         try:
-            wait(f"doctor to name {name}", 120, lambda: name in self.causes(), 1)
+            wait(f"doctor to name {name}", 120, lambda: (name, is_root) in self.causes(), 1)
         except Exception:
             print(kcluster(self.control, "doctor").out)
             raise
