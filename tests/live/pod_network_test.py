@@ -12,9 +12,11 @@ from kclab.cluster import Cluster
 from kclab.parts.images import WEB
 from kclab.settings import CACHE, GATEWAY, KUBERNETES
 from kclab.shell import wait
-from live.clusters import booted, own_lab
+from live.clusters import booted, made, own_lab
 
 CONFIG = "/root/cluster.yaml"
+MANIFEST = "/root/network.yaml"
+APPLY_MANIFEST = ["kcluster", "init", "phase", "pod-network", "--config", CONFIG, "--pod-network", MANIFEST]
 SYNC = ["kcluster", "pod-network", "sync", "-o", "json"]
 UNIT = "kcluster-pod-network"
 # Longer than the service's period by far: nothing here measures it.
@@ -242,16 +244,27 @@ class PodNetwork(unittest.TestCase):
         self.assertIn("needs a pod subnet", done.err)
         self.assertIn("--pod-network-cidr", done.err)
 
+    def test_a_manifest_is_refused_as_a_second_network(self) -> None:
+        self.control.push(KINDS.encode(), MANIFEST)
+        done = self.control.exec(APPLY_MANIFEST)
+        self.assertEqual(done.code, 3, done.err)
+        self.assertIn("the cluster has the built-in pod network", done.err)
+        self.assertNotIn("net-system", self.cluster.kubectl("get", "namespaces").check().out)
+
+
+class PodNetworkFromAManifest(unittest.TestCase):
+    """A control plane that kubeadm has left without a pod network."""
+
     def test_a_manifest_is_applied_kinds_first_and_again_without_a_change(self) -> None:
-        self.control.push(KINDS.encode(), "/root/network.yaml")
-        argv = ["kcluster", "init", "phase", "pod-network", "--config", CONFIG,
-                "--pod-network", "/root/network.yaml"]
-        self.control.exec(argv).check()
-        self.addCleanup(self.cluster.kubectl, "delete", "ns/net-system", "crd/layers.net.example.org",
-                        "--wait=false")
-        wait("an agent on every node", SOON, lambda: self.agents() == 2)
+        self.cluster = made(type(self), "livepodfile", "kubeadm")
+        control = self.cluster.control
+        Cluster(self.cluster.lab, control).equip(control)
+        web.bring(control)
+        control.push(KINDS.encode(), MANIFEST)
+        control.exec(APPLY_MANIFEST).check()
+        wait("the agent", SOON, lambda: self.agents() == 1)
         versions = self.versions()
-        self.control.exec(argv).check()
+        control.exec(APPLY_MANIFEST).check()
         self.assertEqual(self.versions(), versions)
 
     def agents(self) -> int:
