@@ -113,7 +113,7 @@ class OtherSources(WithAddons):
         owner = "{.metadata.ownerReferences[0].kind}"
         wait("the claim's owner", 60, lambda: self.get("default", "pvc/data-db-0", owner) == "StatefulSet", 1)
         del self.site.document["addons"]
-        said = self.site.run("apply", "-f", FILE, "--yes", "--skip-check", "--prune").check().out
+        said = self.site.run("apply", "-f", FILE, "--yes", "--skip-check", "--prune").check().err
         self.assertIn("StatefulSet db was not removed, because the volume claim default/data-db-0", said)
         self.assertEqual([self.get("default", name) for name in ("sts/db", "cm/db")], ["db", ""])
         self.assertEqual(self.apply(), ([], []))
