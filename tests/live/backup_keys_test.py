@@ -89,7 +89,7 @@ class BackupKeys(Offsite):
             self.assertEqual((self.root / f"{number}.tar").stat().st_mode & 0o777, 0o600)
             with tarfile.open(self.root / f"{number}.tar") as archive:
                 self.assertIn(b"/registry/", archive.extractfile(archive.next()).read())
-        self.assert_fails(["decrypt", "/0", "--key-file=/pem", "--to=/pem"], "already exists", 3)
+        self.assert_fails(["decrypt", "/0", "--key-file=/pem", "--to=/pem"], "/pem exists, and is not empty", 3)
 
     def test_the_machines_file_gives_the_location_and_the_key(self):
         name = self.back_up("--public-key=/recipients")
