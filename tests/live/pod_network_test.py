@@ -259,6 +259,7 @@ class PodNetworkFromAManifest(unittest.TestCase):
         self.cluster = made(type(self), "livepodfile", "kubeadm")
         control = self.cluster.control
         Cluster(self.cluster.lab, control).equip(control)
+        self.cluster.connect()  # the agent of this manifest gives no pod an address
         web.bring(control)
         control.push(KINDS.encode(), MANIFEST)
         control.exec(APPLY_MANIFEST).check()
