@@ -34,7 +34,7 @@ root = '/var/lib/containerd'
 }
 
 TEST_CASE("a containerd that reads no hosts files is pointed to them, once") {
-  const auto own = GENERATE(kOwnOfVersion3, "", "version = 2\n");
+  const auto own = GENERATE(as<std::string>{}, kOwnOfVersion3, "", "version = 2\n");
   const auto text = with_registry_settings(own, "");
   CHECK(names_hosts_directory(text));
   CHECK(with_registry_settings(text, "") == text);
