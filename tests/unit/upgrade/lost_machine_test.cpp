@@ -158,10 +158,13 @@ TEST_CASE("a control plane with any fields edited comes back as it ran", "[fault
   CHECK(restored >= rounds / 3);
 }
 
-TEST_CASE("a restore onto a new machine that is killed at any change is completed", "[faults]") {
+// With the sanitizers, one test that tried every change would run into CTest's time limit.
+TEMPLATE_TEST_CASE_SIG("a restore onto a new machine that is killed at any change is completed",
+                       "[faults]", ((unsigned Part), Part), 0, 1, 2) {
+  constexpr unsigned kParts = 3;
   const LostCluster lost(make_all_common_edits);
   const unsigned stride = std::getenv("KCLUSTER_TEST_ALL") == nullptr ? 13 : 1;
-  for (unsigned changes = chosen_seed() % stride;; changes += stride) {
+  for (unsigned changes = chosen_seed() % stride + Part * stride;; changes += kParts * stride) {
     INFO("killed after " << changes << " changes");
     const auto machine = lost.blank(kOtherMachine);
     try {

@@ -172,7 +172,9 @@ class SimulatedCluster::Runtime : public LivingCri {
 
   std::vector<Container> containers() const override {
     auto all = LivingCri::containers();
-    for (auto& each : all) each.pod_name = each.name + "-" + cluster_.node_name();
+    if (all.empty()) return all;
+    const auto node = cluster_.node_name();
+    for (auto& each : all) each.pod_name = each.name + "-" + node;
     return all;
   }
 
