@@ -46,7 +46,8 @@ ROWS = [
     Difference("configuration", "RootlessControlPlane is refused: kubeadm itself is replacing it by user namespaces."),
     Difference("configuration", "The health check timeout of 0s that kubeadm config migrate writes means the default, "
                "4m0s."),
-    Difference("configuration", "The string << is written in quotes: YAML 1.1 would read a merge key."),
+    Difference("configuration", "kcluster puts quotes around a key or value that is just `<<`, because YAML 1.1 "
+               "would read it as a merge key."),
     Difference("--patches", "Unknown fields that a patch adds to a static pod are kept; kubeadm drops them.",
                r"etc/kubernetes/manifests/.*\.yaml", UNKNOWN),
     Difference("--patches", "A patch whose value has the wrong type is refused with the path in the pod."),
@@ -158,7 +159,8 @@ ROWS = [
     Difference("config", "`config migrate` keeps comments, order and documents of other programs."),
     Difference("version", "`version -o json` has no goVersion and lists the Kubernetes minor versions that can be "
                "deployed."),
-    Difference("completion", "Also for fish, and for phases and values of flags."),
+    Difference("completion", "Also for fish, and for phases, certificates, versions, the Machines file's machines and "
+               "other values of flags."),
 ]
 
 
