@@ -8,6 +8,7 @@
 #include "phases/reconfigure/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_checks.h"
+#include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
 #include "plan/machines/needed_images.h"
 #include "plan/pods/manual_changes.h"
