@@ -16,6 +16,12 @@ if(KCLUSTER_STATIC)
 
   # gRPC with all that it is made of. Only the system's own libraries stay shared.
   set(archives ${GRPC_LINK_FLAGS})
+  if("-lre2" IN_LIST archives)  # Debian 13's RE2 needs parts of Abseil that gRPC's flags leave out
+    execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --libs-only-l re2 OUTPUT_VARIABLE re2_flags COMMAND_ERROR_IS_FATAL ANY)
+    separate_arguments(re2_flags UNIX_COMMAND "${re2_flags}")
+    list(APPEND archives ${re2_flags})
+    list(REMOVE_DUPLICATES archives)
+  endif()
   list(REMOVE_ITEM archives -lssl -lcrypto -ldl -lpthread -latomic -lrt -lm)
   list(TRANSFORM archives REPLACE "^-l(.+)" "-l:lib\\1.a")
   add_library(grpc_archives INTERFACE)

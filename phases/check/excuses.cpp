@@ -44,11 +44,11 @@ std::optional<Finding> isolating_policy(const Json& labels, const Client& api) {
   });
   for (const auto& [type, rules] :
        {std::pair{"Ingress", "/spec/ingress"}, {"Egress", "/spec/egress"}}) {
-    const auto isolating = std::ranges::find_if(policies, [type = type](const Json& each) {
-      return contains_value(list_in(each, "/spec/policyTypes"), type);
+    const auto isolating = std::ranges::find_if(policies, [direction = type](const Json& each) {
+      return contains_value(list_in(each, "/spec/policyTypes"), direction);
     });
-    const bool admitted = std::ranges::any_of(policies, [rules = rules](const Json& each) {
-      return contains_value(list_in(each, rules), Json::object());
+    const bool admitted = std::ranges::any_of(policies, [pointer = rules](const Json& each) {
+      return contains_value(list_in(each, pointer), Json::object());
     });
     if (isolating != policies.end() && !admitted)
       return Finding{Finding::Weight::warning, "not checked", "",

@@ -111,8 +111,8 @@ class Placement {
   void place_directories() {
     for (const auto& [path, attributes] : seen_.record.directories) {
       const bool is_for_other_runtime = std::ranges::any_of(
-          draft_.paths_of(FileRole::runtime), [&, &path = path](const Path& file) {
-            return lies_in(file, path) && !is_restored(file, FileRole::runtime);
+          draft_.paths_of(FileRole::runtime), [&, &directory = path](const Path& file) {
+            return lies_in(file, directory) && !is_restored(file, FileRole::runtime);
           });
       if (!is_for_other_runtime) add_directory(path, attributes);
     }
