@@ -326,7 +326,8 @@ class BundleForAFile(unittest.TestCase):
     def test_packages_need_the_distributions_key_and_an_existing_version(self):
         self.assertRegex(self.refused("--from", "v1.33.9"), "apt cannot install kubelet=1.33.9")
         (self.home / "debian-archive-keyring.gpg").write_bytes(repository.Key(self.home / "gnupg").gpg("--export"))
-        self.assertRegex(self.refused(), r"(?s)could not read the lists.*NO_PUBKEY")
+        # apt passes on the words of gpgv, or since Debian 13 those of sqv.
+        self.assertRegex(self.refused(), r"(?s)could not read the lists.*(NO_PUBKEY|Missing key)")
 
     def test_a_newer_containerd_comes_from_docker_and_cri_o_comes_with_skopeo(self):
         self.document["containerdVersion"] = "2"
