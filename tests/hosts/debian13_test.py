@@ -65,7 +65,8 @@ class Debian13Host(unittest.TestCase):
     def test_2_the_quick_tests_pass(self):
         printed = self.type("sudo scripts/test")
         self.assertIn("Journey: 7 passed", printed)
-        self.assertRegex(printed, r"\d{4} passed, 0 failed, 0 skipped\n$")
+        self.assertIn("2 skipped: optional: the published manifests", printed)
+        self.assertRegex(printed, r"\d{4} passed, 0 failed, 2 skipped\n$")
 
     def test_3_the_package_is_built_from_a_source_archive_and_installs(self):
         self.type("mkdir ../sources; git archive HEAD | tar -xC ../sources")
