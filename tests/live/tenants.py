@@ -174,6 +174,8 @@ class Tenants:
     def clients(self, node, streams):
         """They ask from that node's network. Yields a dict that afterwards has each stream's requests, failures and
         longest gap."""
+        _, address = self.application()  # kube-proxy refuses connections for a moment after the first pod is ready
+        wait(f"{node.name} to reach the application", 60, lambda: "saw" in web.ask_from(node, address, 80), 0.5)
         with tempfile.TemporaryDirectory() as folder:
             config = Path(folder) / "admin.conf"
             config.write_bytes(self.cluster.control.read("/etc/kubernetes/admin.conf"))
