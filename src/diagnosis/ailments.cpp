@@ -46,7 +46,7 @@ Evidence that_counts(const Examination& seen) {
     return seen.kubelet_well() || names_any(line, sound);
   });
   std::erase_if(told.containers, [&](const ContainerEvidence& each) {
-    return !troubled.contains(each.container.name);
+    return !troubled.contains(each.container.name) || seen.is_unapplied(each.container.name);
   });
   return told;
 }

@@ -17,8 +17,6 @@ std::optional<Seconds> age_within(Time began, Time now, Seconds limit) {
   return age >= Seconds(0) && age <= limit ? std::optional(age) : std::nullopt;
 }
 
-constexpr Seconds kTakingUp{45};   // from the edit of a manifest to its new container
-
 Time time_of(std::int64_t nanoseconds) {
   return Time(std::chrono::duration_cast<Time::duration>(std::chrono::nanoseconds(nanoseconds)));
 }
@@ -58,7 +56,7 @@ std::optional<Seconds> starting_since(const Examination& seen, const std::string
   if (runs && is_healthy(seen, component)) return std::nullopt;
   if (seen.kubelet_well() && manifest->fault.empty() &&
       (!found || time_of(found->container.created) < manifest->modified))
-    if (const auto age = age_within(manifest->modified, seen.now, kTakingUp)) return age;
+    if (const auto age = age_within(manifest->modified, seen.now, kManifestPickup)) return age;
   if (!found)
     return seen.kubelet.since && seen.kubelet_well()
                ? age_within(*seen.kubelet.since, seen.now, kFirstPods)

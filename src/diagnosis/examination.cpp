@@ -14,6 +14,11 @@ const Examination::Component* Examination::component(std::string_view name) cons
   return nullptr;
 }
 
+bool Examination::is_unapplied(std::string_view component) const {
+  const auto* found = manifest(component);
+  return found && found->is_unapplied;
+}
+
 // A container that has ended well did what it was for, unless it is to run for ever.
 std::set<std::string> Examination::troubled() const {
   std::set<std::string> found;

@@ -86,6 +86,8 @@ struct Examination {
     Time modified{};
     std::string kubelet_says = {};  ///< its newest error about this version, which does not run
     std::string probe_fault = {};   ///< the component responds, but not to the kubelet's probe
+    /// The kubelet keeps the pod of an earlier version, so the component's log is about that one.
+    bool is_unapplied = false;
   };
   /// A file among the static pod manifests that does not belong there (kube/manifest_folder.h).
   struct StrayManifest {
@@ -205,6 +207,7 @@ struct Examination {
 
   const Manifest* manifest(std::string_view component) const;
   const Component* component(std::string_view name) const;
+  bool is_unapplied(std::string_view component) const;
   /// Static pods whose manifest is here, and addons, that do not run or are not well.
   std::set<std::string> troubled() const;
   bool kubelet_well() const { return kubelet.active && kubelet.unwell.empty(); }

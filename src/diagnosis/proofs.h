@@ -64,6 +64,7 @@ MaybeProof prove_service_disabled(const Examination& seen);
 // prove_manifests.cpp
 MaybeProof prove_manifest_missing(const Examination& seen);
 MaybeProof prove_manifest_unreadable(const Examination& seen);
+MaybeProof prove_manifest_not_applied(const Examination& seen);
 MaybeProof prove_manifest_files(const Examination& seen);
 MaybeProof prove_manifest_copy(const Examination& seen);
 MaybeProof prove_manifest_stray(const Examination& seen);

@@ -94,6 +94,18 @@ MaybeProof prove_manifest_unreadable(const Examination& seen) {
   return std::nullopt;
 }
 
+MaybeProof prove_manifest_not_applied(const Examination& seen) {
+  const auto found = std::ranges::find_if(seen.manifests, &Examination::Manifest::is_unapplied);
+  if (found == seen.manifests.end()) return std::nullopt;
+  Proof proof{found->component,
+              found->path + " has changed, but the kubelet has not started a new pod",
+              {"the kubelet has not reached the API server since it started, and replaces no "
+               "static pod until it does"},
+              "`systemctl restart kubelet`"};
+  if (found->component == "etcd") proof.also_explains = {"etcd-down", "etcd-unreachable"};
+  return proof;
+}
+
 MaybeProof prove_manifest_files(const Examination& seen) {
   Proof proof;
   std::set<std::string> moves;

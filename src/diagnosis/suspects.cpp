@@ -234,7 +234,7 @@ std::vector<Suspect> find_suspects(const Examination& seen) {
     for (const auto& file : seen.changed) {
       // The row of missing manifests knows where one was moved to.
       if (file.reader != symptoms.reader || (!file.present && seen.manifest(file.reader))) continue;
-      if (belongs_to_another_user(file, seen)) continue;
+      if (belongs_to_another_user(file, seen) || seen.is_unapplied(file.reader)) continue;
       if (auto each = candidate(file, symptoms, seen, found)) all.push_back(*std::move(each));
     }
   std::ranges::stable_sort(all, std::greater(), &Candidate::score);

@@ -8,6 +8,8 @@
 #include "base/text.h"
 #include "base/timed_out.h"
 #include "base/yaml.h"
+#include "diagnosis/component_proof.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/pod_networks.h"
 #include "observe/examine_parts.h"
 #include "plan/pods/static_pod.h"
@@ -30,13 +32,18 @@ std::vector<std::string> kubelet_lines_since(Time since, const System& system) {
   return journal && journal->exit == 0 ? split(journal->out, '\n') : std::vector<std::string>();
 }
 
+/// What the kubelet logs about every static pod while it has no API server.
+bool is_api_noise(const std::string& line) {
+  return has_any_of(line, {"mirror pod", "status for pod", "write event"});
+}
+
 std::string last_error_about(const Examination::Manifest& manifest,
                              const std::vector<std::string>& lines) {
   const auto is_telling = [&](const std::string& line) {
     return (line.find("kube-system/" + manifest.component + "-") != line.npos ||
             line.find(manifest.path) != line.npos) &&
            (line.starts_with('E') || has_any_of(line, {"denied", "to admit"})) &&
-           !has_any_of(line, {"mirror pod", "status for pod", "write event", "CrashLoopBackOff"});
+           !is_api_noise(line) && !has_any_of(line, {"CrashLoopBackOff"});
   };
   const auto last = std::find_if(lines.rbegin(), lines.rend(), is_telling);
   return last == lines.rend() ? "" : *last;
@@ -107,6 +114,38 @@ Time modified_at(const Path& path, const Files& files) {
   return stat ? stat->modified : Time();
 }
 
+bool has_pod_since(Time since, const std::string& component, const Cri& cri) {
+  return std::ranges::any_of(cri.pods(), [&](const Sandbox& pod) {
+    return pod.name.starts_with(component + "-") &&
+           std::chrono::nanoseconds(pod.created) > since.time_since_epoch();
+  });
+}
+
+/// A kubelet removes no pod until it has reached the API server once, and it starts a static pod
+/// only after its predecessor is gone. For etcd and the API server, that is a deadlock. The kubelet
+/// then stops working on the old pod, whereas it keeps logging errors about one that it still has.
+bool is_unapplied(const Examination::Manifest& manifest, const Examination& seen,
+                  const ReadPorts& ports) {
+  constexpr Seconds kLastOldError{2};
+  const auto& component = manifest.component;
+  if (!is_needed_for_api(component) || responds(component, seen) || !manifest.fault.empty() ||
+      !seen.kubelet_well() || !seen.kubelet.since)
+    return false;
+  const auto changed = ports.files.look(manifest.path).value_or(Stat{}).changed;
+  if (changed < *seen.kubelet.since || seen.now - changed <= kManifestPickup) return false;
+  const auto lacks_node = [](const std::string& line) {
+    return has_any_of(line, {"failed to get node info: node"});
+  };
+  // It gives up on the old pod's volumes after two minutes, if it had not mounted them yet.
+  const auto is_about_pod = [&](const std::string& line) {
+    return line.starts_with('E') && line.find(component) != line.npos && !is_api_noise(line) &&
+           !has_any_of(line, {"unmounted volumes="});
+  };
+  const auto lines = kubelet_lines_since(changed + kLastOldError, ports.system);
+  return std::ranges::any_of(lines, lacks_node) && std::ranges::none_of(lines, is_about_pod) &&
+         !has_pod_since(changed, component, *ports.cri(seen.runtime.socket));
+}
+
 /// A single failure may be that of a pod which was deleted meanwhile.
 std::string repeated_sandbox_error(const Examination& seen, const ReadPorts& ports) {
   constexpr std::ptrdiff_t kRepeated = 3;
@@ -159,6 +198,8 @@ void examine_starts(const ReadPorts& ports, Examination& seen) {
       manifest.kubelet_says = last_error_about(
           manifest,
           kubelet_lines_since(std::max(manifest.modified, *seen.kubelet.since), ports.system));
+    manifest.is_unapplied =
+        attempt([&] { return is_unapplied(manifest, seen, ports); }).value.value_or(false);
   }
   forget_faults_of_stopped(ports, seen);
   seen.sandbox_error = repeated_sandbox_error(seen, ports);

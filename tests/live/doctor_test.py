@@ -38,6 +38,15 @@ webhooks:
   rules: [{apiGroups: [example.com], apiVersions: [v1], operations: [CREATE], resources: [things]}]
 E"""
 
+
+def corrected_after_restart(component: str) -> str:
+    """A typo, a restart of the kubelet in the hope that it helps, and then the older copy of the manifest again."""
+    path = f"{MANIFESTS}/{component}.yaml"
+    return f"""cp -a {path} /root/good.yaml; sed -i 's/^    - {component}$/&\\n    - --nonsense/' {path}
+until grep -rqs nonsense /var/log/pods/kube-system_{component}-*; do sleep 1; done
+pkill -9 -x kube-apiserver || true; systemctl restart kubelet; sleep 10; mv /root/good.yaml {path}"""
+
+
 PASTED = ""
 # The one root that is to be found, break, mend: by its remedy as printed, unless that is only advice.
 # What is a file's or a setting's fault shows at once.
@@ -65,6 +74,8 @@ IN_TIME = (
     ("file-changed", f"sed -i 's/    - --leader-elect=true/&\\n    - --nonsense/' {SCHEDULER}", PASTED),
     ("file-changed", f"sed -i 's#image: .*#image: registry.k8s.io/none:v0#' {SCHEDULER}", PASTED),
     ("file-changed", f"echo 'spec: [' > {SCHEDULER}", PASTED),
+    ("manifest-not-applied", corrected_after_restart("kube-apiserver"), PASTED),
+    ("manifest-not-applied", corrected_after_restart("etcd"), PASTED),
     # The remedy for the root alone brings the file back.
     ("service-broken", "systemctl stop kcluster-pod-network.service; "
      "rm /etc/cni/net.d/10-kcluster.conflist; systemctl restart containerd", PASTED),

@@ -5,8 +5,9 @@ from concurrent.futures import ThreadPoolExecutor
 from itertools import count
 
 from kclab.parts.chosen import CURRENT
-from kclab.shell import wait
+from kclab.shell import say, wait
 from live.changes import kcluster, sh
+from live.remedies import paste, root_causes
 from live.sequences import MANIFESTS
 from live.strike import strike
 
@@ -149,4 +150,14 @@ class Operations:
             raise CommandError(f"{path} is set aside\n  try: finish the interrupted command")
         script = f"/--log-flush-frequency/d; s/^    - {component}$/&\\n    - {flag}/"
         sh(self.first, f"sed '{script}' {path} >/root/edited; grep -q -- {flag} /root/edited; mv /root/edited {path}")
-        wait(f"{component} to have {flag}", 60, lambda: self.first.exec(["pgrep", "-f", "--", flag]).ok, 0.5)
+        wait(f"{component} to have {flag}", 60, lambda: self._runs_with(flag), 1)
+
+    def _runs_with(self, flag):
+        """A kubelet that has started without an API server, as after a killed command, may need doctor's remedy."""
+        if self.first.exec(["pgrep", "-f", "--", flag]).ok:
+            return True
+        for cause in root_causes(self.first):
+            if cause["name"] == "manifest-not-applied":
+                say(f"{cause['what']}: {cause['remedy']}")
+                paste(self.first, cause["remedy"])
+        return False

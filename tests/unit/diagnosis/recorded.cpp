@@ -180,6 +180,7 @@ const Recorded recorded[] = {
      [](auto& s) {
        s.api_balancer_fault = {{}, "API balancer", "", "it is not running", "`fix`"};
      }},
+    {"manifest-not-applied", [](auto& s) { s.manifests[1].is_unapplied = true; }},
     {"manifest-refused",
      [](auto& s) {
        s.refused_static_pods = {{{}, "edge.yaml", "", "it has a Secret", "`fix`"}};

@@ -49,6 +49,13 @@ TEST_CASE_METHOD(EditedNode, "an edit on a healthy node is no finding") {
   CHECK(find_ailments(seen).empty());
 }
 
+TEST_CASE_METHOD(EditedNode, "an edit that has never run is not blamed, nor is the old error") {
+  edit_on_purpose();
+  server_exits("Error: unknown flag: --audit-log-maxage-days");
+  seen.manifests[1].is_unapplied = true;
+  CHECK(only_root().name == "manifest-not-applied");
+}
+
 TEST_CASE_METHOD(EditedNode, "the edit that the error points to is the cause, with both values") {
   edit_on_purpose();
   edit_server(":2379", ":2380");
