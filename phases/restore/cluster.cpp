@@ -128,7 +128,7 @@ void remove_revived_tokens(const EtcdRestorePlan& plan, const Files& files, cons
   auto api = admin_client(plan.api, files, dial, clock);
   const auto before = read_before(plan.spec.id, files);
   for (const auto& id : only_in(token_ids(api), before ? before->tokens : Names{})) {
-    delete_token(id, api);
+    if (!delete_token_if_present(id, api)) continue;  // all members do this at the same time
     tell(sink, {Event::Kind::did, "token " + id, "deleted: it was restored from the backup"});
   }
 }

@@ -29,8 +29,12 @@ TokenList list_tokens(const Client& api) {
   return list;
 }
 
+bool delete_token_if_present(const std::string& id, Client& api) {
+  return api.remove(std::string(secrets) + "/" + token_secret_name(id));
+}
+
 void delete_token(const std::string& id, Client& api) {
-  if (api.remove(std::string(secrets) + "/" + token_secret_name(id))) return;
+  if (delete_token_if_present(id, api)) return;
   throw Error("there is no bootstrap token with ID \"" + id + "\"", "kcluster token list");
 }
 

@@ -18,6 +18,9 @@ struct TokenList {
 };
 TokenList list_tokens(const Client& api);
 
+/// Returns whether there was a token with that ID.
+bool delete_token_if_present(const std::string& id, Client& api);
+
 /// Throws Error when there is no token of that ID.
 void delete_token(const std::string& id, Client& api);
 
