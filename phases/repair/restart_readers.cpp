@@ -22,16 +22,18 @@ std::string socket_of_runtime(const std::vector<Reversion>& reversions, const Fi
   return is_crio ? "unix:///var/run/crio/crio.sock" : "unix:///var/run/containerd/containerd.sock";
 }
 
-/// Whether it would start again with the files that it runs with now.
-bool can_restart_kubelet(const Examination& seen, const Files& files) {
-  return seen.kubelet.since && !restart_would_lose_kubelet(seen.services) &&
+/// Whether it would start again with the files that it runs with now. systemd may have started it
+/// since the examination, and it then has the cgroup driver of the runtime before the revert.
+bool can_restart_kubelet(const Examination& seen, const Ports& ports) {
+  const auto since = ports.system.running_since("kubelet");
+  return since && !restart_would_lose_kubelet(seen.services) &&
          std::ranges::none_of(seen.changed,
                               [](const ChangedFile& each) {
                                 return each.reader == readers::kubelet && !each.present;
                               }) &&
-         std::ranges::none_of(tracked_files(files), [&](const auto& each) {
+         std::ranges::none_of(tracked_files(ports.files), [&](const auto& each) {
            return each.second.reader == readers::kubelet && !is_tracked_kubeconfig(each.first) &&
-                  each.second.modified > *seen.kubelet.since + Seconds(1);
+                  each.second.modified > *since + Seconds(1);
          });
 }
 
@@ -75,8 +77,7 @@ void restart_readers(const std::vector<Reversion>& reversions, const Examination
   if (!pods.empty()) attempt([&] { restart_static_pods(pods, ports); });
   // Its restart also ends the back-off, of up to five minutes, of all that has crashed meanwhile.
   if (on_node.contains(readers::kubelet) ||
-      (!on_node.empty() && can_restart_kubelet(seen, ports.files) &&
-       !is_replacing_pod(seen, pods))) {
+      (!on_node.empty() && can_restart_kubelet(seen, ports) && !is_replacing_pod(seen, pods))) {
     ports.system.unit("kubelet", UnitAction::refresh);
     ports.system.unit("kubelet", UnitAction::restart);
   }

@@ -1,8 +1,10 @@
 #include "phases/repair/compare.h"
 
+#include <algorithm>
 #include <catch2/catch.hpp>
 
 #include "base/text.h"
+#include "phases/repair/restart_readers.h"
 #include "phases/repair/reversion.h"
 #include "tests/unit/observe/examine_world.h"
 #include "workflow/healthy_record.h"
@@ -109,6 +111,17 @@ TEST_CASE_METHOD(ComparedNode, "an edit that its reader has not run with stays o
   CHECK(recorded_if_started_at(edited - Seconds(5)) == "maxPods: 110\n");
   CHECK(recorded_if_started_at(edited + Seconds(55)) == "maxPods: 110\n");
   CHECK(recorded_if_started_at(edited + Seconds(5)) == "maxPods: x\n");
+}
+
+TEST_CASE_METHOD(ComparedNode, "a kubelet that came up during the runtime's revert is restarted") {
+  Examination seen;
+  seen.kubelet.active = false;
+  system.unit("kubelet", UnitAction::start);  // as systemd does, while the runtime is still broken
+  restart_readers({{{"/etc/containerd/config.toml", readers::runtime}, ""}}, seen, Seconds(1),
+                  all_ports);
+  CHECK(std::ranges::any_of(system.changes(), [](const SystemChange& each) {
+    return each.subject == "kubelet" && each.action == UnitAction::restart;
+  }));
 }
 
 }  // namespace kcluster
