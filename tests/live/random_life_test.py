@@ -193,7 +193,7 @@ class Living(Sequences):
             life.live(steps)
             assert_outcomes(life.outcomes, outcomes)
         except FAILURES as failure:
-            say(sh(cls.control, "kcluster history"))
+            say(sh(cls.control, "kcluster history; journalctl -u kubelet -n 200 -o cat"))
             return life.done, failure
         finally:
             say(f"life: {len(life.done)} steps, {' '.join(life.outcomes)}")
