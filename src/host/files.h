@@ -24,7 +24,6 @@ struct Stat {
   std::uint64_t size = 0;                            ///< bytes
   std::uint64_t device = 0;                          ///< file system, as st_dev
   std::chrono::system_clock::time_point modified{};  ///< its content
-  std::chrono::system_clock::time_point changed{};   ///< as st_ctime: a rename counts too
 };
 
 struct Space {

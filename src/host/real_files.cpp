@@ -117,8 +117,7 @@ std::optional<Stat> RealFiles::look(const Path& path) const {
                 seen.st_gid,
                 static_cast<std::uint64_t>(seen.st_size),
                 seen.st_dev,
-                time_of(seen.st_mtim),
-                time_of(seen.st_ctim)};
+                time_of(seen.st_mtim)};
   });
 }
 

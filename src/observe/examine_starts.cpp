@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/attempt.h"
+#include "base/error.h"
 #include "base/host_port.h"
 #include "base/json_in.h"
 #include "base/text.h"
@@ -114,6 +115,15 @@ Time modified_at(const Path& path, const Files& files) {
   return stat ? stat->modified : Time();
 }
 
+/// Its ctime, because `mv` and `cp -p` of an older copy keep that copy's mtime. Throws if it cannot
+/// be read.
+Time last_change(const std::string& path, const System& system) {
+  auto milliseconds = system.ask({"stat", "--format=%.3Z", path}).out;
+  std::erase_if(milliseconds, [](char c) { return c < '0' || c > '9'; });
+  if (milliseconds.empty()) throw Error("cannot stat " + path);
+  return Time(Millis(std::stoll(milliseconds)));
+}
+
 bool has_pod_since(Time since, const std::string& component, const Cri& cri) {
   return std::ranges::any_of(cri.pods(), [&](const Sandbox& pod) {
     return pod.name.starts_with(component + "-") &&
@@ -131,7 +141,7 @@ bool is_unapplied(const Examination::Manifest& manifest, const Examination& seen
   if (!is_needed_for_api(component) || responds(component, seen) || !manifest.fault.empty() ||
       !seen.kubelet_well() || !seen.kubelet.since)
     return false;
-  const auto changed = ports.files.look(manifest.path).value_or(Stat{}).changed;
+  const auto changed = last_change(manifest.path, ports.system);
   if (changed < *seen.kubelet.since || seen.now - changed <= kManifestPickup) return false;
   const auto lacks_node = [](const std::string& line) {
     return has_any_of(line, {"failed to get node info: node"});

@@ -7,11 +7,6 @@
 namespace kcluster {
 namespace {
 
-struct EditedFiles : MemoryFiles {
-  Time edited = kExamined - Seconds(60);
-  std::optional<Stat> look(const Path&) const override { return Stat{.changed = edited}; }
-};
-
 struct CriWithPods : SpokenCri {
   std::vector<Sandbox> sandboxes;
   std::vector<Sandbox> pods() const override { return sandboxes; }
@@ -36,7 +31,9 @@ struct CorrectedManifest {
   }
   bool is_found() {
     world.system.machine.programs["journalctl"] = {0, join(journal, "\n"), ""};
-    examine_starts({.files = files,
+    const auto seconds = std::chrono::floor<Seconds>(edited).time_since_epoch().count();
+    world.system.machine.programs["stat"] = {0, std::to_string(seconds) + ".250\n", ""};
+    examine_starts({.files = world.files,
                     .system = world.system,
                     .clock = world.clock,
                     .cri = [this](const std::string&) { return cri; }},
@@ -45,7 +42,7 @@ struct CorrectedManifest {
   }
 
   ExaminedWorld world;
-  EditedFiles files;
+  Time edited = kExamined - Seconds(60);
   std::shared_ptr<CriWithPods> cri = std::make_shared<CriWithPods>();
   Examination seen;
   std::vector<std::string> journal{R"(E0106 05:37:50.1 err="failed to get node info: node")"};
@@ -64,7 +61,7 @@ TEST_CASE_METHOD(CorrectedManifest, "a pod that is down for another reason is no
   SECTION("its new pod is waiting for an image") { add_pod(kExamined - Seconds(50)); }
   SECTION("the kubelet has reached the API server before") { journal.clear(); }
   SECTION("the kubelet has started since the edit") { seen.kubelet.since = kExamined; }
-  SECTION("the edit is too recent to tell") { files.edited = kExamined - Seconds(10); }
+  SECTION("the edit is too recent to tell") { edited = kExamined - Seconds(10); }
   SECTION("the manifest cannot be read") { seen.manifests[0].fault = "it is not YAML"; }
   SECTION("the kubelet is down") { seen.kubelet.active = false; }
   SECTION("the API server does not need it") { seen.manifests[0].component = "kube-scheduler"; }
