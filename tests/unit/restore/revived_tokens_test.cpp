@@ -11,7 +11,7 @@
 using namespace kcluster;
 
 TEST_CASE("a restored token that another member has just deleted does not stop the restore") {
-  const auto http = std::make_shared<MemoryHttp>();
+  auto http = std::make_shared<MemoryHttp>();
   Client api(http);
   const auto deleted_meanwhile = token_secret({make_token()}), other = token_secret({make_token()});
   api.create_or_keep(deleted_meanwhile);
