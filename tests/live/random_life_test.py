@@ -8,6 +8,8 @@ import os
 import time
 from contextlib import ExitStack, contextmanager
 
+import pytest
+
 from extent import long
 from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.seed import bring_images
@@ -23,6 +25,8 @@ from live.traffic import NOTHING, Allowance, assert_stream
 CHOSEN = os.environ.get("KCLUSTER_LIFE", "")
 STEPS = int(os.environ.get("KCLUSTER_LIFE_STEPS", "40"))
 SHORTENING_ATTEMPTS = int(os.environ.get("KCLUSTER_LIFE_ATTEMPTS", "12"))  # each one needs a new cluster
+# The usual limit would end a long life on a busy host, and always before its failure has been shortened.
+an_hour_for_each_attempt = pytest.mark.timeout(3600 * (1 + SHORTENING_ATTEMPTS))
 JOIN_EVERY = 10
 REPLACING_PODS = ("rotate", "stage", "network")
 POD_START = Allowance("", 600, "the restored data name pods that were replaced, and those get a minute to start")
@@ -248,12 +252,14 @@ class UndoAfterRollback(Living):
 
 
 @long
+@an_hour_for_each_attempt
 class LongLife(Living):
     def test_on_one_control_plane(self):
         self.assert_long_lives(["1"])
 
 
 @long
+@an_hour_for_each_attempt
 class LongLifeOfThree(Living):
     several = True
 
