@@ -34,6 +34,12 @@ POD_START = Allowance("", 600, "the restored data name pods that were replaced, 
 # pods sleep before they stop.
 CPU_WEIGHT = 8
 FAILURES = (AssertionError, CommandError, LabError)
+# Without an API server, nine in ten of the kubelet's lines are about mirror pods.
+POST_MORTEM = """
+kcluster history
+kcluster doctor || true
+journalctl -u kubelet -o cat --since=-6min | grep -v 'mirror pod'
+"""
 
 
 class Life:
@@ -197,7 +203,7 @@ class Living(Sequences):
             life.live(steps)
             assert_outcomes(life.outcomes, outcomes)
         except FAILURES as failure:
-            say(sh(cls.control, "kcluster history; journalctl -u kubelet -n 200 -o cat"))
+            say(sh(cls.control, POST_MORTEM))
             return life.done, failure
         finally:
             say(f"life: {len(life.done)} steps, {' '.join(life.outcomes)}")
