@@ -99,8 +99,8 @@ MaybeProof prove_manifest_not_applied(const Examination& seen) {
   if (found == seen.manifests.end()) return std::nullopt;
   Proof proof{found->component,
               found->path + " has changed, but the kubelet has not started a new pod",
-              {"the kubelet has not reached the API server since it started, and replaces no "
-               "static pod until it does"},
+              {"a kubelet that has started without an API server replaces no static pod until it "
+               "has reached one"},
               "`systemctl restart kubelet`"};
   if (found->component == "etcd") proof.also_explains = {"etcd-down", "etcd-unreachable"};
   return proof;

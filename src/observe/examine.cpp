@@ -1,5 +1,6 @@
 #include "observe/examine.h"
 
+#include <algorithm>
 #include <future>
 
 #include "base/attempt.h"
@@ -64,12 +65,13 @@ std::vector<Finding> refused_static_pods(const ReadPorts& ports) {
 std::vector<std::string> denied_signals(const System& system) {
   const auto journal = attempt([&] {
     return system
-        .ask({"journalctl", "--boot", "--since=-10min", "--output=cat", "--lines=2000",
-              "_TRANSPORT=kernel", "_TRANSPORT=audit"})
+        .ask({"journalctl", "--boot", "--since=-10min", "--output=cat", "--reverse",
+              "--lines=2000", "_TRANSPORT=kernel", "_TRANSPORT=audit"})
         .out;
   });
   auto lines = split(journal.value.value_or(""), '\n');
   std::erase_if(lines, std::not_fn(apparmor::is_stacked_denial));
+  std::ranges::reverse(lines);
   return lines;
 }
 

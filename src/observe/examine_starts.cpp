@@ -23,14 +23,24 @@ bool has_any_of(const std::string& line, std::initializer_list<const char*> word
   return std::ranges::any_of(words, [&](const char* word) { return line.find(word) != line.npos; });
 }
 
+std::string journal_time(Time time) {
+  const auto milliseconds = std::chrono::ceil<Millis>(time.time_since_epoch()).count();
+  return fmt::format("@{}.{:03}", milliseconds / 1000, milliseconds % 1000);
+}
+
 /// Without an API server the kubelet logs ten lines a second, which bury the one that matters.
-std::vector<std::string> kubelet_lines_since(Time since, const System& system) {
-  const auto seconds = std::chrono::ceil<Millis>(since.time_since_epoch()).count();
-  const auto journal = attempt([&] {
-    return system.ask({"journalctl", "--unit=kubelet", "--output=cat", "--lines=2000",
-                       fmt::format("--since=@{}.{:03}", seconds / 1000, seconds % 1000)});
-  });
-  return journal && journal->exit == 0 ? split(journal->out, '\n') : std::vector<std::string>();
+/// Without --reverse, the journalctl of Debian 12 returns the first lines since then, not the last.
+std::vector<std::string> kubelet_lines_since(Time since, const System& system,
+                                             std::optional<Time> until = std::nullopt) {
+  std::vector<std::string> argv{"journalctl", "--unit=kubelet", "--output=cat",
+                                "--reverse",  "--lines=2000",   "--since=" + journal_time(since)};
+  if (until) argv.push_back("--until=" + journal_time(*until));
+  const auto journal = attempt([&] { return system.ask(argv); });
+  if (!journal || journal->exit != 0) return {};
+  auto lines = split(journal->out, '\n');
+  std::erase(lines, "");
+  std::ranges::reverse(lines);
+  return lines;
 }
 
 /// What the kubelet logs about every static pod while it has no API server.
@@ -48,6 +58,22 @@ std::string last_error_about(const Examination::Manifest& manifest,
   };
   const auto last = std::find_if(lines.rbegin(), lines.rend(), is_telling);
   return last == lines.rend() ? "" : *last;
+}
+
+/// The kubelet logs that it does not admit a pod only once, as soon as it has read the manifest.
+std::string admission_error(const Examination::Manifest& manifest, Time read_at,
+                            const System& system) {
+  auto lines = kubelet_lines_since(read_at, system, read_at + kManifestPickup);
+  std::erase_if(lines, [](auto& line) {
+    return !has_any_of(line, {"admission denied", "to admit"});
+  });
+  return last_error_about(manifest, lines);
+}
+
+std::string why_not_started(const Examination::Manifest& manifest, Time read_at,
+                            const System& system) {
+  auto error = last_error_about(manifest, kubelet_lines_since(read_at, system));
+  return error.empty() ? admission_error(manifest, read_at, system) : error;
 }
 
 unsigned probe_port(const Json& port, const Json& container) {
@@ -124,16 +150,28 @@ Time last_change(const std::string& path, const System& system) {
   return Time(Millis(std::stoll(milliseconds)));
 }
 
-bool has_pod_since(Time since, const std::string& component, const Cri& cri) {
-  return std::ranges::any_of(cri.pods(), [&](const Sandbox& pod) {
-    return pod.name.starts_with(component + "-") &&
-           std::chrono::nanoseconds(pod.created) > since.time_since_epoch();
-  });
+/// When the component's newest ready sandbox was created.
+std::optional<Time> ready_pod_since(const std::string& component, const Cri& cri) {
+  std::optional<Time> newest;
+  for (const auto& pod : cri.pods())
+    if (pod.ready && pod.name.starts_with(component + "-"))
+      newest = std::max(newest.value_or(Time()), Time(std::chrono::nanoseconds(pod.created)));
+  return newest;
 }
 
-/// A kubelet removes no pod until it has reached the API server once, and it starts a static pod
-/// only after its predecessor is gone. For etcd and the API server, that is a deadlock. The kubelet
-/// then stops working on the old pod, whereas it keeps logging errors about one that it still has.
+/// Whether a line shows that the kubelet rejects the manifest, or tries to run its pod and fails.
+/// A timeout on volumes alone shows neither: a pod that is being replaced runs into one, too.
+bool is_start_failure(const std::string& line, const Examination::Manifest& manifest) {
+  if (line.find(manifest.path) != line.npos) return line.starts_with('E');
+  return line.find(manifest.component + "-") != line.npos &&
+         has_any_of(line, {"Error syncing pod", "MountVolume.SetUp failed"}) &&
+         !is_api_noise(line) && !has_any_of(line, {"unmounted volumes="});
+}
+
+/// A kubelet removes no pod until it has listed its pods from the API server once, and it starts a
+/// static pod only after its predecessor is gone. For etcd and the API server, that is a deadlock.
+/// The kubelet does not log that list, so the signs are that it has stopped the old pod without
+/// starting a new one, or that it has not even seen its Node.
 bool is_unapplied(const Examination::Manifest& manifest, const Examination& seen,
                   const ReadPorts& ports) {
   constexpr Seconds kLastOldError{2};
@@ -143,17 +181,15 @@ bool is_unapplied(const Examination::Manifest& manifest, const Examination& seen
     return false;
   const auto changed = last_change(manifest.path, ports.system);
   if (changed < *seen.kubelet.since || seen.now - changed <= kManifestPickup) return false;
+  if (!admission_error(manifest, changed, ports.system).empty()) return false;
+  const auto lines = kubelet_lines_since(changed + kLastOldError, ports.system);
+  const auto fails = [&](const std::string& line) { return is_start_failure(line, manifest); };
+  if (lines.empty() || std::ranges::any_of(lines, fails)) return false;
   const auto lacks_node = [](const std::string& line) {
     return has_any_of(line, {"failed to get node info: node"});
   };
-  // It gives up on the old pod's volumes after two minutes, if it had not mounted them yet.
-  const auto is_about_pod = [&](const std::string& line) {
-    return line.starts_with('E') && line.find(component) != line.npos && !is_api_noise(line) &&
-           !has_any_of(line, {"unmounted volumes="});
-  };
-  const auto lines = kubelet_lines_since(changed + kLastOldError, ports.system);
-  return std::ranges::any_of(lines, lacks_node) && std::ranges::none_of(lines, is_about_pod) &&
-         !has_pod_since(changed, component, *ports.cri(seen.runtime.socket));
+  const auto ready_since = ready_pod_since(component, *ports.cri(seen.runtime.socket));
+  return !ready_since || (*ready_since < changed && std::ranges::any_of(lines, lacks_node));
 }
 
 /// A single failure may be that of a pod which was deleted meanwhile.
@@ -205,9 +241,8 @@ void examine_starts(const ReadPorts& ports, Examination& seen) {
         std::chrono::nanoseconds(found->container.created) >= manifest.modified.time_since_epoch())
       manifest.probe_fault = fault_of_probes(manifest, ports);
     if (!runs && seen.kubelet.since)
-      manifest.kubelet_says = last_error_about(
-          manifest,
-          kubelet_lines_since(std::max(manifest.modified, *seen.kubelet.since), ports.system));
+      manifest.kubelet_says =
+          why_not_started(manifest, std::max(manifest.modified, *seen.kubelet.since), ports.system);
     manifest.is_unapplied =
         attempt([&] { return is_unapplied(manifest, seen, ports); }).value.value_or(false);
   }

@@ -76,6 +76,8 @@ IN_TIME = (
     ("file-changed", f"echo 'spec: [' > {SCHEDULER}", PASTED),
     ("manifest-not-applied", corrected_after_restart("kube-apiserver"), PASTED),
     ("manifest-not-applied", corrected_after_restart("etcd"), PASTED),
+    # The kubelet does not admit this pod. After 45 s, that must not be taken for a manifest that it has not applied.
+    ("file-changed", f"sed -i 's/cpu: 250m/cpu: 250/' {MANIFESTS}/kube-apiserver.yaml; sleep 50", PASTED),
     # The remedy for the root alone brings the file back.
     ("service-broken", "systemctl stop kcluster-pod-network.service; "
      "rm /etc/cni/net.d/10-kcluster.conflist; systemctl restart containerd", PASTED),
