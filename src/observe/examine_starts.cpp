@@ -150,13 +150,16 @@ Time last_change(const std::string& path, const System& system) {
   return Time(Millis(std::stoll(milliseconds)));
 }
 
-/// When the component's newest ready sandbox was created.
-std::optional<Time> ready_pod_since(const std::string& component, const Cri& cri) {
-  std::optional<Time> newest;
-  for (const auto& pod : cri.pods())
-    if (pod.ready && pod.name.starts_with(component + "-"))
-      newest = std::max(newest.value_or(Time()), Time(std::chrono::nanoseconds(pod.created)));
-  return newest;
+bool has_ready_pod_since(Time since, const std::string& component, const Cri& cri) {
+  return std::ranges::any_of(cri.pods(), [&](const Sandbox& pod) {
+    return pod.ready && pod.name.starts_with(component + "-") &&
+           std::chrono::nanoseconds(pod.created) > since.time_since_epoch();
+  });
+}
+
+bool is_running(const std::string& component, const Examination& seen) {
+  const auto* found = seen.told.find(component);
+  return found && found->container.state == Container::State::running;
 }
 
 /// Whether a line shows that the kubelet rejects the manifest, or tries to run its pod and fails.
@@ -168,10 +171,19 @@ bool is_start_failure(const std::string& line, const Examination::Manifest& mani
          !is_api_noise(line) && !has_any_of(line, {"unmounted volumes="});
 }
 
+/// The kubelet prepares a new pod's volumes at once. A `touch` or a comment makes no new pod.
+bool has_read_new_pod(const std::string& component, Time changed, const System& system) {
+  const auto lines = kubelet_lines_since(changed, system, changed + kManifestPickup);
+  return std::ranges::any_of(lines, [&](const std::string& line) {
+    return has_any_of(line, {"VerifyControllerAttachedVolume started"}) &&
+           line.find("kube-system/" + component + "-") != line.npos;
+  });
+}
+
 /// A kubelet removes no pod until it has listed its pods from the API server once, and it starts a
 /// static pod only after its predecessor is gone. For etcd and the API server, that is a deadlock.
-/// The kubelet does not log that list, so the signs are that it has stopped the old pod without
-/// starting a new one, or that it has not even seen its Node.
+/// The kubelet does not log that list, so the signs are that it has not even seen its Node, or that
+/// it does not try to start the new pod although the old one has stopped.
 bool is_unapplied(const Examination::Manifest& manifest, const Examination& seen,
                   const ReadPorts& ports) {
   constexpr Seconds kLastOldError{2};
@@ -180,16 +192,18 @@ bool is_unapplied(const Examination::Manifest& manifest, const Examination& seen
       !seen.kubelet_well() || !seen.kubelet.since)
     return false;
   const auto changed = last_change(manifest.path, ports.system);
-  if (changed < *seen.kubelet.since || seen.now - changed <= kManifestPickup) return false;
-  if (!admission_error(manifest, changed, ports.system).empty()) return false;
+  if (changed < *seen.kubelet.since || seen.now - changed <= kManifestPickup ||
+      has_ready_pod_since(changed, component, *ports.cri(seen.runtime.socket)) ||
+      !admission_error(manifest, changed, ports.system).empty())
+    return false;
   const auto lines = kubelet_lines_since(changed + kLastOldError, ports.system);
   const auto fails = [&](const std::string& line) { return is_start_failure(line, manifest); };
-  if (lines.empty() || std::ranges::any_of(lines, fails)) return false;
   const auto lacks_node = [](const std::string& line) {
     return has_any_of(line, {"failed to get node info: node"});
   };
-  const auto ready_since = ready_pod_since(component, *ports.cri(seen.runtime.socket));
-  return !ready_since || (*ready_since < changed && std::ranges::any_of(lines, lacks_node));
+  return std::ranges::none_of(lines, fails) &&
+         (std::ranges::any_of(lines, lacks_node) ||
+          (!is_running(component, seen) && has_read_new_pod(component, changed, ports.system)));
 }
 
 /// A single failure may be that of a pod which was deleted meanwhile.
@@ -235,7 +249,7 @@ void examine_starts(const ReadPorts& ports, Examination& seen) {
     if (!manifest.there) continue;
     manifest.modified = modified_at(manifest.path, ports.files);
     const auto* found = seen.told.find(manifest.component);
-    const bool runs = found && found->container.state == Container::State::running;
+    const bool runs = is_running(manifest.component, seen);
     // A container that is older than its manifest is about to be replaced.
     if (runs && responds(manifest.component, seen) &&
         std::chrono::nanoseconds(found->container.created) >= manifest.modified.time_since_epoch())

@@ -63,6 +63,9 @@ struct CorrectedManifest {
   void kubelet_has_seen_its_node() {
     system.journal = {{kExamined, "E0106 Failed to update lease"}};
   }
+  void kubelet_reads_a_new_pod() {
+    kubelet_logs("VerifyControllerAttachedVolume started", edited + Millis(300));
+  }
   bool is_found() {
     const auto seconds = std::chrono::floor<Seconds>(edited).time_since_epoch().count();
     system.machine.programs["stat"] = {0, std::to_string(seconds) + ".250\n", ""};
@@ -91,8 +94,10 @@ TEST_CASE_METHOD(CorrectedManifest, "a manifest that the kubelet does not act on
 
 TEST_CASE_METHOD(CorrectedManifest, "a pod that was stopped and not replaced is unapplied") {
   kubelet_has_seen_its_node();
-  cri->sandboxes.clear();
-  add_pod(GENERATE(kExamined - Seconds(300), kExamined - Seconds(59)), false);
+  kubelet_reads_a_new_pod();
+  SECTION("only its container has stopped") {}
+  SECTION("its sandbox has stopped, too") { cri->sandboxes.front().ready = false; }
+  SECTION("it had only just started") { add_pod(edited + Seconds(1), false); }
   CHECK(is_found());
 }
 
@@ -101,11 +106,15 @@ TEST_CASE_METHOD(CorrectedManifest, "a pod that is down for another reason is no
   SECTION("the kubelet cannot mount its volume") { kubelet_logs("MountVolume.SetUp failed"); }
   SECTION("its new pod is waiting for an image") { add_pod(kExamined - Seconds(50)); }
   SECTION("the kubelet rejects the manifest") { kubelet_logs("parsing " + seen.manifests[0].path); }
-  SECTION("the old pod is still stopping") { kubelet_has_seen_its_node(); }
-  SECTION("the journal cannot be read") {
-    cri->sandboxes.clear();
-    system.journal.clear();
+  SECTION("the file was saved unchanged, during a long back-off") { kubelet_has_seen_its_node(); }
+  SECTION("the old pod is still stopping") {
+    kubelet_has_seen_its_node();
+    kubelet_reads_a_new_pod();
+    auto& container = seen.told.containers.emplace_back().container;
+    container.name = "kube-apiserver";
+    container.state = Container::State::running;
   }
+  SECTION("the journal cannot be read") { system.journal.clear(); }
   SECTION("the kubelet has started since the edit") { seen.kubelet.since = kExamined; }
   SECTION("the edit is too recent to tell") { edited = kExamined - Seconds(10); }
   SECTION("the manifest cannot be read") { seen.manifests[0].fault = "it is not YAML"; }
