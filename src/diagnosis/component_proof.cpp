@@ -37,6 +37,11 @@ bool is_healthy(const Examination& seen, const std::string& component) {
 
 }  // namespace
 
+bool is_running(const Examination& seen, const std::string& component) {
+  const auto* found = seen.told.find(component);
+  return found && found->container.state == Container::State::running;
+}
+
 std::string component_remedy(const std::string& component) {
   const bool addon = component == "kube-proxy" || component == "coredns";
   return fmt::format(
@@ -52,7 +57,7 @@ std::optional<Seconds> starting_since(const Examination& seen, const std::string
   if (!manifest || !manifest->there || !seen.told.runtime_silence.empty()) return std::nullopt;
   if (!manifest->kubelet_says.empty() || !manifest->probe_fault.empty()) return std::nullopt;
   const auto* found = seen.told.find(component);
-  const bool runs = found && found->container.state == Container::State::running;
+  const bool runs = is_running(seen, component);
   if (runs && is_healthy(seen, component)) return std::nullopt;
   if (seen.kubelet_well() && manifest->fault.empty() &&
       (!found || time_of(found->container.created) < manifest->modified))

@@ -7,6 +7,8 @@ namespace kcluster {
 /// The longest usual time from the edit of a manifest to its new container.
 inline constexpr Seconds kManifestPickup{45};
 
+bool is_running(const Examination& seen, const std::string& component);
+
 /// A static pod that the runtime does not run: its state and last lines. nullopt: it runs, or
 /// nobody can say.
 std::optional<Proof> container_down(const Examination& seen, const std::string& component);

@@ -1,6 +1,5 @@
 #include "observe/examine.h"
 
-#include <algorithm>
 #include <future>
 
 #include "base/attempt.h"
@@ -63,15 +62,9 @@ std::vector<Finding> refused_static_pods(const ReadPorts& ports) {
 
 /// With auditd, the kernel's audit records reach the journal another way.
 std::vector<std::string> denied_signals(const System& system) {
-  const auto journal = attempt([&] {
-    return system
-        .ask({"journalctl", "--boot", "--since=-10min", "--output=cat", "--reverse",
-              "--lines=2000", "_TRANSPORT=kernel", "_TRANSPORT=audit"})
-        .out;
-  });
-  auto lines = split(journal.value.value_or(""), '\n');
+  auto lines =
+      read_journal({"--boot", "--since=-10min", "_TRANSPORT=kernel", "_TRANSPORT=audit"}, system);
   std::erase_if(lines, std::not_fn(apparmor::is_stacked_denial));
-  std::ranges::reverse(lines);
   return lines;
 }
 

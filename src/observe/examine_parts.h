@@ -48,6 +48,9 @@ std::vector<Examination::Manifest> examine_manifests(const Files& files);
 std::vector<Examination::StrayManifest> examine_strays(const Files& files, Examination::Role role,
                                                        Unseen& unseen);
 // examine_starts.cpp
+/// The newest 2000 lines that match journalctl's `filters`, oldest first; empty if it fails.
+std::vector<std::string> read_journal(const std::vector<std::string>& filters,
+                                      const System& system);
 Time last_pod_start(const Files& files);
 bool was_stopped(const std::string& unit, const System& system);
 /// After all other parts: why static pods and sandboxes do not start, and whether probes fail.

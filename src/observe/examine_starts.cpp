@@ -29,18 +29,15 @@ std::string journal_time(Time time) {
 }
 
 /// Without an API server the kubelet logs ten lines a second, which bury the one that matters.
-/// Without --reverse, the journalctl of Debian 12 returns the first lines since then, not the last.
-std::vector<std::string> kubelet_lines_since(Time since, const System& system,
-                                             std::optional<Time> until = std::nullopt) {
-  std::vector<std::string> argv{"journalctl", "--unit=kubelet", "--output=cat",
-                                "--reverse",  "--lines=2000",   "--since=" + journal_time(since)};
-  if (until) argv.push_back("--until=" + journal_time(*until));
-  const auto journal = attempt([&] { return system.ask(argv); });
-  if (!journal || journal->exit != 0) return {};
-  auto lines = split(journal->out, '\n');
-  std::erase(lines, "");
-  std::ranges::reverse(lines);
-  return lines;
+std::vector<std::string> kubelet_lines_since(Time since, const System& system) {
+  return read_journal({"--unit=kubelet", "--since=" + journal_time(since)}, system);
+}
+
+/// What the kubelet logs only once, as soon as it has read a manifest, is among these.
+std::vector<std::string> first_kubelet_lines(Time since, const System& system) {
+  return read_journal({"--unit=kubelet", "--since=" + journal_time(since),
+                       "--until=" + journal_time(since + kManifestPickup)},
+                      system);
 }
 
 /// What the kubelet logs about every static pod while it has no API server.
@@ -60,10 +57,7 @@ std::string last_error_about(const Examination::Manifest& manifest,
   return last == lines.rend() ? "" : *last;
 }
 
-/// The kubelet logs that it does not admit a pod only once, as soon as it has read the manifest.
-std::string admission_error(const Examination::Manifest& manifest, Time read_at,
-                            const System& system) {
-  auto lines = kubelet_lines_since(read_at, system, read_at + kManifestPickup);
+std::string admission_error(const Examination::Manifest& manifest, std::vector<std::string> lines) {
   std::erase_if(lines, [](auto& line) {
     return !has_any_of(line, {"admission denied", "to admit"});
   });
@@ -73,7 +67,7 @@ std::string admission_error(const Examination::Manifest& manifest, Time read_at,
 std::string why_not_started(const Examination::Manifest& manifest, Time read_at,
                             const System& system) {
   auto error = last_error_about(manifest, kubelet_lines_since(read_at, system));
-  return error.empty() ? admission_error(manifest, read_at, system) : error;
+  return error.empty() ? admission_error(manifest, first_kubelet_lines(read_at, system)) : error;
 }
 
 unsigned probe_port(const Json& port, const Json& container) {
@@ -157,11 +151,6 @@ bool has_ready_pod_since(Time since, const std::string& component, const Cri& cr
   });
 }
 
-bool is_running(const std::string& component, const Examination& seen) {
-  const auto* found = seen.told.find(component);
-  return found && found->container.state == Container::State::running;
-}
-
 /// Whether a line shows that the kubelet rejects the manifest, or tries to run its pod and fails.
 /// A timeout on volumes alone shows neither: a pod that is being replaced runs into one, too.
 bool is_start_failure(const std::string& line, const Examination::Manifest& manifest) {
@@ -172,8 +161,7 @@ bool is_start_failure(const std::string& line, const Examination::Manifest& mani
 }
 
 /// The kubelet prepares a new pod's volumes at once. A `touch` or a comment makes no new pod.
-bool has_read_new_pod(const std::string& component, Time changed, const System& system) {
-  const auto lines = kubelet_lines_since(changed, system, changed + kManifestPickup);
+bool has_read_new_pod(const std::string& component, const std::vector<std::string>& lines) {
   return std::ranges::any_of(lines, [&](const std::string& line) {
     return has_any_of(line, {"VerifyControllerAttachedVolume started"}) &&
            line.find("kube-system/" + component + "-") != line.npos;
@@ -193,9 +181,10 @@ bool is_unapplied(const Examination::Manifest& manifest, const Examination& seen
     return false;
   const auto changed = last_change(manifest.path, ports.system);
   if (changed < *seen.kubelet.since || seen.now - changed <= kManifestPickup ||
-      has_ready_pod_since(changed, component, *ports.cri(seen.runtime.socket)) ||
-      !admission_error(manifest, changed, ports.system).empty())
+      has_ready_pod_since(changed, component, *ports.cri(seen.runtime.socket)))
     return false;
+  const auto first_lines = first_kubelet_lines(changed, ports.system);
+  if (!admission_error(manifest, first_lines).empty()) return false;
   const auto lines = kubelet_lines_since(changed + kLastOldError, ports.system);
   const auto fails = [&](const std::string& line) { return is_start_failure(line, manifest); };
   const auto lacks_node = [](const std::string& line) {
@@ -203,7 +192,7 @@ bool is_unapplied(const Examination::Manifest& manifest, const Examination& seen
   };
   return std::ranges::none_of(lines, fails) &&
          (std::ranges::any_of(lines, lacks_node) ||
-          (!is_running(component, seen) && has_read_new_pod(component, changed, ports.system)));
+          (!is_running(seen, component) && has_read_new_pod(component, first_lines)));
 }
 
 /// A single failure may be that of a pod which was deleted meanwhile.
@@ -224,6 +213,19 @@ std::string repeated_sandbox_error(const Examination& seen, const ReadPorts& por
 }
 
 }  // namespace
+
+std::vector<std::string> read_journal(const std::vector<std::string>& filters,
+                                      const System& system) {
+  // Without --reverse, the journalctl of Debian 12 returns the first lines after --since.
+  std::vector<std::string> argv{"journalctl", "--output=cat", "--reverse", "--lines=2000"};
+  argv.insert(argv.end(), filters.begin(), filters.end());
+  const auto journal = attempt([&] { return system.ask(argv); });
+  if (!journal || journal->exit != 0) return {};
+  auto lines = split(journal->out, '\n');
+  std::erase(lines, "");
+  std::ranges::reverse(lines);
+  return lines;
+}
 
 Time last_pod_start(const Files& files) {
   const auto names = attempt([&] { return files.list(cni::results); }).value.value_or(std::nullopt);
@@ -249,7 +251,7 @@ void examine_starts(const ReadPorts& ports, Examination& seen) {
     if (!manifest.there) continue;
     manifest.modified = modified_at(manifest.path, ports.files);
     const auto* found = seen.told.find(manifest.component);
-    const bool runs = is_running(manifest.component, seen);
+    const bool runs = is_running(seen, manifest.component);
     // A container that is older than its manifest is about to be replaced.
     if (runs && responds(manifest.component, seen) &&
         std::chrono::nanoseconds(found->container.created) >= manifest.modified.time_since_epoch())

@@ -361,7 +361,7 @@ TEST_CASE("only a signal that is denied because of the stacked label is blamed o
   ExaminedWorld world;
   world.files.write("/proc/sys/kernel/apparmor_restrict_unprivileged_unconfined", "1\n", {0644});
   world.system.machine.programs
-      ["journalctl --boot --since=-10min --output=cat --reverse --lines=2000 "
+      ["journalctl --output=cat --reverse --lines=2000 --boot --since=-10min "
        "_TRANSPORT=kernel _TRANSPORT=audit"] = {
       0, stacked[1] + "\n" + other + "\n" + stacked[0] + "\n"};
   CHECK(examine(world.ports()).kernel.denied_signals == stacked);
