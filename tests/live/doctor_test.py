@@ -8,7 +8,7 @@ from typing import Any
 
 from kclab.shell import wait
 from live.clusters import made
-from live.remedies import paste
+from live.remedies import paste, post_mortem
 
 MANIFESTS = "/etc/kubernetes/manifests"
 PKI = "/etc/kubernetes/pki"
@@ -16,7 +16,6 @@ SCHEDULER = f"{MANIFESTS}/kube-scheduler.yaml"
 # A runtime that does not do what it tells the kubelet.
 WRAPPER = "#!/bin/sh\nexec runc --systemd-cgroup \"$@\"\n"
 CONFIG = "/etc/containerd/config.toml"
-RECENT_JOURNAL = "journalctl -u kubelet -u containerd -o short-precise --since=-4min | grep -v 'mirror pod'"
 EXPIRED = f"""cp -a {PKI}/apiserver.crt /root/
 openssl req -new -key {PKI}/apiserver.key -subj /CN=kube-apiserver -out /root/x.csr 2>/dev/null
 printf 'subjectAltName=DNS:kubernetes.default.svc,IP:10.96.0.1,IP:ADDRESS\\n' > /root/x.ext
@@ -142,7 +141,7 @@ class Doctor(unittest.TestCase):
         try:
             paste(self.node, cause["remedy"]) if mending == PASTED else self.node.exec(["sh", "-c", mending])
         except Exception:
-            print(breaking, self.node.exec(["sh", "-c", RECENT_JOURNAL]).out, sep="\n")
+            print(breaking, post_mortem(self.node), sep="\n")
             raise
         finally:
             self.healthy()

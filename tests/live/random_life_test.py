@@ -18,6 +18,7 @@ from life_steps import as_text, assert_outcomes, draw, parse, shortest
 from live.changes import SUMS, install_haproxy, kcluster, result, sh, take_etcd_step
 from live.clusters import booted
 from live.life_operations import CommandError, KilledError, Operations
+from live.remedies import post_mortem
 from live.sequences import Sequences
 from live.tenants import Tenants
 from live.traffic import NOTHING, Allowance, assert_stream
@@ -34,12 +35,6 @@ POD_START = Allowance("", 600, "the restored data name pods that were replaced, 
 # pods sleep before they stop.
 CPU_WEIGHT = 8
 FAILURES = (AssertionError, CommandError, LabError)
-# Without an API server, nine in ten of the kubelet's lines are about mirror pods.
-POST_MORTEM = """
-kcluster history
-kcluster doctor || true
-journalctl -u kubelet -o cat --since=-6min | grep -v 'mirror pod'
-"""
 
 
 class Life:
@@ -203,7 +198,7 @@ class Living(Sequences):
             life.live(steps)
             assert_outcomes(life.outcomes, outcomes)
         except FAILURES as failure:
-            say(sh(cls.control, POST_MORTEM))
+            say(post_mortem(cls.control))
             return life.done, failure
         finally:
             say(f"life: {len(life.done)} steps, {' '.join(life.outcomes)}")

@@ -5,6 +5,18 @@ import json
 from kclab.shell import wait
 from live.changes import kcluster
 
+# Without an API server, nine in ten of the kubelet's lines are about mirror pods.
+POST_MORTEM = """
+kcluster history
+kcluster doctor
+journalctl -u kubelet -u containerd -o short-precise --since=-6min | grep -v 'mirror pod'
+"""
+
+
+def post_mortem(node):
+    """What a failed test prints, because its nodes are gone afterwards."""
+    return node.exec(["sh", "-c", POST_MORTEM]).out
+
 
 def paste(node, remedy):
     """Runs the first command of a remedy, as it was printed."""
