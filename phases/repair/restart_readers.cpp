@@ -38,13 +38,25 @@ bool can_restart_kubelet(const Examination& seen, const Ports& ports) {
 }
 
 /// Without an API server, a new kubelet never stops the pod that an edited manifest replaces.
-bool is_replacing_pod(const Examination& seen, const std::set<std::string>& stopped) {
+/// This asks the runtime again: of a pod that has restarted often, `seen` has an earlier container.
+bool is_replacing_pod(const Examination& seen, const std::set<std::string>& stopped,
+                      const Ports& ports) {
+  const auto containers =
+      attempt([&] { return ports.cri(kubelet_socket(ports.files))->containers(); });
+  const auto current = gather(containers, ports.system, ports.files);
   return std::ranges::any_of(seen.manifests, [&](const Examination::Manifest& each) {
-    const auto* own = seen.told.find(each.component);
+    const auto* own = current.find(each.component);
     return !stopped.contains(each.component) && own &&
            std::chrono::nanoseconds(own->container.created) < each.modified.time_since_epoch() &&
            seen.now - each.modified < std::chrono::minutes(2);
   });
+}
+
+/// The kubelet asks the runtime for its driver only when it starts, and runs no pod with another.
+bool has_new_cgroup_driver(const Examination& seen, const Cri& runtime) {
+  const auto state = attempt([&] { return runtime.state(); });
+  return state && !seen.runtime.cgroup_driver.empty() &&
+         state->cgroup_driver != seen.runtime.cgroup_driver;
 }
 
 }  // namespace
@@ -66,18 +78,22 @@ void restart_readers(const std::vector<Reversion>& reversions, const Examination
     if (!file.is_object() && file.reader != readers::kubectl) on_node.insert(file.reader);
     if (seen.manifest(file.reader)) pods.insert(file.reader);
   }
+  bool is_driver_changed = false;
   if (on_node.contains(readers::runtime) || on_node.contains(readers::network)) {
     const auto socket = socket_of_runtime(reversions, ports.files);
     ports.system.run({"systemctl", "reset-failed", runtime_unit(socket)});
     restart_runtime(socket, ports);
     await_runtime(socket, ports);
+    is_driver_changed = has_new_cgroup_driver(seen, *ports.cri(socket));
   }
-  // An API server that outlives its etcd needs minutes to recover.
-  if (pods.contains("etcd")) pods.insert("kube-apiserver");
+  // An API server that outlives its etcd needs minutes to recover. So does one that a kubelet with
+  // the wrong driver was stopping, because a restarted runtime forgets to kill it.
+  if (pods.contains("etcd") || is_driver_changed) pods.insert("kube-apiserver");
   if (!pods.empty()) attempt([&] { restart_static_pods(pods, ports); });
   // Its restart also ends the back-off, of up to five minutes, of all that has crashed meanwhile.
   if (on_node.contains(readers::kubelet) ||
-      (!on_node.empty() && can_restart_kubelet(seen, ports) && !is_replacing_pod(seen, pods))) {
+      (!on_node.empty() && can_restart_kubelet(seen, ports) &&
+       (is_driver_changed || !is_replacing_pod(seen, pods, ports)))) {
     ports.system.unit("kubelet", UnitAction::refresh);
     ports.system.unit("kubelet", UnitAction::restart);
   }

@@ -29,8 +29,8 @@ const CauseRow kCauses[] = {
       "is different from docker cgroup driver", "cgroup driver mismatch"},
      "kubelet and container runtime use different cgroup drivers",
      "set SystemdCgroup = true for runc in /etc/containerd/config.toml (CRI-O: cgroup_manager = "
-     "\"systemd\") and restart the runtime; or set cgroupDriver in KubeletConfiguration to the "
-     "runtime's",
+     "\"systemd\") and restart the runtime, or set cgroupDriver in KubeletConfiguration to the "
+     "runtime's; then, or if they already agree, run `systemctl restart kubelet`",
      Hope::fading},
     {"cgroup-v1",
      Where::kubelet,

@@ -16,6 +16,10 @@ SCHEDULER = f"{MANIFESTS}/kube-scheduler.yaml"
 # A runtime that does not do what it tells the kubelet.
 WRAPPER = "#!/bin/sh\nexec runc --systemd-cgroup \"$@\"\n"
 CONFIG = "/etc/containerd/config.toml"
+# The kubelet takes its driver from the runtime when it starts, and exits if that does not respond yet.
+WRONG_DRIVER = f"""sed -i /BinaryName/d {CONFIG}
+sed -i "s#SystemdCgroup = true#SystemdCgroup = false\\n  BinaryName = '/usr/local/sbin/runc-systemd'#" {CONFIG}
+systemctl restart containerd; sleep 2; systemctl restart kubelet"""
 EXPIRED = f"""cp -a {PKI}/apiserver.crt /root/
 openssl req -new -key {PKI}/apiserver.key -subj /CN=kube-apiserver -out /root/x.csr 2>/dev/null
 printf 'subjectAltName=DNS:kubernetes.default.svc,IP:10.96.0.1,IP:ADDRESS\\n' > /root/x.ext
@@ -92,9 +96,7 @@ IN_TIME = (
     ("file-changed", f"sed -i /^disabled_plugins/d {CONFIG}; "
      f"sed -i \"1i disabled_plugins = ['io.containerd.grpc.v1.cri']\" {CONFIG}; "
      "systemctl restart containerd", PASTED),
-    ("file-changed", f"sed -i \"/BinaryName/d; s#SystemdCgroup = true#SystemdCgroup = false\\n"
-     f"  BinaryName = '/usr/local/sbin/runc-systemd'#\" {CONFIG}; systemctl restart containerd kubelet; "
-     "pkill -x kube-scheduler", PASTED),
+    ("file-changed", f"{WRONG_DRIVER}; pkill -x kube-scheduler", PASTED),
     ("etcd-no-space", f"cp {MANIFESTS}/etcd.yaml /root/; "
      f"sed -i 's/    - --name=.*/&\\n    - --quota-backend-bytes=4096/' {MANIFESTS}/etcd.yaml",
      f"cp /root/etcd.yaml {MANIFESTS}/; for i in $(seq 60); do pgrep -f '[q]uota-backend' || "
@@ -103,14 +105,15 @@ IN_TIME = (
 
 
 
-class Doctor(unittest.TestCase):
+class BreakingOneNode(unittest.TestCase):
     """One control plane for all; healthy before and after each test."""
 
+    lab_name: str
     broken = False
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.cluster = made(cls, "doc")
+        cls.cluster = made(cls, cls.lab_name)
         cls.node = cls.cluster.control
         cls.node.push(WRAPPER.encode(), "/usr/local/sbin/runc-systemd", "0755")
         cls.cluster.connect()
@@ -153,6 +156,10 @@ class Doctor(unittest.TestCase):
         except Exception:
             type(self).broken = True  # or every later case would wait out its limits
             self.fail(json.dumps(self.last, indent=1))
+
+
+class Doctor(BreakingOneNode):
+    lab_name = "doc"
 
     def test_1_a_healthy_node_has_nothing(self) -> None:
         self.healthy()
@@ -203,6 +210,29 @@ class Doctor(unittest.TestCase):
         for words in (["status"], ["token", "create", "--dry-run"]):
             self.node.exec(["kcluster", *words]).check()
         self.assertEqual(self.node.exec(logs).check().out, text)
+
+
+class WrongCgroupDriver(BreakingOneNode):
+    """On its own node: after five restarts of the API server, doctor needs 90 s to trust each new one."""
+
+    lab_name = "driver"
+
+    def test_1_a_revert_replaces_an_api_server_that_was_left_half_stopped(self) -> None:
+        """Only the first kubelet with the wrong driver stops the pods; later ones find its cgroups."""
+        stopping = "until journalctl -u containerd --since=@$began | grep -q StopContainer; do sleep 0.2; done"
+        breaking = f"began=$(date +%s); {WRONG_DRIVER}; {stopping}; systemctl restart containerd"
+        self.node.exec(["sh", "-ec", breaking], timeout=60).check()
+        self.node.exec(["kcluster", "config", "revert", CONFIG], timeout=300).check()
+        self.healthy()
+
+    def test_2_a_kubelet_that_has_kept_the_wrong_driver_is_restarted(self) -> None:
+        corrected = f"cp /root/good.toml {CONFIG}; systemctl restart containerd; pkill -x kube-scheduler"
+        breaking = f"cp {CONFIG} /root/good.toml; {WRONG_DRIVER}; sleep 5; {corrected}"
+        self.break_and_mend("cgroup-driver", breaking, PASTED, 90)
+
+    def test_3_a_manifest_that_was_just_saved_does_not_prevent_the_kubelets_restart(self) -> None:
+        breaking = f"{WRONG_DRIVER}; touch {MANIFESTS}/kube-apiserver.yaml; pkill -x kube-scheduler"
+        self.break_and_mend("file-changed", breaking, PASTED, 60)
 
 
 if __name__ == "__main__":

@@ -57,6 +57,36 @@ struct ComparedNode : ExaminedWorld {
                   [](const EtcdAccess&) { return std::make_shared<MemoryEtcd>(); }};
 };
 
+/// containerd's configuration is reverted under a running kubelet.
+struct RuntimeRevert : ComparedNode {
+  RuntimeRevert() {
+    socket();
+    seen.now = kExamined;
+    seen.runtime.cgroup_driver = cri->spoken_state.cgroup_driver;
+    system.unit("kubelet", UnitAction::start);
+  }
+  void add_container(Time created) {
+    auto& container = cri->all.emplace_back();
+    container.name = "etcd";
+    container.pod_namespace = "kube-system";
+    container.created = std::chrono::nanoseconds(created.time_since_epoch()).count();
+  }
+  void edit_manifest_after_container() {
+    add_container(kExamined - Seconds(300));
+    seen.manifests = {{"etcd", kEtcdManifest}};
+    seen.manifests[0].modified = kExamined - Seconds(10);
+  }
+  bool restarts_kubelet() {
+    restart_readers({{{"/etc/containerd/config.toml", readers::runtime}, ""}}, seen, Seconds(1),
+                    all_ports);
+    return std::ranges::any_of(system.changes(), [](const SystemChange& each) {
+      return each.subject == "kubelet" && each.action == UnitAction::restart;
+    });
+  }
+
+  Examination seen;
+};
+
 }  // namespace
 
 TEST_CASE_METHOD(ComparedNode,
@@ -113,15 +143,27 @@ TEST_CASE_METHOD(ComparedNode, "an edit that its reader has not run with stays o
   CHECK(recorded_if_started_at(edited + Seconds(5)) == "maxPods: x\n");
 }
 
-TEST_CASE_METHOD(ComparedNode, "a kubelet that came up during the runtime's revert is restarted") {
-  Examination seen;
-  seen.kubelet.active = false;
-  system.unit("kubelet", UnitAction::start);  // as systemd does, while the runtime is still broken
-  restart_readers({{{"/etc/containerd/config.toml", readers::runtime}, ""}}, seen, Seconds(1),
-                  all_ports);
-  CHECK(std::ranges::any_of(system.changes(), [](const SystemChange& each) {
-    return each.subject == "kubelet" && each.action == UnitAction::restart;
-  }));
+TEST_CASE_METHOD(RuntimeRevert, "a kubelet that came up during the runtime's revert is restarted") {
+  seen.kubelet.active = false;  // systemd has started it since, while the runtime was still broken
+  CHECK(restarts_kubelet());
+}
+
+TEST_CASE_METHOD(RuntimeRevert, "a kubelet that is replacing a pod is not restarted") {
+  edit_manifest_after_container();
+  CHECK_FALSE(restarts_kubelet());
+}
+
+TEST_CASE_METHOD(RuntimeRevert, "a kubelet is always restarted for another cgroup driver") {
+  edit_manifest_after_container();
+  seen.runtime.cgroup_driver = "cgroupfs";
+  CHECK(restarts_kubelet());
+}
+
+TEST_CASE_METHOD(RuntimeRevert, "a pod that has crashed before its edit counts as replaced") {
+  edit_manifest_after_container();
+  seen.told.containers.emplace_back().container = cri->all.front();
+  add_container(kExamined);
+  CHECK(restarts_kubelet());
 }
 
 }  // namespace kcluster
