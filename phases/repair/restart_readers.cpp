@@ -38,7 +38,7 @@ bool can_restart_kubelet(const Examination& seen, const Ports& ports) {
 }
 
 /// Without an API server, a new kubelet never stops the pod that an edited manifest replaces.
-/// This asks the runtime again: of a pod that has restarted often, `seen` has an earlier container.
+/// It asks the runtime again, because `seen` has the last crash of a pod that keeps restarting.
 bool is_replacing_pod(const Examination& seen, const std::set<std::string>& stopped,
                       const Ports& ports) {
   const auto containers =

@@ -153,7 +153,7 @@ TEST_CASE_METHOD(RuntimeRevert, "a kubelet that is replacing a pod is not restar
   CHECK_FALSE(restarts_kubelet());
 }
 
-TEST_CASE_METHOD(RuntimeRevert, "a kubelet is always restarted for another cgroup driver") {
+TEST_CASE_METHOD(RuntimeRevert, "a new cgroup driver restarts even a kubelet replacing a pod") {
   edit_manifest_after_container();
   seen.runtime.cgroup_driver = "cgroupfs";
   CHECK(restarts_kubelet());
