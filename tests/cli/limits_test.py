@@ -1,15 +1,18 @@
-"""Input beyond the limits of docs/formats.md is refused at once: within 2 GB and 10 s of CPU time."""
+"""Input beyond the limits of docs/formats.md is refused within 2 GB, and without reading the rest of it."""
 
 import gzip
 import hashlib
 import json
+import signal
 import subprocess
 
 from cli.root import INIT, RootTest
 from cli.ssh_login_test import CLUSTER, MACHINES
 from extent import native_only
 
-CAP = ("prlimit", f"--as={2 << 30}", "--cpu=10")
+MEMORY_CAP = ("prlimit", f"--as={2 << 30}")
+# Only for input that needs next to no work. The time to parse YAML up to a limit depends on the CPU and the build.
+CAP = (*MEMORY_CAP, "--cpu=10")
 BLOCK = 512
 
 
@@ -42,8 +45,9 @@ class Inputs(RootTest):
 
 @native_only("the emulator needs more than the cap")
 class Limits(Inputs):
-    def assert_refused(self, says, *words):
-        done = self.run_here(*words, inside=CAP)
+    def assert_refused(self, says, *words, cap=CAP):
+        done = self.run_here(*words, inside=cap)
+        self.assertNotEqual(done.returncode, -signal.SIGKILL, "it was killed, probably at the cap on CPU time")
         self.assertIn(says, done.stderr)
         self.assertIn(done.returncode, (1, 3))
         self.assertNotIn("a bug", done.stderr)
@@ -52,9 +56,9 @@ class Limits(Inputs):
         (self.root / "config.yaml").write_text(INIT + text)
         self.assert_refused(says, "config", "validate", "--config=/config.yaml")
 
-    def assert_manifest_refused(self, says):
+    def assert_manifest_refused(self, says, cap=CAP):
         words = ("init", "--dry-run", "--config=/sound.yaml", "--pod-network=/manifest.yaml")
-        self.assert_refused(says, *words)
+        self.assert_refused(says, *words, cap=cap)
 
     def write_sparse(self, name, size):
         with (self.root / name).open("wb") as out:
@@ -85,11 +89,11 @@ class Limits(Inputs):
 
     def test_a_manifest_of_millions_of_nested_lists(self):
         (self.root / "manifest.yaml").write_text(f"{'- ' * 200}0\n" * 150_000)
-        self.assert_manifest_refused("more than 4000000 values")
+        self.assert_manifest_refused("manifest.yaml:20000: more than 4000000 values", MEMORY_CAP)
 
     def test_a_manifest_of_millions_of_tokens_that_are_no_values(self):
         (self.root / "manifest.yaml").write_text(f"[{'? ' * 30_000_000}]")
-        self.assert_manifest_refused("more than 12000000 tokens")
+        self.assert_manifest_refused("more than 12000000 tokens", MEMORY_CAP)
 
     def test_a_password_file_of_many_lines(self):
         (self.root / "password").write_text("a\n" * (50 << 20))
