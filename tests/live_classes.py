@@ -12,7 +12,7 @@ from kclab.settings import REPOSITORY
 LARGE = """TwoSubnets VirtualIpOfThree ApplyTogetherLosingOne UpgradeOfThree ThreeControlPlanes
 RestoreOfThree FromKubeadm LoadBalancer Recovery VirtualAddress ControlPlanes MaintenanceOfFive OldClusterOfThree
 LongLifeOfThree ReconfigureThree RecoveryOfFive Leaving RotateCaOfThree UpgradeBalanced UpgradeNodes UpkeepOfFour
-LabCommand Offline OfflineImages""".split()
+LabCommand Offline OfflineImages RevertOnThree""".split()
 ALONE = ["ApplyTogether"]  # no other lab runs beside these
 ON_REQUEST = ["LongLife", "LongLifeOfThree", "EightGigabytes"]  # hours, or 40 GB of disk
 # They install the package, or load other libraries into the program that users get.
@@ -37,14 +37,14 @@ PARTS = {
     FIRST_RELEASE: ["FirstRelease"],
     **dict.fromkeys(PREBUILT, [*_RECORDED_ON_PREBUILT, "PatchWithoutDrains"]),
 }
-# They cross a minor version or name the newest one, so the prebuilt Kubernetes will not do.
+# They cross a minor version, name the newest one or need containerd 2, so the prebuilt Kubernetes will not do.
 NEWEST_ONLY = [
     *_TENANTS,
     *_KUBEADM_SUITE,
     *_OLD_CLUSTERS,
     *"""PreRelease FirstRelease Debian13 Debian13Swapped CalicoRecipe UpgradeOfThree
 FilesThroughALife Recipes UpgradeBalanced UpgradeEtcdPatch UpgradePlan Upgrade
-Runtimes RuntimesTheOtherWay Cka""".split(),
+Runtimes RuntimesTheOtherWay Cka WrongCgroupDriver RevertOnThree""".split(),
 ]
 
 

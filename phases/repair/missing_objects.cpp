@@ -22,49 +22,55 @@ namespace {
 
 constexpr Millis kRollout = std::chrono::minutes(2);
 
-/// Pods have tokens for the ServiceAccount that is gone.
-void recreate_addon(const std::string& addon, const std::vector<Json>& objects, Client& api,
-                    std::vector<std::string>& to_restart) {
-  bool has_new_account = false;
-  for (const auto& object : objects)
-    has_new_account |= api.create_or_keep(object) && object.at("kind") == "ServiceAccount";
-  if (has_new_account) to_restart.push_back(addon);
+/// The API server creates Kubernetes' own roles and bindings whenever it starts. An add-on's pods
+/// have tokens for the ServiceAccount that is gone.
+std::set<std::string> restarts_for(const std::vector<MissingObject>& missing) {
+  std::set<std::string> names;
+  for (const auto& each : missing) {
+    if (each.owner == ObjectOwner::api_server) names.insert("kube-apiserver");
+    if (each.is_service_account)
+      names.insert(each.owner == ObjectOwner::coredns ? "coredns" : "kube-proxy");
+  }
+  return names;
+}
+
+void recreate_addon(const std::vector<Json>& objects, Client& api) {
+  for (const auto& object : objects) api.create_or_keep(object);
 }
 
 }  // namespace
 
-std::vector<std::string> missing_object_titles(const Ports& ports) {
+MissingObjects find_missing_objects(const Ports& ports) {
   auto asker = own_endpoint(ports.files);
   std::vector<std::string> titles;
   if (forbidden_administrator(read_kubeconfig(paths::admin_conf, ports.files),
                               Client(ports.http(asker)))) {
     titles.push_back(std::string("ClusterRoleBinding ") + names::cluster_admins);
-    if (!ports.files.look(paths::super_admin_conf)) return titles;
+    if (!ports.files.look(paths::super_admin_conf)) return {titles, {}};
     const auto url = asker.url;
     asker = endpoint(read_kubeconfig(paths::super_admin_conf, ports.files));
     asker.url = url;
   }
-  for (const auto& each : missing_objects(Client(ports.http(asker)))) titles.push_back(each.title);
-  return titles;
+  const auto missing = missing_objects(Client(ports.http(asker)));
+  for (const auto& each : missing) titles.push_back(each.title);
+  return {titles, restarts_for(missing)};
 }
 
 void recreate_missing_objects(Ports& ports) {
   const auto plan = plan_of_running_cluster(ports);
   auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+  const auto missing = missing_objects(api);
   std::set<ObjectOwner> owners;
-  for (const auto& each : missing_objects(api)) owners.insert(each.owner);
-  std::vector<std::string> to_restart;
-  if (owners.contains(ObjectOwner::kube_proxy))
-    recreate_addon("kube-proxy", proxy_objects(plan.proxy), api, to_restart);
-  if (owners.contains(ObjectOwner::coredns))
-    recreate_addon("coredns", coredns_objects(plan.coredns), api, to_restart);
+  for (const auto& each : missing) owners.insert(each.owner);
+  if (owners.contains(ObjectOwner::kube_proxy)) recreate_addon(proxy_objects(plan.proxy), api);
+  if (owners.contains(ObjectOwner::coredns)) recreate_addon(coredns_objects(plan.coredns), api);
   if (owners.contains(ObjectOwner::kubeadm_config)) upload_kubeadm_config(plan.upload_config, api);
   if (owners.contains(ObjectOwner::kubelet_config)) upload_kubelet_config(plan.upload_config, api);
   if (owners.contains(ObjectOwner::join))
     bootstrap_token({}, plan.api.admin_conf, ports.files, api, ports.clock);
-  // It creates Kubernetes' own roles and bindings whenever it starts.
-  if (owners.contains(ObjectOwner::api_server)) restart_static_pods({"kube-apiserver"}, ports);
-  for (const auto& addon : to_restart) restart_addon(addon, kRollout, ports);
+  auto restarts = restarts_for(missing);
+  if (restarts.erase("kube-apiserver") > 0) restart_static_pods({"kube-apiserver"}, ports);
+  for (const auto& addon : restarts) restart_addon(addon, kRollout, ports);
 }
 
 void restart_addon(const std::string& addon, Millis timeout, const Ports& ports) {

@@ -1,4 +1,5 @@
 #pragma once
+#include <set>
 #include <string>
 #include <vector>
 
@@ -6,9 +7,14 @@
 
 namespace kcluster {
 
-/// The titles of the objects that `init` created and that are gone, as this control plane's
-/// strongest administrator sees them. Throws Error.
-std::vector<std::string> missing_object_titles(const Ports& ports);
+struct MissingObjects {
+  std::vector<std::string> titles;
+  std::set<std::string> restarts;  ///< the static pods and add-ons that have to notice the new ones
+};
+
+/// The objects that `init` created and that are gone, as this control plane's strongest
+/// administrator sees them. Throws Error.
+MissingObjects find_missing_objects(const Ports& ports);
 
 /// Creates them, and restarts what has to notice. It replaces none of an add-on's objects.
 void recreate_missing_objects(Ports& ports);

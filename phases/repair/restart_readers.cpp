@@ -13,13 +13,11 @@
 namespace kcluster {
 namespace {
 
-/// A runtime that is down has no socket that would show which one it is.
-std::string socket_of_runtime(const std::vector<Reversion>& reversions, const Files& files) {
+/// The revert may have corrected the kubelet's socket, so the plan cannot hold it.
+std::string socket_of_runtime(const std::string& runtime, const Files& files) {
   if (auto socket = kubelet_socket(files); !socket.empty()) return socket;
-  const bool is_crio = std::ranges::any_of(reversions, [](const Reversion& each) {
-    return each.file.path.find("/crio") != std::string::npos;
-  });
-  return is_crio ? "unix:///var/run/crio/crio.sock" : "unix:///var/run/containerd/containerd.sock";
+  return runtime == "cri-o" ? "unix:///var/run/crio/crio.sock"
+                            : "unix:///var/run/containerd/containerd.sock";
 }
 
 /// Whether it would start again with the files that it runs with now. systemd may have started it
@@ -43,20 +41,20 @@ bool is_replacing_pod(const Examination& seen, const std::set<std::string>& stop
                       const Ports& ports) {
   const auto containers =
       attempt([&] { return ports.cri(kubelet_socket(ports.files))->containers(); });
-  const auto current = gather(containers, ports.system, ports.files);
+  const auto newest = newest_system_containers(containers.value.value_or(std::vector<Container>()));
   return std::ranges::any_of(seen.manifests, [&](const Examination::Manifest& each) {
-    const auto* own = current.find(each.component);
-    return !stopped.contains(each.component) && own &&
-           std::chrono::nanoseconds(own->container.created) < each.modified.time_since_epoch() &&
+    const auto own = std::ranges::find(newest, each.component, &Container::name);
+    return !stopped.contains(each.component) && own != newest.end() &&
+           std::chrono::nanoseconds(own->created) < each.modified.time_since_epoch() &&
            seen.now - each.modified < std::chrono::minutes(2);
   });
 }
 
 /// The kubelet asks the runtime for its driver only when it starts, and runs no pod with another.
-bool has_new_cgroup_driver(const Examination& seen, const Cri& runtime) {
-  const auto state = attempt([&] { return runtime.state(); });
-  return state && !seen.runtime.cgroup_driver.empty() &&
-         state->cgroup_driver != seen.runtime.cgroup_driver;
+bool has_new_cgroup_driver(const std::string& socket, const Examination& seen, const Ports& ports) {
+  const auto driver = runtime_cgroup_driver(ports.cri, socket);
+  return !driver.empty() && !seen.runtime.cgroup_driver.empty() &&
+         driver != seen.runtime.cgroup_driver;
 }
 
 }  // namespace
@@ -70,34 +68,28 @@ void restart_static_pods(const std::set<std::string>& components, Ports& ports) 
       runtime->stop(each.id, kGraceSeconds);
 }
 
-void restart_readers(const std::vector<Reversion>& reversions, const Examination& seen,
-                     Millis timeout, Ports& ports) {
-  std::set<std::string> on_node, pods, addons;
-  for (const auto& [file, text] : reversions) {
-    if (file.is_object() && !file.path.starts_with("service/")) addons.insert(file.reader);
-    if (!file.is_object() && file.reader != readers::kubectl) on_node.insert(file.reader);
-    if (seen.manifest(file.reader)) pods.insert(file.reader);
-  }
+void restart_readers(const Restarts& restarts, const Examination& seen, Millis timeout,
+                     Ports& ports) {
   bool is_driver_changed = false;
-  if (on_node.contains(readers::runtime) || on_node.contains(readers::network)) {
-    const auto socket = socket_of_runtime(reversions, ports.files);
+  if (!restarts.runtime.empty()) {
+    const auto socket = socket_of_runtime(restarts.runtime, ports.files);
     ports.system.run({"systemctl", "reset-failed", runtime_unit(socket)});
     restart_runtime(socket, ports);
     await_runtime(socket, ports);
-    is_driver_changed = has_new_cgroup_driver(seen, *ports.cri(socket));
+    is_driver_changed = has_new_cgroup_driver(socket, seen, ports);
   }
-  // An API server that outlives its etcd needs minutes to recover. So does one that a kubelet with
-  // the wrong driver was stopping, because a restarted runtime forgets to kill it.
-  if (pods.contains("etcd") || is_driver_changed) pods.insert("kube-apiserver");
+  auto pods = restarts.static_pods;
+  // A kubelet with the wrong driver may have been stopping it, and a restarted runtime forgets to
+  // kill it. It then hangs for minutes.
+  if (is_driver_changed && restarts.may_restart_api_server) pods.insert("kube-apiserver");
   if (!pods.empty()) attempt([&] { restart_static_pods(pods, ports); });
-  // Its restart also ends the back-off, of up to five minutes, of all that has crashed meanwhile.
-  if (on_node.contains(readers::kubelet) ||
-      (!on_node.empty() && can_restart_kubelet(seen, ports) &&
+  if (restarts.kubelet == Restarts::Kubelet::yes ||
+      (restarts.kubelet == Restarts::Kubelet::if_safe && can_restart_kubelet(seen, ports) &&
        (is_driver_changed || !is_replacing_pod(seen, pods, ports)))) {
     ports.system.unit("kubelet", UnitAction::refresh);
     ports.system.unit("kubelet", UnitAction::restart);
   }
-  for (const auto& addon : addons) restart_addon(addon, timeout, ports);
+  for (const auto& addon : restarts.addons) restart_addon(addon, timeout, ports);
 }
 
 }  // namespace kcluster

@@ -1,9 +1,8 @@
 #pragma once
 #include <set>
 #include <string>
-#include <vector>
 
-#include "phases/repair/reversion.h"
+#include "phases/repair/restarts.h"
 #include "ports/ports.h"
 
 namespace kcluster {
@@ -12,7 +11,7 @@ namespace kcluster {
 void restart_static_pods(const std::set<std::string>& components, Ports& ports);
 
 /// Restarts what reads the files that were reverted; `seen` is from before.
-void restart_readers(const std::vector<Reversion>& reversions, const Examination& seen,
-                     Millis timeout, Ports& ports);
+void restart_readers(const Restarts& restarts, const Examination& seen, Millis timeout,
+                     Ports& ports);
 
 }  // namespace kcluster

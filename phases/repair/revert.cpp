@@ -10,7 +10,6 @@
 #include "diagnosis/suspects.h"
 #include "host/rfc3339.h"
 #include "kube/wrong_node.h"
-#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "node/api.h"
 #include "observe/tracked_files.h"
@@ -75,10 +74,8 @@ void revert_one(const Reversion& reversion, const Path& copies, Ports& ports) {
 }
 
 /// Whether it restarts a part of the API that works now.
-bool interrupts_api(const std::vector<Reversion>& reversions, const Examination& seen) {
-  return seen.troubled().empty() && root_causes(seen).empty() &&
-         std::ranges::any_of(reversions,
-                             [](auto& each) { return is_needed_for_api(each.file.reader); });
+bool interrupts_api(const Restarts& restarts, const Examination& seen) {
+  return restarts.affects_api() && seen.troubled().empty() && root_causes(seen).empty();
 }
 
 void refuse_loss_of_quorum(const std::vector<Reversion>& reversions, const Examination& seen) {
@@ -157,31 +154,32 @@ void revert_changes(const RevertOptions& options, const std::function<void(const
   if (seen.role == Examination::Role::none)
     throw Error("this machine is no node of a cluster, or you are not root",
                 "run the command as root on the node that kcluster doctor has named", Exit::usage);
-  const auto missing =
-      options.missing_objects ? missing_object_titles(observed) : std::vector<std::string>();
+  const auto missing = options.missing_objects ? find_missing_objects(observed) : MissingObjects();
   const auto reversions = options.missing_objects && options.targets.empty()
                               ? std::vector<Reversion>()
                               : plan_reversions(options.targets, seen, observed.files);
   refuse_loss_of_quorum(reversions, seen);
   show(reversions_result(reversions));
-  show(missing_objects_result(missing));
-  if (reversions.empty() && missing.empty())
+  show(missing_objects_result(missing.titles));
+  const auto restarts = plan_restarts(reversions, seen);
+  for (const auto& each : restarts_results(restarts, missing.restarts)) show(each);
+  if (reversions.empty() && missing.titles.empty())
     return observed.report.results.push_back({"unchanged", true, "there is nothing to revert\n"});
   if (runner.dry_run()) return;
   auto& ports = runner.ports();
   const auto copies = copy_directory(seen.now, ports.files);
-  const bool locks = interrupts_api(reversions, seen);
+  const bool locks = interrupts_api(restarts, seen);
   const Step steps[] = {
       {"objects", "recreate the missing objects", [&] { recreate_missing_objects(ports); },
-       !missing.empty()},
+       !missing.titles.empty()},
       {"write", "keep a copy, and write the earlier version",
        [&] {
          std::ranges::for_each(reversions, [&](auto& each) { revert_one(each, copies, ports); });
        },
        !reversions.empty(), false, locks},
       {"restart", "restart what reads it",
-       [&] { restart_readers(reversions, seen, options.timeout, ports); }, !reversions.empty(),
-       false, locks},
+       [&] { restart_readers(restarts, seen, options.timeout, ports); }, !reversions.empty(), false,
+       locks},
       {"health", "check whether that has helped",
        [&] { await_health(other_causes(options, seen), options.timeout, ports); }, true, true,
        locks}};

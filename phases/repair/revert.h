@@ -14,8 +14,9 @@ struct RevertOptions {
   Millis timeout{};
 };
 
-/// `kcluster config revert`. It calls `show` with the differences before it changes anything. For a
-/// file it needs no API server. Throws Error if the node is not healthy afterwards.
+/// `kcluster config revert`. It calls `show` with the differences and the restarts before it
+/// changes anything. For a file it needs no API server. Throws Error if the node is not healthy
+/// afterwards.
 void revert_changes(const RevertOptions& options, const std::function<void(const Result&)>& show,
                     Runner& runner);
 

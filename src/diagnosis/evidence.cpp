@@ -73,8 +73,16 @@ bool is_error(const std::string& line) {
   return header_end(line) == 0 || line[0] == 'E' || line[0] == 'F';
 }
 
+/// The packaged kubelet exits for want of a configuration until init or join has written one.
+bool is_settled(const std::string& line, const Files& files) {
+  constexpr std::string_view kGone = "/var/lib/kubelet/config.yaml: no such file";
+  return line.find(kGone) != line.npos && files.look("/var/lib/kubelet/config.yaml");
+}
+
+}  // namespace
+
 /// Oldest first, so that later ones take their predecessors' places.
-std::vector<Container> newest_of_each(std::vector<Container> all) {
+std::vector<Container> newest_system_containers(std::vector<Container> all) {
   std::sort(all.begin(), all.end(),
             [](const auto& a, const auto& b) { return a.created < b.created; });
   std::vector<Container> newest;
@@ -89,14 +97,6 @@ std::vector<Container> newest_of_each(std::vector<Container> all) {
   }
   return newest;
 }
-
-/// The packaged kubelet exits for want of a configuration until init or join has written one.
-bool is_settled(const std::string& line, const Files& files) {
-  constexpr std::string_view kGone = "/var/lib/kubelet/config.yaml: no such file";
-  return line.find(kGone) != line.npos && files.look("/var/lib/kubelet/config.yaml");
-}
-
-}  // namespace
 
 const ContainerEvidence* Evidence::find(std::string_view component) const {
   for (const auto& each : containers)
@@ -125,7 +125,7 @@ Evidence gather(const Attempt<std::vector<Container>>& containers, const System&
   Evidence evidence;
   evidence.runtime_silence = containers.why;
   if (containers)
-    for (auto& container : newest_of_each(*containers))
+    for (auto& container : newest_system_containers(*containers))
       evidence.containers.push_back({container, log_of(container, files)});
   if (auto lines = attempt([&] { return system.journal("kubelet", journal_lines); }))
     for (const auto& line : *lines)

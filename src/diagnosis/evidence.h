@@ -26,6 +26,9 @@ struct Evidence {
   const ContainerEvidence* find(std::string_view component) const;
 };
 
+/// The newest container of each name in kube-system.
+std::vector<Container> newest_system_containers(std::vector<Container> all);
+
 /// Looks at the runtime, the containers' log files and the kubelet's journal. A part that cannot be
 /// had is left empty.
 Evidence gather(const Cri& cri, const System& system, const Files& files);

@@ -29,12 +29,12 @@ std::vector<std::string> addresses(const Facts& facts) {
   return found;
 }
 
-std::string cgroup_driver(const OpenCri& cri, const std::string& socket) {
+}  // namespace
+
+std::string runtime_cgroup_driver(const OpenCri& cri, const std::string& socket) {
   const auto state = attempt([&] { return cri(socket)->state(); });
   return state ? state->cgroup_driver : "";
 }
-
-}  // namespace
 
 std::optional<std::string> kubelet_version(const System& system, const std::string& program) {
   const auto asked = attempt([&] { return system.ask({program, "--version"}); });
@@ -86,7 +86,7 @@ Seen observe_node(const Files& files, const System& system, const OpenCri& cri,
   seen.cri_sockets = cri_sockets(files);
   const bool one = seen.cri_sockets.size() == 1;
   const auto socket = cri_socket_wanted.empty() && one ? seen.cri_sockets[0] : cri_socket_wanted;
-  if (!socket.empty()) seen.runtime_cgroup_driver = cgroup_driver(cri, socket);
+  if (!socket.empty()) seen.runtime_cgroup_driver = runtime_cgroup_driver(cri, socket);
   seen.kubelet_version = version.get();
   return seen;
 }

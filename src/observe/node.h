@@ -18,6 +18,9 @@ using OpenCri = std::function<std::shared_ptr<Cri>(const std::string& socket)>;
 Seen observe_node(const Files& files, const System& system, const OpenCri& cri,
                   const std::string& cri_socket_wanted);
 
+/// "systemd" or "cgroupfs"; "" if the runtime does not respond, or does not say.
+std::string runtime_cgroup_driver(const OpenCri& cri, const std::string& socket);
+
 /// Of the installed kubelet, "v1.36.3"; nullopt: there is none, or it says something else.
 std::optional<std::string> kubelet_version(const System& system,
                                            const std::string& program = "kubelet");

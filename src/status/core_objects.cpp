@@ -235,7 +235,9 @@ std::vector<MissingObject> missing_objects(const Client& api) {
         !(group.traces.empty() ? has_any : std::ranges::any_of(group.traces, is_there)) ||
         is_replaced(group.owner, gone, api))
       continue;
-    for (const auto& title : gone) missing.push_back({group.owner, title});
+    for (const auto& each : group.needed)
+      if (std::ranges::count(gone, each.title()) > 0)
+        missing.push_back({group.owner, each.title(), each.kind == "ServiceAccount"});
   }
   return missing;
 }

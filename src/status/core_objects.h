@@ -21,6 +21,7 @@ enum class ObjectOwner { coredns, kube_proxy, kubeadm_config, kubelet_config, jo
 struct MissingObject {
   ObjectOwner owner = ObjectOwner::coredns;
   std::string title;  ///< "DaemonSet kube-system/kube-proxy"
+  bool is_service_account = false;
   Finding finding() const;
 };
 

@@ -1,6 +1,7 @@
 """A control plane and a worker are broken as learners and administrators break them. `doctor` has to name the place,
 and its remedy, pasted as it is printed, has to make the cluster work again."""
 
+import json
 import os
 import random
 import re
@@ -10,7 +11,7 @@ import unittest
 from kclab.progress import say
 from kclab.settings import KUBERNETES, REPOSITORY
 from kclab.shell import wait
-from live.changes import kcluster, sh
+from live.changes import Changes, kcluster, result, sh
 from live.clusters import booted, made
 from live.consoles import recipes
 from live.remedies import await_causes, await_health, diagnosis, paste, root_causes
@@ -22,6 +23,8 @@ MANIFESTS = "/etc/kubernetes/manifests"
 SERVER, ETCD = f"{MANIFESTS}/kube-apiserver.yaml", f"{MANIFESTS}/etcd.yaml"
 SCHEDULER, MANAGER = f"{MANIFESTS}/kube-scheduler.yaml", f"{MANIFESTS}/kube-controller-manager.yaml"
 KUBELET, KUBECONFIG = "/var/lib/kubelet/config.yaml", "/etc/kubernetes/kubelet.conf"
+CONTAINERD = "/etc/containerd/config.toml"
+KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf"
 DROP_IN = "/etc/systemd/system/kubelet.service.d/20-mine.conf"
 RECORD = "/var/lib/kcluster/last-healthy.json"
 RESTART = "systemctl daemon-reload; systemctl restart kubelet"
@@ -217,6 +220,19 @@ class EditedObjects(Broken):
                     self.follow(self.control, says)
         kcluster(self.control, "check", "--timeout=2m").check()
 
+    def test_1b_the_plan_names_what_restarts_for_missing_objects(self):
+        sh(self.control, "kubectl -n kube-system delete serviceaccount/coredns configmap/kube-proxy")
+        sh(self.control, "kubectl delete clusterrolebinding system:kube-scheduler")
+        revert = ("config", "revert", "--missing-objects")
+        plan = result(self.control, *revert, "--dry-run")
+        pods = "kubectl -n kube-system get pods -o name -l k8s-app="
+        dns, proxy = sh(self.control, pods + "kube-dns"), sh(self.control, pods + "kube-proxy")
+        kcluster(self.control, *revert).check()
+        self.assert_works()
+        self.assertEqual(plan["restarts"], ["coredns", "kube-apiserver"])
+        self.assertNotEqual(sh(self.control, pods + "kube-dns"), dns)
+        self.assertEqual(sh(self.control, pods + "kube-proxy"), proxy)
+
     def test_2_a_typo_in_the_corefile_is_named_by_its_line(self):
         edit = (
             "kubectl -n kube-system get cm coredns -o yaml | sed 's/loadbalance$/loadbalancer/' | kubectl replace -f-"
@@ -244,6 +260,39 @@ class EditedObjects(Broken):
         self.assertIn("v1.99.0 is installed", " ".join(kcluster(self.worker, "doctor").check().out.split()))
 
 
+class RevertOnThree(Changes):
+    @classmethod
+    def setUpClass(cls):
+        cls.three_control_planes("revertthree")
+        cls.cluster.wait_settled()
+
+    def test_a_revert_that_changes_the_cgroup_driver_waits_for_its_turn(self):
+        node, revert = self.second, ("config", "revert", CONTAINERD)
+        await_health(node)
+        sh(node, f"sed -i 's/SystemdCgroup = true/SystemdCgroup = false/' {CONTAINERD}; systemctl restart containerd")
+        await_health(node)
+        plan = result(node, *revert, "--dry-run")
+        self.assertEqual((plan["restarts"], plan["mayRestart"]), (["containerd"], ["kube-apiserver", "kubelet"]))
+
+        lease = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease"}
+        lease["metadata"] = {"name": "kcluster-control-plane", "namespace": "kube-system"}
+        lease["spec"] = {"holderIdentity": "cka-control3/kcluster certs renew", "leaseDurationSeconds": 3600}
+        self.control.exec(["sh", "-c", f"{KUBECTL} create -f-"], json.dumps(lease).encode()).check()
+        api_server = sh(node, "pgrep -x kube-apiserver")
+        sh(node, f"systemd-run --unit=revert --remain-after-exit kcluster {' '.join(revert)}")
+
+        def has_said(text):
+            return text in sh(node, "journalctl -u revert")
+
+        wait("the revert to wait", 60, lambda: has_said("has been restarting the control plane of cka-control3"))
+        self.assertEqual(sh(node, "pgrep -x kube-apiserver"), api_server)
+        self.assertIn("SystemdCgroup = false", sh(node, f"cat {CONTAINERD}"))
+
+        sh(self.control, f"{KUBECTL} -n kube-system delete lease kcluster-control-plane")
+        wait("the revert to end", 180, lambda: has_said("no problems are left"), 1)
+        self.assertNotEqual(sh(node, "pgrep -x kube-apiserver"), api_server)
+
+
 class RandomTypos(Broken):
     """An edit counts as harmless only if `status` and `check` pass, which compare no files."""
 
@@ -259,7 +308,7 @@ class RandomTypos(Broken):
             (self.control, KUBELET, RESTART),
             (self.worker, KUBELET, RESTART),
             (self.worker, KUBECONFIG, RESTART),
-            (self.worker, "/etc/containerd/config.toml", "systemctl restart containerd || true"),
+            (self.worker, CONTAINERD, "systemctl restart containerd || true"),
         ):
             yield node, path, f"cat {path}", f"cat > /root/new; cp /root/new {path}; {restart}"
         for name, workload in (("coredns", "deployment"), ("kube-proxy", "daemonset")):

@@ -77,8 +77,8 @@ struct RuntimeRevert : ComparedNode {
     seen.manifests[0].modified = kExamined - Seconds(10);
   }
   bool restarts_kubelet() {
-    restart_readers({{{"/etc/containerd/config.toml", readers::runtime}, ""}}, seen, Seconds(1),
-                    all_ports);
+    const Reversion reversion{{"/etc/containerd/config.toml", readers::runtime}, ""};
+    restart_readers(plan_restarts({reversion}, seen), seen, Seconds(1), all_ports);
     return std::ranges::any_of(system.changes(), [](const SystemChange& each) {
       return each.subject == "kubelet" && each.action == UnitAction::restart;
     });

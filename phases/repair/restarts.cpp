@@ -1,0 +1,67 @@
+#include "phases/repair/restarts.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "config/machines.h"
+#include "kubernetes/control_plane.h"
+
+namespace kcluster {
+namespace {
+
+/// A runtime that is down may have no socket that would show which one it is.
+std::string runtime_name(const std::vector<Reversion>& reversions, const Examination& seen) {
+  if (auto name = runtime_of_socket(seen.runtime.socket); !name.empty()) return name;
+  const bool is_crio = std::ranges::any_of(reversions, [](const Reversion& each) {
+    return each.file.path.find("/crio") != std::string::npos;
+  });
+  return is_crio ? "cri-o" : "containerd";
+}
+
+Result list_result(const char* name, const std::string& label,
+                   const std::vector<std::string>& items) {
+  return {name, items, items.empty() ? "" : label + ": " + join(items, ", ") + "\n"};
+}
+
+}  // namespace
+
+bool Restarts::affects_api() const {
+  return may_restart_api_server || std::ranges::any_of(static_pods, is_needed_for_api);
+}
+
+Restarts plan_restarts(const std::vector<Reversion>& reversions, const Examination& seen) {
+  Restarts restarts;
+  std::set<std::string> on_node;
+  for (const auto& [file, text] : reversions) {
+    if (file.is_object() && !file.path.starts_with("service/")) restarts.addons.insert(file.reader);
+    if (!file.is_object() && file.reader != readers::kubectl) on_node.insert(file.reader);
+    if (seen.manifest(file.reader)) restarts.static_pods.insert(file.reader);
+  }
+  // An API server that outlives its etcd needs minutes to recover.
+  if (restarts.static_pods.contains("etcd")) restarts.static_pods.insert("kube-apiserver");
+  if (on_node.contains(readers::runtime) || on_node.contains(readers::network)) {
+    restarts.runtime = runtime_name(reversions, seen);
+    restarts.may_restart_api_server = seen.manifest("kube-apiserver") != nullptr;
+  }
+  // Its restart also ends the back-off, of up to five minutes, of all that has crashed meanwhile.
+  if (!on_node.empty()) restarts.kubelet = Restarts::Kubelet::if_safe;
+  if (on_node.contains(readers::kubelet)) restarts.kubelet = Restarts::Kubelet::yes;
+  return restarts;
+}
+
+std::vector<Result> restarts_results(const Restarts& restarts,
+                                     const std::set<std::string>& others) {
+  auto certain = others;
+  certain.insert(restarts.static_pods.begin(), restarts.static_pods.end());
+  certain.insert(restarts.addons.begin(), restarts.addons.end());
+  if (!restarts.runtime.empty()) certain.insert(restarts.runtime);
+  if (restarts.kubelet == Restarts::Kubelet::yes) certain.insert("kubelet");
+  std::vector<std::string> possible;
+  if (restarts.may_restart_api_server && !certain.contains("kube-apiserver"))
+    possible.emplace_back("kube-apiserver");
+  if (restarts.kubelet == Restarts::Kubelet::if_safe) possible.emplace_back("kubelet");
+  return {list_result("restarts", "restarts", {certain.begin(), certain.end()}),
+          list_result("mayRestart", "may restart", possible)};
+}
+
+}  // namespace kcluster
