@@ -120,14 +120,15 @@ bool responds(const std::string& component, const Examination& seen) {
          });
 }
 
-/// A component may have stopped between its own answer and the probe.
-void forget_faults_of_stopped(const ReadPorts& ports, Examination& seen) {
+/// A component may have stopped between its own answer and the probe, and may be back by now.
+void confirm_probe_faults(const ReadPorts& ports, Examination& seen) {
   if (std::ranges::all_of(seen.manifests, [](auto& each) { return each.probe_fault.empty(); }))
     return;
   for (const auto& now : own_components({ports}, seen.node))
     for (auto& manifest : seen.manifests)
-      if (manifest.component == now.name && !now.well && !now.refuses_anonymous)
-        manifest.probe_fault.clear();
+      if (manifest.component == now.name && !manifest.probe_fault.empty())
+        manifest.probe_fault =
+            now.well || now.refuses_anonymous ? fault_of_probes(manifest, ports) : "";
 }
 
 Time modified_at(const Path& path, const Files& files) {
@@ -262,7 +263,7 @@ void examine_starts(const ReadPorts& ports, Examination& seen) {
     manifest.is_unapplied =
         attempt([&] { return is_unapplied(manifest, seen, ports); }).value.value_or(false);
   }
-  forget_faults_of_stopped(ports, seen);
+  confirm_probe_faults(ports, seen);
   seen.sandbox_error = repeated_sandbox_error(seen, ports);
 }
 
