@@ -52,6 +52,11 @@ std::string component_remedy(const std::string& component) {
             : "correct a wrong flag, volume or patch in /etc/kubernetes/manifests");
 }
 
+std::optional<Seconds> time_since_start(const Examination& seen, const std::string& component) {
+  if (!is_running(seen, component)) return std::nullopt;
+  return age_within(time_of(seen.told.find(component)->container.started), seen.now, kStartup);
+}
+
 std::optional<Seconds> starting_since(const Examination& seen, const std::string& component) {
   const auto* manifest = seen.manifest(component);
   if (!manifest || !manifest->there || !seen.told.runtime_silence.empty()) return std::nullopt;
@@ -66,8 +71,7 @@ std::optional<Seconds> starting_since(const Examination& seen, const std::string
     return seen.kubelet.since && seen.kubelet_well()
                ? age_within(*seen.kubelet.since, seen.now, kFirstPods)
                : std::nullopt;
-  if (!runs) return std::nullopt;
-  return age_within(time_of(found->container.started), seen.now, kStartup);
+  return time_since_start(seen, component);
 }
 
 std::optional<Proof> container_down(const Examination& seen, const std::string& component) {

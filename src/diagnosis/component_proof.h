@@ -19,6 +19,9 @@ std::optional<Proof> component_down(const Examination& seen, const std::string& 
 /// How to learn more of one whose reason is not known.
 std::string component_remedy(const std::string& component);
 
+/// How long its container has run, if that is within the time that a start may take.
+std::optional<Seconds> time_since_start(const Examination& seen, const std::string& component);
+
 /// Since when a static pod has been starting, if the kubelet still gives it time for that; nullopt:
 /// it is healthy, has exited, or has run for longer.
 std::optional<Seconds> starting_since(const Examination& seen, const std::string& component);

@@ -111,6 +111,8 @@ MaybeProof prove_api_down(const Examination& seen) {
 
 MaybeProof prove_api_unready(const Examination& seen) {
   if (seen.api.unready.empty() || starting_since(seen, kServer)) return std::nullopt;
+  // With a wrong probe it does not count as starting, but its checks still need their time.
+  if (time_since_start(seen, kServer)) return std::nullopt;
   return Proof{kServer,
                "failing checks of /readyz: " + join(seen.api.unready, ", "),
                {},

@@ -157,6 +157,16 @@ TEST_CASE_METHOD(EditedNode, "a component that waits for a broken one is no seco
   CHECK(only_root().name == "manifest-files");
 }
 
+TEST_CASE_METHOD(EditedNode, "a failing probe is the evidence, also while the API server starts") {
+  seen.manifests[1].probe_fault = "its startupProbe fails: it answers 401";
+  seen.api.unready = {"informer-sync"};
+  seen.told.containers[1].container.started =
+      std::chrono::nanoseconds(seen.now.time_since_epoch()).count();
+  CHECK(only_root().name == "probe-failing");
+  edit_server("- --allow", "- --anonymous-auth=false\n- --allow");
+  CHECK(only_root().proof.shown_by == std::vector{seen.manifests[1].probe_fault});
+}
+
 TEST_CASE_METHOD(EditedNode, "a remedy names this node's runtime, and no kubectl on a worker") {
   seen.role = Examination::Role::worker;
   seen.api.pods = {{"kube-proxy-x", "kube-proxy", "CrashLoopBackOff"}};
