@@ -62,6 +62,8 @@ bool explains(const Ailment& cause, std::string_view effect) {
   if (effect == "starting" && (lists("etcd-down") || lists("api-down") || lists("managers")))
     return true;
   if (effect == "pod-sandbox" && (lists("pods") || lists("not-ready"))) return true;
+  // Its clients may show that the API server is down while it still passes its own health check.
+  if (effect == "api-unreachable" && lists("api-down")) return true;
   return lists(effect) || (effect == "not-scheduled" && lists("managers"));
 }
 

@@ -157,6 +157,14 @@ TEST_CASE_METHOD(EditedNode, "a component that waits for a broken one is no seco
   CHECK(only_root().name == "manifest-files");
 }
 
+TEST_CASE_METHOD(EditedNode, "what takes the API down also explains its clients' timeouts") {
+  let_exit(seen, "kube-controller-manager",
+           R"(Get "https://192.168.1.20:6443/apis": net/http: request canceled)");
+  REQUIRE(only_root().name == "api-unreachable");
+  seen.etcd.emptied = true;
+  CHECK(only_root().name == "etcd-empty");
+}
+
 TEST_CASE_METHOD(EditedNode, "a failing probe is the evidence, also while the API server starts") {
   seen.manifests[1].probe_fault = "its startupProbe fails: it answers 401";
   seen.api.unready = {"informer-sync"};
