@@ -127,11 +127,12 @@ Evidence gather(const Attempt<std::vector<Container>>& containers, const System&
   if (containers)
     for (auto& container : newest_system_containers(*containers))
       evidence.containers.push_back({container, log_of(container, files)});
+  // Before the journal, which then has the last error of a kubelet that has just exited.
+  const auto active = attempt([&] { return system.active("kubelet"); });
+  evidence.kubelet_active = !active || *active;
   if (auto lines = attempt([&] { return system.journal("kubelet", journal_lines); }))
     for (const auto& line : *lines)
       if (!is_settled(line, files)) evidence.kubelet.push_back(line);
-  const auto active = attempt([&] { return system.active("kubelet"); });
-  evidence.kubelet_active = !active || *active;
   return evidence;
 }
 
