@@ -14,10 +14,9 @@ namespace kcluster {
 namespace {
 
 /// The revert may have corrected the kubelet's socket, so the plan cannot hold it.
-std::string socket_of_runtime(const std::string& runtime, const Files& files) {
-  if (auto socket = kubelet_socket(files); !socket.empty()) return socket;
-  return runtime == "cri-o" ? "unix:///var/run/crio/crio.sock"
-                            : "unix:///var/run/containerd/containerd.sock";
+std::string socket_after_revert(const std::string& runtime, const Files& files) {
+  const auto socket = kubelet_socket(files);
+  return socket.empty() ? socket_of_runtime(runtime) : socket;
 }
 
 /// Whether it would start again with the files that it runs with now. systemd may have started it
@@ -72,7 +71,7 @@ void restart_readers(const Restarts& restarts, const Examination& seen, Millis t
                      Ports& ports) {
   bool is_driver_changed = false;
   if (!restarts.runtime.empty()) {
-    const auto socket = socket_of_runtime(restarts.runtime, ports.files);
+    const auto socket = socket_after_revert(restarts.runtime, ports.files);
     ports.system.run({"systemctl", "reset-failed", runtime_unit(socket)});
     restart_runtime(socket, ports);
     await_runtime(socket, ports);
