@@ -13,6 +13,24 @@ constexpr std::string_view kOfPods[] = {"cgroup-driver",    "sandbox-image", "oc
                                         "image-impossible", "image-missing", "container-create",
                                         "manifest-invalid"};
 
+/// A cause that explains `listed` also explains `effect`, so its row need not name both.
+struct Implied {
+  std::string_view listed, effect;
+};
+
+constexpr Implied kImplied[] = {
+    // Whatever stops a component also keeps it starting.
+    {"etcd-down", "starting"},
+    {"api-down", "starting"},
+    {"managers", "starting"},
+    // Whatever stops pods also leaves some without a sandbox or a node.
+    {"pods", "pod-sandbox"},
+    {"not-ready", "pod-sandbox"},
+    {"managers", "not-scheduled"},
+    // Its clients may show that the API server is down while it still passes its own health check.
+    {"api-down", "api-unreachable"},
+};
+
 const CauseRow* find_cause(std::string_view name) {
   for (const auto& row : known_causes())
     if (row.name == name) return &row;
@@ -57,14 +75,9 @@ bool explains(const Ailment& cause, std::string_view effect) {
     return std::ranges::count(row->explains, name) > 0 ||
            std::ranges::count(cause.proof.also_explains, name) > 0;
   };
-  // Whatever stops a component also keeps it starting, and whatever stops pods also leaves some
-  // without a sandbox or a node.
-  if (effect == "starting" && (lists("etcd-down") || lists("api-down") || lists("managers")))
-    return true;
-  if (effect == "pod-sandbox" && (lists("pods") || lists("not-ready"))) return true;
-  // Its clients may show that the API server is down while it still passes its own health check.
-  if (effect == "api-unreachable" && lists("api-down")) return true;
-  return lists(effect) || (effect == "not-scheduled" && lists("managers"));
+  return lists(effect) || std::ranges::any_of(kImplied, [&](const Implied& each) {
+           return each.effect == effect && lists(each.listed);
+         });
 }
 
 /// kubectl has no kubeconfig on a worker.
