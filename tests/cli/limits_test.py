@@ -1,4 +1,4 @@
-"""Input beyond the limits of docs/formats.md is refused within 2 GB, and without reading the rest of it."""
+"""Input beyond the limits of docs/formats.md is refused within 2 GB of memory."""
 
 import gzip
 import hashlib
