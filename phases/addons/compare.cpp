@@ -109,6 +109,12 @@ class Comparer {
     if (!one.left.empty()) ask_again(one);
   }
 
+  bool was_in_last_version(const Json& object, const FieldPath& field) const {
+    if (!rules_.last_version) return true;
+    auto last = rules_.last_version(object);
+    return erase_field(last, field).has_value();
+  }
+
   /// The real run hands the fields over first, which a dry run cannot. So they are taken out here,
   /// and the server fills in their defaults. If it refuses the outcome, the manifest is only a
   /// patch for the object, and nothing is inherited.
@@ -120,7 +126,8 @@ class Comparer {
     auto reduced = one.result;
     for (const auto& field : inherited)
       if (!others.contains(field) &&
-          !reaches_into(field.back().starts_with("k:") ? own : others, field))
+          !reaches_into(field.back().starts_with("k:") ? own : others, field) &&
+          was_in_last_version(one.wanted, field))
         erase_field(reduced, field);
     if (without_bookkeeping(reduced) != without_bookkeeping(one.result)) {
       // A patch, since a PUT would conflict with every update of the status.

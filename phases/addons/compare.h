@@ -23,6 +23,8 @@ struct FieldRules {
   /// Whether an entry of managedFields is from an earlier way of applying the same object. Its
   /// fields go away unless the object still has them.
   std::function<bool(const Json& entry)> is_predecessor = {};
+  /// If this is set, only those of its fields go away that this version of the object has.
+  std::function<Json(const Json& object)> last_version = {};
 };
 
 struct Comparison {

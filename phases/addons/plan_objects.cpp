@@ -93,7 +93,7 @@ class ObjectPlanner {
         before_(planning.upcoming) {
     if (content.installed)
       for (const auto& object : content.installed->objects)
-        installed_.insert(cluster_.key_of(object));
+        installed_[cluster_.key_of(object)] = &object;
   }
 
   void plan() {
@@ -139,13 +139,19 @@ class ObjectPlanner {
           if (content_.runs_helm || planning_.plan.choices.force_conflicts) return Conflicts::take;
           return own_entry(object) ? Conflicts::leave : Conflicts::take_except_from_kubernetes;
         }};
-    if (spec_.chart.empty())
+    if (spec_.chart.empty()) {
       rules.is_predecessor = is_kubectl_apply;
-    else if (content_.runs_helm && !content_.rendered.server_side)
+    } else if (content_.runs_helm && !content_.rendered.server_side) {
       rules.is_predecessor = [](const Json& entry) {
         return string_in(entry, "/manager") == kHelmManager &&
                string_in(entry, "/operation") == "Update";
       };
+      // Helm 3 forgets what older revisions wrote, and never removes a key of stringData.
+      rules.last_version = [this](const Json& object) {
+        const auto found = installed_.find(cluster_.key_of(object));
+        return found == installed_.end() ? Json() : *found->second;
+      };
+    }
     return rules;
   }
 
@@ -383,8 +389,8 @@ class ObjectPlanner {
   AddonCluster& cluster_;
   AddonChange& change_;
   const AddonRecord* record_;
-  Upcoming before_;                  ///< what comes before this add-on
-  std::set<std::string> installed_;  ///< the keys of its release's objects
+  Upcoming before_;                               ///< what comes before this add-on
+  std::map<std::string, const Json*> installed_;  ///< its release's objects, by key
   std::vector<const WantedObject*> without_namespace_;
 };
 

@@ -173,6 +173,20 @@ class Charts(LivedIn):
         sh(self.site.laptop, "rm /usr/bin/helm")
         self.assertEqual(self.run_apply()["warnings"], [])
 
+    def test_the_plan_removes_no_field_that_helm_3_leaves(self):
+        self.start_over(3)
+        self.chart("shop", settings("moved", a="1", b="2"), item("Secret", "login", stringData={"old": "1"}))
+        self.run_apply()
+        login = item("Secret", "login", stringData={"new": "2"})
+        self.chart("shop", login)
+        self.manifests("other", settings("moved", a="1"))
+        self.run_apply()
+        self.addons.pop()
+        self.chart("shop", settings("moved", a="1"), login)
+        self.assert_does(["keep ConfigMap/moved"], "--prune")
+        self.assertEqual(self.field("cm/moved", "{.data}"), '{"a":"1","b":"2"}')
+        self.assertEqual(list(json.loads(self.field("secret/login", "{.data}"))), ["new", "old"])
+
     def test_a_record_of_0_2_0_is_completed_from_the_cluster(self):
         self.install_by_hand(settings("own"))
         self.chart("shop", settings("own"), persistence=True)
