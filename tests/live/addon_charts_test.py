@@ -186,6 +186,12 @@ class Charts(LivedIn):
         self.assert_does(["keep ConfigMap/moved"], "--prune")
         self.assertEqual(self.field("cm/moved", "{.data}"), '{"a":"1","b":"2"}')
         self.assertEqual(list(json.loads(self.field("secret/login", "{.data}"))), ["new", "old"])
+        self.kubectl("patch", "configmap", "moved", "-p", '{"data": {"b": null}}')
+        self.kubectl("patch", "secret", "login", "-p", '{"data": {"old": null}}')
+        self.addons[0]["values"]["twice"] = True
+        self.assert_does(["add ConfigMap/twice"])
+        self.assertEqual(self.field("cm/moved", "{.data}"), '{"a":"1"}')
+        self.assertEqual(list(json.loads(self.field("secret/login", "{.data}"))), ["new"])
 
     def test_a_record_of_0_2_0_is_completed_from_the_cluster(self):
         self.install_by_hand(settings("own"))
