@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "host/fault.h"
 #include "host/mounts.h"
@@ -55,6 +56,16 @@ Path follow_links(const Path& named, const OutputKind& kind, const Files& files)
   file_fault("write", named, ELOOP);
 }
 
+/// A file there can replace the live database, and `reset` deletes it.
+void refuse_etcd_directory(const Path& given, const Path& path, const Files& files) {
+  auto existing = path.parent_path();
+  while (existing.has_filename() && !files.look(existing)) existing = existing.parent_path();
+  for (auto above = files.resolved(existing); above.has_filename(); above = above.parent_path())
+    if (attempt([&] { return files.look(above / "member/snap/db").has_value(); }).value == true)
+      throw Error(fmt::format("{} is in etcd's data directory {}", given.string(), above.string()),
+                  "choose a directory outside of it, such as /var/backups", Exit::usage);
+}
+
 }  // namespace
 
 Path output_path(const Path& named, const OutputKind& kind, const Files& files) {
@@ -63,6 +74,7 @@ Path output_path(const Path& named, const OutputKind& kind, const Files& files) 
     return Error(given.string() + " " + why, kind.remedy, Exit::usage);
   };
   auto path = follow_links(given, kind, files);
+  refuse_etcd_directory(given, path, files);
   const auto stat = files.look(path);
   if (!path.has_filename() || (stat && stat->kind == Stat::Kind::folder))
     throw refusal("is a directory");

@@ -39,6 +39,14 @@ TEST_CASE_METHOD(OutputDirectory, "an output replaces only an empty file, or one
   CHECK(files.read("/a") == "a key");
 }
 
+TEST_CASE_METHOD(OutputDirectory, "no output goes into etcd's data directory") {
+  files.write("/data/etcd/member/snap/db", "note", {0600});
+  files.link("/data/etcd/member", "/home/link");
+  for (const char* path : {"/data/etcd/member/snap/db", "/data/etcd/new/a", "/home/link/wal/a"})
+    CHECK_THROWS_WITH(write(path), Contains("is in etcd's data directory /data/etcd"));
+  CHECK_NOTHROW(write("/data/a"));
+}
+
 TEST_CASE_METHOD(OutputDirectory, "an output goes where its links lead, also to a new file") {
   files.make_dir("/disk", 0755);
   files.link("../disk/a", "/home/second");
