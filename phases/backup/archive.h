@@ -1,6 +1,7 @@
 #pragma once
 #include <vector>
 
+#include "archive/archive.h"
 #include "archive/sealed_file.h"
 #include "base/json.h"
 #include "host/clock.h"
@@ -25,8 +26,12 @@ inline constexpr const char* files_folder = "files";
 }  // namespace archive
 
 /// Saves snapshot, files and manifest as one archive (archive/archive.h), 0600, sealed on demand;
-/// the snapshot as save_snapshot does.
+/// the snapshot as save_snapshot does. It gets its name only once it has been opened again.
 SnapshotReport save_archive(const BackupFrom& from, const ArchivePlan& plan, Files& files,
                             const Clock& clock, const Advance& pace, const Tell& sink);
+
+/// As open_archive(). Also throws Error if it has no snapshot, or more bytes of files than a
+/// restore holds in memory.
+ArchiveSeen open_backup_archive(const FileBytes& bytes);
 
 }  // namespace kcluster

@@ -18,17 +18,6 @@
 namespace kcluster {
 namespace {
 
-/// A restore holds these files in memory.
-void require_small_files(const ArchiveSeen& archive) {
-  std::uint64_t total = 0;
-  for (const auto& entry : archive.files)
-    if (entry.name != archive::snapshot_name) total += entry.size;
-  if (total > archive::largest_files)
-    throw Error(fmt::format("beside its snapshot, the archive has more than {} MiB of files",
-                            archive::largest_files >> 20),
-                "use another backup, or extract snapshot.db with tar and specify that");
-}
-
 /// "the backup lacks PATH: …" is known whatever reason was given for that path.
 bool is_known_gap(const std::string& gap, const std::vector<std::string>& known) {
   const auto subject =
@@ -180,11 +169,9 @@ void BackupFile::open(std::unique_ptr<FileBytes> file, const BackupChoice& choic
 }
 
 void BackupFile::open_archive(const Advance& pace) {
-  archive_ = kcluster::open_archive(bytes());
-  require_small_files(*archive_);
+  archive_ = open_backup_archive(bytes());
   check_archive(*archive_, bytes(), archive::backup, pace);
   const auto* entry = archive_->find(archive::snapshot_name);
-  if (!entry) throw Error("the archive contains no snapshot", "take another backup");
   section_ = std::make_unique<SectionBytes>(bytes(), entry->offset, entry->size);
   snapshot_ = section_.get();
   digest_ = Digest::required;

@@ -6,6 +6,7 @@
 #include "manifest/units.h"
 #include "node/reach.h"
 #include "node/timer_unit.h"
+#include "phases/backup/open_backup.h"
 #include "phases/backup/store_access.h"
 #include "s3/no_credentials.h"
 #include "status/backup_timer.h"
@@ -89,6 +90,9 @@ void install_backup_timer(const BackupRequest& request, const BackupKeyFile& key
   else if (!seen || seen->kind != Stat::Kind::folder)
     throw Error(request.place + " is not a directory", "specify the directory for the backups",
                 Exit::usage);
+  else
+    output_path(Path(absolute(request.place)) / backup_name(request.names(), ports.clock.now()),
+                backup_output(), ports.files);
   const auto plan = plan_backup_timer(request, key, schedule, ports);
   auto command = plan.arguments;
   command.insert(command.begin(), ports.system.facts().program);

@@ -8,6 +8,7 @@
 #include "archive/archive.h"
 #include "archive/sealed_file.h"
 #include "archive/unpack.h"
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -18,6 +19,7 @@
 #include "phases/backup/archive.h"
 #include "pki/age.h"
 #include "report/template.h"
+#include "snapshot/verify.h"
 
 namespace kcluster {
 namespace {
@@ -46,9 +48,11 @@ bool is_armored_age(std::string_view head) {
   return trim(head).starts_with("-----BEGIN AGE ENCRYPTED FILE-----");
 }
 
+bool is_database(std::string_view head) { return has_at(head, 16, "\xed\xda\x0c\xed"); }
+
 bool is_backup(std::string_view head) {
-  return has_at(head, 16, "\xed\xda\x0c\xed") || head.starts_with(sealed::magic) ||
-         head.starts_with(age::magic) || is_armored_age(head) || is_own_archive(head);
+  return is_database(head) || head.starts_with(sealed::magic) || head.starts_with(age::magic) ||
+         is_armored_age(head) || is_own_archive(head);
 }
 
 void refuse_directory(const Path& path, const Files& files) {
@@ -83,6 +87,18 @@ void gunzip_backup(const FileBytes& file, const std::string& path, const TakeByt
                   "to see what it is: zcat " + shell_quoted(path) + " | file -");
     take(piece);
   });
+}
+
+/// The first kilobyte of what a gzip file holds; "" if it is damaged.
+std::string gunzipped_head(const FileBytes& file, const std::string& path) {
+  std::string head;
+  attempt([&] {
+    gunzip(file, path, [&](std::string_view piece) {
+      head = piece;
+      throw Error("the rest is not needed");
+    });
+  });
+  return head;
 }
 
 /// Signals come as a stop, which does not end a read: so an empty piece comes now and then.
@@ -126,13 +142,28 @@ OutputKind backup_output() {
     // A crash can leave a file of zeros. Disk images begin with fewer of them.
     if (first_bytes(bytes, 1 << 20).find_first_not_of('\0') == std::string::npos) return true;
     const auto head = head_of(bytes);
-    return is_backup(head) && !is_armored_age(head);  // kcluster never writes that
+    if (is_database(head)) return digest_bytes(bytes.size()) > 0;  // A member's own has none.
+    return is_backup(head) && !is_armored_age(head);               // kcluster never writes that
   };
   return {"a backup",
           recognizes,
           {0600, Secrecy::secret},
           "choose another name for the backup, or - for standard output; a Machines file needs "
           "--file before it, and a key needs --key-file"};
+}
+
+bool is_saved_backup(const FileBytes& bytes, const std::string& name) {
+  // People also encrypt passwords with age, but no cluster's data is that small.
+  constexpr std::uint64_t kSmallestCluster = 256U << 10U;
+  const auto head = head_of(bytes);
+  if (head.starts_with("\x1f\x8b")) {
+    const auto inner = gunzipped_head(bytes, name);
+    return is_own_archive(inner) || is_database(inner) || inner.starts_with(sealed::magic);
+  }
+  if (head.starts_with(age::magic))
+    return name.ends_with(age_names.end) || bytes.size() >= kSmallestCluster;
+  if (is_database(head)) return digest_bytes(bytes.size()) > 0;
+  return head.starts_with(sealed::magic) || is_own_archive(head);
 }
 
 std::unique_ptr<FileBytes> open_backup(const std::string& path, const Ports& ports,

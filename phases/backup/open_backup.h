@@ -23,6 +23,10 @@ std::string head_of(const FileBytes& bytes);
 
 OutputKind backup_output();
 
+/// Whether a file of that name is an archive of kcluster's or a snapshot of etcd, also if it is
+/// encrypted or compressed with gzip.
+bool is_saved_backup(const FileBytes& bytes, const std::string& name);
+
 /// The path that stands for "-".
 inline constexpr const char* kStandardInput = "/dev/stdin";
 

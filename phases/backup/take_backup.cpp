@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "kube/client.h"
 #include "kube/kubeconfig.h"
+#include "kube/renamed_host.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "node/advance.h"
@@ -17,6 +18,7 @@
 #include "phases/backup/archive.h"
 #include "phases/backup/backup_destination.h"
 #include "phases/backup/drill_backup.h"
+#include "phases/backup/observe/other_control_planes.h"
 #include "phases/backup/report/snapshot.h"
 #include "phases/backup/restore_gaps.h"
 #include "phases/backup/stored_data.h"
@@ -41,10 +43,13 @@ Result rehearsal(const MemberHealth& member, const std::string& path) {
                       member_label(member.member), member.endpoint, size, path)};
 }
 
+Client api_without_retries(const Ports& ports) {
+  return Client(ports.http(endpoint(read_kubeconfig(paths::admin_conf, ports.files))));
+}
+
 std::string configuration_if_told(Ports& ports) {
   const auto seen = attempt([&] {
-    const Client api(ports.http(endpoint(read_kubeconfig(paths::admin_conf, ports.files))));
-    return stored_text(api, names::kubeadm_config, "ClusterConfiguration");
+    return stored_text(api_without_retries(ports), names::kubeadm_config, "ClusterConfiguration");
   });
   if (seen) return *seen;
   tell(ports.tell,
@@ -52,9 +57,22 @@ std::string configuration_if_told(Ports& ports) {
   return {};
 }
 
+void add_edits_of_others(const Ports& ports, std::vector<std::string>& warnings) {
+  const auto edits = attempt([&] {
+    return edits_of_other_control_planes(registered_name(ports.files).value_or(""),
+                                         api_without_retries(ports));
+  });
+  if (edits)
+    std::ranges::copy(*edits, std::back_inserter(warnings));
+  else
+    tell(ports.tell, {Event::Kind::warning, "",
+                      "the other control planes were not compared with this one: " + edits.why});
+}
+
 ArchivePlan plan_archive(const Path& file, const EtcdHealth& health, Ports& ports) {
   const auto configuration = configuration_if_told(ports);
   auto seen = observe_and_try_backup(ports.files, configuration, ports.clock.now());
+  if (!configuration.empty()) add_edits_of_others(ports, seen.warnings);  // else the API is down
   for (const auto& warning : seen.warnings) tell(ports.tell, {Event::Kind::warning, "", warning});
   std::vector<EtcdMember> members;
   std::string version;

@@ -81,7 +81,7 @@ void ArchiveWriter::finish(Json manifest, const Sign& sign) {
   manifest["kind"] = kind_.name;
   manifest["version"] = kind_.version;
   manifest["files"] = std::move(files_);
-  const auto text = manifest.dump(1) + "\n";
+  const auto text = manifest.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
   raw(archive::manifest_name, text);
   raw(archive::sum_name, archive::sum_line(text));
   if (sign) raw(archive::signature_name, sign(text));

@@ -17,6 +17,8 @@ using archive::Kind;
 using archive::mebibyte;
 
 constexpr std::uint64_t kLargestSignature = 64 << 10;
+/// A new backup has at most 10,000, but version 0.4.0 wrote any number.
+constexpr std::size_t kMostFilesOfBackup = 100'000;
 
 std::string text_of(const FileBytes& bytes, const tar::Entry& entry, std::uint64_t most,
                     const Kind& kind) {
@@ -118,7 +120,8 @@ class Check {
 
 ArchiveSeen open_archive(const FileBytes& bytes, const Kind& kind) {
   ArchiveSeen made;
-  made.files = tar::list(bytes);
+  const bool is_backup = std::string_view(kind.name) == archive::backup.name;
+  made.files = is_backup ? tar::list(bytes, kMostFilesOfBackup) : tar::list(bytes);
   take_signature(made, bytes, kind);
   take_manifest(made, bytes, kind);
   made.manifest = parse_manifest(made.manifest_text, kind);

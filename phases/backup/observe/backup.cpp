@@ -15,8 +15,10 @@
 #include "kubernetes/control_plane.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
+#include "manifest/static_pod.h"
 #include "node/certs/authority.h"
 #include "phases/backup/observe/file_collector.h"
+#include "pki/table.h"
 #include "plan/machines/file_sets.h"
 #include "plan/pods/mounts.h"
 #include "plan/pods/static_pod.h"
@@ -29,8 +31,6 @@ using Words = std::vector<std::string>;
 bool is_component(const std::string& name) {
   return std::ranges::count(kControlPlanePods, name) > 0;
 }
-
-bool is_log(const std::string& flag) { return flag.ends_with("log-path") || flag == "log-file"; }
 
 /// Only older kubeadms mount all of /etc/pki, where people also keep their own keys.
 bool is_trust_store(const Path& folder, const std::string& volume) {
@@ -54,7 +54,7 @@ class ContainerFiles {
   void leave_out_logs_and_data() {
     for (const auto& [flag, value] : flags_of(command_)) {
       if (!value.starts_with('/')) continue;
-      if (is_log(flag)) collect_.leave_out_log(on_host_or_as_given(value));
+      if (is_log_flag(flag)) collect_.leave_out_log(on_host_or_as_given(value));
       if (name_ == "etcd" && is_data_flag(flag)) collect_.leave_out(on_host_or_as_given(value));
     }
   }
@@ -85,7 +85,7 @@ class ContainerFiles {
   /// A value may have several paths, as in --tls-sni-cert-key=CRT,KEY:DOMAIN.
   void take_flags(const FileCollector::Reader& reader) {
     for (const auto& [flag, value] : flags_of(command_)) {
-      if (!value.starts_with('/') || is_log(flag)) continue;
+      if (!value.starts_with('/') || is_log_flag(flag)) continue;
       const bool is_one = collect_.kind(on_host_or_as_given(value)).has_value();
       for (const auto& path : is_one ? Words{value} : words_in(value)) {
         if (!path.starts_with('/')) continue;
@@ -139,6 +139,7 @@ class NodeFiles {
     take_runtime();
     for (const auto& store : kTrustStores) collect_.add_tree(store.directory, FileRole::trust);
     take_kubernetes_directory();
+    take_essentials();
     for_each_container([](ContainerFiles container) { container.take(); });
     for (const auto& pod : pods_) take_pod(pod);
     take_static_network();
@@ -200,12 +201,20 @@ class NodeFiles {
           seen_.images.push_back(image);
           collect_.use_host(image.substr(0, image.find_first_of(":/")));
         }
-    for (const auto& volume : list_in(pod, "/spec/volumes"))
-      if (const auto path = string_in(volume, "/hostPath/path"); path.starts_with('/'))
-        collect_.add(path, FileRole::cluster);
+    for (const auto& volume : list_in(pod, "/spec/volumes")) take_volume(volume);
     const auto command = pod_command(pod, "kube-apiserver").value_or(Words{});
     if (const auto certificate = flag_value(command, flag_names::tls_cert_file))
       use_served_names(host_path(pod, "kube-apiserver", *certificate));
+  }
+
+  /// A log is left out, but the kubelet needs its directory to mount it.
+  void take_volume(const Json& volume) {
+    const Path path = string_in(volume, "/hostPath/path");
+    const auto type = string_in(volume, "/hostPath/type");
+    if (!path.is_absolute()) return;
+    collect_.add(path, FileRole::cluster);
+    if (type.starts_with("File") || (type.empty() && collect_.kind(path) != Stat::Kind::folder))
+      collect_.add_directory(path.parent_path());
   }
 
   /// kube-proxy may reach the API by a name that no file on this node uses.
@@ -301,6 +310,17 @@ class NodeFiles {
       else
         collect_.add(kubernetes / name, FileRole::cluster);
     for (const char* kubeconfig : kControlPlaneKubeconfigs) collect_.follow(kubeconfig, {});
+  }
+
+  /// No flag names some of the keys, and their directory may have too many entries.
+  void take_essentials() {
+    const Path pki(paths::pki);
+    for (const auto& row : certificate_table())
+      for (const char* extension : {".crt", ".key"})
+        collect_.add_essential(pki / (std::string(row.file) + extension));
+    for (const char* name : kSharedKeyFiles) collect_.add_essential(pki / name);
+    for (const char* kubeconfig : kControlPlaneKubeconfigs) collect_.add_essential(kubeconfig);
+    for (const char* pod : kControlPlanePods) collect_.add_essential(manifest_path(pod));
   }
 
   /// A pod network writes its own file again, but nobody does that for one written by hand.

@@ -5,9 +5,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "archive/tar.h"
 #include "base/attempt.h"
 #include "base/text.h"
 #include "host/mounts.h"
+#include "phases/backup/archive.h"
+#include "phases/backup/open_backup.h"
+#include "report/printable.h"
 
 namespace kcluster {
 namespace {
@@ -18,6 +22,8 @@ constexpr std::uint64_t kLargestTotal = 500U << 20U;
 constexpr std::uint64_t kLargestConfiguration = 1U << 20U;
 constexpr std::size_t kMostEntries = 2000;  // of one directory tree
 constexpr std::size_t kLongestName = 245;   // tar has room for 255 characters, with "files"
+constexpr std::size_t kMostFiles = 9990;    // Version 0.4.0 reads 10,000, with the archive's own.
+constexpr const char* kOddName = "an archive cannot hold its name, which is too long or not UTF-8";
 
 constexpr const char* kKernelPaths[] = {"/proc", "/sys", "/dev"};
 constexpr const char* kSystemPaths[] = {"/boot",          "/bin",
@@ -56,7 +62,33 @@ bool has_log_name(const Path& path) {
   return name.ends_with(".log") || name.find(".log.") != std::string::npos;
 }
 
+/// Files::write() and Files::create() use such a name, and remove what already has it.
+bool is_temporary_file(const Path& path) {
+  const auto name = path.filename().string();
+  return name.starts_with('.') && name.ends_with(".kcluster") && name != ".kcluster";
+}
+
+/// The archive's manifest is JSON.
+bool is_utf8(std::string_view text) {
+  while (const auto length = text.empty() ? 0 : utf8_length(text)) text.remove_prefix(length);
+  return text.empty();
+}
+
+/// A restore writes to a temporary name that is ten bytes longer, and Linux allows 255.
+bool is_restorable(const Path& path) {
+  return is_utf8(path.native()) && path.filename().native().size() <= kLongestName;
+}
+
+bool is_archivable(const Path& path) {
+  return is_restorable(path) &&
+         attempt([&] { return tar::header({archive::files_folder + path.string()}); });
+}
+
 }  // namespace
+
+bool is_log_flag(const std::string& name) {
+  return name.ends_with("log-path") || name == "log-file";
+}
 
 bool is_system_path(const Path& path) {
   return lies_in_any(path, kKernelPaths) || lies_in_any(path, kSystemPaths);
@@ -88,6 +120,7 @@ std::optional<Stat::Kind> FileCollector::kind(const Path& path) const {
 }
 
 bool FileCollector::is_left_out(const Path& path) const {
+  if (is_temporary_file(path)) return true;
   return lies_in_any(path, left_out_) || std::ranges::any_of(logs_, [&](const Path& log) {
            return path.parent_path() == log.parent_path() && has_log_name(path) &&
                   path.filename().string().starts_with(log.stem().string());
@@ -99,18 +132,36 @@ void FileCollector::leave_out_log(const Path& path) {
   logs_.push_back(path);
 }
 
-/// A link into the system's own files is archived as a copy.
+/// Otherwise each backup would be as large as all before it together.
+bool FileCollector::is_earlier_backup(const Path& path) const {
+  const auto is_backup = attempt([&] {
+    const auto bytes = files_.open(path);
+    return bytes && is_saved_backup(*bytes, path.filename());
+  });
+  return is_backup && *is_backup;
+}
+
+/// A link into the system's own files, or one with an odd name at either end, is archived as a
+/// copy.
 void FileCollector::note_link(const Path& path) {
   const auto stat = files_.look(path);
   if (!stat || stat->kind != Stat::Kind::link) return;
-  if (const auto target = files_.resolved(path); !is_system_path(target))
-    record_.links[files_.resolved(path.parent_path()) / path.filename()] = target;
+  const auto link = files_.resolved(path.parent_path()) / path.filename();
+  const auto target = files_.resolved(path);
+  if (!is_system_path(target) && is_restorable(link) && is_restorable(target))
+    record_.links[link] = target;
 }
 
 void FileCollector::add(const Path& path, FileRole role) {
   if (kind(path) != Stat::Kind::file) return;
   const auto normal = normal_path(path);
-  if (role == FileRole::unit || !is_system_path(normal)) found_.emplace(normal, role);
+  if (found_.contains(normal) || (role != FileRole::unit && is_system_path(normal))) return;
+  if (!is_earlier_backup(normal)) found_.emplace(normal, role);
+}
+
+void FileCollector::add_essential(const Path& path) {
+  add(path, FileRole::cluster);
+  essential_.insert(path);
 }
 
 void FileCollector::follow(const Path& path, const Reader& reader) {
@@ -200,7 +251,7 @@ void FileCollector::add_tree_if_small(const Path& directory, const std::string& 
   std::erase_if(entries, [&](const Path& path) { return is_left_out(path) || has_log_name(path); });
   std::uint64_t size = 0;
   for (const auto& path : entries)
-    if (kind(path) == Stat::Kind::file && !found_.contains(path))
+    if (kind(path) == Stat::Kind::file && !found_.contains(path) && !is_earlier_backup(path))
       size += look(path).value_or(Stat{}).size;
   if (size > kLargestFile)
     return lacks(fmt::format("{}: the container {} may write to it, and it holds more than {} MiB",
@@ -211,21 +262,70 @@ void FileCollector::add_tree_if_small(const Path& directory, const std::string& 
   }
 }
 
-void FileCollector::finish(BackupSeen& seen) {
-  std::multimap<std::uint64_t, Path> by_size;  // keys and manifests are among the smallest
-  for (const auto& entry : found_)
-    if (!is_left_out(entry.first))
-      by_size.emplace(look(entry.first).value_or(Stat{}).size, entry.first);
-  for (std::uint64_t total = 0; const auto& [size, path] : by_size) {
-    total += size;
-    if (size > kLargestFile)
-      lacks(fmt::format("{}: it is larger than {} MiB", path.string(), kLargestFile >> 20U));
-    else if (total > kLargestTotal)
-      lacks(fmt::format("{}: the files would be larger than {} MiB in all", path.string(),
-                        kLargestTotal >> 20U));
-    else
-      seen.roles[path] = found_.at(path);
+std::vector<std::pair<Path, std::uint64_t>> FileCollector::files_by_need() const {
+  const auto rank = [this](const Path& path, FileRole role) {
+    if (essential_.contains(path)) return 0;
+    if (role == FileRole::kubelet || role == FileRole::unit) return 1;
+    if (role == FileRole::cluster) return named_.contains(path) ? 1 : 3;
+    return 2;
+  };
+  std::multimap<std::pair<int, std::uint64_t>, Path> ranked;
+  for (const auto& [path, role] : found_)
+    if (!is_left_out(path))
+      ranked.emplace(std::pair(rank(path, role), look(path).value_or(Stat{}).size), path);
+  std::vector<std::pair<Path, std::uint64_t>> sorted;
+  for (const auto& [order, path] : ranked) sorted.emplace_back(path, order.second);
+  return sorted;
+}
+
+std::map<Path, FileRole> FileCollector::choose_files() {
+  std::map<Path, FileRole> chosen;
+  std::uint64_t total = 0;
+  for (const auto& [path, size] : files_by_need()) {
+    if (!is_archivable(path)) {
+      omit(path, kOddName);
+    } else if (size > kLargestFile) {
+      omit(path, fmt::format("it is larger than {} MiB", kLargestFile >> 20U));
+    } else if (total + size > kLargestTotal) {
+      omit(path, fmt::format("the files would be larger than {} MiB in all", kLargestTotal >> 20U));
+    } else if (chosen.size() == kMostFiles) {
+      omit(path, fmt::format("there would be more than {} files in all", kMostFiles));
+    } else {
+      chosen[path] = found_.at(path);
+      total += size;
+    }
   }
+  return chosen;
+}
+
+/// A restore still creates a directory that is not recorded, if a file lies in it.
+void FileCollector::choose_directories() {
+  std::map<Path, FileAttributes> chosen;
+  for (const auto& [path, attributes] : record_.directories) {
+    if (!is_utf8(path.native()))
+      omit(path, kOddName);
+    else if (chosen.size() == kMostFiles)
+      omit(path, fmt::format("there would be more than {} directories in all", kMostFiles));
+    else
+      chosen[path] = attributes;
+  }
+  record_.directories = std::move(chosen);
+}
+
+void FileCollector::warn_of_omitted() {
+  constexpr std::size_t kMostNamed = 10;  // for each reason
+  for (const auto& [reason, paths] : omitted_) {
+    for (std::size_t i = 0; i < std::min(paths.size(), kMostNamed); ++i)
+      lacks(paths[i].string() + ": " + reason);
+    if (paths.size() > kMostNamed)
+      lacks(fmt::format("{} more files like {}: {}", paths.size() - kMostNamed,
+                        paths.back().string(), reason));
+  }
+}
+
+void FileCollector::finish(BackupSeen& seen) {
+  seen.roles = choose_files();
+  choose_directories();
   for (const auto& [path, role] : seen.roles) {
     seen.files.push_back(path);
     if (role != FileRole::unit) note_link(path);
@@ -236,7 +336,8 @@ void FileCollector::finish(BackupSeen& seen) {
   for (const auto& [name, address] : parse_hosts(files_.read(kHostsFile).value_or("")))
     if (hosts_.contains(name) && name != "localhost") record_.hosts[name] = address;
   seen.record = record_;
-  seen.warnings.assign(warnings_.begin(), warnings_.end());
+  warn_of_omitted();
+  for (const auto& warning : warnings_) seen.warnings.push_back(printable(warning));
 }
 
 }  // namespace kcluster

@@ -13,10 +13,14 @@ namespace kcluster {
 /// /etc/hostname. A new machine has its own.
 bool is_system_path(const Path& path);
 
+/// Whether a flag of that name says where a log is written.
+bool is_log_flag(const std::string& name);
+
 /// The words of a flag's value or of a configuration file, without its comment lines.
 std::vector<std::string> words_in(const std::string& text);
 
-/// Gathers the files of a backup. A file keeps the role in which it was found first.
+/// Gathers the files of a backup. A file keeps the role in which it was found first. Earlier
+/// backups are left out, and with a warning so is whatever an archive cannot hold.
 class FileCollector {
  public:
   /// Who reads a file.
@@ -35,6 +39,8 @@ class FileCollector {
   std::optional<Stat::Kind> kind(const Path& path) const;
 
   void add(const Path& path, FileRole role);
+  /// A file without which no control plane runs. Others give way to it when not all fit.
+  void add_essential(const Path& path);
   /// The file, and whatever it names.
   void follow(const Path& path, const Reader& reader);
   /// Every file that the text names by its absolute path.
@@ -58,15 +64,23 @@ class FileCollector {
  private:
   std::optional<Stat> look(const Path& path) const;
   bool is_left_out(const Path& path) const;
+  bool is_earlier_backup(const Path& path) const;
   void note_link(const Path& path);
   /// nullopt: it has too many entries, which is noted.
   std::optional<std::vector<Path>> entries_of(const Path& directory);
   bool walk(const Path& directory, std::set<Path> above, std::vector<Path>& entries) const;
   void follow_word(const std::string& word, const Path& source, const Reader& reader);
+  /// The most needed first, and of equal ones the smallest; with their sizes.
+  std::vector<std::pair<Path, std::uint64_t>> files_by_need() const;
+  std::map<Path, FileRole> choose_files();
+  void choose_directories();
+  void omit(const Path& path, const std::string& reason) { omitted_[reason].push_back(path); }
+  void warn_of_omitted();
 
   const Files& files_;
   std::map<Path, FileRole> found_;
-  std::set<Path> named_;
+  std::set<Path> named_, essential_;
+  std::map<std::string, std::vector<Path>> omitted_;  ///< by reason
   NodeRecord record_;
   std::vector<Path> left_out_, logs_;
   std::set<std::string> warnings_, hosts_;

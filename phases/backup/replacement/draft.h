@@ -50,5 +50,9 @@ void add_missing_files(Draft& draft);
 void reissue_certificates(Draft& draft);
 /// Decides for each file of the draft whether and where the machine gets it.
 void place_on_machine(Draft& draft);
+/// Puts into the plan what the machine gets outside the places of Kubernetes and its runtime.
+void name_unusual_paths(Draft& draft);
+/// Adds a gap for each hostPath that the kubelet could not mount on the restored machine.
+void name_unmountable_volumes(Draft& draft);
 
 }  // namespace kcluster::replacement

@@ -3,16 +3,15 @@
 #include <algorithm>
 
 #include "base/error.h"
-#include "base/json_in.h"
 #include "base/text.h"
 #include "config/machines.h"
 #include "host/mounts.h"
 #include "kube/kubelet_flag.h"
 #include "kubernetes/paths.h"
 #include "manifest/containerd_toml.h"
-#include "observe/static_pods.h"
 #include "phases/backup/observe/file_collector.h"
 #include "phases/backup/replacement/draft.h"
+#include "phases/backup/replacement/volumes.h"
 #include "plan/machines/few_names.h"
 #include "plan/machines/file_sets.h"
 
@@ -109,9 +108,10 @@ class Placement {
   }
 
   void place_directories() {
+    const auto runtime_files = draft_.paths_of(FileRole::runtime);
     for (const auto& [path, attributes] : seen_.record.directories) {
-      const bool is_for_other_runtime = std::ranges::any_of(
-          draft_.paths_of(FileRole::runtime), [&, &directory = path](const Path& file) {
+      const bool is_for_other_runtime =
+          std::ranges::any_of(runtime_files, [&, &directory = path](const Path& file) {
             return lies_in(file, directory) && !is_restored(file, FileRole::runtime);
           });
       if (!is_for_other_runtime) add_directory(path, attributes);
@@ -216,19 +216,17 @@ class Placement {
     }
   }
 
-  /// The kubelet starts no pod whose hostPath lacks the stated type.
+  /// The kubelet starts no pod whose hostPath lacks the stated type. It creates no directory for a
+  /// FileOrCreate, and where a path without a type is missing, the runtime creates a directory.
   void place_mounted_paths() {
-    for (const auto& file : static_pod_files(draft_.files))
-      for (const auto& volume : list_in(file.pod, "/spec/volumes")) {
-        const auto path = Path(string_in(volume, "/hostPath/path")).lexically_normal();
-        const auto type = string_in(volume, "/hostPath/type");
-        if (!path.is_absolute() || draft_.files.look(path) || machine_.look(path)) continue;
-        if (type == "Directory") add_directory(path, {});
-        if (type == "File" && (path.extension() == ".log" || lies_in(path, "/var/log")))
-          add({path, Stat::Kind::file, secret(""), {0600}});
-        else if (type == "File" && !is_system_path(path))
-          draft_.gap(fmt::format("the backup lacks {}: {} mounts it", path.string(), file.name()));
-      }
+    for (const auto& volume : host_volumes(draft_.files)) {
+      const auto& path = volume.path;
+      if (draft_.files.look(path) || machine_.look(path)) continue;
+      if (volume.type == "Directory") add_directory(path, {});
+      if (volume.type == "FileOrCreate") add_directory(path.parent_path(), {});
+      if (volume.is_log && (volume.type == "File" || volume.type.empty()))
+        add({path, Stat::Kind::file, secret(""), {0600}});
+    }
   }
 
   /// A copy must not find the original's endpoint.

@@ -175,6 +175,8 @@ Replacement plan_replacement(const ArchivedNode& archived, const NewMachine& mac
   add_missing_files(draft);
   reissue_certificates(draft);
   place_on_machine(draft);
+  name_unusual_paths(draft);
+  name_unmountable_volumes(draft);
   return plan;
 }
 

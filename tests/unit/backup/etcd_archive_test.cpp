@@ -89,6 +89,31 @@ TEST_CASE("a sealed archive shows nothing of what it holds") {
   check_archive(SealedBytes(below, seal));
 }
 
+TEST_CASE("an archive that could not be read again does not get its name") {
+  Member etcd;
+  MemoryFiles files;
+  MemoryClock clock;
+  fill(files);
+  files.write("/backup/all.tar", "older", {0600});
+  const SealSource key{SealSource::Kind::key_file, Secret(std::string(32, 'k'))};
+  auto twice = plan();
+  twice.files.push_back(twice.files.front());
+  if (GENERATE(false, true)) twice.seal = &key;
+  CHECK_THROWS_WITH(save_archive({kUrl, etcd}, twice, files, clock, {}, {}),
+                    Catch::Contains("the new backup cannot be read back: ") &&
+                        Catch::Contains("two files of one name"));
+  CHECK(files.read("/backup/all.tar") == "older");
+}
+
+TEST_CASE("a backup that an earlier release wrote with more than 10000 files opens") {
+  MemoryFiles files;
+  const auto file = files.create("/many.tar", {});
+  ArchiveWriter writer(*file, 0);
+  for (int number = 0; number < 10001; ++number) writer.add(std::to_string(number), 0600, "");
+  writer.finish(Json::object());
+  CHECK(open_archive(*file).files.size() == 10001);
+}
+
 TEST_CASE("wherever an archive is cut off, the old one or a whole one lies there") {
   Member etcd;
   MemoryClock clock;

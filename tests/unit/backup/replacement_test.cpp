@@ -215,6 +215,55 @@ TEST_CASE_METHOD(LostNode, "files come back through flags, mounts and other file
   CHECK_FALSE(machine.look("/etc/cron.d/job"));
 }
 
+TEST_CASE_METHOD(LostNode, "the plan names what a restore creates outside the usual places") {
+  put("/home/ubuntu/.ssh/authorized_keys", "ssh-ed25519 …");
+  for (const char* name : {"a", "b", "c", "d", "e"}) put(Path("/home/ubuntu/notes") / name, "");
+  files.make_dir("/home/ubuntu/empty", 0700);
+  put("/home/ubuntu/.profile", "same");
+  machine.write("/home/ubuntu/.profile", "same", {0600});
+  mount("/home/ubuntu", "/host");
+  CHECK(restore(kSame) ==
+        "the restore also creates /home/ubuntu/.ssh/authorized_keys, /home/ubuntu/empty/, 5 files "
+        "in /home/ubuntu/notes");
+}
+
+TEST_CASE_METHOD(LostNode, "a log that is mounted as a file can be mounted again") {
+  const std::string type = GENERATE("FileOrCreate", "File", "");
+  const Path log = GENERATE("/var/log/by-hand/audit.log", "/srv/by-hand/audit");
+  put(log, "old entries");
+  files.make_dir(log.parent_path(), 0710);
+  mount(log, "/audit", type.c_str());
+  add_flag("kube-apiserver", "--audit-log-path=/audit");
+  CHECK(warnings().empty());
+  restore(kSame);
+  CHECK(machine.look(log.parent_path()).value_or(Stat{}).mode == 0710);
+  CHECK(machine.read(log) == (type == "FileOrCreate" ? std::nullopt : std::optional("")));
+}
+
+TEST_CASE_METHOD(LostNode, "a volume that a pod could not mount after a restore is named") {
+  SECTION("a socket of a service on the machine, but not the runtime's") {
+    mount("/run/containerd/containerd.sock", "/cri.sock", "Socket");
+    CHECK(warnings().empty());
+    mount("/run/kms/kms.sock", "/kms.sock", "Socket");
+    CHECK_THAT(warnings(), Contains("kube-system/kube-apiserver cannot start until") &&
+                               Contains("the socket /run/kms/kms.sock"));
+    mount("/run/kms", "/plugin", "DirectoryOrCreate");  // A static pod may create it.
+    CHECK(warnings().empty());
+  }
+  SECTION("a directory where a file is mounted") {
+    mount("/var/log/audit.log", "/audit.log", "FileOrCreate");
+    machine.make_dir("/var/log/audit.log", 0755);
+    CHECK_THAT(restore(kSame), Contains("the file /var/log/audit.log"));
+  }
+  SECTION("a program that the new machine lacks") {
+    mount("/usr/bin/vault", "/vault", "File");
+    CHECK(warnings().empty());
+    auto known = kSame;
+    known.hostname = known.name;
+    CHECK_THAT(restore(known), Contains("the file /usr/bin/vault"));
+  }
+}
+
 TEST_CASE_METHOD(LostNode, "a static pod gets the new address, but its image keeps its name") {
   put(manifest_path("vip"), kVipPod);
   restore(kMoved);
