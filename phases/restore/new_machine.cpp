@@ -275,6 +275,12 @@ void publish(const Plan& plan, Ports& ports) {
   publish_control_plane(plan.api, plan.begun.spec.id, ports.files, api, ports.clock, ports.tell);
 }
 
+void remove_tokens(const Plan& plan, Ports& ports) {
+  auto restore = plan.etcd;
+  restore.api = plan.api;
+  remove_revived_tokens(restore, ports.files, ports.http, ports.clock, ports.tell);
+}
+
 /// The Nodes of lost machines are still in the cluster, so the result names them.
 void report_result(const Plan& plan, Ports& ports) {
   const auto problems = verify_restored_node(plan, ports);
@@ -366,6 +372,11 @@ constexpr Phase<Plan> kNewMachine[] = {
      .summary = "publish the current CA and address in the cluster",
      .run = publish,
      .wanted = [](auto& p) { return p.is_first(); }},
+    // A run that follows a finished one would delete the tokens that were created since.
+    {.name = "tokens",
+     .summary = "delete bootstrap tokens restored from the backup",
+     .run = remove_tokens,
+     .wanted = [](auto& p) { return p.is_first() && p.begun.state != BegunRestore::State::finished; }},
     {"verify", "check that everything runs as it was archived", report_result},
 };
 

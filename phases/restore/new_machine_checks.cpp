@@ -10,6 +10,7 @@
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "host/memory_system.h"
 #include "host/rfc3339.h"
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_flag.h"
@@ -35,12 +36,38 @@ constexpr const char* kNodeLeases =
 constexpr Seconds kPodsStart{45};
 
 /// The restore itself provides or checks what these ask for.
-bool is_about_new_cluster(const Check& check, const NewMachinePlan& plan) {
-  if (check.name == "Service-kubelet")
-    return plan.replacement.result->look(Path(paths::systemd_units) / "kubelet.service")
-        .has_value();
+bool is_about_new_cluster(const Check& check) {
   return check.name == "DirAvailable" || check.name.starts_with("External");
 }
+
+/// These look for what an earlier cluster has left, and would take the restored files for that.
+bool looks_for_leftovers(const Check& check) {
+  return check.name == "FileAvailable" || check.name == "StrayManifests" ||
+         check.name == "PreviousPodNetwork";
+}
+
+/// The machine's resolver and systemd, once they have read the restored files.
+class RestoredSystem : public MemorySystem {
+ public:
+  RestoredSystem(const System& present, const Files& restored)
+      : MemorySystem(&present), restored_(restored) {}
+
+  std::vector<std::string> resolve(const std::string& host) const override {
+    const auto hosts = parse_hosts(restored_.read(kHostsFile).value_or(""));
+    const auto line = hosts.find(lower(host));
+    return line == hosts.end() ? MemorySystem::resolve(host) : Words{line->second};
+  }
+
+  /// The restore enables the kubelet.
+  std::optional<std::string> unit_file_state(const std::string& unit) const override {
+    auto state = MemorySystem::unit_file_state(unit);
+    if (!state && restored_.look(Path(paths::systemd_units) / unit)) state = "disabled";
+    return state == "disabled" && Path(unit).stem() == "kubelet" ? "enabled" : state;
+  }
+
+ private:
+  const Files& restored_;
+};
 
 bool is_in_hosts(const std::string& name, const Files& files) {
   return parse_hosts(files.read(kHostsFile).value_or("")).contains(name);
@@ -48,9 +75,7 @@ bool is_in_hosts(const std::string& name, const Files& files) {
 
 std::optional<Finding> unresolved_endpoint(const NewMachinePlan& plan, const System& system) {
   const auto host = url_host(plan.endpoint_url);
-  if (parse_ip(host) || is_in_hosts(host, *plan.replacement.result) ||
-      !system.resolve(host).empty())
-    return std::nullopt;
+  if (parse_ip(host) || !system.resolve(host).empty()) return std::nullopt;
   return Finding{Finding::Weight::error, kEndpointCheck, "",
                  fmt::format("the cluster's endpoint {} does not resolve on this machine", host),
                  fmt::format("add it to DNS or /etc/hosts; if it stands for this machine: `echo {} "
@@ -198,13 +223,20 @@ class RunningPods {
 }  // namespace
 
 void check_new_machine(const NewMachinePlan& plan, const Ports& ports) {
-  std::vector<Check> rows;
-  std::ranges::remove_copy_if(init_checks(), std::back_inserter(rows),
-                              [&](const Check& each) { return is_about_new_cluster(each, plan); });
-  auto findings =
-      findings_of(run_all_checks("init", rows, plan.preflight.checks, read_only(ports)));
-  if (const auto unresolved = unresolved_endpoint(plan, ports.system))
-    findings.push_back(*unresolved);
+  const auto& files = plan.note.has_placed_all() ? ports.files : *plan.replacement.result;
+  const RestoredSystem system(ports.system, files);
+  const ReadPorts restored{files,     system, ports.clock, ports.cri, ports.http, ports.environment,
+                           ports.etcd};
+  std::vector<Check> of_result, of_present;
+  for (const auto& check : init_checks())
+    if (!is_about_new_cluster(check))
+      (looks_for_leftovers(check) ? of_present : of_result).push_back(check);
+  const auto& checks = plan.preflight.checks;
+  auto findings = findings_of(run_checks(of_result, checks, restored));
+  // The user's own checks run with these: they are programs, which see only the real machine.
+  std::ranges::copy(findings_of(run_all_checks("init", of_present, checks, read_only(ports))),
+                    std::back_inserter(findings));
+  if (const auto unresolved = unresolved_endpoint(plan, system)) findings.push_back(*unresolved);
   settle_findings(findings, plan.preflight.ignored, ports.tell);
 }
 

@@ -8,6 +8,7 @@
 namespace kcluster {
 
 /// The checks of init that are about the machine, and whether the endpoint's name will resolve.
+/// They see the machine as the restore will leave it, except for those that look for leftovers.
 void check_new_machine(const NewMachinePlan& plan, const Ports& ports);
 
 /// Throws Error unless the external etcd that those files name has the backup's cluster. No flag

@@ -97,8 +97,9 @@ class RecoveryPlanner {
   void start_new_machines() {
     if (!reaches(Stage::start)) return;
     on_each("restore the control plane", [this](const auto& spec) {
-      return RunRestoreStep{recovery_, Step::new_machine,
-                            node_command::restore_onto_new_machine(recovery_, file_, spec)};
+      auto command = node_command::restore_onto_new_machine(recovery_, file_, spec);
+      if (choices_.keep_tokens) command.words.emplace_back("--keep-tokens");
+      return RunRestoreStep{recovery_, Step::new_machine, command};
     });
     if (file_.virtual_ip.empty() || recovery_.machines.size() == 1) return;
     for (const auto& name : std::span(recovery_.machines).subspan(1))

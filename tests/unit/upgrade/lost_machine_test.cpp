@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
+#include "kube/tokens.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
@@ -191,6 +192,99 @@ TEST_CASE("a second run keeps what the user has repaired or removed") {
   CHECK(node_documents(files) == repaired);
   CHECK_THROWS_WITH(restore_onto(*machine, {.node_name = "third"}),
                     Contains("begun with the node name node-2"));
+}
+
+TEST_CASE("preflight judges the machine as the restore will leave it") {
+  const LostCluster lost([](SimulatedCluster& cluster) {
+    auto& files = cluster.files;
+    files.write("/etc/resolv-pods.conf", "nameserver 10.9.9.9\n", {0644});
+    files.write(paths::kubelet_config,
+                "kind: KubeletConfiguration\nresolvConf: /etc/resolv-pods.conf\n", {0644});
+    files.write("/etc/systemd/system/kubelet.service",
+                "[Service]\nExecStart=/usr/bin/kubelet --config=/var/lib/kubelet/config.yaml\n",
+                {0644});
+    edit_pod(files, "kube-apiserver", [](Json& pod) {
+      pod["spec"]["containers"][0]["command"].push_back("--oidc-issuer-url=https://node-1:8443");
+    });
+    files.write("/etc/hosts", "192.168.1.20 node-1\n", {0644});
+  });
+  const auto machine = lost.blank(kSameMachine);
+  machine->system.machine.hosts.clear();
+  machine->system.machine.unit_files.clear();
+  const auto findings = [&] {
+    RestoreOptions options;
+    options.backup.file = kLifeBackup;
+    options.pki = true;
+    machine->system.machine.facts.cpus = 1;  // This ends the run after its checks.
+    std::string names;
+    try {
+      machine->run("etcd restore", [&](Runner& it) { restore_with_pki(options, it, [] {}); });
+    } catch (const Error& error) {
+      for (const auto& finding : error.findings) names += finding.name + " ";
+    }
+    return names;
+  };
+  CHECK_THAT(findings(), Contains("NumCPU") && !Contains("NameServer") && !Contains("Hostname") &&
+                             !Contains("Service-kubelet") && !Contains("FileAvailable"));
+  machine->files.write(manifest_path("kube-scheduler"),
+                       lost.cluster.files.read(manifest_path("kube-scheduler")).value(), {0600});
+  CHECK_THAT(findings(), Contains("FileAvailable"));
+}
+
+TEST_CASE("a restore onto a new machine deletes the backup's tokens, and no later ones") {
+  const LostCluster lost([](SimulatedCluster&) {});
+  const auto machine = lost.blank(kOtherMachine);
+  const bool keeps = GENERATE(false, true);
+  restore_onto(*machine, {.choices = {.keep_tokens = keeps}});
+  Client api(machine->api());
+  CHECK(list_tokens(api).tokens.size() == (keeps ? 1 : 0));
+  api.create_or_keep(token_secret({make_token()}));
+  restore_onto(*machine);
+  CHECK(list_tokens(api).tokens.size() == (keeps ? 2 : 1));
+}
+
+TEST_CASE("a backup names what only other control planes have") {
+  const auto mirror_pod = [](Json pod, const std::string& node, const std::string& address) {
+    pod = Json::parse(
+        replace_text(replace_text(pod.dump(), kEditedAddress, address), kSameMachine.name, node));
+    pod["metadata"]["name"] = string_in(pod, "/metadata/name") + "-" + node;
+    pod["metadata"]["annotations"]["kubernetes.io/config.mirror"] = node;
+    pod["spec"]["nodeName"] = node;
+    return pod;
+  };
+  const LostCluster lost([&](SimulatedCluster& cluster) {
+    Client api(cluster.api());
+    for (const std::string number : {"1", "2", "3"}) {
+      const auto node = "node-" + number, address = "192.168.1.2" + number;
+      const Json metadata{{"name", node}, {"labels", {{names::control_plane_label, ""}}}};
+      api.create_or_update({{"apiVersion", "v1"}, {"kind", "Node"}, {"metadata", metadata}});
+      for (const std::string component : kControlPlanePods) {
+        auto pod = mirror_pod(read_pod(cluster.files, component), node, address);
+        auto& command = pod["spec"]["containers"][0]["command"];
+        if (component == "etcd" && number != "1")
+          command.push_back("--initial-cluster-state=existing");
+        if (component == "kube-scheduler") command.push_back("--bind-address=" + address);
+        if (component == "kube-apiserver" && number == "3")
+          command.push_back("--service-node-port-range=80-32767");
+        api.create_or_update(pod);
+      }
+    }
+    auto own = read_pod(cluster.files, "kube-scheduler");
+    own["metadata"]["name"] = "exporter";
+    api.create_or_update(mirror_pod(own, "node-3", "192.168.1.23"));
+  });
+  const std::string gap =
+      "the backup lacks what only node-3 has: kube-apiserver --service-node-port-range, the static "
+      "pod kube-system/exporter";
+  const auto has_gap = [&](const SimulatedCluster& machine) {
+    std::string told;
+    for (const auto& warning : machine.warnings) told += warning.text + "\n";
+    CHECK_THAT(told, Contains(gap) && !Contains("node-2 has"));
+  };
+  has_gap(lost.cluster);
+  const auto machine = lost.blank(kSameMachine);
+  restore_onto(*machine);
+  has_gap(*machine);
 }
 
 TEST_CASE("a second run can give the cluster another endpoint") {
