@@ -82,7 +82,7 @@ struct LocalMachine::Parts {
     auto http = make_http(peer, stop);
     if (peer.location == Endpoint::Location::internet) return http;  // a URL may hold a token
     if (log) http = logged(http, peer.url, log);
-    return paged(throttled(std::move(http), clock, peer.timeout));
+    return with_fitting_pages(throttled(std::move(http), clock, peer.timeout));
   }
 
   /// A connection ends with the interrupt that it was opened under, so a rollback needs new ones.

@@ -5,6 +5,7 @@
 #include "base/timed_out.h"
 #include "base/text.h"
 #include "http/tls_errors.h"
+#include "http/transfer_errors.h"
 
 namespace kcluster {
 namespace {
@@ -56,9 +57,12 @@ void throw_fault(const TransferFault& fault) {
     case Kind::silence:
       throw Silence(fmt::format("no response from {}: {}", fault.url, fault.text),
                     "check that it is running, and that no firewall blocks it");
-    case Kind::late:
-      throw TimedOut(fmt::format("no response from {} in time: {}", fault.url, fault.text),
-                     "it may be busy: run the same command again");
+    case Kind::late: {
+      const auto what = fmt::format("no response from {} in time: {}", fault.url, fault.text);
+      const auto* remedy = "it may be busy: run the same command again";
+      if (!fault.was_connected) throw NoConnection(what, remedy);
+      throw TimedOut(what, remedy);
+    }
     case Kind::certificate:
       throw_error<UntrustedCertificate>(fault, "its certificate is not trusted", certificate_remedy(fault));
     case Kind::our_credentials:
@@ -68,8 +72,9 @@ void throw_fault(const TransferFault& fault) {
     case Kind::tls:
       throw_error<NoTls>(fault, "no TLS connection", "check that this port supports TLS 1.2 or newer");
     case Kind::too_large:
-      throw_error(fault, "the response is larger than " + size_limit_text(fault.largest_body),
-                  "check that this is the right address");
+      throw_error<ResponseTooLarge>(
+          fault, "the response is larger than " + size_limit_text(fault.largest_body),
+          "check that this is the right address");
     case Kind::stopped:
       throw Interrupted();
     case Kind::other:

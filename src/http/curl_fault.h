@@ -11,6 +11,7 @@ struct TransferFault {
   std::string text;       ///< curl's own words
   long verification = 0;  ///< X509_V_ERR_… of OpenSSL, 0: none
   std::size_t largest_body = 0;  ///< bytes
+  bool was_connected = true;     ///< false: the TCP handshake did not finish
 };
 
 /// Throws what the fault is: Silence, Interrupted, or an Error with a remedy.

@@ -4,6 +4,7 @@
 
 #include <cctype>
 
+#include "base/json_in.h"
 #include "http/selectors.h"
 
 namespace kcluster {
@@ -117,18 +118,24 @@ std::optional<Json> MemoryHttp::find(const std::string& path) const {
 
 Response MemoryHttp::list(const ApiPath& path) const {
   Json items = Json::array();
+  Json metadata{{"resourceVersion", std::to_string(version_)}};
   if (below_) {
     const auto answer = below_->get(path.listing());
     if (!answer.ok()) return answer;
-    for (const auto& item : require_json(answer.body, "the API server's response").value("items", Json::array()))
+    const auto page = require_json(answer.body, "the API server's response");
+    for (const auto& item : page.value("items", Json::array()))
       if (!objects_.contains(path_of(path, item)) && selected(item, path.query))
         items.push_back(item);
+    if (const auto next = string_in(page, "/metadata/continue"); !next.empty())
+      metadata["continue"] = next;
   }
+  const bool is_first_page = !path.query.contains("continue");
   for (const auto& [place, object] : objects_)
-    if (object && belongs(place, path) && selected(*object, path.query)) items.push_back(*object);
+    if (is_first_page && object && belongs(place, path) && selected(*object, path.query))
+      items.push_back(*object);
   return json_response(200, {{"kind", "List"},
                              {"apiVersion", path.api_version()},
-                             {"metadata", {{"resourceVersion", std::to_string(version_)}}},
+                             {"metadata", metadata},
                              {"items", items}});
 }
 

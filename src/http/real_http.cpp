@@ -213,6 +213,11 @@ class CurlHttp : public Http {
     fault.largest_body = endpoint_.largest_body;
     fault.text = transfer.text[0] ? transfer.text.data() : libcurl().easy_strerror(code);
     libcurl().easy_getinfo(easy, CURLINFO_SSL_VERIFYRESULT, &fault.verification);
+    // A reused connection has no connect time, but its request has begun.
+    curl_off_t connected_after = 0, began_after = 0;
+    libcurl().easy_getinfo(easy, CURLINFO_CONNECT_TIME_T, &connected_after);
+    libcurl().easy_getinfo(easy, CURLINFO_PRETRANSFER_TIME_T, &began_after);
+    fault.was_connected = connected_after > 0 || began_after > 0;
     throw_fault(fault);
   }
 

@@ -6,6 +6,7 @@
 #include "base/json_in.h"
 #include "http/api_path.h"
 #include "kube/discovery.h"
+#include "kube/pages.h"
 #include "kube/refusal.h"
 #include "kube/server_side.h"
 #include "kube/webhooks.h"
@@ -60,6 +61,25 @@ Json parse(const Response& response, const std::string& path) {
   return body;
 }
 
+Response get_or_refuse(const Http& http, const std::string& path) {
+  auto response = http.get(path);
+  if (!response.ok() && response.status != not_found)
+    refuse(response, "read " + path.substr(0, path.find('?')));
+  return response;
+}
+
+ReadBody reader(const Http& http, const Patience& patience) {
+  return [&](const std::string& path) {
+    std::optional<ParsedBody> found;
+    const auto subject = path.substr(0, path.find('?'));
+    persist(http, patience, "reading " + subject, [&] {
+      const auto response = get_or_refuse(http, path);
+      if (response.ok()) found = ParsedBody{parse(response, subject), response.body.size()};
+    });
+    return found;
+  };
+}
+
 Request request(const char* method, const std::string& path, const Json& object) {
   Request made{method, path, object.dump(), "application/json", Secrecy::open};
   if (object.value("kind", "") == "Secret") made.secrecy = Secrecy::secret;
@@ -71,19 +91,15 @@ Request request(const char* method, const std::string& path, const Json& object)
 Client::Client(std::shared_ptr<Http> http, Patience patience)
     : http_(std::move(http)), patience_(patience) {}
 
-Response Client::get_once(const std::string& path) const {
-  auto response = http_->get(path);
-  if (!response.ok() && response.status != not_found) refuse(response, "read " + path);
-  return response;
-}
+Response Client::get_once(const std::string& path) const { return get_or_refuse(*http_, path); }
 
 std::optional<Json> Client::get(const std::string& path) const {
-  std::optional<Json> found;
-  persist(*http_, patience_, "reading " + path, [&] {
-    const auto response = get_once(path);
-    found = response.ok() ? std::optional(parse(response, path)) : std::nullopt;
-  });
-  return found;
+  const auto read = reader(*http_, patience_);
+  const auto list = ApiPath::parse(path);
+  if (list && list->name.empty() && !list->query.contains("limit"))
+    return read_whole_list(*list, read);
+  auto found = read(path);
+  return found ? std::optional(std::move(found->value)) : std::nullopt;
 }
 
 std::optional<Json> Client::get_if_allowed(const std::string& path) const {
@@ -96,24 +112,14 @@ std::optional<Json> Client::get_if_allowed(const std::string& path) const {
 }
 
 std::vector<Json> Client::list(const std::string& path) const {
-  return list_in(get(path).value_or(Json()), "/items");
+  auto found = get(path).value_or(Json::object());
+  if (!found["items"].is_array()) return {};
+  return std::move(found["items"].get_ref<Json::array_t&>());
 }
 
 std::optional<std::string> Client::for_each(const std::string& path,
                                             const std::function<void(const Json&)>& take) const {
-  constexpr int kMostPages = 1000;
-  auto list = ApiPath::parse(path).value();
-  list.query["limit"] = "100";
-  for (int number = 0; number < kMostPages; ++number) {
-    const auto page = get(list.listing());
-    if (!page) return std::nullopt;
-    for (const auto& item : list_in(*page, "/items")) take(item);
-    list.query["continue"] = string_in(*page, "/metadata/continue");
-    if (list.query["continue"].empty()) return string_in(*page, "/metadata/resourceVersion");
-  }
-  throw Error("the list " + path + " is too large: it has more than " + std::to_string(kMostPages) +
-                  " pages",
-              "check what created so many objects");
+  return for_each_item(ApiPath::parse(path).value(), reader(*http_, patience_), take);
 }
 
 Presence Client::look(const std::string& path) const {

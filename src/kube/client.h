@@ -29,7 +29,7 @@ class Client {
 
   explicit Client(std::shared_ptr<Http> http, Patience patience = {});
 
-  /// An object or a list by its path; nullopt when there is none.
+  /// An object or a list; nullopt when there is none. A list without `limit` is read in pages.
   std::optional<Json> get(const std::string& path) const;
   /// The same, and nullopt also if these credentials may not read it.
   std::optional<Json> get_if_allowed(const std::string& path) const;

@@ -4,55 +4,42 @@
 #include <charconv>
 #include <mutex>
 
-#include "base/error.h"
-#include "base/json_in.h"
 #include "http/api_path.h"
+#include "http/transfer_errors.h"
 
 namespace kcluster {
 namespace {
 
-constexpr int kGone = 410, kTooManyRequests = 429;
-constexpr int kListAttempts = 3, kMostPages = 10000;
-constexpr std::size_t kLargestList = std::size_t{512} << 20;  // bytes; 5,000 nodes have a quarter
+constexpr int kTooManyRequests = 429;
 constexpr Seconds kLongestPause{60};
 
-class Paged : public Http {
+class FittingPages : public Http {
  public:
-  explicit Paged(std::shared_ptr<Http> below) : below_(std::move(below)) {}
+  explicit FittingPages(std::shared_ptr<Http> below) : below_(std::move(below)) {}
 
   Response get(const std::string& path) const override {
-    const auto list = ApiPath::parse(path);
-    if (!list || !list->name.empty() || list->query.contains("limit")) return below_->get(path);
-    auto response = all_pages(*list);
-    // etcd has compacted the revision of the first page
-    for (int i = 1; i < kListAttempts && response.status == kGone; ++i) response = all_pages(*list);
-    return response;
+    try {
+      return below_->get(path);
+    } catch (const ResponseTooLarge&) {
+      const auto shorter = shorter_page(path);
+      if (!shorter) throw;
+      return get(*shorter);
+    }
   }
   Response send(const Request& request) override { return below_->send(request); }
 
  private:
-  Response all_pages(ApiPath list) const {
-    list.query["limit"] = "500";
-    Json items = Json::array();
-    std::size_t bytes = 0;
-    for (int number = 0; number < kMostPages && bytes < kLargestList; ++number) {
-      auto response = below_->get(list.listing());
-      const bool only = number == 0 && response.body.find("\"continue\"") == std::string::npos;
-      if (!response.ok() || only) return response;
-      auto page = parse_json(response.body, TooDeep::becomes_null);
-      if (!page.is_object()) return response;
-      bytes += response.body.size();
-      for (auto& item : page["items"]) items.push_back(std::move(item));
-      list.query["continue"] = string_in(page, "/metadata/continue");
-      if (!list.query["continue"].empty()) continue;
-      page["items"] = std::move(items);
-      response.body = page.dump();
-      return response;
-    }
-    throw Error("the list " + list.collection() + " is too large: it has more than " +
-                    std::to_string(kLargestList >> 20) + " MiB or " + std::to_string(kMostPages) +
-                    " pages",
-                "check what created so many objects");
+  /// Returns nullopt unless the path asks for a page of several items.
+  static std::optional<std::string> shorter_page(const std::string& path) {
+    constexpr unsigned kDivisor = 25;  // from 500 items to 20, which fit whatever their size
+    auto list = ApiPath::parse(path);
+    if (!list || !list->name.empty()) return std::nullopt;
+    auto& limit = list->query["limit"];
+    unsigned items = 0;
+    std::from_chars(limit.data(), limit.data() + limit.size(), items);
+    if (items <= 1) return std::nullopt;
+    limit = std::to_string(std::max(items / kDivisor, 1U));
+    return list->listing();
   }
 
   std::shared_ptr<Http> below_;
@@ -124,8 +111,8 @@ class Throttled : public Http {
 
 }  // namespace
 
-std::shared_ptr<Http> paged(std::shared_ptr<Http> below) {
-  return std::make_shared<Paged>(std::move(below));
+std::shared_ptr<Http> with_fitting_pages(std::shared_ptr<Http> below) {
+  return std::make_shared<FittingPages>(std::move(below));
 }
 
 std::shared_ptr<Http> throttled(std::shared_ptr<Http> below, const Clock& clock, Millis patience) {

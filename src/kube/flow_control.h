@@ -8,8 +8,9 @@
 /// /readyz, pass through both untouched.
 namespace kcluster {
 
-/// Reads every list in pages of 500 and gives it as one response.
-std::shared_ptr<Http> paged(std::shared_ptr<Http> below);
+/// Asks for fewer items when a list's page is too large for one response. The caller gets a shorter
+/// page than its `limit`, which the API allows.
+std::shared_ptr<Http> with_fitting_pages(std::shared_ptr<Http> below);
 
 /// Does not repeat a request before its Retry-After has passed. Within `patience` it waits and
 /// tries again itself; beyond that, callers get the same 429 until the time is up.

@@ -9,15 +9,23 @@
 
 namespace kcluster {
 
+/// A list's path as its caller wrote it, before Client added the size of a page.
+inline std::string without_limit(const std::string& path) {
+  const auto limit = path.rfind("limit=");
+  const bool is_last = limit != path.npos && path.find('&', limit) == path.npos;
+  return is_last ? path.substr(0, limit - 1) : path;
+}
+
 /// An API server in memory that gives out scripted answers before its own.
 class FakeApi : public MemoryHttp {
  public:
   mutable std::deque<Response> scripted;  ///< to the next requests, of any method
-  std::map<std::string, int> refused;     ///< GETs of these paths get this status
+  std::map<std::string, int> refused;     ///< GETs of these paths get this status, with any limit
 
   Response get(const std::string& path) const override {
     if (auto answer = next()) return *answer;
-    if (refused.count(path)) return status(refused.at(path), "Refused", "no");
+    for (const auto& form : {path, without_limit(path)})
+      if (refused.count(form)) return status(refused.at(form), "Refused", "no");
     return MemoryHttp::get(path);
   }
   Response send(const Request& request) override {

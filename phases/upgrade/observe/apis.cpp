@@ -133,9 +133,8 @@ SeenVolumeUsers users_of_removed_volumes(const Client& api, unsigned kubelet_min
 
 std::vector<SeenDefinition> custom_definitions(const Client& api) {
   std::vector<SeenDefinition> out;
-  const auto list =
-      api.get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions").value_or(Json::object());
-  for (const auto& item : list_in(list, "/items")) out.push_back(definition(item));
+  api.for_each("/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+               [&](const Json& item) { out.push_back(definition(item)); });
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "base/timed_out.h"
+#include "http/transfer_errors.h"
 #include "tests/support/peer.h"
 
 namespace kcluster {
@@ -110,6 +111,7 @@ TEST_CASE("no answer is Silence: refused, cut off, cut short, too late, unknown 
   });
   CHECK_THROWS_WITH(client(slow, 200)->get("/"), Catch::Contains("no response from " + slow.url()));
   CHECK_THROWS_AS(client(slow, 200)->get("/"), TimedOut);
+  CHECK_FALSE(attempt_in_time<NoConnection>([&] { return client(slow, 200)->get("/"); }).late);
 }
 
 TEST_CASE("after a cut the next request takes a new connection") {

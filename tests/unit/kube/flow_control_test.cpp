@@ -3,7 +3,9 @@
 #include <catch2/catch.hpp>
 
 #include "host/memory_clock.h"
+#include "http/transfer_errors.h"
 #include "kube/client.h"
+#include "tests/support/scripted_http.h"
 
 namespace kcluster {
 namespace {
@@ -28,28 +30,20 @@ Response busy(const char* seconds) { return {429, "", {{"retry-after", seconds}}
 
 }  // namespace
 
-TEST_CASE("a list is read in pages, and from its start again when its revision is gone") {
-  const auto server = std::make_shared<Server>();
-  server->answers = {page(0, "old"), {410, "", {}}, page(1, "a&b"), page(2, "")};
-  CHECK(Client(paged(server)).get("/api/v1/nodes?labelSelector=a%3Db")->at("items") == Json{1, 2});
-  CHECK(server->asked.at(2) == "/api/v1/nodes?labelSelector=a%3Db&limit=500");
-  CHECK(server->asked.at(3) == "/api/v1/nodes?continue=a%26b&labelSelector=a%3Db&limit=500");
-}
-
-TEST_CASE("half a list is never taken for the whole, and one without an end is refused") {
-  const auto server = std::make_shared<Server>();
-  server->answers = {page(1, "more"), {500, "", {}}, page(1, "more")};
-  CHECK(paged(server)->get("/api/v1/nodes").status == 500);
-  CHECK_THROWS_WITH(paged(server)->get("/api/v1/nodes"), Catch::Contains("too large"));
-}
-
-TEST_CASE("what is not a whole list is asked for as it is") {
-  const auto server = std::make_shared<Server>();
-  server->answers = {page(1, "more")};
-  const std::vector<std::string> paths{"", "/readyz", "/apis/apps/v1", "/api/v1/nodes/a",
-                                       "/api/v1/nodes?limit=1"};
-  for (const auto& path : paths) paged(server)->get(path);
-  CHECK(server->asked == paths);
+TEST_CASE("a page that is too large for one response is asked for with fewer items") {
+  const ScriptedHttp::Line too_large = [](const Request&) -> Response {
+    throw ResponseTooLarge("it is too large");
+  };
+  const auto server = std::make_shared<ScriptedHttp>(
+      std::vector{too_large, ScriptedHttp::says(200, page(1, "").body), too_large, too_large,
+                  too_large, too_large});
+  const Client api(with_fitting_pages(server));
+  CHECK(api.list("/api/v1/secrets").size() == 1);
+  CHECK(server->heard().at(1).path == "/api/v1/secrets?limit=20");
+  CHECK_THROWS_AS(api.list("/api/v1/secrets"), ResponseTooLarge);
+  CHECK(server->heard().back().path == "/api/v1/secrets?limit=1");
+  CHECK_THROWS_AS(api.get("/api/v1/nodes/a"), ResponseTooLarge);
+  CHECK(server->finished());
 }
 
 TEST_CASE("a request is repeated once its Retry-After has passed") {
@@ -69,20 +63,6 @@ TEST_CASE("a caller that keeps asking reaches a busy server only as often as tha
   CHECK_THROWS_WITH(api.get("/api/v1/nodes"), Catch::Contains("429"));
   CHECK(server->asked.size() >= 11);
   CHECK(server->asked.size() <= 15);
-}
-
-TEST_CASE("a long list can be passed on page by page") {
-  const auto server = std::make_shared<Server>();
-  server->answers = {page(1, "next"),
-                     {200, R"({"items": [2], "metadata": {"resourceVersion": "7"}})", {}},
-                     page(3, "for ever")};
-  const Client api(paged(server));
-  Json items;
-  const auto take = [&](const Json& item) { items.push_back({item, server->asked.size()}); };
-  CHECK(api.for_each("/api/v1/nodes", take) == "7");
-  CHECK(items == Json::parse("[[1, 1], [2, 2]]"));
-  CHECK(server->asked.at(1) == "/api/v1/nodes?continue=next&limit=100");
-  CHECK_THROWS_WITH(api.for_each("/api/v1/nodes", take), Catch::Contains("too large"));
 }
 
 }  // namespace kcluster

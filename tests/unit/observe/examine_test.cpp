@@ -280,7 +280,7 @@ TEST_CASE("pods on another node that is down are unchecked, not failing") {
           "status":{"phase":"Running","conditions":[{"type":"Ready","status":"False"}]}}]})",
       {}};
   const auto pods_with_node = [&](const std::string& ready) {
-    answers["/api/v1/nodes?limit=100"] = {
+    answers["/api/v1/nodes"] = {
         200,
         R"({"items":[{"metadata":{"name":"w1"},"status":{"conditions":[
             {"type":"Ready","status":")" + ready + R"("}]}}]})",

@@ -10,6 +10,7 @@
 #include "host/memory_system.h"
 #include "kubernetes/paths.h"
 #include "observe/examine.h"
+#include "tests/support/fake_api.h"
 #include "tests/support/spoken_cri.h"
 
 /// What an examination looks at, in memory.
@@ -23,7 +24,7 @@ struct ToldHttp : Http {
   std::string silence;
   Response get(const std::string& path) const override {
     if (!silence.empty()) throw Silence(silence);
-    const auto found = answers.find(path);
+    const auto found = answers.find(without_limit(path));
     return found == answers.end() ? Response{404, R"({"kind":"Status","code":404})", {}}
                                   : found->second;
   }
