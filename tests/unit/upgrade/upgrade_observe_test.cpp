@@ -235,6 +235,28 @@ TEST_CASE("budgets that let nothing go are found with the pods they hold") {
   CHECK(found[0].pods == Names{"w1/web-1"});
 }
 
+TEST_CASE("a namespace's pods are listed once, however many budgets hold them") {
+  struct CountingApi : FakeApi {
+    mutable int pod_lists = 0;
+    Response get(const std::string& path) const override {
+      pod_lists += path.starts_with("/api/v1/namespaces/web/pods") ? 1 : 0;
+      return FakeApi::get(path);
+    }
+  };
+  auto api = std::make_shared<CountingApi>();
+  for (const std::string app : {"a", "b", "c"}) {
+    api->put("/apis/policy/v1/namespaces/web/poddisruptionbudgets/" + app,
+             budget(app, 0, {{"matchLabels", {{"app", app}}}}));
+    api->put("/api/v1/namespaces/web/pods/" + app,
+             {{"metadata", {{"name", app}, {"namespace", "web"}, {"labels", {{"app", app}}}}},
+              {"spec", {{"nodeName", "w1"}}}});
+  }
+  const auto found = blocking_budgets(Client(api));
+  REQUIRE(found.size() == 3);
+  CHECK(found[1].pods == Names{"w1/b"});
+  CHECK(api->pod_lists == 1);
+}
+
 TEST_CASE("definitions tell which versions they store, serve and had stored") {
   auto api = std::make_shared<FakeApi>();
   api->put("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/a.example.com",
