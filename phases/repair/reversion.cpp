@@ -8,7 +8,6 @@
 #include <set>
 
 #include "base/error.h"
-#include "diagnosis/mask.h"
 #include "diagnosis/suspects.h"
 #include "node/reach.h"
 #include "observe/tracked_files.h"
@@ -90,11 +89,11 @@ Result reversions_result(const std::vector<Reversion>& reversions) {
   Result result{"reverted", Json::array(), ""};
   for (const auto& [file, text] : reversions) {
     const bool is_recorded = file.source == ChangedFile::Source::record;
-    const auto difference = mask_text(
+    const auto difference =
         unified_diff({file.path + " (now)", file.present.value_or("")},
                      {file.path + (is_recorded ? " (last seen healthy)" : " (configuration)"),
                       text.value_or("")},
-                     kContext));
+                     kContext);
     result.value.push_back({{"path", file.path},
                             {"source", is_recorded ? "record" : "configuration"},
                             {"difference", difference}});

@@ -36,8 +36,7 @@ std::vector<ManifestDiff> manifest_diffs(const UpgradePlan& plan, unsigned lines
     const auto before = files.read(path);
     if (!before) throw Error("there is no " + path, "run the command on a control plane");
     const auto diff = unified_diff({path, *before}, {"new manifest", pod.text}, lines);
-    out.push_back({path, masked_diff(diff, first_mapping(*before, path).value_or(Json()), pod.pod),
-                   pod.changes});
+    out.push_back({path, diff, pod.changes});
   }
   return out;
 }

@@ -1,10 +1,13 @@
 #include <algorithm>
+#include <functional>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "base/text.h"
 #include "diagnosis/mask.h"
 #include "diagnosis/mask_words.h"
+#include "diagnosis/masked_lines.h"
 
 namespace kcluster {
 namespace {
@@ -225,13 +228,25 @@ std::string_view login_in(std::string_view word, bool follows_scheme) {
   return login.starts_with("system:") ? std::string_view() : login;
 }
 
+constexpr std::string_view kAfterScheme = "://";
+
+/// An apostrophe ends the word, unless it stands in a password: between ":" and "@".
+std::size_t login_word_end(std::string_view line, std::size_t begin) {
+  auto end = begin;
+  while (end < line.size() && !between(line[end]) && !line.substr(end).starts_with(kAfterScheme))
+    ++end;
+  if (!line.substr(end).starts_with('\'') || line.substr(begin, end - begin).find(':') == line.npos)
+    return end;
+  constexpr std::size_t kLongestPassword = 200;
+  const auto rest = line.substr(end, kLongestPassword);
+  const auto sign = rest.substr(0, rest.find_first_of(" \t\"\\")).rfind('@');
+  return sign == rest.npos ? end : run_end(line, end + sign, std::not_fn(between));
+}
+
 std::string mask_logins(std::string_view line) {
-  constexpr std::string_view kAfterScheme = "://";
   std::string out;
   for (std::size_t at = 0; at < line.size();) {
-    auto end = at;
-    while (end < line.size() && !between(line[end]) && !line.substr(end).starts_with(kAfterScheme))
-      ++end;
+    const auto end = login_word_end(line, at);
     const auto word = line.substr(at, end - at);
     const auto login = login_in(word, line.substr(0, at).ends_with(kAfterScheme));
     const auto before = login.empty() ? word.size() : static_cast<std::size_t>(login.data() - word.data());
@@ -243,15 +258,62 @@ std::string mask_logins(std::string_view line) {
   return out;
 }
 
-/// "- name: DB_PASSWORD" makes the next line's value secret.
-std::string mask_value_line(const std::string& line) {
-  const auto at = line.find("value:");
-  return at == line.npos ? line : line.substr(0, at) + "value: " + masked;
+/// Where that key of YAML or JSON next begins, from `at` on; npos if it does not occur.
+std::size_t find_key(std::string_view text, std::string_view key, std::size_t at = 0) {
+  for (at = text.find(key, at); at != text.npos; at = text.find(key, at + 1)) {
+    const auto after = run_end(text, at + key.size(), between);
+    if ((at == 0 || !of_name(text[at - 1])) && text.substr(after).starts_with(':')) break;
+  }
+  return at;
 }
 
-bool names_secret(std::string_view line) {
-  const auto at = line.find("name:");
-  return at != line.npos && is_secret_name(trim(line.substr(at + 5)));
+/// Whether the text has a key such as `name: DB_PASSWORD`, which makes the `value` beside it secret.
+bool names_secret(std::string_view text) {
+  constexpr std::string_view kKey = "name";
+  const auto key = find_key(text, kKey);
+  if (key == text.npos) return false;
+  const auto begin = value_begin(text, key + kKey.size(), false);
+  return is_secret_name(text.substr(begin, run_end(text, begin, std::not_fn(ends_value)) - begin));
+}
+
+/// Where the value that begins there ends within "{...}".
+std::size_t inline_value_end(std::string_view line, std::size_t begin) {
+  const auto before = line.substr(0, begin);
+  const auto quote = opening_quote(trim(before.substr(before.rfind(':') + 1)));
+  return std::min(quote.empty() ? line.find_first_of(",}", begin) : closing_quote(line, begin, quote),
+                  line.size());
+}
+
+constexpr std::string_view kValueKey = "value";
+
+/// Masks the values in "{name: DB_PASSWORD, value: x}", whatever the order of the keys.
+std::string mask_inline_variables(std::string line) {
+  constexpr std::size_t kWidest = 300;  // how far the name is searched on each side
+  for (auto key = find_key(line, kValueKey); key != line.npos; key = find_key(line, kValueKey, key + 1)) {
+    const std::string_view text = line;
+    const auto begin = value_begin(text, key + kValueKey.size(), false);
+    const auto end = inline_value_end(text, begin);
+    const auto before = text.substr(key - std::min(key, kWidest), std::min(key, kWidest));
+    const auto after = text.substr(end, kWidest);
+    if (names_secret(before.substr(before.rfind('{') + 1)) ||
+        names_secret(after.substr(0, after.find('}'))))
+      line.replace(begin, end - begin, masked);
+  }
+  return line;
+}
+
+bool is_blank_or_comment(std::string_view line) {
+  return trim(line).empty() || trim(line).starts_with('#');
+}
+
+/// Whether a later line of the same list item names a secret, as when `value` precedes `name`.
+bool secret_name_follows(std::span<const std::string> lines) {
+  const auto indent = content_begin(lines.front());
+  for (const auto& line : lines.subspan(1)) {
+    if (is_blank_or_comment(line) || content_begin(line) > indent) continue;
+    return line.find_first_not_of(" \t") == indent && names_secret(line);
+  }
+  return false;
 }
 
 /// The secret flag that the line ends with, as an item of a list or before a backslash; else "".
@@ -276,7 +338,14 @@ std::optional<bool> is_secret_table(std::string_view line) {
 /// Remembers what a line says about those that follow it.
 class LineMasker {
  public:
-  std::string mask(const std::string& line) {
+  /// Masks the first of the remaining lines. Returns nullopt for the lines of a private key that
+  /// follow its first.
+  std::optional<std::string> mask(std::span<const std::string> remaining) {
+    const auto& line = remaining.front();
+    if (const bool begins = begins_private_key(line); begins || in_key_) {
+      in_key_ = line.find("-----END") == line.npos;
+      return begins ? std::optional<std::string>(masked) : std::nullopt;
+    }
     const auto flag = std::exchange(flag_, "");
     if (continues_value(line, open_) || is_argument(flag, line))
       return line.substr(0, content_begin(line)) + masked;
@@ -286,17 +355,33 @@ class LineMasker {
                 run_end(line, equals + 1, between), open_);
       return line.substr(0, equals + 1) + " " + masked;
     }
-    auto clean = mask_words(mask_logins(mask_named(line, open_)));
-    if (const auto key = line.find("value:"); after_name_ && key != line.npos) {
-      value_end(line, std::string_view(line).substr(key, 5), value_begin(line, key + 5, false), open_);
-      clean = mask_value_line(clean);
+    auto clean = mask_words(mask_logins(mask_named(mask_inline_variables(line), open_)));
+    if (is_secret_variable(remaining)) {
+      const auto key = find_key(line, kValueKey);
+      const auto key_end = key + kValueKey.size();
+      value_end(line, std::string_view(line).substr(key, kValueKey.size()),
+                value_begin(line, key_end, false), open_);
+      clean = line.substr(0, line.find(':', key_end) + 1) + " " + masked;
     }
-    after_name_ = names_secret(line);
+    if (!is_blank_or_comment(line)) after_name_ = names_secret(line);
     flag_ = flag_at_end(line);
     return clean;
   }
 
  private:
+  static bool begins_private_key(const std::string& line) {
+    return line.find("PRIVATE KEY-----") != line.npos && line.find("-----BEGIN") != line.npos;
+  }
+
+  /// Whether the first line is the `value` of a variable whose secret name has its own line.
+  bool is_secret_variable(std::span<const std::string> remaining) const {
+    const std::string_view line = remaining.front();
+    const auto key = find_key(line, kValueKey);
+    if (key == line.npos || line.substr(0, key).find_first_not_of(" \t+-#{\"'") != line.npos)
+      return false;
+    return after_name_ || secret_name_follows(remaining);
+  }
+
   static bool is_argument(const std::string& flag, std::string_view line) {
     const auto begin = content_begin(line);
     if (flag.empty() || begin == line.npos || line.substr(0, begin).ends_with("--")) return false;
@@ -306,26 +391,37 @@ class LineMasker {
 
   OpenValue open_;
   std::string flag_;
-  bool after_name_ = false, in_secret_table_ = false;
+  bool after_name_ = false, in_secret_table_ = false, in_key_ = false;
 };
 
 }  // namespace
 
 std::string mask_text(std::string_view text) {
-  std::vector<std::string> lines;
-  bool in_key = false;
+  const auto lines = split(text, '\n');
+  std::vector<std::string> clean;
   LineMasker masker;
-  for (const auto& line : split(text, '\n')) {
-    const bool begins =
-        line.find("PRIVATE KEY-----") != line.npos && line.find("-----BEGIN") != line.npos;
-    if (begins) lines.emplace_back(masked);
-    in_key = in_key || begins;
-    if (in_key)
-      in_key = line.find("-----END") == line.npos;
-    else
-      lines.push_back(masker.mask(line));
+  for (std::span remaining(lines); !remaining.empty(); remaining = remaining.subspan(1))
+    if (auto line = masker.mask(remaining)) clean.push_back(*std::move(line));
+  return join(clean, "\n");
+}
+
+MaskedLines::MaskedLines(std::string_view before, std::string_view after) {
+  for (const auto text : {before, after}) {
+    const auto lines = split(text, '\n');
+    LineMasker masker;
+    for (std::span remaining(lines); !remaining.empty(); remaining = remaining.subspan(1)) {
+      const auto& line = remaining.front();
+      const auto clean = masker.mask(remaining).value_or(masked);
+      if (clean == line || content_begin(line) == line.npos) continue;
+      auto& shown = masked_.try_emplace(line, clean).first->second;
+      if (shown != clean) shown = line.substr(0, content_begin(line)) + masked;
+    }
   }
-  return join(lines, "\n");
+}
+
+std::string MaskedLines::operator()(const std::string& line) const {
+  const auto found = masked_.find(line);
+  return found == masked_.end() ? line : found->second;
 }
 
 }  // namespace kcluster

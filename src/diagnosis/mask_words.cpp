@@ -13,16 +13,26 @@ namespace {
 constexpr std::string_view kNames[] = {"token",      "password",      "passwd",         "passphrase",
                                        "secret",     "credential",    "clientkeydata",  "apikey",
                                        "private",    "certificatekey"};
+/// At the end of a name, once its separators are left out. "key" alone names too much else.
+constexpr std::string_view kNameEndings[] = {"pass",       "pwd",       "psk",        "encryptionkey",
+                                             "accesskey",  "masterkey", "signingkey", "sharedkey",
+                                             "licensekey", "authkey",   "appkey",     "sessionkey"};
+/// Their value is secret if it has the form USER:PASSWORD, as for curl.
+constexpr std::string_view kLoginFlags[] = {"-u", "-U", "--user", "--proxy-user"};
+/// containerd's table of HTTP headers for a registry, where a token can have any name.
+constexpr std::string_view kHeaderTable = "header";
 /// Of all words that contain "auth".
 constexpr std::string_view kUnrelatedWords[] = {"author", "authors", "authority", "authorities"};
 /// As its last word, these say that a name stands for something about a secret.
 constexpr std::string_view kHarmlessEndings[] = {"ttl",  "usage", "usages",     "group",  "groups",
-                                                 "mode", "ref",   "kubeconfig", "version"};
+                                                 "mode", "ref",   "kubeconfig", "version", "bypass"};
 constexpr std::string_view kHarmlessNames[] = {"secretname", "imagepullsecrets",
-                                               "discoverytokencacerthash"};
-constexpr std::string_view kCredentials[] = {"token", "password", "passwd", "passphrase", "secret"};
+                                               "discoverytokencacerthash", "pwd", "oldpwd"};
+constexpr std::string_view kCredentials[] = {"token",  "password", "passwd", "passphrase",
+                                             "secret", "pass",     "pwd"};
 constexpr std::string_view kPaths[] = {"/etc/", "/var/", "/run/", "/usr/", "/root/", "/opt/"};
 constexpr std::string_view kIdentities[] = {"sha256:", "containerd://", "cri-o://", "docker://"};
+constexpr std::string_view kMaskedAlready = "(masked,";  // as in "(masked, old)"
 constexpr std::size_t kTokenId = 6, kTokenSecret = 16, kHexKey = 64;
 
 template <class Table>
@@ -88,13 +98,22 @@ bool is_web_token(std::string_view word) {
   return word.starts_with("eyJ") && word.size() > kHexKey && word.find('.') != word.npos;
 }
 
+/// Not so for "1000:1000", nor for Kubernetes' users such as "system:admin".
+bool is_login(std::string_view text) {
+  const auto colon = text.find(':');
+  return colon != text.npos && !text.starts_with("system:") &&
+         !(all_of(text.substr(0, colon), is_digit) && all_of(text.substr(colon + 1), is_digit));
+}
+
 }  // namespace
 
 bool is_secret_name(std::string_view name) {
+  if (is_any(name, kLoginFlags) || name == kHeaderTable) return true;
   const auto words = words_of_name(name);
   const auto whole = join(words, "");
   if (words.empty() || is_any(words.back(), kHarmlessEndings) || is_any(whole, kHarmlessNames))
     return false;
+  if (ends_with_any(whole, kNameEndings)) return true;
   return holds_any(whole, kNames) || std::ranges::any_of(words, [](const std::string& word) {
            return word.find("auth") != word.npos && !is_any(word, kUnrelatedWords);
          });
@@ -114,7 +133,9 @@ bool is_secret_value(std::string_view name, std::string_view value) {
   if (text.empty() || text == "true" || text == "false" || text == "null" || text == "{}" ||
       text == "[]")
     return false;
-  if (starts_with_any(text, kPaths)) return false;
+  if (starts_with_any(text, kPaths) || text.starts_with(kMaskedAlready)) return false;
+  if (is_any(name, kLoginFlags)) return is_login(text);
+  if (name == kHeaderTable) return text.starts_with('{');
   return !all_of(text, is_digit) || text.size() >= kTokenId ||
          ends_with_any(lower(name), kCredentials);
 }

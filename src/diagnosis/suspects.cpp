@@ -6,7 +6,7 @@
 
 #include "base/shell.h"
 #include "base/text.h"
-#include "diagnosis/mask.h"
+#include "diagnosis/masked_lines.h"
 #include "diagnosis/proofs.h"
 
 namespace kcluster {
@@ -158,31 +158,52 @@ std::optional<Candidate> candidate(const ChangedFile& file, const Symptoms& symp
   return made;
 }
 
-std::string quoted_lines(const std::vector<std::string>& lines, bool with_indent) {
-  constexpr std::size_t kLongest = 200;
-  const auto masked_line = mask_text(lines.front());
-  const auto first = with_indent ? std::string_view(masked_line) : trim(masked_line);
-  return fmt::format(
-      "`{}{}`{}", first.substr(0, kLongest), first.size() > kLongest ? "..." : "",
-      lines.size() == 1 ? "" : fmt::format(" (the first of {} lines)", lines.size()));
-}
+/// The first line of each side of a difference, masked and in quotes.
+class QuotedDifference {
+ public:
+  QuotedDifference(const ChangedFile& file, const Difference& difference) : lines_(difference) {
+    const MaskedLines shown(file.reference.value_or(""), file.present.value_or(""));
+    if (!lines_.present.empty()) present_ = shown(lines_.present.front());
+    if (!lines_.reference.empty()) reference_ = shown(lines_.reference.front());
+    if (trim(present_) == trim(reference_)) return;  // the indentation is all that shows
+    present_ = std::string(trim(present_));
+    reference_ = std::string(trim(reference_));
+  }
+
+  std::string present() const { return quoted(present_, lines_.present.size()); }
+  std::string reference() const {
+    if (lines_.reference.empty()) return "no such line";
+    return present_ == reference_ ? "another value" : quoted(reference_, lines_.reference.size());
+  }
+
+ private:
+  /// A long line is cut to the part where the two sides begin to differ.
+  std::string quoted(std::string_view line, std::size_t count) const {
+    constexpr std::size_t kLongest = 200, kLead = 60;
+    const auto common = static_cast<std::size_t>(std::ranges::mismatch(present_, reference_).in1 -
+                                                 present_.begin());
+    const auto begin = common + kLead > kLongest ? common - kLead : 0;
+    return fmt::format("`{}{}{}`{}", begin > 0 ? "..." : "", line.substr(begin, kLongest),
+                       line.size() > begin + kLongest ? "..." : "",
+                       count == 1 ? "" : fmt::format(" (the first of {} lines)", count));
+  }
+
+  const Difference& lines_;
+  std::string present_, reference_;
+};
 
 std::string in_words(const ChangedFile& file, const Difference& difference) {
   const bool is_recorded = file.source == ChangedFile::Source::record;
   const std::string then = is_recorded ? "when this node was last seen healthy" : "";
   if (!file.present) return is_recorded ? "it is missing, but existed " + then : "it is missing";
-  const auto& [line, present, reference] = difference;
+  const auto line = difference.line;
+  const QuotedDifference quoted(file, difference);
   if (!file.reference)
-    return fmt::format("line {} has {}; the file did not exist {}", line,
-                       quoted_lines(present, false), then);
-  const bool only_indent =
-      !present.empty() && !reference.empty() && trim(present.front()) == trim(reference.front());
+    return fmt::format("line {} has {}; the file did not exist {}", line, quoted.present(), then);
   const auto had = is_recorded ? then + ", it had" : "the configuration has";
-  if (present.empty())
-    return fmt::format("a line is missing before line {}; {} {}", line, had,
-                       quoted_lines(reference, false));
-  return fmt::format("line {} has {}; {} {}", line, quoted_lines(present, only_indent), had,
-                     reference.empty() ? "no such line" : quoted_lines(reference, only_indent));
+  if (difference.present.empty())
+    return fmt::format("a line is missing before line {}; {} {}", line, had, quoted.reference());
+  return fmt::format("line {} has {}; {} {}", line, quoted.present(), had, quoted.reference());
 }
 
 /// The newest of those that point to the difference most clearly.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "diagnosis/masked_lines.h"
 
 namespace kcluster {
 namespace {
@@ -17,7 +18,7 @@ constexpr std::size_t kUnchanged = 3;
 
 struct Edit {
   char mark;
-  const std::string* line;
+  std::string line;  ///< masked
 };
 
 Lines lines_of(std::string_view text) {
@@ -27,14 +28,16 @@ Lines lines_of(std::string_view text) {
 }
 
 /// As in diff(1), the removed lines of a change come before the added ones.
-std::vector<Edit> edits(const Lines& a, const Lines& b) {
+std::vector<Edit> edits(std::string_view before, std::string_view after) {
+  const Lines a = lines_of(before), b = lines_of(after);
+  const MaskedLines shown(before, after);
   dtl::Diff<std::string> diff(a, b);
   diff.compose();
   std::vector<Edit> out;
   std::size_t i = 0, j = 0;
   const auto add_until = [&](std::size_t a_end, std::size_t b_end) {
-    while (i < a_end) out.push_back({'-', &a[i++]});
-    while (j < b_end) out.push_back({'+', &b[j++]});
+    while (i < a_end) out.push_back({'-', shown(a[i++])});
+    while (j < b_end) out.push_back({'+', shown(b[j++])});
   };
   std::size_t removed = 0, added = 0;
   for (const auto& [line, edit] : diff.getSes().getSequence()) {
@@ -42,7 +45,7 @@ std::vector<Edit> edits(const Lines& a, const Lines& b) {
     added += edit.type == dtl::SES_ADD ? 1 : 0;
     if (edit.type != dtl::SES_COMMON) continue;
     add_until(i + std::exchange(removed, 0), j + std::exchange(added, 0));
-    out.push_back({' ', &a[i++]});
+    out.push_back({' ', shown(a[i++])});
     ++j;
   }
   add_until(a.size(), b.size());
@@ -74,7 +77,7 @@ struct Hunk {
   void add(const Edit& edit) {
     old_count += edit.mark != '+';
     new_count += edit.mark != '-';
-    body += edit.mark + *edit.line + "\n";
+    body += edit.mark + edit.line + "\n";
   }
   std::string text() const {
     return body.empty() ? ""
@@ -87,8 +90,7 @@ struct Hunk {
 
 std::string unified_diff(const DiffSide& before, const DiffSide& after, std::size_t lines) {
   if (before.text == after.text) return {};
-  const Lines a = lines_of(before.text), b = lines_of(after.text);
-  const auto all = edits(a, b);
+  const auto all = edits(before.text, after.text);
   const auto near = near_changes(all, lines);
   std::string out = fmt::format("--- {}\n+++ {}\n", before.name, after.name);
   Hunk hunk;
@@ -105,12 +107,11 @@ std::string unified_diff(const DiffSide& before, const DiffSide& after, std::siz
 
 std::string diff_lines(std::string_view before, std::string_view after) {
   if (before == after) return {};
-  const Lines a = lines_of(before), b = lines_of(after);
-  const auto all = edits(a, b);
+  const auto all = edits(before, after);
   const auto near = near_changes(all, kUnchanged);
   std::string out;
   for (std::size_t at = 0; at < all.size(); ++at) {
-    if (near[at]) out += std::string(1, all[at].mark) + " " + *all[at].line + "\n";
+    if (near[at]) out += std::string(1, all[at].mark) + " " + all[at].line + "\n";
     if (!near[at] && at && near[at - 1]) out += "  …\n";
   }
   return out;

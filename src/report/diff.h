@@ -2,6 +2,8 @@
 #include <string>
 #include <string_view>
 
+/// Both forms mask secrets. Pass them the texts as they are, so that a changed secret shows as a
+/// changed line.
 namespace kcluster {
 
 /// Line by line, as `diff` would say it: unchanged lines with two blanks (only three around a

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "base/json_in.h"
 #include "diagnosis/mask.h"
 #include "diagnosis/mask_words.h"
 
@@ -51,23 +50,6 @@ std::string subject(const ManualChange& change) {
 
 bool is_never_changed(const ManualChange& change) {
   return change.kept && !change.why.empty() && change.rule != ChangeRule::made;
-}
-
-void replace_all(std::string& text, const std::string& old, std::string_view with) {
-  for (auto at = text.find(old); at != text.npos; at = text.find(old, at + with.size()))
-    text.replace(at, old.size(), with);
-}
-
-/// Variables stand on two lines, of which a diff may show one.
-void mask_variables(const Json& pod, std::string& diff) {
-  for (const char* list : {"/spec/containers", "/spec/initContainers"})
-    for (const auto& container : list_in(pod, list))
-      for (const auto& variable : list_in(container, "/env")) {
-        const auto value = string_in(variable, "/value");
-        if (const auto name = string_in(variable, "/name");
-            is_secret_name(name) && is_secret_value(name, value))
-          replace_all(diff, value, masked);
-      }
 }
 
 }  // namespace
@@ -137,12 +119,6 @@ Json to_json(std::span<const ManualChange> changes) {
 
 Result manual_changes_result(std::span<const ManualChange> changes) {
   return {"manualChanges", to_json(changes), change_lines(changes)};
-}
-
-std::string masked_diff(std::string diff, const Json& before, const Json& after) {
-  mask_variables(before, diff);
-  mask_variables(after, diff);
-  return mask_text(diff);
 }
 
 }  // namespace kcluster

@@ -31,7 +31,4 @@ Json to_json(std::span<const ManualChange> changes);
 /// The same as a result, "manualChanges".
 Result manual_changes_result(std::span<const ManualChange> changes);
 
-/// A diff of two versions of a static pod, without what is secret in its variables and flags.
-std::string masked_diff(std::string diff, const Json& before, const Json& after);
-
 }  // namespace kcluster

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "diagnosis/mask.h"
 #include "kubernetes/paths.h"
 #include "manifest/kubelet_files.h"
 #include "report/diff.h"
@@ -133,10 +134,7 @@ std::optional<Drift> document_drift(const std::string& kind, const std::string& 
 std::optional<Drift> pod_drift(const std::string& path, const Json& wanted,
                                const std::optional<std::string>& text) {
   if (!text) return gone("manifest", path);
-  const auto there = parsed(path, *text);
-  auto drift = drift_of("manifest", path, settled(wanted), settled(there));
-  if (drift) drift->text = masked_diff(std::move(drift->text), wanted, there);
-  return drift;
+  return drift_of("manifest", path, settled(wanted), settled(parsed(path, *text)));
 }
 
 std::optional<Drift> flags_drift(const std::string& path, std::span<const std::string> wanted,
@@ -151,7 +149,7 @@ std::optional<Drift> flags_drift(const std::string& path, std::span<const std::s
       lines += fmt::format("{}: has {}\n", path, flag);
   }
   if (lines.empty()) return std::nullopt;
-  return Drift{"kubelet", path, lines};
+  return Drift{"kubelet", path, mask_text(lines)};
 }
 
 std::optional<Drift> sans_drift(const std::string& path, const Sans& wanted, const Sans& there) {

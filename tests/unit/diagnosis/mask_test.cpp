@@ -70,6 +70,26 @@ const Planted planted[] = {
     {"https://ana:hunter2/x,y@proxy/", "hunter2"},
     {"https://ana:x,y/@hunter2@proxy/", "hunter2"},
     {"https://a:2379,https://hunter2@b/x", "hunter2"},
+    {"https://ana:it's-hunter2@proxy/", "hunter2"},
+    {"proxy='https://ana:hunter2'x@proxy/'", "hunter2"},
+    {"[host.\"https://m\".header]\n  x-tenant = \"hunter2\"", "hunter2"},
+    {"header = { x-tenant = \"hunter2\" }", "hunter2"},
+    {"DB_PASS=hunter2", "hunter2"},
+    {"MYSQL_PWD=hunter2", "hunter2"},
+    {"PGPASS=4711", "4711"},
+    {"ENCRYPTION_KEY=hunter2", "hunter2"},
+    {"MINIO_ACCESS_KEY: hunter2", "hunter2"},
+    {"--gossip-encryption-key hunter2", "hunter2"},
+    {"- name: bgp_peerpass\n  value: hunter2", "hunter2"},
+    {"curl -u ana:hunter2 https://a", "hunter2"},
+    {"curl --user='ana:a hunter2' https://a", "hunter2"},
+    {"args:\n- --proxy-user\n- ana:hunter2", "hunter2"},
+    {"- value: hunter2\n  name: DB_PASSWORD", "hunter2"},
+    {"- value: |\n    hunter2\n  name: DB_PASSWORD", "hunter2"},
+    {"- name: DB_PASSWORD\n  # since May\n\n  value: hunter2", "hunter2"},
+    {"{\n  \"name\": \"DB_PASSWORD\",\n  \"value\": \"hunter2\"\n}", "hunter2"},
+    {"env: [{name: A, value: b}, {name: DB_PASSWORD, value: a hunter2}]", "hunter2"},
+    {R"({"env":[{"value":"} hunter2","name":"DB_PASSWORD"}]})", "hunter2"},
 };
 
 const std::string harmless[] = {
@@ -91,6 +111,15 @@ const std::string harmless[] = {
     "context system:node:w1@kubernetes",
     "https://quay.io:443/a/b:1@sha256:" + kHex,
     "https://example.com/users/ana@example.com",
+    "['https://a:2379', 'ana@example.com']",
+    "PWD=/home/ana OLDPWD=/srv bypass=all",
+    "cannot read the header: unexpected end",
+    "PUBLIC_KEY=abc topologyKey: zone",
+    "--kubelet-client-key=/ect/kubernetes/pki/a.key",
+    "journalctl -u kubelet; docker run -u 1000:1000; kubectl --user=system:admin",
+    "- name: DB_PASSWORD\n  valueFrom: {}\n- value: b\n  name: A",
+    "- name: A\n  value: b\n- name: DB_PASSWORD\n  valueFrom: {}",
+    "[{name: DB_PASSWORD, valueFrom: {}}, {name: A, value: b}]",
 };
 
 }  // namespace

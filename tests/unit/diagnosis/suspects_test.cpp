@@ -67,6 +67,26 @@ TEST_CASE_METHOD(EditedNode, "the edit that the error points to is the cause, wi
   CHECK_THAT(cause.proof.remedy, Contains("`kcluster config revert " + cause.proof.subject + "`"));
 }
 
+TEST_CASE_METHOD(EditedNode, "neither value of a changed password is shown") {
+  const std::string before =
+      GENERATE("env:\n- name: VAULT_PASSWORD\n  value: ", "args:\n- --vault-token\n- ");
+  seen.changed.push_back({kServerManifest, "kube-apiserver", kServerText + before + "hunter2\n",
+                          kServerText + before + "hunter3\n"});
+  server_exits("something new has happened");
+  const auto cause = only_root();
+  REQUIRE(cause.name == "file-changed");
+  CHECK_THAT(cause.proof.what + join(cause.proof.shown_by, "\n"), !Contains("hunter"));
+  CHECK_THAT(cause.proof.what, Contains("(masked)") && Contains("another value"));
+}
+
+TEST_CASE_METHOD(EditedNode, "of a long line, the part that differs is shown") {
+  const auto long_line = "a: " + std::string(500, 'x');
+  seen.changed.push_back({kServerManifest, "kube-apiserver", kServerText + long_line + " new\n",
+                          kServerText + long_line + " old\n"});
+  server_exits("something new has happened");
+  CHECK_THAT(only_root().proof.what, Contains("x new`") && Contains("x old`") && Contains("`...x"));
+}
+
 TEST_CASE_METHOD(EditedNode, "an error that no rule knows is blamed on the file that differs") {
   edit_server("true", "false");
   server_exits("something new has happened");

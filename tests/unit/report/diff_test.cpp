@@ -58,3 +58,28 @@ TEST_CASE("a change in a long file is shown as just that") {
   CHECK(unified_diff({"old", "a\n" + text}, {"new", "b\n" + text}, 0) ==
         "--- old\n+++ new\n@@ -1 +1 @@\n-a\n+b\n");
 }
+
+TEST_CASE("no diff shows a secret, however far its name is from the changed line") {
+  const std::string before = GENERATE(
+      "env:\n- name: VAULT_PASSWORD\n  value: ", "args:\n- --vault-token\n- ",
+      "password: |\n  a\n  b\n  c\n  d\n  ", "-----BEGIN EC PRIVATE KEY-----\na\nb\nc\nd\n");
+  const auto old = before + "hunter2\n", now = before + "hunter3\n";
+  for (const auto& diff : {unified_diff({"a", old}, {"b", now}, 0), diff_lines(old, now)})
+    CHECK_THAT(diff, Catch::Contains("(masked)\n+") && !Catch::Contains("hunter"));
+}
+
+TEST_CASE("a secret stays masked in a diff when its name is misspelled on one side") {
+  CHECK(diff_lines("- name: DB_PASSWORD\n  value: hunter2\n",
+                   "- name: DB_PASWORD\n  value: hunter2\n") ==
+        "- - name: DB_PASSWORD\n+ - name: DB_PASWORD\n    value: (masked)\n");
+}
+
+TEST_CASE("a diff without secrets is shown as it is") {
+  for (const std::string line :
+       {"- --authorization-mode=Node,RBAC", "- --enable-bootstrap-token-auth=true",
+        "- --service-account-issuer=https://kubernetes.default.svc.cluster.local",
+        "- --requestheader-extra-headers-prefix=X-Remote-Extra-",
+        "- --authentication-kubeconfig=/etc/kubernetes/scheduler.conf",
+        "- --use-service-account-credentials=true"})
+    CHECK(diff_lines("", line + "\n") == "+ " + line + "\n");
+}

@@ -52,29 +52,10 @@ TEST_CASE("a change that goes is told with the reason, one that was taken out as
   CHECK(change_words(out) == "kube-apiserver --profiling not set (configuration: false)");
 }
 
-TEST_CASE("secrets in flags and variables are masked in words, JSON and diffs") {
+TEST_CASE("secrets in flags and variables are masked in words and JSON") {
   const std::vector changes{change(Kind::environment, "DB_PASSWORD", "hunter2 and more"),
                             change(Kind::flag, "webhook", "https://me:hunter2@example.com/x"),
                             change(Kind::flag, "oidc-client-secret", "hunter2")};
   CHECK(change_lines(changes).find("hunter2") == std::string::npos);
   CHECK(to_json(changes).dump().find("hunter2") == std::string::npos);
-  const auto pod = [](const char* password) {
-    return Json{
-        {"spec", {{"containers", {{{"env", {{{"name", "DB_PASSWORD"}, {"value", password}}}}}}}}}};
-  };
-  const auto diff =
-      masked_diff("     - name: DB_PASSWORD\n-      value: hunter2\n+      value: other3\n",
-                  pod("hunter2"), pod("other3"));
-  CHECK(diff.find("hunter2") == std::string::npos);
-  CHECK(diff.find("other3") == std::string::npos);
-}
-
-TEST_CASE("a diff without secrets is shown as it is") {
-  const std::string diff =
-      "-    - --authorization-mode=Node,RBAC\n+    - --enable-bootstrap-token-auth=true\n"
-      "     - --service-account-issuer=https://kubernetes.default.svc.cluster.local\n"
-      "     - --requestheader-extra-headers-prefix=X-Remote-Extra-\n"
-      "     - --authentication-kubeconfig=/etc/kubernetes/scheduler.conf\n"
-      "     - --use-service-account-credentials=true\n";
-  CHECK(masked_diff(diff, Json::object(), Json::object()) == diff);
 }
