@@ -6,6 +6,7 @@
 #include "cli/confirm.h"
 #include "cli/etcd/seal_source.h"
 #include "cli/etcd/snapshot.h"
+#include "cli/flag_rules.h"
 #include "cli/local_runner.h"
 #include "cli/machines/commands.h"
 #include "cli/machines/driver.h"
@@ -139,6 +140,12 @@ void run_undelete(const Globals& globals, ObjectsOptions options) {
       });
 }
 
+/// "TYPE/" would select all objects of that type, and "ns/" the whole cluster.
+std::string require_name(const std::string& word) {
+  if (word.ends_with('/')) throw empty_value_error("the name in \"" + word + "\"");
+  return {};
+}
+
 CLI::App& add_selecting_command(CLI::App& etcd, const char* name, const char* summary,
                                 ObjectsOptions& options) {
   auto& command = *etcd.add_subcommand(name, summary);
@@ -146,8 +153,10 @@ CLI::App& add_selecting_command(CLI::App& etcd, const char* name, const char* su
   options.machines = add_machines_file(command);
   command.add_option("backup", options.copy.backup.file, "file, directory or s3:// URL")
       ->required();
-  command.add_option("objects", options.selection.words,
-                     "TYPE or TYPE/NAME, as for kubectl; default: all");
+  command
+      .add_option("objects", options.selection.words,
+                  "TYPE or TYPE/NAME, as for kubectl; default: all")
+      ->check(require_name);
   command.add_option("-n,--namespace", options.selection.space, "only objects in this namespace")
       ->type_name("NAME");
   command

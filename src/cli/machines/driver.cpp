@@ -172,14 +172,8 @@ std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
     const auto name = option->get_name();
     return name != "--help" && name != "--output" && std::ranges::count(compatible, name) == 0;
   });
-  // an empty name, as from an unset variable, must not turn the command on this node
-  const auto named = [](const std::string& name) {
-    return std::string(name.empty() ? "the file name is empty" : "");
-  };
-  auto* file = command
-                   .add_option(command.get_option_no_throw("-f") ? "--file" : "-f,--file",
-                               options->file, "work on the machines of this file, over ssh")
-                   ->check(CLI::Validator(named, ""));
+  auto* file = command.add_option(command.get_option_no_throw("-f") ? "--file" : "-f,--file",
+                                  options->file, "work on the machines of this file, over ssh");
   for (auto* option : local) file->excludes(option);
   add_login_flags(command, *options);
   return options;
