@@ -75,7 +75,6 @@ class Decoder : MachinesReader {
     if (value_in(yaml_.root, "/backup").is_object()) backup(file_.backup.emplace());
     decode_downloads(yaml_, file_, faults_);
     decode_addons(yaml_, file_, faults_);
-    decode_system(yaml_, file_, faults_);
     take::boolean(yaml_.root, "drainForPatches", file_.drains_for_patches);
     take::boolean(yaml_.root, "renewCertificates", file_.renews_certificates);
     file_.is_hardened = at("/profile") == "hardened";
@@ -481,6 +480,7 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   check_endpoint_port(documents.front(), file, faults);
   settle_runtime(documents.front(), file, faults);
   decode_node_files(documents.front(), file, faults);
+  decode_system(documents.front(), file, faults);
   // load_init() has found the earlier warnings too.
   for (const auto& each : faults.settle())
     if (std::ranges::count(earlier, each.what, &Finding::what) == 0) file.warnings.push_back(each);

@@ -36,7 +36,7 @@ class MachinesReader {
 void decode_downloads(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 /// `files`, `kubelet` and `hooks`, once the machines and kubeadm's documents are known.
 void decode_node_files(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
-/// `packages`, `sysctls` and `kernelModules`.
+/// `packages`, `sysctls` and `kernelModules`, once kubeadm's documents are known.
 void decode_system(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 void decode_addons(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 

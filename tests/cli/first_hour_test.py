@@ -44,10 +44,27 @@ class Validate(RootTest):
             "sysctls: {vm/../../etc: 1}": "invalid name",
             'sysctls: {vm.swappiness: "1\\nkernel.x = 2"}': "on one line",
             "sysctls: {net.ipv4.ip_forward: 0}": "must be 1, because pods need it",
+            "sysctls: {net/ipv4/ip_forward: 0}": "must be 1, because pods need it",
+            "sysctls: {net.ipv4.conf.all.forwarding: 0}": "must be 1, because pods need it",
+            "sysctls: {net/ipv4/conf/default/forwarding: 0}": "must be 1, because pods need it",
+            "sysctls: {net//ipv4/./ip_forward: 0}": "invalid name",
+            "sysctls: {vm/overcommit_memory: 0}": "must be 1, because the kubelet",
             "profile: cis": "use hardened",
         }.items():
             with self.subTest(keys):
                 self.assert_refused(file_with(keys), pattern)
+
+    def test_no_sysctl_undoes_what_the_setup_script_sets(self):
+        script = (ROOT / "scripts/setup-container.sh").read_text()
+        names = re.findall(r"(net\.[\w.-]+) = 1\b", script)
+        self.assertGreaterEqual(len(names), 5)
+        dual_stack = "networking: {podSubnet: '10.244.0.0/16,fd00:1::/56', serviceSubnet: '10.96.0.0/16,fd00:2::/112'}"
+        for name in names:
+            with self.subTest(name):
+                self.assert_refused(file_with(f"sysctls: {{{name}: 0}}", settings=dual_stack), "must be 1")
+                self.assertEqual(self.validate(file_with(f"sysctls: {{{name}: 1}}", settings=dual_stack)).returncode, 0)
+        without_ipv6 = "sysctls: {net.ipv6.conf.all.forwarding: 0, net.ipv6.conf.all.disable_ipv6: 1}"
+        self.assertEqual(self.validate(file_with(without_ipv6)).returncode, 0)
 
     def test_numbers_need_no_quotes_also_for_the_schema(self):
         keys = "containerdVersion: 2\nfiles: [{path: /etc/a, content: 1, mode: 0644, owner: 1000}]\n"

@@ -3,18 +3,12 @@
 #include <algorithm>
 
 #include "base/json_in.h"
+#include "config/uses_ipv6.h"
 #include "plan/images.h"
 #include "plan/pods/args.h"
 
 namespace kcluster {
 namespace {
-
-bool uses_ipv6(const MachinesFile& file) {
-  const auto is_ipv6 = [](const std::string& text) { return text.find(':') != std::string::npos; };
-  const auto& networking = file.config.cluster.networking;
-  return is_ipv6(networking.pod_subnet.text()) || is_ipv6(networking.service_subnet.text()) ||
-         std::ranges::any_of(file.machines, is_ipv6, &MachineSpec::address);
-}
 
 bool allows_swap(const MachinesFile& file) {
   if (const auto flag = last_value(file.config.init.node.kubelet_extra_args, "fail-swap-on"))
