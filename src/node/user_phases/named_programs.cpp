@@ -20,6 +20,8 @@ constexpr std::string_view kShells[] = {"sh", "bash", "dash", "zsh", "ksh"};
 constexpr std::string_view kInterpreters[] = {".", "source", "perl", "ruby", "node", "php"};
 /// Like a shell, they run the line behind their -c.
 constexpr std::string_view kLineRunners[] = {"su", "runuser", "flock", "script"};
+/// They join their arguments, and run the result as a line.
+constexpr std::string_view kEvaluators[] = {"eval", "trap", "watch"};
 constexpr int kDeepestShell = 8;
 
 /// The simple commands of a shell line, without their quotes.
@@ -91,13 +93,17 @@ class CommandReader {
     for (std::size_t i = 0; i < words.size(); ++i) {
       const auto& word = words[i];
       const auto name = name_of(word);
-      const bool is_line = takes_line && i > 0 && is_line_option(words[i - 1]);
+      const bool is_line = i > 0 && ((takes_line && is_line_option(words[i - 1])) ||
+                                     (expects_program && words[i - 1] == "-S"));  // of env
       if (is_line || word.find("$(") != word.npos || word.find('`') != word.npos) {
         read_line(word, is_line, depth);
         continue;
       }
       const bool is_program = expects_program && !precedes_program(word);
       if (is_program) expects_program = std::ranges::count(kWrappers, name) > 0;
+      if (is_program && std::ranges::count(kEvaluators, name) > 0)
+        read_line(join(Words(words.begin() + std::ptrdiff_t(i) + 1, words.end()), " "), true,
+                  depth);
       if (const auto path = word.substr(word.starts_with('/') ? 0 : word.find('=') + 1);
           path.starts_with('/'))
         add(path, is_program);

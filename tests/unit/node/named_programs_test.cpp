@@ -50,12 +50,15 @@ TEST_CASE("a script that others can change is refused, however the command spell
         "echo \"$(/opt/x.sh)\"", "A=\"`sh /opt/plain.sh`\" true", "setsid /opt/x.sh >/var/log/x &",
         "sudo -u root bash +x /opt/plain.sh", "su ana -c 'cd; /opt/x.sh'", "bash </opt/plain.sh",
         "find /srv -exec /opt/x.sh {} +", "tar --to-command=/opt/x.sh -xf a",
-        "python3 -W ignore /opt/plain.sh", "flock /run/x -c 'sh /opt/plain.sh'"}) {
+        "python3 -W ignore /opt/plain.sh", "flock /run/x -c 'sh /opt/plain.sh'",
+        "eval '/opt/x.sh a'", "eval sh '/opt/plain.sh a'", "trap '/opt/x.sh now' EXIT",
+        "trap -- 'cd; /opt/x.sh' 0", "watch -n 5 '/opt/x.sh a'", "env -S '/opt/x.sh a'"}) {
     INFO(line);
     CHECK_THROWS_WITH(check(line), Catch::Contains("others can change it"));
   }
-  for (const auto* line : {"cat /opt/plain.sh", "kubectl apply -f /vagrant/app.yaml",
-                           "cp -r . /opt/plain.sh", "bash own.sh /opt/plain.sh"}) {
+  for (const auto* line :
+       {"cat /opt/plain.sh", "kubectl apply -f /vagrant/app.yaml", "cp -r . /opt/plain.sh",
+        "bash own.sh /opt/plain.sh", "trap 'rm /opt/plain.sh' EXIT", "eval cat /opt/plain.sh"}) {
     INFO(line);
     CHECK_NOTHROW(check(line));
   }
