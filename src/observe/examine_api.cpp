@@ -4,12 +4,14 @@
 #include "base/json_in.h"
 #include "base/timed_out.h"
 #include "base/net.h"
+#include "base/parallel.h"
 #include "base/text.h"
 #include "http/date.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
+#include "observe/blocked_kubelet.h"
 #include "observe/examine_parts.h"
 #include "plan/pods/static_pod.h"
 #include "status/cluster_faults.h"
@@ -125,6 +127,23 @@ struct NodeFaults {
   std::vector<Finding> shared_pod_addresses, returned_control_planes;
 };
 
+TriedKubelets examine_kubelets(const std::vector<NodeStatus>& nodes,
+                               const std::shared_ptr<Http>& http, const ReadPorts& ports) {
+  auto tried = try_kubelets(nodes, *http, {ports.clock, ports.patience});
+  std::vector<std::optional<Finding>> blocked(tried.late.size());
+  in_parallel(blocked.size(), blocked.size(), [&](std::size_t i) {
+    const auto& node = *std::ranges::find(nodes, tried.late[i], &NodeStatus::name);
+    const auto found = attempt([&] { return blocked_kubelet(node, Client(http), ports); });
+    if (found) blocked[i] = *found;
+  });
+  for (const auto& each : blocked) {
+    if (!each) continue;
+    tried.faults.push_back(*each);
+    std::erase(tried.late, each->place);
+  }
+  return tried;
+}
+
 /// What cannot be read is left out: the other requests say why.
 NodeFaults find_node_faults(const std::shared_ptr<Http>& http, const ReadPorts& ports) {
   const auto list = attempt([&] { return Client(http).get("/api/v1/nodes").value_or(Json()); });
@@ -135,8 +154,7 @@ NodeFaults find_node_faults(const std::shared_ptr<Http>& http, const ReadPorts& 
   };
   auto pods = in_thread([&] { return shared_pod_addresses(Client(http)); });
   auto returned = in_thread([&] { return returned_control_planes(Client(http), ports); });
-  return {shared_addresses(nodes), try_kubelets(nodes, *http, {ports.clock, ports.patience}),
-          pods.get(), returned.get()};
+  return {shared_addresses(nodes), examine_kubelets(nodes, http, ports), pods.get(), returned.get()};
 }
 
 /// A refused administrator sees nothing, so super-admin.conf asks from then on, if it is here. With

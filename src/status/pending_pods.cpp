@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -10,7 +11,9 @@
 #include "base/text.h"
 #include "host/rfc3339.h"
 #include "kube/pause_pod.h"
+#include "kubernetes/names.h"
 #include "status/nodes.h"
+#include "workloads/placement.h"
 
 namespace kcluster {
 namespace {
@@ -45,13 +48,77 @@ bool lacks_sandbox(const Json& pod, const std::string& why) {
          string_in(pod, "/spec/runtimeClassName").empty();
 }
 
-bool takes_ordinary_pods(const Json& node) {
-  const auto& taints = list_in(node, "/spec/taints");
-  return node_status(node).ready && std::ranges::all_of(taints, [](const Json& taint) {
-           return string_in(taint, "/effect") == "PreferNoSchedule" ||
-                  string_in(taint, "/key") == "node.kubernetes.io/unschedulable";
-         });
-}
+/// The ready nodes, by what keeps ordinary pods away from them. Control planes and nodes under
+/// pressure are left out: the first take no such pods by design, and the others have a finding.
+class ClosedNodes {
+ public:
+  void add(const Json& node) {
+    const auto status = node_status(node);
+    std::vector<Json> taints;
+    std::ranges::copy_if(list_in(node, "/spec/taints"), std::back_inserter(taints), blocks_pods);
+    if (!status.ready || std::ranges::any_of(taints, is_set_by_kubernetes)) return;
+    has_open_node_ |= !status.cordoned && taints.empty();
+    if (status.cordoned) cordoned_.push_back(shell_word(status.name));
+    if (!taints.empty()) tainted_.push_back(node);
+    for (auto& taint : taints) {
+      taint.erase("timeAdded");
+      by_taint_[taint].push_back(shell_word(status.name));
+    }
+  }
+
+  bool are_all_nodes() const {
+    return !has_open_node_ && (!cordoned_.empty() || !tainted_.empty());
+  }
+
+  /// False for a pod that tolerates a node's taints, and so waits for another reason.
+  bool keep_out(const Json& pod) const {
+    const PodSummary summary(pod);
+    return !cordoned_.empty() || std::ranges::none_of(tainted_, [&](const Json& node) {
+      return may_run_on(summary, node);
+    });
+  }
+
+  std::string reasons() const {
+    std::vector<std::string> parts;
+    if (!cordoned_.empty())
+      parts.push_back(join(cordoned_, ", ") + (cordoned_.size() == 1 ? " is" : " are") +
+                      " cordoned");
+    for (const auto& [taint, nodes] : by_taint_) {
+      const auto value = string_in(taint, "/value");
+      parts.push_back(fmt::format("{} {} the taint {}{}:{}", join(nodes, ", "),
+                                  nodes.size() == 1 ? "has" : "have", string_in(taint, "/key"),
+                                  value.empty() ? "" : "=" + value, string_in(taint, "/effect")));
+    }
+    return join(parts, " and ");
+  }
+
+  std::string opening_command() const {
+    std::vector<std::string> commands;
+    if (!cordoned_.empty()) commands.push_back("kubectl uncordon " + join(cordoned_, " "));
+    for (const auto& [taint, nodes] : by_taint_)
+      commands.push_back(fmt::format(
+          "kubectl taint nodes {} {}", join(nodes, " "),
+          shell_word(string_in(taint, "/key") + ":" + string_in(taint, "/effect") + "-")));
+    return join(commands, " && ");
+  }
+
+ private:
+  /// The cordon's own taint counts as the cordon.
+  static bool blocks_pods(const Json& taint) {
+    return string_in(taint, "/effect") != "PreferNoSchedule" &&
+           string_in(taint, "/key") != "node.kubernetes.io/unschedulable";
+  }
+  static bool is_set_by_kubernetes(const Json& taint) {
+    const auto key = string_in(taint, "/key");
+    return key == names::control_plane_label || key.starts_with("node.kubernetes.io/") ||
+           key.starts_with("node.cloudprovider.kubernetes.io/");
+  }
+
+  bool has_open_node_ = false;
+  std::vector<std::string> cordoned_;
+  std::vector<Json> tainted_;
+  std::map<Json, std::vector<std::string>> by_taint_;
+};
 
 }  // namespace
 
@@ -86,22 +153,16 @@ PendingPods pending_pods(const std::string& node, const Client& api, Time now) {
 }
 
 std::optional<Finding> no_schedulable_node(const Client& api) {
-  std::vector<std::string> cordoned;
-  bool has_open_node = false;
-  api.for_each("/api/v1/nodes", [&](const Json& node) {
-    if (!takes_ordinary_pods(node)) return;
-    if (const auto status = node_status(node); status.cordoned)
-      cordoned.push_back(shell_word(status.name));
-    else
-      has_open_node = true;
+  ClosedNodes closed;
+  api.for_each("/api/v1/nodes", [&](const Json& node) { closed.add(node); });
+  if (!closed.are_all_nodes()) return std::nullopt;
+  const auto waiting = std::ranges::count_if(api.list(kPendingPods), [&](const Json& pod) {
+    return is_unschedulable(pod) && closed.keep_out(pod);
   });
-  if (has_open_node || cordoned.empty()) return std::nullopt;
-  const auto waiting = std::ranges::count_if(api.list(kPendingPods), is_unschedulable);
   return Finding{waiting > 0 ? Finding::Weight::error : Finding::Weight::warning, "scheduling", "",
-                 fmt::format("no node takes pods, because {} {} cordoned{}", join(cordoned, ", "),
-                             cordoned.size() == 1 ? "is" : "are",
+                 fmt::format("no node takes pods, because {}{}", closed.reasons(),
                              waiting > 0 ? fmt::format(" ({} Pending)", waiting) : ""),
-                 "`kubectl uncordon " + join(cordoned, " ") + "`"};
+                 "`" + closed.opening_command() + "`"};
 }
 
 }  // namespace kcluster

@@ -19,8 +19,8 @@ struct PendingPods {
 /// `node`: only those of that node, as its kubelet may ask; "": all.
 PendingPods pending_pods(const std::string& node, const Client& api, Time now);
 
-/// If every node that could take an ordinary pod is cordoned: an error while a pod waits for one,
-/// else a warning.
+/// If every node that could take an ordinary pod is cordoned or tainted: an error while a pod waits
+/// for one, else a warning.
 std::optional<Finding> no_schedulable_node(const Client& api);
 
 }  // namespace kcluster

@@ -208,6 +208,10 @@ class EditedObjects(Broken):
             ("kubectl -n kube-system scale deployment coredns --replicas=0", "scaled to zero"),
             ("kubectl -n kube-system delete service kube-dns", "Service kube-system/kube-dns is missing"),
             ("kubectl cordon cka-worker1; kubectl run waits --image=none", "no node takes pods"),
+            (
+                "kubectl taint node cka-worker1 work=now:NoSchedule; kubectl run shy --image=none",
+                "no node takes pods, because cka-worker1 has the taint work=now:NoSchedule",
+            ),
             ("kubectl delete clusterrolebinding --all", "403 Forbidden"),
         ):
             with self.subTest(says):
@@ -244,7 +248,7 @@ class EditedObjects(Broken):
         spec = '{"spec": {"nodeSelector": {"disk": "ssd"}}}'
         sh(
             self.control,
-            f"kubectl delete pod waits --ignore-not-found; kubectl run picky --image=none --overrides '{spec}'",
+            f"kubectl delete pod waits shy --ignore-not-found; kubectl run picky --image=none --overrides '{spec}'",
         )
         wait(
             "the reason",
@@ -252,6 +256,17 @@ class EditedObjects(Broken):
             lambda: "didn't match" in " ".join(kcluster(self.control, "doctor").check().out.split()),
             2,
         )
+
+    def test_3b_a_firewall_in_front_of_a_kubelet_is_a_cause(self):
+        rule = "INPUT -p tcp --dport 10250 -j DROP"
+        sh(self.worker, f"iptables -A {rule}")
+        try:
+            (cause,) = await_causes(self.control)
+            self.assertRegex(words_of(cause), "cka-worker1 renews its Lease, but accepts no connection .*firewall")
+            self.assertRegex(kcluster(self.control, "check").err, "iptables -I INPUT .*10250")
+        finally:
+            sh(self.worker, f"iptables -D {rule}")
+        self.assert_works()
 
     def test_4_a_kubelet_that_was_replaced_but_not_restarted_is_a_risk(self):
         sh(self.worker, "mv /usr/bin/kubelet /root/; printf '#!/bin/sh\\necho Kubernetes v1.99.0' > /usr/bin/kubelet")
