@@ -35,7 +35,7 @@ constexpr Row kTraits[] = {
     {Trait::cgroup_v1_refused, {35, 0}, kNever},
     {Trait::driver_from_runtime_by_default, {31, 0}, kNever},
     {Trait::driver_from_runtime_always, {34, 0}, kNever},
-    {Trait::needs_containerd_2, {38, 0}, kNever},
+    {Trait::needs_containerd_2, {39, 0}, kNever},
     {Trait::reads_v1beta4, {31, 0}, kNever},
     {Trait::mounts_all_of_etc_pki, kAlways, {31, 0}},
     {Trait::etcd_has_readiness_probe, {31, 0}, kNever},
