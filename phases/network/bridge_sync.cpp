@@ -15,6 +15,7 @@
 #include "phases/network/bridge.h"
 #include "phases/network/cni.h"
 #include "phases/network/forward_rules.h"
+#include "phases/network/pod_mtu.h"
 
 namespace kcluster {
 namespace {
@@ -165,6 +166,7 @@ BridgeWork apply_bridge(const std::string& node, const BridgeCluster& cluster, F
   }
   files.write(paths::cni_config, cni_config(work.pods, work.mtu).dump(2) + "\n", {0644});
   route(work, system, sink);
+  if (work.tunnel) set_mtu_of_running_pods(work.mtu, system, sink);
   accept_pod_traffic(seen.cluster, system, sink);
   if (system.masquerades() != work.masquerades) {
     system.set_masquerades(work.masquerades);

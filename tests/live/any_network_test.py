@@ -71,10 +71,27 @@ class GrowingAcrossSubnets(unittest.TestCase):
             self.assertIn(f"{CONTROL}: its UDP port 4789 receives nothing from {FAR_WORKER},", self.site.refused())
         self.assertNotIn("vxlan", sh(self.control, "ip link") + self.cluster.read("get", "cm", "-A", "-oyaml"))
 
+    def assert_old_pod_gets_the_tunnels_mtu(self):
+        """Also from the service alone, as after a move by hand. The bridge drops what is too large for a pod's link."""
+        inside = f"nsenter -n -t {sh(self.near, 'pgrep -x web').strip()}"
+        web.serve(self.cluster, "new", self.near)
+        (address,) = web.addresses(self.cluster, "new")
+        large_ping = ["sh", "-c", f"{inside} ping -c 1 -W 2 -M dont -s 4000 {address}"]
+        self.near.exec(large_ping).check()
+        link = re.search(r"eth0@if(\d+)", sh(self.near, f"{inside} ip link show eth0"))[1]
+        sh(self.near, "systemctl stop kcluster-pod-network")
+        sh(self.near, f"{inside} ip link set eth0 mtu 1500; ip link set dev if{link} mtu 1500")
+        self.assertFalse(self.near.exec(large_ping).ok)
+        sh(self.near, "systemctl start kcluster-pod-network")
+        wait("the old pod's MTU", 60, lambda: self.near.exec(large_ping).ok, 1)
+        self.cluster.kubectl("delete", "pod", "new").check()
+        wait("the new pod's end", 60, lambda: len(sh(self.near, "pgrep -x web").split()) == 1, 1)
+
     def test_04_the_running_cluster_moves_to_the_tunnel_and_keeps_its_pods(self):
         pods = self.site.run_workload(self.near)
         self.assertIn(f"{CONTROL}: change the pod network to vxlan", self.site.apply())
         self.assertEqual(sh(self.near, "pgrep -x web"), pods)
+        self.assert_old_pod_gets_the_tunnels_mtu()
         self.assertEqual(self.site.apply("--dry-run"), [])
         self.site.document["podNetwork"] = "bridge"
         self.assertIn("set `podNetwork: vxlan`", self.site.refused("--dry-run"))
