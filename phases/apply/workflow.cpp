@@ -18,6 +18,7 @@
 #include "phases/apply/bundle_needs.h"
 #include "phases/apply/describe.h"
 #include "phases/apply/ending.h"
+#include "phases/apply/plan/network_move.h"
 #include "phases/apply/plan/planner.h"
 #include "phases/apply/report/apply_changes.h"
 #include "phases/apply/survey.h"
@@ -206,6 +207,21 @@ void include_repairs(const ApplyRequest& request, const FleetPlan& repairs, Flee
   for (auto& result : members.here.report.results) result.words.clear();
 }
 
+/// Executor::run(). An interruption during the move to Calico says that the pods are down.
+FleetRun run_and_name_outage(FleetCommand command, Executor& executor, Members& members) {
+  FleetPlan shown;
+  command.show = [&shown, show = command.show](FleetPlan& plan) {
+    shown = plan;
+    show(plan);
+  };
+  try {
+    return executor.run(command, members);
+  } catch (Interrupted& stop) {
+    if (is_amid_network_move(shown, members.survey)) stop.remedy = kPodsStayStopped;
+    throw;
+  }
+}
+
 /// Checks the machines, shows the plan and carries it out.
 Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
                 Executor& executor) {
@@ -235,7 +251,7 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
   if (hooks.was_agreed)
     command.declined = Error("the cluster is restored, but the file was not applied",
                              "to finish the recovery: " + file.command("apply"));
-  auto [plan, outcome] = executor.run(command, members);
+  auto [plan, outcome] = run_and_name_outage(command, executor, members);
   if (!repairs.stages.empty()) include_repairs(request, repairs, plan, members);
   const bool applied = !plan.stages.empty() && outcome != RunOutcome::only_shown;
   // A run that was killed has left its token.

@@ -60,6 +60,10 @@ class Forecaster {
     if (recovery_.rehearsal == Rehearsal::none) take_backups_nodes();
     for (auto& machine : survey_.machines)
       if (machine.facts) restore(machine);
+    if (recovery_.onto_new_machine && !file_.holds_workloads && has_calico())
+      note(
+          "on a new machine, pods may start before Calico has set its rules: no NetworkPolicy "
+          "holds until calico-node is ready there");
     if (const auto read = attempt([&] { compare_settings(); }); !read)
       note("the file's settings cannot be compared with the backup's: " + read.why);
     // If that fails, the restore goes on without timers, and says why.
@@ -73,6 +77,12 @@ class Forecaster {
 
  private:
   void note(const std::string& difference) { forecast_.differences.push_back(difference); }
+
+  bool has_calico() const {
+    return std::ranges::any_of(stored_.objects, [](const auto& kind) {
+      return kind.first.ends_with("projectcalico.org/ippools/");
+    });
+  }
 
   bool is_listed(const std::string& name) const {
     return std::ranges::count(file_.machines, name, &MachineSpec::name) > 0;

@@ -84,13 +84,18 @@ std::optional<Json> builtin_network_map(const Client& api) {
   return api.get(fmt::format("/api/v1/namespaces/kube-system/configmaps/{}", names::pod_network));
 }
 
+bool is_moving_to_calico(const std::optional<Json>& map) {
+  return map && string_in(*map, "/data/kind") == kMovingToCalico;
+}
+
 /// `agent` is the DaemonSet of a well-known network; null: there is none.
 std::optional<Finding> two_networks(const Json& agent, const Client& api) {
   const auto map = builtin_network_map(api);
   if (!map) return std::nullopt;
-  if (string_in(*map, "/data/kind") == kMovingToCalico)
+  if (is_moving_to_calico(map))
     return Finding{Finding::Weight::error, kTwoNetworks, "",
-                   "the move from the built-in pod network to Calico has not finished",
+                   "the move from the built-in pod network to Calico has not finished; the pods "
+                   "that it stops, including the cluster's DNS, stay stopped until Calico runs",
                    "run `kcluster apply` again, with `podNetwork: calico` in its file"};
   if (agent.is_null()) return std::nullopt;
   const auto network = find_network_agent(string_in(agent, "/metadata/name"))->network;
@@ -256,7 +261,9 @@ SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time 
 }
 
 std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const Client& api) {
-  if (network.enforces_policies || !(network.is_flannel || has_builtin_network(api)))
+  if (network.enforces_policies) return std::nullopt;
+  if (const auto map = builtin_network_map(api);
+      is_moving_to_calico(map) || !(network.is_flannel || map))
     return std::nullopt;
   const auto policies = api.list("/apis/networking.k8s.io/v1/networkpolicies?limit=1");
   if (policies.empty()) return std::nullopt;

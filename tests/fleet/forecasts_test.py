@@ -1,5 +1,6 @@
 """What the plan says before its question, for Jobs, slow pods, control planes and local hooks."""
 
+from fleet.cases import RESTORE, replace_control_planes
 from fleet.simulation import APPLY, NEW, FleetTest
 
 REBOOT = ("reboot", "--yes")
@@ -60,6 +61,19 @@ class ControlPlanes(FleetTest):
             self.fleet.run(*APPLY, "--prune", "--dry-run").check().out,
             "c2 .*control plane.* 3 members and tolerates 1 failure.*\n.*c3 .* 2 members and tolerates no failure",
         )
+
+
+class Restores(FleetTest):
+    def plan_of_restore(self):
+        replace_control_planes(self.fleet)
+        return self.fleet.run(*RESTORE, "--dry-run").check().out
+
+    def test_a_new_machine_with_calico_has_no_policies_at_first(self):
+        self.fleet.api("/apis/crd.projectcalico.org/v1/ippools", "POST", {"metadata": {"name": "default"}})
+        self.assertIn("no NetworkPolicy holds until calico-node is ready", self.plan_of_restore())
+
+    def test_without_calico_that_is_not_mentioned(self):
+        self.assertNotIn("calico", self.plan_of_restore())
 
 
 class LocalHooks(FleetTest):

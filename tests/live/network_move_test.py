@@ -1,6 +1,7 @@
 """From no network to the built-in one, and from that to Calico. late_calico.yaml stands in for Calico."""
 
 import json
+import signal
 import unittest
 from pathlib import Path
 
@@ -112,7 +113,13 @@ class MoveToCalico(OnTheBuiltinNetwork):
         self.assertRegex(shown.err, r"stops every pod .*\(4: default/client, default/server")
         self.assertIn("suspend the webhooks of guard", shown.out)
         self.assertTrue(self.client_reaches_server())
-        strike(self.site.laptop, ["kcluster", *APPLY, "--progress=json"], at_action("apply /root/calico.yaml"))
+        move = ["kcluster", *APPLY, "--progress=json"]
+        interrupted = strike(self.site.laptop, move, at_action("stop the pods"), signal.SIGTERM)
+        self.assertIn("stay stopped", str(interrupted))
+        status = " ".join(kcluster(self.control, "status").out.split())
+        self.assertIn("stay stopped", status)
+        self.assertNotIn("if you rely on them", status)
+        strike(self.site.laptop, move, at_action("apply /root/calico.yaml"))
         self.assertIn("has not finished", kcluster(self.control, "doctor").out)
         self.site.apply("--skip-check")
         self.assertNotIn("matchConditions", self.cluster.read("get", "validatingwebhookconfigurations", "-o=json"))

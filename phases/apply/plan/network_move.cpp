@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "base/error.h"
 #include "base/json_in.h"
@@ -55,15 +56,33 @@ std::optional<Finding> processor_fault(const SeenMachine& machine, const Survey&
   return std::nullopt;
 }
 
+template <class Action>
+bool has_performed(const FleetPlan& plan, const Survey& survey) {
+  return std::ranges::any_of(plan.actions(), [&](const MachineAction& action) {
+    return action.work.as<Action>() != nullptr &&
+           std::ranges::count(survey.performed, action.summary, &PerformedAction::summary) > 0;
+  });
+}
+
 }  // namespace
+
+bool is_amid_network_move(const FleetPlan& plan, const Survey& survey) {
+  if (!survey.moves_to_calico || has_performed<FinishNetworkMove>(plan, survey)) return false;
+  const auto has_left = [](const SeenMachine& each) {
+    return each.is_member() && !is_on_bridge(each);
+  };
+  return has_performed<BeginNetworkMove>(plan, survey) ||
+         std::ranges::any_of(survey.machines, has_left);
+}
 
 std::string notice_of_network_move(const Survey& survey) {
   const auto& pods = survey.pods_to_restart;
   return fmt::format(
       "the move to Calico stops every pod that is not on the host's network, all at once{}. They "
-      "start again with new addresses when Calico is ready, usually within two minutes; until then "
+      "start again with new addresses when Calico runs, usually within two minutes; until then "
       "they, their Services and the cluster's DNS do not respond. Disruption budgets and preStop "
-      "hooks do not apply, pods with restartPolicy Never fail, and NetworkPolicies take effect",
+      "hooks do not apply, pods with restartPolicy Never fail, and NetworkPolicies take effect, "
+      "but a pod may run without its policies until calico-node is ready on its node",
       pods.empty() ? "" : fmt::format(" ({}: {})", pods.size(), few_names(pods)));
 }
 
@@ -108,6 +127,7 @@ void add_move_to_calico(const MachinesFile& file, const Survey& survey, FleetPla
             "begin the move to Calico" +
                 (webhooks.empty() ? "" : "; suspend the webhooks of " + few_names(webhooks)),
             BeginNetworkMove()});
+  const auto first_of_outage = plan.stages.size();
   plan.add_for_each({.essential = true}, survey, [&](const SeenMachine& each) -> FleetLane {
     if (!is_on_bridge(each)) return {};
     return {{each.spec.name, "stop the pods on the built-in network, and remove it",
@@ -120,6 +140,8 @@ void add_move_to_calico(const MachinesFile& file, const Survey& survey, FleetPla
         {leader, "let Calico detect the nodes' addresses again", RestartCalico(), "calico-node"});
   add_step({leader, "wait for the pods, and remove the built-in network's objects",
             FinishNetworkMove()});
+  for (auto& stage : std::span(plan.stages).subspan(first_of_outage))
+    for (auto& lane : stage.lanes) lane.front().failure_hint = kPodsStayStopped;
 }
 
 }  // namespace kcluster

@@ -31,6 +31,14 @@ struct FinishNetworkMove {
 /// What users will notice.
 std::string notice_of_network_move(const Survey& survey);
 
+/// For a run that ends between the beginning and the end of the move.
+inline constexpr const char* kPodsStayStopped =
+    "the pods that the move to Calico stops, including the cluster's DNS, stay stopped until "
+    "Calico runs, so run `apply` again until it has finished";
+
+/// Whether this run or an earlier one has begun the move, and it has not finished.
+bool is_amid_network_move(const FleetPlan& plan, const Survey& survey);
+
 /// Machines that stand in the way of the move, and processors that are too old for Calico.
 std::vector<Finding> pod_network_faults(const MachinesFile& file, const Survey& survey);
 

@@ -24,7 +24,10 @@ std::function<bool(const Json&)> first_field_filter(const std::string& selector)
 }  // namespace
 
 std::string etcd_key(const ApiPath& path) {
-  return fmt::format("/registry/{}/{}{}", path.resource == "nodes" ? "minions" : path.resource,
+  const std::string_view calico = "crd.projectcalico.org/";
+  return fmt::format("/registry/{}{}/{}{}",
+                     path.base.find(calico) == std::string::npos ? "" : calico,
+                     path.resource == "nodes" ? "minions" : path.resource,
                      path.namespace_.empty() ? "" : path.namespace_ + "/", path.name);
 }
 

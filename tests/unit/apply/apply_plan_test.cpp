@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "config/machines.h"
 #include "phases/apply/plan/faults.h"
+#include "phases/apply/plan/network_move.h"
 #include "phases/apply/plan/planner.h"
 #include "phases/repair/plan/fleet.h"
 #include "phases/upgrade/plan/fleet.h"
@@ -14,6 +15,7 @@
 #include "plan/machines/documents.h"
 #include "plan/machines/membership.h"
 #include "plan/machines/recovery.h"
+#include "plan/machines/runtime.h"
 #include "plan/machines/setup.h"
 #include "plan/machines/survey.h"
 #include "plan/machines/together.h"
@@ -83,6 +85,24 @@ struct Site {
 };
 
 }  // namespace
+
+TEST_CASE("containerd 2 is required from v1.39 on") {
+  const Site site(1, 0);
+  CHECK_FALSE(oldest_containerd(with_version(site.file, "v1.38.0")));
+  CHECK(oldest_containerd(with_version(site.file, "v1.39.0")) == Version{2, 0, 0});
+}
+
+TEST_CASE("the move to Calico says when policies hold, and what a failure leaves stopped") {
+  Site site(1, 1);
+  site.survey.moves_to_calico = true;
+  for (auto& machine : site.survey.machines) machine.facts->has_bridge_parts = true;
+  CHECK_THAT(notice_of_network_move(site.survey), Catch::Contains("until calico-node is ready"));
+  const auto actions = plan_apply(site.file, site.survey, {}).actions();
+  REQUIRE(actions.size() == 4);
+  CHECK(actions.front().failure_hint.empty());
+  for (const auto& action : std::span(actions).subspan(1))
+    CHECK_THAT(action.failure_hint, Catch::Contains("stay stopped"));
+}
 
 TEST_CASE("new control planes join a cluster one by one, new workers side by side") {
   Site site(3, 2);

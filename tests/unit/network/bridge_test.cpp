@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "base/error.h"
+#include "base/text.h"
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
@@ -173,6 +174,49 @@ TEST_CASE("new pods get the MTU of the node's link, less the tunnel's headers") 
   share_tunnel({4789}, b.api);
   b.sync();
   CHECK(Json::parse(*b.files.read(kConflist))["plugins"][0]["mtu"] == 8950);
+}
+
+TEST_CASE("pods from before the tunnel get its MTU, inside first") {
+  Bridge b;
+  auto& programs = b.system.machine.programs;
+  programs["ip -json link show master kcluster0"] = {0, R"([
+      {"ifname": "old", "mtu": 1500, "link_index": 2, "link_netnsid": 7},
+      {"ifname": "new", "mtu": 1450, "link_index": 2, "link_netnsid": 0},
+      {"ifname": "of-no-pod", "mtu": 1500}])"};
+  programs["ip -json netns list"] = {0, R"([{"name": "cni-a", "id": 0}, {"name": "cni-b", "id": 7}])"};
+  const auto commands = [&] {
+    std::vector<std::string> lines;
+    for (const auto& change : b.system.changes())
+      if (change.kind == SystemChange::Kind::run) lines.push_back(join(change.argv, " "));
+    return lines;
+  };
+  b.sync();
+  CHECK(commands().empty());
+  share_tunnel({4789}, b.api);
+  SECTION("both ends") {
+    b.sync();
+    REQUIRE(commands().size() == 2);
+    CHECK_THAT(commands().front(), Catch::EndsWith("ip -netns cni-b link set dev if2 mtu 1450"));
+    CHECK(commands().back() == "ip link set dev old mtu 1450");
+    CHECK(b.warnings() == 0);
+  }
+  SECTION("a pod that cannot be changed keeps its link, and is warned of") {
+    programs["systemd-run"] = {1, "", "Operation not permitted"};
+    b.sync();
+    CHECK(commands().size() == 1);
+    CHECK(b.warnings() == 1);
+  }
+}
+
+TEST_CASE("a cluster that moves to Calico is told of the outage, and not to begin the move") {
+  Bridge b;
+  b.http->put("/apis/networking.k8s.io/v1/networkpolicies/deny", {{"metadata", {{"name", "deny"}}}});
+  REQUIRE(unenforced_policies({}, b.api));
+  mark_bridge_as_leaving(b.api);
+  CHECK_FALSE(unenforced_policies({}, b.api));
+  const auto findings = look_at_pod_network(b.api, logs_in(b.files), b.clock.now()).findings;
+  REQUIRE(findings.size() == 1);
+  CHECK_THAT(findings.front().what, Catch::Contains("stay stopped"));
 }
 
 TEST_CASE("a node on this segment keeps its direct route until it announces its tunnel") {
