@@ -9,8 +9,8 @@
 #include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet.h"
 #include "phases/upgrade/plan/fleet_rollback.h"
+#include "phases/upgrade/restart_watch.h"
 #include "plan/machines/differences.h"
-#include "plan/machines/few_names.h"
 #include "plan/machines/setup.h"
 #include "status/deferred_addons.h"
 
@@ -72,15 +72,14 @@ void return_to_previous(const Json& node, bool with_crio, Error& error, ActionRu
                       : kubelet + " does not work either (" + back.why + "); see: " + logs;
 }
 
-/// One may also have ended by itself.
-void warn_of_restarts(const agent::RunningContainers& before, ActionRun& run) {
-  const auto now = run.remote().call(agent::running_containers);
-  std::vector<std::string> gone;
-  for (const auto& [id, name] : before)
-    if (!now.contains(id)) gone.push_back(name);
-  if (!gone.empty())
-    run.warn("these containers have stopped or restarted during the kubelet's upgrade: " +
-             few_names(gone));
+/// An operator on any node may exit while the API server is away. With drains, all pods restart.
+RestartWatch watch_during_control_plane(ActionRun& run) {
+  std::vector<std::string> machines;
+  for (const auto& each : run.survey.machines)
+    if (!run.file.drains_for_patches && each.is_member() &&
+        !run.members.fleet.failure(each.spec.name))
+      machines.push_back(each.spec.name);
+  return {machines, run.members.fleet};
 }
 
 }  // namespace
@@ -141,6 +140,7 @@ NotYet UpgradeAddons::missing(ActionRun& run) const {
 }
 
 void UpgradeControlPlane::run(ActionRun& run) const {
+  const auto watch = watch_during_control_plane(run);
   // A run that ends early then leaves its last backup to the next one.
   if (leads && run.file.backup && run.action.machine == run.survey.leader)
     request_backup(run.remote());
@@ -150,6 +150,8 @@ void UpgradeControlPlane::run(ActionRun& run) const {
   // If that had no effect, the add-ons must not go ahead of the API server.
   if (addons == Addons::afterwards && run.remote().facts().control_plane == version)
     UpgradeAddons{version}.run(run);
+  watch.warn("the control plane's upgrade", {"etcd", "kube-apiserver", "kube-controller-manager",
+                                             "kube-scheduler", "kube-proxy", "coredns"});
 }
 
 NotYet UpgradeControlPlane::missing(ActionRun& run) const {
@@ -200,8 +202,8 @@ void UpgradeKubelet::run(ActionRun& run) const {
   const auto upgrade = node_command::upgrade_drained_node(run.file, crio);
   const bool is_installed = run.machine().facts->kubelet == version;
   send_crio(runtime, run);
-  const auto containers =
-      keeps_pods ? run.remote().call(agent::running_containers) : agent::RunningContainers();
+  const RestartWatch watch(
+      keeps_pods ? std::vector{run.action.machine} : std::vector<std::string>(), run.members.fleet);
   if (!is_installed) {
     run.step(upgrade);
     const InstallPackages package{{"kubelet"}, version};
@@ -226,7 +228,7 @@ void UpgradeKubelet::run(ActionRun& run) const {
       return_to_previous(before, !crio.empty(), error, run);
     throw;
   }
-  if (keeps_pods) warn_of_restarts(containers, run);
+  watch.warn("the kubelet's upgrade", {});
 }
 
 NotYet UpgradeKubelet::missing(ActionRun& run) const {

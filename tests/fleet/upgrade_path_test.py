@@ -242,6 +242,18 @@ class NewClusters(FleetTest):
         self.assertIn("from v1.34 to", self.refused("init", "--kubernetes-version=v1.33.4", on="c1"))
 
 
+class PatchesWithoutDrains(FleetTest):
+    def test_only_the_other_containers_that_restart_with_the_control_plane_are_named(self):
+        self.fleet.request(do="set", on="w1", has_operator=True)
+        self.fleet.file["drainForPatches"] = False
+        self.fleet.cluster["kubernetesVersion"] = "v1.35.5"
+        run = self.fleet.run(*APPLY)
+        self.assertEqual((run.exit, [each for each in run.incidents if "got another kubelet" not in each]), (0, []))
+        named = {each for each in run.events("warning") if "stopped or restarted" in each}
+        during = "w1: these containers have stopped or restarted during the control plane's upgrade"
+        self.assertEqual(named, {f"{during}: operator/operator/operator"})
+
+
 class Runtimes(FleetTest):
     def setUp(self):
         super().setUp()
@@ -256,10 +268,12 @@ class Runtimes(FleetTest):
         self.assertEqual((runtimes(self.fleet), leftovers(self.fleet)), ({"containerd://2.0.1"}, []))
         self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
 
-    def test_a_version_that_needs_containerd_2_brings_it(self):
+    def test_the_upgrade_to_v1_38_leaves_containerd_1_alone(self):
         self.fleet.cluster["kubernetesVersion"] = "v1.38.0-rc.0"
         self.fleet.file["install"] = "packages"
-        self.assertIn("./input containerd 2.0 --check", " ".join(self.fleet.run(*APPLY, "--dry-run").programs))
+        programs = " ".join(self.fleet.run(*APPLY, "--dry-run").programs)
+        self.assertIn("./input v1.38.0-rc.0 --check", programs)
+        self.assertNotIn("./input containerd", programs)
 
     def test_one_that_the_kubelet_does_not_report_is_reverted_before_the_kubelet_changes(self):
         self.fleet.file["containerdVersion"] = "2.2"

@@ -141,7 +141,17 @@ class Runtime : public Cri {
         each.exit_code = 1;
         each.finished = computer_.site.clock.now().time_since_epoch().count();
       }
+    if (computer_.has_operator) all.push_back(operator_container());
     return all;
+  }
+
+  Container operator_container() const {
+    Container container;
+    container.pod_namespace = container.pod_name = container.name = container.id = "operator";
+    container.state = Container::State::running;
+    for (const auto* each : computer_.site.control_planes)
+      container.id += std::to_string(std::ranges::count(each->history, "stop kube-apiserver"));
+    return container;
   }
 
   bool has_image(const std::string& image) const override {

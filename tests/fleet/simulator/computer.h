@@ -88,7 +88,8 @@ class Computer {
   std::int64_t etcd_free_bytes = 0;
   std::string runtime_version = "containerd://2.2.0", previous_runtime_version;
   bool has_network_pod = false;
-  Words history;  ///< each start of its kubelet, end of a pod and change of its runtime
+  bool has_operator = false;  ///< a container that restarts whenever an API server stops
+  Words history;              ///< each start of its kubelet, end of a pod and change of its runtime
   std::optional<Kubelet> kubelet;
   Time kubelet_stopped;
   Json node_patch = Json::object();       ///< a merge patch for what its kubelet reports

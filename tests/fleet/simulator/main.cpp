@@ -127,6 +127,7 @@ class Simulator {
     computer.broken_kubelet = request.value("broken_kubelet", computer.broken_kubelet);
     computer.disk_bytes = request.value("disk_bytes", computer.disk_bytes);
     computer.lacks_libcurl = request.value("lacks_libcurl", computer.lacks_libcurl);
+    computer.has_operator = request.value("has_operator", computer.has_operator);
     computer.drops_pod_packets = request.value("drops_pod_packets", computer.drops_pod_packets);
     computer.etcd_free_bytes = request.value("etcd_free_bytes", computer.etcd_free_bytes);
     return {};
