@@ -86,7 +86,7 @@ void plan_hooks(const AddonSpec& spec, const AddonContent& content, Planning& pl
                 AddonChange& change) {
   for (const auto& given : content.rendered.hooks) {
     if (!runs_at(given, content.installed ? "upgrade" : "install")) continue;
-    const auto hook = planning.cluster.placed(object_identity(given));
+    const auto hook = planning.cluster.placed(given);
     const auto live = planning.cluster.read(hook);
     const bool replaces = !live.is_null() && string_in(hook, "/kind") != "CustomResourceDefinition";
     const auto verdict = replaces ? planning.guard.judge(live, Purpose::hook) : DeletionVerdict();

@@ -20,7 +20,7 @@ constexpr const char* kHookEvents = "/metadata/annotations/helm.sh~1hook";
 
 void add_rendered(const std::string& text, const std::string& name, const std::string& space,
                   Release& release) {
-  for (auto& object : parse_objects(text, "the release " + name)) {
+  for (auto& object : parse_objects(text, "the release " + name, GeneratedNames::allowed)) {
     if (string_in(object, "/metadata/namespace").empty()) object["metadata"]["namespace"] = space;
     auto& list = value_in(object, kHookEvents).is_null() ? release.objects : release.hooks;
     list.push_back(std::move(object));
@@ -74,7 +74,7 @@ Release parse_release(const Json& document) {
     release.source["templates"][string_in(each, "/name")] = value_in(each, "/data");
   const auto name = string_in(document, "/name"), space = string_in(document, "/namespace");
   add_rendered(string_in(document, "/manifest"), name, space, release);
-  // A hook may leave its name to the server. It is then always a new object.
+  // Helm reads a hook only when it runs it, so one that never runs may be invalid.
   for (const auto& hook : list_in(document, "/hooks"))
     attempt([&] { add_rendered(string_in(hook, "/manifest"), name, space, release); });
   return release;

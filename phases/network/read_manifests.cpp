@@ -6,6 +6,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "http/tls_errors.h"
 #include "kube/resource.h"
 #include "pki/digest.h"
 #include "plan/network_release.h"
@@ -27,6 +28,13 @@ namespace {
 
 constexpr std::chrono::minutes kDownloadLimit{5};
 
+/// Whether a proxy, or the lack of one, may be the cause.
+bool is_about_the_connection(const Error& error) {
+  return dynamic_cast<const Silence*>(&error) != nullptr ||
+         dynamic_cast<const UntrustedCertificate*>(&error) != nullptr ||
+         dynamic_cast<const NoTls*>(&error) != nullptr;
+}
+
 Response fetch(const ManifestSource& source, const Ports& ports) {
   const auto& url = source.location;
   const auto path = std::min(url.find_first_of("/?", url.find("//") + 2), url.size());
@@ -41,9 +49,12 @@ Response fetch(const ManifestSource& source, const Ports& ports) {
   } catch (const Interrupted&) {
     throw;
   } catch (const Error& error) {
+    const std::string remedy = is_about_the_connection(error) || error.remedy.empty()
+                                   ? "set https_proxy if this machine needs a proxy, and "
+                                     "SSL_CERT_FILE for a CA that it does not trust"
+                                   : error.remedy;
     throw Error(fmt::format("cannot download {}: {}", source.name(), error.what()),
-                "set https_proxy if this machine needs a proxy, and SSL_CERT_FILE for a CA that "
-                "it does not trust; or download the manifest and name the file");
+                remedy + "; or download the manifest and name the file");
   }
 }
 
@@ -124,10 +135,17 @@ NetworkManifest read_manifest(const ManifestSource& source, const Ports& ports) 
   return manifest;
 }
 
-std::vector<Json> parse_objects(std::string_view text, const std::string& name) {
+std::vector<Json> parse_objects(std::string_view text, const std::string& name,
+                                GeneratedNames generated) {
   std::vector<Json> objects;
-  for (auto& document : read_manifest_yaml(text, name))
-    add_object(std::move(document.root), fmt::format("{}:{}", name, document.line), objects);
+  for (auto& document : read_manifest_yaml(text, name)) {
+    auto& object = document.root;
+    const auto prefix = string_in(object, "/metadata/generateName");
+    if (generated == GeneratedNames::allowed && !prefix.empty() &&
+        string_in(object, "/metadata/name").empty())
+      object["metadata"]["name"] = prefix + "*";
+    add_object(std::move(object), fmt::format("{}:{}", name, document.line), objects);
+  }
   return objects;
 }
 

@@ -11,9 +11,13 @@ class WrongChecksum : public Error {
   using Error::Error;
 };
 
+/// Whether an object may have only a generateName. It then gets that prefix and "*" as its name.
+enum class GeneratedNames { refused, allowed };
+
 /// The API objects in a manifest's text, with lists unpacked and without the fields that a server
 /// adds. Of a key that stands twice the last one counts. Throws Error for anything but objects.
-std::vector<Json> parse_objects(std::string_view text, const std::string& name);
+std::vector<Json> parse_objects(std::string_view text, const std::string& name,
+                                GeneratedNames generated = GeneratedNames::refused);
 
 /// The CAs that CURL_CA_BUNDLE or SSL_CERT_FILE names; "": the system's count.
 std::string user_authorities(const Ports& ports);

@@ -7,6 +7,7 @@
 #include "base/json_in.h"
 #include "base/yaml.h"
 #include "phases/addons/content.h"
+#include "phases/addons/helm.h"
 #include "phases/addons/sources.h"
 #include "phases/network/read_manifests.h"
 #include "phases/setup/bundle_source.h"
@@ -90,6 +91,7 @@ class WorkloadFetch {
              "bundle.images");
       for (const auto& each : content.objects) add_objects({each.object}, name);
       add_objects(content.rendered.hooks, name);
+      if (!spec.chart.empty()) add_upgrade_of(addon, name);
       if (content.render_failure)
         warn(name + " cannot be rendered without a cluster, so list its images in bundle.images: " +
              content.render_failure->what());
@@ -101,8 +103,8 @@ class WorkloadFetch {
   std::set<std::string> images;
 
  private:
-  void warn(const std::string& text) const {
-    tell(ports_.tell, {Event::Kind::warning, "bundle", text});
+  void warn(const std::string& text) {
+    if (warned_.insert(text).second) tell(ports_.tell, {Event::Kind::warning, "bundle", text});
   }
 
   void add_download(const std::string& source, const std::string& name, const std::string& bytes) {
@@ -118,6 +120,16 @@ class WorkloadFetch {
     for (const auto& image : release.operator_images()) images.insert(image);
   }
 
+  /// A chart may have other hooks and objects for an upgrade. If it needs the cluster to render
+  /// them, `apply` names their images before it changes anything.
+  void add_upgrade_of(const ListedAddon& addon, const std::string& owner) {
+    const auto upgrade =
+        attempt([&] { return Helm(addon, file_, ports_).render_templates(Release()); });
+    if (!upgrade) return;
+    add_objects(upgrade->objects, owner);
+    add_objects(upgrade->hooks, owner);
+  }
+
   void add_objects(const std::vector<Json>& objects, const std::string& owner) {
     for (const auto& object : objects)
       for (const auto& image : pod_images(object)) {
@@ -128,7 +140,7 @@ class WorkloadFetch {
   }
 
   /// kubectl downloads what it names, and builds it again at every `apply`.
-  void warn_of_remote_parts(const Path& directory, std::set<Path>& visited) const {
+  void warn_of_remote_parts(const Path& directory, std::set<Path>& visited) {
     if (!visited.insert(ports_.files.resolved(directory)).second) return;
     for (const auto* name : {"kustomization.yaml", "kustomization.yml", "Kustomization"}) {
       const auto read = attempt([&] {
@@ -154,6 +166,7 @@ class WorkloadFetch {
   Ports recording_;
   DownloadCache& cache_;
   SiteContents& contents_;
+  std::set<std::string> warned_;
 };
 
 }  // namespace

@@ -5,7 +5,9 @@
 #include "base/json_in.h"
 #include "host/memory_clock.h"
 #include "http/memory_http.h"
+#include "phases/addons/plan_step.h"
 #include "phases/addons/records.h"
+#include "plan/pod_images.h"
 
 namespace kcluster {
 namespace {
@@ -94,6 +96,14 @@ class ShopCluster {
     return plan_prune_step("shop", is_listed, nullptr, planning);
   }
 
+  AddonChange plan_upgrade(const Release& rendered) {
+    Planning planning(cluster_, plan);
+    ListedAddon addon;
+    addon.spec.name = addon.spec.chart = "shop";
+    return plan_addon_step(addon, {.installed = Release(), .runs_helm = true, .rendered = rendered},
+                           planning);
+  }
+
   void prune(const AddonChange& shown) { prune_addon(shown, false, plan, leader_, clock_); }
   bool has(const Json& each) { return !cluster_.read(each).is_null(); }
 
@@ -115,6 +125,21 @@ Titles deleted_by(const AddonChange& step) {
 }
 
 }  // namespace
+
+TEST_CASE("the plan of an upgrade knows the images of its hooks, also of those without a name") {
+  const std::string name = GENERATE("name", "generateName");
+  const Json hook{
+      {"apiVersion", "v1"},
+      {"kind", "Pod"},
+      {"metadata", {{name, "migrate"}, {"annotations", {{"helm.sh/hook", "pre-upgrade"}}}}},
+      {"spec", {{"containers", {{{"image", "example.com/migrate:2"}}}}}}};
+  const auto step = ShopCluster().plan_upgrade(
+      parse_release({{"namespace", "shop"}, {"hooks", {{{"manifest", hook.dump()}}}}}));
+  REQUIRE(step.objects.size() == 1);
+  const auto images = pod_images(step.objects.front().object);
+  REQUIRE(images.size() == 1);
+  CHECK(images.front().name == "example.com/migrate:2");
+}
 
 TEST_CASE("a custom resource is deleted before its operator, and the rest in reverse") {
   ShopCluster shop;

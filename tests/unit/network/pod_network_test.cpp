@@ -177,6 +177,24 @@ TEST_CASE("the API server's size limit holds for each object, not for the file")
   CHECK_THROWS_WITH(n.apply({config_map(3200000)}), Catch::Contains("ConfigMap a is larger"));
 }
 
+TEST_CASE("a download advises a proxy only if the way to the server may be the cause") {
+  Network n;
+  const auto remedy_after = [&](const auto& failure) {
+    const Dial dial = [&](const Endpoint&) -> std::shared_ptr<Http> { throw failure; };
+    Ports ports{n.files, n.system, n.clock, n.report, dial};
+    ports.environment = [](const auto&) { return std::optional<std::string>(); };
+    try {
+      read_manifest({"https://example.org/network.yaml"}, ports);
+    } catch (const Error& error) {
+      return error.remedy;
+    }
+    return std::string();
+  };
+  CHECK_THAT(remedy_after(Silence("no response")), Catch::StartsWith("set https_proxy"));
+  CHECK_THAT(remedy_after(Error("cannot load libcurl", "install it")),
+             Catch::StartsWith("install it"));
+}
+
 TEST_CASE("a manifest that does not exist or is empty is the user's mistake") {
   Network n;
   CHECK_THROWS_WITH(n.apply({"# nothing\n"}), Catch::Contains("contains no objects"));
