@@ -69,6 +69,11 @@ Findings check_programs(const CheckPlan& plan, const ReadPorts& look) {
       out.push_back(error(named("FileExisting", std::string(program.name)),
                           fmt::format("the program {} is missing; {}", program.name, program.why),
                           fmt::format("`apt-get install -y {}`", program.package)));
+  if (!in_path(look, "iptables"))
+    out.push_back(warning(named("FileExisting", "iptables"),
+                          "the program iptables is missing; without it, pods with a hostPort may "
+                          "not start, and clients lose connections when an API server restarts",
+                          "`apt-get install -y iptables`"));
   const auto& version = plan.kubernetes_version;
   if (version.value() && find_minor(*version.value()) && does(version, Trait::needs_getent) &&
       !in_path(look, "getent"))

@@ -7,22 +7,13 @@
 #   needed REQUEST...
 #       On a machine, with KCLUSTER_PACKAGES. It prints "file SHA256" for each package that the machine lacks, and
 #       "missing REQUEST REASON" for what the bundle cannot install there. If the machine's own packages are the
-#       cause, it prints "broken REASON" instead. It changes nothing.
+#       cause, it prints "broken REASON" instead, and it fails if its holds or apt's settings are. It changes nothing.
 #
 # A request is a package's name, or kubelet:1.36.3, cri-o:1.36, or containerd:2.0 for at least that version.
 # shellcheck source=scripts/setup-common.sh
 declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh"
 
 mirrors=()
-cache_options=()
-
-has_version() { # PACKAGE OLDEST
-  local version
-  while read -r version; do
-    if dpkg --compare-versions "${version#*:}" ge "$2"; then return 0; fi
-  done < <(apt-cache "${cache_options[@]}" show "$1" 2>/dev/null | sed -n 's/^Version: //p')
-  return 1
-}
 
 # Leaves the files in `apt_said`.
 list_files() { # PACKAGE...
@@ -38,8 +29,10 @@ list_needed() { # REQUEST
       packages=("kubelet=$version-*")
       if [ ! -e /etc/kubernetes/kubelet.conf ] || installed kubectl; then packages+=("kubectl=$version-*"); fi
       if [ ! -e /etc/kubernetes/kubelet.conf ] && ! command -v crictl >/dev/null; then packages+=(cri-tools); fi
+      if is_iptables_due; then packages+=(iptables); fi
       list_files --no-remove --reinstall "${packages[@]}"
       ;;
+    containerd) list_files --no-remove --reinstall "$(containerd_package)" ;;
     # upgrade-runtime.sh judges what these two would remove.
     cri-o:*) list_files "cri-o=$version.*" ;;
     containerd:*)
@@ -54,19 +47,45 @@ list_needed() { # REQUEST
   esac
 }
 
+list_needed_with() { # REQUEST APT-OPTION...
+  local bundle_options=("${bundle_options[@]}" "${@:2}")
+  list_needed "$1"
+}
+
+# Of the packages on hold, prints those that apt has just listed. The set-up scripts move Kubernetes' own anyway.
+listed_holds() {
+  sed -nE "s/^'file:[^ ]+ ([^_ ]+)_.*/\1/p" <<<"$apt_said" | grep -xFf <(apt-mark "${bundle_options[@]}" showhold) |
+    grep -vxE 'kubelet|kubectl' | xargs
+}
+
+# Fails if the request would succeed but for a decision on this machine.
+refuse_holds_and_pins() { # REQUEST REASON
+  local holds
+  if list_needed_with "$1" --ignore-hold && holds=$(listed_holds); then
+    fail "${1/:/ } needs another version of ${holds// /, }, which is on hold" \
+      "a new bundle would not help; if the hold may go, run \`apt-mark unhold $holds\` there"
+  fi
+  if list_needed_with "$1" --ignore-hold -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null; then
+    fail "apt's preferences forbid a package that ${1/:/ } needs: $2" \
+      "a new bundle would not help; remove that pin from /etc/apt/preferences or /etc/apt/preferences.d there"
+  fi
+}
+
 needed() {
   local request reason
-  cache_options=("${bundle_options[@]}")
   for request in "$@"; do
     if list_needed "$request"; then
       sed -nE "s,^'file:.*/([0-9a-f]{64})[.]deb' .*,file \\1,p" <<<"$apt_said"
       continue
     fi
     reason=$(sed -nE '/^E: |^ .*(Depends|Breaks|Conflicts):/p; /will be REMOVED/{N;p}' <<<"$apt_said" | tr -s ' \n' ' ')
-    if apt-get "${bundle_options[@]}" --simulate check >/dev/null 2>&1; then
+    if apt_get check --simulate >/dev/null; then
+      refuse_holds_and_pins "$request" "$reason"
       echo "missing $request $reason"
-    else
+    elif [[ $apt_said =~ Unmet\ dependencies|dpkg\ was\ interrupted|needs\ to\ be\ reinstalled ]]; then
       echo "broken $reason"
+    else
+      fail "apt does not work there:"$'\n'"$(last_lines "$apt_said")" "a new bundle would not help; correct what apt reports"
     fi
   done
 }
@@ -119,7 +138,8 @@ set_up_apt() {
 
 update_lists() {
   apt_get update >/dev/null || fail "apt could not read the lists of packages:"$'\n'"$(last_lines "$(grep -E '^[EW]: ' <<<"$apt_said")")" \
-    "check that this computer reaches those servers; the file can name a proxy, and bundle.aptMirrors"
+    "$(expired_key_remedy "$apt_said" ||
+      echo "check that this computer reaches those servers; the file can name a proxy, and bundle.aptMirrors")"
 }
 
 add_files() { # PACKAGE...
@@ -143,6 +163,14 @@ add_containerd() { # OLDEST
     return
   fi
   add_files containerd.io
+}
+
+# For a file that names no containerdVersion. Machines that already have the distribution's package keep it.
+add_default_containerd() {
+  local problem
+  ! distributions_containerd_pins || return 0
+  problem=$(add_containerd 2.0 2>&1) || fail "the containerd of $id $codename lets the kubelet delete pinned images, and \
+Docker's cannot be had:"$'\n'"$(last_lines "$problem")" "correct that, or accept the risk with \`containerdVersion: \"1.6\"\` in the file"
 }
 
 resolve() {
@@ -171,12 +199,13 @@ resolve() {
   for request in "$@"; do
     version=${request#*:}
     case $request in
-      kubelet:*) add_files "kubelet=$version-*" "kubectl=$version-*" cri-tools ;;
+      kubelet:*) add_files "kubelet=$version-*" "kubectl=$version-*" cri-tools iptables ;;
       cri-o:*) add_files "cri-o=$version.*" ;;
       containerd:*) add_containerd "$version" ;;
       *) add_files "$request" ;;
     esac
   done
+  if [[ " $* " == *" containerd "* && $* != *containerd:* ]]; then add_default_containerd; fi
   sort -u -k 1,2 -o files files
   awk '{ print $1 "=" $2 }' files | xargs apt-cache show >controls
 }

@@ -9,6 +9,8 @@ checking=         # with private sources: apt's lists and keys are private, too
 apt_root=/etc/apt # where apt reads its sources; see use_private_sources
 apt_said=         # the output of the last apt command
 update_problems=  # the warnings and errors of the last `apt-get update`
+key_remedy=       # for an expired key among those
+newest_keys=      # the projects whose stored key is now the newest that they publish
 lock_limit=600    # seconds; cloud-init and unattended-upgrades keep apt busy on a new machine
 bundled=${KCLUSTER_PACKAGES:-} # a directory with a bundle's packages, which is then apt's only source
 
@@ -122,6 +124,24 @@ last_lines() { # TEXT
   sed -E '/^\s*$/d; s,://[^/@ ]+@,://,g; s/^/    /' <<<"$1" | tail -n 12
 }
 
+# Prints a remedy if apt has rejected a project's repository for its expired key, in the words of gpgv or of sqv.
+expired_key_remedy() { # OUTPUT
+  local name url
+  for name in kubernetes cri-o docker; do
+    url=$(last_lines "$(grep -E 'EXPKEYSIG|Expired on' <<<"$1" | grep -E "$(repository_pattern $name)")" |
+      grep -oE 'https?://[^ ]+' | sed -n 1p) || continue
+    if [[ " $newest_keys " == *" $name "* ]]; then
+      echo "the fault is with the repository $url, not with this machine: even the newest key that its project publishes has \
+expired. Try again once the project has extended it; a bundle that was created earlier needs no key"
+    else
+      echo "the stored key of $url has expired, and was not renewed: get its current key from whoever runs that repository, \
+and put it into the file that signed-by names in apt's sources"
+    fi
+    return
+  done
+  return 1
+}
+
 fail_apt() { # ERROR REMEDY
   local remedy=$2
   case $apt_said in
@@ -131,6 +151,8 @@ fail_apt() { # ERROR REMEDY
       remedy="a repository has a version 3 signature, which this apt has rejected since 2026-02-01. Use a mirror that \
 signs it anew; or copy /usr/share/apt/default-sequoia.config to /etc/crypto-policies/back-ends/apt-sequoia.config, and give \
 signature.v3 a later date there"
+    elif [ -n "$key_remedy" ]; then
+      remedy=$key_remedy
     elif [[ $update_problems =~ resolv|[Cc]onnect|unreachable ]]; then
       remedy="make those servers reachable; in a Machines file, \`proxy\` names a proxy, and \`install: bundle\` needs no network"
     elif [ -n "$update_problems" ]; then
@@ -147,13 +169,46 @@ update_package_lists() {
   apt_get update || [[ $apt_said != *"Could not get lock"* ]] || fail_apt "apt-get update failed" ""
   # the line after an "Err:" has the reason, such as a 404 or an untrusted certificate
   update_problems=$(last_lines "$(sed -nE '/^Err:[0-9]+ http/{N;p}; /^[EW]: /p' <<<"$apt_said")")
+  key_remedy=$(expired_key_remedy "$apt_said") || true
   [ -z "$update_problems" ] || warn "apt-get update reported problems:"$'\n'"$update_problems"
   updated=1
 }
 
-# With these apt reads no source, list or cache of the machine's, and leaves them as they are.
+# With these apt reads no source, list or cache of the machine's, and leaves them as they are. It would fail on a default
+# release that no source has.
 bundle_options=(--with-source="$bundled/Packages" -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null
-  -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o APT::Sandbox::User=root)
+  -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o APT::Sandbox::User=root -o APT::Default-Release=)
+
+in_bundle() { # PACKAGE
+  grep -qsxF "Package: $1" "$bundled/Packages"
+}
+
+has_version() { # PACKAGE OLDEST
+  local version
+  while read -r version; do
+    if dpkg --compare-versions "${version#*:}" ge "$2"; then return 0; fi
+  done < <(apt-cache ${bundled:+"${bundle_options[@]}"} show "$1" 2>/dev/null | sed -n 's/^Version: //p')
+  return 1
+}
+
+# An older one lets the kubelet delete pinned images, which a machine without a registry cannot pull again.
+distributions_containerd_pins() {
+  has_version containerd 1.7.10
+}
+
+# The package for a machine that has no containerd. Docker's would remove the distribution's runc.
+containerd_package() {
+  if [ -n "$bundled" ] && in_bundle containerd.io && ! distributions_containerd_pins && ! installed runc; then
+    echo containerd.io
+  else
+    echo containerd
+  fi
+}
+
+# The kubelet's package only recommends iptables, so a bundle of kcluster 0.4 may lack it.
+is_iptables_due() {
+  ! installed iptables && ! command -v iptables >/dev/null && { [ -z "$bundled" ] || in_bundle iptables; }
+}
 
 apt_get() { # VERB ARGUMENT...
   local private=()
@@ -372,6 +427,7 @@ refresh_key() { # NAME MINOR KEYRING any|same
     problem="$url is not a public key; a proxy may have intercepted the request"
   elif [ "$4" = any ] || [ "$(key_identity "$key")" = "$(key_identity "$keyring")" ]; then
     [ -z "$2" ] || extend_key "$1" "$2" "$key"
+    newest_keys+=" $1"
     if [[ $keyring == *.asc ]]; then
       put "$keyring" <"$key" || true
     elif [ "$(binary_key "$key" | sha256sum)" != "$(sha256sum 2>/dev/null <"$keyring")" ]; then

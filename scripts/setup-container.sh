@@ -148,7 +148,7 @@ net.ipv6.conf.default.forwarding = 1" "enable IPv6: remove ipv6.disable=1 from t
 # The distribution's package would replace Docker's containerd.io, and remove Docker with it.
 install_containerd() {
   if [ "$from" = distribution ]; then
-    command -v containerd >/dev/null || install_packages containerd
+    command -v containerd >/dev/null || install_packages "$(containerd_package)"
   elif ! installed containerd.io; then
     add_repository docker
     install_packages containerd.io

@@ -6,6 +6,7 @@ Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that a
 24.04 and 26.04, Debian 12 and 13; as root):
   VERSION          v1.36 (its newest patch) or v1.36.3 (that one), newer or older than what is installed
   swap             switched off, now and at every boot: the kubelet does not start with it
+  iptables         from the distribution, if it is missing: host ports and kcluster's restarts of API servers need it
   hold             kubelet and kubectl stay at their version until a cluster's upgrade moves them
 
   --keep-swap      leave swap on, for a kubelet with failSwapOn: false
@@ -15,9 +16,9 @@ Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that a
   --check          only check that the repository has the packages; change nothing
   --dry-run        say what would be done, change nothing
 
-On a node of a cluster it changes only the version of the kubelet, and of kubectl if that is installed; swap and apt's
-sources stay as they are, and any system with apt will do. It can be run again at any time. kcluster comes as its own
-package."
+On a node of a cluster it adds only iptables, and changes the version of the kubelet, and of kubectl if that is installed;
+swap and apt's sources stay as they are, and any system with apt will do. It can be run again at any time. kcluster comes
+as its own package."
 # shellcheck source=scripts/setup-common.sh
 declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # `kcluster apply` may send both as one text
 
@@ -117,18 +118,21 @@ install_downloaded() { # PACKAGE...
 }
 
 install_tools() {
-  local packages
+  local packages=()
   if [ -n "$reinstall" ] || ! up_to_date; then
     add_kubernetes_repository
     mapfile -t packages < <(wanted)
     [ -z "$reinstall" ] || packages+=(--reinstall)
-    if [ -n "$checking" ]; then
-      apt_install "${packages[@]}" --simulate
-    elif [ -n "$download_only" ]; then
-      apt_install "${packages[@]}" --download-only
-    else
-      install_downloaded "${packages[@]}" || apt_install "${packages[@]}"
-    fi
+  fi
+  if [ -z "$only_kubectl" ] && is_iptables_due; then packages+=(iptables); fi
+  if [ ${#packages[@]} = 0 ]; then
+    return
+  elif [ -n "$checking" ]; then
+    apt_install "${packages[@]}" --simulate
+  elif [ -n "$download_only" ]; then
+    apt_install "${packages[@]}" --download-only
+  else
+    install_downloaded "${packages[@]}" || apt_install "${packages[@]}"
   fi
 }
 
@@ -167,6 +171,9 @@ else
   if [ -n "$keep_swap" ]; then allow_swap; else swap_off; fi
   install_tools
   install_crictl
+fi
+if [ -n "$bundled" ] && ! in_bundle iptables && ! command -v iptables >/dev/null; then
+  warn "the bundle lacks iptables; one that this kcluster creates has it"
 fi
 hold
 enable_unit kubelet.service

@@ -27,6 +27,7 @@ SixthReleaseData SixthReleaseSite""".split()
 # Further groups of the lab's components, and who needs them.
 PARTS = {
     "client": _TENANTS,
+    "containerd": ["BareAndOffline"],
     "e2e": _KUBEADM_SUITE,
     "path": _OLD_CLUSTERS,
     "inherited": ["Inherited", "InheritedRestored"],

@@ -131,12 +131,11 @@ void survey_bundled_images(const MachinesFile& file, Fleet& fleet, Survey& surve
       fleet.warn(name, "its runtime starts every pod with " + image +
                            ", which nothing could bring back; " + how_to_supply({image}, file));
     if (survey.nodes.contains(name) && ignores_pinned_images(survey.nodes.at(name)) &&
-        !oldest_containerd(file))
+        runtime_upgrades(file, machine, survey.nodes.at(name), {}).empty())
       fleet.warn(
           name,
           "its containerd is too old to pin images, so on a full disk the kubelet may delete "
-          "some that only the next apply brings back; set `containerdVersion: \"2\"`, and "
-          "create the bundle again");
+          "some that only the next apply brings back; set `containerdVersion: \"2\"`");
   }
 }
 

@@ -67,7 +67,7 @@ def machine_folders(more: Sequence[str]) -> list[Path]:
 
 def debian_packages() -> Path:
     """A folder with all that an empty Debian 12 would need to become a node."""
-    wanted = ("containerd", "iptables", "haproxy", "keepalived", "skopeo", "libcurl4")
+    wanted = ("containerd", "iptables", "haproxy", "keepalived", "skopeo", "libcurl4", "curl")
     return layers.ensure("mirror", [rootfs.ensure()], wanted, ()) / "srv/mirror"
 
 

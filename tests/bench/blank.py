@@ -14,7 +14,7 @@ from kclab.settings import CACHE, CONTROL, KUBERNETES, PACKAGE, WORKERS
 from kclab.shell import run
 from kclab.systems import BARE, System
 from live.changes import sh
-from live.internet import Internet
+from live.internet import DEBIAN_FROM_SERVER, Internet
 from live.ssh_site import APPLY, Site
 from live.systems_test import PREPARED
 from servers import repository
@@ -22,8 +22,6 @@ from servers import repository
 MEGABITS = 100
 MINOR = KUBERNETES.rpartition(".")[0]
 SOURCE = f"https://{repository.KUBERNETES.format(minor=MINOR)}"
-DEBIAN_FROM_SERVER = """/usr/local/lib/lab-modules; rm -r /srv/packages
-echo 'deb https://deb.debian.org/debian bookworm main' >/etc/apt/sources.list.d/packages.list"""
 # Only a control plane gets kubectl, as with kcluster.
 INSTALL = f"""sysctl -w net.ipv4.ip_forward=1
 mkdir -p /etc/apt/keyrings; curl -fsS {SOURCE}/Release.key -o /etc/apt/keyrings/kubernetes.asc

@@ -48,6 +48,8 @@ class BundleForAFile(unittest.TestCase):
         debian |= {"libcurl4": ""}
         for name, depends in (debian | {"libc6": "", "emacs": ""}).items():
             repository.pack(served / repository.DEBIAN, name, "1:1.6", {}, depends, architecture="all")
+        repository.pack(served / repository.DOCKER, "containerd.io", "2.2.1", {}, "libc6", architecture="all")
+        repository.sign(served / repository.DOCKER, key, "bookworm")
         cls.keyring = repository.publish_debian(served, key)
         repository.publish_kubernetes(served, key, (OLD, NEW), real=False)
         for image in (*images_of(OLD), *images_of(NEW), "registry.k8s.io/etcd:3.5.32-0"):
@@ -121,6 +123,7 @@ class BundleForAFile(unittest.TestCase):
         made = self.create()
         debian = [f"{name} 1:1.6" for name in ("containerd", "haproxy", "iptables", "libc6", "libcurl4", "runc")]
         own = ["cri-tools 1.37.0", "kubectl 1.34.3", "kubelet 1.34.3", "kubernetes-cni 1.9.1"]
+        own += ["containerd.io 2.2.1"]  # Debian 12's ignores pins
         self.assertEqual(self.packages(made), sorted(debian + own))
         workloads = ["docker.io/library/busybox:latest", f"quay.io/shop/web@{self.digest}"]
         self.assertCountEqual([each["name"] for each in made["images"]], images_of(NEW) + workloads)
@@ -331,11 +334,39 @@ class BundleForAFile(unittest.TestCase):
 
     def test_a_newer_containerd_comes_from_docker_and_cri_o_comes_with_skopeo(self):
         self.document["containerdVersion"] = "2"
-        repository.pack(self.served / repository.DOCKER, "containerd.io", "2.2.1", {}, "libc6")
-        repository.sign(self.served / repository.DOCKER, self.key, "bookworm")
         repository.publish_cri_o(self.served, self.key, "v1.34")
         wanted = {"containerd 1:1.6", "containerd.io 2.2.1", "cri-o 1.34.0", "skopeo 1:1.6"}
         self.assertLess(wanted, set(self.packages(self.create("--runtime", "cri-o"))))
+
+    def test_a_containerd_that_ignores_pins_is_the_only_one_just_if_the_file_asks_for_it(self):
+        docker = self.served / repository.DOCKER
+        self.addCleanup(docker.rename(docker.with_name("away")).rename, docker)
+        self.assertRegex(self.refused(), '(?s)download.docker.com.*try: .*containerdVersion: "1.6"')
+        self.document["containerdVersion"] = "1.6"
+        self.assertEqual([each for each in self.packages(self.create()) if "containerd" in each], ["containerd 1:1.6"])
+
+    def test_a_key_that_its_project_has_let_expire_is_the_repositorys_fault(self):
+        published = self.served / repository.KUBERNETES.format(minor="v1.34") / "Release.key"
+        self.addCleanup(published.write_bytes, self.key.current)
+        published.write_bytes(self.key.expired)
+        self.assertIn("try: the fault is with the repository https://pkgs.k8s.io/", self.refused())
+
+    @real_servers.required
+    def test_it_holds_the_images_of_hooks_that_only_an_upgrade_has_or_that_have_no_name(self):
+        def hook(name, metadata):
+            registry.publish_small_image(self.served, f"quay.io/shop/{name}:1")
+            pod = {"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [{"image": f"quay.io/shop/{name}:1"}]}}
+            return json.dumps(pod | {"metadata": metadata | {"annotations": {"helm.sh/hook": "pre-upgrade"}}}, indent=1)
+
+        templates = self.home / "chart/templates"
+        templates.mkdir(parents=True)
+        (self.home / "chart/Chart.yaml").write_text("{apiVersion: v2, name: shop, version: 1.0.0}")
+        (templates / "a.yaml").write_text(f"{{{{if .Release.IsUpgrade}}}}{hook('migrate', {'name': 'a'})}{{{{end}}}}")
+        (templates / "b.yaml").write_text(hook("unnamed", {"generateName": "b-"}))
+        (self.home / "helm").symlink_to(real_servers.from_conda("kubernetes-helm", "helm"))
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.home}:{os.environ['PATH']}"))
+        self.document["addons"] = [{"name": "shop", "chart": "./chart"}]
+        self.assertLess({"quay.io/shop/migrate:1", "quay.io/shop/unnamed:1"}, set(self.names(self.create())))
 
     def test_each_architecture_gets_its_own_packages_and_images(self):
         place = self.served / repository.KUBERNETES.format(minor="v1.34")
@@ -346,7 +377,7 @@ class BundleForAFile(unittest.TestCase):
         flags = ["--system", "debian-12/arm64"]
         self.assertIn("not available for linux/arm64", self.refused(*flags, "--image", "quay.io/shop/intel:1"))
         amd64, arm64 = ({each["name"] for each in system["packages"]} for system in self.create(*flags)["systems"])
-        self.assertEqual((amd64 - arm64, arm64 - amd64), ({"kubernetes-cni", "iptables"}, set()))
+        self.assertEqual((amd64 - arm64, arm64 - amd64), ({"kubernetes-cni"}, set()))
         self.assertIn("linux/amd64, linux/arm64", self.bundle("verify", "site.tar"))
 
     @unittest.skipUnless(PUBLISHED.is_dir(), f"{OPTIONAL}the published manifests are not in ../shared/manifests")

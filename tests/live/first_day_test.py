@@ -1,17 +1,24 @@
 """What users' machines and networks lack, and what a Machines file adds to a node."""
 
+import json
 import re
 import unittest
+from pathlib import Path
 
 import yaml
 
-from kclab.settings import CONTROL, WORKERS
+import real_servers
+from kclab.settings import CONTROL, KUBERNETES, WORKERS
 from kclab.shell import wait
+from kclab.systems import BARE, System
 from live.changes import kcluster, sh
 from live.clusters import own_lab
-from live.offline_site import OfflineSite, attempts_to_leave
+from live.internet import DEBIAN_FROM_SERVER, Internet
+from live.offline_site import OfflineSite, attempts_to_leave, remedy_in
 from live.remedies import paste
 from live.ssh_site import APPLY, Site
+from live.systems_test import PREPARED
+from servers import registry
 
 # As a cloud does, it drops what is not addressed to the machine.
 CLOUD = """nft -f - <<END
@@ -125,9 +132,51 @@ class FirstDay(unittest.TestCase):
         self.assertEqual(self.anonymous_status(), "200")
 
 
+class BareAndOnline(unittest.TestCase):
+    def test_blank_machines_get_all_that_they_need_from_the_servers(self):
+        lab = own_lab(type(self), "livebareonline")
+        site = Site(lab, ())
+        site.nodes = [site.enlist(lab.node(name).up(None, System(BARE, ssh=True))) for name in (CONTROL, WORKERS[0])]
+        internet = Internet(self.addCleanup, lab, site.nodes)
+        keyring = internet.publish_debian()
+        internet.publish_packages(KUBERNETES)
+        internet.publish_images(KUBERNETES)
+        for node in site.nodes:
+            node.push(keyring, "/etc/apt/trusted.gpg.d/lab.gpg")
+            node.push(PREPARED, "/etc/containerd/config.toml")
+            sh(node, DEBIAN_FROM_SERVER)
+            self.assertEqual(node.exec(["which", "curl", "iptables", "containerd", "kubelet"]).out, "")
+        site.document["install"] = "packages"
+        done = site.run(*APPLY).check()
+        self.assertIn("check: the cluster works", done.out)
+        self.assertNotIn("iptables is missing", done.out + done.err)
+        for node in site.nodes:
+            sh(node, "iptables --list-rules")
+        self.assertEqual(site.apply("--skip-check"), [])
+
+
+@real_servers.required
 class BareAndOffline(unittest.TestCase):
+    def assert_a_hook_needs_its_image(self, site):
+        image = "registry.k8s.io/example/migrate:2"
+        hook = {"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [{"name": "migrate", "image": image}]}}
+        hook["metadata"] = {"name": "migrate", "annotations": {"helm.sh/hook": "pre-upgrade"}}
+        site.laptop.push(Path(real_servers.from_conda("kubernetes-helm", "helm")), "/usr/local/bin/helm", "0755")
+        site.laptop.push(b"{apiVersion: v2, name: shop, version: 1.0.0}", "/root/shop/Chart.yaml")
+        site.laptop.push(b"{apiVersion: v1, kind: ConfigMap, metadata: {name: a} }", "/root/shop/templates/a.yaml")
+        site.document["addons"] = [{"name": "shop", "chart": "./shop"}]
+        site.apply("--skip-check")
+        site.laptop.push(json.dumps(hook, indent=1).encode(), "/root/shop/templates/hook.yaml")
+        said = site.refused()
+        self.assertRegex(said, f"(?s)nothing was changed.*it needs the image {image}")
+        registry.publish_small_image(site.internet.served, image)
+        site.create_bundle(remedy_in(said))
+        self.assertIn(f"{CONTROL}: load the bundle's images", site.apply("--dry-run"))
+
     def test_a_bundle_brings_libcurl_and_the_files_packages_for_a_hardened_cluster(self):
         site = OfflineSite(self.addCleanup, own_lab(type(self), "livebareoffline"), (CONTROL, WORKERS[0]))
+        site.take_default_containerd()
+        site.nodes[1].push(b'APT::Default-Release "bookworm";', "/etc/apt/apt.conf.d/99release")
         site.create_bundle()
         site.document |= {"packages": ["keepalived"], "profile": "hardened"}
         self.assertIn("it needs keepalived for debian-12/amd64", site.refused())
@@ -135,6 +184,9 @@ class BareAndOffline(unittest.TestCase):
         done = site.run(*APPLY).check()
         self.assertIn("install libcurl4, containerd, kubelet", done.out)
         self.assertIn("check: the cluster works", done.out)
+        self.assertNotIn("too old to pin", done.err)
         for node in site.nodes:
-            sh(node, "which keepalived; test -e /var/lib/kubelet/pki/kubelet-server-current.pem")
+            sh(node, "which keepalived; which iptables; test -e /var/lib/kubelet/pki/kubelet-server-current.pem")
+            self.assertRegex(sh(node, "containerd --version"), r" v2\.")
             self.assertEqual(attempts_to_leave(node), 0)
+        self.assert_a_hook_needs_its_image(site)

@@ -21,6 +21,9 @@ NAMES = (
     "registry.k8s.io",
     "raw.githubusercontent.com",
 )
+# For a node: Debian's packages then come from publish_debian() instead of its own disk.
+DEBIAN_FROM_SERVER = """/usr/local/lib/lab-modules; rm -r /srv/packages
+echo 'deb https://deb.debian.org/debian bookworm main' >/etc/apt/sources.list.d/packages.list"""
 
 
 class Internet:

@@ -40,6 +40,7 @@ class OfflineSite(ProtectedSite):
         sh(self.laptop, KEYS)
         self.bundle = {"publicKey": "sign.pub", "aptMirrors": repository.DEBIAN_BY_HTTPS}
         self.document |= {"install": "bundle site.tar", "bundle": self.bundle}
+        self.document["containerdVersion"] = "1.6"  # Debian's, so that containerd 2 need not be compiled
         self.nodes = [self.add(name) for name in names]
 
     def add(self, name, address=None):
@@ -50,6 +51,12 @@ class OfflineSite(ProtectedSite):
         if self.system.runtime == BARE:
             node.push(PREPARED, "/etc/containerd/config.toml")
         return node
+
+    def take_default_containerd(self):
+        runc = self.lab.folder / "runc"
+        runc.write_bytes(self.laptop.read("/usr/sbin/runc"))
+        repository.publish_containerd(self.internet.served, self.internet.key, runc)
+        del self.document["containerdVersion"]
 
     def create_bundle(self, command=CREATE):
         """As a user who is not root."""

@@ -265,6 +265,7 @@ class OfflineCrio(unittest.TestCase):
         self.use_private_mirror(site)
         digest, _ = registry.publish_small_image(site.internet.served, TOOL)
         site.bundle["images"] = [TOOL, f"{TOOL}@{digest}"]
+        del site.document["containerdVersion"]
         site.document |= {"runtime": "cri-o", "hooks": [{"name": "stop", "when": "beforeJoin", "run": "false"}]}
         node.push(Path(__file__).with_name("crio_relay.pl"), "/root/crio_relay.pl")
         node.push(PASSING_ON.encode(), "/usr/local/sbin/skopeo", "0755")

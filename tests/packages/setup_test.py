@@ -84,6 +84,10 @@ class Packages(InFreshRoot):
         page = served / repository.KUBERNETES.format(minor="v1.30")
         page.mkdir(parents=True)
         (page / "Release.key").write_text("<html>")
+        repository.publish_kubernetes(served, key, ("v1.32.3",), real=False)
+        (served / repository.KUBERNETES.format(minor="v1.32") / "Release.key").write_bytes(key.expired)
+        repository.pack(served / "mirror.example/tools", "iptables", "9", {})
+        repository.sign(served / "mirror.example/tools", key)
 
     def test_kubetools_are_installed_and_held_and_a_second_run_changes_nothing(self):
         said = self.run_there("""echo 'UUID=1-2 none swap sw 0 0' >/etc/fstab
@@ -97,6 +101,15 @@ again setup-kubetools.sh v1.36.3 --keep-swap""")
             "cri-tools 1.37.0-1.1 install", "kubectl 1.36.3-1.1 hold", "kubelet 1.36.3-1.1 hold",
             "systemctl mask dev-zram0.swap", "systemctl enable kubelet.service",
             "# off for the kubelet: UUID=1-2 none swap sw 0 0", "nothing changed"])
+
+    def test_iptables_comes_with_a_kubelet_that_only_recommends_it(self):
+        said = self.run_there("""echo 'deb [trusted=yes] https://mirror.example/tools /' >/etc/apt/sources.list.d/tools.list
+without_iptables() { quietly dpkg --purge --force-depends iptables; quietly setup-kubetools.sh "$@"; }
+without_iptables v1.35.4 --only-kubectl; versions iptables 2>/dev/null | grep -c ' install' || true
+without_iptables v1.35.4; versions iptables
+without_iptables v1.35.4; versions iptables
+join_cluster; without_iptables v1.36.3; versions iptables""")
+        self.assertEqual(said.splitlines(), ["0", *["iptables 9-1.1 install"] * 3])
 
     def test_versions_go_up_and_down_and_a_minor_is_its_newest_patch(self):
         said = self.run_there("""for version in 1.36.3 v1.36 v1.35 v1.36.3; do
@@ -172,6 +185,22 @@ apt-get update >/dev/null 2>&1 || echo broken
 quietly setup-container.sh cri-o --version v1.36
 apt-get update >/dev/null 2>&1 && echo repaired""")
         self.assertEqual(said, "broken\nrepaired\n")
+
+    def test_a_key_that_its_project_has_let_expire_is_the_repositorys_fault(self):
+        said = self.run_there("setup-kubetools.sh v1.32.3", 1)
+        self.assertRegex(said, r"\n  try: the fault is with the repository https://pkgs.k8s.io/core:/stable:/v1.32/deb,")
+
+    def test_an_expired_key_that_was_not_just_downloaded_is_to_be_replaced(self):
+        said = self.run_there(f"""cp /given/expired.asc /etc/apt/keyrings/own.asc
+echo 'deb [signed-by=/etc/apt/keyrings/own.asc] https://{MIRROR.format(minor="v1.36")}/ /' >/etc/apt/sources.list.d/k8s.list
+setup-kubetools.sh v1.36.3""", 1)
+        self.assertRegex(said, r"\n  try: the stored key of https://mirror.example/\S+ has expired.*signed-by")
+
+    def test_the_expired_key_of_another_repository_explains_no_failure(self):
+        said = self.run_there("""cp /given/expired.asc /etc/apt/keyrings/own.asc
+echo 'deb [signed-by=/etc/apt/keyrings/own.asc] https://mirror.example/tools /' >/etc/apt/sources.list.d/tools.list
+setup-kubetools.sh v1.36.77""", 1)
+        self.assertRegex(said, r"\n  try: .*apt-cache policy kubelet")
 
     def test_an_upgrade_uses_the_mirror_and_changes_neither_it_nor_swap(self):
         """The source and its keyring are as Kubernetes' own instructions make them."""

@@ -118,7 +118,7 @@ class Recorder:
         """A signed bundle of version 2, and the release's list of its contents. Its packages are placeholders."""
         internet = Internet(stack.callback, self.lab, [site.laptop])
         for name in ("containerd", "iptables", "haproxy", "libcurl4"):
-            repository.pack(internet.served / repository.DEBIAN, name, "1.6", {})
+            repository.pack(internet.served / repository.DEBIAN, name, "2.0", {})
         site.laptop.push(repository.publish_debian(internet.served, internet.key), "/root/debian-archive-keyring.gpg")
         repository.publish_kubernetes(internet.served, internet.key, [self.new], real=False)
         registry.publish_small_image(internet.served, BUNDLED_IMAGE)

@@ -48,7 +48,7 @@ class Key:
             run(["gpgconf", "--homedir", str(self.home), "--kill", "gpg-agent"])
 
 
-def pack(target, name, version, files, depends="", replaces="", overwritten=(), architecture="amd64"):
+def pack(target, name, version, files, depends="", replaces="", overwritten=(), architecture="amd64", recommends=""):
     """`files` maps paths to texts or to files of this machine. Those with text in /etc are configuration files, unless
     they are `overwritten`."""
     target.mkdir(parents=True, exist_ok=True)
@@ -59,6 +59,8 @@ def pack(target, name, version, files, depends="", replaces="", overwritten=(), 
         control += "Maintainer: a <a@example.org>\n"
         if replaces:
             control += "".join(f"{field}: {replaces}\n" for field in ("Conflicts", "Replaces", "Provides"))
+        if recommends:
+            control += f"Recommends: {recommends}\n"
         own = {
             "DEBIAN/control": control + (f"Depends: {depends}\n" if depends else "") + f"Description: {name}\n",
             "DEBIAN/conffiles": "".join(
@@ -118,7 +120,7 @@ def publish_kubernetes(served, key, versions, real=True, place=KUBERNETES):
             "etc/kubernetes/manifests/.kubelet-keep": "",
             "var/lib/kubelet/.kubelet-keep": "",
         }
-        pack(folder, "kubelet", number, kubelet, "kubernetes-cni, iptables")
+        pack(folder, "kubelet", number, kubelet, "kubernetes-cni", recommends="iptables")
         pack(folder, "kubectl", number, {"usr/bin/kubectl": program["kubectl"]})
     for folder in folders:
         pack(folder, "kubernetes-cni", "1.9.1", {"etc/cni/net.d/.kubernetes-cni-keep": ""})

@@ -50,6 +50,7 @@ inline constexpr std::pair<const char*, const char*> kSoundFiles[] = {
      "eth0\t0001A8C0\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0\n"},
     {"/etc/resolv.conf", "nameserver 192.168.1.1\n"},
     {"/usr/sbin/losetup", ""},
+    {"/usr/sbin/iptables", ""},
     {"/usr/bin/mount", ""},
     {"/usr/bin/cp", ""},
 };

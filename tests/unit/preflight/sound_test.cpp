@@ -68,6 +68,7 @@ const Sound kSound[] = {
      [](Node& n) {
        n.environment["PATH"] = "/opt/tools:/usr/bin";
        n.files.move("/usr/sbin/losetup", "/opt/tools/losetup");
+       n.files.move("/usr/sbin/iptables", "/opt/tools/iptables");
      }},
     {"a name at Debian's 127.0.1.1",
      [](Node& n) { n.system.machine.hosts["node-1"] = {"127.0.1.1"}; }},

@@ -155,6 +155,8 @@ const Spoiled kSystem[] = {
     {"swap", swap_on, "Swap", kError, "/dev/sda2"},
     {"no losetup", [](Node& n) { n.files.remove("/usr/sbin/losetup"); }, "FileExisting-losetup",
      kError, "losetup"},
+    {"no iptables", [](Node& n) { n.files.remove("/usr/sbin/iptables"); }, "FileExisting-iptables",
+     kWarning, "hostPort"},
 };
 
 }  // namespace
