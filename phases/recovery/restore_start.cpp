@@ -163,7 +163,7 @@ class RecoveryStart {
     for (const auto& name : survivors_) {
       const auto copy = attempt([&] { return members_.fleet.at(name).call(agent::copy_etcd); });
       if (!copy) members_.fleet.warn(name, "its data cannot be used: " + (why = copy.why));
-      if (!copy || (!source.empty() && copy->revision <= best.revision)) continue;
+      if (!copy || (!source.empty() && copy->data.revision <= best.data.revision)) continue;
       best = *copy;
       source = name;
     }
@@ -176,6 +176,9 @@ class RecoveryStart {
                                        [&](std::string_view piece) { file->append(piece); });
     backup_.emplace(path, nullptr, staged_, Digest::optional);
     name_ = "the data of " + source;
+    member_ = best.data;
+    if (!member_.log_fault.empty())
+      members_.fleet.warn(source, "its log cannot be replayed to the end: " + member_.log_fault);
   }
 
   ClusterRecovery plan(const SnapshotReport& seen) const {
@@ -359,8 +362,7 @@ class RecoveryStart {
                       rehearses() ? "would be lost in a real recovery" : "is lost",
                       short_span(std::chrono::floor<Seconds>(members_.here.clock.now() - *taken)));
     }
-    if (options_.from_member)
-      result.words += "writes that had not reached this member's database file are lost\n";
+    if (options_.from_member) result.words += member_data_text(member_) + "\n";
     const auto revision = std::max(seen.contents.revision, seen.contents.compacted);
     if (const auto newer = options_.from_member ? newer_backup(revision) : newer_member(revision);
         !newer.empty()) {
@@ -522,6 +524,7 @@ class RecoveryStart {
   std::optional<BackupFile> backup_;
   std::shared_ptr<const Files> archived_;
   std::string name_;
+  MemberData member_;  ///< with --from-member
   StoredData stored_;
   Replacements replacements_;
   std::mutex reading_;

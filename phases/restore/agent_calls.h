@@ -8,6 +8,7 @@
 namespace kcluster {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KnownMembers, all, responding, has_quorum, late, lacking)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MemberData, revision, replayed, log_fault)
 
 /// What a restore asks of a control plane's agent.
 namespace agent {
@@ -23,9 +24,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EtcdData, revision, objects)
 /// A copy of its member's database, which ends with the connection.
 struct EtcdCopy {
   std::string path;
-  std::int64_t revision = 0;
+  MemberData data;
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EtcdCopy, path, revision)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(EtcdCopy, path, data)
 
 inline constexpr Operation<Nothing, KnownMembers> etcd_members{"etcd-members"};
 /// nullopt: its etcd does not respond.

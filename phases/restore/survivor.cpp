@@ -1,5 +1,7 @@
 #include "phases/restore/survivor.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/attempt.h"
@@ -10,12 +12,13 @@
 #include "etcd/health.h"
 #include "etcd/quorum.h"
 #include "etcd/responding.h"
-#include "host/stream.h"
 #include "kubernetes/paths.h"
 #include "observe/etcd.h"
 #include "observe/reset.h"
+#include "phases/backup/archived_node.h"
 #include "phases/backup/backup.h"
 #include "phases/restore/table.h"
+#include "snapshot/replay.h"
 #include "snapshot/verify.h"
 #include "workflow/confirm.h"
 #include "workflow/runner.h"
@@ -46,6 +49,20 @@ std::vector<EtcdMember> stored_members(const Files& files) {
   for (const auto& each : seen.contents.members)
     members.push_back({each.id, each.name, each.peer_urls, each.client_urls, each.learner});
   return members;
+}
+
+Replay replay_own_log(const FileBytes& database, const SnapshotReport& seen, const Files& files) {
+  const auto path = own_database(files);
+  require_sound(seen, path);
+  Path log = component_file(files, "etcd", "wal-dir");
+  if (log.empty()) log = path.parent_path().parent_path() / "wal";
+  return replay_log(database, seen, read_log_tail(log, seen.contents, files));
+}
+
+MemberData member_data(const Files& files) {
+  const auto database = open_database(own_database(files), files);
+  const auto replay = replay_own_log(*database, examine_database(*database), files);
+  return {replay.revision, replay.writes, replay.fault};
 }
 
 /// Only the user can say that a silent member is gone.
@@ -123,23 +140,26 @@ KnownMembers known_members(const Ports& ports) {
   return known;
 }
 
-std::int64_t member_revision(const Ports& ports) {
-  const auto path = own_database(ports.files);
-  const auto seen = examine_database(*open_database(path, ports.files));
-  require_sound(seen, path);
-  return std::max(seen.contents.revision, seen.contents.compacted);
+std::string member_data_text(const MemberData& data) {
+  auto text = data.log_fault.empty() ? "writes that had not reached this member are lost"
+                                     : "THIS MEMBER'S LAST WRITES MAY BE LOST: " + data.log_fault;
+  if (data.replayed == 0) return text;
+  return fmt::format("{} {} replayed from the member's log; {}", data.replayed,
+                     data.replayed == 1 ? "write is" : "writes are", text);
 }
 
-std::int64_t copy_member_database(const Path& copy, Ports& ports) {
-  const auto path = own_database(ports.files);
-  const auto database = open_database(path, ports.files);
+std::int64_t member_revision(const Ports& ports) { return member_data(ports.files).revision; }
+
+MemberData copy_member_database(const Path& copy, Ports& ports) {
+  const auto database = open_database(own_database(ports.files), ports.files);
   need_backup_space(copy, database->size(), ports.files);
   const auto file = ports.files.create(copy, {0600, Secrecy::secret});
-  read_pieces(*database, 0, database->size(), [&](std::string_view piece) { file->append(piece); });
-  const auto seen = examine_database(*file);
-  require_sound(seen, path);
+  const auto seen = copy_snapshot(*database, Digest::optional, *file);
+  const auto replay = replay_own_log(*file, seen, ports.files);
+  write_replay(replay, *file);
+  require_sound(examine_database(*file), copy);
   file->keep();
-  return std::max(seen.contents.revision, seen.contents.compacted);
+  return {replay.revision, replay.writes, replay.fault};
 }
 
 void restore_from_member(const RestoreOptions& wanted, const Confirm& confirm, Runner& runner) {
@@ -156,6 +176,11 @@ void restore_from_member(const RestoreOptions& wanted, const Confirm& confirm, R
   } else {
     refuse_open_restore(ports.files);
     require_alone(options, ports);
+  }
+  if (!resumed) {
+    const auto data = member_data(ports.files);
+    tell(ports.tell, {data.log_fault.empty() ? Event::Kind::notice : Event::Kind::warning, "etcd",
+                      member_data_text(data)});
   }
   if (runner.dry_run()) return restore_here(options, confirm, runner);
   confirm(

@@ -30,12 +30,22 @@ void refuse_unchecked_quorum(const KnownMembers& known);
 /// From the running etcd, else from the member's database. Throws Error if neither tells.
 KnownMembers known_members(const Ports& ports);
 
+/// A member's database together with the writes that are only in its log, as after a crash.
+struct MemberData {
+  std::int64_t revision = 0;
+  std::int64_t replayed = 0;  ///< the writes that come from the log
+  std::string log_fault;      ///< why later ones are missing; "": none are
+};
+
+/// A sentence on what a restore of that data gets from the log, and what it loses.
+std::string member_data_text(const MemberData& data);
+
 /// Of this member's own data, whether etcd runs or not.
 std::int64_t member_revision(const Ports& ports);
 
-/// Copies this member's database, and verifies the copy; its revision. Without a quorum nothing
-/// writes to it, whether etcd runs or not.
-std::int64_t copy_member_database(const Path& copy, Ports& ports);
+/// Copies this member's database, adds the writes of its log, and verifies the copy. Without a
+/// quorum nothing writes to either, whether etcd runs or not.
+MemberData copy_member_database(const Path& copy, Ports& ports);
 
 /// `etcd restore --from-member`: this member goes on alone, with its own data.
 void restore_from_member(const RestoreOptions& wanted, const Confirm& confirm, Runner& runner);

@@ -64,6 +64,8 @@ class RealCluster {
   int put(const std::string& key, const std::string& value) const;
   /// POST to the HTTP gateway, "/v3/..." with base64 where it wants bytes; the answer.
   Json gateway(const std::string& path, const Json& body) const;
+  /// The same for a request that etcd may refuse.
+  Response post(const std::string& path, const Json& body) const;
   /// etcdctl speaking to all that were started.
   std::string ctl(std::vector<std::string> argv) const;
   /// --initial-cluster of those that it began with.
@@ -81,7 +83,6 @@ class RealCluster {
   struct Ports {
     unsigned client = 0, peer = 0;
   };
-  Response post(const std::string& path, const Json& body) const;
   std::string write(const std::string& name, const std::string& text) const;
   void certify(const std::string& name);
   std::vector<std::string> flags(const std::string& name) const;

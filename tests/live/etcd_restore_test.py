@@ -119,6 +119,19 @@ class Restore(unittest.TestCase):
         self.worker.exec(["systemctl", "restart", "kubelet"]).check()
         self.cluster.wait_ready()
 
+    def test_a_crashed_members_last_writes_come_from_its_log(self) -> None:
+        """Its database is put back to an earlier state, since etcd writes it ten times a second."""
+        etcd, database = "$(pgrep -x etcd)", f"{DATA}/member/snap/db"
+        copy = f"kill -STOP {etcd}; cp {database} /root/earlier.db; kill -CONT {etcd}"
+        self.control.exec(["sh", "-c", copy]).check()
+        self.kubectl("create", "configmap", "only-in-the-log").check()
+        crash = f"systemctl stop kubelet; kill -KILL {etcd}; cp /root/earlier.db {database}"
+        self.control.exec(["sh", "-ec", crash]).check()
+        done = self.kcluster("etcd", "restore", "--from-member", "--yes").check()
+        self.assertIn("replayed from the member's log", done.err)
+        self.assertTrue(self.there("configmap", "only-in-the-log"))
+        self.cluster.wait_ready()
+
     def test_killed_in_every_phase_and_run_again_it_ends_restored(self) -> None:
         self.kubectl("create", "configmap", "before-kills").check()
         self.kcluster("etcd", "backup", "/root/kills.tar").check()
