@@ -284,9 +284,8 @@ std::string next_command(const Json& kubeconfig, const ApplyRequest& request,
       file.command("status"));
 }
 
-/// Notes on the machines and in the cluster that the file has been applied.
+/// Notes in the cluster that the file has been applied.
 void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
-  close_recovery(survey, fleet);
   std::vector<MachineSpec> done;
   for (const auto& machine : survey.machines)
     if (machine.facts && !fleet.failure(machine.spec.name)) done.push_back(machine.spec);
@@ -388,6 +387,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   if (has_run) {
     close_run(file, round.survey, fleet);
     unfinished = confirm_result(request, file, executor, round.survey);
+    close_recovery(round.survey, !check.error && !unfinished && fleet.failures().empty(), fleet);
     summary += std::exchange(kubeconfig.words, "");
   }
   const bool has_failed = check.error || unfinished || !fleet.failures().empty();

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "phases/recovery/plan/fleet.h"
 #include "phases/recovery/restore_run.h"
 #include "phases/recovery/restore_start.h"
+#include "phases/restore/loss.h"
 
 namespace kcluster {
 namespace {
@@ -40,15 +42,50 @@ ClusterRecovery undoable_recovery(const ClusterRestoreOptions& options, Members&
   return *recovery;
 }
 
-/// Another backup, or the loss of a machine meanwhile, begins a new restore.
+bool asks_for(const ClusterRecovery& recovery, const ClusterRestoreOptions& options) {
+  const auto asked = asked_backup(options);
+  return (asked == recovery.asked || asked == recovery.backup) &&
+         recovery.rehearsal == options.restore.choices.rehearsal;
+}
+
+bool has_lost_quorum(const ClusterRestoreOptions& options, const Members& members) {
+  const auto known = attempt([&] {
+    return members_known_to(members.survey.leader, members.survey, members.fleet,
+                            options.restore.choices.without);
+  });
+  return known && !known->has_quorum;
+}
+
+/// In its last step the cluster is in use again, so a new restore would lose what was written
+/// since. One from a member loses nothing.
+bool continues_last_step(const ClusterRecovery& recovery, const ClusterRestoreOptions& options,
+                         const Members& members) {
+  constexpr const char* kAgain =
+      "to restore it again and lose what was written since, add --discard-writes";
+  if (options.restore.choices.discard_writes || surviving_control_planes(members.survey).empty())
+    return false;
+  const bool has_machines = can_continue(recovery, members.survey);
+  if (options.from_member) return has_machines && !has_lost_quorum(options, members);
+  const auto restored = recovery.backup + " is already restored";
+  if (!has_machines)
+    throw Error(restored + ", and one of its control planes has been lost since",
+                "`" + members.file.command("doctor") + "` names the next step; " + kAgain,
+                Exit::preflight);
+  members.fleet.warn(members.survey.leader,
+                     restored + ", so etcd's data stays as it is now; " + kAgain);
+  return true;
+}
+
+/// Another backup, or the loss of a machine before the last step, begins a new restore.
 std::optional<ClusterRecovery> recovery_to_continue(const ClusterRestoreOptions& options,
                                                     const Members& members) {
   auto recovery = last_recovery(members.survey);
-  if (!recovery || recovery->stage >= Stage::done || recovery->asked != asked_backup(options) ||
-      recovery->rehearsal != options.restore.choices.rehearsal ||
-      !can_continue(*recovery, members.survey))
+  if (!recovery || recovery->stage >= Stage::done || !asks_for(*recovery, options))
     return std::nullopt;
-  return recovery;
+  const bool continues = recovery->stage == Stage::join
+                             ? continues_last_step(*recovery, options, members)
+                             : can_continue(*recovery, members.survey);
+  return continues ? recovery : std::nullopt;
 }
 
 /// The restored data would bring back the original's endpoint and nodes, and start its workloads.

@@ -126,10 +126,10 @@ void save_recovery(const ClusterRecovery& recovery, Fleet& fleet) {
   }
 }
 
-void close_recovery(const Survey& survey, Fleet& fleet) {
+void close_recovery(const Survey& survey, bool has_succeeded, Fleet& fleet) {
   auto recovery = last_recovery(survey);
   if (!recovery || recovery->stage != ClusterRecovery::Stage::join) return;
-  recovery->stage = ClusterRecovery::Stage::done;
+  if (has_succeeded) recovery->stage = ClusterRecovery::Stage::done;
   for (const auto& machine : survey.machines)
     if (machine.facts && (!machine.facts->recovery.empty() ||
                           (recovery->rehearsal != Rehearsal::none && machine.spec.control_plane)))

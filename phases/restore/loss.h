@@ -42,8 +42,9 @@ void warn_of_backups(const MachinesFile& file, const std::string& leader, const 
 /// Writes it to every machine that it restores.
 void save_recovery(const ClusterRecovery& recovery, Fleet& fleet);
 
-/// Once `apply` has joined the other machines, the last restore is complete. Every control plane of
-/// a rehearsal then has its journal.
-void close_recovery(const Survey& survey, Fleet& fleet);
+/// At the end of an `apply`. Only one that has succeeded completes the last restore: after a
+/// failure people repeat their command, which must not restore the data again. Either way, every
+/// control plane of a rehearsal gets its journal.
+void close_recovery(const Survey& survey, bool has_succeeded, Fleet& fleet);
 
 }  // namespace kcluster

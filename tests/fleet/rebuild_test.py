@@ -4,7 +4,7 @@ import json
 from functools import cache
 
 from fleet.cases import CONTROL_PLANES, MARKER, RESTORE, back_up_and_write, replace_control_planes, upgrade
-from fleet.simulation import APPLY, FILE, NEW, Fleet, FleetTest, small_fleet
+from fleet.simulation import APPLY, NEW, Fleet, FleetTest, small_fleet
 
 HOSTS = "/etc/hosts"
 
@@ -25,6 +25,22 @@ class Rebuild(FleetTest):
         self.assertEqual(self.fleet.run(*RESTORE).exit, 0)
         self.assertIn(f"kube-apiserver:{NEW}", json.dumps(self.fleet.machines()["n2"]))
         self.assertEqual(self.fleet.run(*APPLY).check().actions(), [])
+
+    def test_a_token_that_was_deleted_after_the_backup_does_not_come_back(self):
+        self.fleet.run("token", "create", "abcdef.0123456789abcdef", on="c1", user="root").check()
+        replace_control_planes(self.fleet)
+        for flags in ((), ("--keep-tokens",)):
+            with self.subTest(flags), self.fleet.scenario():
+                self.assertEqual(self.fleet.run(*RESTORE, *flags).exit, 0)
+                token = self.fleet.api("/api/v1/namespaces/kube-system/secrets/bootstrap-token-abcdef")
+                self.assertEqual(token is not None, bool(flags))
+
+    def test_a_restore_is_not_begun_again_unasked_when_a_control_plane_is_lost_in_its_last_step(self):
+        back_up_and_write(self.fleet)
+        self.fleet.power("w2", "off")
+        self.assertNotEqual(self.fleet.run(*RESTORE).exit, 0)
+        self.fleet.reinstall("c3", "c3", "control-plane")
+        self.assertIn("add --discard-writes", self.refused(*RESTORE))
 
     def test_the_plan_says_how_a_control_plane_that_joins_will_differ(self):
         pod = {"kind": "Pod", "metadata": {"name": "vip", "namespace": "kube-system"}, "spec": {"containers": []}}
@@ -69,15 +85,30 @@ class NamedEndpoint(FleetTest):
 class WorkerOff(FleetTest):
     start = staticmethod(small_fleet)
 
-    def test_the_remedy_brings_it_to_the_new_address_and_keeps_what_was_written_since(self):
+    def restore_and_write(self):
         back_up_and_write(self.fleet)
         replace_with(self.fleet, ["n1"])
         self.fleet.power("w2", "off")
         run = self.fleet.run(*RESTORE)
         self.assertRegex(run.out, "(?s)w2 +nothing: it cannot be reached.*the cluster is restored")
-        self.assertIn(f"run `kcluster apply -f {FILE}` once the machine is reachable", run.error)
+        self.assertIn("the same command", run.error)
         self.fleet.api(MARKER.rpartition("/")[0], "POST", {"metadata": {"name": MARKER.rpartition("/")[2]}})
-        self.fleet.power("w2", "on")
-        self.fleet.run(*APPLY).check()
-        self.assertIn("https://10.0.1.4:6443", self.fleet.read("w2", "/etc/kubernetes/kubelet.conf"))
-        self.assertIsNotNone(self.fleet.api(MARKER))
+
+    def test_either_command_brings_it_to_the_new_address_and_keeps_what_was_written_since(self):
+        self.restore_and_write()
+        for words in (RESTORE, APPLY):
+            with self.subTest(words[0]), self.fleet.scenario():
+                self.assertNotEqual(self.fleet.run(*words).exit, 0)
+                self.assertIn("add --discard-writes", self.fleet.run(*RESTORE).said())
+                self.assertIsNotNone(self.fleet.api(MARKER))
+                self.fleet.power("w2", "on")
+                self.fleet.run(*words).check()
+                self.assertIn("https://10.0.1.4:6443", self.fleet.read("w2", "/etc/kubernetes/kubelet.conf"))
+                self.assertIsNotNone(self.fleet.api(MARKER))
+                self.assertEqual(self.fleet.run(*RESTORE).exit, 0)  # That restore is complete, so this is a new one.
+                self.assertIsNone(self.fleet.api(MARKER))
+
+    def test_the_data_is_restored_again_on_request(self):
+        self.restore_and_write()
+        self.fleet.run(*RESTORE, "--discard-writes")
+        self.assertIsNone(self.fleet.api(MARKER))

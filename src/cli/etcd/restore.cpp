@@ -90,7 +90,8 @@ void run_restore(const Globals& globals, const RestoreFlags& options) {
 
 void add_restore_choices(CLI::App& command, RestoreChoices& choices) {
   command.add_flag("--discard-writes", choices.discard_writes,
-                   "with --undo: discard everything written since the restore");
+                   "discard everything written since the last restore: with --undo, or to begin "
+                   "again when its last step has failed");
   command
       .add_option("--destroyed", choices.without,
                   "other members that are lost for good, comma-separated")

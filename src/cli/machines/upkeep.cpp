@@ -89,17 +89,6 @@ struct RestoreOutcome {
   std::optional<Error> failed_check;
 };
 
-/// The same command would begin a new restore, and discard what was written since this one.
-void advise_apply_instead(const MachinesFile& file, Error& error) {
-  const auto apply = "`" + file.command("apply") + "`";
-  const auto correct = [&](std::string& remedy) {
-    remedy = replace_text(replace_text(remedy, "the same command again", apply), "the same command",
-                          apply);
-  };
-  correct(error.remedy);
-  for (auto& finding : error.findings) correct(finding.remedy);
-}
-
 void restore_and_apply(const ClusterRestoreOptions& options, Driver& driver,
                        RestoreOutcome& outcome) {
   auto& ports = driver.runner.observed();
@@ -224,9 +213,8 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
     if (outcome.failed_check) throw Error(*outcome.failed_check);
     driver.fleet.require_no_failure();
   } catch (Error& error) {
-    if (outcome.has_restored_data)
-      advise_apply_instead(driver.file, error);
-    else if (error.exit == Exit::preflight && driver.fleet.lacks_control_plane())
+    if (!outcome.has_restored_data && error.exit == Exit::preflight &&
+        driver.fleet.lacks_control_plane())
       error.remedy =
           "every control plane of the file takes part; name those that are gone for good with "
           "--destroyed";
