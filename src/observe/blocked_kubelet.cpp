@@ -2,8 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/host_port.h"
 #include "base/json_in.h"
+#include "base/net.h"
+#include "base/text.h"
+#include "diagnosis/network_remedies.h"
 #include "http/transfer_errors.h"
 #include "kubernetes/ports.h"
 #include "status/time_left.h"
@@ -26,9 +31,21 @@ std::string lease_renewal(const std::string& node, const Client& api) {
   return string_in(lease.value_or(Json()), "/spec/renewTime");
 }
 
+std::string firewall_remedy(const NodeStatus& node, std::span<const NodeStatus> all) {
+  std::vector<std::string> sources;
+  for (const auto& each : all)
+    if (std::ranges::count(each.roles, "control-plane") > 0 && parse_ip(each.address))
+      sources.push_back(each.address);
+  const auto address = parse_ip(node.address);
+  auto remedy = fmt::format("on {}, open TCP port {} for the control planes", node.name, ports::kubelet);
+  if (sources.empty() || !address) return remedy;
+  return fmt::format("{}: `{} -I INPUT -s {} -p tcp --dport {} -j ACCEPT`, and keep that rule in your firewall's configuration",
+                     remedy, iptables_for(address->family), join(sources, ","), ports::kubelet);
+}
+
 }  // namespace
 
-std::optional<Finding> blocked_kubelet(const NodeStatus& node, const Client& api,
+std::optional<Finding> blocked_kubelet(const NodeStatus& node, std::span<const NodeStatus> all, const Client& api,
                                        const ReadPorts& ports) {
   constexpr Seconds kRenewalLimit{15};  // a kubelet renews its Lease every 10 s
   const TimeLeft time(ports.clock, kRenewalLimit);
@@ -41,8 +58,7 @@ std::optional<Finding> blocked_kubelet(const NodeStatus& node, const Client& api
       fmt::format("{} renews its Lease, but accepts no connection on {}, so logs and exec hang: "
                   "a firewall drops the packets",
                   node.name, host_port(node.address, ports::kubelet)),
-      fmt::format("open TCP port {} on {} for the control planes; `kcluster check` finds the rule",
-                  ports::kubelet, node.name)};
+      firewall_remedy(node, all)};
 }
 
 }  // namespace kcluster

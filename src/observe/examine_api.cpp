@@ -133,7 +133,7 @@ TriedKubelets examine_kubelets(const std::vector<NodeStatus>& nodes,
   std::vector<std::optional<Finding>> blocked(tried.late.size());
   in_parallel(blocked.size(), blocked.size(), [&](std::size_t i) {
     const auto& node = *std::ranges::find(nodes, tried.late[i], &NodeStatus::name);
-    const auto found = attempt([&] { return blocked_kubelet(node, Client(http), ports); });
+    const auto found = attempt([&] { return blocked_kubelet(node, nodes, Client(http), ports); });
     if (found) blocked[i] = *found;
   });
   for (const auto& each : blocked) {

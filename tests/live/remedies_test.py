@@ -258,14 +258,10 @@ class EditedObjects(Broken):
         )
 
     def test_3b_a_firewall_in_front_of_a_kubelet_is_a_cause(self):
-        rule = "INPUT -p tcp --dport 10250 -j DROP"
-        sh(self.worker, f"iptables -A {rule}")
-        try:
-            (cause,) = await_causes(self.control)
-            self.assertRegex(words_of(cause), "cka-worker1 renews its Lease, but accepts no connection .*firewall")
-            self.assertRegex(kcluster(self.control, "check").err, "iptables -I INPUT .*10250")
-        finally:
-            sh(self.worker, f"iptables -D {rule}")
+        sh(self.worker, "iptables -A INPUT -p tcp --dport 10250 -j DROP")
+        (cause,) = await_causes(self.control)
+        self.assertRegex(words_of(cause), "cka-worker1 renews its Lease, but accepts no connection .*firewall")
+        paste(self.worker, cause["remedy"])
         self.assert_works()
 
     def test_4_a_kubelet_that_was_replaced_but_not_restarted_is_a_risk(self):

@@ -25,7 +25,7 @@ std::optional<Finding> finding_after(const std::vector<ScriptedHttp::Line>& leas
   NodeStatus node;
   node.name = "w1";
   node.address = "10.0.0.2";
-  return blocked_kubelet(node, Client(std::make_shared<ScriptedHttp>(leases)), ports);
+  return blocked_kubelet(node, {}, Client(std::make_shared<ScriptedHttp>(leases)), ports);
 }
 
 }  // namespace
