@@ -33,7 +33,7 @@ std::vector<Finding> troubled_network_pods(const Client& api, const LogTail& log
   for (const auto& pod : api.list("/api/v1/pods")) {
     if (value_in(pod, "/spec/hostNetwork") != true) continue;
     const auto finding = is_network_agent(pod) || !pod_trouble(pod).empty()
-                             ? network_pod_finding(pod, logs, now)
+                             ? network_pod_finding(pod, api, logs, now)
                              : std::nullopt;
     const auto trouble =
         finding && finding->weight == Finding::Weight::error ? finding->what : pod_trouble(pod);

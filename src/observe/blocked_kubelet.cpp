@@ -37,16 +37,19 @@ std::string firewall_remedy(const NodeStatus& node, std::span<const NodeStatus> 
     if (std::ranges::count(each.roles, "control-plane") > 0 && parse_ip(each.address))
       sources.push_back(each.address);
   const auto address = parse_ip(node.address);
-  auto remedy = fmt::format("on {}, open TCP port {} for the control planes", node.name, ports::kubelet);
+  auto remedy =
+      fmt::format("on {}, open TCP port {} for the control planes", node.name, ports::kubelet);
   if (sources.empty() || !address) return remedy;
-  return fmt::format("{}: `{} -I INPUT -s {} -p tcp --dport {} -j ACCEPT`, and keep that rule in your firewall's configuration",
-                     remedy, iptables_for(address->family), join(sources, ","), ports::kubelet);
+  return fmt::format(
+      "{}: `{} -I INPUT -s {} -p tcp --dport {} -j ACCEPT`, and keep that rule in your firewall's "
+      "configuration",
+      remedy, iptables_for(address->family), join(sources, ","), ports::kubelet);
 }
 
 }  // namespace
 
-std::optional<Finding> blocked_kubelet(const NodeStatus& node, std::span<const NodeStatus> all, const Client& api,
-                                       const ReadPorts& ports) {
+std::optional<Finding> blocked_kubelet(const NodeStatus& node, std::span<const NodeStatus> all,
+                                       const Client& api, const ReadPorts& ports) {
   constexpr Seconds kRenewalLimit{15};  // a kubelet renews its Lease every 10 s
   const TimeLeft time(ports.clock, kRenewalLimit);
   const auto renewal = lease_renewal(node.name, api);

@@ -215,7 +215,7 @@ void examine_pod_network(const std::shared_ptr<Http>& http, Role role, const std
       return seen;
     }
     for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
-      if (const auto finding = is_network_agent(pod) ? network_pod_finding(pod, logs_in(ports.files), now) : std::nullopt)
+      if (const auto finding = is_network_agent(pod) ? network_pod_finding(pod, api, logs_in(ports.files), now) : std::nullopt)
         seen.findings.push_back(*finding);
     return seen;
   });

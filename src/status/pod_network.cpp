@@ -10,6 +10,7 @@
 #include "diagnosis/evidence.h"
 #include "diagnosis/mask.h"
 #include "host/rfc3339.h"
+#include "kube/pause_pod.h"
 #include "kube/rollout.h"
 #include "kubernetes/names.h"
 #include "kubernetes/pod_networks.h"
@@ -44,20 +45,48 @@ int log_severity(const std::string& line) {
   const auto is_klog = [&](std::string_view levels) {
     return line.find_first_of(levels) == 0 && line.find_first_not_of("0123456789", 1) == 5;
   };
-  if (is_klog("EF") || line.starts_with("panic: ") ||
+  if (is_klog("EF") ||
       mentions_any(line, {"[ERROR]", "[FATAL]", "[PANIC]", "level=error", "level=fatal"}))
     return 2;
   const bool warns = is_klog("W") || mentions_any(line, {"[WARNING]", "level=warn"});
   return warns && !line.ends_with("Terminating") ? 1 : 0;
 }
 
+bool is_panic(const std::string& line) {
+  return line.starts_with("panic: ") || line.starts_with("fatal error: ");
+}
+
 /// A start script's last line is the same for any cause, so the newest of the gravest lines is
-/// shown before it.
+/// shown before it. A Go program's panic is shown alone, since only its trace follows.
 std::string telling_lines(const std::string& log) {
+  constexpr std::ptrdiff_t kRecentLines = 30;
   const auto lines = split(log, '\n');
-  const auto gravest = std::ranges::max_element(lines.rbegin(), lines.rend(), {}, log_severity);
+  const auto panic = std::ranges::find_if(lines, is_panic);
+  if (panic != lines.end()) return panic->substr(0, kLongestWords);
+  const auto recent_end = lines.rbegin() + std::min(kRecentLines, std::ssize(lines));
+  const auto gravest = std::ranges::max_element(lines.rbegin(), recent_end, {}, log_severity);
   const auto last = lines.back().substr(0, kLongestWords);
   return gravest == lines.rbegin() ? last : gravest->substr(0, kLongestWords) + " ... " + last;
+}
+
+/// The kubelet's event about a running container, on one line. Returns "" if there is none, or if
+/// these credentials may not read events.
+std::string failed_probe(const Json& pod, const Json& container, const Client& api) {
+  constexpr std::size_t kLongestEvent = 600;
+  if (value_in(container, "/state/running").is_null()) return {};
+  const auto event =
+      attempt([&] { return last_warning(pod, api).value_or(""); }).value.value_or("");
+  if (!mentions_any(event, {" probe failed", " probe errored"})) return {};
+  return replace_text(mask_text(trim(event)), "\n", " ").substr(0, kLongestEvent);
+}
+
+/// The log of a container that runs says little about why it is not ready, so its probe comes
+/// first.
+std::string evidence_of(const Json& pod, const Json& container, const Client& api,
+                        const LogTail& logs) {
+  if (const auto probe = failed_probe(pod, container, api); !probe.empty()) return "; " + probe;
+  const auto words = last_words_of(pod, container, logs);
+  return words.empty() ? "" : "; its last words: " + words;
 }
 
 std::string state_of(const Json& pod, const Json* container) {
@@ -77,7 +106,7 @@ void add_findings(const Json& workload, const Client& api, const LogTail& logs, 
   std::ranges::stable_partition(pods, [&](const Json& pod) { return !is_starting(pod, now); });
   const auto most = findings.size() + kPodsOfEachWorkload;
   for (auto pod = pods.begin(); pod != pods.end() && findings.size() < most; ++pod)
-    if (auto finding = network_pod_finding(*pod, logs, now)) findings.push_back(*finding);
+    if (auto finding = network_pod_finding(*pod, api, logs, now)) findings.push_back(*finding);
 }
 
 std::optional<Json> builtin_network_map(const Client& api) {
@@ -180,7 +209,7 @@ LogTail logs_through(const Http& api) {
   return [&api](const Json& pod, const Json& container) -> std::string {
     for (const bool previous : {false, true}) {
       const auto log = api.get(
-          fmt::format("/api/v1/namespaces/{}/pods/{}/log?tailLines=30&container={}&previous={}",
+          fmt::format("/api/v1/namespaces/{}/pods/{}/log?tailLines=1000&container={}&previous={}",
                       string_in(pod, "/metadata/namespace"), string_in(pod, "/metadata/name"),
                       string_in(container, "/name"), previous));
       if (log.ok() && !log.body.empty() && !log.body.starts_with("unable to retrieve"))
@@ -205,7 +234,8 @@ LogTail logs_in(const Files& files) {
   };
 }
 
-std::optional<Finding> network_pod_finding(const Json& pod, const LogTail& logs, Time now) {
+std::optional<Finding> network_pod_finding(const Json& pod, const Client& api, const LogTail& logs,
+                                           Time now) {
   const auto* container = unready_container(pod);
   const auto node = string_in(pod, "/spec/nodeName");
   const bool lost_its_node = !container && !list_in(pod, "/status/containerStatuses").empty();
@@ -218,10 +248,9 @@ std::optional<Finding> network_pod_finding(const Json& pod, const LogTail& logs,
   if (is_starting(pod, now))
     return Finding{Finding::Weight::warning, "network pod", node, title + " is still starting",
                    "wait until it is ready"};
-  const auto words = container ? last_words_of(pod, *container, logs) : "";
   return Finding{Finding::Weight::error, "network pod", node,
                  fmt::format("{} fails: {}{}", title, state_of(pod, container),
-                             words.empty() ? "" : "; its last words: " + words),
+                             container ? evidence_of(pod, *container, api, logs) : ""),
                  fmt::format("`kubectl -n {0} logs {1} --all-containers` and `kubectl -n {0} "
                              "describe pod {1}` show more",
                              space, name)};

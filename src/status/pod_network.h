@@ -40,9 +40,10 @@ LogTail logs_in(const Files& files);
 /// The gravest and the last line of a container's log, masked; "" if it has never run.
 std::string last_words_of(const Json& pod, const Json& container_status, const LogTail& logs);
 
-/// For a pod that is not ready: an error with its last words, or a warning while it is starting.
-/// The finding's place is its node. nullopt: it is ready, or its node is to blame.
-std::optional<Finding> network_pod_finding(const Json& pod, const LogTail& logs, Time now);
+/// For a pod that is not ready: an error with its failing probe or its last words, or a warning
+/// while it starts. The place is its node. nullopt: it is ready, or its node is to blame.
+std::optional<Finding> network_pod_finding(const Json& pod, const Client& api, const LogTail& logs,
+                                           Time now);
 
 struct SeenPodNetwork {
   /// As network_pod_finding(), for its agents and for what they need, such as Calico's Typha.
