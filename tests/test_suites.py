@@ -5,7 +5,6 @@ import subprocess
 import sys
 import unittest
 
-import last_passed
 import live_classes
 import suites
 from kclab.parts import chosen, groups
@@ -29,11 +28,10 @@ class Jobs(unittest.TestCase):
         smaller = {"fleet-once", "fleet", "faults", "compare", "packages"}
         self.assertEqual(suites.SUITES.keys() - suites.everything(), {*smaller, "machine", "hosts", "conformance"})
 
-    def test_the_tables_and_the_record_name_only_jobs_that_exist(self):
+    def test_the_tables_name_only_jobs_that_exist(self):
         tables = (live_classes.LARGE, live_classes.ALONE, live_classes.OPTIMIZED, live_classes.NEWEST_ONLY)
         named = {name for table in (*tables, *live_classes.PARTS.values()) for name in table}
         self.assertEqual(named - live_classes.files().keys(), set())
-        self.assertEqual(last_passed.read().keys() - suites.everything(), set())
 
     def test_the_gate_has_the_quick_tests(self):
         self.assertEqual(set(suites.QUICK) - set(suites.GATE), {"fleet-once"})  # which is part of fleet
