@@ -86,7 +86,7 @@ bool is_printable(std::string_view text) {
 }  // namespace
 
 std::string_view resource_prefix(std::string_view key) {
-  if (!key.starts_with('/') || !is_printable(key)) return {};
+  if (!key.starts_with('/')) return {};
   const auto root = key.find('/', 1);
   if (root == key.npos) return {};
   auto end = key.find('/', root + 1);
@@ -95,7 +95,8 @@ std::string_view resource_prefix(std::string_view key) {
   const bool two = first.find('.') != first.npos || first == "services" || first == "ranges";
   if (two) end = key.find('/', end + 1);
   if (two && end == key.npos) return {};  // ranges/serviceips is one key
-  return key.substr(0, end + 1);
+  const auto prefix = key.substr(0, end + 1);  // the name that follows may have any bytes
+  return is_printable(prefix) ? prefix : std::string_view();
 }
 
 ResourceCounts count_resources(const BoltFile& file, const VisitKey& visit,

@@ -27,6 +27,7 @@ TEST_CASE("an object's prefix is the one below which its kind lies") {
         "/registry/services/specs/");
   CHECK(resource_prefix("/registry/services/endpoints/a/b") == "/registry/services/endpoints/");
   CHECK(resource_prefix("/registry/example.com/widgets/a/b") == "/registry/example.com/widgets/");
+  CHECK(resource_prefix("/registry/clusterroles/Équipe Admins") == "/registry/clusterroles/");
   CHECK(resource_prefix("/other/pods/a") == "/other/pods/");
   for (const char* key : {"", "/", "x", "/registry", "/registry/health", "/registry/example.com/x",
                           "/registry/ranges/serviceips", "/registry/p ods/a", "/a/\x80/b", "a/b/c"})
