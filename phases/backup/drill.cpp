@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "etcd/endpoint.h"
+#include "phases/backup/copy/failures.h"
 #include "phases/backup/drill_room.h"
 #include "snapshot/key_entries.h"
 #include "snapshot/restore.h"
@@ -69,17 +70,9 @@ std::string last_line(const std::string& text) {
   return lines.empty() ? std::string() : lines.back().substr(0, kLongestLog);
 }
 
-Error died(const Outcome& outcome, const DrillRoom& room, const Files& files) {
-  auto why = last_line(outcome.err);
-  if (why.empty()) why = last_line(files.read(room.log()).value_or(""));
-  return Error(fmt::format("the etcd of the drill ended with exit code {}: {}", outcome.exit, why),
-               "etcd does not start from this backup: take another one, or try another etcd "
-               "version with --etcd-binary");
-}
-
 void await_etcd(Program& program, const Etcd& etcd, const DrillRoom& room, const Ports& ports) {
   ports.clock.await("etcd on the restored data", kStart, [&]() -> std::optional<std::string> {
-    if (const auto outcome = program.ended()) throw died(*outcome, room, ports.files);
+    require_etcd_running(program, room, ports.files);
     const auto status = etcd.status(room.client_url());
     return status.leader ? std::nullopt : std::optional<std::string>("it has no leader yet");
   });
@@ -112,13 +105,23 @@ void look_into(const Etcd& etcd, const DrillRoom& room, const FileBytes& snapsho
   for (const auto& alarm : etcd.alarms()) seen.alarms.push_back(text_of(alarm.kind));
 }
 
+}  // namespace
+
 std::shared_ptr<Etcd> etcd_in(const DrillRoom& room, const Ports& ports) {
   EtcdAccess access;
   access.endpoints = {room.client_url()};
   return ports.etcd(access);
 }
 
-}  // namespace
+void require_etcd_running(Program& etcd, const DrillRoom& room, const Files& files) {
+  const auto outcome = etcd.ended();
+  if (!outcome) return;
+  auto why = last_line(outcome->err);
+  if (why.empty()) why = last_line(files.read(room.log()).value_or(""));
+  throw_program_ended("etcd", *outcome, why,
+                      "etcd does not start from this backup: take another one, or try another etcd "
+                      "version with --etcd-binary");
+}
 
 std::unique_ptr<Program> start_drill_etcd(const std::string& binary,
                                           const std::vector<std::string>& flags,
@@ -158,7 +161,12 @@ void judge_drill(DrillSeen& seen) {
 
 DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& ports,
                 const Advance& pace) {
-  DrillRoom room(plan.work_folder, ports.files, ports.system);
+  DrillRoom room(plan.work_folder, ports);
+  return drill(plan, snapshot, room, ports, pace);
+}
+
+DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, DrillRoom& room,
+                const Ports& ports, const Advance& pace) {
   room.need_space(snapshot.size());
   DrillSeen seen;
   const auto found = find_etcd(plan, room, ports);
@@ -170,7 +178,7 @@ DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& p
   {
     const auto program = start_drill_etcd(found.binary, {}, room, ports);
     look_into(*etcd_in(room, ports), room, snapshot, seen);
-    if (plan.use) plan.use(room);
+    if (plan.use) plan.use(room, *program);
   }
   if (plan.use_data) plan.use_data(room);
   room.remove();

@@ -29,7 +29,7 @@ struct DrillPlan {
   std::string binary;  ///< an etcd; "": the one that runs on this node
   std::vector<std::string> cri_sockets;  ///< where that one is looked for
   /// Runs after the comparison, while that etcd still does.
-  std::function<void(const DrillRoom& room)> use = {};
+  std::function<void(const DrillRoom& room, Program& etcd)> use = {};
   /// Runs once it has stopped, while its data is still there.
   std::function<void(const DrillRoom& room)> use_data = {};
 };
@@ -61,10 +61,19 @@ struct DrillSeen {
 DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& ports,
                 const Advance& pace);
 
+/// The same in a room that the caller has made, because it keeps the snapshot there.
+DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, DrillRoom& room,
+                const Ports& ports, const Advance& pace);
+
 /// Starts an etcd on the room's data, and waits until it serves. `flags` come before its own.
 std::unique_ptr<Program> start_drill_etcd(const std::string& binary,
                                           const std::vector<std::string>& flags,
                                           const DrillRoom& room, const Ports& ports);
+
+/// A client of that etcd.
+std::shared_ptr<Etcd> etcd_in(const DrillRoom& room, const Ports& ports);
+/// Throws as throw_program_ended() does if that etcd has ended.
+void require_etcd_running(Program& etcd, const DrillRoom& room, const Files& files);
 
 /// Fills `faults` and `warnings` from what was seen.
 void judge_drill(DrillSeen& seen);

@@ -10,6 +10,7 @@
 #include "observe/etcd.h"
 #include "observe/node.h"
 #include "phases/backup/copy/api_server.h"
+#include "phases/backup/copy/memory.h"
 #include "phases/backup/take_backup.h"
 
 namespace kcluster {
@@ -65,8 +66,8 @@ void with_copy_of(const BackupFile& backup, const DrillOptions& options, Ports p
                   const std::stop_token& stop, const std::function<void(const Client& api)>& work) {
   require_memory_for_copy(ports.files);
   auto plan = plan_of(options, backup, ports);
-  plan.use = [&](const DrillRoom& room) {
-    with_api_server(api_server_of(backup, options, ports), room, ports, work);
+  plan.use = [&](const DrillRoom& room, Program& etcd) {
+    with_api_server(api_server_of(backup, options, ports), room, etcd, ports, work);
   };
   require_drill_passed(
       drill(plan, backup.snapshot(), ports, told_advance("drill", ports.tell, stop)),
@@ -78,13 +79,13 @@ DrillSeen drill_opened(const DrillOptions& options, const BackupFile& backup,
   auto& ports = runner.ports();
   auto plan = plan_of(options, backup, ports);
   Attempt<ObjectsRead> read;
-  plan.use = [&](const DrillRoom& room) {
+  plan.use = [&](const DrillRoom& room, Program& etcd) {
     read = attempt([&] {
       if (backup.node() == nullptr)
         throw Error("a plain snapshot has neither its flags nor its keys");
       ObjectsRead found;
       const auto& quiet = runner.observed();
-      with_api_server(api_server_of(backup, options, quiet), room, quiet,
+      with_api_server(api_server_of(backup, options, quiet), room, etcd, quiet,
                       [&](const Client& api) { found = read_every_object(api); });
       return found;
     });

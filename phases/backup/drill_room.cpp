@@ -7,13 +7,15 @@
 #include "base/attempt.h"
 #include "base/error.h"
 #include "etcd/endpoint.h"
+#include "host/await.h"
+#include "kubernetes/paths.h"
 #include "snapshot/raft_log.h"
+#include "status/drill_directories.h"
 
 namespace kcluster {
 namespace {
 
-constexpr const char* kFolder = "kcluster-drill";
-constexpr const char* kLock = "lock";
+constexpr Millis kSweeping = Seconds(5);  // the sweeper of a killed drill may hold the lock
 constexpr std::uint64_t kMargin = 128 << 20;  // bytes: the program, the log, what etcd adds
 constexpr std::uint64_t kLargestProgram = 512 << 20;
 
@@ -84,25 +86,39 @@ std::string version_of(const std::string& binary, const System& system) {
 
 }  // namespace
 
-DrillRoom::DrillRoom(const Path& work_folder, Files& files, System& system)
-    : files_(files), path_(work_folder / kFolder) {
-  check_place(path_, files, system.facts().uid);
-  files.make_dir(path_, 0700);
-  held_ = system.lock((path_ / kLock).string());
+DrillRoom::DrillRoom(const Path& work_folder, const Ports& ports)
+    : files_(ports.files), path_(work_folder / kDrillDirectory) {
+  auto& system = ports.system;
+  check_place(path_, files_, system.facts().uid);
+  remove_abandoned_drill_directories(files_, system);
+  files_.make_dir(path_, 0700);
+  held_ = system.lock(path_ / kDrillLock);
+  if (!held_)
+    try_await(ports.clock, "the lock of " + path_.string(), kSweeping, [&] {
+      held_ = system.lock(path_ / kDrillLock);
+      return held_ ? std::nullopt : std::optional<std::string>("another process holds it");
+    });
   if (!held_)
     throw Error(fmt::format("another drill is running in {}", path_.string()),
                 "wait until it has finished, or choose another directory with --work-dir");
-  for (const auto& name : files.list(path_).value_or(std::vector<std::string>{}))
-    if (name != kLock) files.remove_tree(path_ / name);
+  check_place(path_, files_, system.facts().uid);  // a sweeper may have removed it meanwhile
+  empty_drill_directory(path_, files_);
+  start_drill_sweeper(path_, files_, system);
+  oom_score_.emplace();  // after the sweeper's start, which must not inherit it
+  // A laptop has no such directory, and a full disk there is a reason for another work directory.
+  attempt([&] {
+    if (files_.look(paths::state) && files_.resolved(work_folder) != files_.resolved(paths::state))
+      files_.link(path_, drill_link(path_));
+  });
 }
 
 DrillRoom::~DrillRoom() {
-  if (there_) attempt([this] { files_.remove_tree(path_); });
+  if (there_) attempt([this] { remove(); });
 }
 
 void DrillRoom::remove() {
   there_ = false;
-  files_.remove_tree(path_);
+  remove_drill_directory(path_, files_);
 }
 
 void DrillRoom::need_space(std::uint64_t size) const {

@@ -1,15 +1,17 @@
 #pragma once
+#include "host/oom_score.h"
 #include "phases/backup/drill.h"
 
 /// What a drill needs before its etcd starts.
 namespace kcluster {
 
-/// The folder that a drill has for itself. It is gone with its owner, and what a killed drill left
-/// in it goes first.
+/// The one owner of a copy's decrypted data and keys: all of them lie in its directory. That is
+/// removed with this object, by a sweeper if the process is killed, and by the next drill after a
+/// power cut. Meanwhile this process and its children are the first to go if memory runs out.
 class DrillRoom {
  public:
   /// Throws Error when another drill is under way there, and for a folder that is someone else's.
-  DrillRoom(const Path& work_folder, Files& files, System& system);
+  DrillRoom(const Path& work_folder, const Ports& ports);
   DrillRoom(const DrillRoom&) = delete;
   DrillRoom& operator=(const DrillRoom&) = delete;
   ~DrillRoom();
@@ -29,6 +31,7 @@ class DrillRoom {
   Files& files_;
   Path path_;
   std::unique_ptr<HeldLock> held_;
+  std::optional<HighestOomScore> oom_score_;
   bool there_ = true;
 };
 

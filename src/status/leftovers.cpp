@@ -11,6 +11,7 @@
 #include "host/random.h"
 #include "kube/suspended_webhooks.h"
 #include "kubernetes/paths.h"
+#include "status/drill_directories.h"
 
 namespace kcluster {
 namespace {
@@ -82,12 +83,16 @@ std::vector<std::string> abandoned_directories(const Files& files) {
 struct Leftovers {
   std::vector<CommentedRule> rules;
   std::vector<std::string> directories;
+  std::vector<Path> drills;
 
   Leftovers(const Files& files, const System& system, Time now)
-      : rules(abandoned_rules(files, system, now)), directories(abandoned_directories(files)) {}
+      : rules(abandoned_rules(files, system, now)),
+        directories(abandoned_directories(files)),
+        drills(abandoned_drill_directories(files, system)) {}
 
   std::vector<std::string> names() const {
     auto all = directories;
+    all.insert(all.end(), drills.begin(), drills.end());
     for (const auto& rule : rules) all.push_back("the firewall rule \"" + rule.text + "\"");
     return all;
   }
@@ -113,7 +118,9 @@ std::vector<Finding> node_leftovers(const Files& files, const System& system, Ti
         {Finding::Weight::error, "firewall rule", "",
          "a temporary rule is left, and may keep clients from the API server: " + rule.text,
          fmt::format("{}; or: `{}`", next, join(rule.deletion(), " "))});
-  for (const auto& path : abandoned_directories(files))
+  auto directories = abandoned_directories(files);
+  for (const auto& path : abandoned_drill_directories(files, system)) directories.push_back(path);
+  for (const auto& path : directories)
     found.push_back(
         {Finding::Weight::warning, path, "",
          "an interrupted command has left " + path + ", which may contain keys or a backup", next});
@@ -125,6 +132,7 @@ void remove_leftovers(Files& files, System& system, Time now, const Tell& sink) 
   if (found.names().empty()) return;
   for (const auto& rule : found.rules) attempt([&] { return system.run(rule.deletion()); });
   for (const auto& path : found.directories) attempt([&] { files.remove_tree(path); });
+  remove_abandoned_drill_directories(files, system);
   const auto left = Leftovers(files, system, now).names();
   for (const auto& name : found.names())
     if (std::ranges::count(left, name) > 0)

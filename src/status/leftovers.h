@@ -22,7 +22,7 @@ inline constexpr const char* kForwardingNote = "/run/kcluster-api-forwarding.jso
 /// For an agent's secret files. The name says which process owns it.
 Path agent_directory(const Path& parent, long pid);
 
-/// Firewall rules and agents' directories whose owners are gone.
+/// Firewall rules, and the directories of agents and drills, whose owners are gone.
 std::vector<Finding> node_leftovers(const Files& files, const System& system, Time now);
 
 /// Removes those, then checks again, and reports what is gone and what is still there.

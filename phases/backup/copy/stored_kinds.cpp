@@ -4,10 +4,10 @@
 #include <map>
 #include <set>
 
-#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "diagnosis/mask.h"
+#include "phases/backup/copy/failures.h"
 
 namespace kcluster {
 namespace {
@@ -28,6 +28,8 @@ StoredKind stored_kind(const Resource& resource, const Json& names) {
 
 /// No conversion is needed to read its storage version.
 void add_custom_kind(const Json& definition, std::map<std::string, StoredKind>& kinds) {
+  const auto* established = of_type(list_in(definition, "/status/conditions"), "Established");
+  if (established != nullptr && string_in(*established, "/status") == "False") return;
   const auto& names = value_in(definition, "/spec/names");
   for (const auto& version : list_in(definition, "/spec/versions")) {
     if (value_in(version, "/served") != true) continue;
@@ -56,6 +58,27 @@ void add_served_kinds(const std::string& version, const Client& api,
     const auto kind = stored_kind({version, string_in(each, "/kind"), plural, scope}, each);
     kinds.emplace(kind.title(), kind);
   }
+}
+
+std::string list_path(const StoredKind& kind, const std::string& space) {
+  return group_path(kind.resource.api_version) +
+         (space.empty() ? "" : "/namespaces/" + percent_encoded(space)) + "/" +
+         kind.resource.plural;
+}
+
+ReadFailure read_failure(const StoredKind& kind, const std::string& space, const Error& error) {
+  constexpr std::size_t kLongest = 300;
+  // The mask would take the word after ".../secrets:" for a secret.
+  const auto message = replace_text(error.what(), list_path(kind, space), "them");
+  const auto text = lower(message);
+  const auto says = [&](const char* words) { return text.find(words) != std::string::npos; };
+  auto cause = ReadFailure::Cause::data;
+  if (dynamic_cast<const CopyIsSlow*>(&error) != nullptr || reports_timeout(text))
+    cause = ReadFailure::Cause::timeout;
+  if (kind.is_converted_by_webhook || says("kms") || says("envelope") || says("does not serve") ||
+      says("is too large"))
+    cause = ReadFailure::Cause::copy;
+  return {cause, mask_text(message).substr(0, kLongest)};
 }
 
 }  // namespace
@@ -87,10 +110,7 @@ std::vector<StoredKind> stored_kinds(const Client& api) {
 void for_each_object(const StoredKind& kind, const std::string& space, const Client& api,
                      const std::function<void(Json object)>& take) {
   const auto& resource = kind.resource;
-  const auto path = group_path(resource.api_version) +
-                    (space.empty() ? "" : "/namespaces/" + percent_encoded(space)) + "/" +
-                    resource.plural;
-  const auto listed = api.for_each(path, [&](Json object) {
+  const auto listed = api.for_each(list_path(kind, space), [&](Json object) {
     object.update({{"apiVersion", resource.api_version}, {"kind", resource.kind}});
     object["metadata"].erase("managedFields");
     take(std::move(object));
@@ -98,22 +118,33 @@ void for_each_object(const StoredKind& kind, const std::string& space, const Cli
   if (!listed) throw Error("the API server does not serve them");
 }
 
+std::optional<ReadFailure> try_each_object(const StoredKind& kind, const std::string& space,
+                                           const Client& api,
+                                           const std::function<void(Json object)>& take) {
+  try {
+    for_each_object(kind, space, api, take);
+    return std::nullopt;
+  } catch (const Interrupted&) {
+    throw;
+  } catch (const CopyStopped&) {
+    throw;
+  } catch (const Error& error) {
+    return read_failure(kind, space, error);
+  }
+}
+
 ObjectsRead read_every_object(const Client& api) {
-  constexpr std::size_t kLongest = 300;
   ObjectsRead read;
   for (const auto& kind : stored_kinds(api)) {
-    const auto listed =
-        attempt([&] { for_each_object(kind, "", api, [&](auto) { ++read.objects; }); });
-    const auto says = [&](const char* words) {
-      return lower(listed.why).find(words) != std::string::npos;
-    };
-    const bool needs_more = kind.is_converted_by_webhook || says("kms") || says("envelope") ||
-                            says("does not serve") || says("is too large");
-    if (listed)
+    const auto failure = try_each_object(kind, "", api, [&](const Json&) { ++read.objects; });
+    if (!failure) {
       ++read.kinds;
-    else
-      (needs_more ? read.not_checked : read.unreadable)
-          .push_back(kind.title() + ": " + mask_text(listed.why).substr(0, kLongest));
+      continue;
+    }
+    const auto sentence = kind.title() + ": " + failure->message;
+    auto& list = failure->cause == ReadFailure::Cause::data ? read.unreadable : read.not_checked;
+    list.push_back(sentence);
+    if (failure->cause == ReadFailure::Cause::timeout) read.timed_out.push_back(sentence);
   }
   return read;
 }

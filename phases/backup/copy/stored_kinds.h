@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,18 +19,35 @@ struct StoredKind {
   std::string title() const;
 };
 
-/// Each once; a custom one in the version in which it is stored.
+/// Each once; a custom one in the version in which it is stored, unless it was never served.
 std::vector<StoredKind> stored_kinds(const Client& api);
 
 /// Each with its apiVersion and kind. `space` is empty for all namespaces. Throws Error.
 void for_each_object(const StoredKind& kind, const std::string& space, const Client& api,
                      const std::function<void(Json object)>& take);
 
+/// Why a kind could not be read.
+struct ReadFailure {
+  enum class Cause {
+    data,     ///< the real cluster could not read it either
+    copy,     ///< it needs what a copy lacks, such as a webhook or a KMS
+    timeout,  ///< the copy was too slow
+  };
+  Cause cause;
+  std::string message;  ///< masked
+};
+/// Calls for_each_object(); nullopt: all were read. Throws CopyStopped.
+std::optional<ReadFailure> try_each_object(const StoredKind& kind, const std::string& space,
+                                           const Client& api,
+                                           const std::function<void(Json object)>& take);
+
 struct ObjectsRead {
   std::uint64_t objects = 0, kinds = 0;
   /// As sentences: what cannot be read, and what only a copy cannot.
   std::vector<std::string> unreadable, not_checked;
+  std::vector<std::string> timed_out;  ///< those of `not_checked` for which the copy was too slow
 };
+/// Throws Error if the kinds cannot be listed, or the copy stops.
 ObjectsRead read_every_object(const Client& api);
 
 }  // namespace kcluster

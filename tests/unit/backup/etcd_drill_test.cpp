@@ -1,6 +1,8 @@
 #include "phases/backup/drill.h"
 
 #include <catch2/catch.hpp>
+#include <cstdlib>
+#include <random>
 
 #include "base/error.h"
 #include "cri/memory_cri.h"
@@ -8,7 +10,10 @@
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "host/real_files.h"
+#include "phases/backup/drill_room.h"
 #include "snapshot/revision.h"
+#include "status/leftovers.h"
 #include "tests/support/full_disk.h"
 #include "tests/support/mortal_ports.h"
 #include "tests/support/snapshot_maker.h"
@@ -79,7 +84,87 @@ bool has(const std::vector<std::string>& argv, const std::string& word) {
   return std::find(argv.begin(), argv.end(), word) != argv.end();
 }
 
+/// RBAC forbids only "/" and "%" in a name, and the names "." and "..".
+std::string any_role_name(std::mt19937& random) {
+  const std::vector<std::string> parts{" ",  "é",  "管理者", ":", "?",  "#",  "$(id)", "'", "\"",
+                                       "\\", "\n", "\t",     ".", "\x7f", "&", "Admins", std::string(600, 'x')};
+  std::string name = "a";
+  for (auto count = random() % 6; count > 0; --count)
+    name.insert(random() % 2 == 0 ? 0 : name.size(), parts[random() % parts.size()]);
+  return name;
+}
+
+std::string own_oom_score() { return RealFiles().read("/proc/self/oom_score_adj").value(); }
+
 }  // namespace
+
+TEST_CASE("a backup verifies and passes its drill whatever its objects are called") {
+  const char* chosen = std::getenv("KCLUSTER_SEED");
+  const auto seed = chosen != nullptr ? std::stoul(chosen) : 1;
+  INFO("KCLUSTER_SEED=" << seed);
+  std::mt19937 random(seed);
+  const std::vector<std::string> folders{"/registry/clusterroles/", "/registry/rolebindings/shop/",
+                                         "/registry/example.com/widgets/"};
+  std::set<std::string> names;
+  while (names.size() < 300) names.insert(folders[random() % 3] + any_role_name(random));
+  std::vector<BoltEntry> keys;
+  for (const auto& name : names) keys.push_back(put_entry(name, "v", std::ssize(keys) + 2));
+  EtcdDrillWorld world(keys);
+  world.etcd->cluster.keys = {names.begin(), names.end()};
+  CHECK_NOTHROW(require_sound(examine_snapshot(world.snapshot, Digest::required), "the backup"));
+  const auto seen = world.run();
+  CHECK(seen.faults == std::vector<std::string>{});
+  CHECK(seen.file.keys == names.size());
+  CHECK(seen.file.by_prefix.size() == folders.size());
+}
+
+TEST_CASE("a drill starts its sweeper outside its own unit, before it writes any data") {
+  EtcdDrillWorld world;
+  world.files.make_dir("/run/systemd/system", 0755);
+  world.snapshot = MemoryBytes("no database, so that nothing is restored");
+  CHECK_THROWS_AS(world.run(), Error);
+  REQUIRE(world.system.changes().size() == 1);
+  const auto& argv = world.system.changes().front().argv;
+  CHECK((has(argv, "systemd-run") && has(argv, "/var/lib/kcluster/kcluster-drill")));
+}
+
+TEST_CASE("while a drill runs, kcluster and its children are the first to go without memory") {
+  EtcdDrillWorld world;
+  const auto before = own_oom_score();
+  std::string during;
+  world.plan.use_data = [&](const DrillRoom&) { during = own_oom_score(); };
+  world.run();
+  CHECK(during == "1000\n");
+  CHECK(own_oom_score() == before);
+}
+
+TEST_CASE("what a power cut leaves of a drill is reported and removed, in any work directory") {
+  EtcdDrillWorld world;
+  world.plan.work_folder = GENERATE("/var/lib/kcluster", "/mnt/large");
+  const auto directory = world.plan.work_folder / "kcluster-drill";
+  world.files.make_dir(world.plan.work_folder, 0700);
+  const auto life = std::make_shared<Life>(8, Tear::after);
+  MortalFiles mortal(world.files, life);
+  CHECK_THROWS_AS(world.run(mortal, world.system), Crash);
+  REQUIRE(world.files.list(directory).value().size() > 0);
+  world.files.write(directory / "lock", "", {0600});
+  const auto leftovers = [&] { return node_leftovers(world.files, world.system, {}); };
+
+  world.system.machine.programs["sh"] = {1, "", ""};  // flock finds the lock held
+  CHECK(leftovers().empty());
+  world.system.machine.programs["sh"] = {0, "", ""};
+  REQUIRE(leftovers().size() == 1);
+  CHECK(leftovers().front().name == directory);
+  SECTION("by a command that changes the node") {
+    remove_leftovers(world.files, world.system, {}, {});
+  }
+  SECTION("by the next drill") {
+    world.plan.work_folder = "/var/lib/kcluster";
+    world.run();
+  }
+  CHECK_FALSE(world.files.look(directory));
+  CHECK(world.left().empty());
+}
 
 TEST_CASE("a backup of a cluster that was restored passes its drill") {
   auto keys = kKeys;
@@ -98,7 +183,7 @@ TEST_CASE("a good backup passes its drill, and nothing of it is left") {
   CHECK(seen.etcd_counts.by_prefix == seen.file.by_prefix);
   CHECK(world.left().empty());
   CHECK(world.asked_for == "unix:///var/lib/kcluster/kcluster-drill/client.sock");
-  const auto& argv = world.system.changes().at(0).argv;
+  const auto& argv = world.system.changes().back().argv;
   CHECK(has(argv, "--bounding-set=-all"));
   CHECK(has(argv, "--listen-peer-urls=unix:///var/lib/kcluster/kcluster-drill/peer.sock"));
 }
@@ -161,7 +246,7 @@ TEST_CASE("without a given etcd the program of the node's own is copied") {
   world.files.write("/proc/4711/exe", "a program", {0755});
   const auto seen = world.run();
   CHECK(seen.etcd == "of registry.k8s.io/etcd:3.6.16-0");
-  CHECK(has(world.system.changes().at(0).argv, copy));
+  CHECK(has(world.system.changes().back().argv, copy));
   CHECK(world.left().empty());
 }
 
@@ -170,6 +255,10 @@ TEST_CASE("an etcd that does not start says why, and what is no etcd is refused"
   SECTION("it ends at once") {
     world.system.machine.programs["setpriv"] = {1, "", "version 3.7.0 is not supported\n"};
     CHECK_THROWS_WITH(world.run(), Catch::Contains("version 3.7.0 is not supported"));
+  }
+  SECTION("the kernel kills it, which says nothing about the backup") {
+    world.system.machine.programs["setpriv"] = {137, "", ""};
+    CHECK_THROWS_WITH(world.run(), Catch::Contains("was killed, probably for lack of memory"));
   }
   SECTION("it is another program") {
     world.plan.binary = "/bin/true";
