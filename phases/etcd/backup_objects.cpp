@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <set>
 
-#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "phases/backup/copy/stored_kinds.h"
+#include "pki/digest.h"
 #include "report/columns.h"
 
 namespace kcluster {
@@ -17,22 +17,40 @@ bool is_named(const StoredKind& kind, const std::string& word) {
   return std::ranges::count(kind.names, lower(word.substr(0, word.find('/')))) > 0;
 }
 
+/// Marks a row. It is null for an object that a controller makes, which is never compared.
+constexpr const char* kDeclaredDigest = "kcluster.dev/declaredDigest";
+
+bool is_of_calico(const Json& object) {
+  const auto version = string_in(object, "/apiVersion");
+  return version.starts_with("crd.projectcalico.org/") || version.starts_with("projectcalico.org/");
+}
+
+Json declared_digest(const Json& object) {
+  if (object.contains(kDeclaredDigest)) return object[kDeclaredDigest];
+  return is_made_by_controller(object) ? Json() : Json(hex(sha256(declared_part(object).dump())));
+}
+
+Json row_of(const Json& object) {
+  Json row{{"apiVersion", object.at("apiVersion")},
+           {"kind", object.at("kind")},
+           {kDeclaredDigest, declared_digest(object)}};
+  for (const auto* key : {"name", "namespace", "creationTimestamp"})
+    if (object["metadata"].contains(key)) row["metadata"][key] = object["metadata"][key];
+  return row;
+}
+
 class Selector {
  public:
   Selector(const ObjectSelection& selection, const Client& copy)
       : selection_(selection), copy_(copy), kinds_(stored_kinds(copy)) {}
 
-  std::vector<Json> select(const Tell& sink) && {
+  std::vector<Json> select() && {
     const auto& space = selection_.space;
     if (!space.empty() && !copy_.get("/api/v1/namespaces/" + percent_encoded(space)))
       throw Error("the backup has no namespace " + space,
                   "list them with `kcluster etcd objects BACKUP namespaces`", Exit::usage);
     for (const auto& word : selection_.words) add_named(word);
-    for (const auto& kind : selection_.words.empty() ? kinds_ : std::vector<StoredKind>()) {
-      if (kind.title() == "events" || (!space.empty() && !is_namespaced(kind))) continue;
-      if (const auto read = attempt([&] { add(kind, space, ""); }); !read)
-        tell(sink, {Event::Kind::warning, kind.title(), "they cannot be read: " + read.why});
-    }
+    if (selection_.words.empty()) add_all_kinds();
     if (selection_.with_dependencies) add_dependencies();
     return std::move(objects_);
   }
@@ -42,14 +60,39 @@ class Selector {
     return kind.resource.scope == Resource::Scope::namespaced;
   }
 
+  void keep(Json object) {
+    if (!uids_.insert(string_in(object, "/metadata/uid")).second) return;
+    objects_.push_back(selection_.only_rows ? row_of(object) : std::move(object));
+  }
+
+  void add_all_kinds() {
+    const auto& space = selection_.space;
+    Error error("the backup's copy cannot read all kinds of objects");
+    std::vector<std::string> readable;  // the kinds that have objects
+    for (const auto& kind : kinds_) {
+      if (kind.title() == "events" || (!space.empty() && !is_namespaced(kind))) continue;
+      const auto before = objects_.size();
+      const auto failure =
+          try_each_object(kind, space, copy_, [&](Json object) { keep(std::move(object)); });
+      if (failure)
+        error.findings.push_back({Finding::Weight::error, kind.title(), "", failure->message, ""});
+      else if (objects_.size() > before)
+        readable.push_back(kind.title());
+    }
+    if (error.findings.empty()) return;
+    if (!readable.empty())
+      error.remedy =
+          "to go on without them, add the other types to the command: " + join(readable, " ");
+    throw error;
+  }
+
   /// Returns whether there is one.
   bool add(const StoredKind& kind, const std::string& space, const std::string& name) {
     bool is_found = false;
     for_each_object(kind, is_namespaced(kind) ? space : "", copy_, [&](Json object) {
       if (!name.empty() && string_in(object, "/metadata/name") != name) return;
       is_found = true;
-      if (uids_.insert(string_in(object, "/metadata/uid")).second)
-        objects_.push_back(std::move(object));
+      keep(std::move(object));
     });
     return is_found;
   }
@@ -73,25 +116,36 @@ class Selector {
                   Exit::usage);
   }
 
+  /// Names of objects, each after the title of its kind.
+  using Needed = std::set<std::pair<std::string, std::string>>;
+
   void add_dependencies() {
-    std::set<std::pair<std::string, std::string>> needed;  // by the title of its kind
+    Needed needed;
     if (!selection_.space.empty()) needed.emplace("namespaces", selection_.space);
     for (const auto& object : objects_) {
       if (const auto volume = string_in(object, "/spec/volumeName");
           object.at("kind") == "PersistentVolumeClaim" && !volume.empty())
         needed.emplace("persistentvolumes", volume);
+      if (const auto tier = calico_tier_of(object); !tier.empty())
+        needed.emplace("tiers." + split(string_in(object, "/apiVersion"), '/').front(), tier);
+    }
+    add_needed(needed);
+    Needed definitions;  // last, because a tier has one too
+    for (const auto& object : objects_)
       for (const auto& kind : kinds_)
         if (kind.resource.kind == string_in(object, "/kind") &&
             kind.resource.api_version == string_in(object, "/apiVersion"))
-          needed.emplace("customresourcedefinitions.apiextensions.k8s.io", kind.title());
-    }
+          definitions.emplace("customresourcedefinitions.apiextensions.k8s.io", kind.title());
+    add_needed(definitions);
+  }
+
+  void add_needed(const Needed& needed) {
     for (const auto& kind : kinds_) {
       if (std::ranges::none_of(needed, [&](auto& each) { return each.first == kind.title(); }))
         continue;
       for_each_object(kind, "", copy_, [&](Json object) {
-        if (needed.contains({kind.title(), string_in(object, "/metadata/name")}) &&
-            uids_.insert(string_in(object, "/metadata/uid")).second)
-          objects_.push_back(std::move(object));
+        if (needed.contains({kind.title(), string_in(object, "/metadata/name")}))
+          keep(std::move(object));
       });
     }
   }
@@ -105,10 +159,11 @@ class Selector {
 
 /// "": it is as in the backup. What controllers make comes and goes.
 std::string change_since(const Json& object, const Client& cluster) {
-  if (is_made_by_controller(object)) return "";
+  const auto digest = declared_digest(object);
+  if (digest.is_null()) return "";
   const auto live = live_object(object, cluster);
   if (!live) return "deleted";
-  return declared_part(*live) == declared_part(object) ? "" : "changed";
+  return declared_digest(*live) == digest ? "" : "changed";
 }
 
 void hide_secret_values(Json& object) {
@@ -120,9 +175,16 @@ void hide_secret_values(Json& object) {
 
 }  // namespace
 
-std::vector<Json> select_objects(const ObjectSelection& selection, const Client& copy,
-                                 const Tell& sink) {
-  return Selector(selection, copy).select(sink);
+std::vector<Json> select_objects(const ObjectSelection& selection, const Client& copy) {
+  return Selector(selection, copy).select();
+}
+
+std::string calico_tier_of(const Json& object) {
+  return is_of_calico(object) ? string_in(object, "/spec/tier") : "";
+}
+
+bool is_calico_tier(const Json& object) {
+  return is_of_calico(object) && string_in(object, "/kind") == "Tier";
 }
 
 std::string builtin_kind(const Json& object) {

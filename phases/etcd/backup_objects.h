@@ -3,7 +3,6 @@
 #include <string>
 #include <vector>
 
-#include "base/event.h"
 #include "base/report.h"
 #include "kube/client.h"
 
@@ -13,13 +12,19 @@ namespace kcluster {
 struct ObjectSelection {
   std::string space;               ///< "": all namespaces, and what is in none
   std::vector<std::string> words;  ///< TYPE or TYPE/NAME; none: all
-  /// Also the Namespaces, PersistentVolumes and definitions that those need.
+  /// Also the Namespaces, PersistentVolumes, Calico tiers and definitions that those need.
   bool with_dependencies = false;
+  /// Of each object, only what the table of objects_result() needs. Not with dependencies.
+  bool only_rows = false;
 };
 
-/// Throws Error (exit usage) for a type or a name that the backup does not have.
-std::vector<Json> select_objects(const ObjectSelection& selection, const Client& copy,
-                                 const Tell& tell);
+/// Throws Error if a selected kind cannot be read, and with exit usage for a type or a name that
+/// the backup does not have.
+std::vector<Json> select_objects(const ObjectSelection& selection, const Client& copy);
+
+/// The tier of one of Calico's policies; "" for any other object.
+std::string calico_tier_of(const Json& object);
+bool is_calico_tier(const Json& object);
 
 /// "" for a custom resource, whatever it calls itself.
 std::string builtin_kind(const Json& object);

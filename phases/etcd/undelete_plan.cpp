@@ -45,7 +45,7 @@ std::ptrdiff_t rank_of(const Json& object) {
   const auto place = [&](const std::string& kind) {
     return std::ranges::find(kOrder, kind) - kOrder.begin();
   };
-  const auto rank = place(builtin_kind(object));
+  const auto rank = place(is_calico_tier(object) ? "any other" : builtin_kind(object));
   return rank == std::ssize(kOrder) ? place("any other") : rank;
 }
 
@@ -95,6 +95,12 @@ class UndeletePlanner {
     return service != nullptr && !value_in(service->saved, "/spec/selector").empty();
   }
 
+  bool is_tier_of_a_policy(const Json& object) const {
+    return is_calico_tier(object) && std::ranges::any_of(input_.objects, [&](const Object& each) {
+             return calico_tier_of(each.saved) == string_in(object, "/metadata/name");
+           });
+  }
+
   std::optional<UndeleteStep> step_for_existing(const Object& each, UndeleteStep step) const {
     if (each.live->at("metadata").contains("deletionTimestamp"))
       throw Error(object_title(each.saved) + " is still being deleted",
@@ -102,7 +108,8 @@ class UndeletePlanner {
     if (value_in(*each.live, "/metadata/annotations").contains(kAwaitsOwners))
       return step.action = Action::adopt, step;
     const auto kind = builtin_kind(each.saved);
-    if (is_one_of(kind, {"CustomResourceDefinition", "PersistentVolumeClaim", "Job", "Pod"}))
+    if (is_one_of(kind, {"CustomResourceDefinition", "PersistentVolumeClaim", "Job", "Pod"}) ||
+        is_tier_of_a_policy(each.saved))
       return std::nullopt;  // these cannot change, or only came along
     auto live = declared_part(*each.live);
     if (kind == "Service")

@@ -1,6 +1,8 @@
 """A backup opened as a cluster: the drill, a look inside, an undelete, and the trial of an upgrade."""
 
 import json
+import os
+import random
 import unittest
 
 from kclab import web
@@ -78,8 +80,24 @@ spec:
 {{apiVersion: batch/v1, kind: CronJob, metadata: {{name: yearly}},
   spec: {{schedule: "0 0 1 7 *", jobTemplate: {{spec: {IDLE}}}}}}}
 """
-LEFTOVERS = """ls -A /var/lib/kcluster | grep 'kcluster-drill\\|trial' || true
-grep -ls 'etcd[.]sock' /proc/[0-9]*/cmdline || true"""
+LEFTOVERS = """ls -A /var/lib/kcluster /srv | grep 'kcluster-dril[l]\\|trial' || true
+grep -ls 'etcd[.]sock\\|kcluster-dril[l]' /proc/[0-9]*/cmdline || true"""
+SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
+NAME_PARTS = (" ", "é", "管理者", ":", "?", "#", "&", "$(id)", "'", '"', "\\", "\t", "+", ".", "x" * 600)
+# Holds the command that runs as $command at the moment when the copy's API server has started, as $server.
+FREEZE_WITH_SERVER = """until server=$(pgrep -f '^/kube-apiserver'); do kill -0 $command; sleep 0.05; done
+kill -STOP $command"""
+
+
+def odd_roles():
+    """RBAC forbids only "/" and "%" in a name. Each part is in two of these."""
+    parts = random.Random(SEED).sample(NAME_PARTS * 2, 2 * len(NAME_PARTS))
+    names = ["Cluster Admins", *(f"{parts[i]}{i}{parts[i + 1]}{parts[i + 2]}" for i in range(0, len(parts), 3))]
+    return [
+        {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": kind, "metadata": {"name": name, "labels": {"odd": "1"}}}
+        for kind in ("ClusterRole", "Role")
+        for name in names
+    ]
 
 
 class Undelete(unittest.TestCase):
@@ -101,6 +119,9 @@ class Undelete(unittest.TestCase):
             cls.node.push(text.encode(), "/root/objects.yaml")
             cls.shop("apply", "-f", "/root/objects.yaml")
             cls.shop("wait", "--for", *waits.split())
+        roles = {"apiVersion": "v1", "kind": "List", "items": odd_roles()}
+        cls.node.push(json.dumps(roles).encode(), "/root/roles.json")
+        cls.shop("create", "-f", "/root/roles.json")
         if not site.cluster.kubectl("-n", "shop", "rollout", "status", "statefulset,deployment", "--timeout=2m").ok:
             raise AssertionError(cls.shop("get", "pods,pvc,pv,events"))
         kcluster(cls.node, "etcd", "backup", BACKUP).check()
@@ -115,6 +136,9 @@ class Undelete(unittest.TestCase):
     def tearDown(self):
         self.assertEqual(sh(self.node, LEFTOVERS), "")
 
+    def await_sweeper(self):
+        wait("the copy to go", 30, lambda: not sh(self.node, LEFTOVERS), 1)
+
     def test_1_the_drill_reads_every_object_and_fails_without_the_right_key(self):
         self.assertIn("the backup can be restored", kcluster(self.node, "etcd", "drill", BACKUP).check().out)
         keys = sh(
@@ -128,18 +152,68 @@ mount --bind /root/other {keys}; kcluster etcd backup /root/wrong.tar; umount {k
         )
         failed = kcluster(self.node, "etcd", "drill", "/root/wrong.tar")
         self.assertEqual((failed.code, "API server cannot read secrets" in failed.err), (1, True), failed)
+        failed = kcluster(self.node, "etcd", "undelete", "/root/wrong.tar", "-n", "shop", "--yes")
+        self.assertEqual((failed.code, "secrets" in failed.err), (1, True), failed)
+        others = failed.err.rpartition("add the other types to the command:")[2].split()
+        listed = kcluster(self.node, "etcd", "objects", "/root/wrong.tar", "-n", "shop", *others).check()
+        self.assertRegex(listed.out, "shop +ConfigMap +prices +20")
 
-    def test_2_the_copy_reaches_nothing_and_a_kill_leaves_nothing(self):
+    def test_2a_only_root_reaches_the_copy_and_a_kill_of_its_whole_unit_leaves_nothing(self):
         seen = sh(
             self.node,
-            f"""kcluster etcd drill {BACKUP} >/dev/null 2>&1 & drill=$!
-until server=$(grep -lsPz '(?s)^Name:.kube-apiserver.*Uid:.65534' /proc/[0-9]*/status)
-do kill -0 $drill; sleep 0.05; done
-cd "$(dirname "$server")"; cut -d: -s -f1 net/dev; ls root/; kill -9 $drill""",
+            f"""systemd-run --quiet --collect --unit=killed-drill kcluster etcd drill {BACKUP}
+command=$(systemctl show --value -p MainPID killed-drill)
+{FREEZE_WITH_SERVER}
+cd /proc/$server; cut -d: -s -f1 net/dev; ls root/ root/etc/kubernetes/pki
+own=$(awk '/^Uid/ {{print $2}}' status); echo "user $own"
+for user in 65534 $own; do
+  setpriv --reuid=$user --regid=$user --clear-groups head -c0 /proc/$server/root/tokens 2>&1 || true
+done
+for each in $command $(pgrep -P $command -x etcd) $server; do echo "score $(cat /proc/$each/oom_score_adj)"; done
+kcluster status || true
+systemctl kill -s KILL killed-drill""",
         )
-        self.assertIn("etcd.sock", seen)
-        self.assertNotRegex(seen, r"eth0|\bvar\b|\bproc\b")
-        wait("the copy to go", 30, lambda: not sh(self.node, LEFTOVERS), 1)
+        self.await_sweeper()
+        copy, _, rest = seen.partition("user ")
+        self.assertRegex(copy, r"(?s)etcd\.sock.*sa\.key")
+        self.assertNotRegex(copy, r"eth0|\bvar\b|\bproc\b|ca\.key|etcd-client")
+        self.assertGreater(int(rest.split()[0]), 2_000_000_000)
+        self.assertEqual((rest.count("Permission denied"), rest.count("score 1000")), (2, 3), rest)
+        self.assertNotIn("kcluster-drill", rest)  # it is no leftover while it runs
+
+    def test_2b_an_early_kill_leaves_nothing_and_what_outlives_the_sweeper_is_reported(self):
+        frozen = f"""kcluster etcd drill {BACKUP} --work-dir /srv >/dev/null 2>&1 & command=$!
+until [ -e /srv/kcluster-drill/data ]; do kill -0 $command; sleep 0.01; done; kill -STOP $command\n"""
+        sh(self.node, frozen + "kill -9 $command")
+        self.await_sweeper()
+        sh(self.node, frozen + "kill -9 $(pgrep -f '^sh -c trap.*/srv/kcluster-drill') $command")  # as a power cut
+        for command in ("status", "doctor"):
+            said = kcluster(self.node, command)
+            self.assertIn("has left /srv/kcluster-drill", said.out + said.err)
+        kcluster(self.node, "etcd", "objects", BACKUP, "namespaces").check()
+
+    def test_2c_a_copy_that_is_killed_fails_the_command_and_condemns_no_backup(self):
+        def with_killed_server(words):
+            script = f"kcluster etcd {words} & command=$!\n{FREEZE_WITH_SERVER}\n"
+            return self.node.exec(["sh", "-ec", script + "kill -9 $server; kill -CONT $command; wait $command"])
+
+        listed, drilled = with_killed_server(f"objects {BACKUP}"), with_killed_server(f"drill {BACKUP}")
+        self.assertEqual((listed.code, listed.out, "was killed" in listed.err), (1, "", True), listed)
+        self.assertEqual((drilled.code, "was not checked" in drilled.out), (0, True), drilled)
+
+    def test_2d_objects_with_any_name_verify_and_come_back(self):
+        def present():
+            roles = json.loads(self.shop("get", "clusterroles,roles", "-l", "odd", "-o", "json"))["items"]
+            return sorted((each["kind"], each["metadata"]["name"]) for each in roles)
+
+        wanted = sorted((each["kind"], each["metadata"]["name"]) for each in odd_roles())
+        kcluster(self.node, "etcd", "verify", BACKUP).check()
+        self.site.drive("etcd", "backup", BACKUP, "--no-encrypt", *FROM_FILE)
+        self.shop("delete", "clusterroles,roles", "-l", "odd")
+        changed = self.site.run("etcd", "objects", BACKUP, "clusterroles", "roles", "--changed", *FROM_FILE).check()
+        self.assertEqual(changed.out.count(" deleted\n"), len(wanted), f"KCLUSTER_SEED={SEED}: {changed.out}")
+        self.site.run(*UNDELETE, *(f"{kind}/{name}" for kind, name in wanted), *FROM_FILE, "--yes").check()
+        self.assertEqual(present(), wanted, f"KCLUSTER_SEED={SEED}")
 
     def test_3_a_backup_shows_its_objects_and_what_has_changed(self):
         self.shop("delete", "order/first")
@@ -188,6 +262,12 @@ cd "$(dirname "$server")"; cut -d: -s -f1 net/dev; ls root/; kill -9 $drill""",
         bring_images(self.node, CURRENT)
         trial = ("upgrade", "plan", CURRENT, "--try")
         self.assertIn(f"on a copy, {CURRENT} has started", self.site.run(*trial, *FROM_FILE).check().out)
+        frozen = f"kcluster {' '.join(trial)} >/root/trial.log 2>&1 & command=$!\n{FREEZE_WITH_SERVER}\n"
+        sh(self.node, frozen + "kill -9 $command")
+        self.await_sweeper()
+        untried = self.node.exec(["sh", "-ec", frozen + "kill -9 $server; kill -CONT $command; wait $command"])
+        said = sh(self.node, "cat /root/trial.log")
+        self.assertEqual((untried.code, f"could not try {CURRENT}" in said), (1, True), said)
         # With the kubelet stopped, the flag is in the manifest and the API server runs on, as if it knew it.
         sh(
             self.node,

@@ -42,9 +42,8 @@ std::vector<Json> objects_here(const ObjectsOptions& options, LocalRunner& runne
   const auto tell = runner.observed().tell;
   const BackupFile backup(options.copy.backup, runner, told_advance("backup", tell, runner.stop()));
   std::vector<Json> objects;
-  with_copy_of(
-      backup, options.copy, runner.ports_for_tools(), runner.stop(),
-      [&](const Client& copy) { objects = select_objects(options.selection, copy, tell); });
+  with_copy_of(backup, options.copy, runner.ports_for_tools(), runner.stop(),
+               [&](const Client& copy) { objects = select_objects(options.selection, copy); });
   return objects;
 }
 
@@ -58,6 +57,7 @@ std::vector<Json> objects_on(Remote& remote, const ObjectsOptions& options, Loca
   auto& words = command.words;
   if (!selection.space.empty()) words.push_back("--namespace=" + selection.space);
   if (selection.with_dependencies) words.emplace_back("--with-dependencies");
+  if (selection.only_rows) words.emplace_back("--only-rows");
   if (options.copy.backup.skip_hash_check) words.emplace_back("--skip-hash-check");
   words.insert(words.end(), {"--", spool / "backup"});
   words.insert(words.end(), selection.words.begin(), selection.words.end());
@@ -91,7 +91,8 @@ void with_objects(const Globals& globals, ObjectsOptions options, const UseObjec
   use(std::move(objects), cluster, driver.runner);
 }
 
-void show_objects(const Globals& globals, const ObjectsOptions& options) {
+void show_objects(const Globals& globals, ObjectsOptions options) {
+  if (options.saved_as.empty()) options.selection.only_rows = globals.output == "text";
   with_objects(
       globals, options, [&](std::vector<Json> objects, const auto& connect, LocalRunner& runner) {
         if (!options.saved_as.empty()) {
@@ -114,8 +115,9 @@ void run_undelete(const Globals& globals, ObjectsOptions options) {
   if (options.selection.space.empty() && options.selection.words.empty())
     throw Error("nothing is named", "name a namespace with --namespace, or objects as TYPE/NAME",
                 Exit::usage);
-  auto& [space, words, with_dependencies] = options.selection;
-  with_dependencies = true;
+  options.selection.with_dependencies = true;
+  auto& space = options.selection.space;
+  auto& words = options.selection.words;
   for (const std::string type : {"ns/", "namespace/", "namespaces/"})  // nobody wants it back empty
     if (space.empty() && words.size() == 1 && words[0].starts_with(type))
       space = std::exchange(words, {})[0].substr(type.size());
@@ -183,6 +185,7 @@ void add_etcd_objects(CLI::App& etcd, Session& session) {
   command.add_flag("--show-secrets", options->shows_secrets, "print the values of Secrets too");
   command.add_option("--save", options->saved_as)->group("");
   command.add_flag("--with-dependencies", options->selection.with_dependencies)->group("");
+  command.add_flag("--only-rows", options->selection.only_rows)->group("");
   add_output(command, session.globals);
   runs(command, session, [&session, options] { show_objects(session.globals, *options); });
 }

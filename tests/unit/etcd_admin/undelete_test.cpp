@@ -65,6 +65,17 @@ TEST_CASE("an undelete that was interrupted still gives an object its owner") {
   CHECK(plan_undelete({{{secret, secret}}}).empty());
 }
 
+TEST_CASE("a Calico tier is created before its policy, and never replaced for it") {
+  auto policy = saved("NetworkPolicy", "spec: {tier: a}");
+  auto tier = saved("Tier", "spec: {order: 1}");
+  policy["apiVersion"] = tier["apiVersion"] = "crd.projectcalico.org/v1";
+  CHECK(plan_undelete({{{policy}, {tier}}}).at(0).object.at("kind") == "Tier");
+  auto reordered = tier;
+  reordered["spec"]["order"] = 2;
+  CHECK(plan_undelete({{{policy}, {tier, reordered}}, {}, true}).size() == 1);
+  CHECK(plan_undelete({{{tier, reordered}}, {}, true}).at(0).action == Action::replace);
+}
+
 TEST_CASE("nothing is undeleted into a namespace that is still being deleted") {
   const auto going = saved("Namespace", "spec: {}", "deletionTimestamp: now");
   CHECK_THROWS_WITH(plan_undelete({{{saved("Namespace", "spec: {}"), going}}}),
