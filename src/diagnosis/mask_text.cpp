@@ -146,6 +146,14 @@ std::size_t value_end(std::string_view line, std::string_view name, std::size_t 
   return line.find_last_not_of(" \t\r,") + 1;
 }
 
+/// As in "cannot read /api/v1/secrets: forbidden", where the name is that of a resource.
+bool ends_api_path(std::string_view before_name) {
+  constexpr std::size_t kLongestPath = 400;
+  const auto near = before_name.substr(before_name.size() - std::min(before_name.size(), kLongestPath));
+  const auto word = near.substr(near.find_last_of(" \t\"?&") + 1);
+  return word.ends_with('/') && (word.starts_with("/api/") || word.starts_with("/apis/"));
+}
+
 /// "token: x", "--token x", "token=x", "\"token\":\"x y\"".
 std::string mask_named(std::string_view line, OpenValue& open) {
   std::string out;
@@ -156,7 +164,8 @@ std::string mask_named(std::string_view line, OpenValue& open) {
       continue;
     }
     const auto name = line.substr(at, end - at);
-    const auto begin = is_secret_name(name) ? value_begin(line, end, name.starts_with('-')) : line.npos;
+    const bool is_secret = is_secret_name(name) && !ends_api_path(line.substr(0, at));
+    const auto begin = is_secret ? value_begin(line, end, name.starts_with('-')) : line.npos;
     const auto finish = begin == line.npos ? end : std::max(begin, value_end(line, name, begin, open));
     out += name;
     at = finish;

@@ -68,7 +68,7 @@ std::string list_path(const StoredKind& kind, const std::string& space) {
 
 ReadFailure read_failure(const StoredKind& kind, const std::string& space, const Error& error) {
   constexpr std::size_t kLongest = 300;
-  // The mask would take the word after ".../secrets:" for a secret.
+  // The path may itself contain one of the words below, as in the group kms.services.k8s.aws.
   const auto message = replace_text(error.what(), list_path(kind, space), "them");
   const auto text = lower(message);
   const auto says = [&](const char* words) { return text.find(words) != std::string::npos; };

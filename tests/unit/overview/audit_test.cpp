@@ -9,6 +9,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "pki/certificate.h"
+#include "tests/support/fake_api.h"
 
 namespace kcluster {
 namespace {
@@ -24,7 +25,7 @@ struct Spoken : Http {
   std::string silence;
   Response get(const std::string& path) const override {
     if (!silence.empty()) throw Silence(silence);
-    const auto found = answers.find(path);
+    const auto found = answers.find(without_limit(path));
     if (found == answers.end()) return {404, R"({"kind":"Status","code":404})", {}};
     if (found->second.empty())
       return {403, R"({"kind":"Status","code":403,"message":"forbidden here"})", {}};
