@@ -70,7 +70,7 @@ Answers plain_cluster() {
            {"pod-security.kubernetes.io/enforce": "restricted"}}}]})"},
       {core + "kube-system/configmaps/kube-proxy",
        R"({"data": {"config.conf": "metricsBindAddress: 0.0.0.0:10249\n"}})"},
-      {core + "kube-system/secrets?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken", ""}};
+      {core + "kube-system/secrets?fieldSelector=type%3Dbootstrap%2Ekubernetes%2Eio%2Ftoken", ""}};
 }
 
 /// A control plane as kubeadm's form has it, with documents behind its API server's flags.
