@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "base/attempt.h"
 #include "base/text.h"
+#include "kube/pod_command.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
 #include "preflight/checks.h"
@@ -34,17 +37,11 @@ bool holds_something(const Files& files, const std::string& folder) {
                      [](const auto& name) { return name != "lost+found"; });
 }
 
-std::string argument_in(const std::string& text, const std::string& flag) {
-  const auto at = text.find(flag + "=");
-  if (at == text.npos) return "";
-  const auto begin = at + flag.size() + 1;
-  return text.substr(begin, text.find_first_of(" \"'\n", begin) - begin);
-}
-
 /// What is known of the member: " of member cka-control", from its static pod.
 std::string whose(const Files& files) {
-  const auto pod = files.read(std::string(paths::manifests) + "/etcd.yaml");
-  const auto name = pod ? argument_in(*pod, "--name") : "";
+  const auto command =
+      attempt([&] { return pod_command(read_component_pod(files, "etcd"), "etcd"); });
+  const auto name = command && *command ? flag_value(**command, "name").value_or("") : "";
   return name.empty() ? "" : " of member " + name;
 }
 

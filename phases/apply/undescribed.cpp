@@ -8,6 +8,7 @@
 #include "base/host_port.h"
 #include "base/text.h"
 #include "kube/kubelet_flag.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/versions.h"
@@ -79,12 +80,9 @@ class Omissions {
   }
 
   void add_static_pods() {
-    for (const auto& name : files_.list(paths::manifests).value_or(Words())) {
-      const std::string path = Path(paths::manifests) / name;
-      const auto is_it = [&](const char* pod) { return path == std::string(manifest_path(pod)); };
-      const auto stat = files_.look(path);
-      if (!name.starts_with('.') && stat && stat->kind != Stat::Kind::folder &&
-          !managed_.contains(path) && std::ranges::none_of(kControlPlanePods, is_it))
+    for (const std::string path : static_pod_manifests(files_)) {
+      const auto is_it = [&](const char* pod) { return path == manifest_path(pod); };
+      if (!managed_.contains(path) && std::ranges::none_of(kControlPlanePods, is_it))
         add("the static pod " + path);
     }
   }

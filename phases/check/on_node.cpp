@@ -7,12 +7,11 @@
 #include "base/json_in.h"
 #include "base/parallel.h"
 #include "base/text.h"
-#include "base/yaml.h"
 #include "host/firewall.h"
 #include "host/routes.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/names.h"
 #include "kubernetes/pod_networks.h"
-#include "manifest/static_pod.h"
 #include "observe/examine_parts.h"
 #include "observe/node.h"
 #include "preflight/proxy_rules.h"
@@ -69,8 +68,7 @@ void run_probe(Probe& probe, const Resolver& resolver, bool ipv6, Millis limit) 
 }
 
 Environment api_server_environment(const Files& files) {
-  const auto path = manifest_path("kube-apiserver");
-  const auto pod = one_mapping(files.read(path).value_or(""), path).value_or(Json());
+  const auto pod = read_component_pod(files, "kube-apiserver");
   return [pod](const std::string& name) -> std::optional<std::string> {
     for (const auto& variable : list_in(pod, "/spec/containers/0/env"))
       if (string_in(variable, "/name") == name) return string_in(variable, "/value");

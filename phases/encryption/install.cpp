@@ -2,6 +2,7 @@
 #include "base/error.h"
 #include "base/yaml.h"
 #include "kube/pod_command.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
@@ -22,7 +23,7 @@ constexpr Millis kLookAgain{2000};  // its metrics are long
 
 Json pod_here(const Files& files) {
   const auto path = manifest_path(kApiServer);
-  if (auto pod = first_mapping(files.read(path).value_or(""), path)) return *pod;
+  if (auto pod = read_static_pod(files, path); !pod.is_null()) return pod;
   throw Error("there is no " + path, "create it: kcluster init phase control-plane apiserver");
 }
 

@@ -7,29 +7,31 @@
 #include "base/yaml.h"
 #include "cri/sandbox_image.h"
 #include "kubernetes/image_name.h"
-#include "kubernetes/paths.h"
+#include "observe/static_pods.h"
 #include "phases/images/runtime_images.h"
 
 namespace kcluster {
+namespace {
 
-std::map<std::string, std::string> manifest_images(const std::string& manifest) {
-  const auto pod = attempt([&] { return one_mapping(manifest, "a manifest").value_or(Json()); });
+std::map<std::string, std::string> container_images(const Json& pod) {
   std::map<std::string, std::string> images;
   for (const auto* list : {"/spec/initContainers", "/spec/containers"})
-    if (pod)
-      for (const auto& each : list_in(*pod, list))
-        if (const auto image = string_in(each, "/image"); !image.empty())
-          images[string_in(each, "/name")] = stored_image_name(image);
+    for (const auto& each : list_in(pod, list))
+      if (const auto image = string_in(each, "/image"); !image.empty())
+        images[string_in(each, "/name")] = stored_image_name(image);
   return images;
+}
+
+}  // namespace
+
+std::map<std::string, std::string> manifest_images(const std::string& manifest) {
+  const auto pod = attempt([&] { return first_mapping(manifest, "a manifest").value_or(Json()); });
+  return container_images(pod.value.value_or(Json()));
 }
 
 std::multimap<std::string, std::string> static_pod_images(const Files& files) {
   std::multimap<std::string, std::string> images;
-  for (const auto& name : files.list(paths::manifests).value_or(std::vector<std::string>()))
-    attempt([&] {
-      if (!name.starts_with('.'))
-        images.merge(manifest_images(files.read(Path(paths::manifests) / name).value_or("")));
-    });
+  for (const auto& file : static_pod_files(files)) images.merge(container_images(file.pod));
   return images;
 }
 

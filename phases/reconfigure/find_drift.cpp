@@ -11,6 +11,7 @@
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_access.h"
 #include "kube/kubelet_flag.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/image_name.h"
 #include "manifest/addons.h"
 #include "manifest/kubelet_files.h"
@@ -240,10 +241,8 @@ void compare_proxy(const Wanted& wanted, const Surroundings& around, const Ports
 /// Those that whoever made this control plane had, and handed on to all that it made.
 std::vector<EnvVar> proxies_here(const Files& files) {
   std::vector<EnvVar> out;
-  const auto place = manifest_path("kube-apiserver");
-  const auto pod = attempt([&] {
-                     return first_mapping(files.read(place).value_or(""), place).value_or(Json());
-                   }).value.value_or(Json());
+  const auto pod =
+      attempt([&] { return read_component_pod(files, "kube-apiserver"); }).value.value_or(Json());
   for (const auto& variable : list_in(pod_container(pod, "kube-apiserver"), "/env"))
     if (const auto name = string_in(variable, "/name"); lower(name).ends_with("_proxy"))
       out.push_back({name, variable});

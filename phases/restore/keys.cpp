@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/yaml.h"
 #include "config/join.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/paths.h"
 #include "manifest/encryption.h"
 #include "manifest/static_pod.h"
@@ -26,8 +27,7 @@ Server server_of(const Files& files) {
   Server server;
   server.manifest = Path(paths::aside) / "kube-apiserver.yaml";
   if (!files.look(server.manifest)) server.manifest = manifest_path("kube-apiserver");
-  server.pod = first_mapping(files.read(server.manifest).value_or(""), server.manifest.string())
-                   .value_or(Json());
+  server.pod = read_static_pod(files, server.manifest);
   server.file = encryption_file_of(server.pod);
   server.providers = server.file.empty()
                          ? EncryptionProviders{identity_provider()}

@@ -10,7 +10,8 @@
 #include "base/file_names.h"
 #include "base/json_in.h"
 #include "base/shell.h"
-#include "base/yaml.h"
+#include "base/text.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
@@ -20,8 +21,6 @@ namespace {
 
 constexpr const char* kAway = "/root/";
 
-std::string path_of(const std::string& name) { return std::string(paths::manifests) + "/" + name; }
-
 bool is_component(std::string_view name) {
   return std::find(std::begin(kControlPlanePods), std::end(kControlPlanePods), name) !=
          std::end(kControlPlanePods);
@@ -29,12 +28,6 @@ bool is_component(std::string_view name) {
 
 bool is_own_file(const std::string& name) {
   return name.ends_with(".yaml") && is_component(std::string_view(name).substr(0, name.size() - 5));
-}
-
-/// Links are followed, as the kubelet follows them.
-bool is_file(const std::string& path, const Files& files) {
-  const auto found = files.look(files.resolved(path));
-  return found && found->kind == Stat::Kind::file;
 }
 
 /// What the kubelet takes a file for.
@@ -55,17 +48,17 @@ std::string pod_in(const Json& pod) {
   return (space.empty() ? "default" : space) + "/" + name;
 }
 
-Found look_at(const std::string& name, const Files& files) {
-  Found found{name, "", ""};
-  const auto documents =
-      attempt([&] { return read_yaml(files.read(path_of(name)).value_or(""), path_of(name)); });
-  if (!documents) {
-    found.fault = documents.why;
+Found look_at(const Path& path, const Files& files) {
+  Found found{path.filename(), "", ""};
+  const auto read = attempt([&] { return read_static_pod(files, path); });
+  if (!read) {
+    found.fault = read.why;
     return found;
   }
-  const auto pod = documents->empty() ? Json() : documents->front().root;  // it reads the first
+  const auto& pod = *read;
   if (string_in(pod, "/kind") != "Pod" || string_in(pod, "/apiVersion") != "v1")
-    found.fault = documents->empty() ? "it is empty" : "it contains no v1 Pod";
+    found.fault =
+        trim(files.read(path).value_or("")).empty() ? "it is empty" : "it contains no v1 Pod";
   else if (string_in(pod, "/metadata/name").empty())
     found.fault = "its pod has no name";
   else
@@ -85,12 +78,26 @@ std::string original_of(const std::string& pod, const std::vector<Found>& all) {
   return first;
 }
 
-std::vector<Found> look_at_all(const Files& files) {
+void add_strays(const Path& place, const Files& files, std::vector<StrayManifest>& strays) {
+  Path directory;
   std::vector<Found> all;
-  for (const auto& name : files.list(paths::manifests).value_or(std::vector<std::string>{}))
-    if (!name.starts_with('.') && !is_own_file(name) && is_file(path_of(name), files))
-      all.push_back(look_at(name, files));
-  return all;
+  for (const auto& path : manifests_in(files, place)) {
+    directory = path.parent_path();
+    if (!is_own_file(path.filename())) all.push_back(look_at(path, files));
+  }
+  std::map<std::string, bool> taken;  // a pod whose own manifest is missing has one file that runs
+  for (const auto& each : all) {
+    const auto path = directory / each.name;
+    if (!each.fault.empty()) {
+      strays.push_back({path, StrayManifest::Kind::no_pod, "", "", false, each.fault});
+      continue;
+    }
+    const auto original = directory / original_of(each.pod, all);
+    if (original == path) continue;
+    const bool alone = !files.look(original) && !taken[each.pod];
+    taken[each.pod] = true;
+    strays.push_back({path, StrayManifest::Kind::copy, each.pod, original, alone, ""});
+  }
 }
 
 }  // namespace
@@ -114,21 +121,11 @@ std::string StrayManifest::remedy() const {
 }
 
 std::vector<StrayManifest> stray_manifests(const Files& files) {
-  const auto all = look_at_all(files);
   std::vector<StrayManifest> strays;
-  std::map<std::string, bool> taken;  // a pod whose own manifest is missing has one file that runs
-  for (const auto& each : all) {
-    const auto path = path_of(each.name);
-    if (!each.fault.empty()) {
-      strays.push_back({path, StrayManifest::Kind::no_pod, "", "", false, each.fault});
-      continue;
-    }
-    const auto original = original_of(each.pod, all);
-    if (original == each.name) continue;
-    const bool alone = !files.look(path_of(original)) && !taken[each.pod];
-    taken[each.pod] = true;
-    strays.push_back({path, StrayManifest::Kind::copy, each.pod, path_of(original), alone, ""});
-  }
+  add_strays(paths::manifests, files, strays);  // the kubelet reads it after init and join
+  const auto own = static_pod_path(files);
+  if (files.resolved(own) / "" != files.resolved(paths::manifests) / "")
+    add_strays(own, files, strays);
   return strays;
 }
 

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "kube/kubelet_flag.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/paths.h"
 #include "manifest/pod_form.h"
 #include "manifest/static_pod.h"
@@ -44,13 +45,12 @@ void edit_file(Files& files, const std::string& path,
 
 Json read_pod(const Files& files, const std::string& component) {
   const auto path = manifest_path(component);
-  const auto text = files.read(path);
-  if (!text) return nullptr;
-  const auto pod = first_mapping(*text, path);
-  if (!pod || pod_fault(*pod))
+  if (!files.look(files.resolved(path))) return nullptr;
+  const auto pod = read_static_pod(files, path);
+  if (pod.is_null() || pod_fault(pod))
     throw Error(path + " is not a valid static pod manifest",
                 "correct it first; `kcluster doctor` shows the fault");
-  return pod_form(*pod);
+  return pod_form(pod);
 }
 
 void edit_pod(Files& files, const std::string& component, const std::function<void(Json&)>& edit) {

@@ -9,9 +9,9 @@
 #include "kube/client.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
-#include "manifest/static_pod.h"
 #include "node/static_pods.h"
 #include "node/stop_pod.h"
 #include "status/health_probes.h"
@@ -68,13 +68,11 @@ void stop_if_leading(const std::string& component, Cri& cri, const Files& files,
 }  // namespace
 
 std::string leader_lease_path(const std::string& component, const Files& files) {
-  const auto read = [&](const std::string& path) {
-    return first_mapping(files.read(path).value_or(""), path).value_or(Json::object());
-  };
-  const auto command =
-      pod_command(read(manifest_path(component)), component).value_or(std::vector<std::string>{});
+  const auto command = pod_command(read_component_pod(files, component), component)
+                           .value_or(std::vector<std::string>{});
   const auto file = flag_value(command, "config");
-  const auto config = file ? read(*file) : Json();
+  const auto config =
+      file ? first_mapping(files.read(*file).value_or(""), *file).value_or(Json()) : Json();
   const auto setting = [&](const char* flag, const std::string& key, const std::string& usual) {
     const auto configured = string_in(config, "/leaderElection/" + key);
     return flag_value(command, flag).value_or(configured.empty() ? usual : configured);

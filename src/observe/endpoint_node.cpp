@@ -1,9 +1,9 @@
 #include "observe/endpoint_node.h"
 
 #include "base/error.h"
-#include "base/yaml.h"
 #include "config/syntax.h"
 #include "kube/pod_command.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
@@ -18,9 +18,8 @@ std::string needed(const std::vector<std::string>& command, const char* flag,
   throw Error(path + " does not set --" + flag, "recreate it: kcluster init phase control-plane");
 }
 
-SeenEndpointNode control_plane(const std::string& text, const std::string& path) {
-  const auto pod = first_mapping(text, path);
-  const auto command = pod ? pod_command(*pod, "kube-apiserver") : std::nullopt;
+SeenEndpointNode control_plane(const Json& pod, const std::string& path) {
+  const auto command = pod_command(pod, "kube-apiserver");
   if (!command)
     throw Error(path + " has no container kube-apiserver",
                 "recreate it: kcluster init phase control-plane apiserver");
@@ -40,7 +39,7 @@ SeenEndpointNode control_plane(const std::string& text, const std::string& path)
 
 SeenEndpointNode observe_endpoint_node(const Files& files) {
   const auto path = std::string(paths::manifests) + "/kube-apiserver.yaml";
-  if (const auto manifest = files.read(path)) return control_plane(*manifest, path);
+  if (files.look(path)) return control_plane(read_static_pod(files, path), path);
   if (files.look(paths::kubelet_conf)) return {};
   throw Error(
       "this node is not in a cluster: there is neither " + path + " nor " + paths::kubelet_conf,

@@ -7,9 +7,9 @@
 #include "base/json_in.h"
 #include "base/net.h"
 #include "base/text.h"
-#include "base/yaml.h"
 #include "etcd/endpoint.h"
 #include "kube/pod_command.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
@@ -111,8 +111,7 @@ std::optional<Path> manifest_place(const Files& files, const std::string& compon
 
 Json manifest_pod(const Files& files, const std::string& component) {
   const auto place = manifest_place(files, component);
-  if (!place) return {};
-  return first_mapping(files.read(*place).value_or(""), place->string()).value_or(Json());
+  return place ? read_static_pod(files, *place) : Json();
 }
 
 std::optional<EtcdSeen> observe_etcd(const Files& files) {

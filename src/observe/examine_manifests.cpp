@@ -3,9 +3,9 @@
 #include "base/attempt.h"
 #include "base/net.h"
 #include "base/text.h"
-#include "base/yaml.h"
 #include "kube/manifest_folder.h"
 #include "kube/pod_command.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
@@ -33,9 +33,7 @@ std::string path_of(const std::string& component) {
 }
 
 std::optional<Command> command_of(const std::string& component, const Files& files) {
-  const auto text = files.read(path_of(component));
-  const auto pod = text ? first_mapping(*text, path_of(component)) : std::nullopt;
-  return pod ? pod_command(*pod, component) : std::nullopt;
+  return pod_command(read_component_pod(files, component), component);
 }
 
 std::string find_elsewhere(const std::string& component, const Files& files) {

@@ -8,8 +8,8 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "base/timed_out.h"
-#include "base/yaml.h"
 #include "diagnosis/component_proof.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/pod_networks.h"
 #include "observe/examine_parts.h"
@@ -101,10 +101,7 @@ std::string fault_of_probe(const char* name, const Json& container, const ReadPo
 }
 
 std::string fault_of_probes(const Examination::Manifest& manifest, const ReadPorts& ports) {
-  const auto pod = attempt([&] {
-    return first_mapping(ports.files.read(manifest.path).value_or(""), manifest.path)
-        .value_or(Json());
-  });
+  const auto pod = attempt([&] { return read_static_pod(ports.files, manifest.path); });
   const auto root = pod.value.value_or(Json());
   for (const auto& container : list_in(root, "/spec/containers"))
     for (const auto* name : {"startupProbe", "livenessProbe", "readinessProbe"})

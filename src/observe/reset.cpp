@@ -28,8 +28,7 @@ Json document(const std::string& path, const Files& files) {
 }
 
 Json manifest(const std::string& component, const Files& files) {
-  const auto place = manifest_place(files, component);
-  return place ? document(place->string(), files) : Json();
+  return attempt([&] { return manifest_pod(files, component); }).value.value_or(Json());
 }
 
 std::string flag(const Json& pod, const std::string& component, const char* name) {

@@ -10,9 +10,9 @@
 #include "base/yaml.h"
 #include "kube/kubelet_flag.h"
 #include "kube/renamed_host.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/api_references.h"
 #include "kubernetes/control_plane.h"
-#include "kubernetes/paths.h"
 #include "kubernetes/traits.h"
 
 namespace kcluster {
@@ -42,14 +42,11 @@ bool StaticPodFile::is_control_plane() const {
 }
 
 std::vector<StaticPodFile> static_pod_files(const Files& files) {
-  Path directory = string_in(mapping_at(kubelet_config_file(files), files), "/staticPodPath");
-  if (directory.empty()) directory = paths::manifests;
   std::vector<StaticPodFile> found;
-  const auto names = attempt([&] { return files.list(directory); }).value.value_or(std::nullopt);
-  for (const auto& name : names.value_or(std::vector<std::string>{}))
-    if (auto pod = mapping_at(directory / name, files);
-        !name.starts_with('.') && string_in(pod, "/kind") == "Pod")
-      found.push_back({directory / name, std::move(pod)});
+  for (const auto& path : static_pod_manifests(files))
+    if (const auto pod = attempt([&] { return read_static_pod(files, path); });
+        pod && string_in(*pod, "/kind") == "Pod")
+      found.push_back({path, *pod});
   return found;
 }
 

@@ -8,6 +8,7 @@
 #include "base/yaml.h"
 #include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
@@ -19,11 +20,15 @@ namespace {
 
 constexpr std::chrono::seconds answer_limit{10};  // a busy machine needs seconds
 
-Json read_one(const std::string& path, const Files& files) {
-  const auto text = files.read(path);
-  if (auto root = text ? first_mapping(*text, path) : std::nullopt) return *root;
+Json require_valid(Json root, const std::string& path) {
+  if (!root.is_null()) return root;
   throw Error("there is no valid " + path + " to read its health check address from",
               "run the earlier phases first: control-plane, etcd, kubelet-start");
+}
+
+Json read_kubelet_config(const Files& files) {
+  const auto path = kubelet_config_file(files);
+  return require_valid(first_mapping(files.read(path).value_or(""), path).value_or(Json()), path);
 }
 
 std::string manifest_of(const std::string& component) {
@@ -62,7 +67,7 @@ constexpr const char* kApiServer = "kube-apiserver";
 HealthProbe local_probe(const LocalComponent& component, const Files& files) {
   const auto command = component_command(component.name, files);
   HealthProbe probe{component.name, {}, component.path};
-  const auto pod = read_one(manifest_of(component.name), files);
+  const auto pod = read_component_pod(files, component.name);
   // The scheduler has no /livez before v1.31.
   if (string_in(pod, "/spec/containers/0/livenessProbe/httpGet/path") == "/healthz")
     probe.path = "/healthz";
@@ -85,14 +90,14 @@ HealthProbe api_probe(const WaitPlan& plan, Endpoint api, const Files& files) {
 
 std::vector<std::string> component_command(const std::string& component, const Files& files) {
   const auto path = manifest_of(component);
-  const auto pod = read_one(path, files);
+  const auto pod = require_valid(read_static_pod(files, path), path);
   if (auto command = pod_command(pod, component)) return *command;
   throw Error(path + " has no container " + component,
               "run kcluster init phase control-plane again");
 }
 
 std::optional<HealthProbe> kubelet_probe(const Files& files) {
-  const auto config = read_one(kubelet_config_file(files), files);
+  const auto config = read_kubelet_config(files);
   const auto port = config.value("healthzPort", ports::kubelet_healthz);
   if (port == 0) return std::nullopt;
   HealthProbe probe{"kubelet", {}, "/healthz"};

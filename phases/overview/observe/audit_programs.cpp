@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "kube/pod_command.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/paths.h"
 #include "observe/examine_parts.h"
 #include "phases/overview/observe/audit_parts.h"
@@ -36,9 +37,8 @@ const Json& named(const Json& list, const std::string& name) {
 /// Throws Error for one that is missing, or has no such container.
 Manifest read_manifest(const std::string& name, const Files& files) {
   const auto path = path_of(name);
-  const auto text = files.read(path);
-  if (!text) throw Error("there is no " + path);
-  auto pod = first_mapping(*text, path).value_or(Json());
+  if (!files.look(path)) throw Error("there is no " + path);
+  auto pod = read_static_pod(files, path);
   auto container = named(list_in(pod, "/spec/containers"), name);
   if (container.is_null()) throw Error(path + " has no container " + name);
   return {std::move(pod), std::move(container)};

@@ -89,4 +89,13 @@ TEST_CASE("a node without static pods has none to find") {
   CHECK(stray_manifests(MemoryFiles()).empty());
 }
 
+TEST_CASE("a copy is also found in the kubelet's own directory of static pods") {
+  Folder folder;
+  folder.files.write("/var/lib/kubelet/config.yaml", "staticPodPath: /srv/pods\n", {});
+  for (const auto* path : {"/srv/pods/etcd.yaml", "/srv/pods/etcd.yaml.bak"})
+    folder.files.write(path, pod("etcd"), {});
+  CHECK(folder.only().path == "/srv/pods/etcd.yaml.bak");
+  CHECK(folder.only().original == "/srv/pods/etcd.yaml");
+}
+
 }  // namespace kcluster

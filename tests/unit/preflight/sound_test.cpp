@@ -125,7 +125,8 @@ TEST_CASE("a sound node has no findings") {
 TEST_CASE("the owner of etcd's data is named where its static pod tells") {
   Node node;
   node.write("/var/lib/etcd/member/snap/db", "x");
-  node.write("/etc/kubernetes/manifests/etcd.yaml", "    - --name=cka-control\n    - --quota=1\n");
+  node.write("/etc/kubernetes/manifests/etcd.yaml",
+             "spec: {containers: [{name: etcd, command: [etcd, --name=cka-control, --quota=1]}]}\n");
   const auto findings = findings_of(run_checks(init_checks(), node.plan(), node.look()));
   REQUIRE(findings.size() == 2);
   CHECK_THAT(findings[1].what, Catch::Contains("of member cka-control of an etcd cluster"));
