@@ -112,6 +112,7 @@ void run_init_phase(const Prepared& prepared, const std::string& phase, Runner& 
 void run_whole_init(const Prepared& prepared, const InitOptions& options, Runner& runner,
                     const std::function<void()>& show_result) {
   const auto steps = init_steps(prepared, "", runner);
+  runner.vouch_for_node();
   try {
     run_journalled(steps, journal_of(prepared, options), runner, show_result,
                    prepared.joins_later() ? JournalEnd::left_open : JournalEnd::finished);

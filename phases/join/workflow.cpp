@@ -70,6 +70,7 @@ void run_join_phases(PreparedJoin& prepared, const std::string& phase, Runner& r
   const auto rest = stage_steps(user, prepared, runner.ports(), Stage::second);
   if (!phase.empty()) return runner.run(rest), show_result();
   tell_joined(prepared, runner.ports().report);
+  runner.vouch_for_node();
   run_journalled(rest, journal_of(prepared), runner, [&] {
     if (awaits_join(runner.ports().files)) remove_journal(Journaled::init, runner.ports().files);
     show_result();

@@ -10,6 +10,7 @@
 #include "diagnosis/mask.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
+#include "observe/node_files.h"
 
 namespace kcluster {
 namespace {
@@ -18,31 +19,21 @@ constexpr int kNoProgram = 127;
 constexpr const char* kDiagnosis = "diagnosis.json";
 constexpr std::size_t kLargest = 1u << 20;  // bytes of one file
 
-/// Folders whose files are taken, by their endings; those of keys are in no row.
+/// Beside what the components read: folders whose files are taken, by their endings. Those of keys
+/// are in no row.
 struct BundleFolder {
   const char* folder;
   const char* ending;
 };
 constexpr BundleFolder kFolders[] = {
-    {paths::manifests, ""},
     {paths::kubernetes, ".conf"},
     {paths::logs, ".log"},
     {paths::pki, ".crt"},
     {"/etc/kubernetes/pki/etcd", ".crt"},
-    {"/etc/cni/net.d", ""},
-    {"/etc/crio/crio.conf.d", ""},
-    {"/etc/systemd/system/kubelet.service.d", ".conf"},
-    {"/usr/lib/systemd/system/kubelet.service.d", ".conf"},
     {"/etc/sysctl.d", ".conf"},
     {"/etc/modules-load.d", ".conf"},
 };
-constexpr const char* kFiles[] = {paths::kubelet_config,
-                                  paths::kubelet_instance_config,
-                                  paths::kubelet_flags,
-                                  "/etc/default/kubelet",
-                                  "/etc/containerd/config.toml",
-                                  "/etc/crio/crio.conf",
-                                  "/etc/resolv.conf",
+constexpr const char* kFiles[] = {"/etc/resolv.conf",
                                   "/etc/hosts",
                                   "/etc/os-release",
                                   "/proc/meminfo",
@@ -69,6 +60,7 @@ constexpr std::pair<const char*, const char*> kObjects[] = {
 };
 
 void add_file(const std::string& path, const Files& files, std::vector<BundleFile>& all) {
+  if (std::ranges::count(all, "files" + path, &BundleFile::name) > 0) return;
   const auto text = attempt([&] { return files.read(path); });
   if (text && *text && (*text)->size() <= kLargest) all.push_back({"files" + path, **text});
 }
@@ -111,6 +103,7 @@ void append(const BundleFile& file, std::int64_t modified, NewFile& out) {
 std::vector<BundleFile> bundle_files(const Examination& seen, const Files& files,
                                      const System& system) {
   std::vector<BundleFile> all;
+  for (const auto& [path, place] : files_without_credentials(files)) add_file(path, files, all);
   for (const auto& row : kFolders) add_folder(row, files, all);
   for (const auto* path : kFiles) add_file(path, files, all);
   add_logs(seen.told, all);

@@ -12,7 +12,7 @@ namespace kcluster {
 /// Those of the edits that the runtime behind that socket has to restart for.
 std::vector<FileEdit> edits_for_runtime(const std::vector<FileEdit>& edits,
                                         const std::string& socket);
-/// Whether the kubelet has to restart for one, apart from the files that kcluster generates.
+/// Whether the kubelet has to restart for one.
 bool kubelet_reads_edit(const std::vector<FileEdit>& edits, const Files& files);
 
 /// Containers keep running meanwhile. Throws Error, with the runtime's last words, if it fails.

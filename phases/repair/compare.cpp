@@ -8,9 +8,11 @@
 #include "base/host_port.h"
 #include "base/net.h"
 #include "base/text.h"
+#include "config/machines.h"
 #include "diagnosis/ailments.h"
 #include "diagnosis/differences.h"
 #include "kube/kubeconfig.h"
+#include "kubernetes/node_files.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "manifest/static_pod.h"
@@ -63,7 +65,7 @@ class Comparison {
       add({path, file.reader, text_of(path, file.reader), file.text, Source::record, file.mode});
     // The first CNI configuration arrives when the pod network is installed.
     for (const auto& [path, file] : present_)
-      if (!record_->files.contains(path) && !file.is_named_by_flag &&
+      if (!record_->files.contains(path) && record_->patterns.contains(file.pattern) &&
           !is_tracked_kubeconfig(path) && !path.starts_with(paths::manifests) &&
           (file.reader != readers::network || has_network_file(record_->files)))
         add({path, file.reader, file.text, std::nullopt});
@@ -120,6 +122,13 @@ class Comparison {
     return found == changed_.end() ? nullptr : &*found;
   }
 
+  /// Podman reads some of CRI-O's files, also on a node that has containerd.
+  bool is_of_other_runtime(const std::string& path) const {
+    const auto* place = find_usual_place(path);
+    const auto runtime = runtime_of_socket(seen_.runtime.socket);
+    return place && place->is_of_runtime() && !runtime.empty() && place->component != runtime;
+  }
+
   /// Whether `config revert` could write the reference.
   bool can_restore(const ChangedFile& file) const {
     if (file.is_object()) return true;
@@ -129,7 +138,7 @@ class Comparison {
   }
 
   void add(ChangedFile file) {
-    if (find(file.path) || !can_restore(file)) return;
+    if (find(file.path) || is_of_other_runtime(file.path) || !can_restore(file)) return;
     if (file.reader == "etcd" && file.present && file.reference) keep_data_directory(file);
     if (file.present.has_value() != file.reference.has_value() ||
         !line_differences(file.reference.value_or(""), file.present.value_or("")).empty())
@@ -183,7 +192,7 @@ class Comparison {
 };
 
 /// Whether its reader has started with this version, and has run long enough to fail by it.
-bool has_worked(const TrackedFile& file, const Examination& seen) {
+bool has_worked(const std::string& path, const TrackedFile& file, const Examination& seen) {
   constexpr Seconds kTrial{30};
   const auto runs_with_it = [&](std::optional<Time> started) {
     return started && *started >= std::chrono::floor<Seconds>(file.modified) &&
@@ -191,7 +200,8 @@ bool has_worked(const TrackedFile& file, const Examination& seen) {
   };
   if (file.reader == readers::kubectl) return true;
   if (file.reader == readers::kubelet) return runs_with_it(seen.kubelet.since);
-  if (file.reader == readers::network) return seen.cni.last_pod_start >= file.modified;
+  if (file.reader == readers::network || is_read_at_each_use(path))
+    return seen.cni.last_pod_start >= file.modified;
   if (file.reader == readers::runtime)
     return runs_with_it(seen.runtime.since) && seen.cni.last_pod_start >= seen.runtime.since;
   const auto* own = seen.told.find(file.reader);
@@ -199,21 +209,27 @@ bool has_worked(const TrackedFile& file, const Examination& seen) {
                     std::chrono::nanoseconds(own->container.started))));
 }
 
-/// A first record has no better version of any file, so it takes them all.
+/// A first record has no better version of any file, so it takes them all. The same goes for the
+/// places that an earlier release did not track.
 TrackedFiles healthy_files(const std::optional<HealthyRecord>& before, const Examination& seen,
                            const Files& files) {
   auto all = tracked_files(files);
   if (!before) return all;
   auto result = before->files;
+  const auto is_untracked_so_far = [&](const std::string& path, const TrackedFile& file) {
+    return !before->files.contains(path) && is_tracked_path(path) &&
+           !before->patterns.contains(file.pattern);
+  };
   for (const auto& [path, file] : all)
-    if (has_worked(file, seen) ||
+    if (has_worked(path, file, seen) || is_untracked_so_far(path, file) ||
         (file.reader == readers::network && !has_network_file(before->files)))
       result[path] = file;
   // A file that is gone may be missed only at its reader's next start.
   std::erase_if(result, [&](const auto& each) {
     const auto directory = files.look(Path(each.first).parent_path());
     return !all.contains(each.first) &&
-           has_worked({each.second.reader, "", 0, directory ? directory->modified : Time()}, seen);
+           has_worked(each.first,
+                      {each.second.reader, "", 0, directory ? directory->modified : Time()}, seen);
   });
   return result;
 }

@@ -35,17 +35,13 @@ std::vector<FileEdit> plan_edits(const FileSet& set, const Ports& ports, const T
   return edits;
 }
 
-bool is_read_at_runtime_start(const FileEdit& edit) {
-  return edit.before != edit.after &&
-         (edit.path == paths::proxy_environment || edit.path.ends_with(".conf") ||
-          edit.path.ends_with("/config.toml"));
-}
-
 bool restarts_runtime(const FileSet& set, const std::vector<FileEdit>& edits, const Ports& ports) {
   const auto unit = runtime_unit(set.cri_socket);
-  const bool reads_one = set.name == kFilesSet
-                             ? !edits_for_runtime(edits, set.cri_socket).empty()
-                             : std::ranges::any_of(edits, is_read_at_runtime_start);
+  // containerd's configuration is edited behind its link, if it is one.
+  const std::string configuration = ports.files.resolved(kContainerdConfig);
+  const bool reads_one =
+      !edits_for_runtime(edits, set.cri_socket).empty() ||
+      (set.name == kRegistriesSet && std::ranges::count(edits, configuration, &FileEdit::path) > 0);
   return !unit.empty() && ports.system.unit_file_state(unit) &&
          (ports.files.look(unfinished_mark(set)) || reads_one);
 }

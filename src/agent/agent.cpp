@@ -51,9 +51,11 @@
 #include "status/leftovers.h"
 #include "status/responding.h"
 #include "workflow/fleet_lock_note.h"
+#include "workflow/healthy_record_keeper.h"
 #include "workflow/history.h"
 #include "workflow/node_lock.h"
 #include "workflow/own_control_plane.h"
+#include "workflow/transact.h"
 #include "workloads/kube_proxy.h"
 
 namespace kcluster {
@@ -66,7 +68,12 @@ constexpr std::size_t kProbesAtOnce = 64, kRequestsAtOnce = 8;
 class NodeAgent : public Agent {
  public:
   NodeAgent(AgentHost& host, Ports& ports)
-      : host_(host), ports_(ports), program_(ports.system.facts().program) {}
+      : host_(host),
+        files_below_(ports.files),
+        healthy_record_(ports.files, ports.clock),
+        ports_{healthy_record_, ports.system,      ports.clock, ports.report, ports.http,
+               ports.cri,       ports.environment, ports.tell,  ports.etcd,   ports.images},
+        program_(ports.system.facts().program) {}
 
   NodeAgent(const NodeAgent&) = delete;
   NodeAgent& operator=(const NodeAgent&) = delete;
@@ -81,7 +88,7 @@ class NodeAgent : public Agent {
   Json answer(const Json& request, std::string& bytes) override {
     received_ = std::exchange(bytes, "");
     try {
-      Json response{{"result", handler(request.at("op"))(*this, request)}};
+      Json response{{"result", handle(request)}};
       bytes = std::exchange(sent_, "");
       return response;
     } catch (const Interrupted&) {
@@ -126,6 +133,15 @@ class NodeAgent : public Agent {
     const auto found = kRoutes.find(name);
     if (found == kRoutes.end()) throw Error("the agent has no operation " + name);
     return found->second;
+  }
+
+  /// Each operation is a change of its own for the record of healthy files.
+  Json handle(const Json& request) {
+    Json result;
+    transact([&] { result = handler(request.at("op"))(*this, request); },
+             [&] { healthy_record_.end(false); });
+    healthy_record_.end(true);
+    return result;
   }
 
   /// Waits a moment, for the agent of a driver that has only just ended.
@@ -301,13 +317,25 @@ class NodeAgent : public Agent {
   }
 
   Ending run(const agent::LaunchRequest& request) { return host_.run(launch_of(request)); }
-  void begin_step(const agent::LaunchRequest& request) { host_.start_step(launch_of(request)); }
   bool is_step_running(const Nothing&) { return host_.running_step().has_value(); }
-  Ending end_step(const Nothing&) { return host_.follow_step(); }
+
+  /// A step of kcluster itself keeps the record of healthy files through its own runner.
+  void begin_step(const agent::LaunchRequest& request) {
+    const auto launch = launch_of(request);
+    script_record_.reset();
+    if (!launch.is_kcluster) script_record_.emplace(files_below_, ports_.clock).follow_programs();
+    host_.start_step(launch);
+  }
+
+  Ending end_step(const Nothing&) {
+    auto ending = host_.follow_step();
+    if (script_record_) script_record_->end(ending.exit == 0);
+    return ending;
+  }
 
   Ending step(const agent::LaunchRequest& request) {
     begin_step(request);
-    return host_.follow_step();
+    return end_step({});
   }
 
   KnownMembers etcd_members(const Nothing&) { return known_members(ports_); }
@@ -520,7 +548,11 @@ class NodeAgent : public Agent {
   }
 
   AgentHost& host_;
-  Ports& ports_;
+  Files& files_below_;
+  HealthyRecordKeeper healthy_record_;
+  std::optional<HealthyRecordKeeper>
+      script_record_;  ///< a step outlasts the operation that begins it
+  Ports ports_;
   std::string program_;
   std::string fleet_run_;  ///< who holds the lock through this agent
   std::optional<ScratchFolder> spool_;

@@ -20,6 +20,7 @@
 #include "phases/overview/support_bundle.h"
 #include "phases/repair/compare.h"
 #include "workflow/healthy_record.h"
+#include "workflow/history.h"
 
 namespace kcluster {
 namespace {

@@ -5,10 +5,7 @@
 #include "base/attempt.h"
 #include "base/text.h"
 #include "diagnosis/changed_file.h"
-#include "kube/kubelet_flag.h"
-#include "kube/node_network.h"
-#include "kubernetes/control_plane.h"
-#include "kubernetes/paths.h"
+#include "observe/node_files.h"
 
 namespace kcluster {
 namespace {
@@ -18,27 +15,9 @@ constexpr const char* kLeftOut = " (left out)";
 constexpr std::string_view kCredentialKeys[] = {
     "client-certificate-data:", "client-key-data:", "token:", "password:"};
 
-struct ReadBy {
-  const char *path, *reader;
-};
-constexpr ReadBy kTrackedKubeconfigs[] = {
-    {paths::kubelet_conf, readers::kubelet},
-    {paths::admin_conf, readers::kubectl},
-    {paths::controller_manager_conf, "kube-controller-manager"},
-    {paths::scheduler_conf, "kube-scheduler"}};
-/// A name that ends with ".d" stands for the files in that directory.
-constexpr ReadBy kUsualFiles[] = {{paths::kubelet_config, readers::kubelet},
-                                  {paths::kubelet_instance_config, readers::kubelet},
-                                  {paths::kubelet_flags, readers::kubelet},
-                                  {paths::kubelet_defaults, readers::kubelet},
-                                  {"/etc/containerd/config.toml", readers::runtime},
-                                  {"/etc/containerd/conf.d", readers::runtime},
-                                  {"/etc/systemd/system/containerd.service", readers::runtime},
-                                  {"/etc/systemd/system/containerd.service.d", readers::runtime},
-                                  {"/etc/crio/crio.conf", readers::runtime},
-                                  {"/etc/crio/crio.conf.d", readers::runtime},
-                                  {"/etc/systemd/system/crio.service", readers::runtime},
-                                  {"/etc/systemd/system/crio.service.d", readers::runtime}};
+bool is_tracked(const FilePlace& place) {
+  return place.kind != FilePlace::Kind::related && place.kind != FilePlace::Kind::credentials;
+}
 
 std::string_view credential_key(const std::string& line) {
   const auto* key = std::ranges::find_if(
@@ -62,8 +41,21 @@ std::optional<std::string> without_credentials(const std::string& kubeconfig) {
 
 }  // namespace
 
+std::set<std::string> tracked_patterns() {
+  std::set<std::string> patterns;
+  for (const auto& place : usual_places())
+    if (is_tracked(place)) patterns.insert(place.pattern);
+  return patterns;
+}
+
+bool is_tracked_path(const std::string& path) {
+  const auto* place = find_usual_place(path);
+  return place != nullptr && is_tracked(*place);
+}
+
 bool is_tracked_kubeconfig(const std::string& path) {
-  return std::ranges::any_of(kTrackedKubeconfigs, [&](auto each) { return path == each.path; });
+  const auto* place = find_usual_place(path);
+  return place != nullptr && place->kind == FilePlace::Kind::kubeconfig;
 }
 
 std::string only_server_in(const std::string& kubeconfig) {
@@ -90,28 +82,13 @@ std::optional<TrackedFile> read_tracked_file(const std::string& path, const std:
 
 TrackedFiles tracked_files(const Files& files) {
   TrackedFiles all;
-  const auto add = [&](const std::string& path, const std::string& reader, bool by_flag = false) {
-    if (all.contains(path)) return;
-    if (auto file = read_tracked_file(path, reader, files))
-      (all[path] = *std::move(file)).is_named_by_flag = by_flag;
-  };
-  const auto add_directory = [&](const Path& directory, const char* reader, bool by_flag) {
-    const auto names = attempt([&] { return files.list(directory); }).value.value_or(std::nullopt);
-    for (const auto& name : names.value_or(std::vector<std::string>{}))
-      if (!name.starts_with('.')) add(directory / name, reader, by_flag);
-  };
-  for (const std::string pod : kControlPlanePods)
-    add(Path(paths::manifests) / (pod + ".yaml"), pod);
-  for (const auto& [path, reader] : kTrackedKubeconfigs) add(path, reader);
-  for (const auto& [path, reader] : kUsualFiles)
-    std::string_view(path).ends_with(".d") ? add_directory(path, reader, false) : add(path, reader);
-  for (const auto& name : cni_configurations(files))
-    add(Path(paths::cni_config).parent_path() / name, readers::network);
-  for (const auto& path : kubelet_unit_files(files)) add(path, readers::kubelet);
-  for (const auto& each : kubelet_flag_files(files)) add(each.first, readers::kubelet, true);
-  add(kubelet_config_file(files), readers::kubelet, true);
-  if (const auto directory = kubelet_flag(files, "--config-dir").value; directory.starts_with('/'))
-    add_directory(directory, readers::kubelet, true);
+  for (const auto& [path, place] : files_without_credentials(files)) {
+    const std::string reader = place.is_of_runtime() ? readers::runtime : place.component;
+    auto file = is_tracked(place) ? read_tracked_file(path, reader, files) : std::nullopt;
+    if (!file) continue;
+    file->pattern = place.pattern;
+    all.emplace(path, *std::move(file));
+  }
   return all;
 }
 

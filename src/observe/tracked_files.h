@@ -1,13 +1,13 @@
 #pragma once
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "host/clock.h"
 #include "host/files.h"
 
-/// The files that decide whether a node's components start: manifests, kubeconfigs, and those of
-/// the kubelet, the runtime and the pod network.
+/// The files of kubernetes/node_files.h that `doctor` compares with their last healthy versions.
 namespace kcluster {
 
 struct TrackedFile {
@@ -15,8 +15,7 @@ struct TrackedFile {
   std::string text;    ///< of a kubeconfig without its credentials, but with all its lines
   unsigned mode = 0600;
   Time modified{};
-  /// Only a flag names it, so it may be much older than its use on this node.
-  bool is_named_by_flag = false;
+  std::string pattern = {};  ///< of its FilePlace; the record does not store it
 };
 using TrackedFiles = std::map<std::string, TrackedFile>;  ///< by path
 
@@ -25,6 +24,10 @@ TrackedFiles tracked_files(const Files& files);
 std::optional<TrackedFile> read_tracked_file(const std::string& path, const std::string& reader,
                                              const Files& files);
 
+/// Those of the usual places. A file that only a flag names may be much older than its use.
+std::set<std::string> tracked_patterns();
+/// Whether a file at that path would be tracked on any node.
+bool is_tracked_path(const std::string& path);
 bool is_tracked_kubeconfig(const std::string& path);
 /// The URL in a kubeconfig that has exactly one; else "".
 std::string only_server_in(const std::string& kubeconfig);

@@ -82,6 +82,12 @@ std::string path_of_object(const std::string& name) {
          replace_text(name, "/", "s/");
 }
 
+bool is_tracked_object_path(const std::string& path) {
+  return std::ranges::any_of(kTrackedObjects, [&](std::string_view name) {
+    return path.substr(0, path.find('?')) == path_of_object(std::string(name));
+  });
+}
+
 std::string with_configured_settings(const std::string& text, const Json& configured) {
   auto part = one_mapping(text, "the object").value_or(Json());
   overlay(tracked_part(configured), part);

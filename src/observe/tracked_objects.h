@@ -15,6 +15,8 @@ std::map<std::string, std::string> tracked_objects(const Client& api);
 std::string tracked_name(const Json& object);
 std::string reader_of_object(const std::string& name);
 std::string path_of_object(const std::string& name);
+/// Whether a request with that path goes to one of them.
+bool is_tracked_object_path(const std::string& path);
 
 /// The text that an object would have with the settings of `configured`. What that does not
 /// mention, such as the API server's defaults, stays.

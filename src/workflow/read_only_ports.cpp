@@ -15,28 +15,29 @@ bool stores_something(const Request& request) {
 
 class WatchedHttp : public Http {
  public:
-  WatchedHttp(std::shared_ptr<Http> peer, std::function<void()> before_write)
+  WatchedHttp(std::shared_ptr<Http> peer, std::function<void(const Request&)> before_write)
       : peer_(std::move(peer)), before_write_(std::move(before_write)) {}
 
   Response get(const std::string& path) const override { return peer_->get(path); }
   Response send(const Request& request) override {
-    if (stores_something(request)) before_write_();
+    if (stores_something(request)) before_write_(request);
     return peer_->send(request);
   }
 
  private:
   std::shared_ptr<Http> peer_;
-  std::function<void()> before_write_;
+  std::function<void(const Request&)> before_write_;
 };
 
-void refuse_write() {
+void refuse_write(const Request&) {
   throw Error("a dry run tried to change the cluster; nothing was changed",
               "this is a bug in kcluster; please report it");
 }
 
 }  // namespace
 
-std::shared_ptr<Http> before_writes(std::shared_ptr<Http> peer, std::function<void()> call) {
+std::shared_ptr<Http> before_writes(std::shared_ptr<Http> peer,
+                                    std::function<void(const Request&)> call) {
   return std::make_shared<WatchedHttp>(std::move(peer), std::move(call));
 }
 

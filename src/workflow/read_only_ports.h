@@ -9,7 +9,8 @@
 namespace kcluster {
 
 /// The peer, with a call before each request that would store something. A throw stops the request.
-std::shared_ptr<Http> before_writes(std::shared_ptr<Http> peer, std::function<void()> call);
+std::shared_ptr<Http> before_writes(std::shared_ptr<Http> peer,
+                                    std::function<void(const Request&)> call);
 
 /// The real node and cluster, for a dry run to plan from. Changes never reach them: those to the
 /// node and to etcd stay in memory, and a write to an API server throws Error.

@@ -11,7 +11,7 @@
 #include "kubernetes/paths.h"
 #include "status/leftovers.h"
 #include "workflow/dry_run.h"
-#include "workflow/healthy_record.h"
+#include "workflow/healthy_record_keeper.h"
 #include "workflow/history_recorder.h"
 #include "workflow/node_lock.h"
 #include "workflow/node_lock_policy.h"
@@ -29,21 +29,25 @@ struct Runner::State {
         below(platform.ports),
         policy(node_lock_policy(invocation.command)),
         history(first_entry(), below.files, below.clock),
-        healthy_record(invocation.command, below.files, below.clock),
-        locked_files(below.files, node_folders(), [this] { before_file_change(); }),
+        healthy_record(below.files, below.clock),
+        locked_files(healthy_record, node_folders(), [this] { before_file_change(); }),
         told_files(locked_files, [this](const Event& event) { on_event(event); }),
         real{told_files,
              below.system,
              below.clock,
              below.report,
              [this](const Endpoint& peer) {
-               return before_writes(below.http(peer), [this] { before_api_write(); });
+               return before_writes(below.http(peer),
+                                    [this](const Request& request) { before_api_write(request); });
              },
              below.cri,
              below.environment,
              [this](const Event& event) { on_event(event); },
              below.etcd,
-             below.images} {}
+             below.images} {
+    // A single phase waits for nothing, so `config revert` has to be able to undo it.
+    if (!invocation.keeps_history || invocation.command.ends_with(" phase")) healthy_record.leave();
+  }
 
   std::string variable(const char* name) const {
     return below.environment ? below.environment(name).value_or("") : "";
@@ -78,7 +82,8 @@ struct Runner::State {
     record_change();
   }
 
-  void before_api_write() {
+  void before_api_write(const Request& request) {
+    healthy_record.note_api_write(request.path);
     platform.keep_log();
     if (invocation.changes_cluster) record_change();
   }
@@ -89,6 +94,16 @@ struct Runner::State {
     if (invocation.changes_cluster) respect_fleet_run();
     platform.keep_log();
     if (invocation.keeps_history && (node_lock || is_node())) history.begin();
+  }
+
+  /// Whether the last run of this command before the present one did not succeed.
+  bool resumes_earlier_run() const {
+    const auto entries = attempt([&] { return read_history(below.files); });
+    bool resumes = false;
+    for (const auto& each : entries.value.value_or(std::vector<HistoryEntry>()))
+      if (each.command == invocation.command && (each.ended || each.pid != invocation.pid))
+        resumes = each.state != HistoryEntry::State::succeeded;
+    return resumes;
   }
 
   bool is_node() const {
@@ -102,7 +117,7 @@ struct Runner::State {
     if (node_lock || dry) return;
     respect_fleet_run();
     node_lock = hold_node(real, policy.patience);
-    if (invocation.keeps_history) healthy_record.begin();
+    healthy_record.follow_programs();
     remove_leftovers(real.files, real.system, real.clock.now(), real.tell);
   }
 
@@ -115,10 +130,12 @@ struct Runner::State {
       cluster_lock = std::make_unique<ClusterLock>(plan, below.http, below.clock, below.tell);
     }
     cluster_lock->acquire();
+    is_in_locked_phase = true;
   }
 
   /// A rollback may find no API server, so the knowledge that no lock is needed is kept.
   void unlock_cluster(const RunOptions& options) {
+    is_in_locked_phase = false;
     if (!cluster_lock || cluster_lock->alone()) return;
     if (options.can_become_healthy()) cluster_lock->release();
     cluster_lock.reset();
@@ -150,6 +167,7 @@ struct Runner::State {
   std::unique_ptr<HeldLock> node_lock;
   std::unique_ptr<ClusterLock> cluster_lock;
   int exceptions_before = std::uncaught_exceptions();
+  bool is_in_locked_phase = false;
   bool rolled_back = false, interrupted = false, leftovers_announced = false;
 };
 
@@ -160,7 +178,7 @@ Runner::Runner(Platform platform, Invocation invocation)
 
 Runner::~Runner() {
   try {
-    state_->healthy_record.end(state_->outcome());
+    state_->healthy_record.end(state_->outcome() == HistoryEntry::State::succeeded);
     state_->history.end(state_->outcome());
   } catch (...) {
     return;  // the entry then shows as interrupted
@@ -229,11 +247,18 @@ void Runner::require_finished(std::optional<Operation> operation) {
 void Runner::check_user_phases() { state_->platform.catalog.check_user_phases(observed().files); }
 
 void Runner::with_cluster_lock(const std::function<void()>& work) {
-  state_->lock_cluster({});
+  const bool is_nested = state_->is_in_locked_phase;
+  if (!is_nested) state_->lock_cluster({});
   record_change();
   work();
-  state_->unlock_cluster({});
+  if (!is_nested) state_->unlock_cluster({});
 }
+
+void Runner::vouch_for_node() {
+  if (!dry_run()) state_->healthy_record.vouch_for_node(state_->resumes_earlier_run());
+}
+
+void Runner::leave_healthy_record() { state_->healthy_record.leave(); }
 
 void Runner::invalidate_rollbacks() {
   if (dry_run()) return;

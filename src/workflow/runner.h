@@ -108,12 +108,17 @@ class Runner {
   void require_finished(std::optional<Operation> operation = {});
   /// As in Catalog.
   void check_user_phases();
-  /// For work outside a table that stops etcd or the API server.
+  /// For work that stops etcd or the API server. A phase that holds the lock already keeps it.
   void with_cluster_lock(const std::function<void()>& work);
   /// Starts the log and the history entry. Phases, files and API writes do this by themselves.
   void record_change();
   /// The same for a phase that no journal records.
   void record_phase(const std::string& name);
+
+  /// The command succeeds only on a node that works, so it may begin the record of healthy files.
+  void vouch_for_node();
+  /// What the command writes stays out of that record, as an edit by hand does.
+  void leave_healthy_record();
 
   /// Call it before replacing credentials or addresses that an earlier rollback would bring back.
   void invalidate_rollbacks();

@@ -137,6 +137,17 @@ class RepairsOfOne(Repairing):
         cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
         cls.site.apply("--skip-check")
 
+    def test_0_registries_from_the_file_are_no_edit_but_a_typo_in_them_is(self):
+        hosts = "/etc/containerd/certs.d/r.example/hosts.toml"
+        revert = ("config", "revert", hosts, "/etc/containerd/config.toml")
+        self.site.document["registries"] = [{"name": "r.example", "mirrors": [{"url": "http://127.0.0.1:5999"}]}]
+        self.site.apply("--skip-check")
+        self.assertIn("nothing to revert", kcluster(self.control, *revert).check().out)
+        written = self.control.read(hosts)
+        sh(self.control, f"sed -i s/5999/5998/ {hosts}")
+        kcluster(self.control, *revert).check()
+        self.assertEqual(self.control.read(hosts), written)
+
     def test_1_keepalived_is_purged_and_the_address_is_gone(self):
         sh(self.control, f"apt-get purge -y keepalived; systemctl stop {VIRTUAL}")
         self.assert_repaired(self.control, VIRTUAL, "install keepalived", "start the virtual IP's service")

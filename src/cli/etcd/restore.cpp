@@ -75,6 +75,7 @@ void run_restore(const Globals& globals, const RestoreFlags& options) {
   if (!options.undo && !options.from_member && options.backup.file.empty())
     throw Error("no backup specified", "kcluster etcd restore FILE", Exit::usage);
   LocalRunner runner(globals);
+  runner.vouch_for_node();
   const auto& report = runner.ports().report;
   if (options.undo) {
     undo_restore(options, runner);

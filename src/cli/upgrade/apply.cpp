@@ -31,6 +31,7 @@ void take_phase(std::vector<std::string> words, Options& options) {
 
 void run_upgrade_apply(const Globals& globals, const Options& options) {
   LocalRunner runner(globals);
+  runner.vouch_for_node();
   upgrade_this_node(options, prompt_unless(options.yes, "--yes", runner), runner);
   print_outcome(runner.ports().report, would_change(runner), globals.output);
 }

@@ -131,4 +131,31 @@ TEST_CASE("of CRI-O its version, journal and configuration are taken, secrets ma
   CHECK(text.find("0123456789abcdef") == text.npos);
 }
 
+TEST_CASE("a support bundle has the files that components read, but none of their credentials") {
+  MemoryFiles files;
+  const std::map<std::string, std::string> taken{
+      {"/etc/containerd/certs.d/r.example/hosts.toml",
+       "[host.\"https://m.example\".header]\n  x-tenant = \"planted-header\"\n"},
+      {"/etc/containerd/conf.d/10-a.toml", "version = 2\n"},
+      {"/etc/containers/registries.conf", "[[registry]]\n"},
+      {"/etc/containers/registries.conf.d/90-kcluster.conf", "[[registry]]\n"},
+      {"/etc/systemd/system/containerd.service.d/proxy.conf",
+       "Environment=HTTPS_PROXY=http://ana:planted-password@proxy:3128\n"},
+      {paths::kubelet_defaults, "KUBELET_EXTRA_ARGS=--config=/srv/kubelet.yaml\n"},
+      {"/srv/kubelet.yaml", "staticPodPath: /srv/pods\n"},
+      {"/srv/pods/vip.yaml", "kind: Pod\n"}};
+  for (const auto& [path, text] : taken) files.write(path, text, {});
+  for (const auto* path :
+       {"/etc/containerd/certs.d/r.example/client.key", "/etc/containers/certs.d/r.example/a.key",
+        "/etc/crio/kcluster-auth.json", "/var/lib/kubelet/config.json", paths::proxy_environment})
+    files.write(path, "planted-credential", {});
+  const auto all = bundle_files(seen(), files, MemorySystem{Machine{}});
+  for (const auto& each : taken) {
+    INFO(each.first);
+    CHECK(std::ranges::count(all, "files" + each.first, &BundleFile::name) == 1);
+  }
+  write_bundle("/root/help.tar", all, Time(Seconds(1800000000)), files);
+  CHECK(read(files, "/root/help.tar").find("planted-") == std::string::npos);
+}
+
 }  // namespace kcluster
