@@ -7,7 +7,7 @@
 
 #include "base/event.h"
 #include "etcd/etcd.h"
-#include "node/etcd/identity.h"
+#include "node/restart_components.h"
 #include "node/wait_control_plane.h"
 #include "plan/certs/renewal.h"
 #include "ports/ports.h"
@@ -18,7 +18,6 @@ namespace kcluster {
 struct CertificateUser {
   std::string component;           ///< "kube-apiserver"
   std::vector<std::string> files;  ///< those that it names on its command line
-  unsigned grace_seconds = 0;      ///< to end in, at the most
 };
 
 /// Who uses the named certificates, by the manifests on disk, in the order of who needs whom: etcd,
@@ -27,16 +26,13 @@ std::vector<CertificateUser> certificate_users(const RenewalPlan& plan,
                                                std::span<const std::string> names,
                                                const Files& files);
 
-/// The API server, with no file that has changed.
-CertificateUser api_server_user();
-
 /// The components that have to restart to read their new certificates.
 struct RestartPlan {
   std::vector<CertificateUser> users;
   bool kubelet = false;
   bool enabled = false;  ///< false: only files change (--no-restart, --dry-run, --rootfs)
   std::string cri_socket;
-  ReopenEtcd etcd;  ///< with this node's member as its first endpoint
+  RestartAccess access;
   std::vector<std::string> skipped = {};  ///< components whose phases the user leaves out
 
   std::vector<std::string> static_pods() const;
@@ -45,18 +41,15 @@ struct RestartPlan {
   bool any_pod() const { return enabled && !users.empty(); }
 };
 
-/// Has one component read its certificates: stops its containers that are older than them, which
-/// the kubelet starts anew, and waits until the new one is well and is seen to serve the
-/// certificate on disk. Whether anything had to be stopped. Throws Error when etcd would lose its
-/// quorum meanwhile, unless it has two members, which always does; and as wait_components does.
+/// Restarts a component that is older than its certificates, and waits until it is seen to serve
+/// those on disk. Returns and throws as restart_components() does.
 bool restart_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports);
 
 /// restart_user for etcd. The API server stops before it and starts after it, and the other users
 /// restart with them, so that their own turns find nothing left to stop.
 void restart_with_etcd(const RestartPlan& plan, Ports& ports);
 
-/// The first half of restart_user: what is stopped the kubelet starts anew, nobody waits. Whether
-/// anything had to be stopped.
+/// restart_user without the wait.
 bool stop_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports);
 
 /// wanting: a member of several that runs and serves its certificate, but finds too few others.

@@ -2,6 +2,7 @@
 
 #include "kube/kubeconfig.h"
 #include "kube/kubelet_access.h"
+#include "phases/certs/restart_phases.h"
 #include "phases/join/kubelet_bootstrap.h"
 #include "status/health_probes.h"
 
@@ -69,38 +70,16 @@ constexpr Phase<RecoverPlan> kRecover[] = {
      [](auto& p, auto& w) {
        put_away_serving_pair(p.kubelet, p.recovery, w.files, w.clock.now());
      }},
-    {.name = "record-etcd",
-     .summary = "record etcd's identity and revision",
-     .run = [](auto& p, auto& w) { begin_restarts(p.restarts.etcd, w.files); },
-     .wanted = [](auto& p) { return p.restarts.any_pod(); }},
+    record_etcd_phase<RecoverPlan>(),
     {.name = "kubelet",
      .summary = "start the kubelet with its new certificate",
      .run = [](auto& p, auto& w) { restart_kubelet(p.restarts, w); },
      .wanted = [](auto& p) { return p.restarts.enabled; }},
-    {.name = "etcd",
-     .summary = "restart etcd",
-     .run = restart_etcd,
-     .wanted = [](auto& p) { return p.restarts.find("etcd") != nullptr; },
-     .needs_cluster_lock = kAlways},
-    {.name = "kube-apiserver",
-     .summary = "restart the API server",
-     .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-apiserver") != nullptr; },
-     .needs_cluster_lock = kAlways},
-    {.name = "kube-controller-manager",
-     .summary = "restart the controller manager",
-     .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-controller-manager") != nullptr; },
-     .needs_cluster_lock = kAlways},
-    {.name = "kube-scheduler",
-     .summary = "restart the scheduler",
-     .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-scheduler") != nullptr; },
-     .needs_cluster_lock = kAlways},
-    {.name = "verify-etcd",
-     .summary = "check that etcd still has its data",
-     .run = [](auto& p, auto& w) { end_restarts(p.restarts.etcd, w.files, w.clock); },
-     .wanted = [](auto& p) { return p.restarts.any_pod(); }},
+    restart_phase<RecoverPlan, Restarted::etcd>(restart_etcd),
+    restart_phase<RecoverPlan, Restarted::api_server>(restart),
+    restart_phase<RecoverPlan, Restarted::controller_manager>(restart),
+    restart_phase<RecoverPlan, Restarted::scheduler>(restart),
+    verify_etcd_phase<RecoverPlan>(),
     {.name = "node",
      .summary = "wait until the node is ready",
      .run = wait_for_node,

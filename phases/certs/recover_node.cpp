@@ -82,14 +82,14 @@ void begin(const RecoverOptions& options, Runner& runner, RecoverPlan& plan) {
   runner.lock_node();
   plan.recovery = begin_recovery(ports.files, plan.started);
   plan.certificates.begun = plan.recovery.begun;
-  plan.restarts = plan_restarts(plan.certificates, plan.names, ports);
+  plan.restarts = plan_restarts(plan.certificates, plan.names, runner);
 }
 
 /// Returns false if etcd has no quorum after the restarts. The phases after them need one.
 bool run_phases(const RecoverPlan& plan, const Selection& selection, Runner& runner) {
   auto& ports = runner.ports();
   const auto steps = due_steps(recover_table(), plan, ports, selection);
-  const auto restarts = [](const Step& step) { return step.wanted && step.needs_cluster_lock; };
+  const auto restarts = [&](const Step& step) { return plan.restarts.find(step.name) != nullptr; };
   const auto after_restarts = std::find_if(steps.rbegin(), steps.rend(), restarts).base();
   const auto has_quorum = [&] { return !lacks_quorum(plan, ports.files); };
   const RunOptions options{

@@ -6,6 +6,7 @@
 
 #include "base/unix_time.h"
 #include "host/rfc3339.h"
+#include "phases/certs/restart_phases.h"
 
 namespace kcluster {
 namespace {
@@ -48,34 +49,19 @@ void restart(const RenewPlan& plan, Ports& ports, std::string_view component) {
   restart_user(*plan.restarts.find(component), plan.restarts, ports);
 }
 
+void restart_etcd(const RenewPlan& plan, Ports& ports, std::string_view) {
+  restart_with_etcd(plan.restarts, ports);
+}
+
 constexpr Phase<RenewPlan> kRenew[] = {
     {"certificates", "renew the certificates", renew_planned},
-    {.name = "record-etcd",
-     .summary = "record etcd's identity and revision",
-     .run = [](auto& p, auto& w) { begin_restarts(p.restarts.etcd, w.files); },
-     .wanted = [](auto& p) { return p.restarts.any_pod(); }},
-    {.name = "etcd",
-     .summary = "restart etcd, with the API server stopped",
-     .run = [](auto& p, auto& w) { restart_with_etcd(p.restarts, w); },
-     .wanted = [](auto& p) { return p.restarts.find("etcd") != nullptr; },
-     .needs_cluster_lock = kAlways},
-    {.name = "kube-apiserver",
-     .summary = "restart the API server",
-     .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-apiserver") != nullptr; },
-     .needs_cluster_lock = kAlways},
-    {.name = "kube-controller-manager",
-     .summary = "restart the controller manager",
-     .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-controller-manager") != nullptr; }},
-    {.name = "kube-scheduler",
-     .summary = "restart the scheduler",
-     .run = restart,
-     .wanted = [](auto& p) { return p.restarts.find("kube-scheduler") != nullptr; }},
-    {.name = "verify-etcd",
-     .summary = "check that etcd still has its data",
-     .run = [](auto& p, auto& w) { end_restarts(p.restarts.etcd, w.files, w.clock); },
-     .wanted = [](auto& p) { return p.restarts.any_pod(); }},
+    record_etcd_phase<RenewPlan>(),
+    restart_phase<RenewPlan, Restarted::etcd>(restart_etcd,
+                                              "restart etcd, with the API server stopped"),
+    restart_phase<RenewPlan, Restarted::api_server>(restart),
+    restart_phase<RenewPlan, Restarted::controller_manager>(restart),
+    restart_phase<RenewPlan, Restarted::scheduler>(restart),
+    verify_etcd_phase<RenewPlan>(),
     {.name = "kubelet",
      .summary = "restart the kubelet",
      .run = [](auto& p, auto& w) { restart_kubelet(p.restarts, w); },

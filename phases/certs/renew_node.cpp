@@ -9,7 +9,6 @@
 #include "node/rest.h"
 #include "node/user_phases/steps.h"
 #include "observe/node.h"
-#include "workflow/own_control_plane.h"
 
 namespace kcluster {
 namespace {
@@ -44,7 +43,7 @@ void renew_node(const RenewRequest& request, Runner& runner) {
     plan.names = expiring(plan.certificates, plan.names, std::chrono::days(*request.within_days),
                           ports.files, ports.clock.now());
   if (!plan.names.empty()) runner.require_finished(Operation::renewal);
-  plan.restarts = plan_restarts(plan.certificates, plan.names, ports);
+  plan.restarts = plan_restarts(plan.certificates, plan.names, runner);
   plan.restarts.enabled = !request.no_restart && !runner.dry_run();
   for (const auto& component : plan.restarts.static_pods())
     if (!selected(request.phases, component)) plan.restarts.skipped.push_back(component);
@@ -62,7 +61,8 @@ void renew_node(const RenewRequest& request, Runner& runner) {
 }
 
 RestartPlan plan_restarts(const RenewalPlan& plan, const std::vector<std::string>& names,
-                          Ports& ports) {
+                          Runner& runner) {
+  auto& ports = runner.ports();
   const auto renewed = renewable(plan, names, ports.files, ports.clock.now());
   const auto socket = attempt([&] { return kubelet_socket(ports.files); });
   if (!socket)
@@ -71,7 +71,7 @@ RestartPlan plan_restarts(const RenewalPlan& plan, const std::vector<std::string
   return {.users = certificate_users(plan, renewed, ports.files),
           .kubelet = std::ranges::count(renewed, "kubelet.conf") > 0,
           .cri_socket = socket.value.value_or(""),
-          .etcd = own_etcd(ports)};
+          .access = restart_access(runner)};
 }
 
 void report_restarts(const RestartPlan& plan, std::vector<std::string> components,

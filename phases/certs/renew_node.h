@@ -22,7 +22,7 @@ void renew_node(const RenewRequest& request, Runner& runner);
 
 /// Who reads the named certificates that this node can renew. Restarts are not enabled yet.
 RestartPlan plan_restarts(const RenewalPlan& plan, const std::vector<std::string>& names,
-                          Ports& ports);
+                          Runner& runner);
 /// Reports which of the components were restarted, and which still have to be.
 void report_restarts(const RestartPlan& plan, std::vector<std::string> components,
                      const Selection& selection, Report& report);

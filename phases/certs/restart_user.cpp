@@ -7,10 +7,8 @@
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
-#include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
-#include "node/api_shutdown.h"
 #include "node/certs/authority.h"
 #include "node/rest.h"
 #include "node/restart.h"
@@ -18,7 +16,6 @@
 #include "phases/certs/certificate_users.h"
 #include "status/health_probes.h"
 #include "workflow/kubelet_guard.h"
-#include "workflow/own_control_plane.h"
 
 namespace kcluster {
 namespace {
@@ -31,33 +28,12 @@ constexpr const char* kEtcd = "etcd";
 constexpr const char* kApiServer = "kube-apiserver";
 constexpr const char* kKubelet = "kubelet.service";
 
-std::int64_t nanoseconds(Time time) {
-  return std::chrono::duration_cast<std::chrono::nanoseconds>(time.time_since_epoch()).count();
-}
-
-/// When the last of the files came, as containers' times are told.
-std::int64_t changed(const CertificateUser& user, const Files& files) {
-  std::int64_t last = 0;
+/// When the last of its files came.
+Time changed(const CertificateUser& user, const Files& files) {
+  Time last{};
   for (const auto& file : user.files)
-    if (const auto seen = files.look(files.resolved(file)))
-      last = std::max(last, nanoseconds(seen->modified));
+    if (const auto seen = files.look(files.resolved(file))) last = std::max(last, seen->modified);
   return last;
-}
-
-std::vector<Container> running(const CertificateUser& user, const Cri& cri) {
-  auto all = cri.containers();
-  std::erase_if(all, [&](const Container& one) {
-    return one.name != user.component || one.pod_namespace != names::kube_system ||
-           one.state != Container::State::running;
-  });
-  return all;
-}
-
-/// An API server that is alone drains in vain: nobody else would answer what it refuses meanwhile.
-unsigned grace_of(const CertificateUser& user, const RestartPlan& plan, const Ports& ports) {
-  if (user.component != kApiServer) return user.grace_seconds;
-  const bool is_only = is_only_control_plane(ports, plan.etcd);
-  return api_server_grace(is_only ? kNoGrace : user.grace_seconds, ports.files);
 }
 
 /// Who serves with that pair is trusted, and nobody else.
@@ -106,7 +82,7 @@ std::optional<Response> ask_door(const EtcdDoor& door, const std::string& path,
 
 Reason etcd(const RestartPlan& plan, Ports& ports) {
   for (const auto& door : {kClients, kPeers}) ask_door(door, "/version", read_only(ports));
-  const auto here = plan.etcd();
+  const auto here = plan.access.etcd();
   const auto status = here->status(here->endpoints().front());
   return status.leader != 0 ? std::nullopt : Reason("etcd has no leader yet");
 }
@@ -118,22 +94,6 @@ Reason ask(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
                                       : failed_probe(user.component, {}, read_only(ports));
 }
 
-Reason look(const CertificateUser& user, std::int64_t since, const RestartPlan& plan,
-            Ports& ports) {
-  const auto now = running(user, *ports.cri(plan.cri_socket));
-  if (std::none_of(now.begin(), now.end(), [&](auto& one) { return one.created >= since; }))
-    return "the kubelet has not started it again";
-  const auto answer = attempt([&] { return ask(user, plan, ports); });
-  return answer ? *answer : Reason(answer.why);
-}
-
-/// Until `missing` finds nothing missing; why not, explained by what the runtime says.
-void await_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports,
-                const Missing& missing) {
-  await_restart({.component = user.component, .goal = "with its new certificate"}, missing,
-                read_only(ports, plan.cri_socket));
-}
-
 /// It runs, and no other member of its cluster does. etcd answers no client before it has found a
 /// leader once, its peers from the start (etcdserver/api/etcdhttp, /members).
 bool lonely(const RestartPlan& plan, Ports& ports) {
@@ -141,90 +101,76 @@ bool lonely(const RestartPlan& plan, Ports& ports) {
     const auto answer = ask_door(kPeers, "/members", read_only(ports));
     const auto members = answer ? parse_json(answer->body) : Json();
     if (!members.is_array() || members.size() < 2) return false;
-    const auto etcd = plan.etcd();
+    const auto etcd = plan.access.etcd();
     const auto leader = attempt([&] { return etcd->status(etcd->endpoints().front()).leader; });
     return !leader || *leader == 0;
   });
   return alone && *alone;
 }
 
-/// Ends those that are older than their certificates; whether there were any.
-bool stop_older(const CertificateUser& user, std::int64_t since, const RestartPlan& plan,
-                Ports& ports, QuorumLoss loss = QuorumLoss::refused) {
-  auto old = running(user, *ports.cri(plan.cri_socket));
-  std::erase_if(old, [&](const Container& one) { return one.created >= since; });
-  if (!old.empty() && user.component == kEtcd)
-    spare_member_if_running(*plan.etcd(), ports.clock, ports.tell, loss);
-  if (!old.empty() && is_needed_for_api(user.component))
-    divert_virtual_ip(ports.files, ports.system, ports.tell);
-  const auto grace = old.empty() ? 0 : grace_of(user, plan, ports);
-  if (!old.empty() && grace == kNoGrace)
-    hold_new_connections(ports.system.facts().program, ports.files, ports.system);
-  for (const auto& one : old) {
-    ports.cri(plan.cri_socket)->stop(one.id, grace);
-    tell(ports.tell, {Event::Kind::did, user.component, "stopped; it will be started again"});
-  }
-  return !old.empty();
+RestartRequest request_for(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
+  return {.components = {{.component = user.component,
+                          .since = changed(user, ports.files),
+                          .unhealthy = [&] { return ask(user, plan, ports); }}},
+          .cri_socket = plan.cri_socket,
+          .goal = "with its new certificate"};
 }
 
 }  // namespace
 
 bool stop_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
-  return stop_older(user, changed(user, ports.files), plan, ports);
+  auto request = request_for(user, plan, ports);
+  request.waits = false;
+  return restart_components(request, plan.access, ports);
 }
 
 bool restart_user(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
-  const auto since = changed(user, ports.files);
-  bool stopped = stop_older(user, since, plan, ports);
-  await_user(user, plan, ports, [&] {
-    stopped |= stop_older(user, since, plan, ports);  // one that was just being started before
-    return look(user, since, plan, ports);
-  });
-  return stopped;
+  return restart_components(request_for(user, plan, ports), plan.access, ports);
 }
 
 void restart_with_etcd(const RestartPlan& plan, Ports& ports) {
   const auto& etcd = *plan.find(kEtcd);
+  const auto runtime = [&] { return ports.cri(plan.cri_socket); };
   const auto is_stale = [&](const CertificateUser& user) {
-    return std::ranges::any_of(running(user, *ports.cri(plan.cri_socket)), [&](const auto& one) {
-      return one.created < changed(user, ports.files);
-    });
+    return runs_from_before(user.component, changed(user, ports.files), *runtime());
   };
   // A kubelet that would not start again keeps running, and restarts the pods one by one.
   if (is_stale(etcd) && !restart_would_lose_kubelet(
                             observe_services(ports.files, ports.system, ports.clock.now()))) {
     AsidePlan aside{{}, paths::restart_aside, plan.cri_socket,
-                    ports.system.facts().program, grace_of(api_server_user(), plan, ports)};
+                    ports.system.facts().program, stop_grace(kApiServer, plan.access, ports)};
     for (const auto& user : plan.users)
       if (std::ranges::count(plan.skipped, user.component) == 0 && is_stale(user))
         aside.pods.push_back(user.component);
-    spare_member_if_running(*plan.etcd(), ports.clock, ports.tell);
-    const auto runtime = [&] { return ports.cri(plan.cri_socket); };
+    spare_member_if_running(*plan.access.etcd(), ports.clock, ports.tell);
     const auto put = [&] { put_all_back(aside, ports.files); };
     exchange(aside, put, runtime, ports.files, ports.system, ports.http, ports.tell);
   }
   restart_user(etcd, plan, ports);
   if (!plan.find(kApiServer) && ports.files.look(manifest_path(kApiServer)))
-    restart_user(api_server_user(), plan, ports);  // only waits for it
+    restart_user({kApiServer, {}}, plan, ports);  // only waits for it
 }
 
 Leader restart_member(const CertificateUser& user, const RestartPlan& plan, Ports& ports) {
-  const auto since = changed(user, ports.files);
+  auto request = request_for(user, plan, ports);
   // others whose certificates have ended do not answer, though old connections still hold them
-  stop_older(user, since, plan, ports, QuorumLoss::allowed);
+  request.quorum_loss = QuorumLoss::allowed;
   std::optional<Time> alone;
   auto leader = Leader::known;
-  await_user(user, plan, ports, [&]() -> Reason {
-    stop_older(user, since, plan, ports,
-               QuorumLoss::allowed);  // one that was just being started before
-    auto reason = look(user, since, plan, ports);
-    if (!reason || !lonely(plan, ports)) return alone.reset(), reason;
+  request.components.front().unhealthy = [&]() -> Reason {
+    const auto answer = attempt([&] { return ask(user, plan, ports); });
+    auto reason = answer ? *answer : Reason(answer.why);
+    if (!reason || !lonely(plan, ports)) {
+      alone.reset();
+      return reason;
+    }
     const auto now = ports.clock.now();
     if (!alone) alone = now;
     if (now - *alone < kElection) return reason;
     leader = Leader::wanting;
     return std::nullopt;
-  });
+  };
+  restart_components(request, plan.access, ports);
   return leader;
 }
 

@@ -14,7 +14,6 @@
 #include "phases/init/bootstrap_token.h"
 #include "phases/init/upload_config.h"
 #include "phases/repair/configured_state.h"
-#include "phases/repair/restart_readers.h"
 #include "status/core_objects.h"
 
 namespace kcluster {
@@ -56,7 +55,7 @@ MissingObjects find_missing_objects(const Ports& ports) {
   return {titles, restarts_for(missing)};
 }
 
-void recreate_missing_objects(Ports& ports) {
+void recreate_missing_objects(const RestartAccess& access, Ports& ports) {
   const auto plan = plan_of_running_cluster(ports);
   auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
   const auto missing = missing_objects(api);
@@ -69,7 +68,9 @@ void recreate_missing_objects(Ports& ports) {
   if (owners.contains(ObjectOwner::join))
     bootstrap_token({}, plan.api.admin_conf, ports.files, api, ports.clock);
   auto restarts = restarts_for(missing);
-  if (restarts.erase("kube-apiserver") > 0) restart_static_pods({"kube-apiserver"}, ports);
+  if (restarts.erase("kube-apiserver") > 0)
+    restart_components({{{"kube-apiserver", ports.clock.now()}}, kubelet_socket(ports.files)},
+                       access, ports);
   for (const auto& addon : restarts) restart_addon(addon, kRollout, ports);
 }
 

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "node/restart_components.h"
 #include "ports/ports.h"
 
 namespace kcluster {
@@ -17,7 +18,7 @@ struct MissingObjects {
 MissingObjects find_missing_objects(const Ports& ports);
 
 /// Creates them, and restarts what has to notice. It replaces none of an add-on's objects.
-void recreate_missing_objects(Ports& ports);
+void recreate_missing_objects(const RestartAccess& access, Ports& ports);
 
 /// As `kubectl rollout restart`, for "coredns" or "kube-proxy", and waits for the new pods.
 void restart_addon(const std::string& addon, Millis timeout, const Ports& ports);

@@ -4,7 +4,6 @@
 
 #include "base/attempt.h"
 #include "config/machines.h"
-#include "kubernetes/names.h"
 #include "observe/node.h"
 #include "observe/tracked_files.h"
 #include "phases/reconfigure/file_readers.h"
@@ -15,7 +14,7 @@ namespace {
 
 /// The revert may have corrected the kubelet's socket, so the plan cannot hold it.
 std::string socket_after_revert(const std::string& runtime, const Files& files) {
-  const auto socket = kubelet_socket(files);
+  const auto socket = attempt([&] { return kubelet_socket(files); }).value.value_or("");
   return socket.empty() ? socket_of_runtime(runtime) : socket;
 }
 
@@ -58,17 +57,17 @@ bool has_new_cgroup_driver(const std::string& socket, const Examination& seen, c
 
 }  // namespace
 
-void restart_static_pods(const std::set<std::string>& components, Ports& ports) {
-  constexpr unsigned kGraceSeconds = 2;  // whatever is restarted here serves nobody
-  const auto runtime = ports.cri(kubelet_socket(ports.files));
-  for (const auto& each : runtime->containers())
-    if (components.contains(each.name) && each.pod_namespace == names::kube_system &&
-        each.state == Container::State::running)
-      runtime->stop(each.id, kGraceSeconds);
+std::set<std::string> serving_pods(const Restarts& restarts, const RestartAccess& access,
+                                   const Ports& ports) {
+  auto pods = restarts.static_pods;
+  if (restarts.may_restart_api_server) pods.insert("kube-apiserver");
+  std::erase_if(pods, [&](const std::string& each) { return !is_serving(each, access, ports); });
+  return pods;
 }
 
-void restart_readers(const Restarts& restarts, const Examination& seen, Millis timeout,
-                     Ports& ports) {
+void restart_readers(const Restarts& restarts, const Examination& seen,
+                     const std::set<std::string>& serving, Millis timeout,
+                     const RestartAccess& access, Ports& ports) {
   bool is_driver_changed = false;
   if (!restarts.runtime.empty()) {
     const auto socket = socket_after_revert(restarts.runtime, ports.files);
@@ -81,13 +80,25 @@ void restart_readers(const Restarts& restarts, const Examination& seen, Millis t
   // A kubelet with the wrong driver may have been stopping it, and a restarted runtime forgets to
   // kill it. It then hangs for minutes.
   if (is_driver_changed && restarts.may_restart_api_server) pods.insert("kube-apiserver");
-  if (!pods.empty()) attempt([&] { restart_static_pods(pods, ports); });
-  if (restarts.kubelet == Restarts::Kubelet::yes ||
-      (restarts.kubelet == Restarts::Kubelet::if_safe && can_restart_kubelet(seen, ports) &&
-       (is_driver_changed || !is_replacing_pod(seen, pods, ports)))) {
-    ports.system.unit("kubelet", UnitAction::refresh);
-    ports.system.unit("kubelet", UnitAction::restart);
-  }
+  const auto restart_kubelet = [&] {
+    if (restarts.kubelet == Restarts::Kubelet::yes ||
+        (restarts.kubelet == Restarts::Kubelet::if_safe && can_restart_kubelet(seen, ports) &&
+         (is_driver_changed || !is_replacing_pod(seen, pods, ports)))) {
+      ports.system.unit("kubelet", UnitAction::refresh);
+      ports.system.unit("kubelet", UnitAction::restart);
+    }
+  };
+  // The quorum was checked before the files were written, and the kubelet acts on them anyway.
+  RestartRequest request{.cri_socket = socket_after_revert(restarts.runtime, ports.files),
+                         .quorum_loss = QuorumLoss::allowed,
+                         .limit = timeout,
+                         .meanwhile = restart_kubelet};
+  // Containers may outlive their runtime, which then cannot stop or start any.
+  const bool has_runtime =
+      attempt([&] { ports.cri(request.cri_socket)->containers(); }).why.empty();
+  for (const auto& pod : pods)
+    request.components.push_back({pod, ports.clock.now(), !has_runtime || !serving.contains(pod)});
+  restart_components(request, access, ports);
   for (const auto& addon : restarts.addons) restart_addon(addon, timeout, ports);
 }
 

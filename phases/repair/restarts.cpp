@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "config/machines.h"
-#include "kubernetes/control_plane.h"
+#include "kubernetes/node_files.h"
 
 namespace kcluster {
 namespace {
@@ -13,7 +13,8 @@ namespace {
 std::string runtime_name(const std::vector<Reversion>& reversions, const Examination& seen) {
   if (auto name = runtime_of_socket(seen.runtime.socket); !name.empty()) return name;
   const bool is_crio = std::ranges::any_of(reversions, [](const Reversion& each) {
-    return each.file.path.find("/crio") != std::string::npos;
+    const auto* place = find_usual_place(each.file.path);
+    return place && place->component == components::crio;
   });
   return is_crio ? "cri-o" : "containerd";
 }
@@ -25,21 +26,20 @@ Result list_result(const char* name, const std::string& label,
 
 }  // namespace
 
-bool Restarts::affects_api() const {
-  return may_restart_api_server || std::ranges::any_of(static_pods, is_needed_for_api);
-}
-
 Restarts plan_restarts(const std::vector<Reversion>& reversions, const Examination& seen) {
   Restarts restarts;
   std::set<std::string> on_node;
+  bool restarts_runtime = false;
   for (const auto& [file, text] : reversions) {
     if (file.is_object() && !file.path.starts_with("service/")) restarts.addons.insert(file.reader);
     if (!file.is_object() && file.reader != readers::kubectl) on_node.insert(file.reader);
+    restarts_runtime |= file.reader == readers::network ||
+                        (file.reader == readers::runtime && !is_read_at_each_use(file.path));
     if (seen.manifest(file.reader)) restarts.static_pods.insert(file.reader);
   }
   // An API server that outlives its etcd needs minutes to recover.
   if (restarts.static_pods.contains("etcd")) restarts.static_pods.insert("kube-apiserver");
-  if (on_node.contains(readers::runtime) || on_node.contains(readers::network)) {
+  if (restarts_runtime) {
     restarts.runtime = runtime_name(reversions, seen);
     restarts.may_restart_api_server = seen.manifest("kube-apiserver") != nullptr;
   }

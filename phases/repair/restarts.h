@@ -17,9 +17,6 @@ struct Restarts {
   Kubelet kubelet = Kubelet::no;
   /// It does if the runtime comes back with another cgroup driver, which only its restart shows.
   bool may_restart_api_server = false;
-
-  /// Whether this node's etcd or API server is among them, or may be.
-  bool affects_api() const;
 };
 
 Restarts plan_restarts(const std::vector<Reversion>& reversions, const Examination& seen);

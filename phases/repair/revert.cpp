@@ -10,6 +10,7 @@
 #include "diagnosis/suspects.h"
 #include "host/rfc3339.h"
 #include "kube/wrong_node.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "node/api.h"
 #include "observe/tracked_files.h"
@@ -71,11 +72,6 @@ void revert_one(const Reversion& reversion, const Path& copies, Ports& ports) {
                       required(with_credentials(*text, present.value_or("")),
                                file.path + " has lost its credentials meanwhile"),
                       {file.mode, Secrecy::secret});
-}
-
-/// Whether it restarts a part of the API that works now.
-bool interrupts_api(const Restarts& restarts, const Examination& seen) {
-  return restarts.affects_api() && seen.troubled().empty() && root_causes(seen).empty();
 }
 
 void refuse_loss_of_quorum(const std::vector<Reversion>& reversions, const Examination& seen) {
@@ -142,12 +138,45 @@ Result missing_objects_result(const std::vector<std::string>& titles) {
   return result;
 }
 
+struct RevertPlan {
+  const std::vector<Reversion>& reversions;
+  const Restarts& restarts;
+  bool recreates_objects = false;
+};
+
+void carry_out(const RevertPlan& plan, const RevertOptions& options, const Examination& seen,
+               Runner& runner) {
+  auto& ports = runner.ports();
+  const auto copies = copy_directory(seen.now, ports.files);
+  const auto access = restart_access(runner);
+  const auto serving = serving_pods(plan.restarts, access, ports);
+  // The lock comes before the write, since the kubelet restarts a pod whose manifest changes.
+  const bool locks = std::ranges::any_of(serving, is_needed_for_api);
+  const bool reverts = !plan.reversions.empty();
+  const auto write = [&] {
+    for (const auto& each : plan.reversions) revert_one(each, copies, ports);
+  };
+  const Step steps[] = {
+      {"objects", "recreate the missing objects", [&] { recreate_missing_objects(access, ports); },
+       plan.recreates_objects},
+      {"write", "keep a copy, and write the earlier version", write, reverts, false, locks},
+      {"restart", "restart what reads it",
+       [&] { restart_readers(plan.restarts, seen, serving, options.timeout, access, ports); },
+       reverts, false, locks},
+      {"health", "check whether that has helped",
+       [&] { await_health(other_causes(options, seen), options.timeout, ports); }, true, true,
+       locks}};
+  runner.run(steps, {.show_skipped = false});
+}
+
 }  // namespace
 
 void revert_changes(const RevertOptions& options, const std::function<void(const Result&)>& show,
                     Runner& runner) {
   auto& observed = runner.observed();
   if (options.missing_objects) refuse_on_worker(observed.files);
+  // Until the node has run with them, the record must keep the versions to go back to.
+  runner.leave_healthy_record();
   runner.lock_node();
   runner.require_finished();
   const auto seen = examine_and_compare(observed, Render::always);
@@ -166,24 +195,7 @@ void revert_changes(const RevertOptions& options, const std::function<void(const
   if (reversions.empty() && missing.titles.empty())
     return observed.report.results.push_back({"unchanged", true, "there is nothing to revert\n"});
   if (runner.dry_run()) return;
-  auto& ports = runner.ports();
-  const auto copies = copy_directory(seen.now, ports.files);
-  const bool locks = interrupts_api(restarts, seen);
-  const Step steps[] = {
-      {"objects", "recreate the missing objects", [&] { recreate_missing_objects(ports); },
-       !missing.titles.empty()},
-      {"write", "keep a copy, and write the earlier version",
-       [&] {
-         std::ranges::for_each(reversions, [&](auto& each) { revert_one(each, copies, ports); });
-       },
-       !reversions.empty(), false, locks},
-      {"restart", "restart what reads it",
-       [&] { restart_readers(restarts, seen, options.timeout, ports); }, !reversions.empty(), false,
-       locks},
-      {"health", "check whether that has helped",
-       [&] { await_health(other_causes(options, seen), options.timeout, ports); }, true, true,
-       locks}};
-  runner.run(steps, {.show_skipped = false});
+  carry_out({reversions, restarts, !missing.titles.empty()}, options, seen, runner);
 }
 
 }  // namespace kcluster

@@ -12,9 +12,8 @@ namespace kcluster {
 /// A component that has exited this often is not waited for any longer.
 inline constexpr std::size_t kExitsToGiveUp = 3;
 
-// Every command that restarts etcd or a control-plane component does it in these steps: the runner
-// takes the cluster lock, spare_member() checks etcd's quorum and moves its leadership away, the
-// virtual IP is handed over when the component stops, and await_restart() waits for it.
+// etcd and the other components are stopped by restart_components(), or by the functions of
+// node/rest.h if the kubelet has to stop too. Either way, await_restart() waits for them.
 
 /// A component that was stopped and is expected back.
 struct Restart {

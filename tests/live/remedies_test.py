@@ -231,7 +231,9 @@ class EditedObjects(Broken):
         plan = result(self.control, *revert, "--dry-run")
         pods = "kubectl -n kube-system get pods -o name -l k8s-app="
         dns, proxy = sh(self.control, pods + "kube-dns"), sh(self.control, pods + "kube-proxy")
+        server = sh(self.control, "pgrep -x kube-apiserver")
         kcluster(self.control, *revert).check()
+        self.assertNotEqual(sh(self.control, "pgrep -x kube-apiserver"), server)
         self.assert_works()
         self.assertEqual(plan["restarts"], ["coredns", "kube-apiserver"])
         self.assertNotEqual(sh(self.control, pods + "kube-dns"), dns)

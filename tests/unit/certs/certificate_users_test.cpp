@@ -99,7 +99,12 @@ struct CertificateUsersNode {
   };
   Report report;
   Ports ports{files, system, clock, report, dial, borrowed(cri), {}, tell};
-  RestartPlan restarts{.etcd = [this] { return etcd; }};
+  int locks = 0;
+  RestartPlan restarts{.access = {[this] { return etcd; },
+                                  [this](const std::function<void()>& work) {
+                                    ++locks;
+                                    work();
+                                  }}};
 
   CertificateUsersNode() {
     const auto certificates = plan_certificates(settled());
@@ -209,7 +214,7 @@ TEST_CASE("an API server that is not alone is given time to end its requests") {
 
 TEST_CASE("an API server is given that time too if neither the API nor etcd responds") {
   CertificateUsersNode node;
-  node.restarts.etcd = []() -> std::shared_ptr<Etcd> { throw Silence("timed out"); };
+  node.restarts.access.etcd = []() -> std::shared_ptr<Etcd> { throw Silence("timed out"); };
   CHECK(node.restart("apiserver"));
   CHECK(node.cri.stopped == Names{"kube-apiserver 30"});
 }
@@ -296,4 +301,28 @@ TEST_CASE("what is only stopped is not waited for") {
   CHECK(stop_user(user, node.restarts, node.ports));
   CHECK_FALSE(stop_user(user, node.restarts, node.ports));
   CHECK(node.cri.stopped == Names{"kube-scheduler 5"});
+}
+
+TEST_CASE("only a restart that interrupts a working API takes the cluster lock") {
+  CertificateUsersNode node;
+  node.another_member();
+  const auto restart = [&](std::vector<ComponentRestart> components) {
+    restart_components({.components = std::move(components)}, node.restarts.access, node.ports);
+  };
+  SECTION("etcd stops after the API server, in one turn") {
+    restart({{"etcd"}, {"kube-apiserver"}});
+    CHECK(node.cri.stopped == Names{"kube-apiserver 30", "etcd 10"});
+    CHECK(node.locks == 1);
+  }
+  SECTION("the scheduler needs none") {
+    restart({{"kube-scheduler"}});
+    CHECK(node.cri.stopped == Names{"kube-scheduler 5"});
+    CHECK(node.locks == 0);
+  }
+  SECTION("an API server that is broken needs none, and is not waited for") {
+    node.cri.dead = true;
+    restart({{.component = "kube-apiserver", .is_broken = true}});
+    CHECK(node.cri.stopped == Names{"kube-apiserver 2"});
+    CHECK(node.locks == 0);
+  }
 }

@@ -78,7 +78,7 @@ struct RuntimeRevert : ComparedNode {
   }
   bool restarts_kubelet() {
     const Reversion reversion{{"/etc/containerd/config.toml", readers::runtime}, ""};
-    restart_readers(plan_restarts({reversion}, seen), seen, Seconds(1), all_ports);
+    restart_readers(plan_restarts({reversion}, seen), seen, {}, Seconds(1), {}, all_ports);
     return std::ranges::any_of(system.changes(), [](const SystemChange& each) {
       return each.subject == "kubelet" && each.action == UnitAction::restart;
     });
@@ -164,6 +164,39 @@ TEST_CASE_METHOD(RuntimeRevert, "a pod that has crashed before its edit counts a
   seen.told.containers.emplace_back().container = cri->all.front();
   add_container(kExamined);
   CHECK(restarts_kubelet());
+}
+
+TEST_CASE_METHOD(ComparedNode, "an edit of the runtime's registry settings can be reverted") {
+  const std::string path =
+      GENERATE("/etc/containerd/certs.d/r.example/hosts.toml", "/etc/containers/registries.conf",
+               "/etc/containers/registries.conf.d/90-kcluster.conf");
+  files.write(path, "server = \"https://r.example\"\n", {});
+  files.write("/etc/containerd/certs.d/r.example/client.key", "key", {});
+  write_healthy_record({clock.now(), tracked_files(files)}, files);
+  edit(path, "r.example", "r.exmaple");
+  CHECK(revert(path).at(0).text == "server = \"https://r.example\"\n");
+  CHECK_THAT(*files.read(paths::healthy_record), !Catch::Contains("client.key"));
+}
+
+TEST_CASE_METHOD(ComparedNode, "a record of 0.4.0 opens, and what it did not track is not new") {
+  constexpr const char* kHosts = "/etc/containerd/certs.d/r.example/hosts.toml";
+  files.write(kHosts, "server = \"https://r.example\"\n", {});
+  CHECK_FALSE(revert(kHosts).at(0).text);
+  files.write(paths::healthy_record,
+              R"({"version": 1, "time": "2026-01-01T00:00:00Z", "objects": [],
+    "files": [{"path": "/var/lib/kubelet/config.yaml", "reader": "kubelet", "mode": 420,
+               "text": "bWF4UG9kczogOQo="}]})",
+              {});
+  CHECK(revert(paths::kubelet_config).at(0).text == "maxPods: 9\n");
+  CHECK(revert(kHosts).empty());
+}
+
+TEST_CASE_METHOD(ComparedNode,
+                 "the files of a runtime that the node does not use are not compared") {
+  files.write(paths::kubelet_instance_config,
+              "containerRuntimeEndpoint: unix:///run/containerd/containerd.sock\n", {});
+  files.write("/etc/containers/registries.conf", "# for podman\n", {});
+  CHECK(revert("/etc/containers/registries.conf").empty());
 }
 
 }  // namespace kcluster

@@ -25,7 +25,6 @@ struct PlannedRevert {
 TEST_CASE_METHOD(PlannedRevert, "a revert of the runtime's file may restart the API server") {
   const auto restarts = of("/etc/containerd/config.toml", readers::runtime);
   CHECK(text(restarts) == "restarts: containerd\nmay restart: kube-apiserver, kubelet\n");
-  CHECK(restarts.affects_api());
   CHECK(text(restarts, {"kube-apiserver"}) ==
         "restarts: containerd, kube-apiserver\nmay restart: kubelet\n");
 }
@@ -37,19 +36,21 @@ TEST_CASE_METHOD(PlannedRevert, "on a worker, a revert names its runtime and no 
   seen.runtime.socket = "unix:///var/run/crio/crio.sock";
   const auto restarts = of("/etc/cni/net.d/10-a.conflist", readers::network);
   CHECK(restarts.runtime == "cri-o");
-  CHECK_FALSE(restarts.affects_api());
+  CHECK_FALSE(restarts.may_restart_api_server);
 }
 
 TEST_CASE_METHOD(PlannedRevert, "a revert of etcd's manifest restarts the API server too") {
   const auto restarts = of("/etc/kubernetes/manifests/etcd.yaml", "etcd");
   CHECK(text(restarts) == "restarts: etcd, kube-apiserver\nmay restart: kubelet\n");
-  CHECK(restarts.affects_api());
-  CHECK_FALSE(of("/etc/kubernetes/scheduler.conf", "kube-scheduler").affects_api());
+  CHECK(text(of("/etc/kubernetes/scheduler.conf", "kube-scheduler")) ==
+        "restarts: kube-scheduler\nmay restart: kubelet\n");
 }
 
 TEST_CASE_METHOD(PlannedRevert, "a revert restarts only what reads the file or the object") {
   CHECK(text(of("/var/lib/kubelet/config.yaml", readers::kubelet)) == "restarts: kubelet\n");
   CHECK(text(of("configmap/coredns", "coredns")) == "restarts: coredns\n");
+  CHECK(text(of("/etc/containerd/certs.d/r.example/hosts.toml", readers::runtime)) ==
+        "may restart: kubelet\n");
   CHECK(text(of("service/kube-dns", "coredns")).empty());
   CHECK(text(of("/etc/kubernetes/admin.conf", readers::kubectl)).empty());
 }
