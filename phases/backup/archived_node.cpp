@@ -15,6 +15,7 @@
 #include "observe/etcd.h"
 #include "phases/backup/archive.h"
 #include "plan/pods/mounts.h"
+#include "report/template.h"
 
 namespace kcluster {
 namespace {
@@ -74,6 +75,17 @@ ArchivedNode::ArchivedNode(const ArchiveSeen& archive, const FileBytes& bytes)
     else if (entry.name == archive::configuration_name)
       configuration_ = text_of(entry, bytes);
   files_ = copy_files();
+  // Earlier releases took the value of --tls-sni-cert-key, "CRT,KEY", for one file that is missing.
+  for (const auto& warning : list_in(archive.manifest, "/warnings"))
+    if (has_record_ || json_text(warning).find("--tls-sni-cert-key") == std::string::npos)
+      warnings_.push_back(json_text(warning));
+}
+
+// These archives have the path nowhere else, and their wording can no longer change.
+bool ArchivedNode::has_warned_of(const Path& lacked) const {
+  return !has_record_ && std::ranges::any_of(warnings_, [&](const std::string& warning) {
+    return warning.starts_with("the backup lacks " + lacked.string() + ": ");
+  });
 }
 
 ArchivedNode::ArchivedNode(const BackupSeen& seen, const Files& files, std::string configuration)

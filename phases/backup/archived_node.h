@@ -27,6 +27,11 @@ class ArchivedNode {
   /// False for an archive of version 0.3.0 or earlier, whose record is empty.
   bool has_record() const { return has_record_; }
   const NodeRecord& record() const { return record_; }
+  /// What the backup said when it was taken.
+  const std::vector<std::string>& warnings() const { return warnings_; }
+  /// Whether those say that it lacks the file. It is only known of archives without a record: the
+  /// others have stored each gap of their restore in the words that a plan uses.
+  bool has_warned_of(const Path& lacked) const;
   /// The cluster's kubeadm-config; nullopt: it could not be read.
   std::optional<ClusterConfiguration> stored_configuration() const;
   /// That, corrected by what ran. It only serves checks, and files that the archive lacks.
@@ -42,6 +47,7 @@ class ArchivedNode {
   std::vector<File> archived_;
   NodeRecord record_;
   bool has_record_ = true;
+  std::vector<std::string> warnings_;
   std::string configuration_;
   std::shared_ptr<const Files> files_;
   mutable std::optional<Config> running_;  ///< read when it is first needed

@@ -13,17 +13,9 @@
 #include "phases/backup/backup_store.h"
 #include "phases/backup/open_backup.h"
 #include "phases/backup/restore_gaps.h"
-#include "report/template.h"
 
 namespace kcluster {
 namespace {
-
-/// "the backup lacks PATH: …" is known whatever reason was given for that path.
-bool is_known_gap(const std::string& gap, const std::vector<std::string>& known) {
-  const auto subject =
-      gap.starts_with("the backup lacks /") ? gap.substr(0, gap.find(": ") + 1) : gap;
-  return std::ranges::any_of(known, [&](const auto& each) { return each.starts_with(subject); });
-}
 
 /// Whoever empties a prefix can put an object in its place, which the user then has not named.
 void require_named_object(const std::string& url) {
@@ -124,32 +116,23 @@ RestoreSource BackupFile::source(const Advance& pace) const {
   return {snapshot(), digest_, pace, archive_ ? node()->files() : nullptr};
 }
 
-/// Earlier releases took the value of --tls-sni-cert-key, "CRT,KEY", for one file that is missing.
-std::vector<std::string> BackupFile::stored_warnings() const {
-  std::vector<std::string> warnings;
-  for (const auto& warning : list_in(archive_->manifest, "/warnings"))
-    if (node()->has_record() || json_text(warning).find("--tls-sni-cert-key") == std::string::npos)
-      warnings.push_back(json_text(warning));
-  return warnings;
-}
-
 std::vector<std::string> BackupFile::gaps(Time now) const {
   if (!archive_) return {};
-  auto all = stored_warnings();
+  auto all = node()->warnings();
   if (archive_->files.size() == 1) return all;
   for (const auto& gap : restore_gaps(*node(), now))
-    if (!is_known_gap(gap, all)) all.push_back(gap);
+    if (std::ranges::count(all, gap) == 0) all.push_back(gap);
   return all;
 }
 
 void BackupFile::warn_of_gaps(const std::vector<std::string>& found, const Tell& sink) const {
   if (!archive_) return;
   if (archive_->files.size() == 1) tell(sink, {Event::Kind::warning, name_, only_snapshot_reason});
-  const auto stored = stored_warnings();
+  const auto& stored = node()->warnings();
   for (const auto& warning : stored)
     tell(sink, {Event::Kind::warning, name_, "when it was taken: " + warning});
   for (const auto& gap : found)
-    if (!is_known_gap(gap, stored)) tell(sink, {Event::Kind::warning, name_, gap});
+    if (std::ranges::count(stored, gap) == 0) tell(sink, {Event::Kind::warning, name_, gap});
 }
 
 void BackupFile::open(std::unique_ptr<FileBytes> file, const BackupChoice& choice, Runner& runner,

@@ -63,7 +63,6 @@ class BackupFile {
             const Advance& pace);
   bool open_newest(const BackupChoice& choice, Runner& runner, const Advance& pace);
   void open_archive(const Advance& pace);
-  std::vector<std::string> stored_warnings() const;
   void warn_if_renamed(const StoredBackup& stored, const Tell& sink) const;
 
   std::string name_;

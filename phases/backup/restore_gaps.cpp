@@ -14,12 +14,6 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-bool is_mentioned(const Path& path, const Words& sentences) {
-  return std::ranges::any_of(sentences, [&](const std::string& each) {
-    return each.find(path.filename().string()) != std::string::npos;
-  });
-}
-
 Words gaps_of(const ArchivedNode& archived, Time now,
               const std::function<void(const Replacement&, Words&)>& compare) {
   const auto& config = archived.configuration();
@@ -56,8 +50,8 @@ BackupSeen observe_and_try_backup(const Files& files, const std::string& configu
     for (const auto& [path, role] : seen.roles)
       if ((role == FileRole::cluster || role == FileRole::static_pod ||
            role == FileRole::kubelet) &&
-          plan.result->read(path) != files.read(path) && !is_mentioned(path, plan.changes) &&
-          !is_mentioned(path, plan.gaps))
+          plan.result->read(path) != files.read(path) && !plan.explained.contains(path) &&
+          !plan.explained.contains(files.resolved(path)))
         gaps.push_back(path.string() + " would not come back as it is");
   };
   const auto gaps = attempt([&] { return gaps_of({seen, files, configuration}, now, compare); });

@@ -7,21 +7,23 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/text.h"
-#include "base/yaml.h"
 #include "host/mounts.h"
 #include "kube/kubelet_flag.h"
 #include "kube/pod_command.h"
 #include "kube/renamed_host.h"
+#include "kube/static_pod_manifests.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
 #include "node/certs/authority.h"
+#include "observe/node_files.h"
 #include "phases/backup/observe/file_collector.h"
 #include "pki/table.h"
 #include "plan/machines/file_sets.h"
 #include "plan/pods/mounts.h"
 #include "plan/pods/static_pod.h"
+#include "report/printable.h"
 
 namespace kcluster {
 namespace {
@@ -93,8 +95,7 @@ class ContainerFiles {
           collect_.follow(on_host_or_as_given(path), reader);
         else if (!on_host(path).empty() && is_component(name_) && !flag.ends_with("-dir") &&
                  !is_system_path(on_host(path)))
-          collect_.lacks(fmt::format("{}: {} names it with --{}, but it does not exist",
-                                     on_host(path), name_, flag));
+          collect_.note_absent(on_host(path), fmt::format("{} names it with --{}", name_, flag));
       }
     }
   }
@@ -161,25 +162,17 @@ class NodeFiles {
                                                           : Words{};
   }
 
-  Json first_mapping_in(const Path& path) const {
-    return first_mapping(files_.read(path).value_or(""), path.string()).value_or(Json());
-  }
-
-  /// As the kubelet reads them: no directories, no hidden files, and the first document of each.
+  /// The control plane's own manifests are taken even if the kubelet looks elsewhere.
   void read_manifests() {
-    const auto config =
-        attempt([&] { return first_mapping_in(flag("config", paths::kubelet_config)); });
-    const auto configured = string_in(config.value.value_or(Json()), "/staticPodPath");
-    for (const auto& directory :
-         std::set<Path>{paths::manifests, flag("pod-manifest-path", configured.c_str())})
-      for (const auto& name : directory.is_absolute() ? names_in(directory) : Words{})
-        if (!name.starts_with('.') && collect_.kind(directory / name) == Stat::Kind::file)
-          read_manifest(directory / name);
+    std::set<Path> manifests;
+    for (const auto& place : {Path(paths::manifests), static_pod_path(files_, command_)})
+      for (const auto& path : manifests_in(files_, place)) manifests.insert(path);
+    for (const auto& path : manifests) read_manifest(path);
   }
 
   void read_manifest(const Path& path) {
     collect_.add(path, FileRole::static_pod);
-    const auto pod = attempt([&] { return first_mapping_in(path); });
+    const auto pod = attempt([&] { return read_static_pod(files_, path); });
     if (!pod)
       return collect_.lacks("the files that a manifest names, because it cannot be read: " +
                             pod.why);
@@ -244,9 +237,11 @@ class NodeFiles {
     collect_.follow_text(join(command_, "\n"), reader);
     const Path root = flag("root-dir", paths::kubelet);
     collect_.add_directory(paths::kubelet);
-    for (const Path& path : {Path(paths::kubelet_config), Path(paths::kubelet_instance_config),
-                             Path(paths::kubelet_conf), Path(paths::kubelet_overrides)})
-      collect_.follow(path, reader);
+    for (const auto& place : usual_places())
+      if (place.component == components::kubelet &&
+          (place.kind == FilePlace::Kind::settings || place.kind == FilePlace::Kind::kubeconfig))
+        for (const auto& path : paths_in_place(place, files_)) collect_.follow(path, reader);
+    collect_.follow(paths::kubelet_overrides, reader);
     collect_.add(root / "config.json", FileRole::kubelet);  // logins for registries
     const Path certificates = flag("cert-dir", paths::kubelet_pki);
     for (const char* name : {"kubelet-client-current.pem", "kubelet-server-current.pem",
@@ -263,25 +258,24 @@ class NodeFiles {
     const FileCollector::Reader reader{FileRole::runtime};
     collect_.add(kContainerdConfig, FileRole::reference);
     for (const auto& line : split(files_.read(kContainerdConfig).value_or(""), '\n'))
-      if (line.find("config_path") != line.npos)
-        for (const auto& word : words_in(line)) {
-          if (word.starts_with('/')) collect_.follow_tree(word, reader);
-        }
-      else if (line.find("_file") != line.npos || line.find("://") != line.npos)
+      if (line.find("_file") != line.npos || line.find("://") != line.npos)
         collect_.follow_text(line, reader);
-    collect_.follow("/etc/containers/registries.conf", reader);
-    for (const char* directory : {kContainerdHosts, "/etc/docker/certs.d", "/etc/containers/certs.d",
-                                  "/etc/containers/registries.conf.d"})
-      collect_.follow_tree(directory, reader);
-    for (const Path directory : {"/etc/containerd/conf.d", "/etc/crio/crio.conf.d"})
-      for (const auto& name : names_in(directory))
-        if (has_registry_settings(directory / name)) collect_.follow(directory / name, reader);
-    for (const char* drop_ins : {"containerd.service.d", "crio.service.d"}) {
-      const auto directory = Path(paths::systemd_units) / drop_ins;
-      for (const auto& name : names_in(directory))
-        if (name.ends_with(".conf") && sets_environment(directory / name))
-          collect_.follow(directory / name, reader);
+    for (const auto& place : file_places(files_)) {
+      if (!place.is_of_runtime()) continue;
+      for (const auto& path : paths_in_place(place, files_))
+        if (place.is_tree())
+          collect_.follow_tree(path, reader);
+        else if (is_for_registries(path, place))
+          collect_.follow(path, reader);
     }
+  }
+
+  /// The runtime's other files belong to the machine.
+  bool is_for_registries(const Path& path, const FilePlace& place) const {
+    if (place.kind == FilePlace::Kind::unit) return sets_environment(path);
+    if (place.kind == FilePlace::Kind::settings)
+      return path.parent_path().extension() == ".d" && has_registry_settings(path);
+    return place.kind == FilePlace::Kind::registries;
   }
 
   /// That is where a runtime gets its proxy from. Other drop-ins belong to the machine.
@@ -383,7 +377,11 @@ BackupSeen observe_backup(const Files& files, const Words& kubelet_command) {
 }
 
 BackupSeen observe_backup(const Files& files) {
-  return observe_backup(files, kubelet_process_command(files));
+  auto seen = observe_backup(files, kubelet_process_command(files));
+  for (const auto& [path, namer] : seen.absent)
+    seen.warnings.push_back(printable(
+        fmt::format("the backup lacks {}: {}, but it does not exist", path.string(), namer)));
+  return seen;
 }
 
 }  // namespace kcluster

@@ -31,6 +31,8 @@ struct BackupSeen {
   std::vector<std::string> images;    ///< of the static pods
   std::string kubernetes_version;     ///< the API server's tag, "v1.36.3"; "": it has none
   std::vector<std::string> warnings;  ///< what the backup will lack
+  /// Files that are named but do not exist, each with what names it: "etcd names it with --key-file".
+  std::set<std::pair<Path, std::string>> absent;
 
   Json about() const;  ///< for the archive's manifest
 };
@@ -39,7 +41,8 @@ struct BackupSeen {
 /// and the static pods lead to: by a flag, a mount, or a path in another such file. Also the
 /// runtime's registry settings. Links are followed.
 BackupSeen observe_backup(const Files& files);
-/// The same for files that were archived, whose kubelet ran with that command line.
+/// The same for files that were archived, whose kubelet ran with that command line. An absent file
+/// gets no warning, since it may have existed on the node.
 BackupSeen observe_backup(const Files& files, const std::vector<std::string>& kubelet_command);
 
 /// The value of a flag ("config") in the kubelet's command line, else in its unit; "": it has none.

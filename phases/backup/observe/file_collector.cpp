@@ -192,7 +192,7 @@ void FileCollector::follow_word(const std::string& word, const Path& source, con
     follow(path, reader);
   else if (reader.needs_named_files && !source.empty() && Path(path).has_extension() &&
            !is_system_path(path) && !has_log_name(path))
-    lacks(fmt::format("{}: {} names it, but it does not exist", path, source.string()));
+    note_absent(path, source.string() + " names it");
 }
 
 void FileCollector::add_directory(const Path& directory) {
@@ -336,6 +336,7 @@ void FileCollector::finish(BackupSeen& seen) {
   for (const auto& [name, address] : parse_hosts(files_.read(kHostsFile).value_or("")))
     if (hosts_.contains(name) && name != "localhost") record_.hosts[name] = address;
   seen.record = record_;
+  seen.absent = absent_;
   warn_of_omitted();
   for (const auto& warning : warnings_) seen.warnings.push_back(printable(warning));
 }

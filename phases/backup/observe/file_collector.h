@@ -56,6 +56,8 @@ class FileCollector {
   /// With the files that it is rotated into.
   void leave_out_log(const Path& path);
   void lacks(const std::string& what) { warnings_.insert("the backup lacks " + what); }
+  /// As in BackupSeen::absent.
+  void note_absent(const Path& path, const std::string& namer) { absent_.emplace(path, namer); }
   /// The line of /etc/hosts that resolves it is recorded.
   void use_host(const std::string& name) { hosts_.insert(name); }
 
@@ -84,6 +86,7 @@ class FileCollector {
   NodeRecord record_;
   std::vector<Path> left_out_, logs_;
   std::set<std::string> warnings_, hosts_;
+  std::set<std::pair<Path, std::string>> absent_;
 };
 
 }  // namespace kcluster

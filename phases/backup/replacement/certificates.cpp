@@ -252,6 +252,7 @@ class Reissuer {
       return is_pem ? with_first_certificate(present, made)
                     : with_client(present, path, {made.pem(), key->pem()}, "");
     });
+    draft_.explain(path);
     reissued_[due.reason].push_back(
         path.parent_path().filename() == "etcd" ? "etcd" / path.filename() : path.filename());
   }
@@ -293,7 +294,8 @@ class Reissuer {
     if (path == pki / "kubelet.crt") {
       draft_.files.remove(path);
       draft_.files.remove(pki / "kubelet.key");
-      return draft_.change("the kubelet makes itself a new self-signed serving certificate");
+      return draft_.change("the kubelet makes itself a new self-signed serving certificate",
+                           {path, pki / "kubelet.key"});
     }
     const bool has_expired = old.not_after() < draft_.now;
     const bool is_ca_expired = ca != nullptr && ca->not_after() < draft_.now;

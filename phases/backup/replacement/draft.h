@@ -31,8 +31,13 @@ struct Draft {
   Substitution own = {};               ///< to this machine
   std::string new_endpoint_host = {};  ///< "": the endpoint stays
 
-  void change(std::string what) { plan.changes.push_back(std::move(what)); }
-  void gap(std::string what) { plan.gaps.push_back(std::move(what)); }
+  /// `differing`: the archived files that the machine will not have as they are, for that reason.
+  void change(std::string what, const std::vector<Path>& differing = {});
+  void gap(std::string what, const std::vector<Path>& differing = {});
+  /// For a file whose difference one sentence explains together with that of others.
+  void explain(const Path& differing) {
+    plan.explained.insert(archived.files()->resolved(differing));
+  }
   bool is_successor() const { return successor_address(archived, machine) == machine.address; }
   /// The files in that role, by their real paths, unless they have left the draft.
   std::vector<Path> paths_of(FileRole role) const;

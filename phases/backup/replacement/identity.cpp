@@ -129,8 +129,10 @@ void substitute_in_files(const Substitution& shared, Draft& draft) {
   const auto edit = [&](const Path& path, const auto& substitute) {
     if (draft.edit(path, [&](const std::string& text) {
           return text.find('\0') == std::string::npos ? substitute(text) : text;
-        }))
+        })) {
       edited.push_back(path.filename());
+      if (!draft.own.old_addresses.empty()) draft.explain(path);
+    }
   };
   const auto& own = draft.own;
   for (const auto& path : draft.paths_of(FileRole::static_pod))
@@ -195,10 +197,12 @@ void set_etcd_members(Draft& draft) {
     if (!old.empty() || !members.empty()) set("initial-cluster", join(all, ","));
     if (last("initial-cluster") !=
         replace_text(old, draft.own.old_name + "=", draft.own.name + "="))
-      draft.change("--initial-cluster in etcd.yaml becomes " + last("initial-cluster"));
+      draft.change("--initial-cluster in etcd.yaml becomes " + last("initial-cluster"),
+                   {manifest_path("etcd")});
     if (!last("wal-dir").empty())
       draft.gap(
-          "etcd.yaml loses its --wal-dir, because a restore builds the log in the data directory");
+          "etcd.yaml loses its --wal-dir, because a restore builds the log in the data directory",
+          {manifest_path("etcd")});
     set("wal-dir", "");
     if (members.empty()) return;
     set("initial-cluster-state", "existing");
@@ -225,7 +229,8 @@ void drop_lost_etcd_servers(Draft& draft) {
   edit_valid_pod(draft.files, kServer, [&](Json& pod) {
     set_flag(pod, kServer, flag_names::etcd_servers, {join(kept, ",")});
   });
-  draft.change("--etcd-servers in kube-apiserver.yaml becomes " + join(kept, ","));
+  draft.change("--etcd-servers in kube-apiserver.yaml becomes " + join(kept, ","),
+               {manifest_path(kServer)});
 }
 
 void set_port(Draft& draft) {

@@ -151,7 +151,8 @@ class KubeletAdapter {
                        fmt::format("KUBELET_KUBEADM_ARGS=\"{}\"\n", join(flags, " ")), {0644});
     draft_.seen = observe_backup(draft_.files, {});
     draft_.change(fmt::format("the archive lacks the kubelet's unit, so the flags of {} go into {}",
-                              kKubesprayFlags, paths::kubelet_flags));
+                              kKubesprayFlags, paths::kubelet_flags),
+                  {kKubesprayFlags, paths::kubelet_flags});
   }
 
   void add_missing_configuration() {

@@ -7,6 +7,7 @@
 #include "config/machines.h"
 #include "host/mounts.h"
 #include "kube/kubelet_flag.h"
+#include "kubernetes/node_files.h"
 #include "kubernetes/paths.h"
 #include "manifest/containerd_toml.h"
 #include "phases/backup/observe/file_collector.h"
@@ -347,7 +348,7 @@ void place_on_machine(Draft& draft) { Placement(draft).run(); }
 // containerd reads its hosts files at each pull.
 bool is_read_at_runtime_start(const RestoredFile& file) {
   return file.group == RestoredFile::Group::machine && file.kind == Stat::Kind::file &&
-         file.path.filename() != "hosts" && !lies_in(file.path, kContainerdHosts);
+         file.path.filename() != "hosts" && !is_read_at_each_use(file.path.native());
 }
 
 void write_restored(const std::vector<RestoredFile>& all, RestoredFile::Group group, Files& files) {

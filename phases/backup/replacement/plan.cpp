@@ -31,10 +31,11 @@ void settle_stray_manifest(const StaticPodFile& file, Draft& draft) {
   if (draft.files.look(usual)) {
     draft.files.remove(file.path);
     draft.gap(fmt::format("{} is not restored: it is a second manifest of {}, beside {}", file.path,
-                          component, usual));
+                          component, usual),
+              {file.path});
   } else {
     draft.files.move(file.path, usual);
-    draft.change(fmt::format("{} becomes {}", file.path, usual));
+    draft.change(fmt::format("{} becomes {}", file.path, usual), {file.path});
   }
 }
 
@@ -62,7 +63,8 @@ void add_missing_manifests(const Config& config, Draft& draft) {
       if (each.name == component)
         draft.files.write(manifest_path(component), write_yaml(static_pod(each)), {0600});
     draft.gap(fmt::format("{} was {}, so it is generated from the stored configuration",
-                          manifest_path(component), pod ? "missing" : "invalid"));
+                          manifest_path(component), pod ? "missing" : "invalid"),
+              {manifest_path(component)});
   }
 }
 
@@ -96,8 +98,10 @@ void add_missing_credentials(const Config& config, Draft& draft) {
 
 /// A newer backup has named them when it was taken.
 void name_lacking_files(Draft& draft) {
-  for (const auto& warning : draft.seen.warnings)
-    draft.gap(replace_text(warning, ", but it does not exist", ""));
+  for (const auto& [path, reason] : draft.seen.absent)
+    if (!draft.archived.has_warned_of(path))
+      draft.gap(fmt::format("the backup lacks {}: {}", path.string(), reason));
+  for (const auto& warning : draft.seen.warnings) draft.gap(warning);
   draft.gap("it was taken by a kcluster that did not archive the kubelet's unit, " +
             std::string(paths::kubelet_defaults) +
             ", the runtime's registry settings or /etc/hosts");
@@ -112,6 +116,16 @@ void require_cluster_ca(const Draft& draft) {
 }
 
 }  // namespace
+
+void Draft::change(std::string what, const std::vector<Path>& differing) {
+  plan.changes.push_back(std::move(what));
+  for (const auto& path : differing) explain(path);
+}
+
+void Draft::gap(std::string what, const std::vector<Path>& differing) {
+  plan.gaps.push_back(std::move(what));
+  for (const auto& path : differing) explain(path);
+}
 
 std::vector<Path> Draft::paths_of(FileRole role) const {
   std::set<Path> found;

@@ -2,6 +2,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -63,6 +64,7 @@ struct Replacement {
 
   std::vector<std::string> changes;  ///< a sentence for each difference from the archive
   std::vector<std::string> gaps;     ///< a sentence for each thing that does not come back
+  std::set<Path> explained;  ///< the files that those sentences say will differ, links followed
 };
 
 /// Throws Error if the archive cannot bring a control plane up on that machine.

@@ -77,6 +77,7 @@ void name_unmountable_volumes(Draft& draft) {
     if (kind.empty() || (kind == "socket" && may_be_served_by_pod(volume, volumes))) continue;
     const bool is_absent = !kind_at(volume.path, *draft.plan.result);
     if (is_absent && !is_machine_known && comes_with_packages(volume.path)) continue;
+    if (is_absent && draft.archived.has_warned_of(volume.path)) continue;
     if (is_absent && volume.type == "File" && !is_system_path(volume.path))
       draft.gap(fmt::format("the backup lacks {}: {} mounts it", volume.path.string(), volume.pod));
     else

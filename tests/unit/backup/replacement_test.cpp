@@ -446,4 +446,13 @@ TEST_CASE("a record in an archive can name no path outside the root, and no othe
   CHECK(record.hosts == std::map<std::string, std::string>{{"e", "10.0.0.2"}});
 }
 
+TEST_CASE_METHOD(LostNode, "a sentence about one file does not hide that another would change") {
+  add_flag("etcd", "--listen-client-urls=https://127.0.0.1:2379,https://127.0.0.1:2379");
+  const auto changes = Contains("manifests/etcd.yaml would not come back as it is");
+  CHECK_THAT(warnings(), changes);
+  put(manifest_path("etcd") + ".bak", *files.read(manifest_path("etcd")));
+  CHECK_THAT(warnings(), changes && Contains("etcd.yaml.bak is not restored") &&
+                             !Contains("etcd.yaml.bak would not come back"));
+}
+
 }  // namespace kcluster
