@@ -4,6 +4,7 @@
 
 #include "diagnosis/causes.h"
 #include "diagnosis/mask.h"
+#include "kubernetes/remedy_commands.h"
 
 namespace kcluster {
 namespace {
@@ -92,10 +93,11 @@ void fit_to_offline_node(std::string_view name, Proof& proof) {
   };
   if (name == "sandbox-image" || name == "image-missing" || tells_of_pull(proof.what) ||
       std::ranges::any_of(proof.shown_by, tells_of_pull))
-    proof.remedy =
-        "this node has its images from a bundle: `kcluster apply --file FILE` loads what it has "
-        "lost, as does `kcluster bundle load FILE` here; if the bundle lacks the image, create it "
-        "again with `--image NAME`";
+    proof.remedy = fmt::format(
+        "this node has its images from a bundle: `{}` loads what it has lost, as does `kcluster "
+        "bundle load FILE` on the node; if the bundle lacks the image, create it again with "
+        "`--image NAME`",
+        remedy_commands::apply);
   else if (name == "clock" || name == "clock-unsynchronised" || name == "not-yet-valid")
     proof.remedy += "; without a time server, set the clock with `date -s 'YYYY-MM-DD hh:mm:ss'`";
 }

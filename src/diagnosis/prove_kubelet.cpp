@@ -5,6 +5,7 @@
 #include "base/shell.h"
 #include "diagnosis/proofs.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/remedy_commands.h"
 
 namespace kcluster {
 namespace {
@@ -14,8 +15,8 @@ constexpr Seconds kStartup{30};
 
 /// `doctor` names this command itself whenever it has a version to go back to.
 std::string no_earlier_config(const Examination& seen) {
-  return "once this node reaches the API server, `kcluster config revert " +
-         shell_word(seen.kubelet.config_file) + "` writes the cluster's version";
+  return fmt::format("once this node reaches the API server, `{} {}` writes the cluster's version",
+                     remedy_commands::revert, shell_word(seen.kubelet.config_file));
 }
 
 /// "--name" in the kubelet's complaint; "": it names none that would be safe in a pattern.

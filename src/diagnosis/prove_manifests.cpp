@@ -6,6 +6,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "diagnosis/proofs.h"
+#include "kubernetes/remedy_commands.h"
 
 namespace kcluster {
 namespace {
@@ -17,12 +18,13 @@ std::string make_again(const std::string& component) {
 }
 
 /// The earlier version has the user's own edits, which the configuration may lack.
-std::string restore_command(const Examination::Manifest& manifest, const Examination& seen) {
+/// nullopt: `config revert` has an earlier version of it.
+std::optional<std::string> restore_command(const Examination::Manifest& manifest,
+                                           const Examination& seen) {
   if (!manifest.elsewhere.empty())
     return fmt::format("mv {} {}", shell_word(manifest.elsewhere), manifest.path);
-  const auto earlier = std::ranges::find(seen.changed, manifest.path, &ChangedFile::path);
-  return earlier == seen.changed.end() ? make_again(manifest.component)
-                                       : "kcluster config revert " + manifest.path;
+  if (std::ranges::count(seen.changed, manifest.path, &ChangedFile::path) > 0) return std::nullopt;
+  return make_again(manifest.component);
 }
 
 /// One finding for all files that the kubelet runs, or for all that it cannot run.
@@ -59,13 +61,14 @@ MaybeProof prove_manifest_missing(const Examination& seen) {
     paths.push_back(each.path);
     if (!each.elsewhere.empty()) proof.shown_by.push_back("there is " + each.elsewhere);
     // A revert waits for the whole node, so there is one for all, and it comes last.
-    if (const auto command = restore_command(each, seen); command.starts_with("kcluster config"))
-      reverted.push_back(each.path);
+    if (const auto command = restore_command(each, seen))
+      commands.push_back(*command);
     else
-      commands.push_back(command);
+      reverted.push_back(each.path);
   }
   if (paths.empty()) return std::nullopt;
-  if (!reverted.empty()) commands.push_back("kcluster config revert " + join(reverted, " "));
+  if (!reverted.empty())
+    commands.push_back(fmt::format("{} {}", remedy_commands::revert, join(reverted, " ")));
   proof.subject = join(components, ", ");
   proof.what = "there is no " + join(paths, ", ");
   proof.remedy = "`" + join(commands, " && ") + "`";

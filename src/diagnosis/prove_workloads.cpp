@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "diagnosis/proofs.h"
 #include "kubernetes/pod_networks.h"
+#include "kubernetes/remedy_commands.h"
 
 namespace kcluster {
 namespace {
@@ -37,7 +38,8 @@ MaybeProof prove_forbidden_administrator(const Examination& seen) {
 MaybeProof prove_missing_objects(const Examination& seen) {
   const auto& missing = seen.api.workloads.missing_objects;
   auto proof = proof_of(missing);
-  if (missing.size() > 1) proof->remedy = "`kcluster config revert --missing-objects`";
+  if (missing.size() > 1)
+    proof->remedy = fmt::format("`{} --missing-objects`", remedy_commands::revert);
   for (const auto& each : missing)
     if (each.name == "kube-proxy")
       proof->also_explains.insert(proof->also_explains.end(), {"proxy", "dns", "pods"});

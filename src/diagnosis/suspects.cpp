@@ -8,6 +8,8 @@
 #include "base/text.h"
 #include "diagnosis/masked_lines.h"
 #include "diagnosis/proofs.h"
+#include "kubernetes/node_files.h"
+#include "kubernetes/remedy_commands.h"
 
 namespace kcluster {
 namespace {
@@ -77,7 +79,9 @@ bool has_not_failed(const Ailment& cause, const Examination& seen) {
 }
 
 /// Without a record, the kubelet's unit and flags have no reference, and may be at fault instead.
+/// A runtime starts whatever its hosts.toml says.
 bool may_lie_elsewhere(const Ailment& cause, const ChangedFile& file) {
+  if (file.reader == readers::runtime) return is_read_at_each_use(file.path);
   if (file.reader != readers::kubelet || !file.present) return false;
   if (cause.name == "kubelet-flag") return file.path.ends_with(".yaml");
   return file.source == ChangedFile::Source::configuration &&
@@ -289,8 +293,8 @@ MaybeProof prove_changed_file(const Examination& seen) {
     targets += " " + shell_word(suspect.target());
   }
   std::erase(proof.shown_by, "");
-  proof.remedy =
-      "`kcluster config revert" + targets + "`, which keeps a copy of the present version";
+  proof.remedy = fmt::format("`{}{}`, which keeps a copy of the present version",
+                             remedy_commands::revert, targets);
   return proof;
 }
 

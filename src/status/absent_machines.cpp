@@ -1,6 +1,7 @@
 #include "status/absent_machines.h"
 
 #include "base/json_in.h"
+#include "kubernetes/remedy_commands.h"
 
 namespace kcluster {
 
@@ -15,7 +16,7 @@ std::vector<std::string> absent_machine_warnings(const Client& api) {
                        .value_or(Json());
   std::vector<std::string> warnings;
   for (const auto& [name, needs] : value_in(map, "/data").items())
-    warnings.push_back(name + ": " + absence_words(string_in(needs, ""), "kcluster apply -f FILE"));
+    warnings.push_back(name + ": " + absence_words(string_in(needs, ""), remedy_commands::apply));
   return warnings;
 }
 

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "kube/rollout.h"
 #include "kubernetes/readiness.h"
+#include "kubernetes/remedy_commands.h"
 #include "status/pod_network.h"
 
 namespace kcluster {
@@ -133,7 +134,7 @@ TriedKubelets try_kubelets(std::vector<NodeStatus> nodes, const Http& api, const
           {Finding::Weight::error, "kubelet", name(i),
            fmt::format("the API server cannot reach the kubelet of {}, so logs and exec fail: {}",
                        name(i), *errors[i]),
-           "`kcluster check` names the cause"});
+           fmt::format("`{}` names the cause", remedy_commands::check)});
   }
   return tried;
 }

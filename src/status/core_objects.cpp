@@ -9,12 +9,13 @@
 #include "base/text.h"
 #include "kube/stored_yaml.h"
 #include "kubernetes/names.h"
+#include "kubernetes/remedy_commands.h"
 #include "pki/certificate.h"
 
 namespace kcluster {
 namespace {
 
-constexpr const char* kRecreate = "`kcluster config revert --missing-objects`";
+const std::string kRecreate = fmt::format("`{} --missing-objects`", remedy_commands::revert);
 
 struct ObjectName {
   std::string_view kind, space, name;
@@ -255,7 +256,7 @@ std::vector<Finding> broken_addons(const Client& api) {
   const auto add = [&](const char* name, const std::string& what, const char* object) {
     if (!what.empty())
       faults.push_back({Finding::Weight::error, name, "", what,
-                        fmt::format("`kcluster config revert {}`", object)});
+                        fmt::format("`{} {}`", remedy_commands::revert, object)});
   };
   const auto proxy = object_or_null(kProxyDaemonSet.path(), api);
   if (value_in(proxy, "/status/desiredNumberScheduled") == 0 &&

@@ -5,6 +5,7 @@
 #include "kube/objects.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/names.h"
+#include "kubernetes/remedy_commands.h"
 #include "workloads/redundancy.h"
 
 namespace kcluster {
@@ -59,7 +60,7 @@ std::vector<std::string> deferred_addon_warnings(const Client& api) {
   const auto deferred = deferred_addons(api);
   if (deferred.empty()) return {};
   return {"an upgrade has left " + join(deferred, " and ") +
-          " to a later step; to catch up, run: kcluster apply -f FILE"};
+          " to a later step; to catch up, run: " + remedy_commands::apply};
 }
 
 }  // namespace kcluster

@@ -14,6 +14,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
+#include "kubernetes/remedy_commands.h"
 #include "plan/pods/static_pod.h"
 #include "status/components.h"
 #include "status/nodes.h"
@@ -61,8 +62,9 @@ bool is_proxy_deleted(const Client& api) {
 /// `endpoint` is where kube-proxy should go instead. `apply` moves it only to the API balancer.
 std::string repointing_remedy(const std::string& endpoint) {
   if (endpoint == api_balancer::endpoint)
-    return "`kcluster apply -f FILE`; without a file, on a control plane: `kcluster reconfigure "
-           "endpoint --api-balancer`";
+    return fmt::format(
+        "`{}`; without a file, on a control plane: `kcluster reconfigure endpoint --api-balancer`",
+        remedy_commands::apply);
   return "on a control plane: `kcluster reconfigure endpoint " + endpoint + "`";
 }
 

@@ -11,6 +11,7 @@
 #include "host/random.h"
 #include "kube/suspended_webhooks.h"
 #include "kubernetes/paths.h"
+#include "kubernetes/remedy_commands.h"
 #include "status/drill_directories.h"
 
 namespace kcluster {
@@ -173,7 +174,7 @@ std::vector<Finding> cluster_leftovers(const Client& api) {
                      "a restore has suspended the webhooks of " + join(names, ", ") +
                          ", so requests bypass them",
                      holds ? "they stay suspended in a rehearsal"
-                           : "finish the restore: `kcluster apply -f FILE`"});
+                           : fmt::format("finish the restore: `{}`", remedy_commands::apply)});
   return found;
 }
 

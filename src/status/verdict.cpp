@@ -46,7 +46,7 @@ Reasons degraded(const ClusterStatus& status, Time now) {
   for (const auto& each : status.nodes)
     if (!each.ready) why.push_back(each.name + " is not ready: " + each.why);
   std::ranges::move(cluster_wide_faults(status), std::back_inserter(why));
-  if (!status.etcd_fault.empty()) why.push_back("etcd: " + status.etcd_fault);
+  std::ranges::move(etcd_faults(status), std::back_inserter(why));
   if (status.etcd) add_members(*status.etcd, why);
   for (const auto& each : status.certificates)
     if (Time(each.expires) <= now) why.push_back(each.file + " has expired");
@@ -71,6 +71,13 @@ std::optional<std::string> lost_quorum(const ClusterStatus& status) {
   const auto quorum = status.etcd->quorum();
   if (quorum.margin() >= 0 || quorum.unsure()) return std::nullopt;
   return "etcd: " + quorum.words();
+}
+
+std::vector<std::string> etcd_faults(const ClusterStatus& status) {
+  Reasons why;
+  if (const auto lost = lost_quorum(status)) why.push_back(*lost);
+  if (!status.etcd_fault.empty()) why.push_back("etcd: " + status.etcd_fault);
+  return why;
 }
 
 std::vector<std::string> cluster_wide_faults(const ClusterStatus& status) {

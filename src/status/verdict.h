@@ -23,6 +23,9 @@ std::string health_name(ClusterHealth health);  ///< "healthy", "unknown", "degr
 /// The reason among a verdict's that says so; nullopt also if members have only timed out.
 std::optional<std::string> lost_quorum(const ClusterStatus& status);
 
+/// The reasons that are about etcd as a whole: its lost quorum, and why it could not be asked.
+std::vector<std::string> etcd_faults(const ClusterStatus& status);
+
 /// Those that belong to no single node, component or etcd member.
 std::vector<std::string> cluster_wide_faults(const ClusterStatus& status);
 

@@ -16,22 +16,54 @@ from kclab.settings import REPOSITORY
 
 BUILD = REPOSITORY / "build/fast"
 PRODUCT = ("src", "phases", "pki", "preflight")
-SEARCH_IN_A_MESSAGE = r"(what\(\)\)?|[.>](what|why|remedy|summary)\)?|\bremedy)\.(r?find|starts_with|ends_with)\("
-# What these files search was written by another program, or is a command to paste, which is syntax.
+SEARCH = r"\.(?:r?find|starts_with|ends_with)\((?!'\\n')"  # taking the first line depends on no wording
+MESSAGE = r"(?:what|why|remedy|summary|reason|warning|gap|sentence)"
+OUR_WORDS = r'"`?(?:kcluster [a-z]|the backup )[^"]*"'
+SEARCH_IN_A_MESSAGE = "|".join(
+    (
+        rf"\b{MESSAGE}(?:\(\))?\)?{SEARCH}",
+        rf"\breplace_text\(\s*[\w.>-]*\b{MESSAGE}\b",
+        rf"_(?:of|if)\(\s*[\w.>-]*\b(?:{MESSAGE}s|remedies|changes),[^;]*?\beach{SEARCH}",
+        rf"(?:{SEARCH}|\breplace_text\([\w.]+,)\s*{OUR_WORDS}",
+        rf"\b(?P<constant>k[A-Z]\w*) = {OUR_WORDS};(?s:.*?){SEARCH}(?P=constant)\)",
+    )
+)
+# By file, how many searches it has, and in what.
 MAY_SEARCH = {
-    "phases/backup/copy/stored_kinds.cpp": "the API server's reason",
-    "phases/overview/fleet.cpp": "a command",
-    "src/diagnosis/ailments.cpp": "a command",
-    "src/diagnosis/prove_cluster.cpp": "the kubelet's conditions",
-    "src/diagnosis/prove_workloads.cpp": "the messages of Events",
-    "src/kube/webhooks.cpp": "the API server's reason",
-    "src/observe/cluster.cpp": "the API server's reason",
+    "phases/backup/archived_node.cpp": (2, "the warnings that versions up to 0.3.0 stored in their archives"),
+    "phases/backup/copy/stored_kinds.cpp": (1, "the API server's reason"),
+    "phases/check/excuses.cpp": (1, "a pod's status"),
+    "phases/overview/fleet.cpp": (4, "a command"),
+    "phases/reconfigure/transaction.cpp": (1, "the name of a command"),
+    "phases/reset/clean_node.cpp": (1, "the runtime's reason"),
+    "src/diagnosis/ailments.cpp": (1, "a command"),
+    "src/diagnosis/prove_cluster.cpp": (2, "the kubelet's conditions"),
+    "src/diagnosis/prove_workloads.cpp": (2, "the messages of Events"),
+    "src/kube/webhooks.cpp": (1, "the API server's reason"),
+    "src/observe/cluster.cpp": (1, "the API server's reason"),
+    "src/status/core_objects.cpp": (2, "a container's status"),
+    "src/status/pending_pods.cpp": (1, "the messages of Events"),
+    "src/workflow/history.cpp": (1, "the name of a command"),
+    "src/workloads/survey.cpp": (1, "the API server's reason"),
 }
+# Each of these was in the product once.
+PLANTED_SEARCHES = (
+    "return std::ranges::any_of(sentences, [&](const std::string& each) {\n  return each.find(name) != npos;",
+    'gap.starts_with("the backup lacks /") ? gap.substr(0, gap.find(": ") + 1) : gap;',
+    'constexpr std::string_view kApply = "kcluster apply -f FILE";\nif (text.find(kApply) != text.npos)',
+    'return replace_text(text, "`kcluster check`", file.command("check"));',
+    '!reason.starts_with(loss->name + ": ")',
+    'draft.gap(replace_text(warning, ", but it does not exist", ""));',
+)
+
+
+def product_files():
+    paths = (path for top in PRODUCT for path in (REPOSITORY / top).rglob("*") if path.suffix in (".h", ".cpp"))
+    return {str(path.relative_to(REPOSITORY)): path.read_text() for path in paths}
 
 
 def files_with(pattern):
-    paths = (path for top in PRODUCT for path in (REPOSITORY / top).rglob("*") if path.suffix in (".h", ".cpp"))
-    return sorted(str(path.relative_to(REPOSITORY)) for path in paths if re.search(pattern, path.read_text()))
+    return sorted(name for name, text in product_files().items() if re.search(pattern, text))
 
 
 class Tool(unittest.TestCase):
@@ -83,7 +115,46 @@ class Architecture(Tool):
 
     def test_no_code_searches_our_own_messages(self):
         """Rewording a message must change nothing else. Use an error's type, or a field such as Finding::about."""
-        self.assertEqual(files_with(SEARCH_IN_A_MESSAGE), sorted(MAY_SEARCH))
+        counts = {name: len(re.findall(SEARCH_IN_A_MESSAGE, text)) for name, text in product_files().items()}
+        self.assertEqual(
+            {name: count for name, count in counts.items() if count},
+            {name: count for name, (count, _) in MAY_SEARCH.items()},
+        )
+
+    def test_the_check_finds_planted_searches(self):
+        for code in PLANTED_SEARCHES:
+            self.assertRegex(code, SEARCH_IN_A_MESSAGE)
+
+    def test_a_nodes_remedies_use_the_placeholders_that_a_machines_file_fills_in(self):
+        """Take them from src/kubernetes/remedy_commands.h. The causes of `check` know whether it has a file."""
+        spelled = files_with(r'"[^"\n]*kcluster (apply (-f|--file) FILE|check`|config revert)')
+        self.assertEqual([name for name in spelled if name.startswith(("src/status/", "src/diagnosis/"))], [])
+
+    def test_control_plane_containers_are_stopped_in_few_places(self):
+        """Use restart_components(), which takes the cluster lock, hands over the virtual IP and waits."""
+        self.assertEqual(
+            files_with(r"(\.|->)stop\([^)]"),
+            ["src/cri/patient_cri.cpp", "src/node/restart_components.cpp", "src/node/stop_pod.cpp"],
+        )
+        self.assertEqual(
+            files_with(r"[^_\w](?<!void )(divert_virtual_ip|hold_new_connections)\("),
+            ["src/node/rest.cpp", "src/node/restart_components.cpp"],
+        )
+
+    def test_one_function_reads_a_static_pod_and_one_lists_them(self):
+        """Use src/kube/static_pod_manifests.h, which reads and finds them as the kubelet does."""
+        self.assertEqual(files_with(r'list\(paths::manifests|"/staticPodPath"'), ["src/kube/static_pod_manifests.cpp"])
+        names_manifest = r"(manifest_path\(|manifest_place\(|paths::manifests)"
+        parses_file = r"(_mapping|read_yaml)\(\s*[\w.]*files_?\.read\("
+        same_function = r"(?s:(?!\n\}\n).)*?"
+        self.assertEqual(files_with(f"{names_manifest}{same_function}{parses_file}|{parses_file}{names_manifest}"), [])
+
+    def test_the_commands_that_take_a_nodes_files_have_no_lists_of_their_own(self):
+        """Add the file to src/kubernetes/node_files.cpp, so that all of them learn of it."""
+        users = ("phases/backup/observe/", "phases/overview/support_bundle", "phases/reconfigure/file_readers",
+                 "phases/repair/", "phases/setup/write_file_set", "src/observe/tracked_files")  # fmt: skip
+        naming = files_with(r'(?<!kContainerdConfig = )"/etc/(containerd|containers|crio|docker|systemd/system/)')
+        self.assertEqual([name for name in naming if name.startswith(users)], [])
 
 
 class Lint(Tool):

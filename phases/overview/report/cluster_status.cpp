@@ -47,7 +47,10 @@ Result health_result(const ClusterStatus& status, Time now) {
                      "kcluster etcd restore --from-member");
   }
   for (const auto& fault : faults) words += "problem: " + fault + "\n";
-  return {"health", {{"state", health_name(verdict.health)}, {"reasons", verdict.why}}, words};
+  Json health{{"state", health_name(verdict.health)}, {"reasons", verdict.why}};
+  for (const auto& reason : etcd_faults(status))
+    if (std::ranges::count(verdict.why, reason) > 0) health["etcdReasons"].push_back(reason);
+  return {"health", health, words};
 }
 
 std::string condition(const NodeStatus& node) {

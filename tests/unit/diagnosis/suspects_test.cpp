@@ -205,4 +205,14 @@ TEST_CASE_METHOD(EditedNode, "a remedy names this node's runtime, and no kubectl
   CHECK_THAT(only_root().proof.remedy, Contains("`journalctl -u containerd") && !Contains("crio"));
 }
 
+TEST_CASE_METHOD(EditedNode, "a runtime that is down is not blamed on a file that it reads later") {
+  seen.runtime.silence = "connection refused";
+  const auto suspects_of = [&](const char* path) {
+    seen.changed = {{path, readers::runtime, "a = 1\n", std::nullopt}};
+    return find_suspects(seen).size();
+  };
+  CHECK(suspects_of("/etc/containerd/conf.d/new.toml") == 1);
+  CHECK(suspects_of("/etc/containerd/certs.d/r.example/hosts.toml") == 0);
+}
+
 }  // namespace kcluster

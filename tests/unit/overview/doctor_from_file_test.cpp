@@ -1,6 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "base/text.h"
+#include "diagnosis/ailments.h"
 #include "host/memory_clock.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
@@ -76,6 +77,17 @@ TEST_CASE_METHOD(TwoMachines, "the check that a node suggests is given the Machi
   finds("c1", "kubelet-access", "`kcluster check` names the cause");
   causes["w1"] = Json::array();
   CHECK(remedies() == std::vector{"`" + file.command("check") + "` names the cause"});
+}
+
+TEST_CASE_METHOD(TwoMachines, "an offline node's remedy names the Machines file") {
+  Examination seen;
+  seen.runtime.has_bundled_images = true;
+  const AilmentRow rows[] = {{"image-missing", "an image is missing",
+                              [](const Examination&) { return std::optional(Proof{}); }}};
+  file.source = "site.yaml";
+  finds("w1", "image-missing", find_ailments(seen, rows).at(0).proof.remedy);
+  causes["c1"] = Json::array();
+  CHECK_THAT(remedies().at(0), Catch::Contains("`kcluster apply -f site.yaml`"));
 }
 
 }  // namespace kcluster

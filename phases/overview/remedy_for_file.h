@@ -1,0 +1,14 @@
+#pragma once
+#include <string>
+
+#include "config/machines.h"
+
+namespace kcluster {
+
+/// Fills in the placeholders of kubernetes/remedy_commands.h, so that a machine's remedy can be
+/// pasted where the Machines file is. Without a `machine`, the commands for a node stay as they
+/// are. So does one into which the machine has put anything that a shell would interpret.
+std::string remedy_for_file(const std::string& text, const MachinesFile& file,
+                            const std::string& machine = {});
+
+}  // namespace kcluster
