@@ -1,6 +1,11 @@
 #include "phases/certs/choice.h"
 
+#include <algorithm>
+
 #include "base/attempt.h"
+#include "base/warnings.h"
+#include "base/yaml.h"
+#include "config/load.h"
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
@@ -8,6 +13,7 @@
 #include "node/read_configuration.h"
 #include "observe/etcd.h"
 #include "observe/stored_configuration.h"
+#include "plan/certs/certificates.h"
 #include "status/certificates.h"
 #include "status/health_probes.h"
 
@@ -27,8 +33,8 @@ std::optional<ClusterConfiguration> kept_by_cluster(const std::string& kubeconfi
   });
   if (!kept)
     tell(ports.tell, {Event::Kind::warning, "certs",
-                      "using kubeadm's defaults (--config sets others), because the cluster's "
-                      "configuration is not available: " +
+                      "using kubeadm's default lifetime (--config sets another), because the "
+                      "cluster's configuration is not available: " +
                           kept.why});
   return kept.value;
 }
@@ -43,21 +49,28 @@ ClusterConfiguration by_manifests(const Files& files) {
   return cluster;
 }
 
-ClusterConfiguration cluster_of(const CertsChoice& choice, const Ports& ports) {
-  if (choice.config) {
-    InitFlags flags;
-    flags.config = choice.config;
-    return read_wishes(flags, ports).cluster;
-  }
-  return kept_by_cluster(choice.kubeconfig, ports).value_or(by_manifests(ports.files));
+bool names_algorithm(const std::string& text, const std::string& path) {
+  return std::ranges::any_of(read_yaml(text, path), [](const YamlDocument& each) {
+    return each.root.contains("encryptionAlgorithm");
+  });
 }
 
 }  // namespace
 
 RenewalPlan renewal_plan(const CertsChoice& choice, Runner& runner) {
-  auto cluster = cluster_of(choice, runner.observed());
-  if (!choice.cert_dir.empty()) cluster.certificates_dir = absolute(choice.cert_dir);
-  return plan_renewal(cluster);
+  const auto& ports = runner.observed();
+  const auto plan_for = [&](ClusterConfiguration cluster) {
+    if (!choice.cert_dir.empty()) cluster.certificates_dir = absolute(choice.cert_dir);
+    return plan_renewal(cluster);
+  };
+  if (!choice.config)
+    return plan_for(kept_by_cluster(choice.kubeconfig, ports).value_or(by_manifests(ports.files)));
+  const auto text = read_configuration(*choice.config, ports.files);
+  const auto loaded = load_init(text, *choice.config);
+  tell_warnings(ports.tell, loaded.warnings);
+  auto plan = plan_for(loaded.config.cluster);
+  if (names_algorithm(text, *choice.config)) plan.algorithm = settled_algorithm(loaded.config);
+  return plan;
 }
 
 }  // namespace kcluster

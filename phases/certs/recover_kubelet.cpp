@@ -10,6 +10,7 @@
 #include "manifest/kubelet_files.h"
 #include "node/certs/authority.h"
 #include "phases/join/kubelet_certificate.h"
+#include "pki/successor_key.h"
 
 namespace kcluster {
 namespace {
@@ -136,7 +137,8 @@ Renewal renew_kubelet(const RenewalPlan& plan, const KubeletIdentity& kubelet, F
   const auto& row = plan.authority(kAuthority);
   const auto authority = read_authority(files, row.certificate, row.key, now);
   if (!authority || !authority->key) return {name, Renewal::Outcome::external, {}};
-  const Key key = Key::make(Algorithm::ecdsa_p256);
+  const auto old = attempt([&] { return current_leaf(files); });
+  const Key key = old ? successor_key(*old) : Key::make(Algorithm::ecdsa_p256);
   const auto leaf = made(plan, kubelet, *authority, key, files, now);
   put_kubelet_pair(kubelet.pki_folder, {leaf}, key, files, now);
   const auto text = trusting(*files.read(paths::kubelet_conf), *authority, kubelet);

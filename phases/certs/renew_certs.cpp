@@ -7,6 +7,7 @@
 #include "kube/kubeconfig.h"
 #include "node/certs/authority.h"
 #include "phases/certs/pair.h"
+#include "pki/successor_key.h"
 #include "status/expiration.h"
 #include "status/misplaced.h"
 
@@ -141,7 +142,8 @@ std::vector<Renewal> renew_certificates(const RenewalPlan& plan, std::span<const
     }
     if (all.back().outcome == Ending::renewed) due.push_back({&row, *old, std::nullopt});
   }
-  in_parallel(due.size(), [&](std::size_t i) { due[i].key = Key::make(plan.algorithm); });
+  in_parallel(due.size(),
+              [&](std::size_t i) { due[i].key = successor_key(due[i].old, plan.algorithm); });
   Signers signers(plan, files, now);
   for (const auto& each : due) {
     const auto until = put(plan, each, signers.of(*each.row), files, now);

@@ -18,6 +18,7 @@
 #include "phases/certs/renew_certs.h"
 #include "phases/join/kubelet_certificate.h"
 #include "phases/reconfigure/draft.h"
+#include "pki/successor_key.h"
 #include "plan/certs/renewal.h"
 #include "plan/pods/manual_changes.h"
 #include "status/health_probes.h"
@@ -100,7 +101,7 @@ void sign_serving(const RenewalPlan& plan, const KubeletIdentity& kubelet, const
   const auto pem = files.read(serving_path(kubelet));
   if (!pem || is_signed_by(*pem, rotation.signer(kCluster))) return;
   const auto old = first_of(*pem);
-  const auto key = Key::make(Algorithm::ecdsa_p256);
+  const auto key = successor_key(old);
   const auto today = std::chrono::floor<Seconds>(now);
   const CertificateSpec spec{old.subject(), old.sans(), old.usages(), today - certificate_backdate,
                              successor_expiry(old, plan.validity, now)};
@@ -151,7 +152,8 @@ NewRotation new_rotation(const std::vector<std::string>& parts, const ClusterCon
                          const Files& files, Time now) {
   NewRotation made{{time_stamp(now)}};
   for (const auto& [name, old] : signing_keys(parts, cluster.certificates_dir, files)) {
-    const auto key = Key::make(plan_renewal(cluster).algorithm);
+    const auto key =
+        successor_key(Key::parse(old.reveal(), name + "'s key"), plan_renewal(cluster).algorithm);
     const auto path = cluster.certificates_dir + "/" + rotatable(name).trust_file;
     auto& pair = made.rotation.parts[name];
     if (name == "sa")
@@ -196,7 +198,7 @@ void rotate_worker(const Rotation& rotation, const SignKubelet& sign, Files& fil
       serving && !is_signed_by(*serving, signer))
     files.remove(serving_path(kubelet));
   if (!sign || kubelet_is_signed_by(signer, files)) return;
-  const auto key = Key::make(Algorithm::ecdsa_p256);
+  const auto key = successor_key(first_of(read_kubeconfig(paths::kubelet_conf, files).certificate));
   const auto chain = sign(key);
   if (!is_signed_by(chain.front().pem(), signer))
     throw Error("the cluster still signs with the other CA",

@@ -72,7 +72,9 @@ RenewalPlan plan_renewal(const ClusterConfiguration& cluster, std::string_view k
   RenewalPlan plan;
   Config config;
   config.cluster = cluster;
-  plan.algorithm = settled_algorithm(config);
+  // The default is stored in every cluster, so it does not show that anybody has chosen it.
+  if (const auto algorithm = settled_algorithm(config); algorithm != Algorithm::rsa_2048)
+    plan.algorithm = algorithm;
   plan.validity = cluster.certificate_validity;
   for (const auto& row : certificate_table())
     if (!cluster.external_etcd || !of_etcd(row)) add_pair(row, cluster.certificates_dir, plan);

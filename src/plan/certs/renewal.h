@@ -33,7 +33,8 @@ struct RenewalRow {
 /// How this node's certificates are renewed. All that a certificate says beside key and period
 /// comes from the one on disk.
 struct RenewalPlan {
-  Algorithm algorithm = Algorithm::rsa_2048;
+  /// Of the new keys. nullopt: each keeps the algorithm and size of the key that it replaces.
+  std::optional<Algorithm> algorithm;
   Duration validity = {};
   std::vector<RenewalAuthority> authorities;  ///< sorted by name
   std::vector<RenewalRow> rows;               ///< likewise
