@@ -140,7 +140,7 @@ class Apply(Applying):
                 node.exec(["ls", "/usr/local/bin/kcluster", "/var/lib/kcluster", "/etc/kubernetes"]).out, ""
             )
 
-    def test_1_from_nothing_to_ready_with_one_prompt_for_the_plan_and_one_for_sudo(self):
+    def test_1_from_nothing_to_ready_with_one_prompt_for_the_plan_and_one_for_each_roles_sudo(self):
         password = "c0rrect-h0rse"
         for node in (self.control, self.worker):
             node.exec(["chpasswd"], f"ubuntu:{password}".encode()).check()
@@ -152,7 +152,7 @@ class Apply(Applying):
         answers = {"(yes/no": "yes\n", "sudo password": f"{password}\n", "[y/N]": "y\n"}
         code, shown = on_terminal(self.laptop, ["kcluster", "apply", "-f", FILE], answers)
         self.assertEqual(code, 0, shown[-3000:])
-        self.assertEqual([shown.count(each) for each in (*answers, password)], [3, 1, 1, 0])
+        self.assertEqual([shown.count(each) for each in (*answers, password)], [3, 2, 1, 0])
         self.assertRegex(shown, r"(?s)\[y/N\].*changed: .*current context")
         if not cgroups.is_unified():  # preflight warns of cgroup v1
             self.assertRegex(shown, r"(?s)warning: SystemVerification.*\[y/N\]")

@@ -43,11 +43,19 @@ std::string machine_name(const SshTarget& target, const MachinesFile& file) {
   return target.host;
 }
 
+/// A machine that has left the file is no longer trusted, whatever it was.
+SudoGroup sudo_group(const SshTarget& target, const MachinesFile& file) {
+  const bool is_control_plane = std::ranges::any_of(file.machines, [&](const MachineSpec& each) {
+    return each.control_plane && each.ssh.host == target.host && each.ssh.port == target.port;
+  });
+  return is_control_plane ? SudoGroup::control_planes : SudoGroup::others;
+}
+
 Fleet::OpenAgent agent_opener(CommandHost* host, Driver& driver) {
   if (host != nullptr) return std::bind_front(&CommandHost::connect, host);
   return [&driver](const SshTarget& target, const std::function<void()>& responds) {
     return driver.steps.watch(machine_name(target, driver.file),
-                              driver.login.open(target, responds));
+                              driver.login.open(target, sudo_group(target, driver.file), responds));
   };
 }
 
@@ -69,14 +77,20 @@ Approve approval(bool yes, const Globals& globals, Driver& driver) {
 }
 
 LoginOptions login_options(const MachinesOptions& options, const std::stop_token& stop) {
-  const auto password = [options, stop] {
+  const auto password = [options, stop](SudoGroup group, const std::string& host) {
     if (options.sudo_password_fd < 0 && !::isatty(STDERR_FILENO))
       throw Error("sudo asks for a password, and there is no terminal",
                   "allow sudo without one, or use --sudo-password-fd");
-    return read_passphrase(options.sudo_password_fd, Ask::once,
-                           {"sudo password on the machines: ", "use --sudo-password-fd"}, stop);
+    const auto prompt = group == SudoGroup::control_planes
+                            ? std::string("sudo password on the control planes: ")
+                            : fmt::format("sudo password on the workers ({} asks): ", host);
+    return read_passphrase(options.sudo_password_fd, Ask::once, {prompt, "use --sudo-password-fd"},
+                           stop);
   };
-  return {options.accept_new_host_keys, ::isatty(STDIN_FILENO) != 0, password};
+  return {.accept_new_host_keys = options.accept_new_host_keys,
+          .terminal = ::isatty(STDIN_FILENO) != 0,
+          .sudo_password = password,
+          .shares_sudo_password = options.sudo_password_fd >= 0};
 }
 
 }  // namespace
@@ -184,7 +198,8 @@ void add_login_flags(CLI::App& command, MachinesOptions& options) {
                    "trust ssh host keys that are not known yet");
   command.add_option(
       "--sudo-password-fd", options.sudo_password_fd,
-      "read the machines' sudo password from this file descriptor; default: prompt if needed");
+      "read one sudo password for all machines from this file descriptor; default: prompt for the "
+      "control planes' and for the workers'");
 }
 
 void add_yes(CLI::App& command, MachinesOptions& options) {

@@ -305,13 +305,15 @@ const Login::Build& Login::build_for(const std::string& machine) {
   return builds_[machine] = {std::move(*bytes), digest};
 }
 
-const Secret& Login::password() {
+const Secret& Login::password(SudoGroup group, const SshTarget& target) {
   const std::lock_guard held(prompting_);
-  if (!password_) password_.emplace(options_.sudo_password().reveal() + "\n");
-  return *password_;
+  if (options_.shares_sudo_password) group = SudoGroup::control_planes;
+  if (!passwords_.contains(group))
+    passwords_.emplace(group, Secret(options_.sudo_password(group, target.host).reveal() + "\n"));
+  return passwords_.at(group);
 }
 
-void Login::start_agent(Dialog& dialog, const SshTarget& target) {
+void Login::start_agent(Dialog& dialog, const SshTarget& target, SudoGroup group) {
   std::vector<std::string> said;
   const Build* build = nullptr;
   bool asked = false;
@@ -321,8 +323,11 @@ void Login::start_agent(Dialog& dialog, const SshTarget& target) {
     if (line->ends_with(kPassword)) {
       if (std::exchange(asked, true))
         throw Error("sudo did not accept the password",
-                    "run the command again; all machines get the same password");
-      dialog.send(password().reveal());
+                    options_.shares_sudo_password
+                        ? "check the password; --sudo-password-fd gives all machines the same"
+                        : "run the command again; all control planes get one password, and all "
+                          "workers another");
+      dialog.send(password(group, target).reveal());
     } else if (const auto text = after_prompt(*line); text.starts_with(kMachine)) {
       build = &build_for(text.substr(kMachine.size()));
       dialog.send(fmt::format("{} {}\n", build->digest, build->bytes.size()));
@@ -341,7 +346,7 @@ void Login::start_agent(Dialog& dialog, const SshTarget& target) {
               check_sudo);
 }
 
-std::unique_ptr<Connection> Login::open(const SshTarget& target,
+std::unique_ptr<Connection> Login::open(const SshTarget& target, SudoGroup group,
                                         const std::function<void()>& responds) {
   auto session = log_in_with_retries(target, responds);
   if (!session.connected) {
@@ -358,7 +363,7 @@ std::unique_ptr<Connection> Login::open(const SshTarget& target,
     throw Unreachable("it is unreachable: " + last_line(session.said),
                       "check the machine and its network, then run the same command again");
   }
-  start_agent(*session.dialog, target);
+  start_agent(*session.dialog, target, group);
   return connection_over(std::move(session.dialog));
 }
 

@@ -17,15 +17,21 @@
 
 namespace kcluster {
 
+/// Root on a machine can read the password that its sudo is sent. So the control planes' password
+/// is kept from all other machines.
+enum class SudoGroup { control_planes, others };
+
 struct LoginOptions {
   bool accept_new_host_keys = false;
   bool terminal = false;  ///< ssh may ask about host keys and for passphrases
-  std::function<Secret()> sudo_password;
+  /// Called once for each group that needs it, with the first host that does.
+  std::function<Secret(SudoGroup, const std::string& host)> sudo_password;
+  bool shares_sudo_password = false;  ///< the user has said that both groups have the same
   Millis timeout = Seconds(60);  ///< for the login after sshd has responded, and again for sudo
 };
 
 /// Gets from a machine's address to its running agent, through ssh and sudo. Shared by all threads:
-/// it logs in to a few machines at a time, prompts for one, and asks for the sudo password once.
+/// it logs in to a few machines at a time, prompts for one, and asks for each sudo password once.
 class Login {
  public:
   Login(LoginOptions options, const Ports& ports, std::stop_token stop)
@@ -33,7 +39,8 @@ class Login {
 
   /// Throws Unreachable, or Error with the cause and its remedy. `responds` is called once the
   /// machine's sshd has responded, before any prompt, and may throw to give up.
-  std::unique_ptr<Connection> open(const SshTarget& target, const std::function<void()>& responds);
+  std::unique_ptr<Connection> open(const SshTarget& target, SudoGroup group,
+                                   const std::function<void()>& responds);
 
  private:
   struct Build {
@@ -45,9 +52,9 @@ class Login {
 
   Session log_in(const SshTarget& target, bool prompt, const std::function<void()>& responds);
   Session log_in_with_retries(const SshTarget& target, const std::function<void()>& responds);
-  void start_agent(Dialog& dialog, const SshTarget& target);
+  void start_agent(Dialog& dialog, const SshTarget& target, SudoGroup group);
   const Build& build_for(const std::string& machine);
-  const Secret& password();
+  const Secret& password(SudoGroup group, const SshTarget& target);
 
   LoginOptions options_;
   const Ports& ports_;
@@ -55,7 +62,7 @@ class Login {
   std::mutex prompting_, reading_, counting_;
   std::condition_variable_any slot_freed_;
   unsigned logins_ = 0;  ///< under way
-  std::optional<Secret> password_;
+  std::map<SudoGroup, Secret> passwords_;
   std::map<std::string, Build> builds_;
 };
 
