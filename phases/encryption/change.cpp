@@ -15,6 +15,7 @@
 #include "node/cluster_changes.h"
 #include "node/stored_configuration.h"
 #include "phases/encryption/keys.h"
+#include "phases/encryption/purge.h"
 
 namespace kcluster {
 namespace {
@@ -230,6 +231,19 @@ std::int64_t rewrite(const std::string& form, const EncryptionPlan& plan, const 
   return plan.rehearsal ? 0 : rewrite_secrets(run.store, form, api, run.ports.tell);
 }
 
+/// etcd keeps the earlier versions of the Secrets, unencrypted or under the old key, and every new
+/// snapshot would have them. Returns the failure, because that must not keep a change open.
+std::optional<Error> purge_earlier_versions(const EncryptionPlan& plan, const EncryptionRun& run) {
+  if (plan.wish == EncryptionWish::disable) return std::nullopt;
+  const auto purged = attempt(
+      [&] { run.with_cluster_lock([&] { purge_etcd_history(run.etcd, run.ports); }); });
+  if (purged) return std::nullopt;
+  return Error("all Secrets are encrypted, but etcd's database still has their earlier versions: " +
+                   purged.why,
+               "once `kcluster etcd status` shows all members as healthy, remove those versions: "
+               "kcluster encryption enable");
+}
+
 EncryptionOutcome finished(const std::string& form, const SecretStore& store,
                            std::int64_t rewritten) {
   return {true, "", {}, rewritten, form, stored_forms(store)};
@@ -261,7 +275,10 @@ EncryptionOutcome go_through(const EncryptionChange& change, const EncryptionPla
     install_encryption(round, plan, run);
     if (plan.rehearsal) return {};
   }
+  // While the change is open, an interrupted rotation is continued instead of begun again.
+  const auto failure = purge_earlier_versions(plan, run);
   end_encryption_change(api);
+  if (failure) throw Error(*failure);
   return finished(form, run.store, rewritten);
 }
 
@@ -282,7 +299,9 @@ EncryptionOutcome change_encryption(const EncryptionPlan& plan, const Encryption
   const auto present = present_encryption(run.ports.files);
   if (present.empty()) install_encryption({"settle", {}}, plan, run);  // what a cut off run left
   const auto form = written_form(present);
-  return finished(form, run.store, rewrite(form, plan, run, api));
+  const auto rewritten = rewrite(form, plan, run, api);
+  if (const auto failure = purge_earlier_versions(plan, run)) throw Error(*failure);
+  return finished(form, run.store, rewritten);
 }
 
 }  // namespace kcluster

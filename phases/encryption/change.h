@@ -32,6 +32,7 @@ struct EncryptionRun {
   Ports& ports;
   Dial real_http;  ///< the API servers as they are, also in a dry run
   SecretStore store;
+  EtcdAccess etcd;  ///< of that store
   /// Runs what stops this node's API server while no other control plane's is stopped.
   std::function<void(const std::function<void()>&)> with_cluster_lock = [](const auto& work) {
     work();

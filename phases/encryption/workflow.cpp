@@ -25,10 +25,13 @@ namespace {
 constexpr const char* kApiServer = "kube-apiserver";
 constexpr unsigned kGrace = 30;  // seconds
 
+EtcdAccess own_etcd_access(const Files& files) {
+  return etcd_access(observe_etcd(files).value_or(EtcdSeen{}), files);
+}
+
 SecretStore secret_store(const Ports& ports) {
   const auto command = component_command(kApiServer, ports.files);
-  SecretStore store{
-      ports.etcd(etcd_access(observe_etcd(ports.files).value_or(EtcdSeen{}), ports.files))};
+  SecretStore store{ports.etcd(own_etcd_access(ports.files))};
   if (const auto prefix = flag_value(command, "etcd-prefix")) store.prefix = *prefix;
   return store;
 }
@@ -120,7 +123,8 @@ void encrypt_cluster(EncryptionWish wish, const std::string& kind, Runner& runne
   if (!is_only_control_plane(runner.observed(), own_etcd(runner.observed())))
     plan.aside.grace = kGrace;
   const auto locked = [&](const auto& work) { runner.with_cluster_lock(work); };
-  const auto outcome = change_encryption(plan, {ports, runner.observed().http, store, locked});
+  const auto outcome = change_encryption(
+      plan, {ports, runner.observed().http, store, own_etcd_access(ports.files), locked});
   if (!runner.dry_run())
     ports.report.results.push_back(
         encryption_result({name_of(wish), outcome.finished, outcome.form, outcome.stored,

@@ -8,7 +8,10 @@
 #include "base/text.h"
 #include "etcd/real_etcd.h"
 #include "etcd/refusal.h"
+#include "host/memory_files.h"
+#include "host/memory_system.h"
 #include "node/etcd/members.h"
+#include "phases/encryption/purge.h"
 #include "phases/etcd/defragment.h"
 #include "pki/digest.h"
 #include "tests/etcd/real_cluster.h"
@@ -108,6 +111,30 @@ TEST_CASE("history is compacted, and space given back one member after another")
   for (const auto& each : report.results.back().value) {
     CHECK(each["before"].get<std::size_t>() > 10 * kMegabyte);
     CHECK(each["after"].get<std::size_t>() < 4 * kMegabyte);
+  }
+}
+
+TEST_CASE("after a purge no member's database has an earlier version, and its log still does") {
+  const RealCluster cluster({"n1", "n2", "n3"}, {"--compaction-batch-limit=1"});
+  const std::string word = "a-word-in-plain";
+  for (const auto& value : {word, std::string("encrypted")})
+    for (int number = 0; number < 100; ++number)
+      REQUIRE(cluster.put("/secret-" + std::to_string(number), value) == 200);
+  const auto has_word = [&](const std::filesystem::path& path) {
+    std::ifstream file(path, std::ios::binary);
+    REQUIRE(file);
+    return std::string(std::istreambuf_iterator(file), {}).find(word) != std::string::npos;
+  };
+  MemoryFiles files;
+  MemorySystem system{Machine{}};
+  Report report;
+  Ports ports{files, system, cluster.clock(), report};
+  ports.etcd = [](const EtcdAccess& access) { return make_etcd(access, {}); };
+  for (int run = 0; run < 2; ++run) purge_etcd_history(cluster.access(), ports);
+  for (const auto* name : {"n1", "n2", "n3"}) {
+    const auto member = cluster.folder().path() / name / "member";
+    CHECK_FALSE(has_word(member / "snap/db"));
+    CHECK(has_word(member / "wal/0000000000000000-0000000000000000.wal"));
   }
 }
 

@@ -69,9 +69,14 @@ class OneControlPlane(Encrypted):
         cls.cluster.connect()
         cls.cluster.wait_ready()
 
+    def snapshot_has_the_word(self, path: str) -> bool:
+        self.control.exec(["kcluster", "etcd", "backup", path, "--snapshot-only"], timeout=LIMIT).check()
+        return b"a-word-in-plain" in self.control.read(path)
+
     def test_1_in_plain_there_is_nothing_to_rotate(self) -> None:
         self.make("before")
         wait("the word in etcd's file", 30, lambda: self.control.exec(SEARCH).ok)
+        self.assertTrue(self.snapshot_has_the_word("/root/before.db"))
         self.assertEqual(self.only("identity"), "")
         self.assertFalse(self.encryption("status")["enabled"])
         refused = self.control.exec(["kcluster", "encryption", "rotate"])
@@ -83,6 +88,8 @@ class OneControlPlane(Encrypted):
         done = self.encryption("enable")
         self.assertTrue(done["finished"])
         self.assertGreater(done["rewritten"], 0)
+        self.assertEqual(self.control.exec(SEARCH).out.strip(), "0")
+        self.assertFalse(self.snapshot_has_the_word("/root/after.db"))
         self.only("secretbox")
         modes = self.control.exec(["stat", "-c", "%a", FOLDER, FILE]).check().out.split()
         self.assertEqual(modes, ["700", "600"])
@@ -97,12 +104,6 @@ class OneControlPlane(Encrypted):
         self.assertEqual(self.encryption("enable")["rewritten"], 0)
         self.assertEqual(self.control.exec(sums).out, before)
 
-    def test_4_etcds_own_file_has_no_word_of_them(self) -> None:
-        for words in (["compact"], ["defrag"]):  # what was there before is history until then
-            self.control.exec(["kcluster", "etcd", *words], timeout=LIMIT).check()
-        found = self.control.exec(SEARCH)
-        self.assertEqual(found.out.strip(), "0", found.err)
-
     def test_5_a_rotation_that_is_killed_is_gone_on_with(self) -> None:
         old = self.only("secretbox")
         words = ["kcluster", "--progress", "json", "encryption", "rotate", "--provider", "aescbc"]
@@ -112,6 +113,7 @@ class OneControlPlane(Encrypted):
         self.assertTrue(self.encryption("rotate")["finished"])
         self.assertNotEqual(self.only("aescbc"), old)
         self.assertNotIn(old, self.control.read(FILE).decode())
+        self.assertNotIn(f"k8s:enc:secretbox:v1:{old}".encode(), self.control.read(SEARCH[-1]))
         self.assertEqual(self.read("before"), self.read("after"))
 
     def test_6_disabled_the_node_is_as_it_was(self) -> None:

@@ -4,13 +4,16 @@
 
 #include "base/json_in.h"
 #include "phases/backup/plan/fleet.h"
+#include "phases/encryption/plan/earlier_versions.h"
 
 namespace kcluster {
 
 FleetPlan plan_encryption(const MachinesFile& file, const Survey& survey, const std::string& change,
                           const std::string& provider) {
-  FleetPlan plan{.summary = change == "disable" ? "all Secrets are stored unencrypted"
-                                                : "all Secrets are encrypted with the current key"};
+  const bool encrypts = change != "disable";
+  FleetPlan plan{.summary = encrypts ? "all Secrets are encrypted with the current key\n" +
+                                           std::string(kEarlierVersions)
+                                     : "all Secrets are stored unencrypted"};
   const auto summary = change + " the encryption";
   const ChangeEncryption turn{{node_command::change_encryption(change, provider)}, change};
   if (survey.performed.empty()) {
@@ -18,6 +21,9 @@ FleetPlan plan_encryption(const MachinesFile& file, const Survey& survey, const 
       plan.add(step_alone(checked_by_dry_run(name, summary, turn), true));
     if (plan.stages.size() > 1)
       plan.remarks.emplace_back(survey.leader, "the control planes take several turns each");
+    if (encrypts)
+      plan.remarks.emplace_back(survey.leader,
+                                "at the end: compact etcd, and defragment its members in turn");
   } else if (const auto& last = survey.performed.back().output;
              value_in(last, "/encryption/finished") != true) {
     const auto next = string_in(last, "/encryption/nodes/0");

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/text.h"
+#include "phases/encryption/plan/earlier_versions.h"
 #include "report/columns.h"
 
 namespace kcluster {
@@ -96,8 +97,10 @@ std::string finished_words(const EncryptionResult& result) {
   std::int64_t all = 0;
   for (const auto& [form, count] : result.stored) all += count;
   const auto form = parts_of(result.form);
-  return fmt::format("etcd has {} Secrets, all of them {}{}; {} were rewritten now\n", all,
-                     form.kind == kIdentity ? "" : "with ", words_of(form), result.rewritten);
+  auto words = fmt::format("etcd has {} Secrets, all of them {}{}; {} were rewritten now\n", all,
+                           form.kind == kIdentity ? "" : "with ", words_of(form), result.rewritten);
+  if (form.kind != kIdentity) words += std::string(kEarlierVersions) + "\n";
+  return words;
 }
 
 std::string unfinished_words(const EncryptionResult& result) {

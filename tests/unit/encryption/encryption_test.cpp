@@ -66,6 +66,21 @@ TEST_CASE("a second run changes nothing") {
   CHECK(world.http->sent().size() == sent);
 }
 
+TEST_CASE("a member that cannot be cleared fails the command, but keeps no change open") {
+  EncryptionWorld world(1);
+  auto& cluster = world.etcd->cluster;
+  world.run("control1", kEnable);
+  CHECK(cluster.compacted == cluster.revision);
+  ++cluster.revision;
+  cluster.members.push_back({0xa2, "other", {"https://10.0.0.2:2380"}, {"https://10.0.0.2:2379"}});
+  cluster.silent.insert(0xa2);
+  CHECK_THROWS_WITH(world.run("control1", kRotate),
+                    Catch::Contains("still has their earlier versions"));
+  CHECK(world.map("kcluster-encryption").is_null());
+  cluster.silent.clear();
+  CHECK(world.run("control1", kEnable).finished);
+}
+
 TEST_CASE("what came back in plain is rewritten by another enable") {
   EncryptionWorld world(1);
   world.run("control1", kEnable);

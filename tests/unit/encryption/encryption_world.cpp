@@ -155,7 +155,8 @@ EncryptionOutcome EncryptionWorld::run(const std::string& name, EncryptionWish w
   Report report;
   Ports ports{files,  system,  clock,
               report, through, [&here](const std::string&) { return here.cri; }};
-  return change_encryption(plan, {ports, dial(), {etcd}});
+  ports.etcd = [this](const EtcdAccess&) { return etcd; };
+  return change_encryption(plan, {ports, dial(), {etcd}, {}});
 }
 
 int EncryptionWorld::run_all(EncryptionWish wish) {
