@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "diagnosis/mask.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
 #include "phases/reconfigure/draft.h"
@@ -19,7 +20,8 @@ namespace {
 
 constexpr int kListVersion = 1;
 
-/// By path: the "sha256" of what was written, and the "original" that it replaced.
+/// By path: the "sha256" of what was written, the "original" that it replaced, and what it has
+/// "inherited" from that, if anything.
 Json read_list(const std::string& path, const Files& files) {
   const auto text = files.read(path);
   if (!text) return Json::object();
@@ -50,6 +52,48 @@ FileState wanted_state(const ManagedFile& file, const ReadPorts& ports) {
   owner.resize(2);
   return {FileState::Kind::file, file.content, file.mode, id_of(owner[0], "passwd", ports.system),
           id_of(owner[1], "group", ports.system)};
+}
+
+/// The "mode" and "gid" of the file that is about to be replaced, or of a link's target. Null if
+/// that has another owner, who could have put it there in order to read what comes.
+Json inheritance_from(const std::string& path, unsigned uid, const Files& files) {
+  const auto stat = files.look(files.resolved(path));
+  if (!stat || stat->kind != Stat::Kind::file || stat->uid != uid) return nullptr;
+  return {{"mode", stat->mode & 0777U}, {"gid", stat->gid}};
+}
+
+/// Binary content cannot be examined, so it counts unless it is a program. The C library's own
+/// files never count: every process reads them, and their harmless lines have words such as
+/// "passwd".
+bool may_be_secret(const ManagedFile& file, unsigned mode) {
+  constexpr unsigned kExecutable = 0100;
+  constexpr std::string_view kReadByAll[] = {"/etc/group",     "/etc/hosts",
+                                             "/etc/localtime", "/etc/nsswitch.conf",
+                                             "/etc/passwd",    "/etc/resolv.conf"};
+  if (std::ranges::count(kReadByAll, file.path) > 0) return false;
+  const auto& content = file.content->reveal();
+  if (content.find('\0') != std::string::npos) return (mode & kExecutable) == 0;
+  return trim(mask_text(content)) != trim(content);
+}
+
+/// A secret does not become readable because the file before it was.
+void inherit_mode(const Json& inherited, const ManagedFile& file, FileEdit& edit,
+                  const Tell& sink) {
+  constexpr unsigned kOfOwner = 0700;
+  const unsigned mode = inherited.at("mode");
+  const bool is_shared = (mode & ~kOfOwner) != 0;
+  if (!is_shared || !may_be_secret(file, mode)) {
+    edit.after.mode = mode;
+    if (file.owner.find(':') == std::string::npos) edit.after.gid = inherited.at("gid");
+    return;
+  }
+  edit.after.mode = mode & kOfOwner;
+  if (edit.before.mode != edit.after.mode)
+    tell(sink,
+         {Event::Kind::warning, file.path,
+          fmt::format("it gets the mode {:04o} instead of {:04o}, because it seems to contain "
+                      "a secret; to choose yourself, set `mode`",
+                      edit.after.mode, mode)});
 }
 
 void add_edit(FileEdit edit, std::vector<FileEdit>& edits) {
@@ -129,13 +173,19 @@ std::vector<FileEdit> plan_managed_files(const FileSet& set, const ReadPorts& po
     if (entry_for(file.path, entries, files))
       throw Error(file.path + " is listed twice: a link leads another listed path to it",
                   "list it once", Exit::usage);
-    const auto present = file_state(files, file.path);
-    add_edit({file.path, present, wanted_state(file, ports)}, writes);
+    FileEdit write{file.path, file_state(files, file.path), wanted_state(file, ports)};
     const auto* known = entry_for(file.path, listed, files);
     if (!known) known = entry_for(file.path, of_others, files);
     entries[file.path] = {
         {"sha256", hex(sha256(file.content->reveal()))},
-        {"original", known ? value_in(*known, "/original") : state_document(present)}};
+        {"original", known ? value_in(*known, "/original") : state_document(write.before)}};
+    const auto inherited = known ? value_in(*known, "/inherited")
+                                 : inheritance_from(file.path, write.after.uid, files);
+    if (file.inherits_mode && !inherited.is_null()) {
+      entries[file.path]["inherited"] = inherited;
+      inherit_mode(inherited, file, write, sink);
+    }
+    add_edit(std::move(write), writes);
   }
   for (const auto& entry : listed.items())
     if (!entry_for(entry.key(), entries, files) && !entry_for(entry.key(), of_others, files))

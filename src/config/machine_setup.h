@@ -52,7 +52,7 @@ struct FileSpec {
   std::vector<std::string> machines;  ///< their names
   std::string path, source;           ///< without a source, the content stood in the file itself
   std::shared_ptr<const Secret> content;  ///< of a source: read later
-  unsigned mode = 0600;
+  std::optional<unsigned> mode;
   std::string owner;  ///< "USER" or "USER:GROUP"; "": root
 };
 

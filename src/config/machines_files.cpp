@@ -78,18 +78,19 @@ class NodeFilesDecoder : MachinesReader {
   }
 
   /// YAML reads an unquoted 0644 as an octal number, and 644 as a decimal one.
-  void mode(const std::string& pointer, unsigned& target) {
+  void mode(const std::string& pointer, std::optional<unsigned>& target) {
     const auto given = at(pointer);
     if (given.empty()) return;
     const std::size_t prefix = given.starts_with("0o") ? 2 : given.size() == 4 && given[0] == '0';
     const auto digits = given.substr(prefix);
     if (digits.size() != 3 || digits.find_first_not_of("01234567") != std::string::npos)
       return invalid(pointer, "mode", "use three octal digits, such as 0644");
-    target = static_cast<unsigned>(std::stoul(digits, nullptr, 8));
+    const auto bits = static_cast<unsigned>(std::stoul(digits, nullptr, 8));
+    target = bits;
     // Tools that rewrite YAML turn 0644 into 420. As octal digits, those give others more than the
     // owner.
     if (prefix == 0 && yaml_.spellings.contains(pointer) &&
-        ((target | target >> 3) & ~(target >> 6) & 7) != 0)
+        ((bits | bits >> 3) & ~(bits >> 6) & 7) != 0)
       faults_.error(yaml_, pointer, given + " looks like a decimal number",
                     fmt::format("write it in octal: 0{:o}, or 0{} if you mean that",
                                 std::stoul(given), given));

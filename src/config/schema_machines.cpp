@@ -96,7 +96,7 @@ constexpr Field kNodeFile[] = {
     {"path", text, {}, "absolute path on the machines"},
     {"source", text, {}, "local file to copy, up to 8 MiB"},
     {"content", text, {}, "the text itself, instead of a source"},
-    {"mode", text, {}, "octal permissions; default: 0600"},
+    {"mode", text, {}, "octal permissions; default: those of the file it replaces, or 0600"},
     {"owner", text, {}, "USER or USER:GROUP; default: root"},
     kByRole,
     kByLabels,

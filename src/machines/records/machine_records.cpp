@@ -26,8 +26,10 @@ void change_entries(const char* name, Client& api, const Client::Change& change)
 Json file_set_checksums(const MachinesFile& file, const MachineSpec& machine, const Secret& key) {
   const std::string socket = "unix:///run/containerd/containerd.sock";
   auto checksums = Json::object();
+  auto listed = files_set(file, machine);
+  for (auto& each : listed.files) each.inherits_mode = false;  // as earlier versions recorded it
   for (const auto& set : {proxy_set(file, proxy_exceptions(file), socket),
-                          registries_set(file, socket), files_set(file, machine), kernel_set(file)})
+                          registries_set(file, socket), listed, kernel_set(file)})
     if (!set.files.empty())
       checksums[set.name] = hex(hmac_sha256(key, Secret(file_set_document(set).dump()).reveal()));
   return checksums;

@@ -99,11 +99,13 @@ Json file_set_document(const FileSet& set) {
                 {"criSocket", set.cri_socket},
                 {"logins", Json::object()},
                 {"testImages", set.test_images}};
-  for (const auto& file : set.files)
+  for (const auto& file : set.files) {
     document["files"].push_back({{"path", file.path},
                                  {"content", base64(file.content->reveal())},
                                  {"mode", file.mode},
                                  {"owner", file.owner}});
+    if (file.inherits_mode) document["files"].back()["inheritsMode"] = true;
+  }
   for (const auto& [host, login] : set.containerd_logins)
     document["logins"][host] = base64(login->reveal());
   // The other sets keep the checksums that earlier versions have recorded.
@@ -114,8 +116,8 @@ Json file_set_document(const FileSet& set) {
 FileSet parse_file_set(const Json& document) {
   FileSet set{document.at("name"), {}, document.at("criSocket")};
   for (const auto& file : document.at("files"))
-    set.files.push_back(
-        {file.at("path"), decoded(file.at("content")), file.at("mode"), file.at("owner")});
+    set.files.push_back({file.at("path"), decoded(file.at("content")), file.at("mode"),
+                         file.at("owner"), file.value("inheritsMode", false)});
   for (const auto& login : document.at("logins").items())
     set.containerd_logins[login.key()] = decoded(login.value());
   document.at("testImages").get_to(set.test_images);
@@ -128,7 +130,11 @@ FileSet files_set(const MachinesFile& file, const MachineSpec& machine) {
   FileSet set{kFilesSet};
   for (const auto& spec : file.setup.files)
     if (std::ranges::count(spec.machines, machine.name) > 0)
-      set.files.push_back({spec.path, spec.content, spec.mode, spec.owner});
+      set.files.push_back({.path = spec.path,
+                           .content = spec.content,
+                           .mode = spec.mode.value_or(0600),
+                           .owner = spec.owner,
+                           .inherits_mode = !spec.mode});
   if (!machine.kubelet.empty())
     set.files.push_back(
         {paths::kubelet_overrides, std::make_shared<const Secret>(write_yaml(machine.kubelet))});

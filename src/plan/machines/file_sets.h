@@ -15,7 +15,8 @@ struct ManagedFile {
   std::string path;
   std::shared_ptr<const Secret> content;
   unsigned mode = 0644;
-  std::string owner = {};  ///< "USER" or "USER:GROUP"; "": root
+  std::string owner = {};      ///< "USER" or "USER:GROUP"; "": root
+  bool inherits_mode = false;  ///< from the file that it replaces; `mode` is for a new one
 };
 
 /// Files that change together. The machine keeps a list of each set, so that a file which leaves
