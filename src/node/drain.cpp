@@ -225,13 +225,16 @@ std::vector<Finding> take_refusals(std::vector<Finding>& findings, bool force) {
 
 void check_drain_impact(const DrainPlan& plan, PlannedDrain planned, Client& api,
                         const Tell& sink) {
-  if (due_pods(plan.node, api).empty() || !sees_all_pods(api)) return;
+  if (due_pods(plan.node, api).empty()) return;
   refuse_unmanaged(plan, api);
+  if (!sees_all_pods(api)) return tell_warnings(sink, survey_empty_dirs({planned}, api));
   planned.limit = std::chrono::ceil<Seconds>(plan.limit);
   auto findings = attempt([&] { return survey_impact({planned}, api); });
-  if (!findings)
-    return tell(sink, {Event::Kind::warning, plan.node,
-                       "cannot tell which workloads will notice the drain: " + findings.why});
+  if (!findings) {
+    tell(sink, {Event::Kind::warning, plan.node,
+                "cannot tell which workloads will notice the drain: " + findings.why});
+    return tell_warnings(sink, survey_empty_dirs({planned}, api));
+  }
   Error error("the node cannot be drained; nothing was changed", "", Exit::preflight);
   error.findings = take_refusals(*findings.value, plan.is_forced());
   if (!error.findings.empty()) throw error;

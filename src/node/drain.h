@@ -20,7 +20,8 @@ void uncordon(const std::string& node, Client& api);
 void refuse_unmanaged(const DrainPlan& plan, const Client& api);
 
 /// Warns of the workloads that will notice the drain, and throws Error (exit preflight) if it
-/// cannot succeed and is not forced. It changes nothing, and says nothing with a kubelet's rights.
+/// cannot succeed and is not forced. It changes nothing. Without the rights for all that, it
+/// still names the emptyDir data.
 void check_drain_impact(const DrainPlan& plan, PlannedDrain planned, Client& api,
                         const Tell& tell);
 /// The errors among the findings, with the way around them. With `force` they become warnings.

@@ -118,8 +118,6 @@ class Forecast {
       report(Weight::warning, pod.workload.title(), drain, what);
     };
     if (pod.workload.kind == "Pod") return warn("it is deleted, and nothing recreates it");
-    if (!pod.empty_dirs.empty())
-      warn("it loses the data in its emptyDir volumes: " + join(pod.empty_dirs, ", "));
     if (pod.workload.kind == "Job") return;
     auto ready = by_workload_.at(pod.workload);
     std::erase_if(ready, [](const PodSummary* each) { return !each->ready; });
@@ -235,12 +233,35 @@ class Forecast {
 
 }  // namespace
 
+std::vector<Finding> empty_dir_losses(const std::vector<PodSummary>& pods,
+                                      const std::vector<PlannedDrain>& drains) {
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> nodes_of;
+  for (const auto& pod : pods)
+    if (!pod.empty_dirs.empty() && pod.is_evicted_by_drain() &&
+        std::ranges::count(drains, pod.node, &PlannedDrain::node) > 0)
+      nodes_of[{pod.workload.title(), join(pod.empty_dirs, ", ")}].insert(pod.node);
+  std::vector<Finding> losses;
+  for (const auto& [key, nodes] : nodes_of) {
+    const auto& [workload, volumes] = key;
+    losses.push_back({.weight = Weight::warning,
+                      .name = workload,
+                      .place = join(std::vector(nodes.begin(), nodes.end()), ", "),
+                      .what = "it loses the data in its emptyDir volumes: " + volumes,
+                      .remedy = {},
+                      .about = kAboutEmptyDir});
+  }
+  return losses;
+}
+
 std::vector<Finding> forecast_impact(const WorkloadSurvey& survey,
                                      const std::vector<PlannedDrain>& drains) {
   Forecast forecast(survey);
   for (const auto& drain : drains)
     if (survey.placement.nodes.contains(drain.node)) forecast.add(drain);
-  return forecast.findings();
+  auto findings = empty_dir_losses(survey.placement.pods, drains);
+  std::ranges::move(forecast.findings(), std::back_inserter(findings));
+  std::ranges::stable_sort(findings, {}, &Finding::name);
+  return findings;
 }
 
 }  // namespace kcluster

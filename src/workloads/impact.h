@@ -37,6 +37,13 @@ struct WorkloadSurvey {
   std::map<std::string, std::map<WorkloadId, Seconds>> grace_periods = {};
 };
 
+/// The Finding::about of a warning that data will be deleted. No plan may leave one out.
+inline constexpr const char* kAboutEmptyDir = "emptyDir";
+
+/// That warning for each workload among the pods, ready or not, that a drain of those nodes evicts.
+std::vector<Finding> empty_dir_losses(const std::vector<PodSummary>& pods,
+                                      const std::vector<PlannedDrain>& drains);
+
 /// Pure. A warning is for a workload that will notice; an error is for a drain that cannot end,
 /// that makes a Job fail, or after which the cluster cannot recover. A finding's name is the
 /// object, its place the nodes.

@@ -7,6 +7,7 @@
 #include "kube/rollout.h"
 #include "kube/webhooks.h"
 #include "kubernetes/image_name.h"
+#include "workloads/replicas.h"
 
 namespace kcluster {
 namespace {
@@ -170,6 +171,13 @@ std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Clie
       findings.back().place = string_in(pod, "/spec/nodeName");
     }
   return findings;
+}
+
+std::vector<Finding> survey_empty_dirs(const std::vector<PlannedDrain>& drains, const Client& api) {
+  std::vector<PodSummary> pods;
+  for (const auto& drain : drains)
+    for (const auto& pod : pods_on(drain.node, api)) pods.emplace_back(pod);
+  return empty_dir_losses(pods, drains);
 }
 
 std::optional<Finding> refused_update(const WorkloadId& workload, Client& api) {

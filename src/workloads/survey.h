@@ -22,7 +22,12 @@ struct ImageSupply {
 std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Client& api,
                                    const ImageSupply* supply = nullptr);
 
-/// The same error for a workload whose pods an update replaces; nullopt: they are admitted.
+/// empty_dir_losses() for the live cluster. It only lists the pods of those nodes, as a kubelet
+/// may.
+std::vector<Finding> survey_empty_dirs(const std::vector<PlannedDrain>& drains, const Client& api);
+
+/// survey_impact()'s error for a workload whose pods an update replaces; nullopt: they are
+/// admitted.
 std::optional<Finding> refused_update(const WorkloadId& workload, Client& api);
 
 }  // namespace kcluster

@@ -130,9 +130,10 @@ void Executor::prepare(FleetPlan& plan, Members& members) {
   const auto impact =
       attempt([&] { return impact_of(settled_stages(plan), plan.timeout, members); });
   if (!impact)
-    return fleet_.warn(members.survey.leader,
-                       "cannot tell which workloads will notice the drains: " + impact.why);
-  plan.impact = *impact;
+    fleet_.warn(members.survey.leader,
+                "cannot tell which workloads will notice the drains: " + impact.why);
+  // A drain may only delete data that its plan has named, so a failure here ends the command.
+  plan.impact = impact ? *impact : empty_dir_losses_of(settled_stages(plan), members);
   fleet_.refuse_if_unfit(take_refusals(plan.impact, plan.force));
 }
 

@@ -384,6 +384,12 @@ bool evicts_pods(const MachineAction& action, const Survey& survey) {
   return action.drains || (action.removes_node && readiness(survey.nodes.at(action.machine)).ready);
 }
 
+std::vector<Finding> empty_dir_losses_of(const std::vector<FleetStage>& stages, Members& members) {
+  const auto drains = planned_drains(stages, members.survey);
+  if (drains.empty()) return {};
+  return survey_empty_dirs(drains, members.api());
+}
+
 std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Duration timeout,
                                Members& members) {
   auto drains = planned_drains(stages, members.survey);

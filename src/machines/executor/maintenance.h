@@ -90,6 +90,8 @@ bool evicts_pods(const MachineAction& action, const Survey& survey);
 /// (workloads/impact.h). It changes nothing.
 std::vector<Finding> impact_of(const std::vector<FleetStage>& stages, Duration timeout,
                                Members& members);
+/// Only the emptyDir data that they delete, which takes fewer requests and rights.
+std::vector<Finding> empty_dir_losses_of(const std::vector<FleetStage>& stages, Members& members);
 
 /// Frees the cluster lock if a run that was killed still has it. The machines must be locked.
 void release_abandoned_lock(Members& members);
