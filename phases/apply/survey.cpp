@@ -457,13 +457,27 @@ bool gets_kubelet_settings(const SeenMachine& machine, const Survey& survey) {
           std::ranges::count(files->second.paths, paths::kubelet_overrides) > 0);
 }
 
+/// The kubelet's settings without those that the run may take away: the machine's own, and the
+/// cluster's that have left the file.
+Json lasting_kubelet_settings(Json settings, const std::string& node, const Survey& survey,
+                              Remote& remote) {
+  constexpr std::string_view kPrefix = "kubelet.";
+  const auto own = kubelet_settings_in(remote.read(paths::kubelet_overrides));
+  for (const auto& each : own.items()) settings.erase(each.key());
+  for (const auto& each : survey.node_settings.value(node, Json::array()))
+    if (const auto key = string_in(each, "/key");
+        key.starts_with(kPrefix) && value_in(each, "/to").is_null())
+      settings.erase(key.substr(kPrefix.size()));
+  return settings;
+}
+
 /// Each node checks this again in its turn, but by then others have changed.
 void check_kubelet_settings(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   fleet.each([&](const MachineSpec& spec, Remote& remote) {
     auto& machine = survey.machine(spec.name);
     if (!machine.is_member() || !gets_kubelet_settings(machine, survey)) return;
     const auto before = kubelet_settings_in(remote.read(machine.facts->kubelet_config));
-    auto after = before;
+    auto after = lasting_kubelet_settings(before, spec.name, survey, remote);
     for (const auto& settings : {file.config.kubelet, spec.kubelet})
       if (settings.is_object()) after.merge_patch(settings);
     machine.settings_need_drain = !outdated_checkpoints(before, after).empty();

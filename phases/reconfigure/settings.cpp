@@ -25,6 +25,7 @@
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/configure.h"
 #include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/drain.h"
 #include "phases/reconfigure/file_readers.h"
 #include "phases/reconfigure/followers.h"
 #include "phases/reconfigure/journal.h"
@@ -192,9 +193,11 @@ void plan_cluster(const View& view, const Json& wanted, NodeChange& change, Repo
                         settings_result(setting_changes(view.stored, wanted)));
 }
 
-void show_and_apply(const View& view, const NodeChange& change, const SettingsOptions& options,
+void show_and_apply(const View& view, NodeChange change, SettingsOptions options,
                     const Approve& approve, Runner& runner) {
   if (!options.only_plans) refuse_unsafe_restart({change}, runner.observed());
+  if (options.only_plans) options.force = true;  // its obstacles are then warnings
+  if (options.stale.empty()) plan_drain(change, options, runner.observed());  // else `apply` drains
   auto& report = runner.observed().report;
   const auto others = behind_result(
       view, change.settings_after.is_null() ? view.stored : change.settings_after, change.node);
@@ -306,6 +309,10 @@ void roll_back_change(const SettingsOptions& options, const Approve& approve, Ru
   auto back = rollback_of(*journal, ports.files);
   back.change.limit = change_limit(options);
   refuse_unsafe_restart(back, ports);
+  if (journal->finished)
+    plan_drain(back.change, options, ports);
+  else if (back.change.drain)
+    back.change.drain = requested_drain(back.change.node, options);
   auto& results = ports.report.results;
   results.push_back(
       settings_result(setting_changes(back.change.settings_before, back.change.settings_after)));

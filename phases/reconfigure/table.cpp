@@ -28,13 +28,13 @@
 #include "phases/reconfigure/address.h"
 #include "phases/reconfigure/cluster.h"
 #include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/drain.h"
 #include "phases/reconfigure/file_readers.h"
 #include "phases/reconfigure/followers.h"
 #include "phases/reconfigure/full_etcd.h"
 #include "pki/digest.h"
 #include "plan/cluster.h"
 #include "status/health_probes.h"
-#include "workloads/kubelet_settings.h"
 
 namespace kcluster {
 namespace {
@@ -96,11 +96,8 @@ void check_etcd(const NodeChange& change, Ports& ports) {
 }
 
 void remove_outdated_checkpoints(const NodeChange& change, Files& files) {
-  const auto edit = std::ranges::find(change.files, kubelet_config_file(files), &FileEdit::path);
-  if (edit == change.files.end()) return;
   const auto root = kubelet_flag(files, "--root-dir").value;
-  for (const auto& name : outdated_checkpoints(kubelet_settings_in(edit->before.content->reveal()),
-                                               kubelet_settings_in(edit->after.content->reveal())))
+  for (const auto& name : checkpoints_outdated_by(change, files))
     files.remove(Path(root.empty() ? paths::kubelet : root) / name);
 }
 
@@ -262,11 +259,19 @@ bool restarts_in_order(const NodeChange& change) {
   return !change.restarts.pods.empty() && !change.forward_only;
 }
 
+bool drains_node(const NodeChange& change) { return change.drain.has_value(); }
+
 constexpr Phase<NodeChange> kChange[] = {
     {.name = "images",
      .summary = "pull new images",
      .run = [](auto& p, auto& w) { provide_images({p.images}, p.restarts.cri_socket, w); },
      .wanted = [](auto& p) { return !p.images.empty() && !only_files(p); },
+     .read_only = true},
+    // No journal records it, so that its failure does not restart the kubelet for a rollback.
+    {.name = "drain",
+     .summary = "drain the node for a new CPU or memory manager policy",
+     .run = drain_for_change,
+     .wanted = drains_node,
      .read_only = true},
     {.name = "etcd",
      .summary = "check that etcd keeps its quorum",
@@ -284,6 +289,10 @@ constexpr Phase<NodeChange> kChange[] = {
      .run = await_health,
      .wanted = [](auto& p) { return touches_node(p) && !only_files(p); },
      .needs_cluster_lock = restarts_in_order},
+    {.name = "uncordon",
+     .summary = "uncordon the drained node",
+     .run = uncordon_after_change,
+     .wanted = drains_node},
     {.name = "cluster",
      .summary = "update the cluster's objects",
      .run = update_cluster,

@@ -7,6 +7,7 @@
 #include "node/rest.h"
 #include "node/user_phases/steps.h"
 #include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/drain.h"
 #include "phases/reconfigure/table.h"
 
 namespace kcluster {
@@ -23,8 +24,11 @@ bool roll_back(const ChangeJournal& journal, Runner& runner) {
     tell(ports.tell, {Event::Kind::notice, journal.change.node, text});
   };
   if (journal.change.undoing) return false;
-  if (journal.phase.empty())
-    return runner.run(user_undo_steps(journal.change.id, {}, runner)), false;
+  if (journal.phase.empty()) {
+    if (journal.change.drain) abandon_drain(journal.change, ports);
+    runner.run(user_undo_steps(journal.change.id, {}, runner));
+    return false;
+  }
   if (journal.change.forward_only) {
     notify("not rolled back; run the same command again to continue");
     return false;
@@ -33,6 +37,7 @@ bool roll_back(const ChangeJournal& journal, Runner& runner) {
   const auto reverse = rollback_of(journal, ports.files);
   write_change(reverse, ports.files);
   run_change(reverse, runner);
+  if (reverse.change.drain) abandon_drain(reverse.change, ports);
   notify("rolled back: it runs as before");
   return true;
 }
@@ -68,6 +73,8 @@ ChangeJournal rollback_of(const ChangeJournal& journal, const Files& files) {
                   "set the previous values instead: kcluster reconfigure apply", Exit::usage);
   ChangeJournal back{reversed(journal.change), journal.finished ? "" : "swap"};
   for (auto& file : back.change.files) keep_later_mode(file, files);
+  const bool was_uncordoned = journal.phase == "uncordon" || journal.phase == "cluster";
+  if (!journal.finished && was_uncordoned && journal.change.drain) back.phase = "drain";
   if (journal.phase != "cluster") back.change.objects.clear();
   return back;
 }

@@ -11,6 +11,7 @@
 #include "observe/membership.h"
 #include "phases/backup/archive.h"
 #include "phases/reconfigure/draft.h"
+#include "phases/reconfigure/drain.h"
 #include "phases/reconfigure/table.h"
 #include "phases/reconfigure/transaction.h"
 #include "plan/preflight.h"
@@ -42,6 +43,7 @@ std::optional<NodeChange> resume_change(const ChangeOptions& options, Runner& ru
                     journal->change.undoing ? "finishing the interrupted rollback"
                                             : "continuing the interrupted change"});
   journal->change.limit = limit;
+  if (auto& drain = journal->change.drain) drain = requested_drain(journal->change.node, options);
   apply_change(*journal, runner);
   return journal->change.undoing ? std::nullopt : std::optional(journal->change);
 }
@@ -82,6 +84,7 @@ void refuse_unsafe_restart(const ChangeJournal& journal, const Ports& ports) {
 void apply_change(const ChangeJournal& journal, Runner& runner) {
   refuse_unsafe_restart(journal, runner.observed());
   run_change(journal, runner);
+  if (journal.change.drain) await_workloads_after_change(journal.change, runner.ports());
 }
 
 }  // namespace kcluster

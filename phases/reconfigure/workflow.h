@@ -14,6 +14,9 @@ namespace kcluster {
 struct ChangeOptions {
   bool yes = false;
   std::string timeout = "4m";
+  /// For a change that drains the node.
+  std::string drain_timeout = "5m", workload_timeout = {}, kubeconfig = {};
+  bool force = false;
 };
 
 /// Of --timeout. Throws Error (exit usage).

@@ -72,6 +72,7 @@ Json change_document(const NodeChange& change) {
   Json document{
       {"limit", duration_text(change.limit)}, {"files", Json::array()}, {"objects", Json::array()}};
   each_field(change, [&](const char* name, const auto& field) { document[name] = field; });
+  if (change.drain) document["drains"] = true;
   for (const auto& file : change.files)
     document["files"].push_back({{"path", file.path},
                                  {"before", state_document(file.before)},
@@ -88,6 +89,7 @@ NodeChange parse_change(const Json& document) {
   NodeChange change;
   each_field(change, [&](const char* name, auto& field) { document.at(name).get_to(field); });
   change.limit = required(parse_duration(string_in(document, "/limit")), "invalid limit");
+  if (document.value("drains", false)) change.drain = ChangeDrain{{change.node}};
   for (const auto& file : document.at("files"))
     change.files.push_back(
         {file.at("path"), parse_state(file.at("before")), parse_state(file.at("after"))});

@@ -1,10 +1,12 @@
 #pragma once
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/replace_address.h"
 #include "config/types.h"
+#include "plan/drain.h"
 #include "plan/rest.h"
 
 namespace kcluster {
@@ -34,6 +36,12 @@ struct ObjectEdit {
   Json before, after;
 };
 
+/// How a node is drained for a change, and uncordoned after it.
+struct ChangeDrain {
+  DrainPlan plan;
+  std::string kubeconfig = {};  ///< "": the node's own credentials
+};
+
 /// A change of one node and of its cluster, worked out in full before anything is touched. It holds
 /// both states of everything, so it can be continued without an API server, and its rollback is
 /// the same change reversed.
@@ -50,6 +58,8 @@ struct NodeChange {
   bool kubelet = false;  ///< it has to read its files again
   bool proxy = false;    ///< this node's kube-proxy pod is replaced
   std::vector<ObjectEdit> objects;
+  /// A journal only records that there is one; the rest comes from the flags of each run.
+  std::optional<ChangeDrain> drain;
 
   std::string address_before, address_after;  ///< of a control plane that moves
   Json settings_before, settings_after;       ///< that other nodes have to follow; null: none

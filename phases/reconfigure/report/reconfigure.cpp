@@ -127,6 +127,7 @@ Result change_result(const NodeChange& change, std::size_t control_planes) {
   if (change.proxy) restarts.emplace_back("kube-proxy");
   const auto downtime = outage(change, control_planes);
   auto words = "on " + change.node + ":\n";
+  if (change.drain) words += "  drains    the node, for its new CPU or memory manager policy\n";
   for (const auto& file : files) words += "  writes    " + file + "\n";
   if (!objects.empty()) words += "  updates   " + join(objects, ", ") + "\n";
   words += fmt::format("  restarts  {}\n  downtime  {}\n",
@@ -136,6 +137,7 @@ Result change_result(const NodeChange& change, std::size_t control_planes) {
            {"files", files},
            {"objects", objects},
            {"restarts", restarts},
+           {"drains", change.drain.has_value()},
            {"downtime", downtime}},
           change.empty() ? "no changes on " + change.node + "\n" : words};
 }

@@ -2,6 +2,7 @@
 
 #include <CLI/App.hpp>
 
+#include "cli/drain_help.h"
 #include "cli/tables.h"
 #include "phases/reconfigure/move_node.h"
 #include "phases/reconfigure/settings.h"
@@ -26,6 +27,18 @@ void add_fleet_flags(CLI::App& command, SettingsOptions& options) {
       ->check(CLI::IsMember({"keep", "replace"}))
       ->group("");
   command.add_option("--files", options.files)->group("");
+}
+
+/// A new CPU or memory manager policy drains the node.
+void add_drain_flags(CLI::App& command, ChangeOptions& options) {
+  const std::string with_drain = "if the node is drained: ";
+  command.add_option("--drain-timeout", options.drain_timeout,
+                     with_drain + "timeout for that (default 5m)");
+  command.add_option("--workload-timeout", options.workload_timeout,
+                     with_drain + kWorkloadTimeoutHelp);
+  command.add_flag("--force", options.force, with_drain + kForceDrainHelp);
+  command.add_option("--kubeconfig", options.kubeconfig,
+                     with_drain + "the credentials for that; default: the node's own");
 }
 
 void add_request(CLI::App& command, SettingsOptions& options) {
@@ -74,6 +87,7 @@ void add_reconfigure_plan(CLI::App& command, Session& session) {
 void add_reconfigure_apply(CLI::App& command, Session& session) {
   auto& options = runs_settings(command, session, apply_settings);
   add_request(command, options);
+  add_drain_flags(command, options);
   add_change_options(command, options, session.globals);
 }
 
@@ -89,6 +103,7 @@ void add_reconfigure_node(CLI::App& command, Session& session) {
                   "cluster's settings do not change")
       ->type_name("TAG");
   add_fleet_flags(command, options);
+  add_drain_flags(command, options);
   add_change_options(command, options, session.globals);
 }
 
@@ -97,7 +112,9 @@ void add_reconfigure_adopt(CLI::App& command, Session& session) {
 }
 
 void add_reconfigure_rollback(CLI::App& command, Session& session) {
-  add_change_options(command, runs_settings(command, session, roll_back_change), session.globals);
+  auto& options = runs_settings(command, session, roll_back_change);
+  add_drain_flags(command, options);
+  add_change_options(command, options, session.globals);
 }
 
 void add_reconfigure_status(CLI::App& command, Session& session) {
