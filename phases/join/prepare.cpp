@@ -1,9 +1,16 @@
 #include "phases/join/prepare.h"
 
+#include <algorithm>
+
+#include "base/attempt.h"
 #include "base/error.h"
+#include "base/text.h"
 #include "base/warnings.h"
 #include "host/environment.h"
+#include "kube/join_command.h"
+#include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
+#include "manifest/static_pod.h"
 #include "node/endpoint/api_balancer.h"
 #include "node/reach.h"
 #include "node/read_configuration.h"
@@ -85,6 +92,26 @@ void bring_bundle(PreparedJoin& prepared, const SeenCluster& cluster) {
   plan.pull.bundle = prepared.bundle;
 }
 
+/// A join line is easily pasted where it was printed. The preflight checks would then advise a
+/// reset, which destroys the cluster.
+void refuse_on_control_plane(const JoinConfiguration& wanted, const Files& files) {
+  if (!files.look(manifest_path("kube-apiserver")) || !files.look(paths::kubelet_conf)) return;
+  const bool may_continue = read_journal(files, Journaled::join) || awaits_join(files);
+  const bool skips_checks = std::ranges::count(wanted.node.ignore_preflight_errors, "all") > 0 ||
+                            std::ranges::count(wanted.skip_phases, "preflight") > 0;
+  if (wanted.control_plane && (may_continue || skips_checks)) return;
+  const auto own_pins = attempt([&] {
+    return pins_of(files.read(wanted.ca_cert_path).value_or(""), wanted.ca_cert_path);
+  });
+  const auto& token = wanted.discovery.token;
+  const bool can_compare = own_pins && token && !token->ca_cert_hashes.empty();
+  const auto is_own = [&](const auto& pin) { return std::ranges::count(*own_pins, lower(pin)) > 0; };
+  if (can_compare && std::ranges::none_of(token->ca_cert_hashes, is_own)) return;
+  throw Error(can_compare ? "this node is a control plane of that very cluster; nothing was changed"
+                          : "this node is a control plane already; nothing was changed",
+              "run the command on the machine that is to join", Exit::preflight);
+}
+
 }  // namespace
 
 Json wishes_of(const JoinConfiguration& settled) {
@@ -101,6 +128,7 @@ Json wishes_of(const JoinConfiguration& settled) {
 PreparedJoin prepare_join(const JoinOptions& options, Scope scope, Ports& observed) {
   auto wanted = read_wishes(options, observed);
   tell_warnings(observed.tell, wanted.warnings);
+  if (scope == Scope::whole) refuse_on_control_plane(wanted.config, observed.files);
   PreparedJoin prepared;
   prepared.bundle = options.bundle;
   prepared.seen =

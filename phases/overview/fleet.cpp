@@ -450,9 +450,7 @@ Overview reset_all(const ResetChoices& choices, const MachinesFile& file, Execut
   Answers before;
   for (const auto& machine : members.survey.machines)
     before[machine.spec.name] = {{"wasMember", machine.is_member()}};
-  const auto plan = [&](const Survey& survey) {
-    return plan_reset_of_machines(survey, choices.clean_network);
-  };
+  const auto plan = [&](const Survey& survey) { return plan_reset_of_machines(survey, choices); };
   const PlansAgain closing{"not every machine is reset", [](const Members& now) {
                              return due_steps(plan_remaining_resets(now.survey));
                            }};

@@ -68,9 +68,9 @@ void RemoveNode::run(ActionRun& run) const {
   run.output = {{"reset", facts && facts->node == name &&
                               facts->cas == run.members.facts(run.survey.leader).cas}};
   if (run.output["reset"] == true)
-    fleet.at(spec).step("reset", node_command::reset(false));
+    fleet.at(spec).step("reset", node_command::reset({.clean_passwords = true}));
   else
-    run.warn("not reset; run `kcluster reset` there: " +
+    run.warn("not reset; run `kcluster reset --clean-passwords` there: " +
              (facts ? spec.address + " is not this node" : facts.why));
 }
 

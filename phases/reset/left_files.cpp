@@ -8,6 +8,7 @@
 #include "kubernetes/pod_networks.h"
 #include "phases/reset/left_behind.h"
 #include "base/shell.h"
+#include "phases/reset/passwords.h"
 
 namespace kcluster {
 namespace {
@@ -107,18 +108,15 @@ std::vector<Left> left_network_state(const LeftPlan&, const ReadPorts& look) {
 }
 
 /// They stay with the machine's other settings, but people should know before they give it away.
-std::vector<Left> left_logins(const LeftPlan&, const ReadPorts& look) {
+std::vector<Left> left_logins(const LeftPlan& plan, const ReadPorts& look) {
   std::vector<Left> found;
-  const auto has = [&](const char* path, std::string_view mark) {
-    const auto text = attempt([&] { return look.files.read(path); });
-    return text && *text && (*text)->find(mark) != std::string::npos;
-  };
-  if (has("/etc/crio/kcluster-auth.json", "auth"))
-    found.push_back({"/etc/crio/kcluster-auth.json, with the passwords of registries",
-                     "rm /etc/crio/kcluster-auth.json /etc/crio/crio.conf.d/90-kcluster-registries.conf"});
-  if (has("/etc/containerd/config.toml", "# BEGIN logins written by kcluster"))
-    found.push_back({"the passwords of registries in /etc/containerd/config.toml",
-                     "sed -i '/# BEGIN logins/,/# END logins/d' /etc/containerd/config.toml"});
+  for (const auto& each : stored_passwords(look.files)) {
+    const auto what = fmt::format("the passwords of {} in {}", each.of, each.path);
+    if (plan.clean_passwords)
+      found.push_back({what + ", which was edited", "editor " + each.path});
+    else
+      found.push_back({what, "kcluster reset --clean-passwords"});
+  }
   return found;
 }
 

@@ -6,6 +6,7 @@
 #include "phases/reset/clean_node.h"
 #include "phases/reset/leave_etcd.h"
 #include "phases/reset/left_behind.h"
+#include "phases/reset/passwords.h"
 
 namespace kcluster {
 namespace {
@@ -27,6 +28,10 @@ constexpr Row kCleanup[] = {
        remove_pods(runtime(p.cleanup.cri_socket, w), p.left.cluster_goes_on, w.files, w.clock, w.tell,
                    delete_task_with_ctr(p.cleanup.cri_socket, w.system), p.etcd.local);
      }},
+    {.name = "passwords",
+     .summary = "remove the passwords of registries and the proxy",
+     .run = [](auto& p, auto& w) { remove_passwords(p.cleanup.cri_socket, w); },
+     .wanted = [](auto& p) { return p.left.clean_passwords; }},
     {"pod-network", "remove this node from the bridge network",
      [](auto&, auto& w) { leave_bridge(w.files, w.system, w.tell); }},
     {"timers", "remove kcluster's timers and API balancer, and give up the virtual IP",

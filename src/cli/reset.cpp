@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "base/error.h"
+#include "base/program.h"
 #include "base/shell.h"
 #include "base/text.h"
 #include "cli/confirm.h"
@@ -12,6 +13,7 @@
 #include "cli/tables.h"
 #include "phases/reset/table.h"
 #include "phases/reset/workflow.h"
+#include "workflow/history.h"
 
 namespace kcluster {
 namespace {
@@ -30,7 +32,9 @@ void add_flags(CLI::App& c, ResetOptions& o) {
   c.add_option("--cri-socket", f.cri_socket, "socket of the container runtime; default: detected");
   c.add_flag("--dry-run", f.dry_run, "show what would be done; change nothing");
   c.add_flag("-y,--yes", o.yes, "do not prompt");
-  c.add_flag("-f,--force", f.force, "the same as --yes on a node, as in kubeadm");
+  c.add_flag("--force", f.force, "the same as --yes on a node, as in kubeadm");
+  c.add_flag("-f", f.force,
+             "before a file: --file; alone: --force, but not on a node that `apply` manages");
   c.add_option("--ignore-preflight-errors", f.ignore_preflight_errors,
                "checks whose errors become warnings, comma-separated, or \"all\"")
       ->delimiter(',');
@@ -40,22 +44,40 @@ void add_flags(CLI::App& c, ResetOptions& o) {
              "continue even if the other etcd members lose their quorum");
   c.add_flag("--clean-network", o.choices.clean_network,
              "also remove the firewall rules, links, routes and CNI files of the pod network");
+  c.add_flag("--clean-passwords", o.choices.clean_passwords,
+             "also remove the registry and proxy settings with passwords that `apply` has written");
+}
+
+/// People with a Machines file type `reset -f $FILE`, and that variable may be empty. Nobody gives
+/// kubeadm a file.
+void refuse_ambiguous_flag(const Globals& globals) {
+  LocalRunner runner(globals);
+  if (called_as_kubeadm() || !was_set_up_from_file(runner.observed().files)) return;
+  throw Error("-f without a file is ambiguous on a node that `kcluster apply` manages; nothing was "
+              "changed",
+              "to reset this node alone, run `kcluster reset`; to reset all machines of a file, "
+              "run `kcluster reset --file FILE`",
+              Exit::usage);
 }
 
 /// -f means --force here, as in kubeadm. Followed by a file it means --file, and skips no prompt.
 void add_reset_of_machines(CLI::App& command, Session& session,
                            const std::shared_ptr<ResetOptions>& options) {
-  const auto machines = add_changed_machines(command, {"--yes", "--force", "--clean-network"});
+  const auto machines = add_changed_machines(
+      command, {"--yes", "--force", "-f", "--clean-network", "--clean-passwords"});
   auto* file = command.get_option("--file");
   auto* word = command.add_option("machines", machines->file, "after -f: the same as --file");
   for (auto* local : file->get_excludes()) word->excludes(local);
   command.get_subcommand("phase")->excludes(file)->excludes(word);
   runs(command, session, [&session, &command, options, machines, word] {
-    if (word->count() > 0 && (command.count("--force") == 0 || machines->file.empty()))
+    const bool has_short_flag = command.count("-f") > 0;
+    const bool takes_file = has_short_flag || command.count("--force") > 0;
+    if (word->count() > 0 && (!takes_file || machines->file.empty()))
       throw Error("kcluster reset has no argument " + shell_quoted(word->as<std::string>()),
                   "to reset one node, run `kcluster reset` on that node; to reset all machines of "
                   "a file, run `kcluster reset --file FILE`",
                   Exit::usage);
+    if (machines->file.empty() && has_short_flag) refuse_ambiguous_flag(session.globals);
     if (machines->file.empty()) return run_reset(session.globals, *options, "");
     reset_all_machines(session.globals, *machines, options->choices, options->yes);
   });

@@ -135,7 +135,8 @@ void record_fleet_run(const HistoryEntry& entry, Files& files) {
 bool was_set_up_from_file(const Files& files) {
   const auto history = attempt([&] { return read_history(files); });
   return history && std::ranges::any_of(*history, [](const HistoryEntry& each) {
-           return each.part_of.find("kcluster apply") != std::string::npos;
+           return each.command == "kcluster apply -f" ||
+                  each.part_of.find("kcluster apply") != std::string::npos;
          });
 }
 

@@ -133,6 +133,17 @@ class BehindAProxy(unittest.TestCase):
         for text in (self.mirror["url"], self.proxy["http"], "mirror.password"):
             self.assertIn(text, printed)
 
+    def test_6b_a_pruned_machine_keeps_no_password(self):
+        worker = self.site.nodes.pop()
+        login = base64.b64encode(f"{registry.USER}:{registry.PASSWORD}".encode()).decode()
+        worker.push("\n".join((PROXY_LOGIN[1], registry.PASSWORD, login)).encode(), "/root/secrets")
+        search = "grep -rlsFf /root/secrets /etc /var/*/kcluster /run/kcluster /proc/$(pgrep -x containerd)/environ; :"
+        self.assertIn("/etc/containerd/config.toml", sh(worker, search))
+        self.site.document["machines"].pop()
+        self.site.apply("--skip-check", "--prune-nodes")
+        self.assertEqual(sh(worker, search), "")
+        sh(worker, "systemctl is-active containerd")
+
     def test_7_without_the_keys_nothing_of_them_is_left(self):
         for key in ("proxy", "registries", "addons"):
             del self.site.document[key]

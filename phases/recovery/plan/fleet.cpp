@@ -1,6 +1,7 @@
 #include "phases/recovery/plan/fleet.h"
 #include "phases/network/plan/fleet.h"
 #include "phases/reset/plan/fleet.h"
+#include "plan/reset/plan.h"
 
 #include <fmt/format.h>
 
@@ -44,7 +45,7 @@ class RecoveryPlanner {
     for (const auto& name : surviving_control_planes(survey_))
       if (!recovery_.is_undoing() && !recovery_.restores(name))
         plan_.add(step_alone({name, "reset: it joined the restored cluster",
-                              ResetMachine{{node_command::reset(false)}}}));
+                              ResetMachine{{node_command::reset({})}}}));
     replace_data({Stage::undo_stop, Stage::undo_build, Stage::undo_start}, true);
     reaches(Stage::undo_nodes);
     reconnect();

@@ -102,11 +102,11 @@ void add_removals(const std::vector<std::string>& nodes, const MachinesFile& fil
       plan.unlisted.push_back(name);
 }
 
-FleetPlan plan_reset_of_machines(const Survey& survey, bool clean_network) {
+FleetPlan plan_reset_of_machines(const Survey& survey, const ResetChoices& choices) {
   const auto lane_of = [&](const std::string& name) {
     return FleetLane{{.machine = name,
                       .summary = "reset",
-                      .work = ResetMachine{{node_command::reset(clean_network)}},
+                      .work = ResetMachine{{node_command::reset(choices)}},
                       .check = node_command::reset_preflight()}};
   };
   FleetPlan plan;
@@ -123,7 +123,7 @@ FleetPlan plan_reset_of_machines(const Survey& survey, bool clean_network) {
 }
 
 std::vector<MachineAction> plan_remaining_resets(const Survey& survey) {
-  auto actions = plan_reset_of_machines(survey, false).actions();
+  auto actions = plan_reset_of_machines(survey, {}).actions();
   std::erase_if(actions, [&](const MachineAction& action) {
     const auto& facts = survey.machine(action.machine).facts;
     return !facts ||

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "machines/plan/fleet_plan.h"
+#include "plan/reset/plan.h"
 
 /// How `apply` removes nodes, and `reset` with a file the whole cluster.
 namespace kcluster {
@@ -32,7 +33,7 @@ void add_removals(const std::vector<std::string>& nodes, const MachinesFile& fil
                   const Survey& survey, const ApplyChoices& choices, FleetPlan& plan);
 
 /// The workers side by side, then the control planes one by one.
-FleetPlan plan_reset_of_machines(const Survey& survey, bool clean_network);
+FleetPlan plan_reset_of_machines(const Survey& survey, const ResetChoices& choices);
 /// Its actions for those machines that are still set up as nodes.
 std::vector<MachineAction> plan_remaining_resets(const Survey& survey);
 

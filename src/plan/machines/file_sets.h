@@ -37,6 +37,8 @@ inline constexpr const char *kProxySet = "proxy", *kRegistriesSet = "registries"
                             *kFilesSet = "files", *kKernelSet = "kernel";
 inline constexpr std::array kFileSets{kProxySet, kRegistriesSet, kFilesSet, kKernelSet};
 inline constexpr const char* kContainerdHosts = "/etc/containerd/certs.d";
+inline constexpr const char* kCrioLogins = "/etc/crio/kcluster-auth.json";
+inline constexpr const char* kAptProxy = "/etc/apt/apt.conf.d/90kcluster-proxy";
 
 /// Contains the files and the passwords.
 Json file_set_document(const FileSet& set);

@@ -6,6 +6,7 @@
 #include "config/duration.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/recovery.h"
+#include "plan/reset/plan.h"
 #include "plan/restore/receipt.h"
 
 namespace kcluster::node_command {
@@ -150,9 +151,10 @@ NodeCommand remove_node(const DrainPlan& drain) {
                    flag_if(drain.is_forced(), "--force"))};
 }
 
-NodeCommand reset(bool clean_network) {
-  return {appended({"reset", "--force", "--allow-quorum-loss"},
-                   flag_if(clean_network, "--clean-network"))};
+NodeCommand reset(const ResetChoices& choices) {
+  const auto words = appended({"reset", "--force", "--allow-quorum-loss"},
+                              flag_if(choices.clean_network, "--clean-network"));
+  return {appended(words, flag_if(choices.clean_passwords, "--clean-passwords"))};
 }
 
 NodeCommand reset_preflight() {

@@ -9,6 +9,8 @@
 
 namespace kcluster {
 
+struct ResetChoices;
+
 /// A kcluster command for a machine. Only the functions below spell one out; the machine's agent
 /// chooses the program.
 struct NodeCommand {
@@ -72,7 +74,7 @@ NodeCommand leave_pod_network();
 NodeCommand install_api_balancer(const std::vector<std::string>& servers);
 NodeCommand remove_etcd_member(const std::string& name);
 NodeCommand remove_node(const DrainPlan& drain);
-NodeCommand reset(bool clean_network);
+NodeCommand reset(const ResetChoices& choices);  ///< it always allows the loss of quorum
 NodeCommand reset_preflight();
 
 /// `files` is the path of the set of files that changes with the settings; "": none does.

@@ -82,7 +82,7 @@ FileSet proxy_set(const MachinesFile& file, const std::vector<std::string>& exce
     set.files.push_back({path, std::make_shared<const Secret>(std::move(text)), bits});
   };
   add(paths::proxy_environment, proxy_environment(*proxy, exceptions), mode);
-  add("/etc/apt/apt.conf.d/90kcluster-proxy", Secret(apt_configuration(*proxy)), mode);
+  add(kAptProxy, Secret(apt_configuration(*proxy)), mode);
   if (const auto unit = runtime_unit(cri_socket); !unit.empty())
     add(fmt::format("{}/{}.d/90-kcluster-proxy.conf", paths::systemd_units, unit),
         Secret(fmt::format("[Service]\nEnvironmentFile=-{}\n", paths::proxy_environment)), 0644);

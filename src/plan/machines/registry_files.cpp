@@ -11,7 +11,6 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kWrittenBy = "# Written by kcluster apply.\n";
-constexpr const char* kCrioLogins = "/etc/crio/kcluster-auth.json";
 
 /// Mirrors with a path share their host, and with it a CA's file.
 void add_file(FileSet& set, const std::string& path, std::string text, unsigned mode = 0644) {

@@ -139,6 +139,8 @@ std::string losses(const ResetPlan& plan, const SeenReset& seen) {
   auto text = files_lost(plan, seen);
   if (plan.left.clean_network)
     text += "The pod network's firewall rules, links, routes and CNI files are removed.\n";
+  if (plan.left.clean_passwords)
+    text += "Registry and proxy settings that contain passwords are removed.\n";
   if (plan.left.external_etcd.empty()) return text + etcd_lost(plan, seen);
   return text + fmt::format("The data in the external etcd at {} is not changed.\n",
                             plan.left.external_etcd);
@@ -205,6 +207,7 @@ ResetPlan plan_reset(const ResetConfiguration& wanted, const SeenReset& seen,
   plan.cleanup = plan_cleanup(wanted, seen);
   plan.left = plan_left(plan, wanted, seen);
   plan.left.clean_network = choices.clean_network;
+  plan.left.clean_passwords = choices.clean_passwords;
   plan.hints = {certificates_dir(wanted, seen), plan.etcd.data_dir, plan.cleanup.cri_socket,
                 plan.left.external_etcd};
   plan.losses = losses(plan, seen);

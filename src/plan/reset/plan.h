@@ -42,6 +42,7 @@ struct SeenReset {
 struct ResetChoices {
   bool allow_quorum_loss = false;
   bool clean_network = false;
+  bool clean_passwords = false;
 };
 
 /// How this node leaves etcd's cluster. Nothing is done when there is no etcd here.
@@ -78,6 +79,7 @@ struct LeftPlan {
   std::vector<ManagedFolder> folders;  ///< all that were cleaned
   std::string external_etcd;           ///< URLs where the cluster's data stay; empty: none
   bool clean_network = false;          ///< what pod networks left is removed, too
+  bool clean_passwords = false;        ///< likewise those of registries and the proxy
 };
 
 /// Everything `reset` will do, settled before its first phase.

@@ -141,9 +141,10 @@ TEST_CASE("a reset lists Calico's ipsets and the passwords of registries, and no
   ResetNode n;
   n.system.machine.ipsets = {"cali40all-ipam-pools", "fail2ban-sshd"};
   n.files.write("/etc/crio/kcluster-auth.json", R"({"auths": {"r.test": {"auth": "c2VjcmV0"}}})", {});
-  n.files.write("/etc/containerd/config.toml", "# BEGIN logins written by kcluster\n", {});
+  n.files.write("/etc/containerd/config.toml", "# BEGIN logins written by kcluster apply\n", {});
   n.reset();
-  for (const char* word : {"ipset destroy cali40all-ipam-pools", "rm /etc/crio/kcluster-auth.json",
+  for (const char* word : {"ipset destroy cali40all-ipam-pools", "kcluster reset --clean-passwords",
+                           "the passwords of registries in /etc/crio/kcluster-auth.json",
                            "the passwords of registries in /etc/containerd/config.toml"})
     CHECK_THAT(n.told(), Catch::Contains(word));
   CHECK_THAT(n.told(), !Catch::Contains("fail2ban") && !Catch::Contains("c2VjcmV0"));
