@@ -27,6 +27,7 @@
 #include "phases/addons/named.h"
 #include "phases/addons/plan.h"
 #include "phases/apply/in_use.h"
+#include "phases/apply/joining_files.h"
 #include "phases/apply/plan/cilium_pool.h"
 #include "phases/apply/plan/faults.h"
 #include "phases/apply/plan/network_move.h"
@@ -585,6 +586,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   fleet.refuse_if_unfit(apply_faults(file, survey, choices));
   survey_file_sets(file, fleet, survey);
   check_all_machines(file, fleet, here, survey);
+  check_files_of_joining_control_planes(file, survey, fleet);
   warn_of_hardening(file, survey, fleet);
   check_control_plane_labels(file, fleet, survey);
   warn_of_unchecked_machines(file, fleet, survey);

@@ -20,6 +20,7 @@
 #include "phases/join/etcd_join.h"
 #include "phases/join/joined_files.h"
 #include "phases/join/kubelet_bootstrap.h"
+#include "phases/join/named_files.h"
 #include "phases/network/bridge.h"
 
 namespace kcluster {
@@ -86,6 +87,10 @@ void check_cluster(const JoinPlan& plan, Ports& ports) {
   preflight(plan.cluster_checks, joined_checks(plan.role), read_only(ports), ports.tell);
   if (has_api_balancer(plan)) require_api_balancer(ports.files, ports.system);
   provide_images(plan.pull, plan.cri_socket, ports);
+}
+
+void check_files(const JoinPlan& plan, Ports& ports) {
+  settle_findings(check_named_files(ports.files), plan.cluster_checks.ignored, ports.tell);
 }
 
 void check_members(const JoinPlan& plan, Ports& ports) {
@@ -190,6 +195,11 @@ constexpr Row kJoin[] = {
        order_joined_keys(p.certificates, p.kubeconfigs, due, w.files);
      },
      is_control_plane},
+    {.name = "check-files",
+     .summary = "check that this node has the files that the components' flags name",
+     .run = check_files,
+     .wanted = is_control_plane,
+     .read_only = true},
     {"check-etcd",
      "check that etcd can accept this node as a member",
      check_members,

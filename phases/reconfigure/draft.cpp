@@ -78,7 +78,8 @@ std::vector<NamedFile> named_files(const std::string& component, const Files& fi
     // A file that is mounted alone does not show its replacement.
     const bool in_directory = !host_path(pod, component, Path(flag.value).parent_path()).empty();
     named.push_back({flag.name, on_host.empty() ? flag.value : on_host,
-                     flag.name == "tls-cert-file" || (in_directory && is_reread_flag(flag.name))});
+                     flag.name == "tls-cert-file" || (in_directory && is_reread_flag(flag.name)),
+                     !on_host.empty()});
   }
   return named;
 }

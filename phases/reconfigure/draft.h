@@ -20,8 +20,9 @@ void write_edits(const std::vector<FileEdit>& edits, Files& files);
 
 /// A path in a flag of a static pod.
 struct NamedFile {
-  std::string flag, path;  ///< as the node knows it
-  bool reread = false;     ///< the component notices a change without a restart
+  std::string flag, path;   ///< as the node knows it
+  bool reread = false;      ///< the component notices a change without a restart
+  bool is_mounted = false;  ///< it lies in one of the pod's host volumes
 };
 std::vector<NamedFile> named_files(const std::string& component, const Files& files);
 /// Whether the component has to restart for one of the edits.

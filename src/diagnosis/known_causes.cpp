@@ -201,7 +201,7 @@ const CauseRow kCauses[] = {
      Where::containers,
      {"no such file or directory"},
      "a configured file does not exist in its container",
-     "mount the file with extraVolumes, or correct the flag that names it",
+     "copy the file to this node, mount it with extraVolumes, or correct the flag that names it",
      Hope::fading},
     {"etcd-unreachable",
      Where::containers,

@@ -17,7 +17,7 @@ CONFIG = "/root/cluster.yaml"
 KEY = "0123456789abcdef" * 4
 PHASES = ["preflight/node", "discovery", "preflight/cluster",
           "control-plane-prepare/download-certs", "control-plane-prepare/certs",
-          "control-plane-prepare/kubeconfig", "control-plane-prepare/control-plane", "check-etcd",
+          "control-plane-prepare/kubeconfig", "control-plane-prepare/control-plane", "check-files", "check-etcd",
           "kubelet-bootstrap", "etcd-join", "kubelet-start", "etcd-promote", "wait-control-plane",
           "kubelet-wait-bootstrap", "control-plane-join/mark-control-plane"]
 LIMIT = 300

@@ -20,6 +20,7 @@
 #include "machines/plan/maintenance.h"
 #include "node/drain.h"
 #include "plan/drain.h"
+#include "plan/machines/differences.h"
 #include "plan/machines/needed_images.h"
 #include "workflow/cluster_lock.h"
 #include "workloads/endpoints.h"
@@ -175,6 +176,8 @@ void Maintenance::refuse_if_control_plane_removed(Time waiting_since) {
 
 void Maintenance::refuse_if_removed(const std::string& name, Time waiting_since) {
   if (members_.here.clock.now() - waiting_since < kUntilRegistered) return;
+  // The run itself removes the Node and the member that a reinstalled machine has left.
+  if (has_predecessor(members_.survey, members_.survey.machine(name))) return;
   if (members_.survey.nodes.contains(name) &&
       attempt([&] { return node(name).is_null(); }).value == true)
     throw deleted_node_error(name);
