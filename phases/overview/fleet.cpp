@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <set>
 
@@ -10,6 +9,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "phases/overview/apply_remedy.h"
+#include "phases/overview/remedy_for_file.h"
 #include "phases/reset/plan/fleet.h"
 #include "phases/restore/loss.h"
 #include "plan/machines/differences.h"
@@ -65,28 +65,6 @@ std::string loss_words(const Finding& loss) {
 
 /// Then what the nodes say about etcd's quorum would only repeat it, with a remedy for one node.
 bool is_about_quorum(const std::optional<Finding>& loss) { return loss && loss->name == "etcd"; }
-
-/// A node does not know the file's name.
-std::string with_file_name(std::string text, const MachinesFile& file) {
-  constexpr std::string_view kApply = "kcluster apply -f FILE";
-  if (const auto at = text.find(kApply); at != text.npos)
-    text.replace(at, kApply.size(), file.command("apply"));
-  return replace_text(text, "`kcluster check`", "`" + file.command("check") + "`");
-}
-
-/// So that it can be pasted where `doctor --file` was typed, unless the machine has put anything
-/// into it that a shell would interpret there.
-std::string remedy_for_file(std::string remedy, const std::string& machine,
-                            const MachinesFile& file) {
-  const auto is_plain = [](unsigned char each) {
-    return std::isalnum(each) != 0 ||
-           std::string_view(" /.:_-").find(static_cast<char>(each)) != std::string_view::npos;
-  };
-  if (remedy.starts_with("`kcluster config revert ") &&
-      std::ranges::all_of(split(remedy, '`').at(1), is_plain))
-    remedy.insert(1, fmt::format("{} --only {} -- ", file.command("exec"), shell_word(machine)));
-  return with_file_name(remedy, file);
-}
 
 bool has_found(const Json& diagnosis, const std::string& cause) {
   return std::ranges::any_of(list_in(diagnosis, "/causes"),
@@ -269,11 +247,11 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
                         ? std::nullopt
                         : loss_or_blank(file, gather_facts(file, fleet), fleet, runner);
   for (const auto& each : list_in(cluster, "/health/reasons"))
-    if (const auto reason = string_in(each, "");
-        !is_about_quorum(loss) || !reason.starts_with(loss->name + ": "))
-      words += "  " + with_file_name(reason, file) + "\n";
+    if (!is_about_quorum(loss) ||
+        std::ranges::count(list_in(cluster, "/health/etcdReasons"), each) == 0)
+      words += "  " + remedy_for_file(string_in(each, ""), file) + "\n";
   for (const auto& warning : list_in(cluster, "/warnings"))
-    words += "warning: " + with_file_name(string_in(warning, ""), file) + "\n";
+    words += "warning: " + remedy_for_file(string_in(warning, ""), file) + "\n";
   if (loss) words += loss_words(*loss);
   report.results.insert(report.results.begin(), {"health", value_in(cluster, "/health"), words});
   Overview overview{report, {}, fleet_verdict(cluster, answers, file, fleet)};
@@ -302,7 +280,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
       const auto remedy =
           apply_repairs(string_in(cause, "/name"), survey.machine(machine.name), file, api_works)
               ? file.command("apply")
-              : remedy_for_file(string_in(cause, "/remedy"), machine.name, file);
+              : remedy_for_file(string_in(cause, "/remedy"), file, machine.name);
       add_once({Finding::Weight::error, string_in(cause, "/subject"), machine.name,
                 string_in(cause, "/what"), remedy},
                found.findings);

@@ -233,6 +233,7 @@ void report_followers(const Ports& ports) {
 }  // namespace
 
 void apply_settings(SettingsOptions options, const Approve& approve, Runner& runner) {
+  runner.vouch_for_node();
   auto& ports = runner.observed();
   auto& request = options.request;
   if (!request.file_name.empty()) request.file = read_configuration(request.file_name, ports.files);
@@ -249,6 +250,7 @@ void apply_settings(SettingsOptions options, const Approve& approve, Runner& run
 }
 
 void follow_settings(const SettingsOptions& options, const Approve& approve, Runner& runner) {
+  runner.vouch_for_node();
   resume_change(options, runner);
   const View view(runner.observed());
   show_and_apply(view, plan_node(view, view.stored, options, runner), options, approve, runner);

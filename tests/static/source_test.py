@@ -33,7 +33,6 @@ MAY_SEARCH = {
     "phases/backup/archived_node.cpp": (2, "the warnings that versions up to 0.3.0 stored in their archives"),
     "phases/backup/copy/stored_kinds.cpp": (1, "the API server's reason"),
     "phases/check/excuses.cpp": (1, "a pod's status"),
-    "phases/overview/fleet.cpp": (4, "a command"),
     "phases/reconfigure/transaction.cpp": (1, "the name of a command"),
     "phases/reset/clean_node.cpp": (1, "the runtime's reason"),
     "src/diagnosis/ailments.cpp": (1, "a command"),

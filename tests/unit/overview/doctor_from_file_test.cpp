@@ -90,4 +90,13 @@ TEST_CASE_METHOD(TwoMachines, "an offline node's remedy names the Machines file"
   CHECK_THAT(remedies().at(0), Catch::Contains("`kcluster apply -f site.yaml`"));
 }
 
+TEST_CASE_METHOD(TwoMachines, "a revert is sent to its machine, wherever the remedy names it") {
+  finds("w1", "kubelet-unconfigured", "later, `kcluster config revert /a.yaml` writes it");
+  finds("c1", "changed-file", "`kcluster config revert $(reboot)`");
+  CHECK(remedies() ==
+        std::vector<std::string>{"`kcluster config revert $(reboot)`",
+                                 "later, `" + file.command("exec") +
+                                     " --only w1 -- kcluster config revert /a.yaml` writes it"});
+}
+
 }  // namespace kcluster
