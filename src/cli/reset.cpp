@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include "base/error.h"
-#include "base/program.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "cli/bare_short_flag.h"
 #include "cli/confirm.h"
 #include "cli/dry_run_text.h"
 #include "cli/machines/commands.h"
@@ -13,7 +13,6 @@
 #include "cli/tables.h"
 #include "phases/reset/table.h"
 #include "phases/reset/workflow.h"
-#include "workflow/history.h"
 
 namespace kcluster {
 namespace {
@@ -33,8 +32,7 @@ void add_flags(CLI::App& c, ResetOptions& o) {
   c.add_flag("--dry-run", f.dry_run, "show what would be done; change nothing");
   c.add_flag("-y,--yes", o.yes, "do not prompt");
   c.add_flag("--force", f.force, "the same as --yes on a node, as in kubeadm");
-  c.add_flag("-f", f.force,
-             "before a file: --file; alone: --force, but not on a node that `apply` manages");
+  c.add_flag("-f", f.force, kShortFlagHelp);
   c.add_option("--ignore-preflight-errors", f.ignore_preflight_errors,
                "checks whose errors become warnings, comma-separated, or \"all\"")
       ->delimiter(',');
@@ -46,18 +44,6 @@ void add_flags(CLI::App& c, ResetOptions& o) {
              "also remove the firewall rules, links, routes and CNI files of the pod network");
   c.add_flag("--clean-passwords", o.choices.clean_passwords,
              "also remove the registry and proxy settings with passwords that `apply` has written");
-}
-
-/// People with a Machines file type `reset -f $FILE`, and that variable may be empty. Nobody gives
-/// kubeadm a file.
-void refuse_ambiguous_flag(const Globals& globals) {
-  LocalRunner runner(globals);
-  if (called_as_kubeadm() || !was_set_up_from_file(runner.observed().files)) return;
-  throw Error("-f without a file is ambiguous on a node that `kcluster apply` manages; nothing was "
-              "changed",
-              "to reset this node alone, run `kcluster reset`; to reset all machines of a file, "
-              "run `kcluster reset --file FILE`",
-              Exit::usage);
 }
 
 /// -f means --force here, as in kubeadm. Followed by a file it means --file, and skips no prompt.
@@ -77,7 +63,7 @@ void add_reset_of_machines(CLI::App& command, Session& session,
                   "to reset one node, run `kcluster reset` on that node; to reset all machines of "
                   "a file, run `kcluster reset --file FILE`",
                   Exit::usage);
-    if (machines->file.empty() && has_short_flag) refuse_ambiguous_flag(session.globals);
+    if (machines->file.empty() && has_short_flag) refuse_bare_short_flag("reset", session.globals);
     if (machines->file.empty()) return run_reset(session.globals, *options, "");
     reset_all_machines(session.globals, *machines, options->choices, options->yes);
   });

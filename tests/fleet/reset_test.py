@@ -23,6 +23,10 @@ class ShortFlag(FleetTest):
                 self.assertIn("-f without a file is ambiguous", self.refused("reset", "-f", *more, on=name))
         self.assertIn("-f without a file is ambiguous", self.refused("reset", "-yf", on="w1"))
 
+    def test_a_restore_refuses_it_too(self):
+        self.fleet.run("etcd", "backup", "/root/b.tar", on="c1").check()
+        self.assertIn("-f without a file is ambiguous", self.refused("etcd", "restore", "/root/b.tar", "-f", on="c1"))
+
     def test_the_long_flags_reset_such_a_node(self):
         for name, flag in (("w1", "--force"), ("w2", "--yes")):
             self.fleet.run("reset", flag, on=name).check()

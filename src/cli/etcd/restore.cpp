@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/file_names.h"
 #include "base/shell.h"
+#include "cli/bare_short_flag.h"
 #include "cli/confirm.h"
 #include "cli/dry_run_text.h"
 #include "cli/etcd/seal_source.h"
@@ -44,7 +45,7 @@ bool is_machines_file(const std::string& name, const Files& files) {
          has_machines(read_configuration(path.string(), files), name);
 }
 
-/// -f alone is --force, as in every release. With a Machines file it is --file, and skips no
+/// -f alone is --force. With a Machines file it is --file, and skips no
 /// prompt.
 void find_machines_file(RestoreFlags& options, MachinesOptions& machines, const Globals& globals) {
   auto &first = options.backup.file, &second = options.after_file;
@@ -193,8 +194,8 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   add_restore_choices(*command, options->choices);
   add_pki(*command, *options);
   add_rehearsal(*command, *options);
-  command->add_flag("-f,--force", options->force,
-                    "the same as --yes; before a Machines file, -f means --file");
+  command->add_flag("--force", options->force, "the same as --yes");
+  const auto* short_flag = command->add_flag("-f", options->force, kShortFlagHelp);
   auto* dry_run = add_dry_run(*command);
   command->footer(phase_list<EtcdRestorePlan>(restore_table()));
   add_output(*command, session.globals);
@@ -203,8 +204,10 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   add_restore_barriers(*command, session);
   for (auto* step : command->get_subcommands({}))
     step->excludes(dry_run)->excludes(command->get_option("--file"));
-  runs(*command, session, [&globals = session.globals, options, machines, seal] {
+  runs(*command, session, [&globals = session.globals, options, machines, seal, short_flag] {
     find_machines_file(*options, *machines, globals);
+    if (machines->file.empty() && short_flag->count() > 0)
+      refuse_bare_short_flag("etcd restore", globals);
     check_source(*options);
     settle_rehearsal(*options, *machines);
     if (machines->file.empty()) return run_restore(globals, *options);
