@@ -8,7 +8,6 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "base/yaml.h"
-#include "diagnosis/mask.h"
 #include "kube/kubelet_flag.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/paths.h"
@@ -90,10 +89,8 @@ std::string diff_of(const FileEdit& edit) {
     if (text.size() > kLargest || text.find('\0') != std::string::npos)
       return "(not shown, because the file is large or binary)\n";
   }
-  const auto text =
-      unified_diff({edit.path + " (machine)", mask_text(edit.before.content->reveal())},
-                   {edit.path + " (file)", mask_text(edit.after.content->reveal())}, kContextLines);
-  return text.empty() ? "(only masked values change)\n" : text;
+  return unified_diff({edit.path + " (machine)", edit.before.content->reveal()},
+                      {edit.path + " (file)", edit.after.content->reveal()}, kContextLines);
 }
 
 }  // namespace

@@ -105,6 +105,10 @@ class Architecture(Tool):
         self.assertIn("kcluster::Error", defined)
         self.assertEqual({name: paths for name, paths in defined.items() if len(paths) > 1}, {})
 
+    def test_lines_are_compared_only_where_they_are_masked_before_they_are_shown(self):
+        self.assertEqual(files_with(r"dtl::"), ["src/diagnosis/differences.cpp", "src/report/diff.cpp"])
+        self.assertEqual(files_with(r"const MaskedLines"), ["src/diagnosis/suspects.cpp", "src/report/diff.cpp"])
+
     def test_only_the_terminal_prints_so_that_its_filter_sees_everything(self):
         # The other two move the cursor, and filter what they draw.
         self.assertEqual(
