@@ -48,7 +48,7 @@ RESTORE_STEPS = (
 )
 
 # One control plane goes through all of these, in this order. A line that begins with ! has to be refused.
-# Between a change and its rollback stand the changes that the rollback must keep.
+# Between a change and its rollback stand the changes that the rollback must keep. REVISION is the current one.
 ROLLBACKS = {
     "upgrade rollback": "upgrade apply",
     "reconfigure rollback": "reconfigure apply",
@@ -73,7 +73,7 @@ SEQUENCE = (
     "status --install-timer --textfile /root/kcluster.prom",
     "!init --config /root/cluster.yaml",
     "!join 192.168.1.20:6443 --token abcdef.0123456789abcdef --discovery-token-unsafe-skip-ca-verification",
-    "etcd compact 5",
+    "etcd compact REVISION",
     "etcd defrag",
     "etcd alarm disarm",
     "etcd move-leader cka-control",

@@ -1,5 +1,6 @@
 """The laws for keys, backups, restores and rollbacks, checked after every command that changes anything."""
 
+import json
 import re
 
 from command_effects import FROM_A_FILE, RESTORE_STEPS, ROLLBACKS, SEQUENCE
@@ -74,6 +75,11 @@ class Laws(UnderTheLaws):
         cls.one_control_plane("livelaws", PREVIOUS)
         bring_images(cls.control, CURRENT)
 
+    def revision(self):
+        return json.loads(self.cluster.kubectl("get", "--raw", "/api/v1/nodes").check().out)["metadata"][
+            "resourceVersion"
+        ]
+
     def run_a_rollback(self, line, own_change):
         before = self.settings()
         done = kcluster(self.control, *line.split())
@@ -93,7 +99,8 @@ class Laws(UnderTheLaws):
                 self.run_a_rollback(line, changes.pop(forward))
             else:
                 before = self.settings()
-                done = kcluster(self.control, *line.lstrip("!").split())
+                words = [self.revision() if word == "REVISION" else word for word in line.lstrip("!").split()]
+                done = kcluster(self.control, *words)
                 self.assertEqual(done.ok, not line.startswith("!"), f"{line}: {done.err}")
                 self.await_api()
                 changes[" ".join(line.split()[:2])] = before ^ self.settings()

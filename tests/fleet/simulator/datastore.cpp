@@ -108,7 +108,8 @@ class EtcdClient : public Etcd {
   EtcdHash hash_kv(const std::string& endpoint, std::int64_t revision) const override {
     const auto server = at({endpoint});
     const auto wanted = revision == 0 ? server->cluster.revision : revision;
-    return {server.computer.datastore->hashes[wanted], wanted, server->cluster.compacted};
+    constexpr std::int64_t kNeverCompacted = -1;  // its database files record no compaction
+    return {server.computer.datastore->hashes[wanted], wanted, kNeverCompacted};
   }
 
   SnapshotEnd snapshot(const std::string& endpoint, const Sink& sink) const override {

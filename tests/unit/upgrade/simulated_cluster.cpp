@@ -141,7 +141,7 @@ class SimulatedCluster::EtcdServer : public MemoryEtcd {
   }
   EtcdHash hash_kv(const std::string&, std::int64_t revision) const override {
     const auto wanted = revision == 0 ? cluster.revision : revision;  // 0 asks for the newest.
-    return {simulated_.hash_kv_[wanted], wanted, cluster.compacted};
+    return {simulated_.hash_kv_[wanted], wanted, -1};  // its database files record no compaction
   }
   SnapshotEnd snapshot(const std::string& endpoint, const Sink& sink) const override {
     auto& state = simulated_.etcd_->cluster;
