@@ -53,7 +53,7 @@ class CrashedMember {
     for (std::size_t number = 0; const auto& [index, bytes] : segments)
       files.write(fmt::format("/data/member/wal/{:016x}-{:016x}.wal", number++, index),
                   bytes + std::string(4096, '\0'), {});
-    Ports ports{files, system, clock, report};
+    Ports ports{files, system_, clock_, report_};
     data = copy_member_database("/copy", ports);
     const auto bytes = files.open("/copy");
     Damages none;
@@ -81,9 +81,9 @@ class CrashedMember {
     segment += record + std::string(padding, '\0');
   }
 
-  MemorySystem system;
-  MemoryClock clock;
-  Report report;
+  MemorySystem system_;
+  MemoryClock clock_;
+  Report report_;
   Crc32c checksum_;
 };
 

@@ -11,6 +11,7 @@
 #include "kube/kubeconfig.h"
 #include "kube/pod_command.h"
 #include "kube/tokens.h"
+#include "kubernetes/control_plane.h"
 #include "kubernetes/names.h"
 #include "kubernetes/paths.h"
 #include "manifest/static_pod.h"
