@@ -110,13 +110,13 @@ class Fleet:
     @contextmanager
     def scenario(self) -> Iterator["Fleet"]:
         """Afterwards everything is as it was before."""
-        saved = copy.deepcopy((self.names, self.file, self.cluster))
+        saved = copy.deepcopy((self.names, self.file, self.cluster, self.first_version))
         self.request(do="fork")
         try:
             yield self
         finally:
             self.request(do="exit")
-            self.names, self.file, self.cluster = saved
+            self.names, self.file, self.cluster, self.first_version = saved
 
     def add(self, name: str, role: str) -> None:
         address = f"10.0.{1 + len(self.names) // 250}.{1 + len(self.names) % 250}"
