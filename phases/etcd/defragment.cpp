@@ -23,13 +23,20 @@ std::vector<MemberHealth> in_order(const EtcdHealth& health) {
   return all;
 }
 
-void await_width(int margin, const std::string& label, const Etcd& etcd, const Clock& clock) {
+int unhealthy_voters(const Quorum& quorum) { return quorum.voters() - quorum.sound(); }
+
+/// Waits until no more voters are unhealthy than `before`, and returns the quorum then. A member
+/// that somebody has removed meanwhile is not waited for.
+Quorum await_recovery(const Quorum& before, const std::string& label, const Etcd& etcd,
+                      const Clock& clock) {
+  auto now = before;
   clock.await("etcd after the defragmentation of " + label, kRecovery,
               [&]() -> std::optional<std::string> {
-                const auto quorum = look_at_health(etcd).quorum();
-                if (quorum.margin() >= margin) return std::nullopt;
-                return quorum.words();
+                now = look_at_health(etcd).quorum();
+                if (unhealthy_voters(now) <= unhealthy_voters(before)) return std::nullopt;
+                return now.words();
               });
+  return now;
 }
 
 Json defragment_one(const MemberHealth& each, const Quorum& quorum, Etcd& etcd, const Tell& sink) {
@@ -49,14 +56,14 @@ Json defragment_one(const MemberHealth& each, const Quorum& quorum, Etcd& etcd, 
 
 void defragment_members(Etcd& etcd, const Clock& clock, const Tell& sink, Report& report) {
   const auto health = look_at_health(etcd);
-  const auto quorum = health.quorum();
+  auto quorum = health.quorum();
   if (quorum.margin() < 0)
     throw Error("etcd is not defragmented: " + quorum.words(), "fix the members named first");
   Json done = Json::array();
   std::string words;
   for (const auto& each : in_order(health)) {
     done.push_back(defragment_one(each, quorum, etcd, sink));
-    await_width(quorum.margin(), member_label(each.member), etcd, clock);
+    quorum = await_recovery(quorum, member_label(each.member), etcd, clock);
     words += fmt::format("defragmented {}: {} bytes (before: {})\n", member_label(each.member),
                          done.back()["after"].get<std::int64_t>(),
                          done.back()["before"].get<std::int64_t>());

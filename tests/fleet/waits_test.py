@@ -50,6 +50,10 @@ class RemovedWhileAwaited(unittest.TestCase):
         fault = {"wait": "the step to take effect", "requests": [deletion("/api/v1/nodes/c2")]}
         self.assertIn("the Node c2 was deleted during this run", self.run_with(CASES["rotate"], fault).error)
 
+    def test_a_defragmentation_does_not_wait_for_a_member_that_was_removed(self):
+        fault = {"wait": "etcd after the defragmentation of c3", "requests": [{"do": "expel", "on": "c3"}]}
+        self.assertEqual(self.run_with(CASES["defrag"], fault).error, "")
+
     def test_no_command_times_out(self):
         for name in COMMANDS:
             case = CASES[name]
