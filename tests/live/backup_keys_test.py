@@ -95,7 +95,8 @@ class BackupKeys(Offsite):
         name = self.back_up("--public-key=/recipients")
         self.write_file(publicKey="recipients", keyFile="spare")
         self.assertIn(name, self.result("verify", "-f", "/cluster.yaml")["snapshot"]["file"])
-        (self.root / "setpriv").symlink_to("/usr/bin/setpriv")
+        for program in ("setpriv", "setsid", "sh"):
+            (self.root / program).symlink_to(f"/usr/bin/{program}")
         drill = ["etcd", "drill", "-f", f"{self.root}/cluster.yaml", f"--work-dir={self.root}"]
         done = subprocess.run(
             [KCLUSTER, *drill, f"--etcd-binary={TOOLS}/etcd"], env=self.variables, capture_output=True

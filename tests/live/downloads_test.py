@@ -139,7 +139,7 @@ class BehindAProxy(unittest.TestCase):
         worker.push("\n".join((PROXY_LOGIN[1], registry.PASSWORD, login)).encode(), "/root/secrets")
         search = "grep -rlsFf /root/secrets /etc /var/*/kcluster /run/kcluster /proc/$(pgrep -x containerd)/environ; :"
         self.assertIn("/etc/containerd/config.toml", sh(worker, search))
-        self.site.document["machines"].pop()
+        del self.site.machines[worker.name]
         self.site.apply("--skip-check", "--prune-nodes")
         self.assertEqual(sh(worker, search), "")
         sh(worker, "systemctl is-active containerd")
