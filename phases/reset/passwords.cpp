@@ -34,8 +34,11 @@ void remove_passwords(const std::string& cri_socket, Ports& ports) {
   if (const auto edit = plan_containerd_config({kRegistriesSet}, read_only(ports)))
     write_edits({*edit}, ports.files);
   if (runtime_unit(cri_socket).empty()) return;
-  if (const auto restarted = attempt([&] { restart_runtime(cri_socket, ports); }); !restarted)
-    tell(ports.tell, {Event::Kind::warning, "passwords", restarted.why});
+  const auto restarted = attempt([&] {
+    restart_runtime(cri_socket, ports);
+    await_runtime(cri_socket, ports);
+  });
+  if (!restarted) tell(ports.tell, {Event::Kind::warning, "passwords", restarted.why});
 }
 
 }  // namespace kcluster
