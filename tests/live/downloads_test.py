@@ -137,7 +137,8 @@ class BehindAProxy(unittest.TestCase):
         worker = self.site.nodes.pop()
         login = base64.b64encode(f"{registry.USER}:{registry.PASSWORD}".encode()).decode()
         worker.push("\n".join((PROXY_LOGIN[1], registry.PASSWORD, login)).encode(), "/root/secrets")
-        search = "grep -rlsFf /root/secrets /etc /var/*/kcluster /run/kcluster /proc/$(pgrep -x containerd)/environ; :"
+        search = "grep -rlsFf /root/secrets /etc /var/*/kcluster /run/kcluster /proc/$(pgrep -x containerd)/environ"
+        search += " || true"
         self.assertIn("/etc/containerd/config.toml", sh(worker, search))
         del self.site.machines[worker.name]
         self.site.apply("--skip-check", "--prune-nodes")
