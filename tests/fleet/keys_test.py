@@ -49,6 +49,10 @@ class NewKeys(FleetTest):
         self.fleet.request(do="remove", on="c1", path="/etc/kubernetes/manifests/kube-apiserver.yaml")
         self.assert_replaced(("certs", "renew", "apiserver", "--no-restart"), ["apiserver.key"], 384)
 
+    def test_a_recovery_of_expired_certificates_keeps_them(self):
+        self.fleet.wait(400 * 86400)
+        self.assert_replaced(("certs", "recover"), LEAVES, 384)
+
     def test_the_stored_default_changes_no_key(self):
         self.store_default_algorithm()
         self.assert_replaced(("certs", "renew", "all"), LEAVES, 384)
