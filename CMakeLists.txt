@@ -121,6 +121,8 @@ add_executable(kcluster src/cli/main.cpp)
 target_link_libraries(kcluster PRIVATE cli settings)
 split_debug_symbols(kcluster)
 link_optimized_templates(kcluster simulated_fleet unit_init unit_upgrade)
+include(cmake/cached_yaml.cmake)
+link_cached_yaml(simulated_fleet unit_init unit_upgrade)
 include(cmake/packaging.cmake)   # what is installed, and the .deb
 add_executable(restore_alone EXCLUDE_FROM_ALL tests/bench/restore_alone.cpp)  # for tests/bench
 target_link_libraries(restore_alone PRIVATE snapshot settings)

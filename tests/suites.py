@@ -66,7 +66,7 @@ SUITES = {
     "lint": Suite(FIRST, pytest(f"{_STATIC}::Lint")),
     "cli": Suite("program", pytest("tests/cli"), PROGRAM),
     "fleet-once": Suite("program", pytest("tests/fleet/laws_test.py", "-k", "what_the_run_then_does"), _SIMULATOR),
-    "fleet": Suite("program", pytest("tests/fleet"), _SIMULATOR),
+    "fleet": Suite("program", pytest("tests/fleet", *_ON_ALL_CORES), _SIMULATOR),
     "fleet-all": Suite(
         "program", pytest("--timeout=0", "tests/fleet", *_ON_ALL_CORES), _OPTIMIZED_SIMULATOR, (), _LONG | _OPTIMIZED
     ),

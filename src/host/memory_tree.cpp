@@ -56,17 +56,13 @@ std::optional<MemoryTree::Node> MemoryTree::at(const std::string& path) const {
 
 // the path with the first held link among its folders replaced by what it points to
 std::optional<Path> MemoryTree::step(const Path& path) const {
-  Path walked = "/";
-  for (auto part = path.begin(); part != path.end(); ++part) {
-    const Path parent = walked;
-    walked /= *part;
-    if (std::next(part) == path.end()) break;
-    const auto found = nodes_.find(walked.string());
+  const std::string& text = path.native();
+  for (auto end = text.find('/', 1); end != text.npos; end = text.find('/', end + 1)) {
+    const auto found = nodes_.find(text.substr(0, end));
     if (found == nodes_.end() || !found->second) continue;
     if (found->second->stat.kind != Stat::Kind::link || !found->second->held) continue;
-    Path target = parent / *found->second->held;
-    for (auto rest = std::next(part); rest != path.end(); ++rest) target /= *rest;
-    return plain(target);
+    const Path target = Path(found->first).parent_path() / *found->second->held;
+    return plain(target / text.substr(end + 1));
   }
   return std::nullopt;
 }

@@ -13,7 +13,7 @@ from fleet.laws import UNPLANNED, broken_laws, changing_calls, leftovers
 from fleet.simulation import APPLY, SimulationError, kill_driver, lose_machine
 
 SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
-FAULTS_EACH, PAIRS = (None, 40) if ALL else (4, 8)
+FAULTS_EACH, PAIRS = (None, 40) if ALL else (2, 4)
 # They leave the members and the version alone, so any of them can follow any other.
 PAIRED = ("reconfigure", "reboot", "renew", "rotate", "encrypt", "back_up", "restore", "upgrade", "grow")
 
