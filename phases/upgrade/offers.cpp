@@ -48,9 +48,9 @@ std::vector<ManualChange> changes_here(const SeenUpgrade& seen, const Kubeconfig
   return changes;
 }
 
-/// Empty unless it leads through another minor version.
-std::vector<UpgradeStep> long_path(const SeenUpgrade& seen, const Version& target,
-                                   EtcdUpgrade etcd) {
+/// Empty unless it leads through another minor version, or `apply` has to upgrade etcd first.
+std::vector<UpgradeStep> long_path(const SeenUpgrade& seen, const Version& target, EtcdUpgrade etcd,
+                                   Upgrader upgrader) {
   const auto running = cluster_version(seen.versions);
   if (!running || !find_minor(target)) return {};
   UpgradeStart start{*running, {}, {}};
@@ -60,15 +60,17 @@ std::vector<UpgradeStep> long_path(const SeenUpgrade& seen, const Version& targe
     if (const auto version = tag_version(each.version); version && etcd == EtcdUpgrade::wanted)
       start.etcd[each.node] = *version;
   auto path = upgrade_path(start, target, {}, *seen.configuration);
-  if (path.size() <= 2) path.clear();
+  const bool has_etcd_step = path.size() == 2 && !path[1].etcd_members.empty();
+  if (path.size() <= 2 && !(has_etcd_step && upgrader == Upgrader::apply)) path.clear();
   return path;
 }
 
 UpgradeOffer offer(const PossibleUpgrade& upgrade, const SeenUpgrade& seen,
-                   const Kubeconfig& cluster, const UpgradePlanConfig& wishes, const Ports& ports) {
+                   const Kubeconfig& cluster, const UpgradePlanConfig& wishes, Upgrader upgrader,
+                   const Ports& ports) {
   const auto present = upgrade_view(seen, seen.configuration->kubernetes_version.text(), ports);
   const auto etcd = wishes.etcd_upgrade ? EtcdUpgrade::wanted : EtcdUpgrade::left;
-  const auto path = long_path(seen, upgrade.version, etcd);
+  const auto path = long_path(seen, upgrade.version, etcd, upgrader);
   UpgradeChoices choices{allowed(wishes), etcd};
   if (!path.empty()) choices.final_version = upgrade.version;
   const auto& next = path.empty() ? upgrade.version : path[1].version;
@@ -91,12 +93,13 @@ UpgradeOffer offer(const PossibleUpgrade& upgrade, const SeenUpgrade& seen,
 }
 
 std::vector<UpgradeOffer> offers(const SeenUpgrade& seen, const Kubeconfig& cluster,
-                                 const UpgradePlanConfig& wishes, const Ports& ports) {
+                                 const UpgradePlanConfig& wishes, Upgrader upgrader,
+                                 const Ports& ports) {
   const auto images = seen.images.value_or(std::vector<std::string>{});
   std::vector<UpgradeOffer> out;
   for (const auto& each :
        possible_upgrades(seen.versions, images, wishes.kubernetes_version.value(), allowed(wishes)))
-    out.push_back(offer(each, seen, cluster, wishes, ports));
+    out.push_back(offer(each, seen, cluster, wishes, upgrader, ports));
   return out;
 }
 
@@ -153,11 +156,11 @@ std::vector<Result> reconfiguration(const SeenUpgrade& seen, const Kubeconfig& c
 
 }  // namespace
 
-bool report_upgrade_offers(const UpgradeRequest& options, Ports& ports) {
+bool report_upgrade_offers(const UpgradeRequest& options, Upgrader upgrader, Ports& ports) {
   const auto wishes = read_upgrade_config(options, ports).plan;
   const auto cluster = read_kubeconfig(kubeconfig_path(options.kubeconfig, ports), ports.files);
   const auto seen = look_once_settled(cluster, ports);
-  const auto made = offers(seen, cluster, wishes, ports);
+  const auto made = offers(seen, cluster, wishes, upgrader, ports);
   if (made.empty()) tell_obstacles(seen, ports);
   ports.report.results = upgrade_plan_results(seen, made, known_versions());
   add_notes(seen, made, ports.report);

@@ -50,7 +50,7 @@ Relayed relay(Remote::Words words, const Survey& survey, const Globals& globals,
 }
 
 Remote::Words plan_words(const UpgradeFlags& flags, const MachinesFile& file) {
-  Remote::Words words{"upgrade", "plan"};
+  Remote::Words words{"upgrade", "plan", "--for-apply"};
   if (flags.version) words.push_back(*flags.version);
   if (flags.tries_on_copy) words.emplace_back("--try");
   for (const auto& [flag, value] :

@@ -12,10 +12,10 @@
 namespace kcluster {
 namespace {
 
-void run_plan(const Globals& globals, const UpgradeRequest& options) {
+void run_plan(const Globals& globals, const UpgradeRequest& options, Upgrader upgrader) {
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
-  const bool ready = report_upgrade_offers(options, ports);
+  const bool ready = report_upgrade_offers(options, upgrader, ports);
   if (ready && options.flags.tries_on_copy)
     ports.report.results.push_back(try_upgrade_on_copy(options, runner.ports_for_tools(), runner.stop()));
   if (globals.output == "text")
@@ -37,9 +37,11 @@ void add_upgrade_plan(CLI::App& command, Session& session) {
                 "--print-config", "--etcd-upgrade", "--ignore-preflight-errors"});
   command.add_flag("--try", options->flags.tries_on_copy,
                    "also start that version's etcd and API server on a copy of the data, and read every object");
+  const auto* for_apply = command.add_flag("--for-apply")->group("");
   add_object_output(command, session.globals);
-  runs(command, session, [&session, options, machines] {
-    if (machines->file.empty()) return run_plan(session.globals, *options);
+  runs(command, session, [&session, options, machines, for_apply] {
+    const auto upgrader = for_apply->count() > 0 ? Upgrader::apply : Upgrader::by_hand;
+    if (machines->file.empty()) return run_plan(session.globals, *options, upgrader);
     upgrade_plan_from_file(session.globals, *machines, options->flags);
   });
 }
