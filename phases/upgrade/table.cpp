@@ -37,15 +37,16 @@ constexpr Row kHealth{
     .skip_in_dry_run = true};
 
 void take_raft_snapshot(const UpgradePlan& plan, Ports& ports) {
+  const auto snapshot = crosses_to_etcd(6, plan) ? snapshot_young_etcd_log : snapshot_old_etcd_log;
   if (const auto access = etcd_access_of(plan.etcd_client, ports.files))  // else swap refuses
-    snapshot_old_etcd_log(ports.files, *ports.etcd(*access), ports.tell);
+    snapshot(ports.files, *ports.etcd(*access), ports.tell);
 }
 
 constexpr Row kControlPlane[] = {
     {.name = "raft-snapshot",
-     .summary = "have etcd take a snapshot if its log is too old for etcd 3.7",
+     .summary = "have etcd take a snapshot if its next version could not replay its log",
      .run = take_raft_snapshot,
-     .wanted = crosses_to_etcd_3_7,
+     .wanted = [](auto& p) { return crosses_to_etcd(6, p) || crosses_to_etcd(7, p); },
      .skip_in_dry_run = true},
     {.name = "swap",
      .summary = "replace the static pods while the kubelet is stopped",

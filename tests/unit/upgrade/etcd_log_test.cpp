@@ -23,23 +23,24 @@ struct SnapshottingEtcd : MemoryEtcd {
   mutable MemoryFiles files;
   mutable std::atomic<int> requests = 0;
   int snapshot_count = 1200;
+  std::string version = "3.6.0";  ///< of the cluster
 
   SnapshottingEtcd() { put(manifest_path("etcd"), etcd_manifest("3.6.8-0")); }
   void put(const Path& path, const std::string& bytes) const {
     files.make_dir(path.parent_path(), 0700);
     files.write(path, bytes, {0600});
   }
-  void save_snapshot(const std::string& name, const std::string& version) const {
-    put("/srv/etcd/member/snap/" + name, R"({"Path":"/0/version","Value":")" + version + "\"}");
+  void save_snapshot(const std::string& name, const std::string& recorded) const {
+    put("/srv/etcd/member/snap/" + name, R"({"Path":"/0/version","Value":")" + recorded + "\"}");
   }
   std::vector<EtcdAlarm> alarms() const override {
-    if (++requests == snapshot_count) save_snapshot("02-09.snap", "3.6.0");
+    if (++requests == snapshot_count) save_snapshot("02-09.snap", version);
     return {};
   }
   /// Returns the number of requests that it took.
-  int prepare() {
+  int prepare(decltype(&snapshot_old_etcd_log) snapshot = snapshot_old_etcd_log) {
     requests = 0;
-    snapshot_old_etcd_log(files, *this, {});
+    snapshot(files, *this, {});
     return requests;
   }
 };
@@ -80,4 +81,17 @@ TEST_CASE("a member that takes no snapshot is not upgraded to etcd 3.7") {
   etcd.save_snapshot("02-01.snap", "3.5.0");
   etcd.snapshot_count = 0;
   CHECK_THROWS_WITH(etcd.prepare(), Catch::Contains("no raft snapshot"));
+}
+
+TEST_CASE("a member of etcd 3.5 takes its first snapshot before etcd 3.6, if it has peers") {
+  SnapshottingEtcd etcd;
+  etcd.version = "3.5.0";
+  etcd.put(manifest_path("etcd"), etcd_manifest("3.5.32-0"));
+  SECTION("it has never taken one") { etcd.put("/srv/etcd/member/wal/00-00.wal", "entries"); }
+  SECTION("it has only that of a restore") { etcd.put("/srv/etcd/member/snap/01-03.snap", "{}"); }
+  etcd.cluster.members.resize(1);
+  CHECK(etcd.prepare(snapshot_young_etcd_log) == 0);
+  etcd.cluster.members.resize(3);
+  CHECK(etcd.prepare(snapshot_young_etcd_log) >= etcd.snapshot_count);
+  CHECK(etcd.prepare(snapshot_young_etcd_log) == 0);
 }
