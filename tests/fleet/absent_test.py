@@ -2,6 +2,7 @@
 
 import json
 
+from extent import slow
 from fleet.cases import BALANCER, add_control_planes, kube_proxy_pods, servers_in_use, upgrade, versions
 from fleet.simulation import APPLY, NEW, OLD, FleetTest, kill_driver, small_fleet
 
@@ -70,6 +71,7 @@ class AWorkerIsOff(FleetTest):
         self.assertIn("rebooted 4 of 5", run.out)
         self.assertNotIn("10.0.1.4", [host for host, _ in run.logins])
 
+    @slow
     def test_a_rollback_does_without_it_only_if_it_has_missed_the_upgrade(self):
         with self.fleet.scenario():
             self.fleet.power("w1", "on")

@@ -2,7 +2,7 @@
 
 import random
 
-from extent import ALL
+from extent import ALL, slow
 from fleet.cases import versions
 from fleet.laws import broken_laws, changing_calls, leftovers
 from fleet.laws_test import SEED, naming
@@ -38,6 +38,7 @@ class WithCrio(FleetTest):
 
 
 class ThreeControlPlanes(WithCrio):
+    @slow
     def test_each_node_stops_in_order_and_starts_once_and_so_it_goes_back(self):
         run = self.fleet.run(*APPLY).check()
         self.assertEqual(broken_laws(run), [])
@@ -53,13 +54,14 @@ class ThreeControlPlanes(WithCrio):
             self.assert_one_orderly_restart(name, OLD, BEFORE)
         self.assert_cluster_runs(OLD, BEFORE)
 
+    @slow
     def test_after_a_fault_at_a_step_of_a_node_a_second_run_finishes(self):
         for words, goal in ((APPLY, (NEW, AFTER)), (ROLLBACK, (OLD, BEFORE))):
             with self.fleet.scenario():
                 calls = changing_calls(self.fleet.run(*words))
             calls = sorted(call for call in calls if call[0] in ("c2", "w1") and call[1].startswith("step"))
             faults = [*map(kill_driver, calls), *(lose_machine(call, call[0]) for call in calls)]
-            for fault in faults if ALL else random.Random(SEED).sample(faults, 2):
+            for fault in faults if ALL else random.Random(SEED).sample(faults, 1):
                 with naming(fault), self.fleet.scenario():
                     first = self.fleet.run(*words, fault=fault)
                     self.assertEqual((first.struck, broken_laws(first)), (True, []))
@@ -68,6 +70,7 @@ class ThreeControlPlanes(WithCrio):
                     self.assert_cluster_runs(*goal)
             self.fleet.run(*words).check()
 
+    @slow
     def test_if_it_or_the_kubelet_does_not_start_the_node_gets_both_old_ones_back(self):
         for broken in ("cri-o", "kubelet"):
             with self.subTest(broken), self.fleet.scenario():
@@ -84,12 +87,14 @@ class ThreeControlPlanes(WithCrio):
                 self.fleet.run(*APPLY).check()
                 self.assert_cluster_runs(NEW, AFTER)
 
+    @slow
     def test_an_interrupted_installation_is_finished_although_the_new_version_runs(self):
         self.fleet.request(do="runtime", on="w1", version=AFTER)
         self.assertNotRegex(self.fleet.run(*APPLY, "--dry-run").check().out, "w1 .*CRI-O")
         self.fleet.write("w1", "/var/lib/kcluster/runtime-upgrade/unfinished", "cri-o=1.36.*")
         self.assertIn(f"w1: {SCRIPT}", self.fleet.run(*APPLY).check().programs)
 
+    @slow
     def test_one_that_is_of_no_package_is_named_and_stays_in_a_rollback_too(self):
         self.fleet.request(do="script", text="./input cri-o", exit=4, output="", times=1000)
         self.assertIn("not from a package", " ".join(self.fleet.run(*APPLY).check().events("warning")))

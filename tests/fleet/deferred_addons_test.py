@@ -2,6 +2,7 @@
 
 import re
 
+from extent import slow
 from fleet.laws import broken_laws, leftovers
 from fleet.simulation import APPLY, NEW, OLD, FleetTest, kill_driver, small_fleet
 from fleet.upgrade_path_test import NEWEST, OLDEST, old_fleet
@@ -52,6 +53,7 @@ class LongPath(Addons):
         self.fleet.cluster["kubernetesVersion"] = OLDEST
         self.assertEqual(self.rollouts(), [])
 
+    @slow
     def test_a_run_that_stops_says_what_is_behind_and_the_next_one_catches_up(self):
         run = self.fail_at_second_step()
         self.assertIn("kube-proxy and CoreDNS are behind the control plane", run.error)
@@ -64,6 +66,7 @@ class LongPath(Addons):
                 self.assertEqual((self.tag(PROXY), self.fleet.api(NOTE), leftovers(self.fleet)), (version, None, []))
                 self.assertNotIn("has left", self.status())
 
+    @slow
     def test_a_rollback_leaves_them_behind_again(self):
         self.fleet.cluster["kubernetesVersion"] = THIRD
         self.fleet.run(*APPLY).check()
@@ -97,6 +100,7 @@ class OneControlPlane(Addons):
                 self.assertEqual((self.tag(PROXY), self.tag(DNS)), (NEW, dns))
                 self.assertIn(f"has left coredns {dns}", self.status())
 
+    @slow
     def test_a_run_that_is_killed_between_them_is_finished_and_rolled_back(self):
         dns = self.tag(DNS)
         with self.fleet.scenario():

@@ -1,5 +1,6 @@
 """A step counts once what runs shows it, and a run succeeds only if planning again finds nothing."""
 
+from extent import slow
 from fleet.cases import CASES, PKI, versions
 from fleet.laws import changing_calls, leftovers
 from fleet.simulation import APPLY, NEW, OLD, FleetTest, meanwhile
@@ -23,6 +24,7 @@ class Kubelets(FleetTest):
         self.assertNotIn("changed:", run.out)
         self.assertNotIn(f"w2: drain, upgrade the kubelet to {NEW}", run.actions())
 
+    @slow
     def test_one_that_does_not_start_gets_its_old_package_back(self):
         self.fleet.request(do="set", on="w1", broken_kubelet=NEW)
         run = self.fleet.run(*APPLY)
@@ -34,6 +36,7 @@ class Kubelets(FleetTest):
         self.fleet.run(*APPLY).check()
         self.assertEqual(versions(self.fleet), {NEW})
 
+    @slow
     def test_a_download_is_no_change(self):
         changed = [line for line in self.fleet.run(*APPLY).check().out.splitlines() if line.startswith("changed:")]
         self.assertEqual([line for line in changed if "download" in line], [])
@@ -88,6 +91,7 @@ class TheEndOfOtherCommands(FleetTest):
         call = ["w1", "step recover the certificates", 1]
         self.assert_left("c2: recover the certificates: the certificate front-proxy-client expired", call, old)
 
+    @slow
     def test_a_rotation(self):
         call = self.last_call("rotate")
         old = [self.old_file("w1", path) for path in (f"{PKI}/ca.crt", KUBELET_CONF)]
@@ -99,6 +103,7 @@ class TheEndOfOtherCommands(FleetTest):
         old = self.old_file(other, "/etc/kubernetes/manifests/kube-apiserver.yaml")
         self.assert_left(f"{other}: enable the encryption: its API server does not encrypt", call, old)
 
+    @slow
     def test_a_rollback(self):
         call = self.last_call("rollback")
         newer = {"do": "report", "on": "w1", "patch": {"status": {"nodeInfo": {"kubeletVersion": NEW}}}}

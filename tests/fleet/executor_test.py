@@ -1,5 +1,6 @@
 """What the executor does for every command: order, refusals, cordons, locks, versions and the history."""
 
+from extent import slow
 from fleet.cases import BACKUP, CASES, back_up_and_write
 from fleet.laws import leftovers
 from fleet.simulation import APPLY, NEW, FleetTest, command, kill_driver, lose_machine, meanwhile
@@ -86,6 +87,7 @@ class Refusals(FleetTest):
         for words in (("reboot",), ("reset",), ("certs", "rotate-ca", "all")):
             self.assertIn("aborted", self.refused(*words))
 
+    @slow
     def test_a_machine_of_another_cluster_is_refused(self):
         self.fleet.add("w3", "worker")
         self.fleet.run("init", "--kubernetes-version", self.fleet.cluster["kubernetesVersion"], on="w3").check()
@@ -134,6 +136,7 @@ class Quorum(FleetTest):
 
 
 class Cordons(FleetTest):
+    @slow
     def test_a_users_cordon_outlasts_every_drain(self):
         self.fleet.api("/api/v1/nodes/w1", "PATCH", {"spec": {"unschedulable": True}})
         self.fleet.cluster["kubernetesVersion"] = NEW

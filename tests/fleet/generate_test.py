@@ -2,6 +2,7 @@
 
 import yaml
 
+from extent import slow
 from fleet.simulation import APPLY, FILE, OLD, FleetTest, Run, blank_fleet, command
 
 ADDRESSES = [f"10.0.1.{number}" for number in range(1, 6)]
@@ -54,6 +55,7 @@ class Generate(FleetTest):
         self.assertEqual(chosen, ["cri-o", "calico", {"systems": ["debian-12/amd64"]}, True])
         self.assertIn("use vxlan, bridge, calico", self.generate("--pod-network=cilium", ADDRESSES[0]).remedy)
 
+    @slow
     def test_a_small_disk_gets_its_exception_with_a_warning_and_only_a_control_plane_needs_one(self):
         self.fleet.request(do="set", on="w1", disk_bytes=10**10)
         self.assertNotIn("ignorePreflightErrors", self.generate(ADDRESSES[0], ADDRESSES[3]).check().out)

@@ -1,5 +1,6 @@
 """Clusters that people have left half way: apply names the cause, and its remedy works."""
 
+from extent import slow
 from fleet import inherited_test
 from fleet.cases import versions
 from fleet.simulation import APPLY, NEW, OLD, small_fleet
@@ -28,6 +29,7 @@ class HalfDone(inherited_test.Inherited):
         self.fleet.wait(60)
         self.fleet.run("status", on="c1")  # which collects the simulator's complaints about that
 
+    @slow
     def test_the_control_plane_catches_up_with_a_kubelet_that_is_two_minor_versions_ahead(self):
         for name in ("w1", "c1"):
             with self.subTest(name), self.fleet.scenario():

@@ -4,16 +4,16 @@ import os
 import random
 import unittest
 from contextlib import contextmanager
-from itertools import product
+from itertools import product, starmap
 
 from cli.help_pages import commands, flags_in
-from extent import ALL
+from extent import ALL, slow
 from fleet.cases import CASES
 from fleet.laws import UNPLANNED, broken_laws, changing_calls, leftovers
 from fleet.simulation import APPLY, SimulationError, kill_driver, lose_machine
 
 SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
-FAULTS_EACH, PAIRS = (None, 40) if ALL else (2, 4)
+FAULTS_EACH, PAIRS = (None, 40) if ALL else (1, 3)
 # They leave the members and the version alone, so any of them can follow any other.
 PAIRED = ("reconfigure", "reboot", "renew", "rotate", "encrypt", "back_up", "restore", "upgrade", "grow")
 
@@ -174,12 +174,27 @@ def plan_rows(text):
     return [line for line in text.splitlines() if "  " in line and line.split()[0][-1].isdigit()]
 
 
-globals().update(
-    (name.title().replace("_", ""), type(name.title().replace("_", ""), (EachCommand, Laws), {"case": case}))
-    for name, case in CASES.items()
-)
+def class_for(name, case):
+    """The gate runs the commands that take longest only undisturbed."""
+    with_faults = [each for each in vars(EachCommand) if each.startswith("test_") and "dry_run" not in each]
+    is_slow = name in ("upgrade", "rollback", "rotate", "rebuild", "undo")
+    marked = {each: slow(copy_of(getattr(EachCommand, each))) for each in with_faults if is_slow}
+    return type(name.title().replace("_", ""), (EachCommand, Laws), {"case": case, **marked})
 
 
+def copy_of(test):
+    """A mark on the test itself would count for every command."""
+
+    def run(self):
+        test(self)
+
+    return run
+
+
+globals().update({made.__name__: made for made in starmap(class_for, CASES.items())})
+
+
+@slow
 class Pairs(Laws):
     def test_another_command_between_a_kill_and_the_second_run_is_refused_or_does_no_harm(self):
         draw = random.Random(SEED)

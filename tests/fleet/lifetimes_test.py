@@ -2,6 +2,7 @@
 
 import json
 
+from extent import slow
 from fleet.simulation import APPLY, NEW, Fleet, FleetTest, blank_fleet
 
 
@@ -13,6 +14,7 @@ def expiry_dates(fleet: Fleet) -> dict[str, str]:
 class LongLivedCertificates(FleetTest):
     start = staticmethod(blank_fleet)
 
+    @slow
     def test_they_keep_their_expiry_dates_until_the_user_asks(self):
         lifetimes = {"certificateValidityPeriod": "78840h", "caCertificateValidityPeriod": "262800h"}
         usual = self.fleet.cluster

@@ -6,6 +6,7 @@ import re
 import jsonschema
 import yaml
 
+from extent import slow
 from fleet.laws import leftovers
 from fleet.simulation import APPLY, NEW, OLD, FleetTest, blank_fleet, kill_driver
 from kclab.settings import REPOSITORY
@@ -125,6 +126,7 @@ class Hooks(FleetTest):
     def rounds(self, *workers):
         return [line.format(name) for name in workers for line in self.ROUND]
 
+    @slow
     def test_they_surround_each_drain_of_a_reboot_an_upgrade_and_its_rollback(self):
         dry = self.fleet.run(*REBOOT, "--dry-run").check()
         self.assertRegex(dry.out, r"w1 +run the hook balancer locally.*\nw1 +drain, reboot\nw1 +run the hook ceph")

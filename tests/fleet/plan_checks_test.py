@@ -1,5 +1,6 @@
 """The plan of `apply` shows all that the nodes' checks know."""
 
+from extent import slow
 from fleet.restart_test import DROP_IN, REMOVED_GATE, RENEWAL, Restarts
 from fleet.simulation import APPLY, NEW, small_fleet
 from fleet.upgrade_path_test import KUBELET_CONFIG, append, old_fleet
@@ -75,6 +76,7 @@ class OneStep(PlanChecks):
 class FromTheOldestVersion(PlanChecks):
     start = staticmethod(old_fleet)
 
+    @slow
     def test_the_cluster_is_checked_although_a_setting_or_a_renewal_comes_first(self):
         self.fleet.cluster["kubernetesVersion"] = "v1.30.3"
         self.fleet.run(*APPLY).check()

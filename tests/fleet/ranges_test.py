@@ -2,6 +2,7 @@
 
 import re
 
+from extent import slow
 from fleet import inherited_test
 from fleet.simulation import APPLY, NEW, OLD, FleetTest, blank_fleet
 
@@ -45,6 +46,7 @@ class ExistingCluster(inherited_test.Inherited):
             self.fleet.run("init", "phase", "control-plane", "all", on=name).check()
         self.fleet.wait(60)
 
+    @slow
     def test_it_is_printed_extended_reconfigured_and_upgraded(self):
         text = self.assert_printed("^$", has="(?s)podSubnet: 10.0.0.0/8.*serviceSubnet: 10.96.0.0/11")
         for name, role in (("c4", "control-plane"), ("w3", "worker")):

@@ -3,6 +3,7 @@
 import json
 from functools import cache
 
+from extent import slow
 from fleet.cases import CONTROL_PLANES, MARKER, RESTORE, back_up_and_write, replace_control_planes, upgrade
 from fleet.simulation import APPLY, NEW, Fleet, FleetTest, small_fleet
 
@@ -18,6 +19,7 @@ def replace_with(fleet, names):
 
 
 class Rebuild(FleetTest):
+    @slow
     def test_right_after_an_upgrade_the_new_version_comes_back(self):
         upgrade(self.fleet)
         self.fleet.cluster["kubernetesVersion"] = self.fleet.first_version = NEW
@@ -26,6 +28,7 @@ class Rebuild(FleetTest):
         self.assertIn(f"kube-apiserver:{NEW}", json.dumps(self.fleet.machines()["n2"]))
         self.assertEqual(self.fleet.run(*APPLY).check().actions(), [])
 
+    @slow
     def test_a_token_that_was_deleted_after_the_backup_does_not_come_back(self):
         self.fleet.run("token", "create", "abcdef.0123456789abcdef", on="c1", user="root").check()
         replace_control_planes(self.fleet)
@@ -94,6 +97,7 @@ class WorkerOff(FleetTest):
         self.assertIn("the same command", run.error)
         self.fleet.api(MARKER.rpartition("/")[0], "POST", {"metadata": {"name": MARKER.rpartition("/")[2]}})
 
+    @slow
     def test_either_command_brings_it_to_the_new_address_and_keeps_what_was_written_since(self):
         self.restore_and_write()
         for words in (RESTORE, APPLY):

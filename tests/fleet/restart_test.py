@@ -5,6 +5,7 @@ import json
 import re
 from types import SimpleNamespace
 
+from extent import slow
 from fleet.simulation import APPLY, FILE, NEW, FleetTest
 from fleet.upgrade_path_test import old_fleet
 from live.ended import ended
@@ -57,6 +58,7 @@ class ExpiredCertificate(Restarts):
         self.fleet.run("certs", "renew", "etcd-server", "apiserver", on="c1").check()
         self.assertEqual(self.fleet.changes()["c1"].count("kubelet"), before)
 
+    @slow
     def test_apply_renews_it_before_an_upgrade(self):
         for name in ("c1", "w1"):
             self.embed_expired_certificate(name)
@@ -130,6 +132,7 @@ class OwnLayouts(Restarts):
         self.fleet.write(name, self.UNIT, "[Service]\nEnvironmentFile=-/etc/kubernetes/kubelet.env\n")
         self.fleet.write(name, "/etc/kubernetes/kubelet.env", f'KUBELET_ARGS="{flags}"\n')
 
+    @slow
     def test_a_unit_with_its_own_command_line_gets_no_drop_in_that_replaces_it(self):
         drop_in = "/etc/systemd/system/kubelet.service.d/10-kcluster.conf"
         for folder in ("/etc", "/usr/lib", "/lib"):
@@ -144,6 +147,7 @@ class OwnLayouts(Restarts):
         self.let_kubelet_run("w1", "/usr/bin/kubelet")
         self.assertRegex(self.fleet.run(*APPLY, "--dry-run").check().out, f"w1 +download the kubelet {NEW}")
 
+    @slow
     def test_a_kubelet_of_no_package_is_refused_by_the_dry_run_of_a_rollback_too(self):
         self.fleet.run(*APPLY).check()
         self.fleet.write("w1", "/usr/local/bin/kubelet", "a program", 0o755)
@@ -180,6 +184,7 @@ class Flags(Restarts):
         super().setUp()
         self.fleet.cluster["kubernetesVersion"] = NEW
 
+    @slow
     def test_a_removed_gate_in_a_drop_in_stops_the_upgrade_until_it_is_taken_out(self):
         for flag in (f"--feature-gates={REMOVED_GATE}=true", f"--feature-gates '{REMOVED_GATE}=true'"):
             self.fleet.write("w2", DROP_IN, f'[Service]\nEnvironment="KUBELET_EXTRA_ARGS={flag}"\n')

@@ -3,6 +3,7 @@
 import json
 import re
 
+from extent import slow
 from fleet.cases import CASES, RESTORE, back_up_and_write
 from fleet.simulation import APPLY, NEW, Fleet, FleetTest, kill_driver
 from kclab.settings import REPOSITORY
@@ -15,6 +16,7 @@ class Cordons(FleetTest):
     def is_cordoned(self, name):
         return self.fleet.nodes()[name]["spec"].get("unschedulable", False)
 
+    @slow
     def test_a_users_cordon_after_a_failed_drain_outlasts_the_upgrade(self):
         self.fleet.run(*UPGRADE, on="c1").check()
         for number in (1, 2):
@@ -27,6 +29,7 @@ class Cordons(FleetTest):
         self.assertEqual(self.fleet.run(*APPLY, "--workload-timeout=0").exit, 0)
         self.assertEqual([name for name in self.fleet.names if self.is_cordoned(name)], ["c2"])
 
+    @slow
     def test_an_upgrade_does_not_evict_a_pod_that_has_come_back_to_the_drained_node(self):
         self.fleet.cluster["kubernetesVersion"] = NEW
         owners = [{"kind": "Job", "name": "operator", "uid": "operator", "controller": True}]

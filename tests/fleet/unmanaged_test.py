@@ -2,6 +2,7 @@
 
 import json
 
+from extent import slow
 from fleet.simulation import APPLY, NEW, OLD, FleetTest
 
 
@@ -14,6 +15,7 @@ class UnmanagedWorker(FleetTest):
     def kubelets(self):
         return {name: node["status"]["nodeInfo"]["kubeletVersion"] for name, node in self.fleet.nodes().items()}
 
+    @slow
     def test_the_refusal_of_an_upgrade_names_the_label_which_leaves_it_out(self):
         self.fleet.drop("w1")
         self.fleet.cluster["kubernetesVersion"] = NEW

@@ -3,9 +3,10 @@
 import json
 import random
 import re
+import unittest
 from functools import cache
 
-from extent import ALL
+from extent import long, slow
 from fleet.cases import versions
 from fleet.laws import broken_laws, changing_calls, leftovers
 from fleet.laws_test import SEED, naming
@@ -76,13 +77,14 @@ class Path(FleetTest):
         self.assertNotRegex(self.fleet.read("w1", "/var/lib/kubelet/kubeadm-flags.env"), "pod-infra|runtime-endpoint")
         self.assertIn("no changes", self.fleet.run(*APPLY).check().out)
 
+    @long
     def test_after_a_fault_at_any_step_a_second_run_finishes(self):
         with self.fleet.scenario():
             calls = [call for call in changing_calls(self.fleet.run(*APPLY)) if call[1].startswith("step")]
         calls = sorted(call for call in calls if call[0] not in ("c3", "w2"))
         draw = random.Random(SEED)  # each fault costs eight upgrades, so a step gets only one of the two kinds
         faults = [draw.choice([kill_driver(call), lose_machine(call, call[0])]) for call in calls]
-        for fault in faults if ALL else draw.sample(faults, 3):
+        for fault in faults:
             with naming(fault), self.fleet.scenario():
                 first = self.fleet.run(*APPLY, fault=fault)
                 self.assertEqual((first.struck, broken_laws(first)), (True, []))
@@ -90,6 +92,7 @@ class Path(FleetTest):
                 self.assertEqual(broken_laws(self.fleet.run(*APPLY).check()), [])
                 self.assertEqual((versions(self.fleet), leftovers(self.fleet)), ({NEWEST}, []))
 
+    @slow
     def test_a_failure_stops_at_the_last_good_version_and_the_first_backup_outlasts_the_path(self):
         phase = {"apiVersion": "kcluster.dev/v1alpha1", "kind": "Phase", "name": "probe", "command": ["upgrade apply"]}
         self.fleet.write("c1", "/etc/kcluster/phases.d/a.yaml", json.dumps(phase | {"after": "addon", "run": "probe"}))
@@ -103,6 +106,7 @@ class Path(FleetTest):
         self.fleet.run(*APPLY).check()
         self.assertEqual(sum(self.backups().values()), 3)
 
+    @slow
     def test_a_rollback_undoes_the_last_step_and_kubeadm_can_read_what_is_stored(self):
         self.fleet.cluster["kubernetesVersion"] = "v1.31.4"
         self.fleet.run(*APPLY).check()
@@ -116,6 +120,7 @@ class Path(FleetTest):
         stored = self.fleet.api(STORED)["data"]["ClusterConfiguration"]
         self.assertRegex(stored, "(?s)\n    encryption-provider-config: /.*kubeadm.k8s.io/v1beta3")
 
+    @slow
     def test_settings_that_a_later_version_lacks_are_refused_and_their_removal_comes_first(self):
         self.fleet.cluster["apiServer"] = {"extraArgs": [{"name": "feature-gates", "value": "SidecarContainers=true"}]}
         self.assertIn("SidecarContainers was removed in v1.37", self.refused(*APPLY))
@@ -185,6 +190,7 @@ class Path(FleetTest):
         self.fleet.fail_program("w2: bash ./input v1.35.12")
         self.assertIn("w2: exit code 1", self.refused(*APPLY, "--dry-run"))
 
+    @slow
     def test_so_is_that_of_a_single_step_and_of_its_rollback(self):
         self.fleet.cluster["kubernetesVersion"] = "v1.30.3"
         self.fleet.fail_program("w2: bash ./input v1.30.3", times=1)
@@ -193,6 +199,7 @@ class Path(FleetTest):
         self.fleet.fail_program(f"w1: bash ./input {OLDEST}")
         self.assertIn("w1: exit code 1", self.refused("upgrade", "rollback", "--dry-run"))
 
+    @slow
     def test_a_system_that_apply_would_not_set_up_is_upgraded(self):
         self.fleet.fail_program("w1: bash -c . ./input && require_system", output="this is ubuntu 20.04")
         self.fleet.cluster["kubernetesVersion"] = "v1.31.4"
@@ -208,6 +215,7 @@ class Path(FleetTest):
         self.fleet.file["install"] = "nothing"
         self.assertRegex(self.refused(*APPLY), "(?s)skips a minor version.*apply v1.30 first")
 
+    @slow
     def test_a_kubelets_own_settings_stay_and_the_plan_names_what_cannot(self):
         append(self.fleet, "w1", KUBELET_CONFIG, "maxPods: 250\nfeatureGates: {SidecarContainers: true}\n")
         warnings = self.fleet.run(*APPLY, "--dry-run").check().events("warning")
@@ -223,6 +231,7 @@ class Path(FleetTest):
         )
         self.assertEqual([step["etcdFirst"] for step in target["path"] if step["etcdFirst"]], ["3.5.32-0", "3.6.11-0"])
 
+    @slow
     def test_cri_o_follows_each_kubelet_there_and_back(self):
         set_runtime(self.fleet, "cri-o://1.29.1")
         self.fleet.cluster["kubernetesVersion"] = NEW
@@ -243,6 +252,7 @@ class NewClusters(FleetTest):
 
 
 class PatchesWithoutDrains(FleetTest):
+    @slow
     def test_only_the_other_containers_that_restart_with_the_control_plane_are_named(self):
         self.fleet.request(do="set", on="w1", has_operator=True)
         self.fleet.file["drainForPatches"] = False
@@ -259,6 +269,7 @@ class Runtimes(FleetTest):
         super().setUp()
         set_runtime(self.fleet, "containerd://1.6.20~ds1")
 
+    @slow
     def test_containerd_stays_unless_the_file_asks(self):
         self.fleet.cluster["kubernetesVersion"] = NEW
         self.fleet.run(*APPLY).check()
@@ -275,6 +286,7 @@ class Runtimes(FleetTest):
         self.assertIn("./input v1.38.0-rc.0 --check", programs)
         self.assertNotIn("./input containerd", programs)
 
+    @slow
     def test_one_that_the_kubelet_does_not_report_is_reverted_before_the_kubelet_changes(self):
         self.fleet.file["containerdVersion"] = "2.2"
         self.fleet.cluster["kubernetesVersion"] = NEW
@@ -288,3 +300,13 @@ class Runtimes(FleetTest):
     def test_invalid_versions_in_the_file_are_refused(self):
         self.fleet.file |= {"containerdVersion": "new", "intermediateVersions": ["v1.33.1", "v1.33.2", "v1.20.0"]}
         self.assertRegex(self.refused(*APPLY), "(?s)containerdVersion.*v1.33 is listed twice.*v1.20.0")
+
+
+class OneStepWithEtcdFirst(unittest.TestCase):
+    def test_only_the_plan_by_hand_takes_that_for_an_obstacle(self):
+        fleet = Fleet(3, 0, NEW)
+        self.addCleanup(fleet.close)
+        fleet.run(*APPLY).check()
+        self.assertRegex(fleet.run("upgrade", "plan", NEWEST).check().out, rf"{NEWEST} +3\.6\.11-0")
+        by_hand = fleet.run("upgrade", "plan", NEWEST, on="c1")
+        self.assertEqual((by_hand.exit, "--etcd-image-tag 3.6.11-0" in by_hand.out), (2, True), by_hand.out)

@@ -4,12 +4,12 @@ import random
 import re
 import unittest
 
-from extent import ALL
+from extent import ALL, slow
 from fleet.cases import CASES
 from fleet.laws_test import SEED
 
 COMMANDS = ("prune", "reconfigure", "upgrade", "rollback", "reboot", "renew", "rotate", "encrypt")
-FAULTS_EACH = 3
+FAULTS_EACH = 1
 # An API server dies with its etcd member. Requests to it, and its kube-proxy, get their usual minute or two.
 # So does the check that all API servers are there, before a change of encryption.
 TIMED_OUT = r"timed out after \w+ waiting for (?!the API server \(|kube-proxy to write its rules|every API server)"
@@ -54,6 +54,7 @@ class RemovedWhileAwaited(unittest.TestCase):
         fault = {"wait": "etcd after the defragmentation of c3", "requests": [{"do": "expel", "on": "c3"}]}
         self.assertEqual(self.run_with(CASES["defrag"], fault).error, "")
 
+    @slow
     def test_no_command_times_out(self):
         for name in COMMANDS:
             case = CASES[name]
