@@ -1,18 +1,40 @@
 """Every command, by its effect. A new one fails tests/cli/laws_test.py until it is listed here, and one that changes
-a node or the cluster then runs under the laws of tests/live/laws_test.py."""
+a node or the cluster then runs under the laws of tests/live/laws_test.py. So the gate runs each on a real node."""
 
 from kclab.parts.chosen import CURRENT
 
+SMALL_IMAGE = "registry.k8s.io/example/tool:1"
 # They change neither a node's set-up nor the cluster; some fetch or write what they are asked for.
-ONLY_READ = """upgrade plan, upgrade diff, upgrade status, preflight, check, doctor, audit, etcd members,
-etcd status, etcd alarm list, etcd verify, etcd backups, etcd drill, etcd restore plan, virtual-ip check, token list,
-token generate, reconfigure plan, reconfigure status, certs check-expiration, certs generate-csr,
-certs certificate-key, encryption status, kubeconfig user, config generate, config validate, config migrate,
-config print machines-defaults, config print machines, config print schema,
-config print reset-defaults, config print upgrade-defaults,
-config print init-defaults, config print join-defaults, config images list, config images pull, config diff,
-etcd objects, bundle verify, completion bash, completion zsh, completion fish, history, man, etcd decrypt,
-version""".replace("\n", " ").split(", ")
+# tests/live/harmless_test.py runs each with these arguments.
+ONLY_READ = {
+    **dict.fromkeys(
+        """upgrade status, check, doctor, audit, etcd members, etcd status, etcd alarm list, virtual-ip check,
+token list, token generate, reconfigure status, certs check-expiration, certs certificate-key, encryption status,
+config print machines-defaults, config print machines, config print schema, config print reset-defaults,
+config print upgrade-defaults, config print init-defaults, config print join-defaults, config images list,
+config diff, completion bash, completion zsh, completion fish, history,
+version""".replace("\n", " ").split(", "),
+        "",
+    ),
+    "upgrade plan": CURRENT,
+    "upgrade diff": CURRENT,
+    "preflight": "--config /root/cluster.yaml",
+    "etcd verify": "/root/backup.tar",
+    "etcd backups": "/root/backups",
+    "etcd drill": "/root/backup.tar",
+    "etcd objects": "/root/backup.tar namespaces",
+    "etcd decrypt": "/root/backup.tar --to /srv/plain.tar",
+    "etcd restore plan": "/root/backup.tar --plan /srv/plan.json",
+    "reconfigure plan": "--set scheduler.extraArgs.v=3",
+    "certs generate-csr": "--config /root/cluster.yaml --cert-dir /srv/pki --kubeconfig-dir /srv/kubeconfigs",
+    "kubeconfig user": "--client-name ana",
+    "config images pull": f"--image {SMALL_IMAGE}",
+    "config generate": "ubuntu@cka-worker1",
+    "config validate": "--config /root/cluster.yaml",
+    "config migrate": "--old-config /root/cluster.yaml",
+    "bundle verify": "/srv/bundle.tar",
+    "man": "--output-dir /srv/man",
+}
 
 # Any other command must show in tests/unit/upgrade/rewriting_commands.cpp that it keeps what people have edited on a
 # control plane, unless one of these reasons holds.

@@ -9,11 +9,12 @@ from kclab.settings import REPOSITORY
 
 # These run one at a time. Two clusters of three control planes starve each other on two cores: health checks time out,
 # and leaders and the virtual IP keep moving.
-LARGE = """TwoSubnets VirtualIpOfThree ApplyTogetherLosingOne UpgradeOfThree ThreeControlPlanes
+LARGE = """TwoSubnets VirtualIpOfThree ApplyTogetherLosingOne WithoutEtcdsStep ThreeControlPlanes
 RestoreOfThree FromKubeadm LoadBalancer Recovery VirtualAddress ControlPlanes MaintenanceOfFive OldClusterOfThree
 LongLifeOfThree ReconfigureThree RecoveryOfFive Leaving RotateCaOfThree UpgradeBalanced UpgradeNodes UpkeepOfFour
 LabCommand Offline OfflineImages RevertOnThree""".split()
-ALONE = ["ApplyTogether"]  # no other lab runs beside these
+# No other lab runs beside these. Four idle nodes take most of a core, so a lab that slows them adds to their cost.
+ALONE = ["ApplyTogether", "HighAvailability"]
 ON_REQUEST = ["LongLife", "LongLifeOfThree", "EightGigabytes"]  # hours, or 40 GB of disk
 # They install the package, or load other libraries into the program that users get.
 OPTIMIZED = "OwnMachines FirstScreen Debian13 Debian13Swapped CalicoRecipe OldestLibraries Cka".split()
@@ -27,23 +28,26 @@ SixthReleaseData SixthReleaseSite""".split()
 # Further groups of the lab's components, and who needs them.
 PARTS = {
     "client": _TENANTS,
-    "containerd": ["BareAndOffline"],
+    "containerd": ["BareAndOffline", "Inherited"],
     "e2e": _KUBEADM_SUITE,
     "path": _OLD_CLUSTERS,
     "inherited": ["Inherited", "InheritedRestored"],
     "metrics-server": ["MetricsServer"],
     "addons": ["Curriculum", "NamedAddonsLater"],
+    "one-addon": ["EveryKey"],
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],
     FIRST_RELEASE: ["FirstRelease"],
-    **dict.fromkeys(PREBUILT, [*_RECORDED_ON_PREBUILT, "PatchWithoutDrains"]),
+    **dict.fromkeys(PREBUILT, _RECORDED_ON_PREBUILT),
 }
+# Where the others run two patch releases of the prebuilt Kubernetes, these run two of its minor versions.
+ACROSS_A_MINOR = ["HighAvailability", "WithoutEtcdsStep"]
 # They cross a minor version, name the newest one or need containerd 2, so the prebuilt Kubernetes will not do.
 NEWEST_ONLY = [
     *_TENANTS,
     *_KUBEADM_SUITE,
     *_OLD_CLUSTERS,
-    *"""PreRelease FirstRelease Debian13 Debian13Swapped CalicoRecipe UpgradeOfThree
+    *"""PreRelease FirstRelease Debian13 Debian13Swapped CalicoRecipe
 FilesThroughALife Recipes UpgradeBalanced UpgradeEtcdPatch UpgradePlan Upgrade
 Runtimes RuntimesTheOtherWay Cka WrongCgroupDriver RevertOnThree""".split(),
 ]

@@ -10,7 +10,6 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-import build_cache
 import durations
 import suites
 from extent import OPTIONAL
@@ -40,7 +39,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--minutes", type=float, help="start no job that would end later, by its last duration here")
     about = "the version for the live tests (default: the newest if it is in the cache; with --all, always)"
     parser.add_argument("--kubernetes", choices=(chosen.NEWEST, chosen.PREBUILT), help=about)
-    about = f"live, {', '.join(suites.SUITES)}; a live class; or FILE, FILE::CLASS, FILE::CLASS::TEST, FILE.cpp::CASE"
+    about = f"live, {', '.join(suites.SUITES)}; a live CLASS, or CLASS::WORD,... for its tests with one of the words"
+    about += "; FILE, FILE::CLASS, FILE::CLASS::TEST or FILE.cpp::CASE"
     parser.add_argument("names", nargs="*", metavar="JOB", help=about)
     options = parser.parse_intermixed_args()
     if options.minutes is not None and options.minutes <= 0:
@@ -50,12 +50,10 @@ def parse() -> argparse.Namespace:
     return options
 
 
-def choose(options: argparse.Namespace) -> tuple[dict[str, Suite], list[str]]:
-    """The jobs to run, and those of the gate that are left out because their caches are cold."""
-    names, cold = list(options.names), []
+def choose(options: argparse.Namespace) -> dict[str, Suite]:
+    names = list(options.names)
     if options.gate:
-        cold = [name for name, preset in suites.GATE_IF_WARM.items() if not build_cache.is_warm(preset)]
-        names += [*suites.GATE, *(name for name in suites.GATE_IF_WARM if name not in cold)]
+        names += suites.GATE
     elif not names:
         names = durations.longest_first(suites.everything()) if options.all else list(suites.QUICK)
     kubernetes = chosen.NEWEST if options.all else options.kubernetes or chosen.NAME
@@ -64,7 +62,7 @@ def choose(options: argparse.Namespace) -> tuple[dict[str, Suite], list[str]]:
         jobs |= {name: suites.skipped(suite, NO_NODES) for name, suite in jobs.items() if suite.needs_root}
     for used in sorted({suite.variables.get(chosen.VARIABLE, "") for suite in jobs.values()} - {""}):
         say(f"nodes run the {used} Kubernetes, {' and '.join(chosen.VERSIONS[used])}")
-    return jobs, cold
+    return jobs
 
 
 def install_packages(jobs: dict[str, Suite]) -> None:
@@ -107,14 +105,14 @@ def report(results: Results, notes: list[str]) -> None:
 
 
 def run(options: argparse.Namespace) -> int:
-    jobs, cold = choose(options)
+    jobs = choose(options)
     if options.gate or options.all:
         seed = os.environ.setdefault("KCLUSTER_SEED", seed_of_commit())
         say(f"faults are drawn with KCLUSTER_SEED={seed}")
     install_packages(jobs)
     scheduler = timed_scheduler(jobs, options.minutes)
     scheduler.run()
-    notes = [f"not run, because the cache of its build is cold: {name}" for name in cold]
+    notes = []
     if left := [name for name in jobs if name not in scheduler.results]:
         notes.append(f"not started: {', '.join(left) if len(left) < 20 else f'{len(left)} jobs'}")
     results = sum(scheduler.results.values(), Results())

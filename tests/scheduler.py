@@ -11,11 +11,10 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-import build_cache
 from extent import OPTIONAL
 from kclab.jobs import Job, build_parts, build_preset
 from kclab.parts import cache, groups
-from kclab.progress import say
+from kclab.progress import TIMELINE, say
 from live_classes import ALONE, LARGE
 from results import Results
 from suites import FIRST, JUNIT, NODES, TIMED, Suite
@@ -40,8 +39,10 @@ def needs(suite: Suite) -> list[Need]:
 
 
 def has_room(name: str, labs: list[str]) -> bool:
-    """Whether that job's nodes can run beside those of the others."""
-    together = [name, *labs]
+    """Whether that job's nodes can run beside those of the others. Two parts of a class would share a lab's name."""
+    together = [re.sub(r"^\S+\.py::|::.*", "", each) for each in (name, *labs)]
+    if together.count(together[0]) > 1:
+        return False
     if labs and any(each in ALONE for each in together):
         return False
     return len(together) <= LABS and sum(each in LARGE for each in together) <= 1
@@ -131,7 +132,12 @@ class Scheduler:
         junit.unlink(missing_ok=True)
         niceness = TEST_NICENESS if self._yields and suite.lane not in TIMED else 0
         argv = ["nice", "-n", str(niceness), *(word.replace(JUNIT, str(junit)) for word in suite.command)]
-        self._running[name] = Job(name, argv, self._file(name, ".log"), TEST_COUNT, suite.variables)
+        variables = dict(suite.variables)
+        if suite.lane == NODES:
+            timeline = self._file(name, ".timeline")
+            timeline.unlink(missing_ok=True)
+            variables[TIMELINE] = str(timeline)
+        self._running[name] = Job(name, argv, self._file(name, ".log"), TEST_COUNT, variables)
 
     def _collect(self) -> None:
         for key, job in list(self._running.items()):
@@ -148,8 +154,6 @@ class Scheduler:
                 continue
             self._errors[key] = f"{job.name} failed; see {job.log}\n{output}" if code else ""
             say(f"{job.name}: {f'failed; see {job.log}' if code else 'done'}")
-            if key.lane == BUILD and ":" not in key.name and not code:
-                build_cache.note(key.name)
 
     def _end(self, name: str, code: int, output: str, seconds: float) -> None:
         junit = self._file(name, ".xml")

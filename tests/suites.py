@@ -66,6 +66,7 @@ SUITES = {
     "lint": Suite(FIRST, pytest(f"{_STATIC}::Lint")),
     "cli": Suite("program", pytest("tests/cli"), PROGRAM),
     "fleet-once": Suite("program", pytest("tests/fleet/laws_test.py", "-k", "what_the_run_then_does"), _SIMULATOR),
+    "fleet-gate": Suite("program", pytest("tests/fleet", "-m", "not slow", *_ON_ALL_CORES), _SIMULATOR),
     "fleet": Suite("program", pytest("tests/fleet", *_ON_ALL_CORES), _SIMULATOR),
     "fleet-all": Suite(
         "program", pytest("--timeout=0", "tests/fleet", *_ON_ALL_CORES), _OPTIMIZED_SIMULATOR, (), _LONG | _OPTIMIZED
@@ -95,25 +96,28 @@ SUITES = {
     "hosts": Suite(NODES, pytest("--capture=no", "--timeout=0", "tests/hosts"), needs_root=True),
 }
 QUICK = ("architecture", "lab", "Journey", "cli", "fleet-once", "unit")
+# The live classes stand longest first, so that the labs end together.
 GATE = (
-    *("architecture", "lab", "lint", "cli", "fleet", "unit", "faults", "tidy"),
-    *("Laws", "LawsFromAFile", "Harmless", "RecoveryOfOne", "Journey"),
-    *("FirstReleaseData", "SecondReleaseData", "ThirdReleaseData"),
-    *("SecondReleaseSite", "ThirdReleaseSite", "FourthReleaseSite", "FifthReleaseSite", "SixthReleaseSite"),
+    *("architecture", "lab", "lint", "cli", "fleet-gate", "unit", "faults", "tidy"),
+    *("HighAvailability", "EveryKey", "ByHand", "SixthReleaseData", "Inherited", "Laws", "Journey", "Harmless"),
+    *("BareAndOffline", "SixthReleaseSite", "LawsFromAFile", "WithExternalEtcd", "OneMachine"),
+    *("OfflineCrio", "AlertRules"),
 )
-GATE_IF_WARM = {"sanitized": "dev", "packages": "release"}  # and the preset whose cache that is
 _ON_REQUEST = ("machine", "hosts", "conformance", *live_classes.ON_REQUEST)
 
 
 def everything() -> list[str]:
     """The jobs of --all. Of a suite that comes in several sizes, only the largest."""
-    smaller = {"fleet-once", *(name for name in SUITES if f"{name}-all" in SUITES)}
+    smaller = {"fleet-once", "fleet-gate", *(name for name in SUITES if f"{name}-all" in SUITES)}
     return [name for name in (*SUITES, *live_classes.files()) if name not in (*smaller, *_ON_REQUEST)]
 
 
 def _live_class(name: str, kubernetes: str) -> Suite:
     kubernetes = chosen.NEWEST if name in live_classes.NEWEST_ONLY else kubernetes
+    if kubernetes == chosen.PREBUILT and name in live_classes.ACROSS_A_MINOR:
+        kubernetes = chosen.PREBUILT_STEP
     parts = chosen.node_parts(*reversed(chosen.VERSIONS[kubernetes]))
+    parts += ["etcds-3.5"] if kubernetes == chosen.PREBUILT_STEP else []
     parts += [] if name in QUICK else ["etcd-tools"]
     parts += [group for group, users in live_classes.PARTS.items() if name in users]
     builds, variables = (RELEASE, _OPTIMIZED) if name in live_classes.OPTIMIZED else (PROGRAM, {})
@@ -130,10 +134,14 @@ def _unit_file(path: Path, case: str) -> Suite:
 
 
 def select(word: str, kubernetes: str = chosen.NAME) -> dict[str, Suite]:
-    """The jobs for a suite, a live class, FILE, FILE::CLASS or FILE::CLASS::TEST. Part of a job is named by `word`."""
+    """The jobs for a suite, a live class, CLASS::WORDS, FILE, FILE::CLASS or FILE::CLASS::TEST. Part of a job is
+    named by `word`."""
     if word in SUITES:
         return {word: SUITES[word]}
     file, _, inner = word.partition("::")
+    if inner and file in live_classes.files():
+        whole = _live_class(file, kubernetes)
+        return {word: replace(whole, command=(*whole.command, "-k", inner.replace(",", " or ")))}
     path = Path(file)
     if path.is_file() and path.parts[:2] == ("tests", "unit"):
         return {word: _unit_file(path, inner)}

@@ -57,7 +57,10 @@ class Scheduling(unittest.TestCase):
 
     def test_three_labs_run_at_once_and_only_one_of_them_is_large(self):
         self.assertTrue(has_room("TwoSubnets", ["Init", "Join"]))
-        self.assertFalse(has_room("Token", ["Init", "Join", "Reset"]))
+        self.assertFalse(has_room("Laws", ["Init", "Join", "Reset"]))
         self.assertFalse(has_room("TwoSubnets", ["RecoveryOfFive"]))
         self.assertTrue(has_room("ApplyTogether", []))
         self.assertFalse(has_room("ApplyTogether", ["Init"]) or has_room("Init", ["ApplyTogether"]))
+
+    def test_two_parts_of_one_class_do_not_run_at_once(self):
+        self.assertFalse(has_room("ByHand::Tokens", ["tests/live/by_hand_test.py::ByHand::test_the_last_member_stays"]))

@@ -1,5 +1,6 @@
 """Progress lines on standard error. No command stays quiet for ten seconds: it says what runs, and how far it is."""
 
+import os
 import sys
 import threading
 import time
@@ -7,6 +8,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 QUIET_LIMIT = 8.0  # seconds
+TIMELINE = "KCLUSTER_TIMELINE"  # the variable that names a file for the start and the duration of each activity
 
 _BEGAN = time.monotonic()
 _last_line = _BEGAN
@@ -18,6 +20,12 @@ def say(words: str) -> None:
     global _last_line
     _last_line = time.monotonic()
     print(f"[{_last_line - _BEGAN:6.1f}] {words}\n", end="", file=sys.stderr, flush=True)
+
+
+def add_to_timeline(what: str, began: float) -> None:
+    if file := os.environ.get(TIMELINE):
+        with open(file, "a") as timeline:
+            print(f"{began - _BEGAN:7.1f} {time.monotonic() - began:6.1f}  {what}", file=timeline)
 
 
 @contextmanager
@@ -33,6 +41,7 @@ def activity(what: str, detail: Callable[[], str] | None = None) -> Iterator[Non
         yield
     finally:
         del _running[owner]
+        add_to_timeline(what, began)
 
 
 def report_when_quiet(limit: float = QUIET_LIMIT) -> None:

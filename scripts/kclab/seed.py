@@ -8,7 +8,8 @@ from pathlib import Path
 
 from kclab import disks, warm
 from kclab.node import Node
-from kclab.parts.images import ETCD_STEP_ARCHIVE
+from kclab.parts.chosen import ETCD_STEP
+from kclab.parts.images import etcd_archive
 from kclab.settings import CACHE, PACKAGE
 from kclab.shell import LabError
 from kclab.systems import BUILT
@@ -54,7 +55,7 @@ def bring_image(node: Node, version: str, name: str) -> None:
 
 def bring_etcd_step(node: Node) -> None:
     """The etcd that several control planes pass through on their way to the current version."""
-    _import(node, CACHE / ETCD_STEP_ARCHIVE)
+    _import(node, CACHE / etcd_archive(ETCD_STEP))
 
 
 def bring_archive(node: Node, archive: Path) -> None:

@@ -9,8 +9,8 @@ from cli.help_pages import commands, flags_in
 from command_effects import FROM_A_FILE, NOT_TRIED_ON_EDITS, ONLY_READ, RESTORE_STEPS, ROLLBACKS, SEQUENCE
 
 
-def is_run(command):
-    return any(f"{line.lstrip('!')} ".startswith(f"{command} ") for line in (*SEQUENCE, *FROM_A_FILE, *RESTORE_STEPS))
+def is_run(command, lines=(*SEQUENCE, *FROM_A_FILE, *RESTORE_STEPS)):
+    return any(f"{line.lstrip('!')} ".startswith(f"{command} ") for line in lines)
 
 
 class EveryCommand(unittest.TestCase):
@@ -22,6 +22,13 @@ class EveryCommand(unittest.TestCase):
     def test_it_only_reads_or_runs_under_the_laws(self):
         leaves = self.help.keys() - self.groups - {""}
         self.assertEqual({name for name in leaves if not is_run(name)}, set(ONLY_READ))
+
+    def test_no_other_is_only_refused_there(self):
+        succeeding = [line for line in (*SEQUENCE, *FROM_A_FILE) if not line.startswith("!")]
+        refused = {name for name in self.help.keys() - ONLY_READ.keys() - self.groups if name and is_run(name)}
+        refused = {name for name in refused if not is_run(name, (*succeeding, *RESTORE_STEPS))}
+        # They need a second machine, so tests/live/by_hand_test.py runs them.
+        self.assertEqual(refused, {"join", "node remove", "etcd remove-member"})
 
     def test_it_only_reads_or_is_tried_on_an_edited_control_plane_or_has_a_reason(self):
         table = Path(__file__).parents[1] / "unit/upgrade/rewriting_commands.cpp"

@@ -9,7 +9,7 @@ from pathlib import Path
 from kclab import web
 from kclab.balancer import ADDRESS as BALANCER
 from kclab.cluster import Cluster
-from kclab.parts.versions import ETCD_STEP
+from kclab.parts.chosen import ETCD_STEP
 from kclab.seed import bring_etcd_step
 from kclab.settings import CONTROL_PLANES, GATEWAY, KUBERNETES
 from kclab.systems import System

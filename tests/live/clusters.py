@@ -32,17 +32,19 @@ def booted(lab: Lab, name: str = CONTROL, version: str = KUBERNETES, system: Sys
     return node
 
 
-def unmade(test: Test, lab_name: str, tool: str = "kcluster", version: str = KUBERNETES) -> Cluster:
+def unmade(test: Test, lab_name: str, tool: str = "kcluster", version: str = KUBERNETES,
+           system: System = System()) -> Cluster:
     """Its first control plane has booted and has the tool, no more."""
     lab = own_lab(test, lab_name)
-    cluster = Cluster(lab, booted(lab, version=version), tool)
+    cluster = Cluster(lab, booted(lab, version=version, system=system), tool)
     cluster.equip(cluster.control)
     return cluster
 
 
-def made(test: Test, lab_name: str, tool: str = "kcluster", version: str = KUBERNETES) -> Cluster:
+def made(test: Test, lab_name: str, tool: str = "kcluster", version: str = KUBERNETES,
+         system: System = System()) -> Cluster:
     """Its first control plane stands."""
-    cluster = unmade(test, lab_name, tool, version)
+    cluster = unmade(test, lab_name, tool, version, system)
     if code := cluster.init(version):
         raise AssertionError(f"{tool} init ended with {code}")
     return cluster

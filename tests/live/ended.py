@@ -50,9 +50,10 @@ def ended(control: Node, name: str) -> tuple[bytes, bytes]:
         return (here / "crt").read_bytes(), (here / "key").read_bytes()
 
 
-def make_short_lived(control: Node, usual: bytes, *words: str) -> None:
-    """The certificates of a control plane that was made by that configuration end within 90 s."""
-    short = re.sub(rb"(?m)^kind: ClusterConfiguration$", rb"\g<0>\ncertificateValidityPeriod: 90s", usual)
+def make_short_lived(control: Node, usual: bytes, *words: str, lifetime: str = "90s") -> None:
+    """The certificates of a control plane that was made by that configuration end after that lifetime."""
+    short = re.sub(rb"(?m)^kind: ClusterConfiguration$", rb"\g<0>\ncertificateValidityPeriod: " + lifetime.encode(),
+                   usual)
     control.push(usual, USUAL)
     control.push(short, SHORT)
     control.exec(["kcluster", "certs", "renew", "all", "--config", SHORT, *words], timeout=240).check()

@@ -1,15 +1,23 @@
-"""Two laws over all commands: a dry run changes nothing, and a printed remedy is safe to paste."""
+"""Laws over all commands: a dry run changes nothing, nor does a command that only reads, and a printed remedy is safe
+to paste."""
 
 import json
 import re
 from pathlib import Path
 
 from cli.help_pages import commands, flags_in
-from kclab.settings import KUBERNETES
+from command_effects import ONLY_READ, SMALL_IMAGE
+from kclab.parts.images import WEB_ARCHIVE
+from kclab.parts.versions import RELEASES
+from kclab.settings import CACHE, KUBERNETES
 from kclab.shell import wait
+from kclab.systems import System
 from live.changes import kcluster, sh
 from live.clusters import booted
+from live.internet import Internet
 from live.sequences import ETCDCTL, MANIFESTS, Sequences, bring_etcd_tools
+from released.recording import Recording
+from servers import registry
 
 SOURCES = Path(__file__).resolve().parents[2]
 SET = "--set apiServer.extraArgs.etcd-compaction-interval=0"  # so that only a command could compact
@@ -64,12 +72,13 @@ MODES = {
 }  # fmt: skip
 FILES = """find /etc /root /var/lib/kcluster /var/lib/kubelet/*.yaml /var/lib/kubelet/*.env ! -name '*.lock' \
     ! -path '/root/.kube/*' \\( -type f -printf '%M %p %s %T@\\n' -o -printf '%M %p %l\\n' \\) 2>/dev/null | sort
-ls /var/lib/etcd 2>/dev/null; pgrep -x 'etcd|kube-apiserver|kube-scheduler'
+ls /var/lib/etcd 2>/dev/null; pgrep -lf '^[a-z/]*(etcd|kube-apiserver|kube-scheduler) '
 systemctl list-unit-files --no-legend 'kcluster*' 'keepalived*'; systemctl is-enabled kubelet; ip -br -4 address"""
 # What a cluster writes by itself at any time. Of nodes and workloads, the specification is compared instead.
 RESTLESS = re.compile(
     r"/registry/(\w*leases|events|minions|pods|\w*sets|deployments|endpointslices|services/endpoints)/"
 )
+OWN_NOTES = r" /var/lib/kcluster/last-\w+\.json "
 SPECIFICATIONS = "jsonpath={range .items[*]}{.metadata.uid}{.metadata.labels}{.spec}{'\\n'}{end}"
 
 
@@ -105,19 +114,27 @@ def stored_objects(cluster):
 class Harmless(Sequences):
     @classmethod
     def setUpClass(cls):
-        cls.one_control_plane("liveharmless")
+        cls.one_control_plane("liveharmless", system=System(ssh=True))
         sh(cls.control, f"kcluster encryption enable; kcluster reconfigure apply --yes {SET}")
         sh(cls.control, "kcluster token create abcdef.0123456789abcdef; kcluster etcd backup /root/backup.tar")
         sh(cls.control, "mkdir /root/backups; cp /root/backup.tar /root/backups/kcluster-20260101T000000Z.tar")
+        cls.new_machine = booted(cls.cluster.lab, "cka-worker1", system=System(ssh=True))
         cls.cluster.wait_settled()
+
+    def setUp(self):
+        self.last_states = {}
 
     def state(self, node):
         return {*node.exec(["sh", "-c", FILES]).out.splitlines(), *stored_objects(self.cluster)}
 
-    def assert_changes_nothing(self, node, words, refused=False):
-        before = self.state(node)
+    def assert_changes_nothing(self, node, words, refused=False, except_for="$^"):
+        before = self.last_states.get(node.name) or self.state(node)
         done = kcluster(node, *words)
-        self.assertEqual(self.state(node), before)
+        after = self.last_states[node.name] = self.state(node)
+        gone, new = (
+            {each for each in lines if not re.search(except_for, each)} for lines in (before - after, after - before)
+        )
+        self.assertEqual({"gone": gone, "new": new}, {"gone": set(), "new": set()}, f"kcluster {' '.join(words[:3])}")
         self.assertEqual(not done.ok, refused, done.err)
 
     def test_1_every_command_with_a_dry_run_is_listed(self):
@@ -131,6 +148,20 @@ class Harmless(Sequences):
                     words = [*command.split(), *mode.lstrip("!").split(), "--dry-run"]
                     self.assert_changes_nothing(self.control, words, mode.startswith("!"))
 
+    def test_2b_a_command_that_only_reads_works_and_changes_nothing_but_its_own_notes(self):
+        self.control.push(Recording(type(self), RELEASES[-1]).directory / "restore/root/bundle.tar", "/srv/bundle.tar")
+        sh(
+            self.control,
+            "ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519; ssh-keyscan cka-worker1 >.ssh/known_hosts",
+        )
+        internet = Internet(self.addCleanup, self.cluster.lab, [self.control])
+        registry.publish_image(internet.served, CACHE / WEB_ARCHIVE, SMALL_IMAGE)
+        sh(self.control, "systemctl restart containerd")  # to read the certificate
+        self.new_machine.push(self.control.read("/root/.ssh/id_ed25519.pub"), "/home/ubuntu/.ssh/authorized_keys")
+        for command, arguments in ONLY_READ.items():
+            with self.subTest(command):
+                self.assert_changes_nothing(self.control, f"{command} {arguments}".split(), except_for=OWN_NOTES)
+
     def test_3_a_step_that_has_no_dry_run_refuses_that_of_its_parent(self):
         self.run_("etcd restore plan /root/backup.tar --plan /root/restore.json")
         for step in ("plan /root/backup.tar", "stop", "build /root/backup.tar", "start"):
@@ -139,7 +170,7 @@ class Harmless(Sequences):
                 self.assert_changes_nothing(self.control, words, refused=True)
 
     def test_4_a_dry_run_changes_nothing_on_a_new_machine(self):
-        node = booted(self.cluster.lab, "cka-worker1")
+        node = self.new_machine
         self.addCleanup(node.forget)
         self.cluster.equip(node)
         node.push(self.control.read("/root/backup.tar"), "/root/backup.tar", "0600")

@@ -4,7 +4,7 @@ import json
 import re
 import unittest
 
-from kclab.parts.versions import ENDED, ETCDS_ON_PATH, PREBUILT
+from kclab.parts.versions import CONTAINERD, ENDED, ETCDS_ON_PATH, PREBUILT
 from kclab.settings import CONTROL
 from kclab.shell import wait
 from live.changes import kcluster, sh
@@ -95,12 +95,17 @@ class Inherited(unittest.TestCase):
 
     def test_3_the_upgrade_changes_only_what_the_version_changes(self):
         before = self.settings()
+        tried = self.site.run("upgrade", "plan", NEXT, "--try", *FROM_FILE).check()
+        self.assertIn(f"on a copy, {NEXT} has started", tried.out)
+        self.site.publish_containerd()
+        self.site.add_line("Machines", 'containerdVersion: "2"')
         self.assertRegex(
             self.site.run("apply", *FROM_FILE, "--dry-run").check().err,
             r"(?s)keeps\s+coredns\s+livenessProbe.httpGet.port\s+8181",
         )
         self.site.apply("--skip-check")
         self.assertEqual(self.site.versions() | self.site.server_versions(), {NEXT})
+        self.assertEqual(self.site.versions("containerRuntimeVersion"), {f"containerd://{CONTAINERD}"})
         self.assertEqual(self.settings(), before)
         self.assertFalse(self.kubectl("get", *ANONYMOUS).ok)
         ports = "jsonpath={..livenessProbe.httpGet.port} {..readinessProbe.httpGet.port}"

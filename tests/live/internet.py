@@ -20,6 +20,7 @@ NAMES = (
     "download.docker.com",
     "registry.k8s.io",
     "raw.githubusercontent.com",
+    "login.example.org",
 )
 # For a node: Debian's packages then come from publish_debian() instead of its own disk.
 DEBIAN_FROM_SERVER = """/usr/local/lib/lab-modules; rm -r /srv/packages
@@ -50,7 +51,10 @@ class Internet:
 
     def introduce(self, node, resolving=True):
         node.push(self.certificate, "/usr/local/share/ca-certificates/lab.crt")
-        node.exec(["update-ca-certificates"]).check()
+        # update-ca-certificates would take seconds
+        node.exec(
+            ["sh", "-c", "cat /usr/local/share/ca-certificates/lab.crt >>/etc/ssl/certs/ca-certificates.crt"]
+        ).check()
         if resolving:
             node.exec(["sh", "-c", f"echo {GATEWAY} {' '.join(NAMES)} >>/etc/hosts"]).check()
 

@@ -16,9 +16,10 @@ from live.changes import kcluster, result, sh
 from live.clusters import booted, own_lab
 from live.life import Life
 from live.protected_site import FROM_FILE
-from live.ssh_site import Site
+from live.ssh_site import APPLY, Site
 
 WORKER = "cka-worker1"
+IS_PATCH = PREVIOUS.rpartition(".")[0] == CURRENT.rpartition(".")[0]
 AGENT = ("--namespace=stand-in-network", "daemonset/agent")
 LAST_WORDS = r"stand-in-network/agent-\w+\s+on\s+{}\s+fails:.*cannot\s+connect\s+to\s+the\s+datastore"
 DEFAULT_DENY = {
@@ -58,11 +59,6 @@ class Journey(Steps, Life):
         self.assertEqual(kubelets, [version] * 2)
         self.assertEqual(self.site.apply(), [])
 
-    def aim_at(self, version):
-        self.site.version = version
-        for node in self.site.nodes:
-            bring_programs(node, version)
-
     def test_0_generate_finds_the_machines_names_and_addresses(self):
         sh(self.site.laptop, f"printf 'Host second\\nHostName {self.worker.address}\\n' >>/root/.ssh/config")
         targets = (f"ubuntu@{self.control.address}", "ubuntu@second")
@@ -77,21 +73,33 @@ class Journey(Steps, Life):
         self.site.apply()
         self.assert_all_run(PREVIOUS)
 
+    def upgrade_without_drains(self):
+        for node in self.site.nodes:
+            web.serve(self.cluster, f"on-{node.name}", node)  # no drain would accept a pod without a controller
+        self.addCleanup(self.cluster.kubectl, "delete", "pods", "--all")
+        containers = ("get", "pods", "-o", "jsonpath={..containerID}")
+        before = self.cluster.read(*containers)
+        self.assertIn("no controller", self.site.refused("--dry-run"))
+        self.site.document["drainForPatches"] = False
+        self.assertIn("no controller", self.site.refused("--dry-run", "--drain-for-patches"))
+        done = self.site.run(*APPLY).check()
+        self.assertRegex(done.out, f"changed: {CONTROL}, {WORKER}: upgrade the kubelet .* no pod restarts")
+        self.assertNotIn("have stopped or restarted", done.err)
+        self.assertEqual(self.cluster.read(*containers), before)
+
     def test_4_upgrade(self):
         for node in self.site.nodes:
             bring_images(node, CURRENT)
-        self.aim_at(CURRENT)
-        self.site.apply()
+            bring_programs(node, CURRENT)
+        self.site.version = CURRENT
+        if IS_PATCH:
+            self.upgrade_without_drains()
+        else:
+            self.site.apply()
         self.assert_all_run(CURRENT)
-
-    def test_5_rollback(self):
-        self.aim_at(PREVIOUS)
-        self.site.run("upgrade", "rollback", *FROM_FILE, "--yes").check()
-        self.assert_all_run(PREVIOUS)
         self.assertIn("before", self.config_maps())
-        kcluster(self.control, "check", "--timeout=2m").check()
 
-    def test_6_reset(self):
+    def test_5_reset(self):
         self.site.run("reset", *FROM_FILE, "--yes").check()
         for node in self.site.nodes:
             self.assertEqual(sh(node, "find /etc/kubernetes -name '*.conf' -o -name '*.key'"), "")

@@ -2,6 +2,7 @@
 
 import json
 import re
+from contextlib import contextmanager
 
 from command_effects import FROM_A_FILE, RESTORE_STEPS, ROLLBACKS, SEQUENCE
 from kclab.parts.chosen import CURRENT, PREVIOUS
@@ -10,7 +11,7 @@ from kclab.settings import CONTROL
 from kclab.shell import say
 from live.changes import kcluster, sh
 from live.clusters import own_lab
-from live.sequences import MANIFESTS, Sequences
+from live.sequences import ETCDCTL, MANIFESTS, Sequences
 from live.ssh_site import Site
 
 FIRST_BACKUP = "/root/first.tar"
@@ -26,6 +27,16 @@ MINE = (
 NAMED_FILES = rf"find -L $(sed -n 's,^ *- --[a-z-]*=\(/.*\),\1,p' {MANIFESTS}/*.yaml) -maxdepth 0 -type f"
 SETTINGS = f"""grep -E -- '- --|image:|path: /' {MANIFESTS}/*.yaml
 find -L /etc/kubernetes/pki /etc/kubernetes/encryption /etc/kubernetes/*.conf -type f | xargs sha256sum"""
+
+
+@contextmanager
+def naming(line):
+    say(line)
+    try:
+        yield
+    except Exception as error:
+        error.add_note(f"at the step: kcluster {line}")
+        raise
 
 
 class UnderTheLaws(Sequences):
@@ -89,22 +100,36 @@ class Laws(UnderTheLaws):
         self.assertLessEqual(before ^ self.settings(), own_change if done.ok else set(), done.err)
         say(f"{line}: {'done' if done.ok else done.err}")
 
+    def run_a_change(self, line):
+        """Returns the settings that it has changed."""
+        before = self.settings()
+        words = [self.revision() if word == "REVISION" else word for word in line.lstrip("!").split()]
+        done = kcluster(self.control, *words)
+        self.assertEqual(done.ok, not line.startswith("!"), done.err)
+        self.await_api()
+        return before ^ self.settings()
+
+    def assert_etcd_has_only_ciphertext(self, expected):
+        stored = self.control.exec(
+            ["sh", "-c", f"{ETCDCTL} get /registry/secrets/ --prefix --print-value-only"]
+        ).check()
+        self.assertEqual((b"k8s:enc:secretbox:" in stored.raw, b"k8s\0" in stored.raw), (expected, not expected))
+
     def test_after_every_command(self):
+        self.store("before-the-encryption")
         self.create_what_can_be_lost()
+        self.assert_etcd_has_only_ciphertext(True)
         changes = {}
         *lines, reset = SEQUENCE
         for line in lines:
-            say(line)
-            if forward := next((ROLLBACKS[back] for back in ROLLBACKS if line.startswith(back)), None):
-                self.run_a_rollback(line, changes.pop(forward))
-            else:
-                before = self.settings()
-                words = [self.revision() if word == "REVISION" else word for word in line.lstrip("!").split()]
-                done = kcluster(self.control, *words)
-                self.assertEqual(done.ok, not line.startswith("!"), f"{line}: {done.err}")
-                self.await_api()
-                changes[" ".join(line.split()[:2])] = before ^ self.settings()
-            self.assert_the_laws_hold()
+            with naming(line):
+                if forward := next((ROLLBACKS[back] for back in ROLLBACKS if line.startswith(back)), None):
+                    self.run_a_rollback(line, changes.pop(forward))
+                else:
+                    changes[" ".join(line.split()[:2])] = self.run_a_change(line)
+                if line.startswith("encryption"):
+                    self.assert_etcd_has_only_ciphertext(line != "encryption disable")
+                self.assert_the_laws_hold()
         self.assertGreater(len(self.every_key), 1)
         self.run_(reset)
         self.assert_nothing_is_lost()
@@ -122,9 +147,9 @@ class LawsFromAFile(UnderTheLaws):
         site.document["podNetwork"] = "vxlan"
         site.write()
         for line in FROM_A_FILE:
-            say(line)
-            kcluster(site.laptop if "--file" in line else self.control, *line.split()).check()
-            self.assert_the_laws_hold()
+            with naming(line):
+                kcluster(site.laptop if "--file" in line else self.control, *line.split()).check()
+                self.assert_the_laws_hold()
         self.assertIn("--event-ttl=2h", "".join(self.settings()))
         self.store("later")
         printed = self.run_(f"etcd restore plan {FIRST_BACKUP} --plan /root/plan.json").out

@@ -4,7 +4,7 @@ import re
 import unittest
 
 from kclab.parts.chosen import CURRENT
-from kclab.parts.versions import ENDED, ETCD_OF, ETCDS_ON_PATH, FIRST_CLUSTER, PATH, PREBUILT
+from kclab.parts.versions import ENDED, ETCD_OF, FIRST_CLUSTER, PATH, PREBUILT
 from kclab.settings import CONTROL, CONTROL_PLANES
 from kclab.shell import wait
 from live.changes import kcluster, result, sh
@@ -106,16 +106,7 @@ class OldClusterOfThree(unittest.TestCase):
     def members(self):
         return [each["version"] for each in result(self.site.nodes[0], "etcd", "status")["etcd"]["members"]]
 
-    def test_1_the_step_to_etcd_3_6_is_rolled_back(self):
-        data = self.site.data()
-        self.site.aim_at(PREBUILT[1])
-        self.site.apply("--skip-check")
-        self.assertEqual(self.members(), [ETCD_OF[PREBUILT[1]]] * 3)
-        self.assertNotIn("changed since", self.site.run(*ROLLBACK).check().err)
-        self.assertEqual((self.members(), self.site.server_versions()), ([ETCDS_ON_PATH["3.5.32"]] * 3, {LAST}))
-        self.assertEqual(self.site.data(), data)
-
-    def test_2_one_apply_crosses_both_minors_and_loses_no_write(self):
+    def test_one_apply_crosses_both_minors_and_loses_no_write(self):
         data = self.site.data()
         self.site.aim_at(CURRENT)
         with self.site.writing("meanwhile") as acknowledged:

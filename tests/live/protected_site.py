@@ -15,6 +15,7 @@ from live.clusters import booted
 from live.ssh_site import FILE, Site
 
 PREFIX = "site"
+SPARE_FILE = "/root/spare.yaml"
 FROM_FILE = ["--file", FILE, "--accept-new-host-keys"]
 RESTORE = ["etcd", "restore", *FROM_FILE, "--yes"]
 WRITER = """for n in $(seq 9999); do [ -e enough ] && break
@@ -51,6 +52,13 @@ class ProtectedSite(Site):
     def drive(self, *words):
         self.write()
         return result(self.laptop, *words)
+
+    def write_spare_file(self, *lines):
+        """The same file, with its virtual IP and its bucket, but other machines."""
+        self.write()
+        own, separator, rest = self.laptop.read(FILE).decode().partition("\n---\n")
+        own = json.dumps(json.loads(own) | {"machines": list(lines)})
+        self.laptop.push((own + separator + rest).encode(), SPARE_FILE)
 
     def destroy(self, *names):
         """Their disks go with them; their lines stay in the file."""

@@ -3,7 +3,6 @@
 import json
 import re
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 
 import real_servers
 from kclab import web
@@ -360,14 +359,7 @@ class RecoveryOfFive(Recovering):
     def assert_pods_ran_on(self):
         self.assertEqual([sh(node, "pgrep -x web") for node in self.site.named("worker")], self.pods)
 
-    def test_1_the_control_planes_take_one_backup_between_them(self):
-        with ThreadPoolExecutor() as pool:
-            list(pool.map(lambda node: sh(node, TIMER), self.site.named("control-plane")))
-        (name,) = self.site.store.backups(PREFIX)
-        for node in self.site.named("control-plane"):
-            self.assertIn(name, result(node, "status")["backup"]["file"])
-
-    def test_2_a_restore_that_is_killed_ends_and_is_undone(self):
+    def test_1_a_restore_that_is_killed_ends_and_is_undone(self):
         """The simulated fleet kills both at every other step."""
         backed_up = self.back_up("first")
         latest = self.site.data()
@@ -380,21 +372,7 @@ class RecoveryOfFive(Recovering):
         self.assert_whole()
         self.assert_pods_ran_on()
 
-    def test_3_one_control_plane_is_replaced_only_on_the_users_word(self):
-        self.site.kubectl("label", "node", CONTROL, "rack=7")
-        with self.site.writing("one") as acknowledged:
-            self.site.destroy(CONTROL)
-            self.site.store.rclone("purge", f"store:{real_servers.BUCKET}/{PREFIX}").check()
-            sh(self.site.first.control, TIMER)
-            self.assertEqual(len(self.site.store.backups(PREFIX)), 1)
-            self.site.reinstall(CONTROL)
-            self.assert_all_name(f"kcluster apply -f {FILE} --replace {CONTROL}")
-            self.site.apply("--replace", CONTROL)
-        self.assertIn("rack=7", self.site.kubectl("get", "node", CONTROL, "--show-labels"))
-        self.assert_kept(acknowledged)
-        self.assert_whole()
-
-    def test_4_two_are_lost_and_the_third_has_every_acknowledged_write(self):
+    def test_2_two_are_lost_and_the_third_has_every_acknowledged_write(self):
         with self.site.writing("two") as acknowledged:
             pass
         older = self.site.drive("etcd", "backups", "--file", FILE)["backups"][-1]["file"]
@@ -415,31 +393,7 @@ class RecoveryOfFive(Recovering):
         self.assert_whole()
         self.assert_pods_ran_on()
 
-    def test_5_all_three_come_back_at_new_addresses_from_the_bucket_alone(self):
-        backed_up = self.back_up("third")
-        self.site.destroy(*CONTROL_PLANES)
-        for number, name in enumerate(CONTROL_PLANES):
-            self.site.reinstall(name, f"192.168.1.{31 + number}")
-        planned = self.site.drive(*RESTORE, "--dry-run")["plan"]
-        self.assertLessEqual(set(CONTROL_PLANES), {each["machine"] for each in planned})
-        for node in self.site.named("control-plane"):
-            sh(node, "test ! -e /etc/kubernetes/pki")
-        self.restore_killed_at(["restore the control plane", "share the virtual IP"])
-        self.site.drive(*RESTORE)
-        self.assertEqual(self.site.data(), backed_up)
-        self.assert_whole()
-        self.assert_pods_ran_on()
-
-    def test_5b_they_share_the_virtual_ip_and_go_on_without_its_holder(self):
-        (holder,) = self.site.holders()
-        self.site.lab.node(holder).kill()
-        other = self.site.first
-        wait("a write through the virtual IP", 120, lambda: other.kubectl("create", "configmap", "failover").ok, 2)
-        self.site.lab.node(holder).up()
-        self.site.forget_neighbours()
-        self.assert_whole()
-
-    def test_6_all_five_come_back_with_another_virtual_ip(self):
+    def test_3_all_five_come_back_with_another_virtual_ip(self):
         backed_up = self.back_up("fourth")
         self.site.destroy(*self.site.machines)
         for name in list(self.site.machines):
@@ -448,22 +402,4 @@ class RecoveryOfFive(Recovering):
         self.assertIn("to bring that cluster back instead", self.site.run(*APPLY, "--dry-run").err)
         self.site.drive(*RESTORE)
         self.assertEqual(self.site.data(), backed_up)
-        self.assert_whole()
-
-    def test_7_a_survivor_recovers_without_the_file(self):
-        data = self.site.data()
-        survivor, *lost = self.site.named("control-plane")
-        self.assertIn("has its quorum", kcluster(survivor, "etcd", "restore", "--from-member", "--force").err)
-        self.site.destroy(*(node.name for node in lost))
-        survivor.kill()
-        survivor.up()
-        self.site.forget_neighbours()
-        remedy = re.search(
-            "kcluster (etcd restore --from-member .*)", kcluster(survivor, "etcd", "restore", "--from-member").err
-        )
-        kcluster(survivor, *remedy[1].split(), "--force").check()
-        for node in lost:
-            del self.site.machines[node.name]
-        self.site.apply("--prune")
-        self.assertEqual(self.site.data(), data)
         self.assert_whole()

@@ -10,11 +10,10 @@ from kclab.settings import CONTROL
 from kclab.shell import wait
 from live.apply_together_test import ENCRYPTED
 from live.changes import kcluster, result, sh
-from live.protected_site import PREFIX
+from live.protected_site import PREFIX, SPARE_FILE
 from live.recovery_test import Recovering, webhook
-from live.ssh_site import FILE, VIRTUAL_IP
+from live.ssh_site import VIRTUAL_IP
 
-SPARE_FILE = "/root/spare.yaml"
 ON_SPARE = ["--file", SPARE_FILE, "--accept-new-host-keys"]
 RESTORE_ON_SPARE = ["etcd", "restore", *ON_SPARE, "--yes"]
 REHEARSE = [*RESTORE_ON_SPARE, "--rehearsal"]
@@ -59,13 +58,6 @@ class Rehearsal(Recovering):
             web.apply(site.first, item)
         wait("the worker's pod", 120, lambda: cls.worker.exec(["pgrep", "-x", "web"]).ok, 1)
 
-    def write_spare_file(self, *lines):
-        """The original's file, with its virtual IP and its bucket, but other machines."""
-        self.site.write()
-        own, separator, rest = self.site.laptop.read(FILE).decode().partition("\n---\n")
-        own = json.dumps(json.loads(own) | {"machines": list(lines)})
-        self.site.laptop.push((own + separator + rest).encode(), SPARE_FILE)
-
     def the_originals(self):
         config = json.loads(self.site.kubectl("config", "view", "--minify", "--raw", "-o", "json"))
         nodes = [each["metadata"]["uid"] for each in self.site.first.objects("nodes")]
@@ -84,15 +76,15 @@ class Rehearsal(Recovering):
             ([self.spare_line | {"name": CONTROL}], "has a node of this name"),
             ([self.spare_line, {"name": "off", "address": "192.168.1.31", "role": "worker"}], "cannot be reached"),
         ):
-            self.write_spare_file(*lines)
+            self.site.write_spare_file(*lines)
             self.assertIn(reason, kcluster(self.site.laptop, *REHEARSE).err)
         self.addCleanup(setattr, self.site, "settings", usual := self.site.settings)
         servers = f"extraArgs: [{{name: etcd-servers, value: 'https://{self.original.address}:2379'}}, "
         self.site.settings = usual.replace("extraArgs: [", servers)
-        self.write_spare_file(self.spare_line)
+        self.site.write_spare_file(self.spare_line)
         self.assertIn("would write to the original's etcd", kcluster(self.site.laptop, *REHEARSE).err)
         self.site.settings = usual
-        self.write_spare_file(self.spare_line)
+        self.site.write_spare_file(self.spare_line)
         self.assertIn("add --rehearsal", kcluster(self.site.laptop, *RESTORE_ON_SPARE).err)
         self.assertIn("no virtual IP", kcluster(self.site.laptop, *REHEARSE, "--dry-run").check().out)
         sh(self.spare, "test ! -e /etc/kubernetes/pki")
@@ -122,10 +114,10 @@ class Rehearsal(Recovering):
         self.assertIn("runs a rehearsal", kcluster(self.site.laptop, "etcd", "backup", *ON_SPARE).err)
         for again in (RESTORE_ON_SPARE, REHEARSE):
             self.assertIn(f"kcluster reset --file {SPARE_FILE}", kcluster(self.site.laptop, *again).err)
-        self.write_spare_file(self.spare_line, self.site.machines[CONTROL])
+        self.site.write_spare_file(self.spare_line, self.site.machines[CONTROL])
         for words in (["apply"], ["reset"]):
             self.assertIn("it runs a rehearsal, but", kcluster(self.site.laptop, *words, *ON_SPARE, "--yes").err)
-        self.write_spare_file(self.spare_line)
+        self.site.write_spare_file(self.spare_line)
         self.assertNotIn("kcluster-etcd-backup", sh(self.spare, "ls /etc/systemd/system"))
         kcluster(self.site.laptop, "reset", *ON_SPARE, "--yes").check()
         self.assertEqual(sh(self.spare, "find /etc/kubernetes /var/lib/kcluster /var/lib/etcd -type f || true"), "")
@@ -136,7 +128,7 @@ class Rehearsal(Recovering):
         self.site.await_health()
         self.back_up("second")
         second = self.site.reinstall("cka-control3", "192.168.1.31")
-        self.write_spare_file(self.spare_line, self.site.machines.pop(second.name))
+        self.site.write_spare_file(self.spare_line, self.site.machines.pop(second.name))
         before = self.the_originals()
         sh(self.original, "iptables -Z INPUT")
         done = kcluster(self.site.laptop, *REHEARSE, "--start-workloads").check()

@@ -6,123 +6,31 @@ import os
 import random
 import re
 import time
-import unittest
 
 from kclab.progress import say
-from kclab.settings import KUBERNETES, REPOSITORY
 from kclab.shell import wait
+from live.broken import (
+    ANSWERS,
+    ETCD,
+    IN_THE_GATE,
+    KUBECONFIG,
+    KUBELET,
+    MANAGER,
+    SCHEDULER,
+    SERVER,
+    Broken,
+    words_of,
+)
 from live.changes import Changes, kcluster, result, sh
-from live.clusters import booted, made
-from live.consoles import recipes
-from live.remedies import await_causes, await_health, diagnosis, paste, root_causes
-from terminal import on_terminal
+from live.remedies import await_causes, await_health, paste, root_causes
 
 SEED = int(os.environ.get("KCLUSTER_SEED", "1"))
 ROUNDS = int(os.environ.get("KCLUSTER_ROUNDS", "5"))
-MANIFESTS = "/etc/kubernetes/manifests"
-SERVER, ETCD = f"{MANIFESTS}/kube-apiserver.yaml", f"{MANIFESTS}/etcd.yaml"
-SCHEDULER, MANAGER = f"{MANIFESTS}/kube-scheduler.yaml", f"{MANIFESTS}/kube-controller-manager.yaml"
-KUBELET, KUBECONFIG = "/var/lib/kubelet/config.yaml", "/etc/kubernetes/kubelet.conf"
 CONTAINERD = "/etc/containerd/config.toml"
 KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf"
 DROP_IN = "/etc/systemd/system/kubelet.service.d/20-mine.conf"
 RECORD = "/var/lib/kcluster/last-healthy.json"
 RESTART = "systemctl daemon-reload; systemctl restart kubelet"
-# What the first cause of each fault in the guide has to name, in the guide's order.
-ANSWERS = (
-    rf"{SCHEDULER}:\d+ .*kube-schedular.*kube-scheduler",
-    rf"{MANAGER}:\d+ .*/etc/kubernets/.*/etc/kubernetes/",
-    rf"{SERVER}:\d+ .*:2380.*:2379",
-    rf"{SERVER}:\d+ .*64.*250m.*Pod admission denied",
-    rf"{KUBELET}:\d+ .*CA.crt.*ca.crt",
-    rf"{KUBECONFIG}:\d+ .*6553.*6443 does",
-    r"/etc/default/kubelet.*--max-pod",
-    r"CoreDNS is scaled to zero",
-    r"service/kube-dns:\d+ .*core-dns.*kube-dns",
-    r"DaemonSet kube-system/kube-proxy is missing",
-)
-
-
-def words_of(cause):
-    return " ".join([cause["subject"], cause["what"], *cause["evidence"]])
-
-
-class Broken(unittest.TestCase):
-    """The cluster works before and after each fault."""
-
-    @classmethod
-    def create_cluster(cls, lab):
-        cls.cluster = made(cls, lab)
-        cls.control, cls.worker = cls.cluster.control, booted(cls.cluster.lab, "cka-worker1")
-        cls.cluster.equip(cls.worker)
-        cls.cluster.join(cls.worker).check()
-        cls.cluster.connect()
-        cls.cluster.wait_settled()
-        sh(cls.control, "mkdir -p ~/.kube && cp --remove-destination /etc/kubernetes/admin.conf ~/.kube/config")
-        cls.works = True
-
-    def setUp(self):
-        if not self.works:
-            self.skipTest("the cluster did not recover from an earlier fault")
-
-    def assert_works(self):
-        type(self).works = False
-        await_health(self.control, self.worker)
-        type(self).works = True
-
-    def follow(self, node, says):
-        """Expects one cause that says this, and pastes its remedy."""
-        causes = await_causes(node)
-        say(f"{node.name}: {words_of(causes[0])}: {causes[0]['remedy']}")
-        try:
-            self.assertEqual(len(causes), 1, causes)
-            self.assertRegex(words_of(causes[0]), says)
-        finally:
-            type(self).works = False
-            done = paste(node, causes[0]["remedy"])
-            self.assert_works()
-        return done
-
-    def repair(self, node, breaking, says):
-        self.setUp()
-        sh(node, breaking)
-        return self.follow(node, says)
-
-
-class CkaFaults(Broken):
-    @classmethod
-    def setUpClass(cls):
-        cls.create_cluster("ckafaults")
-
-    def test_1_doctor_is_the_answer_key_for_the_faults_of_the_guide(self):
-        page = (REPOSITORY / "docs/guides/cka.md").read_text()
-        faults = recipes(page[page.index("## 10. Practise") : page.index("## Start again")])
-        for fault, answer in zip(faults, ANSWERS, strict=True):
-            with self.subTest(fault.title):
-                (command,) = fault.commands
-                self.repair(self.control if command.node == "cka-control" else self.worker, command.line, answer)
-        kcluster(self.control, "check", "--timeout=2m").check()
-
-    def test_2_a_command_on_the_wrong_node_names_the_right_one_and_changes_nothing(self):
-        files = "find /etc/kubernetes /var/lib/kubelet/config.yaml -type f | sort | xargs sha256sum"
-        before = sh(self.worker, files)
-        for line in ("join-command", "token list", f"upgrade apply {KUBERNETES}", "upgrade plan", "init", "check",
-                     "init phase kubeconfig", "etcd status", "encryption enable"):  # fmt: skip
-            with self.subTest(line):
-                done = kcluster(self.worker, *line.split())
-                self.assertRegex(done.err, rf"\Aerror: this node is a worker.*\n  try: .*{self.control.address}.*\n\Z")
-        self.assertEqual(sh(self.worker, files), before)
-
-    def test_3_the_callers_own_kubeconfig_is_a_cause(self):
-        other_ca = "$(base64 -w0 /etc/kubernetes/pki/etcd/ca.crt)"
-        sh(self.control, f'sed -i "s/authority-data: .*/authority-data: {other_ca}/" ~/.kube/config')
-        self.assertIn("cluster health: healthy", kcluster(self.control, "status").out)
-        self.follow(self.control, "/root/.kube/config kubectl cannot reach the cluster")
-        sh(self.control, "kubectl get nodes; rm -r ~/.kube")
-        self.assertEqual(on_terminal(self.control.command(["kcluster", "doctor"]))[0], 1)
-        (risk,) = (each for each in diagnosis(self.control)["risks"] if each["name"] == "no-user-kubeconfig")
-        paste(self.control, risk["remedy"])
-        sh(self.control, "kubectl get nodes")
 
 
 class EditedFiles(Broken):
@@ -194,6 +102,9 @@ class EditedObjects(Broken):
     @classmethod
     def setUpClass(cls):
         cls.create_cluster("editedobjects")
+
+    def test_0_doctor_is_the_answer_key_for_the_guides_other_faults(self):
+        self.repair_faults_of_the_guide(number for number in range(len(ANSWERS)) if number not in IN_THE_GATE)
 
     def assert_all_agree(self, says):
         status, check = kcluster(self.control, "status", "--exit-code"), kcluster(self.control, "check")

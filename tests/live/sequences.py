@@ -7,6 +7,7 @@ import time
 from kclab.parts import cache, versions
 from kclab.settings import KUBERNETES
 from kclab.shell import wait
+from kclab.systems import System
 from live.changes import Changes, kcluster, sh
 from live.clusters import made
 
@@ -22,8 +23,8 @@ def bring_etcd_tools(node):
 
 class Sequences(Changes):
     @classmethod
-    def one_control_plane(cls, lab, version=KUBERNETES):
-        cls.cluster = made(cls, lab, version=version)
+    def one_control_plane(cls, lab, version=KUBERNETES, system=System()):  # noqa: B008
+        cls.cluster = made(cls, lab, version=version, system=system)
         cls.control = cls.cluster.control
         bring_etcd_tools(cls.control)
         cls.cluster.wait_settled()

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from typing import IO
 
 from kclab import Node
+from kclab.progress import activity
 
 F_SETPIPE_SZ = 1031  # has a name in Python 3.10 and newer only
 Event = dict[str, str]
@@ -52,7 +53,7 @@ def strike(node: Node, argv: Sequence[str], moment: Moment, how: int = signal.SI
     The pipe holds one line: a program that has told an event cannot get further than to its next.
     `moment` may rest before it answers.
     """
-    with tempfile.TemporaryFile() as out:
+    with activity(f"{node.name}: {' '.join(argv[:3])}, to be struck"), tempfile.TemporaryFile() as out:
         program, lines = _start(node, argv, out)
         struck = Struck(0)
         due = True

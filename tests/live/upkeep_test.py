@@ -1,14 +1,11 @@
 """Certificates, keys and reboots of a whole cluster, each with one command from the file."""
 
-import base64
 import json
 import re
 import tempfile
 import unittest
 from contextlib import contextmanager
 from pathlib import Path
-
-import yaml
 
 import real_servers
 from kclab import web
@@ -58,30 +55,6 @@ class UpkeepOfTwo(Upkeep):
         cls.site.kubectl("create", "secret", "generic", "kept", "--from-literal=a=b")
         cls.data = cls.site.data()
 
-    def expiries(self):
-        """Of the certificates on disk, those that etcd and the API server serve, and the user's."""
-
-        def embedded(kubeconfig):
-            return base64.b64decode(yaml.safe_load(kubeconfig)["users"][0]["user"]["client-certificate-data"])
-
-        paths = sh(self.control, "find /etc/kubernetes/pki -name '*.crt' ! -name '*ca.crt'").split()
-        found = {path: self.control.read(path) for path in paths}
-        for name in ("admin", "super-admin", "controller-manager", "scheduler"):
-            found[name] = embedded(self.control.read(f"/etc/kubernetes/{name}.conf"))
-        for port in (2379, 6443):
-            found[port] = self.control.exec(["openssl", "s_client", "-connect", f"{self.control.address}:{port}"]).raw
-        found["user"] = embedded(self.site.laptop.read("/root/.kube/config"))
-        expiry = ["openssl", "x509", "-noout", "-enddate", "-dateopt", "iso_8601"]
-        return {name: run(expiry, pem).check().out for name, pem in found.items()}
-
-    def test_1_a_renewal_extends_every_certificate_also_the_served_ones_and_the_users(self):
-        before = self.expiries()
-        self.site.drive("certs", "renew", "all", *FROM_FILE)
-        after = self.expiries()
-        self.assertEqual((len(before), [name for name in before if after[name] <= before[name]]), (14, []))
-        self.assertEqual(self.site.data(), self.data)
-        self.assertEqual(len(self.site.drive("etcd", "defrag", *FROM_FILE)["defragmented"]), 1)
-
     def test_2_a_rotation_goes_on_after_a_kill_and_the_users_kubeconfig_follows(self):
         before = self.everywhere("/etc/kubernetes/pki/ca.crt")
         self.killed_at("apply stage trust", *ROTATE, "cluster")
@@ -105,31 +78,7 @@ class UpkeepOfTwo(Upkeep):
         self.assertTrue(kubelet_is_well(self.worker))
         self.assertEqual(sh(self.control, "kcluster token list -o jsonpath={.token}"), tokens)
 
-    def test_3_only_a_machine_that_needs_it_reboots(self):
-        self.assertIn("no machine needs a reboot", self.site.run(*REBOOT, "--if-needed").check().out)
-        sh(self.worker, "touch /run/reboot-required")
-        before = self.everywhere(BOOT_ID)
-        self.site.drive(*REBOOT, "--if-needed", "--dry-run")
-        self.assertEqual(self.cordoned(), [])
-        self.site.drive(*REBOOT, "--if-needed")
-        self.assertEqual([old == new for old, new in zip(before, self.everywhere(BOOT_ID), strict=True)], [True, False])
-        self.assertEqual(self.cordoned(), [])
-
-    def test_3b_the_guides_hooks_and_a_phase_run_real_programs(self):
-        _, hooks = re.findall(r"(?s)```yaml\n(.*?)```", (REPOSITORY / "docs/guides/own-phases.md").read_text())
-        self.site.document |= yaml.safe_load(hooks)
-        self.addCleanup(self.site.document.pop, "hooks")
-        self.site.laptop.push(b'#!/bin/sh\necho "$*" >>balancer.log\n', "/root/balancer", "0755")
-        healthy_at_last = b"#!/bin/sh\ncat >>/root/asked; [ $(wc -l </root/asked) = 2 ] && echo HEALTH_OK\n"
-        self.worker.push(healthy_at_last, "/usr/local/bin/ceph", "0755")
-        sh(self.worker, "touch /run/reboot-required")
-        self.site.drive(*REBOOT, "--if-needed")
-        self.assertEqual(sh(self.site.laptop, "cat /root/balancer.log"), f"disable {WORKER}\nenable {WORKER}\n")
-        self.assertEqual(
-            [json.loads(line)["when"] for line in sh(self.worker, "cat /root/asked").split()], ["afterReady"] * 2
-        )
-        self.assertRegex(self.site.run("history", *FROM_FILE).check().out, "all .*reboot -f +succeeded")
-
+    def test_3_a_users_phase_that_times_out_is_stopped(self):
         phase = "{apiVersion: kcluster.dev/v1alpha1, kind: Phase, name: slow, command: reset, before: cleanup-node, "
         sh(self.worker, "mkdir -p /etc/kcluster/phases.d")
         self.addCleanup(sh, self.worker, "rm -r /etc/kcluster/phases.d")

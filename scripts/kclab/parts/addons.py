@@ -64,6 +64,12 @@ def _manifests(module: str, version: str, repository: str, paths: list[str]) -> 
     return Part(f"manifests-{Path(repository).name}", tuple(outputs.values()), (RECIPE,), build)
 
 
+def metrics_server() -> Part:
+    program = others.metrics_server()
+    reference = f"registry.k8s.io/metrics-server/metrics-server:v{METRICS_SERVER}"
+    return _image(reference, program, program.outputs[0], "metrics-server")
+
+
 def parts() -> list[Part]:
     commands = {name: f"{_METALLB}/{name}" for name in ("controller", "speaker")}
     metallb = others.part(others.Source(f"metallb-{METALLB}", {_METALLB: f"v{METALLB}"}, commands))
@@ -71,15 +77,10 @@ def parts() -> list[Part]:
     local_path = others.part(
         others.Source(f"local-path-{LOCAL_PATH}", {_LOCAL_PATH: f"v{LOCAL_PATH}"}, {provisioner: _LOCAL_PATH})
     )
-    metrics, traefik = others.metrics_server(), _traefik()
+    traefik = _traefik()
     definitions = [f"config/crd/standard/gateway.networking.k8s.io_{kind}.yaml" for kind in _GATEWAY_KINDS]
     return [
-        _image(
-            f"registry.k8s.io/metrics-server/metrics-server:v{METRICS_SERVER}",
-            metrics,
-            metrics.outputs[0],
-            "metrics-server",
-        ),
+        metrics_server(),
         *(
             _image(f"quay.io/metallb/{name}:v{METALLB}", metallb, source, name)
             for name, source in zip(commands, metallb.outputs, strict=True)

@@ -8,11 +8,12 @@ import os
 from . import cache, kubernetes, prebuilt, versions
 
 VARIABLE = "KCLUSTER_KUBERNETES"
-NEWEST, PREBUILT, PREBUILT_MINOR = "newest", "prebuilt", "prebuilt-minor"
+NEWEST, PREBUILT, PREBUILT_STEP, PREBUILT_MINOR = "newest", "prebuilt", "prebuilt-step", "prebuilt-minor"
 # The versions before and after an upgrade.
 VERSIONS = {
     NEWEST: (versions.PREVIOUS, versions.CURRENT),
     PREBUILT: versions.PREBUILT,
+    PREBUILT_STEP: (versions.ENDED[-1], versions.PREBUILT[1]),  # like the newest, with a step of etcd between
     PREBUILT_MINOR: versions.ENDED[-2:],  # for the bench's upgrade; the next one needs a step of etcd first
 }
 
@@ -36,9 +37,11 @@ def for_a_new_lab() -> str:
 
 def node_parts(*kubernetes_versions: str) -> list[str]:
     """The groups of parts that nodes of these versions need. The prebuilt ones go with Debian's containerd."""
-    own_runtime = not set(kubernetes_versions) <= set(versions.PREBUILT)
+    own_runtime = set(kubernetes_versions).isdisjoint(versions.PREBUILT)
     return [*kubernetes_versions, "network", *(["containerd"] if own_runtime else [])]
 
 
 NAME = _choose(*VERSIONS[NEWEST])
 PREVIOUS, CURRENT = VERSIONS[NAME]
+# The tag of the etcd image that several members pass through between those two.
+ETCD_STEP = "3.5.32" if NAME == PREBUILT_STEP else versions.ETCD_STEP

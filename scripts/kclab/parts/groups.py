@@ -53,14 +53,17 @@ def path() -> list[Part]:
 
 def inherited() -> list[Part]:
     """The shortest way across a minor version that compiles no Kubernetes."""
-    steps = [part for tag, part in zip(ETCDS_ON_PATH, images.etcds_on_path()) if tag.startswith("3.5.")]
-    return [*(part for version in (ENDED[-1], *PREBUILT) for part in images.of(version)), steps[-1]]
+    return [*(part for version in (ENDED[-1], *PREBUILT) for part in images.of(version)), etcds_of_3_5()[-1]]
+
+
+def etcds_of_3_5() -> list[Part]:
+    """What kcluster takes on the way to etcd 3.6."""
+    return [part for tag, part in zip(ETCDS_ON_PATH, images.etcds_on_path()) if tag.startswith("3.5.")]
 
 
 def prebuilt_path() -> list[Part]:
     """Three minor versions that compile no Kubernetes."""
-    steps = [part for tag, part in zip(ETCDS_ON_PATH, images.etcds_on_path()) if tag.startswith("3.5.")]
-    return [*(part for version in (*ENDED[2:], PREBUILT[1]) for part in images.of(version)), *steps]
+    return [*(part for version in (*ENDED[2:], PREBUILT[1]) for part in images.of(version)), *etcds_of_3_5()]
 
 
 def etcds() -> list[Part]:
@@ -102,11 +105,12 @@ _GROUPS = {
     "core": core, "compare": compare, "etcds": etcds, "upgrade": upgrade, "all": everything,
     "minors": minors, "machine": machine, CURRENT: core, PREVIOUS: upgrade, FIRST_CLUSTER: first_release,
     **{version: partial(images.of, version) for version in (NEXT, *DOWNLOADED)}, "path": path,
-    "inherited": inherited, "prebuilt-path": prebuilt_path,
+    "inherited": inherited, "etcds-3.5": etcds_of_3_5, "prebuilt-path": prebuilt_path,
     **{commit: partial(release, commit) for commit in RELEASES},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
     "etcd-tools": lambda: [others.etcd()], "conformance": conformance.parts,
-    "addons": addons.parts, "e2e": lambda: [kubernetes.e2e_kubeadm(CURRENT)],
+    "addons": addons.parts, "one-addon": lambda: [addons.metrics_server()],
+    "e2e": lambda: [kubernetes.e2e_kubeadm(CURRENT)],
 }
 NAMES = tuple(_GROUPS)

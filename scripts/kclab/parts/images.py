@@ -21,7 +21,6 @@ CLIENT_ARCHIVE = "images/client.tar"
 CLIENT_TAG = "kclab.local/client:1"
 METRICS_ARCHIVE = "images/metrics-server.tar"
 METRICS_TAG = "kclab.local/metrics-server:1"
-ETCD_STEP_ARCHIVE = f"images/etcd-{ETCD_STEP}.tar"
 PROXY_ROOT = "image/proxy-root.tar"
 
 # What kube-proxy runs. The links stand for what update-alternatives does in a full system: the
@@ -74,13 +73,18 @@ def metrics_server() -> Part:
     return _alone("metrics-server", others.metrics_server(), METRICS_ARCHIVE, METRICS_TAG)
 
 
+def etcd_archive(tag: str) -> str:
+    """Of an etcd that upgrades pass through."""
+    return f"images/etcd-{tag}.tar"
+
+
 def etcd_step() -> Part:
     """It belongs to no Kubernetes version, so no node comes with it."""
-    return _etcd(ETCD_STEP, ETCD_STEP_ARCHIVE)
+    return _etcd(ETCD_STEP, etcd_archive(ETCD_STEP))
 
 
 def etcds_on_path() -> list[Part]:
-    return [_etcd(tag, f"images/etcd-{tag}.tar", server) for tag, server in ETCDS_ON_PATH.items()]
+    return [_etcd(tag, etcd_archive(tag), server) for tag, server in ETCDS_ON_PATH.items()]
 
 
 def _etcd(version: str, output: str, server: str = "") -> Part:

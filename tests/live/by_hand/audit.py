@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import json
-import unittest
 
 from kclab import Node
-from live.clusters import booted, made
 from terminal import on_terminal
 
 # What kubeadm's form of a cluster has as it is to be, and what it has not.
@@ -25,19 +23,7 @@ SCHEDULER = "/etc/kubernetes/scheduler.conf"
 KUBELET = "/var/lib/kubelet/config.yaml"
 
 
-class Audit(unittest.TestCase):
-    """A control plane and a worker, made once."""
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.cluster = made(cls, "liveaud")
-        cls.control = cls.cluster.control
-        cls.worker = booted(cls.cluster.lab, "cka-worker1")
-        cls.cluster.equip(cls.worker)
-        cls.cluster.join(cls.worker).check()
-        cls.cluster.connect()
-        cls.cluster.wait_ready()
-
+class Audit:
     def audit(self, node: Node) -> dict[str, dict]:
         told = json.loads(node.exec(["kcluster", "audit", "-o", "json"]).check().out)
         self.assertEqual(told["node"], node.name)
@@ -46,7 +32,7 @@ class Audit(unittest.TestCase):
     def mend(self, node: Node, point: dict) -> None:
         node.exec(["sh", "-ec", point["paste"]]).check()
 
-    def test_1_a_plain_control_plane_is_told_as_it_is(self) -> None:
+    def test_a_plain_control_plane_is_told_as_it_is(self) -> None:
         points = self.audit(self.control)
         self.assertEqual({id: points[id]["seen"] for id in SOUND if points[id]["result"] != "pass"}, {})
         for id, seen in WANTING.items():
@@ -58,7 +44,7 @@ class Audit(unittest.TestCase):
         self.assertEqual(points["4.1.9"]["seen"], [f"{KUBELET}: mode {mode}"])
         self.assertEqual(points["5.1.7"]["seen"], ["/etc/kubernetes/super-admin.conf: its user is in system:masters"])
 
-    def test_2_a_worker_is_told_its_own_part(self) -> None:
+    def test_a_worker_is_told_its_own_part(self) -> None:
         points = self.audit(self.worker)
         self.assertEqual({point["section"] for point in points.values() if point["result"] != "not-applicable"},
                          {"files of the node", "kubelet", "pod network"})
@@ -69,7 +55,7 @@ class Audit(unittest.TestCase):
         self.mend(self.worker, point)
         self.assertEqual(self.audit(self.worker)["4.1.5"]["result"], "pass")
 
-    def test_3_what_is_broken_fails_by_name_and_the_remedy_mends_it(self) -> None:
+    def test_what_is_broken_fails_by_name_and_the_remedy_mends_it(self) -> None:
         self.control.exec(["chmod", "0644", SCHEDULER]).check()
         point = self.audit(self.control)["1.1.15"]
         self.assertEqual((point["result"], point["seen"]), ("fail", [f"{SCHEDULER}: mode 0644"]))
@@ -81,27 +67,29 @@ class Audit(unittest.TestCase):
         self.cluster.kubectl("delete", "clusterrolebinding", "ops").check()
         self.assertEqual(self.audit(self.control)["5.1.1"]["result"], "pass")
 
-    def test_4_the_commands_for_settings_work_when_pasted(self) -> None:
+    def test_the_commands_for_settings_work_when_pasted(self) -> None:
         for number in ("1.4.1", "1.2.1", "1.2.16", "3.2.1", "4.2.14"):
             with self.subTest(number):
                 command = self.audit(self.control)[number]["fix"]
                 self.assertIn("kcluster reconfigure apply", command)
                 self.control.exec(["bash", "-ec", command.rstrip() + " --yes"], timeout=600).check()
                 self.assertEqual(self.audit(self.control)[number]["result"], "pass")
+        self.worker.exec(["kcluster", "reconfigure", "node"]).check()
 
-    def test_5_an_audit_can_stop_a_script(self) -> None:
+    def test_an_audit_can_stop_a_script(self) -> None:
         self.assertEqual(self.control.exec(["kcluster", "audit", "--failed"]).code, 0)
         stopped = self.control.exec(["kcluster", "audit", "--failed", "--fail-on", "fail"])
         self.assertEqual(stopped.code, 1)
         self.assertIn("FAIL 1.2.15: ", stopped.out)
 
-    def test_5b_its_results_have_colors_on_a_terminal(self) -> None:
+    def test_its_results_have_colors_on_a_terminal(self) -> None:
         _, written = on_terminal(self.control.command(["kcluster", "audit", "--all"]))
         self.assertRegex(written, r"\x1b\[31m +FAIL +\x1b\[0m1\.2\.15")
 
-    def test_6_without_its_api_server_the_node_still_tells_of_itself(self) -> None:
+    def test_without_its_api_server_the_node_still_tells_of_itself(self) -> None:
         manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml"
         self.control.exec(["mv", manifest, "/root/"]).check()
+        self.addCleanup(self.cluster.wait_settled)
         self.addCleanup(self.control.exec, ["mv", "/root/kube-apiserver.yaml", manifest])
         for _ in range(60):
             points = self.audit(self.control)
@@ -112,7 +100,3 @@ class Audit(unittest.TestCase):
         self.assertIn("roles and service accounts", unseen)
         self.assertIn(f"there is no {manifest}", points["1.2.15"]["seen"])
         self.assertEqual(points["1.3.3"]["result"], "pass")
-
-
-if __name__ == "__main__":
-    unittest.main()

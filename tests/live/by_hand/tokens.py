@@ -3,23 +3,15 @@
 from __future__ import annotations
 
 import json
-import unittest
 from typing import Any
 
 from kclab.shell import Result
-from live.clusters import booted, made
+from live.clusters import booted
 
 KNOWN = "abcdef.0123456789abcdef"
 
 
-class Token(unittest.TestCase):
-    """One control plane and a machine beside it, made once."""
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.cluster = made(cls, "livetoken")
-        cls.node = cls.cluster.control
-
+class Tokens:
     def run_tool(self, tool: str, *words: str) -> Result:
         return self.node.exec([tool, *words])
 
@@ -47,15 +39,13 @@ class Token(unittest.TestCase):
                  for table in tables]
         self.assertEqual(cells[1], cells[0])
 
-    def test_with_more_tokens_than_a_page_holds_all_are_listed(self) -> None:
-        ids = [f"p{number:05}" for number in range(520)]
-        tokens = json.dumps([{"token": f"{each}.0123456789abcdef", "usages": ["authentication"]} for each in ids])
-        text = f"apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nbootstrapTokens: {tokens}\n"
-        self.node.push(text.encode(), "/root/many.yaml")
-        self.run_tool("kcluster", "token", "create", "--config", "/root/many.yaml").check()
-        listed = self.run_tool("kcluster", "token", "list", "-v", "2", "-o", "jsonpath={.token} ").check()
-        self.assertLessEqual(set(ids), {token[:6] for token in listed.out.split()})
-        self.assertEqual(listed.err.count("/secrets"), 2, listed.err)
+    def test_a_token_is_what_its_flags_say(self) -> None:
+        flags = ("--ttl=0", "--usages=authentication", "--description=mine")
+        made = self.run_tool("kcluster", "token", "create", *flags).check().out.strip()
+        (listed,) = (each for each in self.documents("kubeadm") if each["token"] == made)
+        self.assertEqual((listed["usages"], listed["description"], "expires" in listed),
+                         (["authentication"], "mine", False))
+        self.run_tool("kcluster", "token", "delete", made).check()
 
     def test_a_token_of_either_tool_is_deleted_by_the_other(self) -> None:
         for maker, breaker in (("kcluster", "kubeadm"), ("kubeadm", "kcluster")):
@@ -87,7 +77,9 @@ class Token(unittest.TestCase):
         self.run_tool("kubeadm", "token", "delete", "aaaaaa", "bbbbbb").check()
 
     def test_a_kubeadm_worker_joins_with_the_line_of_join_command(self) -> None:
-        worker = booted(self.cluster.lab, "cka-worker1")
+        worker = booted(self.cluster.lab, "cka-worker2")
+        self.addCleanup(self.cluster.kubectl, "delete", "node", worker.name)
+        self.addCleanup(worker.forget)
         self.cluster.equip(worker)
         line = self.run_tool("kcluster", "join-command", "--ttl", "10m").check()
         self.assertIn("Valid until", line.err)
@@ -99,7 +91,7 @@ class Token(unittest.TestCase):
         self.cluster.connect()
         self.cluster.wait_ready()
         names = [node["metadata"]["name"] for node in self.cluster.objects("nodes")]
-        self.assertEqual(sorted(names), ["cka-control", "cka-worker1"])
+        self.assertEqual(sorted(names), ["cka-control", "cka-worker1", "cka-worker2"])
 
     def test_certificates_are_shared_under_a_new_key_on_a_finished_cluster(self) -> None:
         keys = []
@@ -116,6 +108,14 @@ class Token(unittest.TestCase):
         self.assertEqual(refused.code, 1)
         self.assertIn("reconfigure endpoint", refused.err)
 
-
-if __name__ == "__main__":
-    unittest.main()
+    def test_with_more_tokens_than_a_page_holds_all_are_listed(self) -> None:
+        tokens_url = "/api/v1/namespaces/kube-system/secrets?fieldSelector=type=bootstrap.kubernetes.io/token"
+        self.addCleanup(self.cluster.read, "delete", "--raw", tokens_url)
+        ids = [f"p{number:05}" for number in range(520)]
+        tokens = json.dumps([{"token": f"{each}.0123456789abcdef", "usages": ["authentication"]} for each in ids])
+        text = f"apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nbootstrapTokens: {tokens}\n"
+        self.node.push(text.encode(), "/root/many.yaml")
+        self.run_tool("kcluster", "token", "create", "--config", "/root/many.yaml").check()
+        listed = self.run_tool("kcluster", "token", "list", "-v", "2", "-o", "jsonpath={.token} ").check()
+        self.assertLessEqual(set(ids), {token[:6] for token in listed.out.split()})
+        self.assertEqual(listed.err.count("/secrets"), 2, listed.err)

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import json
-import unittest
 
-from kclab.parts import cache, chosen, versions
+from kclab.parts import chosen, versions
 from kclab.settings import KUBERNETES
-from live.clusters import made
 
 PKI = "/etc/kubernetes/pki/etcd"
 ETCDCTL = ["etcdctl", "--endpoints=https://127.0.0.1:2379", f"--cacert={PKI}/ca.crt",
@@ -17,21 +15,12 @@ SAME = {"version": "version", "storageVersion": "storageVersion", "dbSizeQuota":
         "raftTerm": "raftTerm"}
 
 
-class Etcd(unittest.TestCase):
-    """One control plane, made once."""
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.cluster = made(cls, "liveetcd")
-        cls.node = cls.cluster.control
-        tool = cache.root() / "bin" / f"etcd-{versions.ETCD}" / "etcdctl"
-        cls.node.push(tool, "/usr/bin/etcdctl", "0755")
-
-    def kcluster(self, *words: str):
+class Etcd:
+    def etcd(self, *words: str):
         return self.node.exec(["kcluster", "etcd", *words])
 
     def show(self, *words: str):
-        return json.loads(self.kcluster(*words, "-o", "json").check().out)
+        return json.loads(self.etcd(*words, "-o", "json").check().out)
 
     def etcdctl(self, *words: str):
         return json.loads(self.node.exec([*ETCDCTL, *words, "-w", "json"]).check().out)
@@ -44,7 +33,7 @@ class Etcd(unittest.TestCase):
         self.assertEqual(ours[0]["name"], theirs["name"])
         self.assertEqual(ours[0]["peerURLs"], theirs["peerURLs"])
         self.assertEqual(ours[0]["clientURLs"], theirs["clientURLs"])
-        text = self.kcluster("members").check().out
+        text = self.etcd("members").check().out
         self.assertIn("started", text)
         self.assertIn("https://192.168.1.20:2380", text)
 
@@ -64,15 +53,16 @@ class Etcd(unittest.TestCase):
         for path, told in (("kept/copy.db", "--skip-hash-check"), ("kept/two.tar", "several snapshots"),
                            ("kept/none.tar", "no etcd snapshot"), ("kept/a.zip", "unzip"), ("kept", "is a directory"),
                            ("kept/snapshot.db.part", "unfinished"), ("/var/lib/etcd", "etcd's data directory")):
-            refused = self.kcluster("verify", path)
+            refused = self.etcd("verify", path)
             self.assertFalse(refused.ok, path)
             self.assertIn(told, refused.err)
             self.assertNotIn("another backup", refused.err)
-        self.assertIn("cannot unpack", self.kcluster("verify", "kept/cut.gz").err)
+        self.assertIn("cannot unpack", self.etcd("verify", "kept/cut.gz").err)
         self.assertNotIn("kcluster", self.node.exec(["ls", "-A", "/var/tmp"]).out)
 
     def test_status_says_what_etcdctl_says_and_what_quorum_allows(self) -> None:
-        theirs = self.etcdctl("endpoint", "status")[0]["Status"]
+        # Up to 3.6.5, a member does not report its default quota.
+        theirs = {"dbSizeQuota": 2**31} | self.etcdctl("endpoint", "status")[0]["Status"]
         seen = self.show("status")["etcd"]
         ours = seen["members"][0]
         for field, name in SAME.items():
@@ -83,20 +73,20 @@ class Etcd(unittest.TestCase):
         self.assertEqual(ours["alarms"], [])
         self.assertEqual(seen["quorum"]["margin"], 0)
         self.assertEqual(seen["quorum"]["voters"], 1)
-        text = self.kcluster("status").check().out
+        text = self.etcd("status").check().out
         self.assertIn("1 of 1 voting members healthy, quorum 1: tolerates no failure", text)
-        self.assertIn("margin: 0", self.kcluster("status", "-o", "yaml").check().out)
+        self.assertIn("margin: 0", self.etcd("status", "-o", "yaml").check().out)
 
     def test_the_last_member_stays(self) -> None:
-        refused = self.kcluster("remove-member", "cka-control", "--allow-quorum-loss")
+        refused = self.etcd("remove-member", "cka-control", "--allow-quorum-loss")
         self.assertEqual(refused.code, 1)
         self.assertIn("is the last voting member", refused.err)
-        unknown = self.kcluster("remove-member", "cka-contrl")
+        unknown = self.etcd("remove-member", "cka-contrl")
         self.assertEqual(unknown.code, 3)
         self.assertIn("did you mean cka-control?", unknown.err)
 
     def test_history_goes_and_its_space_comes_back(self) -> None:
-        tried = self.kcluster("compact", "--dry-run").check().out
+        tried = self.etcd("compact", "--dry-run").check().out
         self.assertIn("compact etcd before revision", tried)
         kept = self.etcdctl("endpoint", "hashkv")[0]["HashKV"]["compact_revision"]
         done = self.show("compact")["compacted"]
@@ -105,13 +95,13 @@ class Etcd(unittest.TestCase):
         sizes = self.show("defrag")["defragmented"][0]
         self.assertLess(sizes["after"], sizes["before"])
         self.assertEqual(self.show("alarm", "list"), {"alarms": []})
-        self.assertEqual(self.kcluster("alarm", "disarm").check().out, "no alarms\n")
+        self.assertEqual(self.etcd("alarm", "disarm").check().out, "no alarms\n")
 
     def test_an_etcd_that_is_not_there_is_told_so(self) -> None:
-        silent = self.kcluster("status", "--endpoints", "127.0.0.1:9")
+        silent = self.etcd("status", "--endpoints", "127.0.0.1:9")
         self.assertEqual(silent.code, 1)
         self.assertIn("check that etcd is running there", silent.err)
-        wrong = self.kcluster("status", "--cacert", "/etc/kubernetes/pki/ca.crt")
+        wrong = self.etcd("status", "--cacert", "/etc/kubernetes/pki/ca.crt")
         self.assertEqual(wrong.code, 1)
         self.assertIn("its certificate is not trusted", wrong.err)
 
@@ -138,10 +128,10 @@ class Etcd(unittest.TestCase):
         self.node.exec(["mv", "/root/unmounted", seen["file"]]).check()
         sealed = self.show("backup", "/root/backups", "--encrypt", "--key-file", "/root/key")
         file = sealed["snapshot"]["file"]
-        self.assertEqual(self.kcluster("verify", file).code, 3)
+        self.assertEqual(self.etcd("verify", file).code, 3)
         self.assertTrue(self.show("verify", file, "--key-file", "/root/key")["snapshot"]["sound"])
         self.node.exec(["sh", "-c", f"printf x | dd of={file} bs=1 seek=100000 conv=notrunc"]).check()
-        broken = self.kcluster("verify", file, "--key-file", "/root/key")
+        broken = self.etcd("verify", file, "--key-file", "/root/key")
         self.assertEqual(broken.code, 1)
         self.assertIn("is damaged or truncated", broken.err)
 
@@ -159,16 +149,14 @@ class Etcd(unittest.TestCase):
         for cut in ("INT", "KILL"):
             for seconds in ("0.3", "0.8"):
                 self.node.exec(["timeout", "-s", cut, seconds, "kcluster", "etcd", "drill", file])
-        self.assertIn("the backup can be restored", self.kcluster("drill", file).check().out)
+        self.assertIn("the backup can be restored", self.etcd("drill", file).check().out)
         left = self.node.exec(["sh", "-c", "ls -A /var/lib/kcluster | grep -v last- | grep -c drill; pgrep -cx etcd"])
         self.assertEqual(left.out.split(), ["0", "1"])
-        broken = self.kcluster("drill", file, "--etcd-binary", "/bin/true")
+        broken = self.etcd("drill", file, "--etcd-binary", "/bin/true")
         self.assertEqual(broken.code, 1)
         self.assertIn("does not report an etcd version", broken.err)
 
     def test_a_plain_snapshot_is_what_etcdutl_says_it_is(self) -> None:
-        tool = cache.root() / "bin" / f"etcd-{versions.ETCD}" / "etcdutl"
-        self.node.push(tool, "/usr/bin/etcdutl", "0755")
         ours = self.show("backup", "/root/plain.db", "--snapshot-only")["snapshot"]
         theirs = json.loads(self.node.exec(
             ["etcdutl", "snapshot", "status", "/root/plain.db", "-w", "json"]).check().out)
@@ -176,7 +164,7 @@ class Etcd(unittest.TestCase):
 
     def test_systemd_takes_backups_as_it_was_told(self) -> None:
         self.node.exec(["mkdir", "-p", "/root/timed"]).check()
-        self.kcluster("backup", "/root/timed", "--install-timer", "--keep", "1").check()
+        self.etcd("backup", "/root/timed", "--install-timer", "--keep", "1").check()
         active = self.node.exec(["systemctl", "is-active", "kcluster-etcd-backup.timer"])
         self.assertEqual(active.out.strip(), "active")
         for _ in range(2):
@@ -184,6 +172,6 @@ class Etcd(unittest.TestCase):
         made = self.node.exec(["ls", "/root/timed"]).check().out.split()
         self.assertEqual(len(made), 1)
         self.assertTrue(self.show("verify", f"/root/timed/{made[0]}")["snapshot"]["sound"])
-        self.kcluster("backup", "--remove-timer").check()
+        self.etcd("backup", "--remove-timer").check()
         left = self.node.exec(["sh", "-c", "ls /etc/systemd/system/kcluster-etcd-backup.*"])
         self.assertNotEqual(left.code, 0)
