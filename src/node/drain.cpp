@@ -353,6 +353,8 @@ void await_noted_replicas(const DrainPlan& plan, NodeState state, const Client& 
 
 void await_moved_workloads(const DrainPlan& plan, NodeState state, Client& api, const Clock& clock,
                            const Tell& sink) {
+  // The pods of a dead node served nobody, although they may have counted as ready.
+  if (state == NodeState::closed && silent(plan.node, api)) return;
   const bool sees = sees_all_pods(api);
   if (sees) await_noted_replicas(plan, state, api, clock);
   if (state == NodeState::closed) return;

@@ -56,6 +56,15 @@ class Replicas(FleetTest):
             self.assertEqual((ready(self.fleet.pods("shop")), run.incidents), (1, []))
             self.assertFalse(self.fleet.nodes()["w1"]["spec"].get("unschedulable"))
 
+    def test_the_removal_of_a_node_that_turns_out_to_be_dead_waits_for_none(self):
+        for name in ("w1", "w2"):
+            self.fleet.start_pod(f"shop-{name}", name, "shop", start=NEVER)
+        dies = [{"do": "power", "on": "w1", "state": "off"}, {"do": "wait", "seconds": 60}]
+        self.fleet.run(
+            "node", "remove", "w1", on="c1", fault={"wait": "node w1 to be drained", "requests": dies}
+        ).check()
+        self.assertNotIn("w1", self.fleet.nodes())
+
     def test_one_that_was_broken_before_holds_nothing_up(self):
         self.fleet.start_pod("shop-1", "w1", "shop", start=NEVER)
         self.fleet.api("/api/v1/namespaces/default/pods/shop-1", "DELETE")
