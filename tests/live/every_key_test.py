@@ -134,12 +134,6 @@ class Keys:
         self.site.apply("--skip-check")
         self.assertEqual((greeting(), self.site.data()["downloaded"][1]), ("again", {"a": "2"}))
 
-    def test_an_addon_needs_only_its_name(self):
-        bring_archive(self.worker, CACHE / addons.IMAGES / "metrics-server.tar")
-        self.site.document["addons"].append("metrics-server")
-        self.site.apply("--skip-check")
-        wait("kubectl top", 120, lambda: "Mi" in self.cluster.kubectl("top", "nodes").out, 2)
-
     def test_a_blank_machine_joins_through_the_proxy_and_the_mirror_and_keeps_no_password_when_it_leaves(self):
         node = self.site.enlist(self.site.lab.node(LATE_WORKER).up(None, System(BARE, ssh=True, tools=True)))
         self.addCleanup(node.forget)
@@ -164,6 +158,12 @@ class Keys:
         self.assertNotEqual(sh(node, search), "")
         self.site.apply("--prune", "--skip-check")
         self.assertEqual((sh(node, search), len(self.cluster.objects("nodes"))), ("", 2))
+
+    def test_an_addon_needs_only_its_name(self):
+        bring_archive(self.worker, CACHE / addons.IMAGES / "metrics-server.tar")
+        self.site.document["addons"].append("metrics-server")
+        self.site.apply("--skip-check")
+        wait("kubectl top", 120, lambda: "Mi" in self.cluster.kubectl("top", "nodes").out, 2)
 
     def test_keys_leave_the_file_while_the_worker_is_off_and_one_apply_catches_it_up(self):
         self.worker.down()
