@@ -102,7 +102,7 @@ class Cka(Guide):
     def test_the_guide(self):
         self.boot_bare_machines()
         self.open("cka.md")
-        del self.unread["10. Practise troubleshooting"]  # CkaFaults runs it
+        del self.unread["10. Practise troubleshooting"]  # ByHand and EditedObjects run it
         self.prepare_each_machine()
         self.create_the_cluster()
         saved = self.back_up_and_restore()
