@@ -80,7 +80,7 @@ def _run(
     data: bytes | None = None,
 ) -> Result:
     try:
-        with activity(" ".join(" ".join(label).split()[:4])):  # later words may hold a token
+        with activity(" ".join(label[:3])):  # later words may hold a token
             done = subprocess.run(
                 list(argv), stdin=file, input=data, capture_output=True, timeout=timeout, check=False
             )
