@@ -5,6 +5,8 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
+_NOT_RUN = "not run"  # the type of a failure that was a skip
+
 
 @dataclass(frozen=True)
 class Counts:
@@ -45,17 +47,24 @@ class Results:
         return Results(*self._suites, *other._suites)
 
     def counts(self) -> Counts:
-        failed, skipped = len(self.failures()), self.skip_reasons().total()
+        failed = sum(_fault(case) is not None for case in self._cases)
+        skipped = self.skip_reasons().total()
         return Counts(len(self._cases) - failed - skipped, failed, skipped)
 
     def failures(self) -> list[str]:
-        """For each failed test its name, the end of what it printed, and the failure."""
+        """For each failed test its name, the end of what it printed, and the failure. The tests that could not run
+        come first, with one line for each reason, so that they do not bury the failure that has stopped them."""
         told = []
+        not_run: Counter[str] = Counter()
         for case in self._cases:
-            if (fault := _fault(case)) is not None:
-                printed = case.findtext("system-out", "")[-3000:] + (fault.text or fault.get("message", ""))[-4000:]
-                told.append(f"-- FAILED {case.get('classname')}: {case.get('name')}\n{printed}")
-        return told
+            if (fault := _fault(case)) is None:
+                continue
+            if fault.get("type") == _NOT_RUN:
+                not_run[f"of {case.get('classname')} could not run: {fault.get('message')}"] += 1
+                continue
+            printed = case.findtext("system-out", "")[-3000:] + (fault.text or fault.get("message", ""))[-4000:]
+            told.append(f"-- FAILED {case.get('classname')}: {case.get('name')}\n{printed}")
+        return [f"-- FAILED {count} {why}" for why, count in not_run.items()] + told
 
     def skip_reasons(self) -> Counter[str]:
         skips = (case.find("skipped") for case in self._cases if _fault(case) is None)
@@ -67,6 +76,7 @@ class Results:
             skip = case.find("skipped")
             if skip is not None and not skip.get("message", "").startswith(unless):
                 skip.tag, skip.text = "failure", f"it could not run: {skip.get('message')}"
+                skip.set("type", _NOT_RUN)
 
     def is_pass(self, may_skip: str) -> bool:
         """A test has passed, none has failed, and each reason for a skip begins with `may_skip`."""

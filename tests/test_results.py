@@ -44,7 +44,7 @@ class Counting(unittest.TestCase):
         results = self.run_pytest(MIXED + '    def test_extra(self): self.skipTest("optional: it takes hours")')
         results.fail_skipped(unless="optional: ")
         self.assertEqual(results.counts(), Counts(1, 3, 1))
-        self.assertIn("it could not run: no samples", results.failures()[-1])
+        self.assertRegex(results.failures()[0], "^-- FAILED 1 of .* could not run: no samples$")
 
     def test_a_job_has_passed_only_if_its_tests_have_run(self):
         skips = "import pytest\ndef test_extra(): pytest.skip('{}')\n"
