@@ -64,7 +64,9 @@ class Broken(SharedCluster):
         return done
 
     def repair(self, node, breaking, says):
+        """A component that is still starting after an earlier change would get the blame."""
         self.setUp()
+        self.assert_works()
         sh(node, breaking)
         return self.follow(node, says)
 
