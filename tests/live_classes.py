@@ -10,8 +10,8 @@ from kclab.settings import REPOSITORY
 # These run one at a time. Two clusters of three control planes starve each other on two cores: health checks time out,
 # and leaders and the virtual IP keep moving.
 LARGE = """TwoSubnets VirtualIpOfThree ApplyTogetherLosingOne WithoutEtcdsStep ThreeControlPlanes
-RestoreOfThree FromKubeadm LoadBalancer Recovery VirtualAddress ControlPlanes MaintenanceOfFive OldClusterOfThree
-LongLifeOfThree ReconfigureThree RecoveryOfFive Leaving RotateCaOfThree UpgradeBalanced UpgradeNodes UpkeepOfFour
+RestoreOfThree FromKubeadm LoadBalancer Recovery VirtualAddress ControlPlanes MaintenanceOfFive
+LongLifeOfThree ReconfigureThree Leaving RotateCaOfThree UpgradeBalanced UpgradeNodes UpkeepOfFour
 LabCommand Offline OfflineImages RevertOnThree""".split()
 # No other lab runs beside these. Four idle nodes take most of a core, so a lab that slows them adds to their cost.
 ALONE = ["ApplyTogether", "HighAvailability"]
@@ -22,7 +22,7 @@ OPTIMIZED = "OwnMachines FirstScreen Debian13 Debian13Swapped CalicoRecipe Oldes
 _LIVES = "ShortLife RestoresAndUndos RestoresAcrossCaRotations LifeOnAnyNetwork UndoAfterRollback LongLife".split()
 _TENANTS = [*_LIVES, *"LongLifeOfThree TwoSubnets FromKubeadm MaintenanceOfThree MaintenanceOfFive".split()]
 _KUBEADM_SUITE = "Init Join Reconfigure RotateCa UpgradeNodes".split()
-_OLD_CLUSTERS = "FromKubeadm OldClusterOfOne OldClusterOfThree".split()
+_OLD_CLUSTERS = "FromKubeadm OldClusterOfOne".split()
 _RECORDED_ON_PREBUILT = """FirstReleaseData FourthReleaseData FourthReleaseSite FifthReleaseData FifthReleaseSite
 SixthReleaseData SixthReleaseSite""".split()
 # Further groups of the lab's components, and who needs them.

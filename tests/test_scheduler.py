@@ -58,7 +58,7 @@ class Scheduling(unittest.TestCase):
     def test_three_labs_run_at_once_and_only_one_of_them_is_large(self):
         self.assertTrue(has_room("TwoSubnets", ["Init", "Join"]))
         self.assertFalse(has_room("Laws", ["Init", "Join", "Reset"]))
-        self.assertFalse(has_room("TwoSubnets", ["RecoveryOfFive"]))
+        self.assertFalse(has_room("TwoSubnets", ["Recovery"]))
         self.assertTrue(has_room("ApplyTogether", []))
         self.assertFalse(has_room("ApplyTogether", ["Init"]) or has_room("Init", ["ApplyTogether"]))
 

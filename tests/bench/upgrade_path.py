@@ -6,7 +6,7 @@ from contextlib import ExitStack
 from statistics import median
 
 from bench.changes import fresh_lab
-from kclab.parts.versions import ENDED, ETCDS_ON_PATH, PREBUILT
+from kclab.parts.versions import ENDED, PREBUILT, STEPS_OF_ETCD_3_5
 from kclab.settings import CACHE, CONTROL, WORKERS
 from kclab.shell import wait
 from live.changes import sh
@@ -14,7 +14,6 @@ from live.old_site import OldSite
 from servers.repository import KUBERNETES
 
 FIRST, *STEPS = (*ENDED[2:], PREBUILT[1])
-ETCD_STEPS = [tag for tag in ETCDS_ON_PATH if tag.startswith("3.5.")]
 IGNORED = "--ignore-preflight-errors=SystemVerification"
 
 
@@ -44,7 +43,7 @@ def by_kubeadm(site: OldSite) -> None:
 
 def measure(work: Callable[[OldSite], None]) -> float:
     with fresh_lab() as lab, ExitStack() as stack:
-        site = OldSite(stack.callback, lab, (CONTROL, *WORKERS), FIRST, path=STEPS, etcds=ETCD_STEPS)
+        site = OldSite(stack.callback, lab, (CONTROL, *WORKERS), FIRST, path=STEPS, etcds=STEPS_OF_ETCD_3_5)
         site.internet.publish_packages(*STEPS)
         site.describe()
         began = time.monotonic()

@@ -4,9 +4,18 @@ import json
 from functools import cache
 
 from extent import slow
-from fleet.cases import CONTROL_PLANES, MARKER, RESTORE, back_up_and_write, replace_control_planes, upgrade
+from fleet.cases import (
+    CONTROL_PLANES,
+    MARKER,
+    RESTORE,
+    add_control_planes,
+    back_up_and_write,
+    replace_control_planes,
+    upgrade,
+)
 from fleet.simulation import APPLY, NEW, Fleet, FleetTest, small_fleet
 
+BALANCED = "/var/lib/kcluster/api-balancer.json"
 HOSTS = "/etc/hosts"
 
 
@@ -16,6 +25,22 @@ def replace_with(fleet, names):
     for name in names:
         fleet.add(name, "control-plane")
     fleet.file["machines"].sort(key=lambda machine: machine["name"])
+
+
+class BehindTheBalancer(FleetTest):
+    start = staticmethod(small_fleet)
+
+    @slow
+    def test_every_node_learns_the_addresses_of_three_new_control_planes(self):
+        add_control_planes(self.fleet)
+        self.fleet.run(*APPLY).check()
+        replace_control_planes(self.fleet)
+        self.assertEqual(self.fleet.run(*RESTORE).exit, 0)
+        wanted = [f"{self.fleet.spec(name)['address']}:6443" for name in ("n1", "n2", "n3")]
+        for name in self.fleet.nodes():
+            self.assertEqual(json.loads(self.fleet.read(name, BALANCED))["servers"], wanted, name)
+        self.assertIsNone(self.fleet.api(MARKER))
+        self.assertEqual(self.fleet.run(*APPLY).check().actions(), [])
 
 
 class Rebuild(FleetTest):

@@ -296,17 +296,3 @@ class TwoSubnets(LivedInCluster, Guide):
         self.tenants.await_ready()
         self.site.await_health()
         self.assertTrue(self.site.drive("check", *FROM_FILE)["complete"])
-
-    def test_6_all_control_planes_are_lost_and_come_back_from_a_backup_at_other_addresses(self):
-        worker = self.tenants.database_node
-        self.site.kubectl("create", "secret", "generic", "kept", "--from-literal=a=b")
-        data, pods = self.site.data(), sh(worker, "pgrep -x web")
-        self.site.drive("etcd", "backup", "/root/all.tar", "--no-encrypt", *FROM_FILE)
-        self.site.destroy(*CONTROL_PLANES)
-        for number, name in enumerate(CONTROL_PLANES, 41):
-            self.site.reinstall(name, f"192.168.{1 + number % 2}.{number}")
-        self.site.drive(*RESTORE, "/root/all.tar")
-        self.assertEqual(self.site.data(), data)
-        self.assertEqual(sh(worker, "pgrep -x web"), pods)
-        self.assert_all_nodes_know_all_control_planes()
-        self.assertEqual(self.site.apply("--dry-run"), [])

@@ -14,6 +14,7 @@ from live.life_operations import Operations
 
 BACKUP = "/root/backup.tar"
 PLAN = "/root/restore.json"
+SCHEDULER = "/etc/kubernetes/manifests/kube-scheduler.yaml"
 LIMIT = 300
 
 
@@ -87,6 +88,8 @@ class RestoreOfThree(unittest.TestCase):
     def test_2_all_three_come_back_when_their_data_are_lost(self) -> None:
         self.cluster.kubectl("create", "configmap", "goods").check()
         self.backup()
+        for node in self.nodes:
+            node.exec(["sed", "-i", "/- kube-scheduler$/a\\    - --v=2", SCHEDULER]).check()
         self.cluster.kubectl("create", "configmap", "later").check()
         for node in self.nodes:
             node.exec(["rm", "-rf", "/var/lib/etcd/member"]).check()
@@ -98,6 +101,8 @@ class RestoreOfThree(unittest.TestCase):
                          ["cka-control", "cka-control2", "cka-control3"])
         self.assertTrue(self.there("configmap", "goods"))
         self.assertFalse(self.there("configmap", "later"))
+        for node in self.nodes:
+            self.assertIn(b"--v=2", node.read(SCHEDULER))
         self.cluster.wait_ready()
 
     def test_2a_a_backup_from_before_a_key_rotation_is_readable_on_all_three(self) -> None:

@@ -6,11 +6,12 @@ from pathlib import Path
 
 import real_servers
 from kclab import cni
-from kclab.cluster import configured
+from kclab.cluster import Cluster, configured
 from kclab.parts.chosen import CURRENT
 from kclab.seed import sandbox
 from kclab.settings import CONTROL, CONTROL_PLANES, REPOSITORY
 from kclab.shell import wait
+from live.apply_test import spoiled
 from live.changes import kcluster, sh
 from live.consoles import DOCS
 from live.external_etcd import ENDPOINTS, ExternalEtcd
@@ -18,7 +19,10 @@ from live.guide import RECORD, Guide
 from live.internet import Internet
 from live.join_external_etcd_test import CLIENT
 from live.network_manifests_test import REPLACED, RESOURCES
+from live.protected_site import FROM_FILE, RESTORE
 from live.recording import picture, screen_text
+from live.recovery_test import TIMER, Recovering
+from live.ssh_site import APPLY, FILE, VIRTUAL_IP
 
 THREE = (CONTROL, "cka-worker1", "cka-worker2")
 
@@ -118,34 +122,65 @@ class WithExternalEtcd(Guide):
 
 
 @real_servers.required
-class Recovery(Guide):
+class Recovery(Guide, Recovering):
     def lose(self, *names):
         self.site.destroy(*names)
         for name in names:
             self.site.reinstall(name)
 
+    def lose_two_while_the_first_lags_behind(self):
+        first, *others = self.site.named("control-plane")
+        older = self.site.drive("etcd", "backups", "--file", FILE)["backups"][-1]["file"]
+        rule = "INPUT -p tcp -m multiport --ports 2379,2380 -j REJECT --reject-with tcp-reset"
+        write = ["annotate", "namespace/default", "written=later", "--overwrite", "--request-timeout=10s"]
+        with spoiled(first, f"iptables -I {rule}", f"iptables -D {rule}"):
+            wait("a write without it", 120, lambda: Cluster(self.site.lab, others[0]).kubectl(*write).ok, 2)
+            sh(others[0], f"touch /var/lib/kcluster/backup-due; {TIMER}")
+            self.site.destroy(*(node.name for node in others))
+        self.assert_all_name(f"members that are left: kcluster etcd restore --file {FILE} --destroyed cka-control2,")
+        for node in others:
+            self.site.reinstall(node.name)
+        for source, newer in (("--from-member", "the backup of"), (older, f"{first.name} has revision")):
+            self.assertIn(newer, self.site.drive(*RESTORE, source, "--dry-run")["recovery"]["newerData"])
+
+    def assert_all_come_back_with_another_virtual_ip(self):
+        backed_up = self.back_up("last")
+        self.lose(*self.site.machines)
+        self.site.document["endpoint"] = {"virtualIP": "192.168.1.11"}
+        self.assertIn("to bring that cluster back instead", self.site.run(*APPLY, "--dry-run").err)
+        self.site.drive(*RESTORE)
+        self.assertEqual(self.site.data(), backed_up)
+        self.assert_whole()
+
     def test_the_guide(self):
         self.boot("guideloss", (*CONTROL_PLANES, "cka-worker1"))
         self.open("recovery.md")
-        self.site.protect(self.enterContext)
-        self.in_lab = {
-            "https://minio.example.com": self.site.store.url,
-            "s3://backups/": f"s3://{real_servers.BUCKET}/",
-        }
+        site, worker = self.site, self.site.nodes[-1]
+        site.protect(self.enterContext)
+        site.document["backup"]["destination"] = f"s3://{real_servers.BUCKET}/prod"  # as in the guide's file
+        site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
+        self.in_lab = {"https://minio.example.com": site.store.url, "s3://backups/": f"s3://{real_servers.BUCKET}/"}
         self.follow("Prepare")
-        data = self.site.data()
-        del self.site.machines[self.site.reinstall("spare", "192.168.1.30").name]
+        data, pod = site.data(), site.run_workload(worker)
+        site.drive("etcd", "backup", *FROM_FILE)
+        del site.machines[site.reinstall("spare", "192.168.1.30").name]
         self.follow("Rehearse")
-        self.site.destroy("spare")
-        self.follow("Data was deleted by mistake")
-        for title, lost in (
-            ("One machine is lost", CONTROL_PLANES[2:]),
-            ("etcd has lost its quorum", CONTROL_PLANES[1:]),
-            ("All control planes are lost", CONTROL_PLANES),
-        ):
+        site.destroy("spare")
+        for title, lost in (("Data was deleted by mistake", ()), ("One machine is lost", CONTROL_PLANES[2:])):
             self.lose(*lost)
             self.follow(title)
-            self.assertEqual(self.site.data(), data)
+            self.assertEqual((site.data(), sh(worker, "pgrep -x web")), (data, pod), title)
+        with site.writing("before-the-loss") as acknowledged:
+            pass
+        self.lose_two_while_the_first_lags_behind()
+        self.follow("etcd has lost its quorum")
+        self.assert_kept(acknowledged)
+        self.assert_whole()
+        data = self.back_up("after-the-loss")
+        self.lose(*CONTROL_PLANES)
+        self.follow("All control planes are lost")
+        self.assertEqual((site.data(), sh(worker, "pgrep -x web")), (data, pod))
+        self.assert_all_come_back_with_another_virtual_ip()
 
 
 class LeakedKey(Guide):

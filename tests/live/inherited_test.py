@@ -4,7 +4,7 @@ import json
 import re
 import unittest
 
-from kclab.parts.versions import CONTAINERD, ENDED, ETCDS_ON_PATH, PREBUILT
+from kclab.parts.versions import CONTAINERD, ENDED, PREBUILT, STEPS_OF_ETCD_3_5
 from kclab.settings import CONTROL
 from kclab.shell import wait
 from live.changes import kcluster, sh
@@ -39,7 +39,7 @@ class Inherited(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        etcd_step = [tag for tag in ETCDS_ON_PATH if tag.startswith("3.5.")][-1:]
+        etcd_step = STEPS_OF_ETCD_3_5[-1:]
         lab = own_lab(cls, "liveheir")
         cls.site = site = OldSite(cls.addClassCleanup, lab, [CONTROL, WORKERS[0]], OLD, path=PREBUILT, etcds=etcd_step)
         cls.control, cls.worker = site.nodes

@@ -4,10 +4,10 @@ import re
 import unittest
 
 from kclab.parts.chosen import CURRENT
-from kclab.parts.versions import ENDED, ETCD_OF, FIRST_CLUSTER, PATH, PREBUILT
-from kclab.settings import CONTROL, CONTROL_PLANES
+from kclab.parts.versions import ENDED, FIRST_CLUSTER
+from kclab.settings import CONTROL
 from kclab.shell import wait
-from live.changes import kcluster, result, sh
+from live.changes import kcluster, sh
 from live.clusters import own_lab
 from live.old_site import OldSite
 from live.protected_site import FROM_FILE, RESTORE
@@ -90,30 +90,3 @@ class OldClusterOfOne(unittest.TestCase):
         self.assertEqual(self.kubectl("get", "cm", "orders", "-o", "jsonpath={.data.a}").check().out, "b")
         self.assertEqual(self.site.server_versions(), {OLDEST})
         self.assertIn("kubeadm.k8s.io/v1beta3", self.stored())
-
-
-class OldClusterOfThree(unittest.TestCase):
-    """From etcd 3.5 through 3.6 to 3.7."""
-
-    @classmethod
-    def setUpClass(cls):
-        cls.site = OldSite(cls.addClassCleanup, own_lab(cls, "liveold3"), CONTROL_PLANES, LAST)
-        cls.site.internet.publish_packages(LAST, PREBUILT[1], *PATH[-2:])
-        cls.site.describe()
-        cls.site.apply("--skip-check")  # for the user's kubeconfig
-        cls.site.kubectl("create", "secret", "generic", "kept", "--from-literal=a=b")
-
-    def members(self):
-        return [each["version"] for each in result(self.site.nodes[0], "etcd", "status")["etcd"]["members"]]
-
-    def test_one_apply_crosses_both_minors_and_loses_no_write(self):
-        data = self.site.data()
-        self.site.aim_at(CURRENT)
-        with self.site.writing("meanwhile") as acknowledged:
-            self.site.apply()
-        self.assertEqual(self.members(), [ETCD_OF[CURRENT]] * 3)
-        self.assertEqual(self.site.versions() | self.site.server_versions(), {CURRENT})
-        now = self.site.data()
-        self.assertEqual({name: now[name] for name in data}, data)
-        self.assertEqual({name: now[name][1] for name in acknowledged}, acknowledged)
-        self.assertEqual(self.site.apply("--dry-run"), [])

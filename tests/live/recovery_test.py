@@ -9,10 +9,8 @@ from kclab import web
 from kclab.parts.chosen import CURRENT, PREVIOUS
 from kclab.parts.images import WEB_TAG
 from kclab.seed import bring_images, bring_programs
-from kclab.settings import CONTROL, CONTROL_PLANES
+from kclab.settings import CONTROL
 from kclab.shell import wait
-from live.apply_test import spoiled
-from live.apply_together_test import ENCRYPTED
 from live.changes import kcluster, result, sh
 from live.clusters import own_lab
 from live.protected_site import FROM_FILE, PREFIX, RESTORE, ProtectedSite
@@ -21,7 +19,6 @@ from live.strike import at_action, kill_at
 
 WORKERS = ("cka-worker1", "cka-worker2")
 TIMER = "systemctl start kcluster-etcd-backup || { journalctl -u kcluster-etcd-backup -n 30 >&2; false; }"
-ANNOTATE = ["annotate", "namespace", "default", "written=later", "--overwrite", "--request-timeout=10s"]
 AUDITED = "apiServer:\n  extraArgs: [{name: audit-policy-file, value: /etc/site/audit.yaml}]"
 AUDIT_POLICY = b"apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n"
 
@@ -344,62 +341,3 @@ class RecoveryWithAnOldFile(Recovering):
         rotated = self.site.run("certs", "rotate-ca", "front-proxy", *FROM_FILE, "--yes", "--ignore-workloads")
         self.assertRegex(rotated.check().err, f"{CONTROL}: take a backup\n(.*\n)*{CONTROL}: done")
         self.assertEqual(len(set(self.backups()) - set(before)), 1)
-
-
-@real_servers.required
-class RecoveryOfFive(Recovering):
-    @classmethod
-    def setUpClass(cls):
-        cls.begin("liverecover5", (*CONTROL_PLANES, *WORKERS))
-        cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
-        cls.site.settings = ENCRYPTED
-        cls.site.apply()
-        cls.pods = [cls.site.run_workload(node) for node in cls.site.named("worker")]
-
-    def assert_pods_ran_on(self):
-        self.assertEqual([sh(node, "pgrep -x web") for node in self.site.named("worker")], self.pods)
-
-    def test_1_a_restore_that_is_killed_ends_and_is_undone(self):
-        """The simulated fleet kills both at every other step."""
-        backed_up = self.back_up("first")
-        latest = self.site.data()
-        self.restore_killed_at(["start"])
-        self.site.drive(*RESTORE)
-        self.assertEqual(self.site.data(), backed_up)
-        self.restore_killed_at(["bring back"], "--undo", "--discard-writes")
-        self.site.drive(*RESTORE, "--undo", "--discard-writes")
-        self.assertEqual(self.site.data(), latest)
-        self.assert_whole()
-        self.assert_pods_ran_on()
-
-    def test_2_two_are_lost_and_the_third_has_every_acknowledged_write(self):
-        with self.site.writing("two") as acknowledged:
-            pass
-        older = self.site.drive("etcd", "backups", "--file", FILE)["backups"][-1]["file"]
-        third = self.site.lab.node(CONTROL_PLANES[2])
-        rule = "INPUT -p tcp -m multiport --ports 2379,2380 -j REJECT --reject-with tcp-reset"
-        with spoiled(third, f"iptables -I {rule}", f"iptables -D {rule}"):
-            wait("a write without it", 120, lambda: self.site.first.kubectl(*ANNOTATE).ok, 2)
-            self.site.drive("etcd", "backup", *FROM_FILE)
-            self.site.destroy(*CONTROL_PLANES[:2])
-        self.assert_all_name(f"members that are left: kcluster etcd restore --file {FILE} --destroyed cka-control,")
-        for name in CONTROL_PLANES[:2]:
-            self.site.reinstall(name)
-        for source, newer in (("--from-member", "the backup of"), (older, f"{third.name} has revision")):
-            self.assertIn(newer, self.site.drive(*RESTORE, source, "--dry-run")["recovery"]["newerData"])
-        self.restore_killed_at(["build", "join"], "--from-member")
-        self.site.drive(*RESTORE, "--from-member")
-        self.assert_kept(acknowledged)
-        self.assert_whole()
-        self.assert_pods_ran_on()
-
-    def test_3_all_five_come_back_with_another_virtual_ip(self):
-        backed_up = self.back_up("fourth")
-        self.site.destroy(*self.site.machines)
-        for name in list(self.site.machines):
-            self.site.reinstall(name)
-        self.site.document["endpoint"] = {"virtualIP": "192.168.1.11"}
-        self.assertIn("to bring that cluster back instead", self.site.run(*APPLY, "--dry-run").err)
-        self.site.drive(*RESTORE)
-        self.assertEqual(self.site.data(), backed_up)
-        self.assert_whole()

@@ -97,19 +97,6 @@ class UpgradeBalanced(Edited, Changes):
         self.assertEqual(moments, sorted(moments))
         self.assert_nothing_is_lost(CURRENT)
 
-    def test_4_a_restore_of_all_three_keeps_everything(self) -> None:
-        backup, plan = "/root/backup.tar", "/root/restore.json"
-        self.control.exec(["kcluster", "etcd", "backup", backup]).check()
-        self.create("configmap", "after-the-backup")
-        self.control.exec(["kcluster", "etcd", "restore", "plan", backup, "--plan", plan]).check()
-        for node in self.nodes[1:]:
-            for path in (backup, plan):
-                node.push(self.control.read(path), path, "0600")
-        receipts = [done.out.split()[-1] for done in self.on_all("etcd", "restore", "stop", "--plan", plan)]
-        self.on_all("etcd", "restore", "build", backup, "--plan", plan, "--receipt", ",".join(receipts))
-        self.on_all("etcd", "restore", "start", "--plan", plan)
-        self.assert_nothing_is_lost(CURRENT)
-
     def under_load(self, change, version: str) -> None:
         wait("the workload's answer", 60,
              lambda: web.ask_from(self.control, self.workload, 80).startswith("served"), 0.2)

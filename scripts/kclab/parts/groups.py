@@ -8,7 +8,7 @@ from typing import Iterable
 from . import addons, conformance, images, kernel, kubernetes, others, released
 from .part import Part, in_order
 from .versions import (CURRENT, DOWNLOADED, ENDED, ETCDS_ON_PATH, FIRST_CLUSTER, FIRST_RELEASE, NEXT, OTHERS, PATH,
-                       PREBUILT, PREVIOUS, RELEASES)
+                       PREBUILT, PREVIOUS, RELEASES, STEPS_OF_ETCD_3_5)
 
 
 def parts(name: str) -> list[Part]:
@@ -58,7 +58,7 @@ def inherited() -> list[Part]:
 
 def etcds_of_3_5() -> list[Part]:
     """What kcluster takes on the way to etcd 3.6."""
-    return [part for tag, part in zip(ETCDS_ON_PATH, images.etcds_on_path()) if tag.startswith("3.5.")]
+    return [part for tag, part in zip(ETCDS_ON_PATH, images.etcds_on_path()) if tag in STEPS_OF_ETCD_3_5]
 
 
 def prebuilt_path() -> list[Part]:

@@ -33,6 +33,7 @@ ETCD_STEP = "3.6.11"  # several members pass through it between PREVIOUS and CUR
 PATH = (*ENDED[1:], PREBUILT[1], FIRST_CLUSTER, PREVIOUS, CURRENT)
 # By their images' tags; the lab's sources lack 3.5.32, so a later patch release stands in for it.
 ETCDS_ON_PATH = {"3.5.24": "3.5.24", "3.5.32": OTHER_ETCDS[0], ETCD_STEP: ETCD_STEP}
+STEPS_OF_ETCD_3_5 = [tag for tag in ETCDS_ON_PATH if tag.startswith("3.5.")]
 CNI = "1.9.1"
 COREDNS = "1.14.2"
 # The add-ons by name, and what examples/cka.yaml adds to them.
