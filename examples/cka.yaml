@@ -9,6 +9,8 @@ machines:
 - {name: cka-worker2, address: 192.168.1.22, role: worker}
 podNetwork: calico   # enforces NetworkPolicies
 renewCertificates: true
+encryptSecrets: false      # as in the exam's clusters
+backup: {enabled: false}   # likewise
 addons:
 - metrics-server     # kubectl top and autoscalers
 - local-path         # volumes on the nodes' own disks

@@ -16,12 +16,12 @@ runtime: @runtime@ # containerd or cri-o
 # vxlan works in clouds and across routers, and bridge only on a plain network segment; neither enforces NetworkPolicies.
 podNetwork: @network@  # or calico, flannel, none, or manifests by path or https URL: [a.yaml, b.yaml]
 renewCertificates: true   # with a daily timer on each control plane
-# profile: hardened
+profile: hardened   # an audit log, verified kubelets, no anonymous access, and more of the CIS benchmark
 # packages: [nfs-common, open-iscsi]
 # kernelModules: [iscsi_tcp]
 # sysctls: {vm.max_map_count: 262144}
-# backup: {schedule: daily, keep: 7, directory: /var/backups}
-# or off-site: {destination: s3://BUCKET/PREFIX, s3: {endpoint: https://minio.example.com}, keyFile: backup.key}
+# A new cluster encrypts its Secrets, and each control plane keeps seven daily backups on its own disk. For a bucket:
+# backup: {destination: s3://BUCKET/PREFIX, s3: {endpoint: https://minio.example.com}, keyFile: backup.key}
 # registries: [{name: docker.io, mirrors: [{url: "https://harbor.example.com/docker-hub"}]}]
 # proxy: {http: "http://proxy.example.com:3128", noProxy: [.example.com]}
 # files: [{path: /etc/kubernetes/audit-policy.yaml, source: audit-policy.yaml, role: control-plane}]

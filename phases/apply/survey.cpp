@@ -8,6 +8,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "base/yaml.h"
+#include "config/print.h"
 #include "host/await.h"
 #include "kube/client.h"
 #include "kube/objects.h"
@@ -33,6 +34,8 @@
 #include "phases/apply/plan/network_move.h"
 #include "phases/apply/survey_network.h"
 #include "phases/backup/backup_changes.h"
+#include "phases/backup/own_backups.h"
+#include "phases/encryption/fleet.h"
 #include "phases/network/agent_calls.h"
 #include "phases/network/bridge.h"
 #include "phases/network/named_network.h"
@@ -43,6 +46,7 @@
 #include "phases/restore/loss.h"
 #include "phases/setup/bundle_source.h"
 #include "phases/setup/send_file_sets.h"
+#include "plan/encryption.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/documents.h"
 #include "plan/machines/file_sets.h"
@@ -211,6 +215,8 @@ void read_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& fleet,
                           api.look(kRehearsalBinding) == Presence::present;
   survey_pod_network(file, api, survey);
   complete_from_cluster(stored, file);
+  survey.has_own_backups = has_own_backups_record(api);
+  survey.encryption_change = due_encryption_change(file, stored, api);
   survey.kube_proxy_server =
       attempt([&] { return kube_proxy_server(api).value_or(""); }).value.value_or("");
   survey.kube_proxy_tag = addon_tag(kKubeProxy, api);
@@ -499,13 +505,31 @@ void add_api_server_args(const std::vector<Arg>& args, MachinesFile& file) {
   }
 }
 
+void add_encryption(MachinesFile& file) {
+  add_api_server_args(encryption_args(), file);
+  file.config.cluster.api_server.extra_volumes.push_back(encryption_volume());
+  file.documents["ClusterConfiguration"]["apiServer"]["extraVolumes"] =
+      value_in(cluster_configuration_json(file.config.cluster), "/apiServer/extraVolumes");
+}
+
 /// An init that was interrupted only continues with the configuration that it began with.
-bool starts_with_graceful_shutdown(const Survey& survey) {
+const MachineFacts* interrupted_init(const Survey& survey) {
   for (const auto& machine : survey.machines)
     if (machine.spec.control_plane && machine.facts &&
         machine.facts->unfinished == Unfinished::init)
-      return machine.facts->init_has_graceful_shutdown;
-  return survey.control_planes().size() > 1;
+      return &*machine.facts;
+  return nullptr;
+}
+
+bool starts_with_graceful_shutdown(const Survey& survey) {
+  const auto* begun = interrupted_init(survey);
+  return begun != nullptr ? begun->init_has_graceful_shutdown : survey.control_planes().size() > 1;
+}
+
+bool starts_with_encryption(const MachinesFile& file, const Survey& survey) {
+  if (file.names_encryption()) return false;
+  const auto* begun = interrupted_init(survey);
+  return begun != nullptr ? begun->init_encrypts_secrets : file.encrypts_secrets != false;
 }
 
 }  // namespace
@@ -518,6 +542,9 @@ void complete_from_cluster(const ClusterConfiguration& stored, MachinesFile& fil
     file.use_api_balancer();
   keep_named_file_volumes(stored, file);
   add_api_server_args(shutdown_args_of(stored), file);
+  // A control plane that starts with the first one has to have the same configuration.
+  if (secrets_are_encrypted(stored) && !file.names_encryption() && file.encrypts_secrets != false)
+    add_encryption(file);
 }
 
 std::vector<Finding> clock_faults(const std::map<std::string, Millis>& offsets) {
@@ -571,13 +598,15 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
                                 ", which the machine no longer has",
                             "there: kcluster reconfigure address " + leader.spec.address +
                                 "; it prints what the other nodes have to run"}});
-  survey_backup_timers(file, here, fleet, survey);
   survey.network_due = file.has_network_manifest();
   if (!survey.exists && starts_with_graceful_shutdown(survey))
     add_api_server_args(graceful_shutdown_args(), file);
+  if (!survey.exists && starts_with_encryption(file, survey)) add_encryption(file);
   if (survey.exists)
     fleet.attempt_on(survey.leader, [&] { read_cluster(file, choices, fleet, here, survey); });
   fleet.refuse_if_unfit();
+  choose_default_backups(survey, file);
+  survey_backup_timers(file, here, fleet, survey);
   warn_of_unverified_marks(fleet, survey);
   if (survey.network_due) prepare_network(file, fleet, here, survey);
   fit_network_addon(file, fleet, survey);

@@ -23,6 +23,7 @@
 #include "phases/apply/report/apply_changes.h"
 #include "phases/apply/survey.h"
 #include "phases/backup/backup_changes.h"
+#include "phases/backup/own_backups.h"
 #include "phases/backup/timer_backup.h"
 #include "phases/check/fleet.h"
 #include "phases/network/read_manifests.h"
@@ -388,6 +389,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
     close_run(file, round.survey, fleet);
     unfinished = confirm_result(request, file, executor, round.survey);
     close_recovery(round.survey, !check.error && !unfinished && fleet.failures().empty(), fleet);
+    summary += advice_on_single_copy(file, round.survey);
     summary += std::exchange(kubeconfig.words, "");
   }
   const bool has_failed = check.error || unfinished || !fleet.failures().empty();

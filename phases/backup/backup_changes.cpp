@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iomanip>
-#include <sstream>
 
 #include "base/attempt.h"
 #include "base/text.h"
@@ -16,18 +14,13 @@
 #include "phases/backup/store_access.h"
 #include "s3/access.h"
 #include "s3/no_credentials.h"
+#include "status/backup_timer.h"
 
 namespace kcluster {
 namespace {
 
-/// The word after that one in the service's command line; "none" if it is not there.
 std::string timer_argument(const BackupTimerState& state, const std::string& after) {
-  const auto& service = state.service;
-  const auto quoted = " \"" + after + "\" ";
-  std::string word = "none";
-  if (const auto at = service.find(quoted); at != service.npos)
-    std::istringstream(service.substr(at + quoted.size())) >> std::quoted(word);
-  return word;
+  return backup_timer_argument(state.service, after).value_or("none");
 }
 
 std::vector<std::string> changed_arguments(const BackupTimerState& before,
@@ -132,7 +125,8 @@ void survey_backup_timers(const MachinesFile& file, const Ports& here, const Fle
                     error.what()));
   }
   for (auto& machine : survey.machines) {
-    if (!machine.spec.control_plane) continue;
+    if (!machine.spec.control_plane || !machine.facts) continue;
+    if (file.backup->is_implied && has_backup_timer(machine)) continue;
     const auto before =
         has_backup_timer(machine) ? machine.facts->backup_timer : BackupTimerState();
     const auto after = planned_timer_state(plan, machine.facts->program, file.backup->schedule);

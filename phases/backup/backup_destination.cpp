@@ -10,9 +10,11 @@
 #include "base/error.h"
 #include "host/files.h"
 #include "host/stream.h"
+#include "kubernetes/paths.h"
 #include "node/reach.h"
 #include "phases/backup/backup_file.h"
 #include "phases/backup/backup_histories.h"
+#include "phases/backup/backup_room.h"
 #include "phases/backup/open_backup.h"
 #include "phases/backup/stored_data.h"
 #include "snapshot/verify.h"
@@ -72,6 +74,21 @@ void BackupDestination::prepare() {
   if (store_ && !store_->is_remote()) clear_left_backups(file_.parent_path(), files());
 }
 
+bool BackupDestination::is_own_directory() const {
+  return store_ && Path(store_->location()) / "" == Path(paths::own_backups) / "";
+}
+
+void BackupDestination::make_room(const std::string& cluster, std::uint64_t size) {
+  if (!is_own_directory()) return;
+  const auto& ports = runner_.observed();
+  const auto disk = ports.files.space(paths::own_backups);
+  for (const auto& each : backups_in_the_way(store_->list(), cluster, size, disk)) {
+    store_->remove(each);
+    tell(ports.tell, {Event::Kind::warning, store_->location(each.name),
+                      "removed early, because its disk is short of space"});
+  }
+}
+
 std::optional<StoredBackup> BackupDestination::adopt_newest(
     const BackupPosition& position, const std::function<bool(Time)>& is_recent) {
   auto newest = BackupHistories(store_->list()).newest_at(position);
@@ -101,7 +118,7 @@ void BackupDestination::deliver(const BackupPosition& position, const SealSource
     return read_pieces(*file, 0, file->size(), request_.write_out);
   }
   const bool unreadable = seal && seal->kind == SealSource::Kind::public_key;
-  if (!store_ || !(store_->is_remote() || unreadable)) return;
+  if (!store_ || !(store_->is_remote() || unreadable || is_own_directory())) return;
   backup_.position = position;
   if (seal && !seal->age_recipients.empty()) backup_.kind = age_names;
   backup_.name = backup_name(backup_.kind, backup_.taken, position);

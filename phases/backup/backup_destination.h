@@ -49,6 +49,10 @@ class BackupDestination {
   /// interrupted backups.
   void prepare();
 
+  /// In paths::own_backups, it removes older backups of that cluster if the disk would run short.
+  /// Throws Error if there is still no room for one of `size` bytes.
+  void make_room(const std::string& cluster, std::uint64_t size);
+
   /// The newest verified backup of that history in the bucket, if `is_recent` accepts its time. It
   /// then takes the place of a new one.
   std::optional<StoredBackup> adopt_newest(const BackupPosition& position,
@@ -64,6 +68,7 @@ class BackupDestination {
   void prune(const SealSource* seal);
 
  private:
+  bool is_own_directory() const;
   std::string reason_to_keep(const std::vector<StoredBackup>& older, const SealSource* seal) const;
 
   const BackupRequest& request_;

@@ -19,9 +19,7 @@ namespace {
 
 /// Whoever empties a prefix can put an object in its place, which the user then has not named.
 void require_named_object(const std::string& url) {
-  constexpr const char* kEndings[] = {".db",   ".tar",      ".gz",     ".tgz",
-                                      ".snap", ".snapshot", ".sealed", ".age"};
-  if (std::ranges::any_of(kEndings, [&](const char* each) { return url.ends_with(each); })) return;
+  if (has_backup_ending(url)) return;
   throw Error(url + " is not a prefix with encrypted backups, but one object that is not encrypted",
               "if you trust it, download it, and specify the local file", Exit::usage);
 }
@@ -30,7 +28,11 @@ void require_named_object(const std::string& url) {
 
 BackupFile::BackupFile(const BackupChoice& choice, Runner& runner, const Advance& pace)
     : digest_(choice.skip_hash_check ? Digest::optional : Digest::required) {
-  if (choice.file == "-" || !open_newest(choice, runner, pace)) {
+  if (choice.file.empty() && choice.control_planes) {
+    if (!open_newest(BackupStore(choice.control_planes, runner), choice, runner, pace))
+      throw Error("no backup specified, and the control planes have none on their disks",
+                  "specify a backup that you have kept elsewhere", Exit::usage);
+  } else if (choice.file == "-" || !open_location(choice, runner, pace)) {
     name_ = choice.file == "-" ? kStandardInput : std::filesystem::absolute(choice.file).string();
     open(open_backup(name_, runner.observed(), runner.stop()), choice, runner, pace);
   }
@@ -41,12 +43,23 @@ BackupFile::BackupFile(const BackupChoice& choice, Runner& runner, const Advance
           "made it"});
 }
 
-/// False: it is a local path that holds no backups. Only damage is a reason to take an older one.
-bool BackupFile::open_newest(const BackupChoice& choice, Runner& runner, const Advance& pace) {
+/// False: it is a local path that holds no backups.
+bool BackupFile::open_location(const BackupChoice& choice, Runner& runner, const Advance& pace) {
   const auto& ports = runner.observed();
   const auto stat = ports.files.look(ports.files.resolved(std::filesystem::absolute(choice.file)));
   if (!is_s3_url(choice.file) && (!stat || stat->kind != Stat::Kind::folder)) return false;
   const BackupStore store(choice.file, choice.store, runner);
+  if (open_newest(store, choice, runner, pace)) return true;
+  if (!store.is_remote()) return false;
+  throw Error("there is no backup at " + store.location(),
+              "check the location; `kcluster etcd backups s3://BUCKET/PREFIX` lists them",
+              Exit::usage);
+}
+
+/// False: the store has none. Only damage is a reason to take an older one.
+bool BackupFile::open_newest(const BackupStore& store, const BackupChoice& choice, Runner& runner,
+                             const Advance& pace) {
+  const auto& ports = runner.observed();
   const bool only_encrypted = choice.expects_encryption();
   const auto candidates =
       store.candidates(only_encrypted ? PlainBackups::refused : PlainBackups::accepted);
@@ -73,10 +86,7 @@ bool BackupFile::open_newest(const BackupChoice& choice, Runner& runner, const A
                         std::string(error.what()) + "; trying the backup before it"});
     }
   }
-  if (!store.is_remote()) return false;
-  throw Error("there is no backup at " + store.location(),
-              "check the location; `kcluster etcd backups s3://BUCKET/PREFIX` lists them",
-              Exit::usage);
+  return false;
 }
 
 BackupFile::BackupFile(const Path& path, const SealSource* seal, const Files& files, Digest digest)

@@ -14,6 +14,9 @@
 
 namespace kcluster {
 
+class BackupStore;
+class ControlPlaneBackups;
+
 /// How the user names a backup.
 struct BackupChoice {
   /// A path, an s3:// URL, or "-" for standard input. A directory or a prefix stands for its newest
@@ -29,6 +32,8 @@ struct BackupChoice {
   std::function<bool()> expects_encryption = [] { return false; };
   /// None of its bytes will take effect, so they need not stay as they were checked.
   bool is_only_checked = false;
+  /// Where the newest one is looked for if `file` is empty.
+  std::shared_ptr<ControlPlaneBackups> control_planes = {};
 };
 
 /// A backup, opened: unsealed if need be, an archive held against its sums. Throws Error (usage)
@@ -61,7 +66,9 @@ class BackupFile {
  private:
   void open(std::unique_ptr<FileBytes> file, const BackupChoice& choice, Runner& runner,
             const Advance& pace);
-  bool open_newest(const BackupChoice& choice, Runner& runner, const Advance& pace);
+  bool open_location(const BackupChoice& choice, Runner& runner, const Advance& pace);
+  bool open_newest(const BackupStore& store, const BackupChoice& choice, Runner& runner,
+                   const Advance& pace);
   void open_archive(const Advance& pace);
   void warn_if_renamed(const StoredBackup& stored, const Tell& sink) const;
 

@@ -55,6 +55,12 @@ std::string backup_name(const BackupNames& names, Time now, const BackupPosition
   return fmt::format("{}{}{}{}", names.begin, time_stamp(now), where, names.end);
 }
 
+bool has_backup_ending(const std::string& name) {
+  constexpr const char* kEndings[] = {".db",   ".tar",      ".gz",     ".tgz",
+                                      ".snap", ".snapshot", ".sealed", ".age"};
+  return std::ranges::any_of(kEndings, [&](const char* each) { return name.ends_with(each); });
+}
+
 std::optional<StoredBackup> parse_backup_name(const std::string& name, const BackupNames& kind) {
   const auto around = kind.begin.size() + kind.end.size();
   if (name.size() < around) return std::nullopt;

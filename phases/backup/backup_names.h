@@ -33,8 +33,8 @@ std::string short_cluster_id(std::string id);
 /// As the names of backups and restores have a time: "20261121T200000Z".
 std::string time_stamp(Time now);
 
-/// The file of a backup that begins now. Where retention cannot read a backup, in a bucket or
-/// without the private key, its name has the position, too: "kcluster-TIME-CLUSTER-REVISION.tar".
+/// The file of a backup that begins now. In a bucket, in paths::own_backups, and without the
+/// private key, its name has the position, too: "kcluster-TIME-CLUSTER-REVISION.tar".
 std::string backup_name(const BackupNames& names, Time now, const BackupPosition& position = {});
 
 /// A backup in a directory or a bucket, as its name describes it.
@@ -47,6 +47,9 @@ struct StoredBackup {
   bool verified = true;                                 ///< false: its upload was never read back
   std::optional<Time> stored = {}, history_began = {};  ///< by the clock of a bucket's store
 };
+
+/// Whether a file of that name, whoever chose it, is probably a backup.
+bool has_backup_ending(const std::string& name);
 
 /// nullopt unless it is exactly a name that backup_name() gives.
 std::optional<StoredBackup> parse_backup_name(const std::string& name);

@@ -21,6 +21,7 @@
 #include "node/advance.h"
 #include "node/reach.h"
 #include "phases/backup/backup_histories.h"
+#include "phases/backup/control_plane_backups.h"
 #include "phases/backup/open_backup.h"
 #include "phases/backup/store_access.h"
 #include "pki/digest.h"
@@ -142,11 +143,18 @@ BackupStore::BackupStore(const std::string& location, const S3Options& options, 
                   runner.stop());
 }
 
+BackupStore::BackupStore(std::shared_ptr<ControlPlaneBackups> control_planes, Runner& runner)
+    : runner_(runner),
+      control_planes_(std::move(control_planes)),
+      listed_(control_planes_->list()) {}
+
 std::string BackupStore::key_of(const std::string& name) const {
   return name.empty() ? prefix_.key : prefix_.key_of(name);
 }
 
 std::string BackupStore::location(const std::string& name) const {
+  if (control_planes_)
+    return name.empty() ? "the control planes' storage" : control_planes_->location(name);
   if (bucket_) return S3Location{prefix_.bucket, key_of(name)}.url();
   return name.empty() ? directory_ : directory_ / name;
 }
@@ -197,7 +205,7 @@ void BackupStore::list_bucket() const {
 
 std::vector<StoredBackup> BackupStore::list() const {
   if (bucket_ && !listed_) list_bucket();
-  auto all = bucket_ ? *listed_ : backups_in(directory_, runner_.observed().files);
+  auto all = listed_ ? *listed_ : backups_in(directory_, runner_.observed().files);
   std::ranges::sort(all, {}, [](const auto& each) { return std::tie(each.taken, each.name); });
   return all;
 }
@@ -244,6 +252,11 @@ bool BackupStore::is_encrypted(const StoredBackup& backup) const {
 
 std::unique_ptr<FileBytes> BackupStore::open(const StoredBackup& backup) const {
   const auto& ports = runner_.observed();
+  if (control_planes_) {
+    auto file = std::make_unique<TemporaryFile>(temporary_directory(ports));
+    control_planes_->download(backup.name, [&](std::string_view piece) { file->append(piece); });
+    return unpack_backup(std::move(file), location(backup.name), ports, runner_.stop());
+  }
   if (!bucket_) return open_backup(location(backup.name), ports, runner_.stop());
   if (backup.size > kLargestUnpacked)
     throw Error(

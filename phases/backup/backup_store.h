@@ -11,14 +11,19 @@
 
 namespace kcluster {
 
+class ControlPlaneBackups;
+
 enum class PlainBackups { accepted, refused };
 
-/// A place that holds backups: a directory, or a prefix in a bucket. In a bucket a backup counts as
-/// verified once NAME.sha256 lies beside it, and a marker in histories/ names its history.
+/// A place that holds backups: a directory, a prefix in a bucket, or a file's control planes. In a
+/// bucket a backup counts as verified once NAME.sha256 lies beside it, and a marker in histories/
+/// names its history.
 class BackupStore {
  public:
   /// `location` is a path or an s3:// URL. Throws Error (exit usage) if there are no credentials.
   BackupStore(const std::string& location, const S3Options& options, Runner& runner);
+  /// Only for reading.
+  BackupStore(std::shared_ptr<ControlPlaneBackups> control_planes, Runner& runner);
 
   bool is_remote() const { return bucket_.has_value(); }
   /// The path or URL of a backup in it; without a name, its own.
@@ -59,6 +64,7 @@ class BackupStore {
   Path directory_;
   S3Location prefix_;
   std::optional<Bucket> bucket_;
+  std::shared_ptr<ControlPlaneBackups> control_planes_;
   mutable std::optional<std::vector<StoredBackup>> listed_;
   mutable std::vector<StoredBackup> stray_markers_;  ///< their backups are not there
 };

@@ -106,6 +106,7 @@ void install_backup_timer(const BackupRequest& request, const BackupKeyFile& key
 
 void remove_backup_timer(Ports& ports) {
   remove_timer(etcd_backup_timer, ports.files, ports.system);
+  ports.files.remove(paths::backup_due);
   write_timer_files({}, ports.files);
   note_backup_conflict("", ports.files);
 }

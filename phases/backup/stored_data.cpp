@@ -3,6 +3,7 @@
 #include "base/net.h"
 #include "config/syntax.h"
 #include "kubernetes/names.h"
+#include "phases/backup/own_backups.h"
 #include "plan/encryption.h"
 #include "plan/machines/marks.h"
 #include "snapshot/resources.h"
@@ -16,7 +17,7 @@ namespace {
 /// "" for any other key.
 std::string settings_map_name(std::string_view key) {
   for (std::string name : {names::kubeadm_config, names::kubelet_config, "kube-proxy",
-                           "kcluster-apply", kMachineRecords})
+                           "kcluster-apply", kMachineRecords, kOwnBackupsRecord})
     if (key.ends_with("/configmaps/kube-system/" + name)) return name;
   return {};
 }

@@ -146,6 +146,8 @@ class Backup {
   void take(const SealSource* seal) {
     auto& ports = runner_.ports();
     destination_.prepare();
+    destination_.make_room(live_cluster_id(health_, etcd_),
+                           static_cast<std::uint64_t>(member_.status->db_size));
     tell(ports.tell,
          {Event::Kind::began, "backup", "the database of " + member_label(member_.member)});
     const auto saved =

@@ -61,7 +61,7 @@ void take_timer_backup(const MachinesFile& file, const std::string& control_plan
   request_backup(remote);
   run_backup_service(remote);
   const auto name = string_in(parse_json(remote.read(paths::last_backup)), "/file");
-  const auto& backup = file.backup.value();
+  const auto backup = file.backup.value_or(BackupSchedule());
   if (backup.destination.empty() || !name.starts_with(S3Location::parse(backup.destination).url()))
     return;
   if (const auto why = open_uploaded(name, backup, runner); !why.empty())

@@ -3,7 +3,9 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "host/await.h"
 #include "host/memory_stream.h"
+#include "kubernetes/paths.h"
 #include "machines/executor/action_run.h"
 #include "node/drain.h"
 #include "phases/certs/closing.h"
@@ -123,6 +125,22 @@ void TakeOverKeys::run(ActionRun& run) const {
 }
 
 NotYet TakeOverKeys::missing(ActionRun& run) const { return still_pending(stage, run); }
+
+/// A kubelet makes its request a moment after it has registered.
+void ApproveNewKubelets::run(ActionRun& run) const {
+  constexpr Seconds kRequest{5};
+  const auto certificate = Path(paths::kubelet_pki) / "kubelet-server-current.pem";
+  auto& fleet = run.members.fleet;
+  auto waiting = run.plan.newcomers.awaited;
+  run.has_changed = false;
+  try_await(run.members.here.clock, "the kubelets' requests", kRequest, [&] {
+    run.remote().run(node_command::approve_serving());
+    std::erase_if(waiting, [&](const std::string& name) {
+      return fleet.failure(name) || fleet.at(name).has(certificate);
+    });
+    return unless(waiting.empty(), "some have no certificate yet");
+  });
+}
 
 NotYet SetCertificateTimer::missing(ActionRun& run) const {
   const bool is_there = std::ranges::count(run.remote().facts().timers, timer) > 0;

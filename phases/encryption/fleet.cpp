@@ -3,7 +3,12 @@
 #include <fmt/format.h>
 
 #include "base/json_in.h"
+#include "kubernetes/control_plane.h"
+#include "kubernetes/names.h"
+#include "node/cluster_objects.h"
 #include "phases/encryption/plan/fleet.h"
+#include "plan/encryption.h"
+#include "plan/pods/args.h"
 
 namespace kcluster {
 namespace {
@@ -54,6 +59,18 @@ void change_cluster_encryption(const std::string& change, const std::string& pro
   const PlansAgain closing{"the encryption is not as you asked for everywhere",
                            std::bind_front(due_turns, change)};
   executor.run({plan, closing}, members);
+}
+
+std::string due_encryption_change(const MachinesFile& file, const ClusterConfiguration& stored,
+                                  const Client& api) {
+  if (!file.encrypts_secrets) return {};
+  std::string change = *file.encrypts_secrets ? "enable" : "disable";
+  if (const auto open = api.get(system_config_map(names::encryption)))
+    return string_in(*open, "/data/change") == change ? change : "";
+  if (!*file.encrypts_secrets) return secrets_are_encrypted(stored) ? change : "";
+  const bool is_encrypted = file.names_encryption() ||
+                            last_value(stored.api_server.extra_args, flag_names::encryption_config);
+  return is_encrypted ? "" : change;
 }
 
 }  // namespace kcluster

@@ -15,6 +15,11 @@ Json encryption_now(ActionRun& run) {
 void ChangeEncryption::run(ActionRun& run) const {
   if (change == "rotate" && run.survey.performed.empty()) run.before = encryption_now(run);
   RunsCommand::run(run);
+  while (finishes && value_in(run.output, "/encryption/finished") != true) {
+    const auto next = string_in(run.output, "/encryption/nodes/0");
+    require_listed(next, run.file);
+    run.output = run.members.fleet.at(next).step(run.action.summary, command);
+  }
 }
 
 NotYet ChangeEncryption::missing(ActionRun& run) const {

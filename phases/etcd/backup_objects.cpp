@@ -48,7 +48,9 @@ class Selector {
     const auto& space = selection_.space;
     if (!space.empty() && !copy_.get("/api/v1/namespaces/" + percent_encoded(space)))
       throw Error("the backup has no namespace " + space,
-                  "list them with `kcluster etcd objects BACKUP namespaces`", Exit::usage);
+                  "list them with `kcluster etcd objects BACKUP namespaces`; if it was deleted "
+                  "before this backup, name an older one from `kcluster etcd backups`",
+                  Exit::usage);
     for (const auto& word : selection_.words) add_named(word);
     if (selection_.words.empty()) add_all_kinds();
     if (selection_.with_dependencies) add_dependencies();

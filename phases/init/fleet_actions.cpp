@@ -1,5 +1,7 @@
 #include "machines/executor/action_run.h"
 #include "manifest/static_pod.h"
+#include "phases/backup/plan/fleet.h"
+#include "phases/backup/timer_backup.h"
 #include "phases/init/agent_calls.h"
 #include "phases/init/plan/fleet.h"
 #include "phases/init/upload_certs.h"
@@ -44,6 +46,8 @@ NotYet ReceiveCas::missing(ActionRun& run) const {
 }
 
 void InitControlPlane::run(ActionRun& run) const {
+  // If this run is interrupted, the next one finds a running cluster, which gets no defaults.
+  if (uses_own_backups(run.file)) request_backup(run.remote());
   run.step(node_command::init(run.file, run.machine().spec, run.survey.initial_control_planes));
 }
 

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "phases/overview/apply_remedy.h"
 #include "phases/overview/remedy_for_file.h"
+#include "phases/overview/report/cluster_status.h"
 #include "phases/reset/plan/fleet.h"
 #include "phases/restore/loss.h"
 #include "plan/machines/differences.h"
@@ -250,6 +251,7 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
     if (!is_about_quorum(loss) ||
         std::ranges::count(list_in(cluster, "/health/etcdReasons"), each) == 0)
       words += "  " + remedy_for_file(string_in(each, ""), file) + "\n";
+  words += missing_protections_line(list_in(cluster, "/missingProtections"));
   for (const auto& warning : list_in(cluster, "/warnings"))
     words += "warning: " + remedy_for_file(string_in(warning, ""), file) + "\n";
   if (loss) words += loss_words(*loss);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "base/attempt.h"
@@ -61,6 +63,8 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeR
   query.try_requests = true;
   auto status = look_at_cluster(query, soon);
   status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
+  std::ranges::copy(protections_missing_on_node(ports.files, ports.system),
+                    std::inserter(status.missing_protections, status.missing_protections.begin()));
   if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
     status.virtual_ip_fault = conflict->what;
   if (const auto fault = api_balancer_fault(read_only(ports))) {

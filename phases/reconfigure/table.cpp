@@ -19,6 +19,7 @@
 #include "node/cluster_objects.h"
 #include "node/drain.h"
 #include "node/etcd/identity.h"
+#include "node/kubelet.h"
 #include "node/reach.h"
 #include "node/rest.h"
 #include "node/restart.h"
@@ -113,7 +114,10 @@ void swap_files(const NodeChange& change, Ports& ports) {
     write_edits(change.files, ports.files);
     for (const auto& pod : change.restarts.pods)
       if (!change.writes(manifest_path(pod))) put_back(change.restarts, pod, ports.files);
-    if (change.kubelet) ports.system.unit(kKubelet, UnitAction::refresh);
+    if (change.kubelet) {
+      hide_hardened_kubelet_files(ports.files, ports.system);
+      ports.system.unit(kKubelet, UnitAction::refresh);
+    }
     remove_outdated_checkpoints(change, ports.files);
   };
   const auto runtime = [&] { return ports.cri(socket); };

@@ -15,6 +15,7 @@
 #include "phases/apply/plan/planner.h"
 #include "phases/apply/survey.h"
 #include "phases/backup/backup_changes.h"
+#include "phases/backup/own_backups.h"
 #include "phases/backup/plan/fleet.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/network/plan/fleet.h"
@@ -236,6 +237,8 @@ class Forecaster {
   }
 
   void survey_timers(Runner& runner) {
+    survey_.has_own_backups = stored_.config_maps.contains(kOwnBackupsRecord);
+    choose_default_backups(survey_, file_);
     if (!file_.backup) return;
     plan_file_backups(file_, members_.here);
     survey_backup_timers(file_, members_.here, members_.fleet, survey_);

@@ -55,6 +55,7 @@ Left network_file(const Path& path, const std::string& what, const ReadPorts& lo
 /// Why a file is still there: kcluster keeps it on purpose, or it is somebody else's.
 std::string why_left(const Path& path) {
   if (path == paths::retired_keys) return ", encryption keys that the cluster's snapshots need";
+  if (path == paths::own_backups) return ", backups, which contain the cluster's private keys";
   if (path.parent_path() == paths::upgrade && path.filename().string().starts_with("before-"))
     return ", the backup taken before an upgrade, which may contain private keys";
   if (path == Path(paths::upgrade) / "changed")

@@ -13,6 +13,7 @@
 #include "machines/transport/remote.h"
 #include "phases/backup/backup_histories.h"
 #include "phases/backup/backup_store.h"
+#include "phases/backup/control_plane_backups.h"
 #include "phases/restore/agent_calls.h"
 #include "plan/machines/recovery.h"
 
@@ -108,15 +109,19 @@ void add_recovery_remedy(Error& error, const MachinesFile& file, const Survey& s
     error.remedy = loss->name + ": " + loss->what + "; " + loss->remedy;
 }
 
-void warn_of_backups(const MachinesFile& file, const std::string& leader, const Fleet& fleet,
+void warn_of_backups(const MachinesFile& file, const std::string& leader, Fleet& fleet,
                      Runner& runner) {
-  if (!file.backup || file.backup->destination.empty()) return;
-  const auto all = BackupStore(file.backup->destination, file.backup->store, runner).list();
+  if (!file.backup) return;
+  const auto& bucket = file.backup->destination;
+  const auto store = bucket.empty()
+                         ? BackupStore(std::make_shared<ControlPlaneBackups>(file, fleet), runner)
+                         : BackupStore(bucket, file.backup->store, runner);
+  const auto all = store.list();
   if (all.empty()) return;
   fleet.warn(leader, fmt::format("this creates an empty cluster, but {} has backups, the newest "
                                  "from {}; to bring that cluster back instead: {}",
-                                 file.backup->destination, rfc3339(all.back().taken),
-                                 file.command("etcd restore")));
+                                 bucket.empty() ? store.location() : bucket,
+                                 rfc3339(all.back().taken), file.command("etcd restore")));
 }
 
 void save_recovery(const ClusterRecovery& recovery, Fleet& fleet) {

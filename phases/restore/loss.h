@@ -36,7 +36,7 @@ std::vector<std::string> unresponsive_members(const KnownMembers& known);
 
 /// Before a new cluster is created: warns if the file's destination has backups, since the user may
 /// have wanted that cluster back. Throws Error if the store refuses.
-void warn_of_backups(const MachinesFile& file, const std::string& leader, const Fleet& fleet,
+void warn_of_backups(const MachinesFile& file, const std::string& leader, Fleet& fleet,
                      Runner& runner);
 
 /// Writes it to every machine that it restores.

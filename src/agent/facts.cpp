@@ -205,9 +205,12 @@ MachineFacts observe_machine(const Files& files, const System& system, Time now,
   if (const auto init = read_journal(files);
       init && (!init->finished || files.look(paths::kubelet_conf))) {
     facts.initial_control_planes = initial_control_planes(*init);
-    facts.init_has_graceful_shutdown = std::ranges::any_of(
-        list_in(init->wishes, "/cluster/apiServer/extraArgs"),
-        [](const Json& arg) { return string_in(arg, "/name") == flag_names::shutdown_delay; });
+    const auto has_flag = [&](const char* name) {
+      return std::ranges::any_of(list_in(init->wishes, "/cluster/apiServer/extraArgs"),
+                                 [&](const Json& arg) { return string_in(arg, "/name") == name; });
+    };
+    facts.init_has_graceful_shutdown = has_flag(flag_names::shutdown_delay);
+    facts.init_encrypts_secrets = has_flag(flag_names::encryption_config);
   }
   for (const auto* set : kFileSets)
     if (has_file_set(set, files)) facts.file_sets.emplace_back(set);

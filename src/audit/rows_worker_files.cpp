@@ -35,7 +35,7 @@ constexpr AuditRow kWorkerFileRows[] = {
      [](auto& s) { return roots_own(s, {client_authority(s)}); }, "its owner can replace the CA"},
     {"4.1.9", "the kubelet's configuration is readable by root only", Weight::fail,
      [](auto& s) { return modes_within(s, {s.kubelet.path}, kOwners); },
-     "it reveals what the node allows (upgrades rewrite the file: run the audit after them)"},
+     "it reveals what the node allows (kubeadm's upgrades rewrite the file)"},
     {"4.1.10", "the kubelet's configuration belongs to root", Weight::fail,
      [](auto& s) { return roots_own(s, {s.kubelet.path}); },
      "its owner can open the kubelet to everyone"},

@@ -44,6 +44,8 @@ void add_flags(CLI::App& c, ResetOptions& o) {
              "also remove the firewall rules, links, routes and CNI files of the pod network");
   c.add_flag("--clean-passwords", o.choices.clean_passwords,
              "also remove the registry and proxy settings with passwords that `apply` has written");
+  c.add_flag("--clean-backups", o.choices.clean_backups,
+             "remove the backups in /var/lib/kcluster/backups even if etcd does not respond");
 }
 
 /// -f means --force here, as in kubeadm. Followed by a file it means --file, and skips no prompt.

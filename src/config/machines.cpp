@@ -23,6 +23,8 @@
 #include "config/syntax.h"
 #include "config/take.h"
 #include "kubernetes/api_balancer.h"
+#include "kubernetes/control_plane.h"
+#include "kubernetes/paths.h"
 #include "kubernetes/systems.h"
 
 namespace kcluster {
@@ -72,11 +74,12 @@ class Decoder : MachinesReader {
     containerd_version();
     intermediate_versions();
     pod_network();
-    if (value_in(yaml_.root, "/backup").is_object()) backup(file_.backup.emplace());
+    backups();
     decode_downloads(yaml_, file_, faults_);
     decode_addons(yaml_, file_, faults_);
     take::boolean(yaml_.root, "drainForPatches", file_.drains_for_patches);
     take::boolean(yaml_.root, "renewCertificates", file_.renews_certificates);
+    take::boolean(yaml_.root, "encryptSecrets", file_.encrypts_secrets);
     file_.is_hardened = at("/profile") == "hardened";
     if (!file_.is_hardened && !at("/profile").empty())
       invalid("/profile", "profile", "use hardened, or remove the key");
@@ -245,13 +248,27 @@ class Decoder : MachinesReader {
                     "remove it");
   }
 
+  void backups() {
+    const auto& settings = value_in(yaml_.root, "/backup");
+    if (!settings.is_object()) return;
+    take::boolean(settings, "enabled", file_.enables_backups);
+    if (file_.enables_backups != false)
+      backup(file_.backup.emplace());
+    else if (settings.size() > 1)
+      faults_.error(yaml_, "/backup/enabled", "is false although backup has other keys",
+                    "remove it, or the other keys");
+  }
+
   void backup(BackupSchedule& backup) {
+    backup.names_directory = !at("/backup/directory").empty();
+    if (file_.enables_backups == true) backup.directory = paths::own_backups;
     take::text(yaml_.root["backup"], "schedule", backup.schedule);
     take::text(yaml_.root["backup"], "directory", backup.directory);
     number("/backup/keep", backup.keep, 0);
     if (!backup.directory.starts_with('/'))
       invalid("/backup/directory", "directory", "use an absolute path on the control planes");
     backup.directory = std::filesystem::path(backup.directory).lexically_normal();
+    if (backup.directory == std::string(paths::own_backups) + "/") backup.directory.pop_back();
     if (const auto span = parse_retention(at("/backup/keepFor")))
       backup.keep_for = *span;
     else if (!at("/backup/keepFor").empty())
@@ -354,6 +371,14 @@ void check_endpoint_port(const YamlDocument& yaml, const MachinesFile& file, Fau
                  "remove that port, or set it as localAPIEndpoint.bindPort");
 }
 
+void check_encryption(const YamlDocument& yaml, const MachinesFile& file, Faults& faults) {
+  if (file.encrypts_secrets == false && file.names_encryption())
+    faults.error(
+        yaml, "/encryptSecrets",
+        fmt::format("is false although apiServer.extraArgs has {}", flag_names::encryption_config),
+        "remove one of them");
+}
+
 /// Without kube-proxy, Cilium reaches the API only at that address.
 void warn_of_single_server(MachinesFile& file) {
   if (std::ranges::count(file.machines, true, &MachineSpec::control_plane) < 2) return;
@@ -423,6 +448,11 @@ void MachinesFile::use_api_balancer() {
 
 bool MachinesFile::has_api_balancer() const { return endpoint() == api_balancer::endpoint; }
 
+bool MachinesFile::names_encryption() const {
+  return std::ranges::count(config.cluster.api_server.extra_args, flag_names::encryption_config,
+                            &Arg::name) > 0;
+}
+
 bool MachinesFile::has_pod_network() const {
   return pod_network.kind != PodNetworkChoice::Kind::none ||
          std::ranges::any_of(setup.addons, &AddonSpec::pod_network);
@@ -478,6 +508,7 @@ MachinesFile load_machines(std::string_view source_text, const std::string& sour
   file.warnings = std::move(loaded.warnings);
   file.config = std::move(loaded.config);
   check_endpoint_port(documents.front(), file, faults);
+  check_encryption(documents.front(), file, faults);
   settle_runtime(documents.front(), file, faults);
   decode_node_files(documents.front(), file, faults);
   decode_system(documents.front(), file, faults);

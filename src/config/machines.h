@@ -47,6 +47,8 @@ struct BackupSchedule {
   S3Options store = {};
   std::string key_file = {}, public_key = {};  ///< on the machine that reads the file
   bool drill = false;
+  bool names_directory = false;  ///< else the survey may choose paths::own_backups
+  bool is_implied = false;       ///< the file has no key `backup`, so no timer is changed
 
   bool encrypts() const { return !key_file.empty() || !public_key.empty(); }
 };
@@ -88,6 +90,8 @@ struct MachinesFile {
   std::vector<Version> intermediate_versions;  ///< pinned, for an upgrade through several minors
   PodNetworkChoice pod_network;
   std::optional<BackupSchedule> backup;
+  /// nullopt: a new cluster gets them, and another one stays as it is.
+  std::optional<bool> enables_backups, encrypts_secrets;
   std::optional<bool> renews_certificates;  ///< nullopt: the timer stays as it is
   bool drains_for_patches = true;
   bool is_hardened = false;
@@ -113,6 +117,8 @@ struct MachinesFile {
   bool has_network_manifest() const { return !pod_network.sources.empty(); }
   bool has_bridge() const { return pod_network.kind == PodNetworkChoice::Kind::bridge; }
   bool has_api_balancer() const;
+  /// Whether the API server's flags name an encryption configuration.
+  bool names_encryption() const;
   /// Under `podNetwork`, or as an add-on.
   bool has_pod_network() const;
   /// The add-on that the file names without manifests or a chart; nullptr: it does not.

@@ -61,6 +61,9 @@ inline constexpr const char* healthy_record = "/var/lib/kcluster/last-healthy.js
 /// The versions of files that `config revert` has replaced.
 inline constexpr const char* reverted = "/var/lib/kcluster/reverted";
 inline constexpr const char* last_backup = "/var/lib/kcluster/last-backup.json";
+/// The backups that `apply` schedules by default; 0700. They leave room on their disk, and `reset`
+/// removes them.
+inline constexpr const char* own_backups = "/var/lib/kcluster/backups";
 /// While it exists, no earlier backup stands in for the timer's next one.
 inline constexpr const char* backup_due = "/var/lib/kcluster/backup-due";
 /// The copy of kcluster that a command with -f has sent, and the files that are on their way.

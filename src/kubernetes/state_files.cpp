@@ -43,6 +43,7 @@ constexpr StateFile kFiles[] = {
     {"encryption-aside", "encryption"},
     {"encryption-etcd.json", "encryption"},
     {"retired-keys", "etcd restore", keeps},  // older backups need them
+    {"backups", "etcd restore", keeps},       // reset decides by what else is left of the cluster
     {"last-backup.json", "status"},
     {"last-upload.json", "status"},
     {"last-drill.json", "status"},

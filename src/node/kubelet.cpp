@@ -11,21 +11,23 @@
 #include "manifest/merge_kubelet.h"
 #include "observe/surroundings.h"
 #include "plan/components.h"
+#include "plan/hardening.h"
 
 namespace kcluster {
 namespace {
 
 constexpr const char* kUnit = "kubelet.service";
-constexpr Mode kReadable{0644, Secrecy::open};
+constexpr Mode kReadable{0644, Secrecy::open}, kOnlyRoot{0600, Secrecy::open};
 
 struct Wanted {
   const char* path;
   const std::string& text;
+  Mode mode = kReadable;
 };
 
 bool lies_there(const Files& files, const Wanted& wanted) {
   const auto stat = files.look(wanted.path);
-  return stat && stat->mode == kReadable.bits && files.read(wanted.path) == wanted.text;
+  return stat && stat->mode == wanted.mode.bits && files.read(wanted.path) == wanted.text;
 }
 
 /// null: there is none, or a broken one, by which no kubelet runs.
@@ -35,6 +37,16 @@ Json config_here(const Files& files) {
   return config ? config->value_or(Json()) : Json();
 }
 
+/// Else the next upgrade of its package would make it readable again. Packages name that directory
+/// in both ways.
+void keep_mode_in_packages(std::string_view path, System& system) {
+  constexpr std::string_view kUnits = "/lib/systemd/system/";
+  if (path.starts_with("/usr")) path.remove_prefix(std::string_view("/usr").size());
+  if (!path.starts_with(kUnits)) return;
+  for (const std::string root : {"", "/usr"})
+    system.run({"dpkg-statoverride", "--add", "root", "root", "0600", root + std::string(path)});
+}
+
 /// A file that needs no change keeps its comments.
 bool has_config(const KubeletPlan& plan, const Files& files) {
   return config_here(files) == merge_kubelet(plan).config;
@@ -42,11 +54,27 @@ bool has_config(const KubeletPlan& plan, const Files& files) {
 
 }  // namespace
 
+void hide_hardened_kubelet_files(Files& files, System& system) {
+  if (!is_hardened_kubelet(config_here(files))) return;
+  auto paths = kubelet_unit_files(files);
+  paths.push_back(kubelet_config_file(files));
+  for (const auto& path : paths) {
+    const auto stat = files.look(path);
+    if (!stat || stat->kind != Stat::Kind::file) continue;
+    attempt([&] {  // /usr may be read-only; `audit` then names the file
+      files.write(path, files.read(path).value(), kOnlyRoot);
+      keep_mode_in_packages(path, system);
+    });
+  }
+}
+
 void kubelet_start(const KubeletPlan& plan, Files& files, System& system, const Tell& tell_to) {
   const KubeletFiles texts = kubelet_files(plan);
   std::vector<Wanted> all{{paths::kubelet_flags, texts.flags}};
   if (plan.socket_is_local) all.push_back({paths::kubelet_instance_config, texts.instance_config});
-  all.push_back({paths::kubelet_config, texts.config});
+  const auto config = one_mapping(texts.config, paths::kubelet_config).value_or(Json());
+  all.push_back(
+      {paths::kubelet_config, texts.config, is_hardened_kubelet(config) ? kOnlyRoot : kReadable});
   const bool unit = system.unit_file_state(kUnit).has_value();
   const bool ready = std::all_of(all.begin(), all.end(),
                                  [&](const Wanted& file) { return lies_there(files, file); });
@@ -54,7 +82,8 @@ void kubelet_start(const KubeletPlan& plan, Files& files, System& system, const 
   // Also one that systemd is about to start again: it shall not read half of the files.
   if (unit && !ready) system.unit(kUnit, UnitAction::stop);
   if (!files.look(paths::kubelet)) files.make_dir(paths::kubelet, 0700);
-  for (const auto& file : all) files.write(file.path, file.text, kReadable);
+  for (const auto& file : all) files.write(file.path, file.text, file.mode);
+  hide_hardened_kubelet_files(files, system);
   if (!unit) {
     tell(tell_to,
          {Event::Kind::warning, kUnit, "there is no kubelet unit: start the kubelet yourself"});

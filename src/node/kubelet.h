@@ -26,4 +26,8 @@ void keep_kubelet_edits(ClusterConfiguration cluster, const std::string& old_ver
 /// Whether that would change anything.
 bool kubelet_config_is_due(const KubeletPlan& plan, const Files& files);
 
+/// If the kubelet has the hardened profile, only root may read its unit and its configuration from
+/// now on. systemd has to be reloaded afterwards.
+void hide_hardened_kubelet_files(Files& files, System& system);
+
 }  // namespace kcluster

@@ -63,6 +63,7 @@ std::optional<SeenEtcdPod> observe_etcd_pod(const Files& files) {
                    data_dir(pod),
                    {}};
   if (seen.data_dir.empty()) return std::nullopt;
+  seen.started_alone = flag(pod, "etcd", "initial-cluster").find(',') == std::string::npos;
   if (const auto client = attempt([&] { return observe_etcd(files); }); client && *client)
     seen.client = {(*client)->endpoints, (*client)->authority_file, (*client)->certificate_file,
                    (*client)->key_file};
@@ -106,6 +107,16 @@ void observe_data(const Files& files, SeenReset& seen) {
   }
 }
 
+/// A disk or a link that the user has put there may be shared, and is the user's to empty.
+bool has_own_backups(const Files& files) {
+  const auto seen = attempt([&] {
+    const auto directory = files.look(paths::own_backups);
+    return directory && directory->kind == Stat::Kind::folder &&
+           directory->device == files.look(files.resolved(paths::state)).value().device;
+  });
+  return seen.value.value_or(false);
+}
+
 }  // namespace
 
 SeenReset observe_reset(const Files& files, const System& system, const OpenEtcd& etcd) {
@@ -126,6 +137,7 @@ SeenReset observe_reset(const Files& files, const System& system, const OpenEtcd
   seen.cluster_files = any_there(files, {paths::kubelet_conf, paths::bootstrap_kubelet_conf,
                                          paths::admin_conf, paths::manifests, paths::pki});
   observe_data(files, seen);
+  seen.has_backups = has_own_backups(files);
   return seen;
 }
 

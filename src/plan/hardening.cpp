@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/json_in.h"
 #include "base/text.h"
 #include "kubernetes/paths.h"
 #include "plan/pods/args.h"
@@ -127,6 +128,11 @@ std::vector<std::string> harden(Config& wishes) {
   mount(cluster.api_server);
   wishes.kubelet_given = true;  // an upgrade must not make it anew without the profile
   return left_out;
+}
+
+bool is_hardened_kubelet(const Json& config) {
+  return value_in(config, "/seccompDefault") == true &&
+         value_in(config, "/tlsCipherSuites") == Json(kCiphers);
 }
 
 HardeningPlan plan_hardening(const Config& settled, const std::string& program) {

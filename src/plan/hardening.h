@@ -12,6 +12,9 @@ namespace kcluster {
 /// same matter stays; where that leaves a part of the profile out, a sentence tells so.
 std::vector<std::string> harden(Config& wishes);
 
+/// Whether that KubeletConfiguration is one of the profile. A worker knows it in no other way.
+bool is_hardened_kubelet(const Json& config);
+
 /// A file of the profile's that the API server reads.
 struct HardeningFile {
   enum class Content { audit_policy, authentication };

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iomanip>
+#include <sstream>
 
 #include "base/attempt.h"
 #include "base/text.h"
@@ -58,6 +60,21 @@ bool has_missed_two_runs(const std::string& schedule, Time since, const System& 
 }
 
 }  // namespace
+
+std::optional<std::string> backup_timer_argument(const std::string& service,
+                                                 const std::string& after) {
+  const auto quoted = " \"" + after + "\" ";
+  const auto at = service.find(quoted);
+  if (at == service.npos) return std::nullopt;
+  std::string word;
+  std::istringstream(service.substr(at + quoted.size())) >> std::quoted(word);
+  return word;
+}
+
+std::optional<std::string> backup_timer_place(const Files& files) {
+  const auto service = Path(paths::systemd_units) / (std::string(etcd_backup_timer) + ".service");
+  return backup_timer_argument(files.read(service).value_or(""), "backup");
+}
 
 bool is_next_run_ahead(const std::string& schedule, Time since, const System& system) {
   return std::ranges::any_of(runs_after(schedule, since, 1, system), [](const std::string& line) {

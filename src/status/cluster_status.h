@@ -14,6 +14,7 @@
 #include "kube/kubeconfig.h"
 #include "ports/read_ports.h"
 #include "status/last_backup.h"
+#include "status/protections.h"
 
 namespace kcluster {
 
@@ -70,6 +71,7 @@ struct ClusterStatus {
   std::vector<std::string> pending;  ///< parts that are still waited for: "etcd"
   /// By node: "cluster DNS", and the workloads whose ready replicas all run there.
   std::map<std::string, std::vector<std::string>> confined = {};
+  std::vector<MissingProtection> missing_protections = {};
 };
 
 /// When what has arrived so far is shown.

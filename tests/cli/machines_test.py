@@ -98,7 +98,6 @@ class Machines(RootTest):
         before = self.snapshot()
         for words, says in (
             (["-f", "/none.tar"], "there is no file /none.tar"),
-            (["-f", "/cluster"], "the file has no backup.destination"),
             (["-f", "/typo.yaml", "/none.tar"], "no configuration file /typo.yaml"),
             (["/none.tar", "-f", "/typo.yaml"], "no configuration file /typo.yaml"),
             (["-f", "/one.tar", "/two.tar"], "more than one backup"),

@@ -315,6 +315,7 @@ READING = {
     "expiration": ("certs", "check-expiration"),
 }
 EVERY_CASE = CASES | {name: Case(words, membership) for name, words in READING.items()}
+del EVERY_CASE["from_member"]  # it passes through a single member, which its end does not show
 EVERY_CASE["own_removal"] = Case(PRUNE, membership, prepare=lambda fleet: fleet.drop("w1"))
 
 # Journals and the history. They differ between honest runs too, by which control plane is faster.

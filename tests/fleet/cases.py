@@ -1,5 +1,6 @@
 """Every changing command with -f, with a situation in which it has work to do. Each is held to the laws of laws.py."""
 
+import json
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -44,6 +45,11 @@ def membership(fleet):
 def encrypting_servers(fleet):
     manifests = on_control_planes("/etc/kubernetes/manifests/kube-apiserver.yaml")(fleet)
     return sum("--encryption-provider-config=" in text for text in manifests.values())
+
+
+def own_backups(fleet, name):
+    listed = fleet.run("etcd", "backups", "-o", "json", on=name)
+    return [each["file"] for each in json.loads(listed.out)["backups"]] if listed.exit == 0 else []
 
 
 def fragment(fleet):
@@ -103,6 +109,12 @@ def replace_control_planes(fleet):
     fleet.file["machines"].sort(key=lambda machine: machine["name"])
 
 
+def lose_the_quorum(fleet):
+    back_up_and_write(fleet)
+    for name in CONTROL_PLANES[1:]:
+        fleet.reinstall(name, name, "control-plane")
+
+
 def enable_encryption(fleet):
     fleet.run("encryption", "enable").check()
 
@@ -147,6 +159,12 @@ CASES = {
         returning_worker_needs_it_again=True,
     ),
     "encrypt": Case(("encryption", "enable"), encrypting_servers, 3),
+    "protect": Case(
+        APPLY,
+        lambda fleet: (encrypting_servers(fleet), [bool(own_backups(fleet, name)) for name in CONTROL_PLANES]),
+        (3, [True] * 3),
+        lambda fleet: fleet.file.update(encryptSecrets=True, backup={"enabled": True}),
+    ),
     "rekey": Case(
         ("encryption", "rotate"), on_control_planes("/etc/kubernetes/encryption/config.yaml"), prepare=enable_encryption
     ),
@@ -162,6 +180,14 @@ CASES = {
         ["n1", "n2", "n3", "w1", "w2"],
         replace_control_planes,
         stops_etcd=True,
+    ),
+    "from_member": Case(
+        ("etcd", "restore", "--from-member", "--yes", "--skip-check"),
+        lambda fleet: (fleet.api(MARKER) is not None, sorted(fleet.machines()["c1"]["members"])),
+        (True, list(CONTROL_PLANES)),
+        lose_the_quorum,
+        stops_etcd=True,
+        nothing_left="etcd has its quorum",
     ),
     "undo": Case(
         ("etcd", "restore", "--undo", "--discard-writes", "--yes"),

@@ -25,7 +25,10 @@ class Generate(FleetTest):
         self.assertEqual(machines["machines"], self.fleet.file["machines"])
         self.assertEqual((machines["ssh"], cluster["kubernetesVersion"]), ({"user": "ubuntu"}, OLD))
         self.assertIn("\n# backup: ", text)
-        self.fleet.write("laptop", FILE, text.replace("podNetwork: bridge", "podNetwork: none"))  # it has no bridge
+        self.assertEqual(machines["profile"], "hardened")
+        # The simulator has neither a bridge nor serving certificates.
+        text = text.replace("podNetwork: bridge", "podNetwork: none").replace("profile: hardened", "")
+        self.fleet.write("laptop", FILE, text)
         Run(**self.fleet.request(**command(*APPLY))).check()
         self.assertEqual(list(self.fleet.nodes()), self.fleet.names)
 

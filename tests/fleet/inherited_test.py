@@ -91,7 +91,7 @@ class Inherited(FleetTest):
 
 
 class OfOneControlPlane(Inherited):
-    start = staticmethod(small_fleet)
+    start = staticmethod(lambda: small_fleet(has_defaults=False))
 
     def test_an_unedited_cluster_has_no_comments(self):
         self.assert_printed("^$")

@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cache
 from typing import Any
+from unittest import mock
 
 from kclab.settings import KCLUSTER
 
@@ -18,6 +19,7 @@ SIMULATOR = os.environ.get("KCLUSTER_SIMULATOR", KCLUSTER.with_name("simulated_f
 FILE = "/root/cluster.yaml"
 OLD, NEW = "v1.35.4", "v1.36.3"
 APPLY = ("apply", "--yes", "--skip-check")
+UNPROTECTED = {"backup": {"enabled": False}, "encryptSecrets": False}
 Call = list[Any]  # the machine, what was called, and its number among the same calls there
 
 
@@ -214,9 +216,11 @@ def blank_fleet() -> Fleet:
 
 @cache
 def running_fleet() -> Fleet:
-    """The same as a cluster, with an application's pod on each worker and a Secret."""
+    """The same as a cluster, with an application's pod on each worker and a Secret. Like one of version 0.4.0, it
+    has neither backups nor encryption, and its file does not mention them."""
     fleet = Fleet(3, 2)
-    fleet.run(*APPLY).check()
+    with mock.patch.dict(fleet.file, UNPROTECTED):
+        fleet.run(*APPLY).check()
     for name in ("w1", "w2"):
         fleet.start_pod(f"web-{name}", name)
     fleet.api("/api/v1/namespaces/default/secrets", "POST", {"metadata": {"name": "login"}, "data": {"a": "Yg=="}})
@@ -224,11 +228,12 @@ def running_fleet() -> Fleet:
 
 
 @cache
-def small_fleet() -> Fleet:
+def small_fleet(has_defaults: bool = True) -> Fleet:
     """One control plane and two workers with an application. The cluster has no endpoint."""
     fleet = Fleet(1, 2)
     del fleet.cluster["controlPlaneEndpoint"]
-    fleet.run(*APPLY).check()
+    with mock.patch.dict(fleet.file, {} if has_defaults else UNPROTECTED):
+        fleet.run(*APPLY).check()
     for name in ("w1", "w2"):
         fleet.start_pod(f"web-{name}", name)
     return fleet

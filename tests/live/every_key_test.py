@@ -58,6 +58,7 @@ def keys():
         "tunnelChecksumOffload": False,
         "profile": "hardened",
         "renewCertificates": True,
+        "encryptSecrets": True,
         "backup": {"directory": "/var/backups", "drill": True},
         "packages": ["keepalived"],
         "kernelModules": ["overlay"],
@@ -183,9 +184,6 @@ class Keys:
 
 
 class Upkeep:
-    def everywhere(self, path):
-        return [node.read(path) for node in self.site.nodes]
-
     def expiries(self):
         """Of the certificates on disk, those that etcd and the API server serve, and the user's."""
 
@@ -212,10 +210,12 @@ class Upkeep:
         self.assertIn("no machine needs a reboot", self.site.run(*REBOOT, "--if-needed").check().out)
         sh(self.worker, "touch /run/reboot-required; rm -f /root/asked")
         sh(self.site.laptop, "rm -f /root/balancer.log")
-        before = self.everywhere(BOOT_ID)
+        before = self.site.everywhere(BOOT_ID)
         for flags, unchanged in ((["--dry-run"], [True, True]), ([], [True, False])):
             self.site.drive(*REBOOT, "--if-needed", *flags)
-            self.assertEqual([old == new for old, new in zip(before, self.everywhere(BOOT_ID), strict=True)], unchanged)
+            self.assertEqual(
+                [old == new for old, new in zip(before, self.site.everywhere(BOOT_ID), strict=True)], unchanged
+            )
             self.assertEqual(self.cluster.objects("nodes", "--field-selector=spec.unschedulable=true"), [])
         self.assertEqual(sh(self.site.laptop, "cat /root/balancer.log"), f"disable {WORKER}\nenable {WORKER}\n")
         asked = sh(self.worker, "cat /root/asked").split()
@@ -231,12 +231,12 @@ class Upkeep:
         self.assertEqual(len(self.site.drive("etcd", "defrag", *FROM_FILE)["defragmented"]), 1)
 
     def assert_a_rotation_locks_out_the_old_admin(self, *flags):
-        before, data = self.everywhere("/etc/kubernetes/pki/ca.crt"), self.site.data()
+        before, data = self.site.everywhere("/etc/kubernetes/pki/ca.crt"), self.site.data()
         sh(self.control, "cp /etc/kubernetes/admin.conf /root/old.conf")
         as_old_admin = ["kubectl", "--kubeconfig=/root/old.conf", "--insecure-skip-tls-verify", "get", "nodes"]
         self.control.exec(as_old_admin).check()
         self.site.drive(*ROTATE, *flags)
-        self.assertEqual(set(before) & set(self.everywhere("/etc/kubernetes/pki/ca.crt")), set())
+        self.assertEqual(set(before) & set(self.site.everywhere("/etc/kubernetes/pki/ca.crt")), set())
         self.assertIn("You must be logged in", self.control.exec(as_old_admin).err)
         self.assertEqual(self.site.data(), data)
         self.cluster.wait_ready()

@@ -22,6 +22,7 @@ from live.consoles import DOCS, README, lines_to_type
 from live.fitness import CONFIG
 from live.guide import with_lab_settings
 from live.internet import Internet, bring_package
+from live.protections import Protected
 from live.systems_test import PREPARED
 
 INIT = "kcluster init --pod-network-cidr 10.244.0.0/16 --pod-network bridge"
@@ -32,7 +33,7 @@ def minor(version: str) -> str:
     return version.rpartition(".")[0]
 
 
-class OwnMachines(unittest.TestCase):
+class OwnMachines(Protected, unittest.TestCase):
     """As a user with sudo, on a laptop and three machines that have only what Debian's standard installation has."""
 
     def boot(self) -> None:
@@ -86,6 +87,8 @@ class OwnMachines(unittest.TestCase):
         self.assertEqual(sh(self.laptop, "which kubelet || true"), "")
         sh(self.nodes[0], f"systemctl is-active kcluster-certs-renew.timer; {SCRIPTS}setup-kubetools.sh --help")
         self.assertIn("no changes", self.type(apply))
+        sh(self.nodes[0], f"{SCRIPTS}setup-kubetools.sh {KUBERNETES} --only-kubectl")
+        self.assert_is_protected(*self.nodes)
 
 
 class FirstScreen(unittest.TestCase):

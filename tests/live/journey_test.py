@@ -16,6 +16,7 @@ from live.changes import kcluster, result, sh
 from live.clusters import booted, own_lab
 from live.life import Life
 from live.protected_site import FROM_FILE
+from live.protections import Protected
 from live.ssh_site import APPLY, Site
 
 WORKER = "cka-worker1"
@@ -45,7 +46,7 @@ class Steps:
         self.back_up_and_restore()
 
 
-class Journey(Steps, Life):
+class Journey(Steps, Protected, Life):
     """The live test of `scripts/test`: `apply` drives two machines over ssh."""
 
     @classmethod
@@ -68,10 +69,19 @@ class Journey(Steps, Life):
         self.assertEqual(machines["machines"], expected)
         self.assertEqual((machines["podNetwork"], cluster["kubernetesVersion"]), ("bridge", PREVIOUS))
         self.site.laptop.exec(["kcluster", "config", "validate", "-f", "-"], text.encode()).check()
+        self.site.document = machines
 
-    def test_1_apply_creates_the_cluster(self):
-        self.site.apply()
+    def test_1_the_generated_file_becomes_a_protected_cluster(self):
+        shown = self.site.run(*APPLY).check().out
         self.assert_all_run(PREVIOUS)
+        self.assert_is_protected(*self.site.nodes)
+        copy = re.search("to keep a copy on this computer: (.*)", shown)[1]
+        sh(self.site.laptop, f"{copy}; kcluster etcd verify kcluster-*.tar")
+
+    def test_3b_undelete_needs_no_backups_name(self):
+        self.cluster.kubectl("-n", "kube-system", "delete", "configmap", "kcluster-backups").check()
+        self.site.run("etcd", "undelete", *FROM_FILE, "-n", "kube-system", "cm/kcluster-backups", "--yes").check()
+        self.assertIn("kcluster-backups", self.cluster.read("-n", "kube-system", "get", "configmaps"))
 
     def upgrade_without_drains(self):
         for node in self.site.nodes:
@@ -98,11 +108,13 @@ class Journey(Steps, Life):
             self.site.apply()
         self.assert_all_run(CURRENT)
         self.assertIn("before", self.config_maps())
+        self.assert_has_no_failure_in_audit(self.site.nodes)
 
     def test_5_reset(self):
         self.site.run("reset", *FROM_FILE, "--yes").check()
         for node in self.site.nodes:
             self.assertEqual(sh(node, "find /etc/kubernetes -name '*.conf' -o -name '*.key'"), "")
+        sh(self.control, "test ! -e /var/lib/kcluster/backups")
         self.assertFalse(self.control.exec(["pgrep", "-x", "kube-apiserver"]).ok)
 
 

@@ -71,6 +71,9 @@ class Site:
         assert done.code != 0, done.out
         return done.err
 
+    def everywhere(self, path):
+        return [node.read(path) for node in self.nodes]
+
     def holders(self):
         """The machines that have the virtual IP."""
         running = [node for node in self.lab.nodes() if node.leader()]

@@ -6,6 +6,7 @@ import tempfile
 import unittest
 from contextlib import contextmanager
 from pathlib import Path
+from unittest import mock
 
 import real_servers
 from kclab import web
@@ -29,9 +30,6 @@ TEXTFILES = "/var/lib/prometheus/node-exporter"
 
 
 class Upkeep(unittest.TestCase):
-    def everywhere(self, path):
-        return [node.read(path) for node in self.site.nodes]
-
     def cordoned(self):
         return [
             each["metadata"]["name"] for each in self.site.first.objects("nodes") if each["spec"].get("unschedulable")
@@ -56,14 +54,14 @@ class UpkeepOfTwo(Upkeep):
         cls.data = cls.site.data()
 
     def test_2_a_rotation_goes_on_after_a_kill_and_the_users_kubeconfig_follows(self):
-        before = self.everywhere("/etc/kubernetes/pki/ca.crt")
+        before = self.site.everywhere("/etc/kubernetes/pki/ca.crt")
         self.killed_at("apply stage trust", *ROTATE, "cluster")
         self.site.drive(*ROTATE, "--rollback")
-        self.assertEqual(self.everywhere("/etc/kubernetes/pki/ca.crt"), before)
+        self.assertEqual(self.site.everywhere("/etc/kubernetes/pki/ca.crt"), before)
         self.killed_at("apply stage sign", *ROTATE, "cluster")
         self.assertEqual(self.site.data(), self.data)
         self.site.drive(*ROTATE, "cluster")
-        self.assert_all_differ(before, self.everywhere("/etc/kubernetes/pki/ca.crt"))
+        self.assert_all_differ(before, self.site.everywhere("/etc/kubernetes/pki/ca.crt"))
         self.assertIsNone(self.site.drive("certs", "rotate-ca", "--status", *FROM_FILE)["rotation"])
         self.assertEqual(self.site.data(), self.data)
 
@@ -215,7 +213,8 @@ class UpkeepOfFour(Upkeep):
     def setUpClass(cls):
         cls.site = ProtectedSite(own_lab(cls, "liveupkeep4"), (*CONTROL_PLANES, WORKER))
         cls.site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
-        cls.site.apply()
+        with mock.patch.dict(cls.site.document, encryptSecrets=False):
+            cls.site.apply()
         cls.site.kubectl("create", "secret", "generic", "kept", "--from-literal=a=b")
         cls.data = cls.site.data()
 
@@ -248,7 +247,7 @@ class UpkeepOfFour(Upkeep):
 
     def test_3_all_reboot_without_an_outage_and_a_cordon_of_the_users_stays(self):
         self.site.kubectl("cordon", CONTROL_PLANES[1])
-        before = self.everywhere(BOOT_ID)
+        before = self.site.everywhere(BOOT_ID)
         words = [*REBOOT, "--run", "echo patched >>/var/patches"]
         with self.site.writing("reboot") as acknowledged:
             third = lambda event: event["machine"] == CONTROL_PLANES[2] and event["event"] == "began"  # noqa: E731
@@ -256,17 +255,19 @@ class UpkeepOfFour(Upkeep):
             self.assertTrue(strike(self.site.laptop, ["kcluster", *words, "--progress=json"], third).killed)
             rest = [each["machine"] for each in self.site.drive(*words)["performed"]]
         self.assertEqual(rest, [CONTROL_PLANES[2], WORKER])
-        self.assert_all_differ(before, self.everywhere(BOOT_ID))
-        self.assertEqual((self.everywhere("/var/patches"), self.cordoned()), ([b"patched\n"] * 4, [CONTROL_PLANES[1]]))
+        self.assert_all_differ(before, self.site.everywhere(BOOT_ID))
+        self.assertEqual(
+            (self.site.everywhere("/var/patches"), self.cordoned()), ([b"patched\n"] * 4, [CONTROL_PLANES[1]])
+        )
         self.assertLessEqual(acknowledged.keys(), self.site.data().keys())
         numbers = [int(data["n"]) for data in acknowledged.values()]
         lost = max(numbers) - len(numbers)
         self.assertLessEqual(lost, 3 * WRITES_LOST_IN_A_REBOOT, f"of {max(numbers)} writes")
 
     def test_5_leaked_cas_are_replaced(self):
-        before = self.everywhere("/etc/kubernetes/pki/ca.crt")
+        before = self.site.everywhere("/etc/kubernetes/pki/ca.crt")
         self.site.drive(*ROTATE, "all", "--compromised")
-        self.assert_all_differ(before, self.everywhere("/etc/kubernetes/pki/ca.crt"))
+        self.assert_all_differ(before, self.site.everywhere("/etc/kubernetes/pki/ca.crt"))
 
     def test_6_everything_has_expired(self):
         for node in self.site.nodes[:3]:

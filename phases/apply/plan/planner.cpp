@@ -8,6 +8,7 @@
 #include "phases/apply/plan/network_move.h"
 #include "phases/backup/plan/fleet.h"
 #include "phases/certs/plan/timers.h"
+#include "phases/encryption/plan/fleet.h"
 #include "phases/init/plan/fleet.h"
 #include "phases/join/plan/fleet.h"
 #include "phases/network/plan/fleet.h"
@@ -70,12 +71,18 @@ void add_work_on_nodes(const MachinesFile& file, const Survey& survey, FleetPlan
 
 /// The backup comes last, so that it has all that the run did.
 void add_closing(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
-  FleetLane lane;
+  auto lane = plan_first_approvals(file, survey, plan);
   const auto& suspended =
       survey.suspended_webhooks.empty() ? survey.webhooks_in_the_way : survey.suspended_webhooks;
   if (!suspended.empty()) lane.push_back(resumption_of(suspended, survey));
-  if (ends_with_backup(file, survey, plan))
-    lane.push_back({survey.leader, "take a backup", TakeTimerBackup()});
+  const auto backup_on = [&](const SeenMachine& each) {
+    return plan_closing_backup(each, file, survey, plan);
+  };
+  if (!survey.exists && uses_own_backups(file))  // while the new nodes become ready
+    plan.add_for_each({.after_all = true}, survey, backup_on);
+  else
+    for (const auto* machine : reached_machines(survey))
+      lane = one_lane({lane, backup_on(*machine)});
   plan.add({.lanes = {lane}, .after_all = true, .closing = true});
 }
 
@@ -111,6 +118,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   if (!kube_proxy_waits) add_kube_proxy_changes(file, survey, plan);
   add_network_changes(file, survey, plan);
   add_upgrade_stages(file, survey, upgrade, choices.drain.batch, plan);
+  add_encryption_change(survey, plan);
   add_joins(file, survey, plan);
   add_work_on_nodes(file, survey, plan);
   add_addons(survey, plan);

@@ -15,6 +15,11 @@ struct ScheduleBackups {
   NotYet missing(ActionRun& run) const;
 };
 
+struct RemoveBackupTimer {
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
 /// Through the control plane's timer, so that it shows whether the timer works.
 struct TakeTimerBackup {
   void run(ActionRun& run) const;
@@ -23,8 +28,13 @@ struct TakeTimerBackup {
 
 bool has_backup_timer(const SeenMachine& machine);
 
-/// Whether an `apply` ends with a backup. The plan must have its upgrade already.
-bool ends_with_backup(const MachinesFile& file, const Survey& survey, const FleetPlan& plan);
+/// Whether the file's backups go into paths::own_backups.
+bool uses_own_backups(const MachinesFile& file);
+
+/// The backup with which an `apply` ends on that machine, if any. The plan must have its upgrade
+/// already.
+FleetLane plan_closing_backup(const SeenMachine& machine, const MachinesFile& file,
+                              const Survey& survey, const FleetPlan& plan);
 
 FleetLane plan_backup_schedule(const SeenMachine& machine, const MachinesFile& file,
                                const Survey& survey, const FleetPlan& plan);

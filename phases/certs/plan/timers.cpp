@@ -35,4 +35,12 @@ FleetLane plan_approval_timer(const SeenMachine& machine, const MachinesFile& fi
            SetCertificateTimer{{node_command::approval_timer()}, certs_approve_serving_timer}}};
 }
 
+FleetLane plan_first_approvals(const MachinesFile& file, const Survey& survey,
+                               const FleetPlan& plan) {
+  const auto& added = plan.newcomers.awaited;  // init approves the first node's own request
+  if (!needs_approval_timer(file) || std::ranges::count(added, survey.leader) == std::ssize(added))
+    return {};
+  return {{survey.leader, "approve the new kubelets' serving certificates", ApproveNewKubelets()}};
+}
+
 }  // namespace kcluster

@@ -34,4 +34,21 @@ FleetPlan plan_encryption(const MachinesFile& file, const Survey& survey, const 
   return plan;
 }
 
+void add_encryption_change(const Survey& survey, FleetPlan& plan) {
+  const auto& change = survey.encryption_change;
+  if (change.empty()) return;
+  auto names = survey.control_planes();
+  std::erase_if(names, [&](const std::string& name) { return !survey.machine(name).is_member(); });
+  const bool comes_first = plan.stages.empty();  // else an earlier step may remove an obstacle
+  const auto command = node_command::change_encryption(change, "");
+  for (const auto& name : names)
+    plan.add(step_alone(
+        {.machine = name,
+         .summary = change == "enable" ? "encrypt the Secrets, and defragment etcd"
+                                       : "store the Secrets UNENCRYPTED",
+         .work = ChangeEncryption{{command}, change, name == names.back()},
+         .restarts = "kube-apiserver",
+         .check = comes_first ? std::optional(node_command::dry_run(command)) : std::nullopt}));
+}
+
 }  // namespace kcluster

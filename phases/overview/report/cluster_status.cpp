@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/json_in.h"
 #include "base/text.h"
 #include "host/rfc3339.h"
 #include "plan/machines/few_names.h"
@@ -219,6 +220,13 @@ Result single_points_result(const ClusterStatus& status) {
   return result;
 }
 
+Result protections_result(const std::vector<MissingProtection>& missing) {
+  Json list = Json::array();
+  for (const auto& each : missing)
+    list.push_back({{"name", each.name}, {"what", each.what}, {"key", each.key}});
+  return {"missingProtections", list, missing_protections_line(list)};
+}
+
 Result warnings_result(const std::vector<std::string>& warnings) {
   std::string words;
   for (const auto& each : warnings) words += "warning: " + each + "\n";
@@ -226,6 +234,17 @@ Result warnings_result(const std::vector<std::string>& warnings) {
 }
 
 }  // namespace
+
+std::string missing_protections_line(const Json& missing) {
+  std::vector<std::string> whats, keys;
+  for (const auto& each : missing) {
+    whats.push_back(string_in(each, "/what"));
+    keys.push_back(string_in(each, "/key"));
+  }
+  if (whats.empty()) return {};
+  return fmt::format("this cluster lacks {}; in a Machines file, set {}\n", join(whats, ", "),
+                     join(keys, ", "));
+}
 
 std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now, NodeRows rows) {
   return {health_result(status, now),
@@ -238,6 +257,7 @@ std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now
           tokens_result(status.tokens),
           unseen_result(status.unseen),
           single_points_result(status),
+          protections_result(status.missing_protections),
           warnings_result(status.warnings),
           {"unchecked", status.unseen, ""}};
 }

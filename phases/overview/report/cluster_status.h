@@ -19,4 +19,7 @@ enum class NodeRows { summarized, all };
 std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now,
                                            NodeRows rows = NodeRows::summarized);
 
+/// For the list "missingProtections" of those results; "" if it is empty.
+std::string missing_protections_line(const Json& missing);
+
 }  // namespace kcluster

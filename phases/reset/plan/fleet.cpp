@@ -118,7 +118,8 @@ FleetPlan plan_reset_of_machines(const Survey& survey, const ResetChoices& choic
   for (auto machine = survey.machines.rbegin(); machine != survey.machines.rend(); ++machine)
     if (machine->spec.control_plane)
       plan.add({.lanes = {lane_of(machine->spec.name)}, .after_all = true});
-  plan.question = "Delete the cluster with all its data on " + join(names, ", ") + "?";
+  plan.question =
+      "Delete the cluster with all its data and local backups on " + join(names, ", ") + "?";
   return plan;
 }
 

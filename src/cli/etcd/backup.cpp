@@ -1,3 +1,4 @@
+#include "base/shell.h"
 #include "cli/etcd/backup.h"
 
 #include <unistd.h>
@@ -16,6 +17,7 @@
 #include "host/fd.h"
 #include "node/timer_unit.h"
 #include "phases/backup/backup_timer.h"
+#include "phases/backup/control_plane_backups.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/etcd/commands.h"
 
@@ -170,7 +172,8 @@ void add_etcd_backups(CLI::App& etcd, Session& session) {
   command.fallthrough();
   command.add_option(
       "location", choice->file,
-      "directory or s3://BUCKET/PREFIX; default with -f: the file's backup.destination");
+      "directory or s3://BUCKET/PREFIX; default: this node's scheduled backups, or with -f the "
+      "file's backup.destination");
   add_output(command, session.globals);
   auto* machines =
       command.add_option("-f,--file")->description("take the store's settings from this file");
@@ -179,8 +182,14 @@ void add_etcd_backups(CLI::App& etcd, Session& session) {
     if (machines->count() > 0)
       use_store_of(read_machines_file(machines->as<std::string>(), runner.observed()), chosen.file,
                    chosen.store);
+    else
+      use_own_backups(runner.observed().files, chosen.file);
     if (chosen.file.empty())
-      throw Error("no location specified", "kcluster etcd backups s3://BUCKET/PREFIX", Exit::usage);
+      throw Error("the file has no backup.destination",
+                  "to list those on the control planes' disks: kcluster exec -f " +
+                      shell_word(machines->as<std::string>()) +
+                      " --only control-plane -- kcluster etcd backups",
+                  Exit::usage);
     report_backups(chosen.file, chosen.store, runner);
   });
 }

@@ -1,4 +1,5 @@
 #include <CLI/App.hpp>
+#include <filesystem>
 #include <memory>
 
 #include "base/error.h"
@@ -16,6 +17,7 @@
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
 #include "node/reach.h"
+#include "phases/backup/control_plane_backups.h"
 #include "phases/backup/drill_backup.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/etcd/backup_objects.h"
@@ -73,6 +75,7 @@ void with_objects(const Globals& globals, ObjectsOptions options, const UseObjec
     throw Error("a backup cannot be opened with --rootfs", "remove --rootfs", Exit::usage);
   if (options.machines->file.empty()) {
     LocalRunner runner(globals);
+    use_own_backups(runner.observed().files, options.copy.backup.file);
     const auto cluster = [&] {
       const auto& ports = runner.dry_run() ? runner.observed() : runner.ports();
       return Client(ports.http(endpoint(read_kubeconfig(paths::admin_conf, ports.files))),
@@ -82,6 +85,8 @@ void with_objects(const Globals& globals, ObjectsOptions options, const UseObjec
   }
   Driver driver(globals, *options.machines);
   use_backup_settings(driver.file, options.copy.backup, options.seal->key_file);
+  options.copy.backup.control_planes =
+      std::make_shared<ControlPlaneBackups>(driver.file, driver.fleet);
   auto& remote = driver.fleet.at(first_control_plane(driver));
   const auto cluster = [&] {
     return Client(remote.api(), {&driver.runner.observed().clock, api_patience});
@@ -91,7 +96,28 @@ void with_objects(const Globals& globals, ObjectsOptions options, const UseObjec
   use(std::move(objects), cluster, driver.runner);
 }
 
+/// "TYPE/" would select all objects of that type, and "ns/" the whole cluster.
+std::string require_name(const std::string& word) {
+  if (word.ends_with('/')) throw empty_value_error("the name in \"" + word + "\"");
+  return {};
+}
+
+bool looks_like_backup(const std::string& word) {
+  std::error_code ignored;
+  return word == "-" || is_s3_url(word) || word.find_first_of("/.~") == 0 ||
+         has_backup_ending(word) || std::filesystem::exists(word, ignored);
+}
+
+/// The backup may be left out, and the first argument is then an object.
+void settle_first_argument(ObjectsOptions& options) {
+  auto& first = options.copy.backup.file;
+  if (first.empty() || looks_like_backup(first)) return;
+  require_name(first);
+  options.selection.words.insert(options.selection.words.begin(), std::exchange(first, {}));
+}
+
 void show_objects(const Globals& globals, ObjectsOptions options) {
+  settle_first_argument(options);
   if (options.saved_as.empty()) options.selection.only_rows = globals.output == "text";
   with_objects(
       globals, options, [&](std::vector<Json> objects, const auto& connect, LocalRunner& runner) {
@@ -109,6 +135,7 @@ void show_objects(const Globals& globals, ObjectsOptions options) {
 }
 
 void run_undelete(const Globals& globals, ObjectsOptions options) {
+  settle_first_argument(options);
   const auto timeout = parse_duration(options.timeout);
   if (!timeout)
     throw Error("invalid --timeout " + options.timeout, "use one such as 5m", Exit::usage);
@@ -142,19 +169,13 @@ void run_undelete(const Globals& globals, ObjectsOptions options) {
       });
 }
 
-/// "TYPE/" would select all objects of that type, and "ns/" the whole cluster.
-std::string require_name(const std::string& word) {
-  if (word.ends_with('/')) throw empty_value_error("the name in \"" + word + "\"");
-  return {};
-}
-
 CLI::App& add_selecting_command(CLI::App& etcd, const char* name, const char* summary,
                                 ObjectsOptions& options) {
   auto& command = *etcd.add_subcommand(name, summary);
   command.fallthrough();
   options.machines = add_machines_file(command);
-  command.add_option("backup", options.copy.backup.file, "file, directory or s3:// URL")
-      ->required();
+  command.add_option("backup", options.copy.backup.file,
+                     "file, directory or s3:// URL; default: the newest scheduled backup");
   command
       .add_option("objects", options.selection.words,
                   "TYPE or TYPE/NAME, as for kubectl; default: all")

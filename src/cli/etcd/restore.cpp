@@ -74,7 +74,9 @@ void find_machines_file(RestoreFlags& options, MachinesOptions& machines, const 
 
 void run_restore(const Globals& globals, const RestoreFlags& options) {
   if (!options.undo && !options.from_member && options.backup.file.empty())
-    throw Error("no backup specified", "kcluster etcd restore FILE", Exit::usage);
+    throw Error("no backup specified",
+                "kcluster etcd restore FILE; `kcluster etcd backups` lists this node's",
+                Exit::usage);
   LocalRunner runner(globals);
   runner.vouch_for_node();
   const auto& report = runner.ports().report;
@@ -188,7 +190,8 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   auto* command = etcd.add_subcommand("restore", "restore the cluster from a backup");
   command->fallthrough();
   command->add_option("backup", options->backup.file,
-                      std::string(kBackupHelp) + "; default with a file: its backup.destination");
+                      std::string(kBackupHelp) + "; default with a file: its backup.destination, else the newest one on "
+                          "the control planes");
   const auto seal = add_backup_choice(*command, options->backup);
   command->add_flag("--undo,--rollback", options->undo, "revert to the data from before the restore");
   add_restore_choices(*command, options->choices);

@@ -13,6 +13,7 @@
 #include "cli/machines/driver.h"
 #include "host/fault.h"
 #include "host/fd.h"
+#include "phases/backup/control_plane_backups.h"
 #include "phases/backup/remote_backup.h"
 #include "config/duration.h"
 #include "base/file_names.h"
@@ -190,9 +191,11 @@ ChosenBackup add_backup_argument(CLI::App& command, BackupChoice& choice) {
     if (machines->count() > 0) {
       const auto file = read_machines_file(machines->as<std::string>(), runner.observed());
       use_backup_settings(file, choice, seal->key_file);
+    } else {
+      use_own_backups(runner.observed().files, choice.file);
     }
     if (choice.file.empty())
-      throw Error("a backup is required, or -f with a file that has a backup.destination",
+      throw Error("a backup is required, because the file has no backup.destination",
                   "kcluster etcd " + command.get_name() + " BACKUP", Exit::usage);
     return choice;
   };

@@ -21,6 +21,7 @@
 #include "machines/executor/members.h"
 #include "machines/transport/remote.h"
 #include "phases/apply/workflow.h"
+#include "phases/backup/control_plane_backups.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/etcd/fleet.h"
 #include "phases/reboot/fleet.h"
@@ -198,10 +199,8 @@ void restore_from_file(const Globals& globals, const MachinesOptions& options,
     return std::ranges::count(destroyed, each.name) > 0;
   });
   use_backup_settings(driver.file, backup, key_file);
+  backup.control_planes = std::make_shared<ControlPlaneBackups>(driver.file, driver.fleet);
   if (!restore.restore.undo) {
-    if (backup.file.empty() && !restore.from_member)
-      throw Error("no backup specified, and the file has no backup.destination",
-                  driver.file.command("etcd restore") + " BACKUP", Exit::usage);
     adapt_to_rehearsal(restore.restore.choices.rehearsal, driver.file);
     read_local_files(restore.apply, driver.file, ports);
   }

@@ -152,7 +152,7 @@ NodeCommand remove_node(const DrainPlan& drain) {
 }
 
 NodeCommand reset(const ResetChoices& choices) {
-  const auto words = appended({"reset", "--force", "--allow-quorum-loss"},
+  const auto words = appended({"reset", "--force", "--allow-quorum-loss", "--clean-backups"},
                               flag_if(choices.clean_network, "--clean-network"));
   return {appended(words, flag_if(choices.clean_passwords, "--clean-passwords"))};
 }
@@ -251,6 +251,7 @@ NodeCommand renewal_timer(bool wanted) {
   return {{"certs", "renew", "all", wanted ? "--install-timer" : "--remove-timer"}};
 }
 
+NodeCommand approve_serving() { return {{"certs", "approve-serving"}}; }
 NodeCommand approval_timer() { return {{"certs", "approve-serving", "--install-timer"}}; }
 
 NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine) {
@@ -291,6 +292,8 @@ NodeCommand take_backup(const std::string& path, const Words& flags, const Secre
 NodeCommand install_backup_timer(Words arguments, const std::string& schedule) {
   return {appended(std::move(arguments), {"--install-timer", "--schedule=" + schedule})};
 }
+
+NodeCommand remove_backup_timer() { return {{"etcd", "backup", "--remove-timer"}}; }
 
 NodeCommand try_restore(const ClusterRecovery& recovery, const std::string& backup,
                         bool another_cluster) {

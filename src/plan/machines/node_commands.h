@@ -111,6 +111,7 @@ NodeCommand roll_back_upgrade();
 NodeCommand renew_certificates(const Words& arguments);
 /// Installs or removes it.
 NodeCommand renewal_timer(bool wanted);
+NodeCommand approve_serving();
 NodeCommand approval_timer();
 NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine);
 NodeCommand recover_worker(const MachinesFile& file, const MachineSpec& machine,
@@ -126,6 +127,7 @@ NodeCommand change_encryption(const std::string& change, const std::string& prov
 NodeCommand take_backup(const std::string& path, const Words& flags, const Secret& key);
 /// `arguments` are those of the timer's own command.
 NodeCommand install_backup_timer(Words arguments, const std::string& schedule);
+NodeCommand remove_backup_timer();
 NodeCommand try_restore(const ClusterRecovery& recovery, const std::string& backup,
                         bool another_cluster);
 NodeCommand stop_for_restore();

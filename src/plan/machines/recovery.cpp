@@ -150,6 +150,7 @@ std::vector<std::string> rehearsal_flags(Rehearsal rehearsal) {
 void adapt_to_rehearsal(Rehearsal rehearsal, MachinesFile& file) {
   if (rehearsal == Rehearsal::none) return;
   file.backup.reset();
+  file.enables_backups = false;
   file.setup.hooks.clear();  // they may work on the original's balancers and storage
   file.virtual_ip.clear();
   file.holds_workloads = rehearsal == Rehearsal::workloads_held;

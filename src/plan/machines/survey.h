@@ -83,6 +83,7 @@ struct MachineFacts {
   std::vector<std::string> timers = {};  ///< those for certificates that are installed
   bool has_bridge_parts = false;         ///< anything of the built-in network
   bool lacks_x86_64_v2 = false;
+  bool init_encrypts_secrets = false;  ///< in the journal of its unfinished init
 };
 
 /// What writing a FileSet would do.
@@ -192,6 +193,8 @@ struct Survey {
   bool has_calico = false;
   std::vector<std::string> pods_to_restart = {};      ///< by the move, as "NAMESPACE/NAME"
   std::vector<std::string> webhooks_in_the_way = {};  ///< of the move; their configurations
+  bool has_own_backups = false;                       ///< as in phases/backup/own_backups.h
+  std::string encryption_change = {};                 ///< "enable" or "disable"; "": none is due
   /// Of all pods but the static ones; nullopt: not known. Only read if the file is offline.
   std::optional<std::set<std::string>> pod_images = {};
 

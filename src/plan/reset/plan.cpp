@@ -33,6 +33,10 @@ const ManagedFolder kTemporaryFolders{"/etc/kubernetes/tmp", {"*"}};
 const ManagedFolder kHardening{paths::hardening,
                                {"audit-policy.yaml", "authentication.yaml", kTemporary},
                                ManagedFolder::Folder::goes};
+const ManagedFolder kBackups{
+    paths::own_backups,
+    {"kcluster-*.tar", "kcluster-*.tar.sealed", "kcluster-*.tar.age", kTemporary},
+    ManagedFolder::Folder::goes};
 const ManagedFolder kNetwork{"/etc/cni/net.d", {"10-kcluster.conflist", ".10-kcluster*.kcluster"}};
 const ManagedFolder kAddresses{"/var/lib/cni/networks", {"kcluster"}};
 
@@ -94,7 +98,16 @@ LeaveEtcdPlan plan_leave(const ResetConfiguration& wanted, const SeenReset& seen
   return plan;
 }
 
-CleanupPlan plan_cleanup(const ResetConfiguration& wanted, const SeenReset& seen) {
+/// They contain the CA keys. But people also reset the only control plane because its etcd is dead,
+/// and its backups are then all that is left of the cluster.
+bool removes_backups(const SeenReset& seen, const ResetChoices& choices) {
+  const bool has_other_copy =
+      !seen.external_etcd.empty() || (seen.etcd && !seen.etcd->started_alone);
+  return seen.has_backups && (choices.clean_backups || seen.members || has_other_copy);
+}
+
+CleanupPlan plan_cleanup(const ResetConfiguration& wanted, const SeenReset& seen,
+                         const ResetChoices& choices) {
   CleanupPlan plan;
   plan.cri_socket = cri_socket(wanted, seen);
   plan.kubelet_folder = paths::kubelet;
@@ -104,6 +117,7 @@ CleanupPlan plan_cleanup(const ResetConfiguration& wanted, const SeenReset& seen
     plan.folders.push_back(std::move(folder));
   plan.folders.push_back({paths::kubelet, kKubeletNames});
   if (wanted.cleanup_tmp_dir) plan.folders.push_back(kTemporaryFolders);
+  if (removes_backups(seen, choices)) plan.folders.push_back(kBackups);
   for (const auto& folder : {kHardening, kNetwork, kAddresses,
                              state_folder(paths::upgrade, "upgrade"), state_folder(paths::state, "")})
     plan.folders.push_back(folder);
@@ -135,8 +149,11 @@ std::string etcd_lost(const ResetPlan& plan, const SeenReset& seen) {
                               : "; it is unknown whether other members have a copy.\n");
 }
 
-std::string losses(const ResetPlan& plan, const SeenReset& seen) {
+std::string losses(const ResetPlan& plan, const SeenReset& seen, const ResetChoices& choices) {
   auto text = files_lost(plan, seen);
+  if (removes_backups(seen, choices))
+    text += fmt::format("The backups in {} are deleted, because they contain the cluster's keys.\n",
+                        paths::own_backups);
   if (plan.left.clean_network)
     text += "The pod network's firewall rules, links, routes and CNI files are removed.\n";
   if (plan.left.clean_passwords)
@@ -204,13 +221,13 @@ ResetPlan plan_reset(const ResetConfiguration& wanted, const SeenReset& seen,
   ResetPlan plan;
   plan.preflight.ignored = wanted.ignore_preflight_errors;
   plan.etcd = plan_leave(wanted, seen, choices);
-  plan.cleanup = plan_cleanup(wanted, seen);
+  plan.cleanup = plan_cleanup(wanted, seen, choices);
   plan.left = plan_left(plan, wanted, seen);
   plan.left.clean_network = choices.clean_network;
   plan.left.clean_passwords = choices.clean_passwords;
   plan.hints = {certificates_dir(wanted, seen), plan.etcd.data_dir, plan.cleanup.cri_socket,
                 plan.left.external_etcd};
-  plan.losses = losses(plan, seen);
+  plan.losses = losses(plan, seen, choices);
   return plan;
 }
 

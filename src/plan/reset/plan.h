@@ -21,6 +21,7 @@ struct SeenEtcdPod {
   std::string name, peer_url;
   std::string data_dir;  ///< on the host
   EtcdFiles client;
+  bool started_alone = true;  ///< its --initial-cluster names no other member
 };
 
 /// What is there of a cluster on this node; absent is empty.
@@ -36,6 +37,7 @@ struct SeenReset {
   bool kubelet_files = true, cluster_files = true;  ///< below paths::kubelet, paths::kubernetes
   bool etcd_files = true;                           ///< the data that etcd uses
   std::vector<std::string> kept_data;  ///< folders with etcd's data that a restore set aside
+  bool has_backups = false;            ///< in paths::own_backups, unless that is a mount point
 };
 
 /// What the command line says beside the configuration.
@@ -43,6 +45,7 @@ struct ResetChoices {
   bool allow_quorum_loss = false;
   bool clean_network = false;
   bool clean_passwords = false;
+  bool clean_backups = false;  ///< even if they may be all that is left of the cluster
 };
 
 /// How this node leaves etcd's cluster. Nothing is done when there is no etcd here.

@@ -379,6 +379,7 @@ Outcome Computer::execute(const Words& argv) {
         0, argv.back() == "--output=short" ? build.front() : Json{{"clientVersion", facts}}.dump()};
   }
   if (argv.front() == "sha256sum") return {0, hex(sha256(files->read(argv.back()).value()))};
+  if (argv.front() == "systemd-analyze") return {};
   if (argv.front() == "dpkg-query") return {argv.back().starts_with("/usr/bin/") ? 0 : 1};
   if (std::ranges::count(Words{"bash", "env", "systemctl", "tar", "timeout"}, argv.front()) == 0)
     return {127, "", argv.front() + ": no such program"};

@@ -1,17 +1,35 @@
 #include "tests/fleet/simulator/session.h"
 
+#include <iomanip>
+#include <sstream>
+
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
+#include "kubernetes/paths.h"
+#include "status/backup_timer.h"
 #include "tests/fleet/simulator/site.h"
 #include "workflow/node_lock.h"
 
 namespace kcluster::simulated {
 namespace {
 
+/// What the backup timer's unit has after the program; systemd quotes each word.
+Words backup_arguments(const Computer& computer, const std::string& service) {
+  const auto unit = computer.files->read(Path(paths::systemd_units) / service).value();
+  const auto begin = unit.find('"');
+  std::istringstream line(unit.substr(begin, unit.find('\n', begin) - begin));
+  Words words;
+  for (std::string word; line >> std::quoted(word);) words.push_back(word);
+  return {words.begin() + 1, words.end()};
+}
+
 /// All processes share one standard input and one working directory, "/".
 Ending launch_on(Computer& computer, const Launch& launch) {
   if (launch.argv == Words{"systemctl", "start", api_balancer::sync_unit})
     return Process(computer, {}).run({"api-balancer", "sync"});
+  if (const auto service = std::string(etcd_backup_timer) + ".service";
+      launch.argv == Words{"systemctl", "start", service})
+    return Process(computer, {}).run(backup_arguments(computer, service));
   if (launch.argv.size() == 4 && launch.argv[0] == "cp" && launch.argv[2] == "input") {
     computer.files->write(launch.argv.back(), launch.input.reveal(), {0644});
     return {};

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "host/memory_files.h"
 #include "host/memory_system.h"
+#include "plan/hardening.h"
 
 using namespace kcluster;
 
@@ -95,4 +96,23 @@ TEST_CASE("a certificate without a kubeconfig is said so") {
   MemoryFiles files;
   files.write("/var/lib/kubelet/pki/kubelet-client-current.pem", "x", {0600, Secrecy::secret});
   CHECK_THROWS_AS(kubelet_finalize(plan(), files), Error);
+}
+
+TEST_CASE("only root can read the files of a hardened kubelet") {
+  constexpr const char* kPackaged = "/usr/lib/systemd/system/kubelet.service";
+  MemoryFiles files;
+  MemorySystem system(machine());
+  files.write(kPackaged, "[Service]\n", {0644});
+  kubelet_start(plan(), files, system, {});
+  CHECK(files.look(kPackaged)->mode == 0644);
+  Config config;
+  harden(config);
+  auto hardened = plan();
+  hardened.config.update(config.kubelet);
+  kubelet_start(hardened, files, system, {});
+  CHECK(files.look(kPackaged)->mode == 0600);
+  CHECK(files.look("/var/lib/kubelet/config.yaml")->mode == 0600);
+  const auto changes = system.changes().size();
+  kubelet_start(hardened, files, system, {});
+  CHECK(system.changes().size() == changes);
 }

@@ -1,0 +1,42 @@
+#include "phases/backup/backup_room.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/error.h"
+#include "kubernetes/paths.h"
+#include "report/columns.h"
+
+namespace kcluster {
+namespace {
+
+constexpr std::uint64_t kLeastFree = 2ULL << 30U;
+
+/// With less than 15 % of its disk free, a kubelet evicts pods unless it has other thresholds.
+std::uint64_t reserve_of(const Space& disk) { return disk.total / 100 * 15; }
+
+std::string bytes_text(std::uint64_t bytes) { return size_text(static_cast<std::int64_t>(bytes)); }
+
+}  // namespace
+
+std::vector<StoredBackup> backups_in_the_way(const std::vector<StoredBackup>& all,
+                                             const std::string& cluster, std::uint64_t size,
+                                             const Space& disk) {
+  auto removable = all;
+  std::erase_if(removable, [&](const auto& each) { return each.position.cluster != cluster; });
+  if (!removable.empty()) removable.pop_back();
+  // On a disk that is beyond its reserve anyway, a new backup only replaces old ones.
+  const auto wanted = std::min(reserve_of(disk), disk.free);
+  auto free = disk.free;
+  auto end = removable.begin();
+  for (; free < size + wanted && end != removable.end(); ++end) free += end->size;
+  const auto least = disk.free < reserve_of(disk) ? kLeastFree : reserve_of(disk);
+  if (free >= size + least) return {removable.begin(), end};
+  throw Error(
+      fmt::format("the disk of {} has {} free; a backup needs {}, and {} must stay free",
+                  paths::own_backups, bytes_text(disk.free), bytes_text(size), bytes_text(least)),
+      "free some space, or set backup.directory or backup.destination in the Machines file");
+}
+
+}  // namespace kcluster
