@@ -45,6 +45,7 @@ class AddonRun {
     record_.once = spec_.once;
     record_.pod_network = spec_.pod_network;
     record_.timeout = spec_.timeout;
+    if (!is_left_alone(spec_, earlier_)) record_.keep_deleted_volumes = spec_.keep_deleted_volumes;
   }
 
   std::vector<std::string> run(const AddonChange& shown, const std::string& node) {

@@ -25,6 +25,7 @@
 #include "node/endpoint/api_balancer.h"
 #include "node/endpoint/virtual_ip.h"
 #include "observe/stored_configuration.h"
+#include "phases/addons/local_path.h"
 #include "phases/addons/named.h"
 #include "phases/addons/plan.h"
 #include "phases/apply/in_use.h"
@@ -628,8 +629,11 @@ void survey_addons(const MachinesFile& file, const AddonChoices& choices, Fleet&
   fleet.refuse_if_unfit(named_addon_faults(file, survey));
   if (survey.exists)
     keep_default_storage_class(Client(fleet.at(survey.leader).api()), *survey.addons);
+  auto allowed = choices;
+  survey_kept_volumes(file, fleet.at(survey.leader), here.clock, allowed, survey);
+  for (const auto& text : survey.volume_plan.warnings) fleet.warn(survey.leader, text);
   auto& plan = survey.addon_plan =
-      plan_addons(file, survey, choices, fleet.at(survey.leader), here);
+      plan_addons(file, survey, allowed, fleet.at(survey.leader), here);
   const auto networks = machine_networks(file, survey);
   refuse_network_in_addons(file, survey, fleet);
   for (const auto& step : plan.changes)

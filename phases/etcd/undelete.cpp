@@ -10,6 +10,7 @@
 #include "phases/etcd/backup_objects.h"
 #include "phases/etcd/undelete_plan.h"
 #include "report/columns.h"
+#include "workloads/volume_log.h"
 
 namespace kcluster {
 namespace {
@@ -73,7 +74,11 @@ void carry_out(const UndeleteStep& step, Client& api, const Clock& clock) {
       step.action == Action::replace)
     api.change(path, put_back);
   if (step.action == Action::release)
-    api.change(path, [&](Json& live) { live["spec"]["claimRef"] = object["spec"]["claimRef"]; });
+    api.change(path, [&](Json& live) {
+      if (string_in(live, "/spec/persistentVolumeReclaimPolicy") != "Retain")
+        throw Error("its removal has begun since the plan was made");
+      live["spec"]["claimRef"] = object["spec"]["claimRef"];
+    });
 }
 
 /// A reference to an owner that is gone would have the object deleted again.
@@ -126,6 +131,7 @@ void undelete(std::vector<Json> objects, const UndeleteChoices& choices, Client&
               const Clock& clock,
               const std::function<bool(const Result& plan, bool changes)>& approve) {
   UndeleteInput input{{}, api.list("/api/v1/services"), choices.replaces};
+  for (const auto& each : read_volume_log(api).removals) input.removed_volumes.insert(each.first);
   for (auto& object : objects) {
     auto live = live_object(object, api);
     input.objects.push_back({std::move(object), std::move(live)});

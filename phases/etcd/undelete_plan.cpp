@@ -121,8 +121,14 @@ class UndeletePlanner {
     return step;
   }
 
+  bool has_expired(const Object& volume) const {
+    return !volume.live &&
+           input_.removed_volumes.contains(string_in(volume.saved, "/metadata/name"));
+  }
+
   /// Whether the storage behind it is still there for its old claim.
-  static bool has_contents(const Object& volume) {
+  bool has_contents(const Object& volume) const {
+    if (has_expired(volume)) return false;
     const auto& now = volume.live ? *volume.live : volume.saved;
     const auto* claim = "/spec/claimRef/name";
     const auto* space = "/spec/claimRef/namespace";
@@ -136,6 +142,7 @@ class UndeletePlanner {
   std::optional<UndeleteStep> volume_step(const Object& volume, UndeleteStep step) const {
     const auto* claim =
         find("PersistentVolumeClaim", string_in(volume.saved, "/spec/claimRef/name"));
+    if (has_expired(volume)) return std::nullopt;
     if (claim != nullptr ? claim->live || !has_contents(volume) : volume.live.has_value())
       return std::nullopt;
     if (claim != nullptr)
@@ -157,7 +164,9 @@ class UndeletePlanner {
     step.note = "it gets its volume " + name + " again";
     if (volume != nullptr && has_contents(*volume)) return;
     claim["spec"].erase("volumeName");
-    step.note = "ITS CONTENTS ARE LOST: the volume " + name + " was not retained for it";
+    step.note = "ITS CONTENTS ARE LOST: the volume " + name +
+                (volume != nullptr && has_expired(*volume) ? " was kept, but has been removed since"
+                                                           : " was not retained for it");
   }
 
   void free_addresses(UndeleteStep& step) const {

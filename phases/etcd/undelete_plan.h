@@ -1,5 +1,6 @@
 #pragma once
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,7 +19,8 @@ struct UndeleteInput {
   };
   std::vector<Object> objects;
   std::vector<Json> live_services = {};
-  bool replaces = false;  ///< also objects that exist and differ
+  bool replaces = false;                       ///< also objects that exist and differ
+  std::set<std::string> removed_volumes = {};  ///< of local-path, after their time or for space
 };
 
 struct UndeleteStep {

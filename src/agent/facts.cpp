@@ -159,7 +159,7 @@ void observe_system(const Files& files, MachineFacts& facts) {
   facts.haproxy = files.look(api_balancer::haproxy).has_value();
   facts.skopeo = has_skopeo(files);
   facts.lacks_x86_64_v2 = lacks_x86_64_v2(files.read("/proc/cpuinfo").value_or(""));
-  for (const auto* timer : {certs_renew_timer, certs_approve_serving_timer})
+  for (const auto* timer : {certs_renew_timer, certs_approve_serving_timer, expire_volumes_timer})
     if (files.look(fmt::format("{}/{}.timer", paths::systemd_units, timer)))
       facts.timers.emplace_back(timer);
 }

@@ -76,6 +76,8 @@ constexpr Command kCommands[] = {
     {"agent", "serve kcluster apply, which starts this over ssh", add_agent, kInternal},
     {"virtual-ip", "maintain this control plane's part of the virtual IP (--virtual-ip)",
      add_virtual_ip, kInternal},
+    {"expire-volumes", "remove local-path's deleted volumes that are due (keepDeletedVolumes)",
+     add_expire_volumes, kInternal},
     {"man", "write the man pages to a directory", add_manual, kInternal},
 };
 

@@ -66,6 +66,7 @@ void add_etcd(CLI::App& command, Session& session);
 void add_status(CLI::App& command, Session& session);
 void add_pod_network(CLI::App& command, Session& session);
 void add_api_balancer(CLI::App& command, Session& session);
+void add_expire_volumes(CLI::App& command, Session& session);
 void add_virtual_ip(CLI::App& command, Session& session);
 void add_reconfigure(CLI::App& command, Session& session);
 void add_encryption(CLI::App& command, Session& session);

@@ -73,6 +73,7 @@ struct AddonSpec {
   Duration timeout = std::chrono::minutes(5);
   bool is_by_name = false;              ///< as in named_addon()
   std::vector<AddressRange> addresses;  ///< MetalLB's
+  std::string keep_deleted_volumes;     ///< local-path's: "7d" or "none"; "": the key is absent
 
   bool has_local_chart() const { return chart.starts_with('/'); }
 };

@@ -7,6 +7,7 @@
 #include "config/machines_reader.h"
 #include "config/syntax.h"
 #include "config/take.h"
+#include "kubernetes/local_path.h"
 #include "kubernetes/pod_networks.h"
 
 namespace kcluster {
@@ -71,6 +72,7 @@ class AddonsDecoder : MachinesReader {
     else
       chart(pointer, spec);
     addresses(pointer, spec);
+    keep_deleted_volumes(pointer + "/keepDeletedVolumes", spec);
     all.push_back(std::move(spec));
   }
 
@@ -108,6 +110,17 @@ class AddonsDecoder : MachinesReader {
       else
         spec.addresses.push_back(*range);
     }
+  }
+
+  void keep_deleted_volumes(const std::string& pointer, AddonSpec& spec) {
+    if (value_in(yaml_.root, pointer).is_null()) return;
+    const auto& text = spec.keep_deleted_volumes = at(pointer);
+    if (!spec.is_by_name || spec.name != local_path::name)
+      faults_.error(yaml_, pointer, "is only for local-path, chosen by its name", "remove it");
+    else if (text != local_path::keep_none && !local_path::keep_time(text))
+      invalid(pointer, "duration",
+              "use a whole number of days, hours or minutes, such as 7d or 36h, up to 3650d; or "
+              "none, which erases a volume with its claim");
   }
 
   std::string user_within(const AddressRange& range) const {

@@ -159,6 +159,11 @@ constexpr Field kAddon[] = {
     {"values", mapping, {}, "values for the chart"},
     {"valuesFiles", text_or_texts, {}, "files with values for the chart"},
     {"addresses", text_or_texts, {}, "for `metallb`: ranges such as 192.168.1.240-192.168.1.250"},
+    {"keepDeletedVolumes",
+     text,
+     {},
+     "for `local-path`: how long a volume outlives its claim, such as 3d, or `none`; default: 7d "
+     "for a new add-on, and no change for an installed one"},
     {"once", boolean, {}, "install it once, and then leave it to a tool such as Flux or Argo CD"},
     {"podNetwork",
      boolean,

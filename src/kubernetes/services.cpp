@@ -24,6 +24,7 @@ constexpr Service kServices[] = {
     {Service::Kind::timer, "kcluster-api-balancer-sync.timer", "the API balancer's timer"},
     {Service::Kind::timer, virtual_ip_units::sync_timer, "the virtual IP's timer"},
     {Service::Kind::timer, "kcluster-certs-approve-serving.timer", "the approval timer"},
+    {Service::Kind::timer, "kcluster-expire-volumes.timer", "the timer for deleted volumes"},
     {Service::Kind::timer, "kcluster-etcd-backup.timer", "the backup timer"},
 };
 

@@ -13,6 +13,7 @@ namespace kcluster {
 /// Timers that users ask for.
 inline constexpr const char* certs_renew_timer = "kcluster-certs-renew";
 inline constexpr const char* certs_approve_serving_timer = "kcluster-certs-approve-serving";
+inline constexpr const char* expire_volumes_timer = "kcluster-expire-volumes";
 
 inline constexpr const char* kKubeletUnit = "kubelet.service";
 inline constexpr const char* kPackagedKubelet = "/usr/bin/kubelet";

@@ -44,6 +44,14 @@ std::string approval_timer(const std::string& schedule) {
   return timer("approve-serving.timer", schedule);
 }
 
+std::string volume_expiry_service(const std::vector<std::string>& command) {
+  return service("expire-volumes.service", command);
+}
+
+std::string volume_expiry_timer(const std::string& schedule) {
+  return timer("expire-volumes.timer", schedule);
+}
+
 std::string backup_service(const std::vector<std::string>& command) {
   return service("etcd-backup.service", command);
 }

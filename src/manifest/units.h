@@ -10,6 +10,10 @@ std::string approval_service(const std::vector<std::string>& command);
 /// The timer that starts it at times as systemd.time(7) writes them.
 std::string approval_timer(const std::string& schedule);
 
+/// The service that removes local-path's deleted volumes when they are due, and its timer.
+std::string volume_expiry_service(const std::vector<std::string>& command);
+std::string volume_expiry_timer(const std::string& schedule);
+
 /// The service that takes one backup: it runs those words.
 std::string backup_service(const std::vector<std::string>& command);
 /// The timer that starts it at a time as systemd.time(7) writes it ("daily", "*-*-* 03:00"), later

@@ -128,6 +128,7 @@ void take(const ApiSide& side, ClusterStatus& status) {
 struct RequestSide {
   std::vector<std::string> faults, late, warnings;
   std::map<std::string, std::vector<std::string>> confined;
+  std::optional<LocalPathStatus> local_path;
 
   /// A warning here is about something that is still starting.
   void add(const std::vector<Finding>& findings) {
@@ -222,6 +223,9 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   if (seen.nodes.size() > 1) attempt([&] { find_confined_workloads(api, side); });
   attempt([&] { std::ranges::move(absent_machine_warnings(api), std::back_inserter(side.warnings)); });
   attempt([&] { std::ranges::move(deferred_addon_warnings(api), std::back_inserter(side.warnings)); });
+  attempt([&] { side.local_path = look_at_local_path(api, query.clock.now()); });
+  if (side.local_path)
+    std::ranges::copy(side.local_path->warnings, std::back_inserter(side.warnings));
   if (const auto seen_proxy = proxy.get()) add_proxy_server(*seen_proxy, side);
   const auto kubelets = asked.get();
   for (const auto& fault : kubelets.faults) side.faults.push_back(fault.what);
@@ -243,6 +247,7 @@ void take(const RequestSide& side, ClusterStatus& status) {
   status.request_faults = side.faults;
   status.warnings = side.warnings;
   status.confined = side.confined;
+  status.local_path = side.local_path;
   for (auto* list : {&status.unseen, &status.late})
     list->insert(list->end(), side.late.begin(), side.late.end());
 }

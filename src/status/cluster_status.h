@@ -14,6 +14,7 @@
 #include "kube/kubeconfig.h"
 #include "ports/read_ports.h"
 #include "status/last_backup.h"
+#include "status/local_path.h"
 #include "status/protections.h"
 
 namespace kcluster {
@@ -72,6 +73,7 @@ struct ClusterStatus {
   /// By node: "cluster DNS", and the workloads whose ready replicas all run there.
   std::map<std::string, std::vector<std::string>> confined = {};
   std::vector<MissingProtection> missing_protections = {};
+  std::optional<LocalPathStatus> local_path = {};  ///< nullopt: no such class, or not seen
 };
 
 /// When what has arrived so far is shown.

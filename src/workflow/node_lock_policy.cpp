@@ -29,6 +29,7 @@ constexpr NodeLockPolicy kPolicies[] = {
     {"recover", Millis(0), By::itself},  // its timer looks every few seconds
     {"certs approve-serving", kAMoment, By::first_change, false},  // joining kubelets wait for it
     {"etcd undelete", kAMoment, By::first_change, false},
+    {"expire-volumes", kAMoment, By::first_change, false},  // a disk fills during an upgrade, too
     {"token", kAMoment, By::first_change, false},
 };
 

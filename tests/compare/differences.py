@@ -30,7 +30,7 @@ ROWS = [
                "in the whole cluster."),
     Difference("all", "Commands of kcluster's own: apply, exec, reboot, agent, virtual-ip, api-balancer, "
                "preflight, status, check, doctor, audit, etcd, encryption, pod-network, "
-               "join-command, node remove, reconfigure, bundle, history, recover, upgrade status and rollback, certs recover, "
+               "expire-volumes, join-command, node remove, reconfigure, bundle, history, recover, upgrade status and rollback, certs recover, "
                "rotate-ca and approve-serving, config diff and generate."),
     Difference("all", "-o go-template has no define, template, break, continue, slice or escaping functions. Templates "
                "print whole numbers without an exponent."),

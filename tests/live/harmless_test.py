@@ -51,6 +51,7 @@ MODES = {
     "pod-network sync": [""],
     "pod-network install": [""],
     "pod-network remove": [""],
+    "expire-volumes": ["", "--install-timer"],
     "api-balancer install": ["!192.168.1.20"],  # it has no haproxy; any_network_test.py has a node that does
     "node remove": ["!cka-control --force"],
     "token": ["create", "delete abcdef"],

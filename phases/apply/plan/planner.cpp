@@ -18,6 +18,7 @@
 #include "phases/restore/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
 #include "phases/upgrade/plan/fleet.h"
+#include "phases/volumes/plan/fleet.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/few_names.h"
 #include "plan/machines/old_nodes.h"
@@ -64,7 +65,7 @@ void add_work_on_nodes(const MachinesFile& file, const Survey& survey, FleetPlan
   plan.add_for_each({}, survey, [&](const SeenMachine& each) {
     return one_lane({plan_pod_network_on(each, file, survey), plan_marks(each, survey),
                      each.is_member() ? FleetLane() : plan_approval_timer(each, file),
-                     plan_renewal_timer(each, file),
+                     plan_renewal_timer(each, file), plan_volume_timer(each, survey),
                      plan_backup_schedule(each, file, survey, plan)});
   });
 }

@@ -200,6 +200,32 @@ Result tokens_result(const std::vector<TokenSecret>& tokens) {
   return {"tokens", std::move(list), words};
 }
 
+Result local_path_result(const std::optional<LocalPathStatus>& status) {
+  constexpr std::size_t kShown = 5;
+  if (!status) return {"localPath", nullptr, ""};
+  Json list = Json::array();
+  std::string words;
+  for (const auto& each : status->kept) {
+    const auto& volume = each.volume;
+    list.push_back({{"name", volume.name},
+                    {"claim", volume.claim},
+                    {"node", volume.node},
+                    {"until", rfc3339(each.until)},
+                    {"obstacle", each.obstacle}});
+    if (list.size() <= kShown)
+      words += fmt::format("deleted volume of {} ({}) is kept on {} until {}{}\n", volume.claim,
+                           volume.name, volume.node, rfc3339(each.until),
+                           each.obstacle.empty() ? "" : ", and while " + each.obstacle);
+  }
+  if (list.size() > kShown)
+    words += fmt::format("and {} more deleted volumes; -o json lists all\n", list.size() - kShown);
+  return {"localPath",
+          {{"erasesAtOnce", status->erases_at_once},
+           {"keepDeletedVolumes", status->keep},
+           {"deletedVolumes", list}},
+          words};
+}
+
 Result unseen_result(const std::vector<std::string>& unseen) {
   std::string words;
   for (const auto& each : unseen) words += "unknown: " + each + "\n";
@@ -255,6 +281,7 @@ std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now
           backup_result(status, now),
           certificates_result(status.certificates, now),
           tokens_result(status.tokens),
+          local_path_result(status.local_path),
           unseen_result(status.unseen),
           single_points_result(status),
           protections_result(status.missing_protections),

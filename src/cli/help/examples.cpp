@@ -126,6 +126,7 @@ constexpr Example kExamples[] = {
     {"api-balancer sync", "", "Update the API servers now"},
     {"virtual-ip check", "", "Check whether this node can hold the address"},
     {"virtual-ip sync", "", "Update the peers now"},
+    {"expire-volumes", "--dry-run", "Show which deleted volumes are due"},
     {"certs check-expiration", "--warn-days 30", "Fail if a certificate expires within 30 days"},
     {"certs renew", "all", "Renew this node's certificates"},
     {"certs renew", "all --install-timer", "Renew them automatically before they expire"},

@@ -44,7 +44,8 @@ Json record_document(const AddonRecord& record) {
           {"sequence", record.sequence},
           {"timeoutSeconds", std::chrono::ceil<std::chrono::seconds>(record.timeout).count()},
           {"adopted", record.adopted},
-          {"formerNamespaces", record.former_namespaces}};
+          {"formerNamespaces", record.former_namespaces},
+          {"keepDeletedVolumes", record.keep_deleted_volumes}};
 }
 
 AddonRecord parse_record(const Json& document) {
@@ -61,6 +62,7 @@ AddonRecord parse_record(const Json& document) {
   record.timeout = std::chrono::seconds(document.at("timeoutSeconds").get<int>());
   record.adopted = document.at("adopted");
   document.at("formerNamespaces").get_to(record.former_namespaces);
+  record.keep_deleted_volumes = document.value("keepDeletedVolumes", "");
   return record;
 }
 

@@ -39,6 +39,7 @@ struct AddonRecord {
   bool adopted = false;  ///< its Helm release existed before
   /// Where it has left a release behind, which stays until --prune.
   std::vector<std::string> former_namespaces = {};
+  std::string keep_deleted_volumes = {};  ///< as in AddonSpec; it counts while the key is absent
 };
 using AddonRecords = std::map<std::string, AddonRecord>;
 

@@ -331,6 +331,7 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .system = said.system,
           .skopeo = said.skopeo,
           .lacks_libcurl = said.lacks_libcurl,
+          .timers = said.timers,
           .has_bridge_parts = said.has_bridge_parts,
           .lacks_x86_64_v2 = said.lacks_x86_64_v2};
 }

@@ -254,6 +254,10 @@ NodeCommand renewal_timer(bool wanted) {
 NodeCommand approve_serving() { return {{"certs", "approve-serving"}}; }
 NodeCommand approval_timer() { return {{"certs", "approve-serving", "--install-timer"}}; }
 
+NodeCommand volume_timer(bool wanted) {
+  return {{"expire-volumes", wanted ? "--install-timer" : "--remove-timer"}};
+}
+
 NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine) {
   return with_input({"certs", "recover", "--config=-"}, init_documents(file, machine), true);
 }

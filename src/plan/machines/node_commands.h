@@ -113,6 +113,7 @@ NodeCommand renew_certificates(const Words& arguments);
 NodeCommand renewal_timer(bool wanted);
 NodeCommand approve_serving();
 NodeCommand approval_timer();
+NodeCommand volume_timer(bool wanted);
 NodeCommand recover_control_plane(const MachinesFile& file, const MachineSpec& machine);
 NodeCommand recover_worker(const MachinesFile& file, const MachineSpec& machine,
                            const Json& invitation);

@@ -13,6 +13,7 @@
 #include "plan/machines/choices.h"
 #include "plan/machines/marks.h"
 #include "plan/machines/node_commands.h"
+#include "plan/machines/volumes.h"
 #include "plan/network_manifest.h"
 
 namespace kcluster {
@@ -80,7 +81,7 @@ struct MachineFacts {
   std::string system = {};  ///< as in kubernetes/systems.h
   bool skopeo = false;
   bool lacks_libcurl = false;            ///< it can then make no HTTP request
-  std::vector<std::string> timers = {};  ///< those for certificates that are installed
+  std::vector<std::string> timers = {};  ///< those for certificates and volumes
   bool has_bridge_parts = false;         ///< anything of the built-in network
   bool lacks_x86_64_v2 = false;
   bool init_encrypts_secrets = false;  ///< in the journal of its unfinished init
@@ -170,6 +171,7 @@ struct Survey {
   std::string file_name = "FILE";                       ///< for remedies
   std::optional<std::vector<ListedAddon>> addons = {};  ///< nullopt: this run leaves them alone
   AddonPlan addon_plan = {};
+  VolumePlan volume_plan = {};
   std::map<std::string, Json> inheritances = {};     ///< by machine (plan/machines/old_nodes.h)
   std::vector<std::string> suspended_webhooks = {};  ///< by a restore; their configurations
   unsigned vxlan_port = 0;                      ///< of its built-in network; 0: that has no tunnel

@@ -40,6 +40,12 @@ TEST_CASE("an undeleted claim gets its volume only if that was retained for it")
     CHECK_THAT(steps[0].note, Catch::Contains("CONTENTS ARE LOST"));
     CHECK_FALSE(steps[0].object["spec"].contains("volumeName"));
   }
+  SECTION("one that local-path has kept and then removed is lost, and is not created") {
+    const auto steps =
+        plan_undelete({.objects = {{claim}, {volume("Retain")}}, .removed_volumes = {"a"}});
+    REQUIRE(steps.size() == 1);
+    CHECK_THAT(steps[0].note, Catch::Contains("LOST: the volume a was kept, but has been removed"));
+  }
   SECTION("the volume of a claim that exists is not touched") {
     CHECK(plan_undelete({{{claim, claim}, {volume("Retain"), volume("Retain")}}}).empty());
   }
