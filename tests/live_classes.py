@@ -34,7 +34,7 @@ PARTS = {
     "inherited": ["Inherited", "InheritedRestored"],
     "metrics-server": ["MetricsServer"],
     "addons": ["Curriculum", "NamedAddonsLater"],
-    "one-addon": ["EveryKey"],
+    "named-addons": ["EveryKey", "KeptVolumes"],
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],
     FIRST_RELEASE: ["FirstRelease"],

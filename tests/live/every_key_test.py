@@ -21,6 +21,7 @@ from live.addons_test import config_map
 from live.changes import kcluster, result, sh
 from live.clusters import own_lab
 from live.downloads_test import MANIFEST, PROXY_LOGIN
+from live.every_key_addons import NamedAddons
 from live.first_day_test import RESERVED_PORTS
 from live.internet import NAMES, Internet
 from live.lived_in import item, workload
@@ -317,7 +318,7 @@ class Networks:
 
 
 @real_servers.required
-class EveryKey(Keys, Upkeep, Backups, Networks, SharedCluster, OnTheBuiltinNetwork):
+class EveryKey(Keys, Upkeep, Backups, NamedAddons, Networks, SharedCluster, OnTheBuiltinNetwork):
     @classmethod
     def setUpClass(cls):
         cls.site = site = SiteWithProxyMode(own_lab(cls, "liveeverykey"), (CONTROL, WORKER))

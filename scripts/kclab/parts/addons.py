@@ -64,38 +64,48 @@ def _manifests(module: str, version: str, repository: str, paths: list[str]) -> 
     return Part(f"manifests-{Path(repository).name}", tuple(outputs.values()), (RECIPE,), build)
 
 
-def metrics_server() -> Part:
+def _metrics_server() -> Part:
     program = others.metrics_server()
     reference = f"registry.k8s.io/metrics-server/metrics-server:v{METRICS_SERVER}"
     return _image(reference, program, program.outputs[0], "metrics-server")
 
 
-def parts() -> list[Part]:
-    commands = {name: f"{_METALLB}/{name}" for name in ("controller", "speaker")}
-    metallb = others.part(others.Source(f"metallb-{METALLB}", {_METALLB: f"v{METALLB}"}, commands))
+def by_name() -> list[Part]:
+    """What the three add-ons need that a file chooses by their names."""
     provisioner = "local-path-provisioner"
-    local_path = others.part(
-        others.Source(f"local-path-{LOCAL_PATH}", {_LOCAL_PATH: f"v{LOCAL_PATH}"}, {provisioner: _LOCAL_PATH})
+    commands = {"controller": f"{_METALLB}/controller", "speaker": f"{_METALLB}/speaker", provisioner: _LOCAL_PATH}
+    # Compiling Kubernetes' client takes most of the time. So all three get MetalLB's version of it, unoptimized.
+    programs = others.part(
+        others.Source(
+            f"local-path-{LOCAL_PATH}-metallb-{METALLB}",
+            {_LOCAL_PATH: f"v{LOCAL_PATH}", _METALLB: f"v{METALLB}"},
+            commands,
+            (f"{modules.NO_DEBUG} -N -l", "-ldflags=-s -w"),
+        )
     )
-    traefik = _traefik()
-    definitions = [f"config/crd/standard/gateway.networking.k8s.io_{kind}.yaml" for kind in _GATEWAY_KINDS]
+    built = dict(zip(commands, programs.outputs, strict=True))
     return [
-        metrics_server(),
+        _metrics_server(),
         *(
-            _image(f"quay.io/metallb/{name}:v{METALLB}", metallb, source, name)
-            for name, source in zip(commands, metallb.outputs, strict=True)
+            _image(f"quay.io/metallb/{name}:v{METALLB}", programs, built[name], name)
+            for name in ("controller", "speaker")
         ),
         _image(
-            f"docker.io/rancher/{provisioner}:v{LOCAL_PATH}",
-            local_path,
-            local_path.outputs[0],
-            f"usr/bin/{provisioner}",
-        ),
-        _image(
-            f"docker.io/library/traefik:v{TRAEFIK}", traefik, traefik.outputs[0], "usr/bin/traefik", images.proxy_root()
+            f"docker.io/rancher/{provisioner}:v{LOCAL_PATH}", programs, built[provisioner], f"usr/bin/{provisioner}"
         ),
         _busybox(),
         _manifests(_METALLB, METALLB, "metallb/metallb", ["config/manifests/metallb-native.yaml"]),
         _manifests(_LOCAL_PATH, LOCAL_PATH, f"rancher/{provisioner}", ["deploy/local-path-storage.yaml"]),
+    ]
+
+
+def parts() -> list[Part]:
+    traefik = _traefik()
+    definitions = [f"config/crd/standard/gateway.networking.k8s.io_{kind}.yaml" for kind in _GATEWAY_KINDS]
+    return [
+        *by_name(),
+        _image(
+            f"docker.io/library/traefik:v{TRAEFIK}", traefik, traefik.outputs[0], "usr/bin/traefik", images.proxy_root()
+        ),
         _manifests("sigs.k8s.io/gateway-api", GATEWAY_API, "kubernetes-sigs/gateway-api", definitions),
     ]

@@ -110,7 +110,7 @@ _GROUPS = {
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
     "etcd-tools": lambda: [others.etcd()], "conformance": conformance.parts,
-    "addons": addons.parts, "one-addon": lambda: [addons.metrics_server()],
+    "addons": addons.parts, "named-addons": addons.by_name,
     "e2e": lambda: [kubernetes.e2e_kubeadm(CURRENT)],
 }
 NAMES = tuple(_GROUPS)
