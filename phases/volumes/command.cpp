@@ -26,14 +26,18 @@ void install_expiry_timer(Ports& ports) {
   ports.report.results.push_back(timer_result(expire_volumes_timer, kEachMinute, command));
 }
 
-/// With the kubelet's credentials, which may change no other Node.
-void report_own_disk(Runner& runner) {
-  const auto& here = runner.observed();
-  const auto kubelet = kubelet_access(here.files);
-  const auto report = measure_volume_disk(here.files, here.clock.now());
+/// A worker has only its kubelet's credentials, which may change no other Node.
+Client open_cluster(bool is_control_plane, Runner& runner) {
+  if (is_control_plane) return reach(paths::admin_conf, runner).api;
+  const auto kubelet = kubelet_access(runner.observed().files);
   runner.reach(kubelet.endpoint);
-  Client(runner.ports().http(kubelet.endpoint))
-      .change("/api/v1/nodes/" + kubelet.node, [&](Json& node) { set_disk_report(node, report); });
+  return Client(runner.ports().http(kubelet.endpoint));
+}
+
+void report_own_disk(const Ports& here, Client& api) {
+  const auto report = measure_volume_disk(here.files, here.clock.now());
+  api.change("/api/v1/nodes/" + kubelet_access(here.files).node,
+             [&](Json& node) { set_disk_report(node, report); });
 }
 
 std::string etcd_cluster_id(const Ports& here) {
@@ -48,13 +52,6 @@ std::string etcd_cluster_id(const Ports& here) {
     why = status.why;
   }
   throw Error(kUnknownHistory + why, "kcluster doctor");
-}
-
-std::vector<KeptVolume> expire_from_control_plane(Runner& runner, Time now) {
-  const auto& here = runner.observed();
-  if (!here.files.look(Path(paths::manifests) / "kube-apiserver.yaml")) return {};
-  auto cluster = reach(paths::admin_conf, runner);
-  return expire_volumes([&] { return etcd_cluster_id(here); }, now, cluster.api);
 }
 
 void report_removals(const std::vector<KeptVolume>& removed, Time now, Ports& ports) {
@@ -82,10 +79,15 @@ void run_volume_expiry(const ExpireVolumesOptions& options, Runner& runner) {
   auto& ports = runner.ports();
   if (options.install_timer) return install_expiry_timer(ports);
   if (options.remove_timer) return remove_timer(expire_volumes_timer, ports.files, ports.system);
+  const auto& here = runner.observed();
+  const bool is_control_plane =
+      here.files.look(Path(paths::manifests) / "kube-apiserver.yaml").has_value();
+  auto api = open_cluster(is_control_plane, runner);
   // A fault of this node's kubelet must not keep the other nodes' volumes.
-  const auto reported = attempt([&] { report_own_disk(runner); });
+  const auto reported = attempt([&] { report_own_disk(here, api); });
   const auto now = ports.clock.now();
-  report_removals(expire_from_control_plane(runner, now), now, ports);
+  if (is_control_plane)
+    report_removals(expire_volumes([&] { return etcd_cluster_id(here); }, now, api), now, ports);
   if (!reported)
     throw Error("cannot report this node's free space: " + reported.why, "kcluster doctor");
 }
