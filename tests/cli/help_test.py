@@ -16,7 +16,9 @@ REFERENCE = ROOT / "docs/reference"
 class Help(unittest.TestCase):
     def test_commands_are_grouped_and_internal_ones_hidden(self):
         self.assertIn("\n  doctor ", sections(help_of())["Inspect and troubleshoot"])
-        self.assertEqual(set(top_commands()) - set(listed_in(help_of())), {"agent", "expire-volumes", "man", "virtual-ip"})
+        self.assertEqual(
+            set(top_commands()) - set(listed_in(help_of())), {"agent", "expire-volumes", "man", "virtual-ip"}
+        )
         self.assertNotIn("--initial-control-planes", help_of("init"))
 
     def test_every_command_has_one_to_three_examples_of_itself(self):
