@@ -109,6 +109,7 @@ _GROUPS = {
     **{commit: partial(release, commit) for commit in RELEASES},
     "network": lambda: [others.cni(), images.web()], "containerd": lambda: [others.containerd()],
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
+    "firewall": lambda: [images.firewall()],
     "etcd-tools": lambda: [others.etcd()], "conformance": conformance.parts,
     "addons": addons.parts, "named-addons": addons.by_name,
     "e2e": lambda: [kubernetes.e2e_kubeadm(CURRENT)],

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import archive, kubernetes, others, packages, prebuilt
+from . import archive, kube_router, kubernetes, others, packages, prebuilt
 from .part import Part
 from .step import Step, StepFailed
-from .versions import CURRENT, DOWNLOADED, ETCD_OF, ETCD_STEP, ETCDS_ON_PATH, PREBUILT
+from .versions import CURRENT, DOWNLOADED, ETCD_OF, ETCD_STEP, ETCDS_ON_PATH, KUBE_ROUTER, PREBUILT
 
 RECIPE = "1"  # to be raised when what follows packs something else
 PAUSE_SOURCE = Path(__file__).with_name("pause.c")
@@ -21,6 +21,8 @@ CLIENT_ARCHIVE = "images/client.tar"
 CLIENT_TAG = "kclab.local/client:1"
 METRICS_ARCHIVE = "images/metrics-server.tar"
 METRICS_TAG = "kclab.local/metrics-server:1"
+FIREWALL_ARCHIVE = "images/kube-router.tar"
+FIREWALL_TAG = f"docker.io/cloudnativelabs/kube-router:v{KUBE_ROUTER}"
 PROXY_ROOT = "image/proxy-root.tar"
 
 # What kube-proxy runs. The links stand for what update-alternatives does in a full system: the
@@ -71,6 +73,20 @@ def client() -> Part:
 
 def metrics_server() -> Part:
     return _alone("metrics-server", others.metrics_server(), METRICS_ARCHIVE, METRICS_TAG)
+
+
+def firewall() -> Part:
+    """kube-router, with the tools that it and templates/start-firewall.sh run."""
+    program, inside = kube_router.program(), "usr/local/bin/kube-router"
+    root = unpacked_root("firewall-root", "image/firewall-root.tar", (*PROXY_PACKAGES, "ipset", "bash", "coreutils"))
+
+    def build(step: Step) -> None:
+        layer = step.workspace / "layer.tar"
+        archive.write_layer(layer, archive.Content({inside: step.cache / program.outputs[0]}, PROXY_LINKS))
+        layers = [step.cache / root.outputs[0], layer]
+        archive.write_image(step.output(FIREWALL_ARCHIVE), FIREWALL_TAG, layers, [f"/{inside}"])
+
+    return Part("image-kube-router", (FIREWALL_ARCHIVE,), (RECIPE, FIREWALL_TAG, *archive.GO), build, (program, root))
 
 
 def etcd_archive(tag: str) -> str:

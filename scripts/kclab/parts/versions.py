@@ -36,6 +36,8 @@ ETCDS_ON_PATH = {"3.5.24": "3.5.24", "3.5.32": OTHER_ETCDS[0], ETCD_STEP: ETCD_S
 STEPS_OF_ETCD_3_5 = [tag for tag in ETCDS_ON_PATH if tag.startswith("3.5.")]
 CNI = "1.9.1"
 COREDNS = "1.14.2"
+KUBE_ROUTER = "2.12.1"  # as in src/kubernetes/firewall.h
+KUBE_ROUTER_GO = "go1.27.3"  # its go.mod asks for 1.27.0 or later
 # The add-ons by name, and what examples/cka.yaml adds to them.
 METRICS_SERVER = "0.8.1"
 METALLB = "0.16.2"
