@@ -13,7 +13,7 @@ spec:
       resources: [pods, pods/binding, bindings]
   validations:
   - expression: >-
-      (request.namespace == 'kube-system' && object.metadata.name.matches('^(kube-proxy|coredns)-')) ||
+      (request.namespace == 'kube-system' && object.metadata.name.matches('^(kube-proxy|coredns|kcluster-firewall)-')) ||
       (request.kind.kind == 'Pod' && !request.userInfo.username.startsWith('system:serviceaccount:'))
     message: this cluster is a restore rehearsal, and starts no workloads
 ---

@@ -22,6 +22,7 @@
 #include "phases/apply/in_use.h"
 #include "phases/apply/undescribed.h"
 #include "phases/network/bridge.h"
+#include "phases/network/firewall.h"
 #include "phases/reconfigure/observe/settings.h"
 #include "phases/reconfigure/report/reconfigure.h"
 #include "phases/reconfigure/running_settings.h"
@@ -202,6 +203,7 @@ std::string as_comments(const Notes& notes) {
 Json machines_keys(const Client& api, const Ports& ports) {
   Json machines{
       {"podNetwork", bridge_wanted(api) ? builtin_network_name(shared_vxlan_port(api)) : "none"}};
+  if (bridge_wanted(api)) machines["networkPolicies"] = has_firewall(api);
   if (const auto address = shared_virtual_ip(api);
       !address.empty() && balanced_servers(ports.files).empty())
     machines["endpoint"]["virtualIP"] = address;

@@ -6,9 +6,11 @@
 #include "machines/executor/action_run.h"
 #include "phases/apply/plan/network_move.h"
 #include "phases/network/bridge.h"
+#include "phases/network/firewall.h"
 #include "phases/network/named_network.h"
 #include "phases/restore/webhooks.h"
 #include "plan/machines/few_names.h"
+#include "status/firewall.h"
 #include "status/pod_network.h"
 
 namespace kcluster {
@@ -25,16 +27,20 @@ Json calico_daemon_set(const Client& api) {
 
 }  // namespace
 
-/// A webhook whose pods are stopped would refuse Calico's own pods.
+/// A webhook whose pods are stopped would refuse Calico's own pods. The firewall's rules hold
+/// until each node leaves the network; a pod of it that still ran would write them again.
 void BeginNetworkMove::run(ActionRun& run) const {
   auto api = run.members.api();
   mark_bridge_as_leaving(api);
+  uninstall_firewall(api);
   if (!run.survey.webhooks_in_the_way.empty())
     suspend_webhooks(SuspendedFor::cluster_requests, api, {});
 }
 
 NotYet BeginNetworkMove::missing(ActionRun& run) const {
-  return unless(!bridge_wanted(run.members.api()), "nodes would still join the built-in network");
+  const auto api = run.members.api();
+  if (!firewall_pods(api).empty()) return "the firewall's pods still run";
+  return unless(!bridge_wanted(api), "nodes would still join the built-in network");
 }
 
 NotYet LeaveBuiltinNetwork::missing(ActionRun& run) const {

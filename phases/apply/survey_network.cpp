@@ -6,6 +6,7 @@
 #include "kube/suspended_webhooks.h"
 #include "kubernetes/pod_networks.h"
 #include "phases/network/bridge.h"
+#include "phases/network/firewall.h"
 #include "phases/network/named_network.h"
 #include "status/pod_network.h"
 
@@ -22,6 +23,16 @@ void read_tunnel(const MachinesFile& file, const Client& api, Survey& survey) {
                 "set `podNetwork: " + builtin_network_name(survey.vxlan_port) + "`");
   for (const auto& [name, node] : survey.nodes)
     if (!wanted.is_followed_by(bridge_node(node).tunnel)) survey.without_tunnel.insert(name);
+}
+
+void read_firewall(const MachinesFile& file, const Client& api, Survey& survey) {
+  auto& seen = survey.firewall = {has_firewall(api), is_firewall_missing(api)};
+  seen.is_outdated = !seen.is_missing && is_firewall_outdated(api);
+  for (const auto& [name, node] : survey.nodes)
+    if (bridge_node(node).has_firewall) seen.nodes.insert(name);
+  if (seen.is_on || file.pod_network.network_policies != true) return;
+  refuse_second_firewall(api);
+  seen.policies_that_begin = policies_that_begin(api);
 }
 
 /// A network may also be nothing but a file that somebody has put on each node.
@@ -54,7 +65,10 @@ void read_what_the_move_disturbs(const Client& api, Survey& survey) {
 
 void survey_pod_network(const MachinesFile& file, const Client& api, Survey& survey) {
   if (!file.has_pod_network()) return;
-  if (file.has_bridge() && bridge_wanted(api)) return read_tunnel(file, api, survey);
+  if (file.has_bridge() && bridge_wanted(api)) {
+    read_tunnel(file, api, survey);
+    return read_firewall(file, api, survey);
+  }
   auto wanted = survey.network;
   if (wanted.choice.kind == PodNetworkChoice::Kind::none)  // it is an add-on
     wanted.choice.kind = PodNetworkChoice::Kind::manifest;

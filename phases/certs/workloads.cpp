@@ -8,6 +8,7 @@
 #include "host/await.h"
 #include "kube/eviction.h"
 #include "kubernetes/readiness.h"
+#include "status/firewall.h"
 #include "workloads/kube_proxy.h"
 #include "workloads/redundancy.h"
 
@@ -71,7 +72,7 @@ std::map<std::string, Workload> workloads(const std::string& since, const Client
 
 bool is_builtin_addon(const Json& pod) {
   const auto workload = PodSummary(pod).workload;
-  return workload == kKubeProxy || workload == kCoreDns;
+  return workload == kKubeProxy || workload == kCoreDns || is_firewall_pod(pod);
 }
 
 bool is_kube_proxy(const Workload& workload) {

@@ -4,6 +4,7 @@
 
 #include "base/platform.h"
 #include "cri/sandbox_image.h"
+#include "kubernetes/firewall.h"
 #include "kubernetes/image_name.h"
 #include "node/advance.h"
 #include "node/reach.h"
@@ -53,6 +54,7 @@ void create_bundle(const BundleRequest& request, const Signer* signer, Runner& r
   // the other nodes' runtimes are like this one; where the image is not here, they can do without
   if (!sandbox.empty() && store->find(stored_image_name(sandbox)))
     plan.images = with_sandbox(std::move(plan.images), sandbox);
+  if (store->find(firewall::image)) plan.images.emplace_back(firewall::image);
   if (const auto etcd = intermediate_etcd_image(wanted.cluster); !etcd.empty()) {
     if (store->find(stored_image_name(etcd)))
       plan.images.push_back(etcd);

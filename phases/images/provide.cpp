@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "cri/sandbox_image.h"
+#include "kubernetes/firewall.h"
 #include "kubernetes/image_name.h"
 #include "node/preflight.h"
 #include "phases/images/bundle.h"
@@ -119,6 +120,8 @@ void provide_images(const PullPlan& wished, const std::string& socket, Ports& po
   auto wanted = lacking(plan, *cri);
   need_sandbox(sandbox, wanted, from.bundle, plan, ports.tell);
   need_all(wanted, from.bundle);
+  if (holds(from.bundle, firewall::image) && !cri->has_image(firewall::image))
+    wanted.emplace_back(firewall::image);
   if (wanted.empty() && cri->version().name != "containerd" && !is_crio(*cri)) return;
   RuntimeImages runtime(socket, ports);
   import_images(from, wanted, runtime);

@@ -52,6 +52,12 @@ PodNetworkChoice pod_network_choice(const InitOptions& options, const Files& fil
       words.push_back(value);
   }
   auto choice = parse_pod_network(words, absolute("."));
+  if (!options.network_policies.empty()) {
+    if (choice.kind != PodNetworkChoice::Kind::bridge)
+      throw Error("--network-policies is only for the pod networks bridge and vxlan",
+                  "add --pod-network with the one that the cluster has or is to get", Exit::usage);
+    choice.network_policies = options.network_policies == "true";
+  }
   if (options.tunnel_offload.empty()) return choice;
   if (choice.vxlan_port == 0)
     throw Error("--tunnel-checksum-offload is only for the pod network vxlan",

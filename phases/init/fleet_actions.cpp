@@ -6,6 +6,7 @@
 #include "phases/init/plan/fleet.h"
 #include "phases/init/upload_certs.h"
 #include "plan/cluster.h"
+#include "plan/machines/firewall.h"
 
 namespace kcluster {
 namespace {
@@ -48,7 +49,8 @@ NotYet ReceiveCas::missing(ActionRun& run) const {
 void InitControlPlane::run(ActionRun& run) const {
   // If this run is interrupted, the next one finds a running cluster, which gets no defaults.
   if (uses_own_backups(run.file)) request_backup(run.remote());
-  run.step(node_command::init(run.file, run.machine().spec, run.survey.initial_control_planes));
+  run.step(node_command::init(run.file, run.machine().spec, run.survey.initial_control_planes,
+                              firewall_choice_for_init(run.file, run.survey)));
 }
 
 /// The others that start with the first only become nodes when they join.

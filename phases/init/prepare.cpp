@@ -107,6 +107,10 @@ void plan_pulls(const InitOptions& options, const std::string& phase, Prepared& 
   if (!pull.bundle && pull.policy == PullPlan::Policy::if_not_present &&
       selected(due, "addon-images") && (selected(due, "preflight") || !phase.empty()))
     pull.deferrable = addon_images(prepared.settled);
+  auto& firewall = prepared.plan.pod_network.firewall;
+  if (pull.bundle) firewall.may_pull = false;
+  firewall.is_pulled_earlier =
+      firewall.may_pull && firewall.chosen != false && selected(due, "firewall-image");
 }
 
 /// What the command line adds to the plan of the configuration.

@@ -31,6 +31,7 @@ struct InitOptions {
   InitialControlPlanes initial_control_planes = {};
   bool api_balancer = false;
   std::string tunnel_offload = {};  ///< "true", "false", or "" if it was not given
+  std::string network_policies = {};  ///< likewise
 };
 
 /// Everything settled, nothing changed yet.

@@ -25,6 +25,7 @@
 #include "phases/init/upload_certs.h"
 #include "phases/init/upload_config.h"
 #include "phases/init/wait_leaders.h"
+#include "phases/network/firewall.h"
 #include "phases/network/pod_network.h"
 #include "base/host_port.h"
 
@@ -251,6 +252,13 @@ constexpr Row kInit[] = {
      .needs = "preflight",
      .background = true},
     {"addon", "install CoreDNS and kube-proxy", nullptr, kAddons},
+    {.name = "firewall-image",
+     .summary = "pull the image of the pod network's firewall",
+     .run = [](auto& p, auto& w) { pull_firewall_image(p.pod_network.firewall, w); },
+     .wanted = [](auto& p) { return p.pod_network.firewall.is_pulled_earlier; },
+     .read_only = true,
+     .needs = "preflight",
+     .background = true},
     {"pod-network",
      "install the pod network",
      [](auto& p, auto& w) {

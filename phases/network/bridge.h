@@ -31,7 +31,9 @@ struct SharedTunnel {
 /// Stores in the cluster that its pods are bridged and in which ranges (ConfigMap
 /// kube-system/kcluster-pod-network, for nodes and those who join by token), and lets nodes list
 /// and watch nodes: since v1.32 the node authorizer shows a kubelet its own Node alone.
-void share_bridge(const std::string& pod_subnet, Client& admin, const SharedTunnel& chosen = {});
+/// Without `firewall`, that setting stays as it is.
+void share_bridge(const std::string& pod_subnet, Client& admin, const SharedTunnel& chosen = {},
+                  std::optional<bool> firewall = {});
 /// That right alone. The clusters of earlier releases only let nodes list.
 void let_nodes_watch_nodes(Client& admin);
 
@@ -42,6 +44,8 @@ SharedTunnel shared_tunnel(const Client& api);
 unsigned shared_vxlan_port(const Client& api);
 /// Changes only that. Each node's service follows as soon as one node announces the change.
 void share_tunnel(const SharedTunnel& chosen, Client& admin);
+/// Likewise. The firewall's own objects are in phases/network/firewall.h.
+void share_firewall(bool on, Client& admin);
 /// Whether a node that joins takes part; for bootstrap tokens, nodes and administrators.
 bool bridge_wanted(const Client& api);
 
@@ -60,7 +64,8 @@ void bridge_network(const BridgePlan& plan, Client& api, Files& files, System& s
 BridgeWork sync_bridge(const BridgePlan& plan, const Client& api, Files& files, System& system,
                        const Clock& clock, const Tell& tell);
 
-/// Tells the other nodes, in an annotation of its Node, whether this node's tunnel is up.
+/// Tells the other nodes, in annotations of its Node, whether this node's tunnel is up, and whether
+/// it takes the firewall to be on.
 void announce_tunnel(const std::string& node, const BridgeWork& work, Client& api);
 TunnelEnd tunnel_end(const BridgeWork& work);
 
@@ -70,6 +75,7 @@ struct BridgeCluster {
   std::map<std::string, BridgeNode> nodes;
   std::string version;  ///< the resourceVersion of the nodes' list
   SharedTunnel tunnel = {};
+  bool has_firewall = false;
 };
 BridgeNode bridge_node(const Json& object);
 /// Error when the cluster's pods are not bridged.
@@ -87,7 +93,7 @@ bool has_bridge_timer(const Files& files);
 Result bridge_result(const BridgePlan& plan, const BridgeWork& work);
 
 /// Takes away what the others laid down on this node: service, CNI configuration, routes,
-/// tunnel, masquerading. The bridge kcluster0 and the pods on it stay.
+/// tunnel, masquerading, the firewall's rules. The bridge kcluster0 and the pods on it stay.
 void remove_bridge(Files& files, System& system, const Tell& tell);
 
 bool has_bridge_interface(const Facts& facts);

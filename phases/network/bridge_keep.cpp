@@ -5,6 +5,7 @@
 #include "manifest/units.h"
 #include "node/timer_unit.h"
 #include "phases/network/bridge.h"
+#include "phases/network/firewall.h"
 #include "phases/network/forward_rules.h"
 
 namespace kcluster {
@@ -40,6 +41,7 @@ void remove_bridge(Files& files, System& system, const Tell& sink) {
   if (system.tunnel()) system.set_tunnel(std::nullopt);
   if (!system.masquerades().empty()) system.set_masquerades({});
   remove_pod_traffic_rules(system);
+  remove_firewall(files, system, sink);
 }
 
 }  // namespace kcluster

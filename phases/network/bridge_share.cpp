@@ -3,10 +3,12 @@
 #include "base/json_in.h"
 #include "config/pod_network.h"
 #include "kube/objects.h"
+#include "kubernetes/firewall.h"
 #include "kubernetes/names.h"
 #include "kubernetes/pod_networks.h"
 #include "kubernetes/readiness.h"
 #include "phases/network/bridge.h"
+#include "phases/network/firewall.h"
 #include "plan/machines/differences.h"
 
 namespace kcluster {
@@ -56,10 +58,12 @@ void let_nodes_watch_nodes(Client& admin) {
   admin.create_or_update(cluster_role_to_watch(kRole, "nodes"));
 }
 
-void share_bridge(const std::string& pod_subnet, Client& admin, const SharedTunnel& chosen) {
+void share_bridge(const std::string& pod_subnet, Client& admin, const SharedTunnel& chosen,
+                  std::optional<bool> firewall) {
   const auto* space = names::kube_system;
   auto map = config_map(space, names::pod_network, {{kRanges, pod_subnet}});
   put_tunnel(shared_tunnel(admin).after(chosen), map);
+  if (firewall.value_or(has_firewall(admin))) map["data"][firewall::setting] = "true";
   admin.create_or_update(map);
   admin.create_or_update(role_to_get(space, kRole, "configmaps", names::pod_network));
   admin.create_or_update(
@@ -78,7 +82,7 @@ void mark_bridge_as_leaving(Client& admin) {
 
 void unshare_bridge(Client& admin) {
   for (const auto& node : admin.list("/api/v1/nodes"))
-    if (bridge_node(node).tunnel != TunnelEnd())
+    if (const auto seen = bridge_node(node); seen.tunnel != TunnelEnd() || seen.has_firewall)
       announce_tunnel(string_in(node, "/metadata/name"), {}, admin);
   for (const std::string kind : {"clusterrolebindings", "clusterroles",
                                  "namespaces/kube-system/rolebindings", "namespaces/kube-system/roles"})
@@ -107,6 +111,12 @@ unsigned shared_vxlan_port(const Client& api) { return shared_tunnel(api).port; 
 
 void share_tunnel(const SharedTunnel& chosen, Client& admin) {
   admin.change(shared_at(), [&](Json& map) { put_tunnel(tunnel_in(map).after(chosen), map); });
+}
+
+void share_firewall(bool on, Client& admin) {
+  admin.change(shared_at(), [&](Json& map) {
+    map["data"].merge_patch({{firewall::setting, on ? Json("true") : Json()}});
+  });
 }
 
 // a cluster whose pods are not bridged does not let a kubelet ask

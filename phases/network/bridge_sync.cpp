@@ -14,6 +14,7 @@
 #include "observe/node.h"
 #include "phases/network/bridge.h"
 #include "phases/network/cni.h"
+#include "phases/network/firewall.h"
 #include "phases/network/forward_rules.h"
 #include "phases/network/pod_mtu.h"
 
@@ -22,6 +23,7 @@ namespace {
 
 constexpr const char* kTunnelAnnotation = "kcluster/vxlan";  // "PORT MTU", or "PORT MTU offload"
 constexpr std::string_view kOffloadMark = " offload";
+constexpr const char* kFirewallAnnotation = "kcluster/firewall";
 
 /// Any such card counts, since it may lie below a bond, a VLAN or a bridge.
 bool has_vmxnet3(const Files& files) {
@@ -123,6 +125,7 @@ BridgeNode bridge_node(const Json& object) {
     std::istringstream(text) >> node.tunnel.port >> node.tunnel.mtu;
     node.tunnel.offload = text.ends_with(kOffloadMark);
   }
+  node.has_firewall = value_in(object, "/metadata/annotations").contains(kFirewallAnnotation);
   return node;
 }
 
@@ -139,6 +142,10 @@ void announce_tunnel(const std::string& node, const BridgeWork& work, Client& ap
           fmt::format("{} {}{}", end.port, end.mtu, end.offload ? kOffloadMark : "");
     else if (value_in(live, "/metadata/annotations").contains(kTunnelAnnotation))
       live["metadata"]["annotations"].erase(kTunnelAnnotation);
+    if (work.has_firewall)
+      live["metadata"]["annotations"][kFirewallAnnotation] = "on";
+    else if (value_in(live, "/metadata/annotations").contains(kFirewallAnnotation))
+      live["metadata"]["annotations"].erase(kFirewallAnnotation);
   });
 }
 
@@ -147,7 +154,7 @@ BridgeCluster read_bridge_cluster(const Client& api) {
   if (!ranges)
     throw Error("this cluster does not use kcluster's bridge network",
                 "`kcluster pod-network remove` removes what is left of one on this node");
-  BridgeCluster cluster{*ranges, {}, {}, shared_tunnel(api)};
+  BridgeCluster cluster{*ranges, {}, {}, shared_tunnel(api), has_firewall(api)};
   const auto add = [&](const Json& object) {
     cluster.nodes[string_in(object, "/metadata/name")] = bridge_node(object);
   };
@@ -164,6 +171,11 @@ BridgeWork apply_bridge(const std::string& node, const BridgeCluster& cluster, F
     tell(sink, {Event::Kind::did, kTunnelInterface, work.tunnel ? "set up the tunnel" : "removed the tunnel"});
     work = plan_bridge(look(node, cluster, files, system));  // routes go with their device
   }
+  work.has_firewall = cluster.has_firewall;
+  if (work.has_firewall)
+    guard_pods(work.filtered, files, system, sink);  // before any pod can start
+  else
+    remove_stopped_firewall(files, system, sink);
   files.write(paths::cni_config, cni_config(work.pods, work.mtu).dump(2) + "\n", {0644});
   route(work, system, sink);
   if (work.tunnel) set_mtu_of_running_pods(work.mtu, system, sink);

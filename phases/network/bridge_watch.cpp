@@ -10,6 +10,7 @@
 #include "kube/kubelet_access.h"
 #include "kube/watch.h"
 #include "phases/network/bridge.h"
+#include "phases/network/firewall.h"
 
 namespace kcluster {
 namespace {
@@ -60,6 +61,8 @@ class BridgeWatcher {
     // That node may know of a change to the tunnel's settings.
     if (before.tunnel != node.tunnel && !cluster_.tunnel.is_followed_by(node.tunnel))
       cluster_.tunnel = shared_tunnel(api());
+    if (before.has_firewall != node.has_firewall && node.has_firewall != cluster_.has_firewall)
+      cluster_.has_firewall = has_firewall(api());
   }
 
   void forget(const Json& object) {
@@ -94,7 +97,9 @@ class BridgeWatcher {
 
   void apply() {
     const auto work = apply_bridge(node_, cluster_, ports_.files, ports_.system, ports_.tell);
-    if (cluster_.nodes.at(node_).tunnel != tunnel_end(work)) announce(work);
+    if (const auto& own = cluster_.nodes.at(node_);
+        own.tunnel != tunnel_end(work) || own.has_firewall != work.has_firewall)
+      announce(work);
     std::set<std::string> warned;
     for (const auto& finding : work.findings) {
       warned.insert(finding.name + finding.what);

@@ -9,9 +9,11 @@
 #include "machines/executor/queues.h"
 #include "node/endpoint/api_balancer.h"
 #include "phases/network/bridge.h"
+#include "phases/network/firewall.h"
 #include "phases/network/plan/fleet.h"
 #include "phases/network/pod_network.h"
 #include "plan/cluster.h"
+#include "plan/machines/firewall.h"
 #include "report/columns.h"
 #include "status/virtual_ip.h"
 
@@ -56,7 +58,10 @@ NotYet ReplaceBridgeTimer::missing(ActionRun& run) const {
 
 void ShareBuiltinNetwork::run(ActionRun& run) const {
   auto api = run.members.api();
-  share_bridge(run.file.config.cluster.networking.pod_subnet.text(), api, chosen_tunnel(run.file));
+  const bool has_firewall = wants_firewall(run.file, run.survey);
+  share_bridge(run.file.config.cluster.networking.pod_subnet.text(), api, chosen_tunnel(run.file),
+               has_firewall);
+  if (has_firewall) SwitchFirewall{true}.run(run);
 }
 
 NotYet ShareBuiltinNetwork::missing(ActionRun& run) const {
@@ -78,12 +83,14 @@ NotYet ShareTunnel::missing(ActionRun& run) const {
                 "the cluster does not have the tunnel's settings");
 }
 
-/// The service may still run a release that knows no tunnel.
-void StartTunnel::run(ActionRun& run) const {
+void restart_pod_network_service(ActionRun& run) {
   run.step(node_command::install_pod_network());
   run.remote().step_of_program("restart its service",
                                {"systemctl", "restart", "kcluster-pod-network.service"});
 }
+
+/// The service may still run a release that knows no tunnel.
+void StartTunnel::run(ActionRun& run) const { restart_pod_network_service(run); }
 
 NotYet StartTunnel::missing(ActionRun& run) const {
   return unless(shared_tunnel(run.members.api()).is_followed_by(bridge_node(run.node()).tunnel),

@@ -14,6 +14,7 @@
 #include "kubernetes/paths.h"
 #include "phases/network/address_check.h"
 #include "phases/network/bridge.h"
+#include "phases/network/firewall.h"
 #include "phases/network/first_dns.h"
 #include "phases/network/named_network.h"
 
@@ -102,7 +103,12 @@ void pod_network(const PodNetworkPlan& plan, Client& api, Ports& ports, const Lo
   const auto& clock = ports.clock;
   if (plan.kind == PodNetworkPlan::Kind::bridge) {
     const bool first = !ports.files.look(paths::cni_config);
-    share_bridge(plan.pod_subnet, api, {plan.vxlan_port, plan.tunnel_offload});
+    const auto firewall = settle_firewall(plan, api, ports);
+    share_bridge(plan.pod_subnet, api, {plan.vxlan_port, plan.tunnel_offload}, firewall);
+    if (has_firewall(api))
+      install_firewall(plan.pod_subnet, plan.firewall.service_subnet, api);
+    else if (!is_firewall_missing(api))
+      uninstall_firewall(api);
     if (first) let_proxy_start_first(api, ports.http, clock);
     bridge_network(plan.bridge, api, ports.files, ports.system, clock, ports.tell);
     if (first) hasten_dns(api, clock);

@@ -6,6 +6,7 @@
 #include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/yaml.h"
+#include "kubernetes/firewall.h"
 #include "phases/addons/content.h"
 #include "phases/addons/helm.h"
 #include "phases/addons/sources.h"
@@ -58,6 +59,8 @@ class WorkloadFetch {
 
   /// A network that is chosen by its name stays at the release that fitted when it was installed.
   void add_network(const std::set<Version>& versions) {
+    if (file_.has_bridge() && file_.pod_network.network_policies != false)
+      images.insert(firewall::image);
     const auto downloads = with_file_proxy(file_, recording_);
     const auto network = read_pod_network(file_.pod_network, downloads);
     for (const auto& manifest : network.manifests) add_objects(manifest.objects, manifest.name);

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "base/yaml.h"
 #include "config/join.h"
+#include "kubernetes/firewall.h"
 #include "kubernetes/names.h"
 #include "phases/apply/in_use.h"
 #include "phases/apply/plan/faults.h"
@@ -61,6 +62,7 @@ class Forecaster {
     if (recovery_.rehearsal == Rehearsal::none) take_backups_nodes();
     for (auto& machine : survey_.machines)
       if (machine.facts) restore(machine);
+    take_backups_firewall();
     if (recovery_.onto_new_machine && !file_.holds_workloads && has_calico())
       note(
           "on a new machine, pods may start before Calico has set its rules: no NetworkPolicy "
@@ -77,6 +79,15 @@ class Forecaster {
   }
 
  private:
+  void take_backups_firewall() {
+    const bool is_on = stored_.setting(names::pod_network, firewall::setting) == "true";
+    survey_.firewall = {.is_on = is_on,
+                        .is_missing = !is_on,
+                        .policies_that_begin = "the backup's NetworkPolicies begin to apply"};
+    for (const auto& machine : survey_.machines)
+      if (is_on) survey_.firewall.nodes.insert(machine.spec.name);
+  }
+
   void note(const std::string& difference) { forecast_.differences.push_back(difference); }
 
   bool has_calico() const {
@@ -259,7 +270,8 @@ bool needs_consent(const MachineAction& action, const Survey& survey) {
   if (action.work.as<ScheduleBackups>() != nullptr)
     return survey.machine(action.machine).retention_changes;
   return !action.restarts.empty() || action.work.as<ApplySettings>() != nullptr ||
-         action.work.as<ApplyPodNetwork>() != nullptr;
+         action.work.as<ApplyPodNetwork>() != nullptr ||
+         action.work.as<SwitchFirewall>() != nullptr;
 }
 
 }  // namespace

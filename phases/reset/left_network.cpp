@@ -6,6 +6,7 @@
 #include "base/net.h"
 #include "base/text.h"
 #include "host/routes.h"
+#include "kubernetes/firewall.h"
 #include "kubernetes/pod_networks.h"
 #include "phases/network/cni.h"
 #include "phases/reset/left_behind.h"
@@ -142,10 +143,12 @@ std::vector<Left> left_ipsets(const LeftPlan&, const ReadPorts& look) {
   const auto names = attempt([&] { return look.system.ipsets(); });
   if (!names) return {{"possibly Calico's ipsets: " + names.why, "ipset list -name"}};
   std::vector<Left> found;
-  for (const auto& name : *names)
-    if ((name.starts_with("cali4") || name.starts_with("cali6")) && is_plain(name))
-      found.push_back(
-          {"Calico's ipset " + name, "ipset destroy " + name, false, Left::Cleaning::ipset, name});
+  for (const auto& name : *names) {
+    const bool is_calicos = name.starts_with("cali4") || name.starts_with("cali6");
+    if ((is_calicos || firewall::is_ipset(name)) && is_plain(name))
+      found.push_back({(is_calicos ? "Calico's ipset " : "kube-router's ipset ") + name,
+                       "ipset destroy " + name, false, Left::Cleaning::ipset, name});
+  }
   return found;
 }
 

@@ -4,6 +4,7 @@
 #include "base/json_in.h"
 #include "base/text.h"
 #include "kube/settled.h"
+#include "kubernetes/firewall.h"
 #include "phases/setup/bundle_delivery.h"
 #include "phases/setup/listed_packages.h"
 #include "phases/setup/plan/fleet.h"
@@ -114,7 +115,7 @@ void PullImages::run(ActionRun& run) const {
   } catch (Error& error) {
     run.has_changed = false;
     if (!is_required) return run.warn(error.what());
-    if (run.survey.moves_to_calico) throw;
+    if (run.survey.moves_to_calico || images.front() == firewall::image) throw;
     error.remedy += (error.remedy.empty() ? "" : "; ") +
                     std::string("intermediateVersions in the file chooses other patch releases");
     throw;

@@ -22,6 +22,9 @@ _TARGET = "/root/cluster.yaml"
 class Cluster:
     """The cluster whose first control plane is on that node."""
 
+    # Most labs do without the pod network's firewall, which takes minutes to build and CPU time to run.
+    declines_firewall = True
+
     def __init__(self, lab: Lab, control: Node, tool: str = "kcluster", endpoint: str = "") -> None:
         """`endpoint` is what it calls itself by (HOST:PORT), if not by its first control plane."""
         if tool not in TOOLS:
@@ -55,6 +58,8 @@ class Cluster:
     def init_command(self) -> list[str]:
         """kcluster takes kubeadm's arguments and brings a pod network of its own."""
         network = ["--pod-network", "bridge"] if self.tool == "kcluster" else []
+        if network and self.declines_firewall:
+            network.insert(0, "--network-policies=false")
         return [self.tool, "init", "--config", _TARGET, *network]
 
     def join(self, node: Node, tool: str | None = None, *options: str) -> Result:

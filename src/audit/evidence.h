@@ -86,6 +86,7 @@ struct AuditEvidence {
   std::vector<std::string> cni_types;  ///< plugins of the configuration that counts
   std::string cni_file, cni_fault;
   std::vector<std::string> pods_on_bridge = {};  ///< although another configuration counts
+  bool has_firewall = false;                     ///< that of the built-in network
   bool has_seen_denial = false;                  ///< `check` has, under this configuration
   std::vector<std::string> masters;  ///< kubeconfigs here whose client is in system:masters
   Cluster cluster;

@@ -4,7 +4,6 @@
 #include "audit/verdicts.h"
 #include "base/text.h"
 #include "kubernetes/paths.h"
-#include "kubernetes/pod_networks.h"
 
 namespace kcluster {
 namespace {
@@ -22,16 +21,16 @@ Verdict keeps_policies(const AuditEvidence& seen) {
                              join(seen.pods_on_bridge, ", ")},
                  "finish the move to the new network; this command says how:", "kcluster status\n");
   if (seen.has_seen_denial) return met(words + "; `kcluster check` saw a policy deny a connection");
-  for (const auto* plugin : kWatchful)
-    if (std::count(seen.cni_types.begin(), seen.cni_types.end(), plugin))
-      return unknown(words +
-                     ": it claims to, but no denied connection was seen on this node since "
-                     "its boot; `kcluster check` tries one");
+  const auto is_used = [&](const char* plugin) { return std::ranges::count(seen.cni_types, plugin) > 0; };
+  if (seen.has_firewall || std::ranges::any_of(kWatchful, is_used))
+    return unknown(words +
+                   ": it claims to, but no denied connection was seen on this node since "
+                   "its boot; `kcluster check` tries one");
   const bool own = seen.cni_file == paths::cni_config;
   return unmet({words + (own ? ": kcluster's bridge network does not enforce them"
                              : ": it is not known to enforce them")},
-               own ? std::string("to isolate pods, move to Calico: ") + kMoveToCalico +
-                         "; existing policies:"
+               own ? "to isolate pods, set `networkPolicies: true` in the Machines file, and run `kcluster "
+                     "apply`; `kcluster config print machines` prints that file; existing policies:"
                    : "to isolate pods, install a pod network that enforces them, such as Calico or "
                      "Cilium; existing policies:",
                "kubectl get networkpolicies -A\n");

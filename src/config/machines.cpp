@@ -246,6 +246,14 @@ class Decoder : MachinesReader {
     if (file_.pod_network.tunnel_offload && file_.pod_network.vxlan_port == 0)
       faults_.error(yaml_, "/tunnelChecksumOffload", "is only for `podNetwork: vxlan`",
                     "remove it");
+    take::boolean(yaml_.root, "networkPolicies", file_.pod_network.network_policies);
+    if (!file_.pod_network.network_policies || file_.has_bridge()) return;
+    if (file_.pod_network.named == "calico")  // as in a printed file that is edited for the move
+      faults_.warning(yaml_, "/networkPolicies", "has no effect, because Calico enforces them",
+                      "remove it");
+    else
+      faults_.error(yaml_, "/networkPolicies", "is only for `podNetwork: bridge` or `vxlan`",
+                    "remove it; another network enforces NetworkPolicies itself, or not at all");
   }
 
   void backups() {

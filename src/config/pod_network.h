@@ -32,6 +32,8 @@ struct PodNetworkChoice {
   /// "calico" or "flannel", and what follows its colon. The only source is then the file of that
   /// name, which counts instead if it exists (read_pod_network()).
   std::string named = {}, release = {};
+  /// Whether the built-in network has its firewall; nullopt: the user has not chosen.
+  std::optional<bool> network_policies = {};
 
   /// "none", "bridge", "vxlan", "vxlan:PORT", "calico", "calico:RELEASE", or the sources' names.
   std::vector<std::string> names() const;

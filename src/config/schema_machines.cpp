@@ -195,6 +195,13 @@ constexpr Field kTunnelOffload{
     "whether `vxlan` uses checksum offload on machines without a vmxnet3 card; default: true "
     "for a new tunnel, and otherwise what the cluster has"};
 
+constexpr Field kNetworkPolicies{
+    "networkPolicies",
+    boolean,
+    {},
+    "whether `bridge` and `vxlan` enforce NetworkPolicies; default: true for a new network, and "
+    "otherwise what the cluster has"};
+
 Fields kubelet_override_fields() {
   static const Field fields[] = {
       kByRole,
@@ -234,6 +241,7 @@ constexpr Field kMachinesFile[] = {
      "`none` (default), `calico` or `flannel` with an optional `:RELEASE`, `bridge`, `vxlan`, "
      "`vxlan:PORT`, or paths or https URLs of manifests"},
     kTunnelOffload,
+    kNetworkPolicies,
     {"backup", object, kBackup, "scheduled backups on the control planes"},
     {"encryptSecrets",
      boolean,

@@ -165,6 +165,7 @@ struct Examination {
     std::vector<Finding> shared_addresses = {}, unavailable_apis = {};  ///< status/cluster_faults.h
     std::vector<Finding> unreachable_kubelets = {}, shared_pod_addresses = {};
     std::vector<Finding> network_pods = {}, unenforced_policies = {};  ///< status/pod_network.h
+    std::vector<Finding> firewall = {};                                ///< status/firewall.h
     std::vector<Finding> two_networks = {};                            ///< likewise
     std::vector<Finding> returned_control_planes = {};  ///< status/replaced.h
     std::vector<Finding> leftovers = {};  ///< status/leftovers.h

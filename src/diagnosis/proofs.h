@@ -38,6 +38,7 @@ MaybeProof prove_cni_plugin(const Examination& seen);
 MaybeProof prove_sandbox_image(const Examination& seen);
 MaybeProof prove_two_networks(const Examination& seen);
 MaybeProof prove_network_pods(const Examination& seen);
+MaybeProof prove_firewall_down(const Examination& seen);
 MaybeProof prove_unenforced_policies(const Examination& seen);
 MaybeProof prove_cni_unloaded(const Examination& seen);
 // prove_kubelet.cpp

@@ -168,6 +168,8 @@ MaybeProof prove_unavailable_apis(const Examination& seen) {
 
 MaybeProof prove_network_pods(const Examination& seen) { return proof_of(seen.api.network_pods); }
 
+MaybeProof prove_firewall_down(const Examination& seen) { return proof_of(seen.api.firewall); }
+
 MaybeProof prove_two_networks(const Examination& seen) { return proof_of(seen.api.two_networks); }
 
 MaybeProof prove_unenforced_policies(const Examination& seen) {

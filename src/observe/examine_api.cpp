@@ -223,6 +223,7 @@ ApiFindings examine_api(const ReadPorts& ports, Role role, const std::string& no
   if (const auto seen = proxy.get()) found.api.proxy_server = seen->fault;
   network_seen.get();
   found.api.network_pods = network.api.network_pods;
+  found.api.firewall = network.api.firewall;
   found.api.two_networks = network.api.two_networks;
   found.api.unenforced_policies = network.api.unenforced_policies;
   found.unseen.insert(found.unseen.end(), network.unseen.begin(), network.unseen.end());

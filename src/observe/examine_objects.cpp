@@ -11,6 +11,7 @@
 #include "observe/examine_parts.h"
 #include "observe/stored_configuration.h"
 #include "status/cluster_faults.h"
+#include "status/firewall.h"
 #include "status/leftovers.h"
 #include "status/nodes.h"
 #include "status/pod_network.h"
@@ -86,7 +87,8 @@ using ErrorOfPod = std::function<std::string(const Json& pod)>;
 void add_pod(const Json& pod, const ErrorOfPod& error_of, Time now,
              std::vector<Examination::Pod>& pods) {
   constexpr std::size_t kMostAsked = 5;
-  if (string_in(pod, "/metadata/labels/tier") == "control-plane" || is_network_agent(pod) || !has_settled(pod, now)) return;
+  if (string_in(pod, "/metadata/labels/tier") == "control-plane" || is_network_agent(pod) || is_firewall_pod(pod) ||
+      !has_settled(pod, now)) return;
   const auto phase = string_in(pod, "/status/phase");
   if (phase == "Succeeded" || pod.contains(Json::json_pointer("/metadata/deletionTimestamp")))
     return;
@@ -215,7 +217,9 @@ void examine_pod_network(const std::shared_ptr<Http>& http, Role role, const std
       return seen;
     }
     for (const auto& pod : api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node))
-      if (const auto finding = is_network_agent(pod) ? network_pod_finding(pod, api, logs_in(ports.files), now) : std::nullopt)
+      if (const auto finding = is_network_agent(pod)  ? network_pod_finding(pod, api, logs_in(ports.files), now)
+                               : is_firewall_pod(pod) ? firewall_pod_finding(pod, api, logs_in(ports.files), now)
+                                                      : std::nullopt)
         seen.findings.push_back(*finding);
     return seen;
   });
@@ -223,6 +227,9 @@ void examine_pod_network(const std::shared_ptr<Http>& http, Role role, const std
     sort_out(looked->findings, found.api.network_pods, found.unseen);
   else
     found.unseen.push_back("the pod network: " + looked.why);
+  const auto is_of_firewall = [](const Finding& each) { return each.name == kFirewallDown; };
+  std::ranges::copy_if(found.api.network_pods, std::back_inserter(found.api.firewall), is_of_firewall);
+  std::erase_if(found.api.network_pods, is_of_firewall);
 }
 
 }  // namespace kcluster

@@ -95,6 +95,15 @@ Tunnel own_tunnel(const BridgeSeen& seen) {
   return tunnel;
 }
 
+/// kube-router needs an address of the range's family in the Node. A new Node may have none yet.
+std::vector<Cidr> filtered_ranges(const BridgeNode& own) {
+  auto ranges = own.pods;
+  std::erase_if(ranges, [&](const Cidr& range) {
+    return std::ranges::count(own.addresses, range.network.family, &Ip::family) == 0;
+  });
+  return ranges.empty() ? own.pods : ranges;
+}
+
 class Planner {
  public:
   explicit Planner(const BridgeSeen& seen) : seen_(seen) {}
@@ -102,6 +111,7 @@ class Planner {
   BridgeWork run() && {
     work_.pods = taken_ = own_ranges(seen_);
     if (seen_.vxlan_port != 0) work_.tunnel = own_tunnel(seen_);
+    work_.filtered = filtered_ranges(find_own(seen_));
     work_.offload_wanted = seen_.offload;
     work_.mtu = work_.tunnel ? work_.tunnel->mtu : seen_.link_mtu;
     for (const auto& range : work_.pods)

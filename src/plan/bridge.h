@@ -33,6 +33,7 @@ struct BridgeNode {
   std::vector<Ip> addresses;  ///< its InternalIPs
   std::string created = {};   ///< RFC 3339 in UTC, which sorts as text
   TunnelEnd tunnel = {};
+  bool has_firewall = false;  ///< the cluster's setting, as that node has announced it
 
   bool operator==(const BridgeNode&) const = default;
 };
@@ -72,6 +73,8 @@ struct BridgeWork {
   std::optional<Tunnel> tunnel = {};
   unsigned mtu = 0;  ///< of new pods; 0: unknown
   bool offload_wanted = false;  ///< by the cluster; this node's tunnel may have to do without
+  bool has_firewall = false;
+  std::vector<Cidr> filtered = {};  ///< those of `pods` that a firewall can filter on this node
 };
 
 /// Pure. A kubelet writes its own Node, so a node's word is checked: a range must lie within the

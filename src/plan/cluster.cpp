@@ -108,6 +108,11 @@ PodNetworkPlan plan_pod_network(const Config& settled, const PodNetwork& wanted,
   require_node_ranges(settled.cluster);
   plan.vxlan_port = wanted.choice.vxlan_port;
   plan.tunnel_offload = wanted.choice.tunnel_offload;
+  plan.firewall = {.chosen = wanted.choice.network_policies,
+                   .service_subnet = settled.cluster.networking.service_subnet.text(),
+                   .cri_socket = init.node.cri_socket,
+                   .may_pull = init.node.image_pull_policy != "Never",
+                   .is_dry_run = init.dry_run};
   plan.bridge = {init.node.name, program, init.timeouts.kubernetes_api_call};
   return plan;
 }

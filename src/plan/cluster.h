@@ -52,6 +52,14 @@ struct WaitPlan {
   Duration kubelet_limit = std::chrono::minutes(4), components_limit = std::chrono::minutes(4);
 };
 
+struct FirewallPlan {
+  std::optional<bool> chosen = {};  ///< as in PodNetworkChoice
+  std::string service_subnet = {}, cri_socket = {};
+  bool may_pull = false;           ///< its image
+  bool is_pulled_earlier = false;  ///< by a phase that runs while the control plane starts
+  bool is_dry_run = false;
+};
+
 struct PodNetworkPlan {
   using Kind = PodNetworkChoice::Kind;
   Kind kind = Kind::none;
@@ -65,6 +73,7 @@ struct PodNetworkPlan {
   BridgePlan bridge;
   std::optional<bool> tunnel_offload = {};  ///< as in PodNetworkChoice
   const NetworkRelease* moves_to = nullptr;  ///< the release that the running network has to reach
+  FirewallPlan firewall = {};
 };
 
 ApiPlan plan_api(const Config& settled);

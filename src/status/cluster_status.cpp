@@ -129,6 +129,7 @@ struct RequestSide {
   std::vector<std::string> faults, late, warnings;
   std::map<std::string, std::vector<std::string>> confined;
   std::optional<LocalPathStatus> local_path;
+  bool lacks_firewall = false;
 
   /// A warning here is about something that is still starting.
   void add(const std::vector<Finding>& findings) {
@@ -144,6 +145,7 @@ void try_pod_network(const Client& api, const Http& http, Time now, RequestSide&
     side.warnings.push_back((*found)->what + "; " + (*found)->remedy);
   if (!network) return;
   side.add(network->findings);
+  side.lacks_firewall = network->lacks_firewall;
   if (const auto found = attempt([&] { return unenforced_policies(*network, api); }); found && *found)
     side.warnings.push_back((*found)->what + "; " + (*found)->remedy);
 }
@@ -248,6 +250,7 @@ void take(const RequestSide& side, ClusterStatus& status) {
   status.warnings = side.warnings;
   status.confined = side.confined;
   status.local_path = side.local_path;
+  status.lacks_firewall = side.lacks_firewall;
   for (auto* list : {&status.unseen, &status.late})
     list->insert(list->end(), side.late.begin(), side.late.end());
 }

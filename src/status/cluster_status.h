@@ -74,6 +74,7 @@ struct ClusterStatus {
   std::map<std::string, std::vector<std::string>> confined = {};
   std::vector<MissingProtection> missing_protections = {};
   std::optional<LocalPathStatus> local_path = {};  ///< nullopt: no such class, or not seen
+  bool lacks_firewall = false;  ///< it has the built-in network, and nothing enforces policies
 };
 
 /// When what has arrived so far is shown.

@@ -12,10 +12,12 @@
 #include "host/rfc3339.h"
 #include "kube/pause_pod.h"
 #include "kube/rollout.h"
+#include "kubernetes/firewall.h"
 #include "kubernetes/names.h"
 #include "kubernetes/pod_networks.h"
 #include "kubernetes/readiness.h"
 #include "plan/machines/few_names.h"
+#include "status/firewall.h"
 
 namespace kcluster {
 namespace {
@@ -109,17 +111,13 @@ void add_findings(const Json& workload, const Client& api, const LogTail& logs, 
     if (auto finding = network_pod_finding(*pod, api, logs, now)) findings.push_back(*finding);
 }
 
-std::optional<Json> builtin_network_map(const Client& api) {
-  return api.get(fmt::format("/api/v1/namespaces/kube-system/configmaps/{}", names::pod_network));
-}
-
 bool is_moving_to_calico(const std::optional<Json>& map) {
   return map && string_in(*map, "/data/kind") == kMovingToCalico;
 }
 
 /// `agent` is the DaemonSet of a well-known network; null: there is none.
-std::optional<Finding> two_networks(const Json& agent, const Client& api) {
-  const auto map = builtin_network_map(api);
+std::optional<Finding> two_networks(const Json& agent, const std::optional<Json>& map,
+                                    const Client& api) {
   if (!map) return std::nullopt;
   if (is_moving_to_calico(map))
     return Finding{Finding::Weight::error, kTwoNetworks, "",
@@ -151,6 +149,14 @@ bool configures_cni(const Json& pod_spec) {
          std::any_of(volumes.begin(), volumes.end(), [](const Json& volume) {
            return string_in(volume, "/hostPath/path").starts_with("/etc/cni");
          });
+}
+
+std::optional<Json> builtin_network_map(const Client& api) {
+  return api.get(fmt::format("/api/v1/namespaces/kube-system/configmaps/{}", names::pod_network));
+}
+
+bool is_name_of_policy_agent(const std::string& name) {
+  return mentions_any(name, {"network-polic", "kube-router"});
 }
 
 bool has_builtin_network(const Client& api) { return builtin_network_map(api).has_value(); }
@@ -259,14 +265,16 @@ std::optional<Finding> network_pod_finding(const Json& pod, const Client& api, c
 SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time now) {
   SeenPodNetwork seen;
   std::vector<std::string> spaces{"tigera-operator"};
-  Json known_agent;
+  Json known_agent, kube_proxy, own_firewall;
   for (const auto& set : api.list("/apis/apps/v1/daemonsets")) {
     const auto name = string_in(set, "/metadata/name"),
                space = string_in(set, "/metadata/namespace");
     const auto& spec = value_in(set, "/spec/template/spec");
     seen.has_kube_proxy |= name == "kube-proxy";
-    seen.enforces_policies |= mentions_any(name, {"network-polic", "kube-router"});
-    seen.claims_policies |= mentions_any(name, {"network-polic", "kube-router"});
+    if (name == "kube-proxy") kube_proxy = set;
+    if (name == firewall::name && space == names::kube_system) own_firewall = set;
+    seen.enforces_policies |= is_name_of_policy_agent(name);
+    seen.claims_policies |= is_name_of_policy_agent(name);
     if (!configures_cni(spec)) continue;
     if (const auto* agent = find_network_agent(name)) {
       known_agent = set;
@@ -280,7 +288,16 @@ SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time 
     if (value_in(set, "/status/numberUnavailable") > 0)
       add_findings(set, api, logs, now, seen.findings);
   }
-  if (const auto both = two_networks(known_agent, api)) seen.findings.push_back(*both);
+  const auto map = builtin_network_map(api);
+  if (const auto both = two_networks(known_agent, map, api)) seen.findings.push_back(*both);
+  if (map && !is_moving_to_calico(map)) {
+    if (is_firewall_on(*map)) {
+      seen.enforces_policies = seen.claims_policies = true;
+      std::ranges::move(firewall_findings(*map, own_firewall, kube_proxy, api, logs, now),
+                        std::back_inserter(seen.findings));
+    }
+    seen.lacks_firewall = !seen.enforces_policies;
+  }
   for (const auto& space : spaces)
     for (const auto& each : api.list("/apis/apps/v1/namespaces/" + space + "/deployments"))
       if (value_in(each, "/status/unavailableReplicas") > 0 &&
@@ -290,12 +307,13 @@ SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time 
 }
 
 std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const Client& api) {
-  if (network.enforces_policies) return std::nullopt;
-  if (const auto map = builtin_network_map(api);
-      is_moving_to_calico(map) || !(network.is_flannel || map))
-    return std::nullopt;
+  const auto map = builtin_network_map(api);
+  if (is_moving_to_calico(map) || !(network.is_flannel || map)) return std::nullopt;
+  const bool has_firewall = map && is_firewall_on(*map);
+  if (network.enforces_policies && !has_firewall) return std::nullopt;
   const auto policies = api.list("/apis/networking.k8s.io/v1/networkpolicies?limit=1");
   if (policies.empty()) return std::nullopt;
+  if (has_firewall) return unfiltered_family(*map, api);
   return Finding{
       Finding::Weight::warning, "NetworkPolicy", "",
       fmt::format("{} does not enforce NetworkPolicies such as {}/{}, so they block nothing",
@@ -304,7 +322,8 @@ std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const 
                   string_in(policies.front(), "/metadata/name")),
       network.is_flannel
           ? std::string("if you rely on them, use a pod network that does, such as Calico")
-          : std::string("if you rely on them, move to Calico: ") + kMoveToCalico};
+          : "if you rely on them, add the firewall: " +
+                firewall::how_to_switch(string_in(*map, "/data/kind"), true)};
 }
 
 std::optional<Finding> tunnel_without_offload(const Client& api) {

@@ -19,6 +19,11 @@ bool configures_cni(const Json& pod_spec);
 
 /// Whether the cluster has the ConfigMap of the built-in network, also during a move to Calico.
 bool has_builtin_network(const Client& api);
+std::optional<Json> builtin_network_map(const Client& api);
+
+/// Whether a DaemonSet of that name is likely to enforce NetworkPolicies beside a pod network.
+/// kcluster's own firewall does not count.
+bool is_name_of_policy_agent(const std::string& name);
 
 /// As "NAMESPACE/NAME", the pods that have their address from an earlier network than that of this
 /// DaemonSet.
@@ -52,13 +57,14 @@ struct SeenPodNetwork {
   bool enforces_policies = false;  ///< something runs that is likely to
   bool claims_policies = false;    ///< something runs whose project says that it does
   bool is_flannel = false;
+  bool lacks_firewall = false;  ///< it is the built-in one, and nothing enforces policies
 };
 
 /// Reads pods only of the workloads that are not fully available. Throws as Client does.
 SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time now);
 
 /// A warning if the cluster has NetworkPolicies, and its built-in network or flannel has nothing
-/// that enforces them.
+/// that enforces them, or not in every IP family.
 std::optional<Finding> unenforced_policies(const SeenPodNetwork& network, const Client& api);
 
 /// A warning if the built-in network's tunnel is older than the setting for checksum offload, and

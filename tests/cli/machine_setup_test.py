@@ -59,6 +59,7 @@ FAULTS = (
     ("addons: [{name: a, manifests: a.yaml, values: {a: 1}}]", "is only for a chart"),
     ("addons: [{name: a, chart: a, version: '1', repository: 'https://u:hunter2@r/'}]", "helm repo add"),
     ("podNetwork: bridge\ntunnelChecksumOffload: false", "is only for `podNetwork: vxlan`"),
+    ("podNetwork: flannel\nnetworkPolicies: true", "is only for `podNetwork: bridge` or `vxlan`"),
     ("podNetwork: bridge\naddons: [{name: a, chart: ./a, podNetwork: true}]", "already has a pod network"),
 )
 

@@ -107,6 +107,7 @@ class PodNetworkManifests(RootTest):
             (["calico:v3.1.0"], '(?s)does not know the release "v3.1.0" of calico.*v3.32.1'),
             (["calico", "/flannel.yaml"], "just one of calico"),
             (["bridge", "--tunnel-checksum-offload=false"], "only for the pod network vxlan"),
+            (["calico", "--network-policies=true"], "only for the pod networks bridge and vxlan"),
         ):
             with self.subTest(says):
                 done, _ = self.by_name(*sources)

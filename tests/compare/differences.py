@@ -84,7 +84,7 @@ ROWS = [
     Difference("init", "Objects that are already correct are left alone, with the labels, annotations and fields that "
                "users have added to them; kubeadm's update removes those additions."),
     Difference("init", "Phases of kcluster's own: controller-accounts (creates the controllers' service accounts, for "
-               "which the controller manager needs five seconds), addon-images, pod-network, leaders, "
+               "which the controller manager needs five seconds), addon-images, firewall-image, pod-network, leaders, "
                "virtual-ip (with --virtual-ip), api-balancer (with --api-balancer), encryption (with "
                "--encrypt-secrets), hardening and approve-serving (with --profile hardened)."),
     Difference("init", "Clusters created with `--profile hardened` or `--encrypt-secrets` need files in "

@@ -48,6 +48,7 @@ ELSEWHERE = {
     "containerdVersion": "Inherited",
     "intermediateVersions": "OldClusterOfOne",
     "drainForPatches": "Journey",
+    "networkPolicies": "Firewall",
 }
 
 

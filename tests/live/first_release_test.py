@@ -29,6 +29,7 @@ class FirstRelease(Looks):
             configured(node, FIRST_CLUSTER).replace(b"encryptionAlgorithm: ECDSA-P256", gates), "/root/cluster.yaml"
         )
         node.push(bytes(range(32)), KEY[1], "0600")
+        cls.cluster.declines_firewall = False  # that release lacks the flag
         node.exec([*cls.cluster.init_command(), "--encrypt-secrets"]).check()
         cls.cluster.wait_settled()
         cls.cluster.kubectl("create", "secret", "generic", "old", "--from-literal=a=b").check()

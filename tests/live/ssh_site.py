@@ -27,6 +27,7 @@ class Site:
     they may be changed between runs."""
 
     laptop_address = "192.168.1.50"
+    declines_firewall = Cluster.declines_firewall  # unless `document` has the key
 
     def __init__(self, lab, names, version=KUBERNETES, laptop=LAPTOP):
         self.lab, self.version = lab, version
@@ -50,6 +51,8 @@ class Site:
 
     def write(self):
         own = {"apiVersion": "kcluster.dev/v1alpha1", "kind": "Machines", "machines": list(self.machines.values())}
+        if self.declines_firewall and str(self.document.get("podNetwork")).startswith(("bridge", "vxlan")):
+            own["networkPolicies"] = False
         lines = configured(self.nodes[0], self.version).decode().splitlines(keepends=True)
         left_out = ("advertiseAddress", "criSocket", *self.without)
         theirs = "".join(line for line in lines if not any(key in line for key in left_out))

@@ -165,6 +165,7 @@ class Recorder:
 
     def from_a_file(self, stack: ExitStack) -> None:
         site = ProtectedSite(self.lab, (CONTROL,), self.new)
+        site.declines_firewall = False  # up to 0.4.0 there is no such key
         for node in (site.laptop, self.node):
             self.bring_libraries(node)
         site.laptop.push(self.program, "/usr/bin/kcluster", "0755")

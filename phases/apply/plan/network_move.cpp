@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "kubernetes/pod_networks.h"
+#include "phases/apply/plan/firewall.h"
 #include "phases/network/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
 #include "plan/machines/differences.h"
@@ -87,7 +88,7 @@ std::string notice_of_network_move(const Survey& survey) {
 }
 
 std::vector<Finding> pod_network_faults(const MachinesFile& file, const Survey& survey) {
-  std::vector<Finding> faults;
+  auto faults = firewall_faults(file, survey);
   for (const auto& machine : survey.machines)
     if (const auto fault = processor_fault(machine, survey)) faults.push_back(*fault);
   if (!survey.moves_to_calico) return faults;

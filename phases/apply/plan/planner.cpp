@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "machines/plan/maintenance.h"
 #include "phases/addons/plan/fleet.h"
+#include "phases/apply/plan/firewall.h"
 #include "phases/apply/plan/network_move.h"
 #include "phases/backup/plan/fleet.h"
 #include "phases/certs/plan/timers.h"
@@ -54,8 +55,10 @@ FleetLane plan_marks(const SeenMachine& machine, const Survey& survey) {
 }
 
 void add_network_changes(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
+  add_firewall_pulls(file, survey, plan);
   add_builtin_network(file, survey, plan);
   add_tunnel(file, survey, plan);
+  add_firewall_changes(file, survey, plan);
   add_move_to_calico(file, survey, plan);
   add_network_move(survey, plan);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "plan/machines/firewall.h"
 #include "plan/machines/together.h"
 
 namespace kcluster {
@@ -15,7 +16,9 @@ void add_cluster_creation(const MachinesFile& file, const Survey& survey, FleetP
     start.lanes.push_back(
         {{.machine = name, .summary = summary, .work = InitControlPlane(), .adds_node = true}});
   };
-  if (!survey.exists) init(survey.leader, "create the cluster, " + file.version());
+  if (!survey.exists)
+    init(survey.leader,
+         "create the cluster, " + file.version() + note_of_missing_firewall(file, survey));
   for (const auto* machine : reached_machines(survey)) {
     if (!starts_with_the_first(survey, *machine)) continue;
     cas.push_back({machine->spec.name, "receive the CAs", ReceiveCas()});

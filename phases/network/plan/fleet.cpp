@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "kubernetes/pod_networks.h"
 #include "plan/machines/differences.h"
+#include "plan/machines/firewall.h"
 
 namespace kcluster {
 namespace {
@@ -33,7 +34,8 @@ void add_builtin_network(const MachinesFile& file, const Survey& survey, FleetPl
   if (!survey.exists || !file.has_bridge()) return;
   if (survey.needs_builtin_network)
     plan.add({.lanes = {{{survey.leader,
-                          "give the cluster the pod network " + file.pod_network.names().front(),
+                          "give the cluster the pod network " + file.pod_network.names().front() +
+                              note_of_missing_firewall(file, survey),
                           ShareBuiltinNetwork()}}},
               .essential = true});
   plan.add_for_each({}, survey, [&](const SeenMachine& machine) -> FleetLane {

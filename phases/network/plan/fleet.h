@@ -38,6 +38,23 @@ struct StartTunnel {
   NotYet missing(ActionRun& run) const;
 };
 
+/// The cluster's setting, and the firewall's objects.
+struct SwitchFirewall {
+  bool on = false;
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+/// A node's part of that.
+struct FollowFirewall {
+  bool on = false;
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+/// Brings the node's part of the built-in network up to date, with the present program.
+void restart_pod_network_service(ActionRun& run);
+
 /// Their timers would do it within seconds.
 struct SyncVirtualIps {
   std::vector<std::string> control_planes;

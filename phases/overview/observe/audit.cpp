@@ -3,6 +3,7 @@
 #include "base/attempt.h"
 #include "base/text.h"
 #include "kube/kubelet_access.h"
+#include "kubernetes/firewall.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/pod_networks.h"
 #include "observe/bridge_pods.h"
@@ -40,6 +41,7 @@ void look_at_network(const ReadPorts& ports, AuditEvidence& seen) {
   seen.cni_file = cni.configuration;
   seen.cni_types = cni.types;
   if (!cni.fault.empty()) seen.cni_fault = cni.configuration + ": " + cni.fault;
+  seen.has_firewall = files.look(firewall::guard_path).has_value();
   seen.has_seen_denial = files.read(cni::seen_to_enforce) == cni.configuration;
   if (cni.configuration == paths::cni_config || !files.look(cni::bridge_addresses)) return;
   const auto pods =

@@ -6,6 +6,7 @@
 
 #include "base/json_in.h"
 #include "base/text.h"
+#include "kubernetes/firewall.h"
 #include "kubernetes/image_name.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/readiness.h"
@@ -14,6 +15,7 @@
 #include "plan/images.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/few_names.h"
+#include "plan/machines/firewall.h"
 #include "plan/machines/setup.h"
 #include "plan/versions/etcd_step.h"
 #include "plan/versions/removals.h"
@@ -187,6 +189,7 @@ std::vector<std::string> FleetUpgrade::images_of(const SeenMachine& machine) con
       std::ranges::for_each(images_in_version(file_, machine.spec, step.version.text()), add);
     if (step.etcd_members.contains(machine.spec.name)) add(etcd_patch_image(machine, step));
   }
+  if (wants_firewall(file_, survey_)) add(firewall::image);
   return wanted;
 }
 

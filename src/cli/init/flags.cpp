@@ -95,6 +95,12 @@ void add_init_flags(CLI::App& command, InitOptions& options) {
                   "default: true for a new tunnel, and otherwise what the cluster has")
       ->check(CLI::IsMember({"true", "false"}))
       ->type_name("BOOL");
+  command
+      .add_option("--network-policies", options.network_policies,
+                  "whether bridge and vxlan enforce NetworkPolicies; default: true for a new "
+                  "network, and otherwise what the cluster has")
+      ->check(CLI::IsMember({"true", "false"}))
+      ->type_name("BOOL");
 }
 
 }  // namespace kcluster

@@ -106,12 +106,15 @@ NodeCommand pull_images(const Words& images, const MachinesFile& file, const Mac
   return with_input(words, init_documents(file, machine));
 }
 
-NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together) {
+NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together,
+                 std::optional<bool> firewall) {
   auto words = appended(
       {"init", "--config=-", "--skip-token-print"},
       option_if_set("--pod-network", file.has_bridge() ? file.pod_network.names().front() : ""));
   if (const auto offload = file.pod_network.tunnel_offload)
     words.push_back(std::string("--tunnel-checksum-offload=") + (*offload ? "true" : "false"));
+  if (firewall)
+    words.push_back(std::string("--network-policies=") + (*firewall ? "true" : "false"));
   words = appended(words, option_if_set("--virtual-ip", file.virtual_ip));
   words = appended(words, flag_if(file.has_api_balancer(), "--api-balancer"));
   words = appended(words, option_if_set("--initial-control-planes", kcluster::join(together, ",")));

@@ -62,7 +62,8 @@ NodeCommand preflight(const MachinesFile& file, const MachineSpec& machine);
 /// Those of a worker's join that need no cluster.
 NodeCommand join_preflight(const MachinesFile& file, const MachineSpec& machine);
 NodeCommand pull_images(const Words& images, const MachinesFile& file, const MachineSpec& machine);
-NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together);
+NodeCommand init(const MachinesFile& file, const MachineSpec& machine, const Words& together,
+                 std::optional<bool> firewall = {});
 /// `phase` is "certs ca", say.
 NodeCommand init_phase(const std::string& phase, const MachinesFile& file,
                        const MachineSpec& machine);

@@ -149,6 +149,15 @@ struct PerformedAction {
   std::chrono::milliseconds took{0};
 };
 
+/// That of the built-in network.
+struct SeenFirewall {
+  bool is_on = false;                    ///< by the cluster's setting
+  bool is_missing = true;                ///< its DaemonSet
+  bool is_outdated = false;              ///< likewise
+  std::set<std::string> nodes = {};      ///< that take it to be on
+  std::string policies_that_begin = {};  ///< in words, if the file switches it on
+};
+
 /// The machines of a file and their cluster. Each command fills in what its planner needs.
 struct Survey {
   std::vector<SeenMachine> machines;
@@ -197,6 +206,7 @@ struct Survey {
   std::vector<std::string> webhooks_in_the_way = {};  ///< of the move; their configurations
   bool has_own_backups = false;                       ///< as in phases/backup/own_backups.h
   std::string encryption_change = {};                 ///< "enable" or "disable"; "": none is due
+  SeenFirewall firewall = {};
   /// Of all pods but the static ones; nullopt: not known. Only read if the file is offline.
   std::optional<std::set<std::string>> pod_images = {};
 

@@ -201,6 +201,10 @@ const Recorded recorded[] = {
      [](auto& s) {
        s.api.network_pods = {{{}, "network pod", "a", "it crashes", "`fix`"}};
      }},
+    {"firewall-down",
+     [](auto& s) {
+       s.api.firewall = {{{}, "firewall", "a", "it crashes", "`fix`"}};
+     }},
     {"policies-ignored",
      [](auto& s) {
        s.api.unenforced_policies = {{{}, "NetworkPolicy", "", "it blocks nothing", "`fix`"}};

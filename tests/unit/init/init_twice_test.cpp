@@ -51,7 +51,7 @@ TEST_CASE("the phases of init that changed something did so on a port that count
   CHECK(all.files > 40);
   CHECK(all.objects > 20);
   CHECK(all.machine > 2);
-  CHECK(all.images == 7);
+  CHECK(all.images == 8);
 }
 
 TEST_CASE("a finished init is known as such, and one of its phases alone changes nothing") {

@@ -153,7 +153,7 @@ TEST_CASE("a reset lists Calico's ipsets and the passwords of registries, and no
 TEST_CASE("Calico's cgroup mount is unmounted before its directory goes, also in the remedy") {
   ResetNode n;
   n.files.make_dir("/run/calico/cgroup", 0755);
-  n.system.machine.ipsets = {"cali40all-ipam-pools", "fail2ban-sshd"};
+  n.system.machine.ipsets = {"cali40all-ipam-pools", "fail2ban-sshd", "kube-router-local-pods"};
   for (int layer = 0; layer < 2; ++layer)
     n.system.machine.mounts.push_back({"/run/calico/cgroup", "cgroup2", "none"});
   n.reset();
