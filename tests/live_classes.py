@@ -35,6 +35,7 @@ PARTS = {
     "metrics-server": ["MetricsServer"],
     "addons": ["Curriculum", "NamedAddonsLater"],
     "named-addons": ["EveryKey", "KeptVolumes"],
+    "firewall": ["Journey", "Firewall", "FirewallByHand", "FirewallToCalico", "BareAndOffline", "OwnMachines"],
     NEXT: ["PreRelease"],
     FIRST_CLUSTER: ["FirstRelease"],
     FIRST_RELEASE: ["FirstRelease"],

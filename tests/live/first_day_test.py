@@ -178,12 +178,16 @@ class BareAndOffline(unittest.TestCase):
         site.take_default_containerd()
         site.nodes[1].push(b'APT::Default-Release "bookworm";', "/etc/apt/apt.conf.d/99release")
         site.create_bundle()
+        site.declines_firewall = False  # so that this bundle lacks its image, as those of 0.4.0 do
+        self.assertIn("without a firewall for NetworkPolicies", " ".join(site.apply("--dry-run")))
+        site.internet.publish_firewall()
         site.document |= {"packages": ["keepalived"], "profile": "hardened"}
         self.assertIn("it needs keepalived for debian-12/amd64", site.refused())
         site.create_bundle()
         done = site.run(*APPLY).check()
         self.assertIn("install libcurl4, containerd, kubelet", done.out)
         self.assertIn("check: the cluster works", done.out)
+        self.assertEqual(site.cluster.read("get", "-A", "pods", "-o", "name").count("kcluster-firewall"), 2)
         self.assertNotIn("too old to pin", done.err)
         for node in site.nodes:
             sh(node, "which keepalived; which iptables; test -e /var/lib/kubelet/pki/kubelet-server-current.pem")

@@ -43,6 +43,7 @@ class OwnMachines(Protected, unittest.TestCase):
         internet = Internet(self.addClassCleanup, lab, [self.laptop, *self.nodes])
         internet.publish_packages(KUBERNETES)
         internet.publish_images(KUBERNETES)
+        internet.publish_firewall()
         bring_package(self.laptop)
         sh(self.laptop, "apt-get update")
         sh(self.laptop, "mkdir -p ~ubuntu/build/packages; mv /root/*.deb ~ubuntu/build/packages")

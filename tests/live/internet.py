@@ -9,7 +9,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from kclab import systems
-from kclab.settings import GATEWAY, REPOSITORY
+from kclab.parts.images import FIREWALL_ARCHIVE
+from kclab.settings import CACHE, GATEWAY, REPOSITORY
 from kclab.shell import run
 from servers import registry, repository, web_server
 
@@ -19,6 +20,7 @@ NAMES = (
     "download.opensuse.org",
     "download.docker.com",
     "registry.k8s.io",
+    "registry-1.docker.io",
     "raw.githubusercontent.com",
     "login.example.org",
 )
@@ -69,6 +71,9 @@ class Internet:
     def publish_images(self, *versions):
         for version in versions:
             registry.publish_images(self.served, version)
+
+    def publish_firewall(self):
+        registry.publish_image(self.served, CACHE / FIREWALL_ARCHIVE)
 
     def publish(self, url, content):
         path = self.served / url.removeprefix("https://")

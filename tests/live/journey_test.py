@@ -15,6 +15,7 @@ from kclab.shell import wait
 from live.changes import kcluster, result, sh
 from live.clusters import booted, own_lab
 from live.life import Life
+from live.policies import Policies, bring_firewall
 from live.protected_site import FROM_FILE
 from live.protections import Protected
 from live.ssh_site import APPLY, Site
@@ -46,13 +47,15 @@ class Steps:
         self.back_up_and_restore()
 
 
-class Journey(Steps, Protected, Life):
+class Journey(Steps, Policies, Protected, Life):
     """The live test of `scripts/test`: `apply` drives two machines over ssh."""
 
     @classmethod
     def setUpClass(cls):
         cls.site = Site(own_lab(cls, "livejourney"), (CONTROL, WORKER), PREVIOUS)
         cls.cluster, (cls.control, cls.worker) = cls.site.cluster, cls.site.nodes
+        cls.site.declines_firewall = False
+        bring_firewall(*cls.site.nodes)
 
     def assert_all_run(self, version):
         self.assert_serves(version)
@@ -77,6 +80,11 @@ class Journey(Steps, Protected, Life):
         self.assert_is_protected(*self.site.nodes)
         copy = re.search("to keep a copy on this computer: (.*)", shown)[1]
         sh(self.site.laptop, f"{copy}; kcluster etcd verify kcluster-*.tar")
+
+    def test_3a_a_policy_denies_one_connection_and_allows_another(self):
+        self.addCleanup(self.cluster.kubectl, "delete", "pods,networkpolicies", "--all")
+        self.start_pods_and_policy()
+        self.assert_policy_holds()
 
     def test_3b_undelete_needs_no_backups_name(self):
         self.cluster.kubectl("-n", "kube-system", "delete", "configmap", "kcluster-backups").check()
@@ -114,11 +122,14 @@ class Journey(Steps, Protected, Life):
         self.site.run("reset", *FROM_FILE, "--yes").check()
         for node in self.site.nodes:
             self.assertEqual(sh(node, "find /etc/kubernetes -name '*.conf' -o -name '*.key'"), "")
+            self.assertNotRegex(sh(node, "iptables-save"), "KUBE-ROUTER|KUBE-NWPLCY|kcluster-firewall")
         sh(self.control, "test ! -e /var/lib/kcluster/backups")
         self.assertFalse(self.control.exec(["pgrep", "-x", "kube-apiserver"]).ok)
 
 
 class WithStandInNetwork(Cluster):
+    declines_firewall = False  # the flag is only for the built-in network
+
     def init_command(self):
         manifest = Path(__file__).with_name("stand_in_network.yaml").read_text()
         self.control.push(manifest.replace("@pause@", sandbox(self.control)).encode(), "/root/network.yaml")

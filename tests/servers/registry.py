@@ -66,7 +66,7 @@ def _store(folder, kind, content, media_type):
 def _publish(served, tar, image, reference):
     name, _, tag = reference.rpartition(":")
     host, _, repository = name.partition("/")
-    folder = served / host / "v2" / repository
+    folder = served / host.replace("docker.io", "registry-1.docker.io") / "v2" / repository
 
     def blob(member, kind):
         return _store(folder, "blobs", tar.extractfile(member).read(), f"application/vnd.oci.image.{kind}")
