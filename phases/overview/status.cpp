@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <iterator>
 #include <set>
 
 #include "base/attempt.h"
@@ -31,6 +29,17 @@ std::optional<Kubeconfig> asker(const Path& kubeconfig, const Ports& ports,
   auto config = attempt([&] { return read_kubeconfig(kubeconfig, ports.files); });
   if (!config) unseen.push_back("the cluster: " + config.why);
   return config.value;
+}
+
+std::vector<MissingProtection> missing_protections(const ClusterStatus& status,
+                                                   const Ports& ports) {
+  auto missing = protections_missing_on_node(ports.files, ports.system);
+  if (status.lacks_firewall)
+    missing.push_back({"networkPolicies", "enforced NetworkPolicies", "networkPolicies"});
+  if (status.local_path && status.local_path->erases_at_once)
+    missing.push_back({"keptVolumes", "a delay before local-path erases a deleted volume",
+                       "keepDeletedVolumes"});
+  return missing;
 }
 
 void report_virtual_ip(const Ports& ports, std::vector<Result>& results) {
@@ -63,8 +72,7 @@ ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeR
   query.try_requests = true;
   auto status = look_at_cluster(query, soon);
   status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
-  std::ranges::copy(protections_missing_on_node(ports.files, ports.system),
-                    std::inserter(status.missing_protections, status.missing_protections.begin()));
+  status.missing_protections = missing_protections(status, ports);
   if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
     status.virtual_ip_fault = conflict->what;
   if (const auto fault = api_balancer_fault(read_only(ports))) {

@@ -74,7 +74,7 @@ class Inherited(FleetTest):
     def other_than_upgrade(self, text):
         steps = self.steps(text.replace(OLD, NEW))
         self.assertIn(f"c1: upgrade the control plane to {NEW}", steps)
-        return [each for each in steps if NEW not in each and "CRI-O" not in each]
+        return [each for each in steps if not re.search(f"{NEW}|CRI-O|take a backup", each)]
 
     def assert_harmless(self, text):
         before = self.stored()

@@ -78,6 +78,7 @@ class Journey(Steps, Policies, Protected, Life):
         shown = self.site.run(*APPLY).check().out
         self.assert_all_run(PREVIOUS)
         self.assert_is_protected(*self.site.nodes)
+        self.assertNotIn("NetworkPolicies", kcluster(self.control, "status").out)
         copy = re.search("to keep a copy on this computer: (.*)", shown)[1]
         sh(self.site.laptop, f"{copy}; kcluster etcd verify kcluster-*.tar")
 

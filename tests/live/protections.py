@@ -21,5 +21,5 @@ class Protected:
         self.assertEqual(found, "the-text-of-a-setting\n")
         self.assertEqual(sh(control, "cd /var/lib/kcluster/backups; stat -c %a . *"), "700\n600\n")
         kcluster(control, "etcd", "verify").check()
-        self.assertIn("this cluster lacks backups off the machine;", kcluster(control, "status").out)
+        self.assertIn("this cluster lacks backups off the machine", kcluster(control, "status").out)
         self.assert_has_no_failure_in_audit((control, *workers))

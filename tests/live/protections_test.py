@@ -27,7 +27,7 @@ class ProtectedLater(Protected, unittest.TestCase):
     def test_1_status_names_the_keys_and_they_add_what_it_lacks(self):
         self.assertEqual(self.site.apply("--dry-run"), [])
         shown = self.site.run("status", "--file", FILE, "--exit-code").check().out
-        self.assertIn("set backup.enabled, encryptSecrets", shown)
+        self.assertIn("set backup.enabled, encryptSecrets, networkPolicies", shown)
         self.site.kubectl("create", "secret", "generic", "earlier", "--from-literal=a=an-earlier-secret")
         self.site.document |= {"backup": {"enabled": True}, "encryptSecrets": True, "profile": "hardened"}
         self.site.apply("--skip-check")
